@@ -24,25 +24,37 @@ bool on_flags_take(struct live_order *order, int key, const char *text) {
     case ON_TARGET: take_target(order, text); return true;
     case ON_EXISTING_TABLES: order->existing_tables = true; return true;
     case ON_ALLOW_DROP: order->allows_drop = true; return true;
+    case ON_PREPARED: order->prepares = true; return true;
+    case ON_RELOAD: order->reloads = true; return true;
     case ON_YES: order->yes = true; return true;
     default: return false;
     }
 }
 
+static const char *flag_of(const struct live_order *order) { return order->is_second ? "--against" : "--on"; }
+
 void on_flags_check(const struct live_order *order, const char *command) {
     if (order->has_two_targets) {
-        cli_bad_usage(command, "--on is given twice, with different targets. Run the command once for each target");
+        cli_bad_usage(command,
+                      "--on is given twice, with different targets. To compare two servers, use ccsim run --against");
     }
 
     struct text error = {0};
     if (order->word != NULL && !live_order_check(order, &error)) {
-        cli_bad_usage(command, "--on: %s", text_string(&error));
+        cli_bad_usage(command, "%s: %s", flag_of(order), text_string(&error));
     }
     if (order->allows_drop && !order->existing_tables) {
         cli_bad_usage(command, "--allow-drop needs --existing-tables");
     }
     if (order->word == NULL && (order->existing_tables || order->yes)) {
         cli_bad_usage(command, "%s needs --on", order->existing_tables ? "--existing-tables" : "--yes");
+    }
+    if (order->word == NULL && (order->prepares || order->reloads)) {
+        cli_bad_usage(command, "%s needs --on", order->prepares ? "--prepared" : "--reload");
+    }
+    if (order->prepares && live_order_dialect(order) != SQL_POSTGRES) {
+        cli_bad_usage(command,
+                      "--prepared works only on PostgreSQL. MySQL, MariaDB and SQLite get their statements as text");
     }
 }
 
@@ -51,7 +63,8 @@ int on_flags_open(struct live_target *target, const struct live_order *order) {
     int end = LAB_DONE;
     if (!live_open(target, order, &error)) {
         end = live_interrupted() ? LAB_INTERRUPTED : target->is_bad_usage ? LAB_USAGE : LAB_INCOMPLETE;
-        fprintf(stderr, "ccsim: --on: %s\n", end == LAB_INTERRUPTED ? "interrupted" : text_string(&error));
+        fprintf(stderr, "ccsim: %s: %s\n", flag_of(order),
+                end == LAB_INTERRUPTED ? "interrupted" : text_string(&error));
     }
     text_free(&error);
     return end;

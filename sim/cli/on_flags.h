@@ -1,10 +1,10 @@
-/* on_flags.h - the flags of the commands that use a real server: --on, --existing-tables, --allow-drop, --yes. */
+/* on_flags.h - the flags of the commands that use a real server, such as --on. */
 #ifndef CCSIM_CLI_ON_FLAGS_H
 #define CCSIM_CLI_ON_FLAGS_H
 
 #include "sim/servers/target/live_target.h"
 
-enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES, ON_ALLOW_DROP };
+enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES, ON_ALLOW_DROP, ON_PREPARED, ON_RELOAD };
 
 /* Entries for a command's table of options. `purpose` says what --on does in this command. */
 /* clang-format off */
@@ -16,6 +16,11 @@ enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES, ON_ALLOW_DROP };
     {"allow-drop", ON_ALLOW_DROP, NULL, 0,                                                                    \
      "with --existing-tables: let the SQL drop and truncate your objects", 0},                                \
     ON_YES_FLAG
+/* For the commands that measure under load. */
+#define ON_LOAD_FLAGS                                                                                         \
+    {"prepared", ON_PREPARED, NULL, 0, "with --on: send prepared statements, on PostgreSQL only", 0},         \
+    {"reload", ON_RELOAD, NULL, 0, "with --on: repeat even a slow set-up for each run, and use no copy", 0},  \
+    {"drivers", CLI_DRIVERS, "N", 0, "with --on: send the load from N processes (default: 1)", 0}
 /* clang-format on */
 
 /* Whether this value of --on is meant for --only, which --on abbreviates in a command that has both. */

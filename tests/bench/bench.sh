@@ -205,8 +205,8 @@ part_explore() {
     compare 'explore, three sessions of four statements' s '<= 1' search tests/bench/three_sessions.sql -- echo 10
 }
 
-# The commits of the last experiment's first run.
-commits() { awk -F, 'NR == 1 { while ($++at != "commits") {} } NR == 2 { print $at }' "$scratch/experiment/runs.csv"; }
+# commits [FOLDER]: the commits of the first run, by default of the last experiment.
+commits() { awk -F, 'NR == 1 { while ($++at != "commits") {} } NR == 2 { print $at }' "${1:-$scratch/experiment}/runs.csv"; }
 
 # transfers FILE: the commits of a config or an SQL file for each millisecond of CPU time.
 transfers() {
@@ -307,12 +307,15 @@ measure_round() {
     done
 }
 
+need_server() {
+    [[ -z $folder ]] || return 0
+    postgres_create --locale=C --encoding=UTF8
+    postgres_start -c fsync=off -c full_page_writes=off -c autovacuum=off -c max_connections=550
+}
+
 part_engines() {
     local name algorithm label from
-    [[ -n $folder ]] || {
-        postgres_create --locale=C --encoding=UTF8
-        postgres_start -c fsync=off -c full_page_writes=off -c autovacuum=off
-    }
+    need_server
     for name in "${benchmarks[@]}"; do
         write_benchmark "$name"
         rm -rf "$scratch/rounds" && mkdir "$scratch/rounds"
@@ -341,6 +344,9 @@ part_defaults() {
     done
 }
 
+# shellcheck source=tests/bench/driver.sh
+source tests/bench/driver.sh
+
 # ---- On request ----
 
 # Every experiment of the release, once: certified, not certified, and under the release. It takes about 20 minutes.
@@ -362,7 +368,7 @@ part_experiments() {
 }
 
 parts=("${@:2}")
-((${#parts[@]} > 0)) || parts=(floor release certify growth queue scale explore sql engines defaults)
+((${#parts[@]} > 0)) || parts=(floor release certify growth queue scale explore sql engines defaults driver)
 for part in "${parts[@]}"; do
     declare -F "part_$part" >/dev/null || { echo "bench: there is no part '$part'" >&2 && exit 2; }
 done

@@ -53,7 +53,7 @@ static struct toy_answer run_planner(const struct planner_request *request) {
     return answer;
 }
 
-static struct planner_objective objective_of(const struct toy_case *toy) {
+static struct objective objective_of(const struct toy_case *toy) {
     char words[64];
     if (toy->quantile == 0) {
         snprintf(words, sizeof words, "response_mean < %f", 1e3 * toy->limit_s);
@@ -61,7 +61,7 @@ static struct planner_objective objective_of(const struct toy_case *toy) {
         snprintf(words, sizeof words, "p%.0f < %f", 100 * toy->quantile, 1e3 * toy->limit_s);
     }
 
-    struct planner_objective objective;
+    struct objective objective;
     struct text error = {0};
     assert_true(planner_objective_parse(words, 0, &objective, &error));
     return objective;
@@ -80,7 +80,7 @@ static struct toy_answer plan(const struct toy_case *toy, double budget_s) {
     struct experiment_request experiment = {
         .files = &file, .file_count = 1, .text = config.bytes, .has_seed = true, .seed = toy->seed};
     struct lab_server server = {.context = &toy->server, .measure = toy_server_measure, .facts.server = "toy"};
-    struct planner_objective objective = objective_of(toy);
+    struct objective objective = objective_of(toy);
     struct planner_request request = {.experiment = &experiment,
                                       .vary = PLANNER_ARRIVAL_RATE,
                                       .objectives = &objective,
@@ -100,7 +100,7 @@ static struct toy_answer plan(const struct toy_case *toy, double budget_s) {
     }
 
     struct toy_answer answer = run_planner(&request);
-    planner_objective_free(&objective);
+    objective_free(&objective);
     text_free(&config);
     return answer;
 }

@@ -6,8 +6,8 @@
 #include "sim/experiments/stats/metrics.h"
 #include "tests/support/harness.h"
 
-static struct planner_objective read_good(const char *words) {
-    struct planner_objective objective;
+static struct objective read_good(const char *words) {
+    struct objective objective;
     struct text error = {0};
     if (!planner_objective_parse(words, 0, &objective, &error)) {
         fail_msg("%s", text_string(&error));
@@ -27,12 +27,12 @@ static void good_ones_are_read(void **state) {
                 {"throughput_tps >= 100/s", "throughput_tps >= 100", "throughput_tps", 100},
                 {"fairness_jain > 0.9", "fairness_jain > 0.9", "fairness_jain", .9}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct planner_objective objective = read_good(rows[i].words);
+        struct objective objective = read_good(rows[i].words);
         size_t count;
         assert_string_equal(objective.text, rows[i].told);
         assert_string_equal(metrics_all(&count)[objective.of.metric].name, rows[i].metric);
         assert_near(objective.limit, rows[i].limit, 1e-12);
-        planner_objective_free(&objective);
+        objective_free(&objective);
     }
 }
 
@@ -50,7 +50,7 @@ static void bad_ones_are_explained(void **state) {
                 {"response_p99_ms < inf", "`inf' is not a value"},
                 {"< 5", "no metric `'"}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct planner_objective objective;
+        struct objective objective;
         struct text error = {0};
         assert_true(!planner_objective_parse(rows[i].words, 0, &objective, &error));
         assert_contains(text_string(&error), rows[i].part);
@@ -68,20 +68,20 @@ static void limits_are_strict_or_not(void **state) {
                 {"abort_rate > 0.5", false, true, false},
                 {"abort_rate >= 0.5", true, true, false}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct planner_objective objective = read_good(rows[i].words);
+        struct objective objective = read_good(rows[i].words);
         assert_true(objective_holds(&objective, .5) == rows[i].at);
         assert_true(objective_holds(&objective, .6) == rows[i].above);
         assert_true(objective_holds(&objective, .4) == rows[i].below);
         assert_true(!objective_holds(&objective, (double)NAN));
         assert_near(objective_margin(&objective, .6), rows[i].above ? .2 : -.2, 1e-12);
-        planner_objective_free(&objective);
+        objective_free(&objective);
     }
 }
 
 /* An objective holds of a run only if the run came to its end and its backlog did not grow. */
 static void a_backlog_meets_nothing(void **state) {
     (void)state;
-    struct planner_objective objective = read_good("abort_rate < 0.5");
+    struct objective objective = read_good("abort_rate < 0.5");
     struct planner_request request = {.objectives = &objective, .objective_count = 1};
     struct planner planner = {.request = &request};
     struct probe_outcome outcome = {.end = PROBE_OK, .keeps_up = true};
@@ -93,7 +93,7 @@ static void a_backlog_meets_nothing(void **state) {
         outcome.end = (enum probe_end)end;
         assert_true(!planner_meets(&planner, &outcome));
     }
-    planner_objective_free(&objective);
+    objective_free(&objective);
 }
 
 TEST_GROUP(objective, cmocka_unit_test(good_ones_are_read), cmocka_unit_test(bad_ones_are_explained),

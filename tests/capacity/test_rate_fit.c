@@ -98,8 +98,8 @@ static void too_few_clients_give_a_lower_bound(void **state) {
 
 static void one_noisy_round_does_not_change_the_count(void **state) {
     (void)state;
-    char rows[] = RATE_HEADER "\npostgres,burn,1,150,0,no\npostgres,burn,8,900,0,no\npostgres,burn,1,300,0,no\n"
-                              "postgres,burn,8,590,0,no\npostgres,burn,1,310,0,no\npostgres,burn,8,600,0,no\n";
+    char rows[] = RATE_HEADER "\npostgres,burn,1,150,0,no,1\npostgres,burn,8,900,0,no,1\npostgres,burn,1,300,0,no,1\n"
+                              "postgres,burn,8,590,0,no,1\npostgres,burn,1,310,0,no,1\npostgres,burn,8,600,0,no,1\n";
     struct csv runs = {0};
     struct rate_curve probes[RATE_OWN] = {[RATE_BURN].name = "burn"};
     csv_parse(&runs, rows, "probes.csv");

@@ -45,7 +45,7 @@ enum { OBJECTIVES_MOST = 2 };
 
 struct bench {
     struct system system;
-    struct planner_objective objectives[OBJECTIVES_MOST];
+    struct objective objectives[OBJECTIVES_MOST];
     struct planner_request request;
     struct experiment_facts facts;
     struct planner planner;
@@ -72,7 +72,7 @@ static void bench_ask(struct bench *bench, const char *metric, char sign, double
 
 static void bench_free(struct bench *bench) {
     for (size_t i = 0; i < bench->request.objective_count; i++) {
-        planner_objective_free(&bench->objectives[i]);
+        objective_free(&bench->objectives[i]);
     }
     vector_free(&bench->planner.lanes.items[0].tried);
     vector_free(&bench->planner.lanes);

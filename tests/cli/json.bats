@@ -39,7 +39,8 @@ answers() { ccsim "${@:2}" --json >answer && has_shape "$1"; }
 
 @test "run, merge and report print the cells of the CSV files" {
     small+=(--set experiment.compare=2pl --set 'system.cpus=2 unlimited' --set 'experiment.title=a "b" \ é')
-    answers 'run, merge, report' run "${small[@]}" -o out
+    answers 'run, merge, report' run "${small[@]}" -o judged --slo 'p99 < 1s'
+    ccsim run "${small[@]}" -o out --json >answer
     jq -e '.title == "a \"b\" \\ é" and (.warnings | length > 0)' answer
     for pair in points:summary comparisons:compare; do
         mlr -S --icsv --ojson --no-auto-unflatten cat "out/${pair#*:}.csv" |

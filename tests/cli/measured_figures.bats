@@ -192,7 +192,7 @@ TEXT
     [[ "$(cat printed)" == *"$(cat table)"* ]]
     "$ccsim" run c.ini --on sqlite -o out --json >answer
     jq -nr --arg heading 'run, merge, report' --rawfile page "$root/docs/reference/json.md" \
-        -f "$BATS_TEST_DIRNAME/json_shape.jq" answer | diff - <(echo 'comparisons: no object' && echo 'limits: no object')
+        -f "$BATS_TEST_DIRNAME/json_shape.jq" answer | diff - <(printf '%s: no object\n' comparisons limits verdict)
     m=out/measured/set-aside/1
     [ "$(drawn 0)" = "$(awk -F, '$3 == 1 { printf "%s %g;", $4, $8 }' out/summary.csv)" ]
     "$ccsim" plot $m

@@ -223,7 +223,7 @@ wait_for_file() {
 }
 
 @test "a file that cannot grow leaves old files alone, and the same command finishes" {
-    run bash -c "ulimit -f 6; '$ccsim' run small.ini --no-plot -o out"
+    run bash -c "ulimit -f 7; '$ccsim' run small.ini --no-plot -o out"
     [ "$status" -eq 3 ]
     [[ "$output" == *"File too large"* ]]
     [[ "$output" == *"kept in out/.runs.part"* ]]
@@ -233,7 +233,7 @@ wait_for_file() {
     small -o undisturbed --quiet
     cmp out/runs.csv undisturbed/runs.csv
     cp -r out before
-    run bash -c "ulimit -f 6; '$ccsim' run small.ini --no-plot -o out --seed 5"
+    run bash -c "ulimit -f 7; '$ccsim' run small.ini --no-plot -o out --seed 5"
     [ "$status" -eq 3 ]
     diff -r --exclude=.runs.part before out
 }

@@ -82,3 +82,13 @@ END
     "$ccsim" run t.ini --out out
     absent rollback out/waits.csv
 }
+
+@test "a sleep can last longer than 2^31 microseconds" {
+    play postgres <<'END'
+-- now: 2026-03-01 09:00
+CREATE TABLE t (id int PRIMARY KEY);
+T1: \sleep 7200 s
+T1: SELECT date_trunc('second', now());
+END
+    grep -q '2026-03-01 11:00:00' out.json
+}

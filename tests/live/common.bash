@@ -154,3 +154,13 @@ end_jobs() {
 }
 
 teardown() { end_jobs; }
+
+# ---- Timed runs ----
+
+# measure_app FLAG...: one short run of app.sql with two clients, into the folder r. Later flags replace these values.
+measuring=(-o r --no-plot --skip-simulation -c 2 --warmup 0 -T 300ms --replications 1)
+measure_app() { "$ccsim" run app.sql "${measuring[@]}" "$@"; }
+
+# measured FILE COLUMN: the column's values in one line.
+measured() { mlr --icsv --onidx cut -f "$2" "r/measured/$1.csv" | xargs; }
+is_true() { awk "BEGIN { exit !($1) }"; }

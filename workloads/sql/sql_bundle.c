@@ -10,6 +10,7 @@
 #include "sim/core/base/digest.h"
 #include "sim/core/store/level.h"
 #include "sim/sql/read/sql_plain.h"
+#include "workloads/sql/sql_branches.h"
 #include "workloads/sql/sql_outline.h"
 
 /* ---- Files ---- */
@@ -377,17 +378,22 @@ int64_t sql_bundle_give_to_steps(struct sql_script *script, const struct sql_giv
     return value;
 }
 
-/* The assignments that assign_first adds do not count. They have no line. */
 bool sql_bundle_set_up_names(const struct sql_script *script, size_t variable) {
-    bool found = false;
-    for (size_t i = 0; i < script->setup.count && !found; i++) {
+    for (size_t i = 0; i < script->setup.count; i++) {
         const struct sql_statement *statement = script->setup.items[i];
-        found = reads(script, statement, variable);
-        for (size_t k = 0; k < statement->stores.count && statement->place.line > 0; k++) {
-            found |= statement->stores.items[k] == variable;
+        if (reads(script, statement, variable)) {
+            return true;
+        }
+        if (is_assignment(statement, variable)) {
+            continue; /* a default, which the given value replaces */
+        }
+        for (size_t k = 0; k < statement->stores.count; k++) {
+            if (statement->stores.items[k] == variable) {
+                return true;
+            }
         }
     }
-    return found;
+    return false;
 }
 
 /* Makes the assignment the first statement of the set-up. */
@@ -462,5 +468,7 @@ void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, 
     }
     if (bundle->source.is_verbatim) {
         sql_script_divide_variables(script, mistake);
+    } else {
+        sql_branches_decide(script, mistake);
     }
 }

@@ -47,7 +47,7 @@ void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, 
                      struct sql_script *script, struct sql_mistake *mistake);
 /* Gives the steps of a script another value of a variable that sql_bundle_read was given. Returns that value. */
 int64_t sql_bundle_give_to_steps(struct sql_script *script, const struct sql_given *given);
-/* Whether a statement of the files' set-up reads or assigns the variable. */
+/* Whether a statement of the files' set-up reads the variable, or stores a result in it. */
 bool sql_bundle_set_up_names(const struct sql_script *script, size_t variable);
 /* Names what a timed run does not model of the statement, or returns NULL. */
 const char *sql_bundle_unmodelled(const struct sql_script *script, const struct sql_statement *statement);

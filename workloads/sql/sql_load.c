@@ -169,8 +169,12 @@ static bool attach(void *values, struct workload_source *source, struct run_spec
 
 static struct source_facts facts(const void *values) {
     const struct sql_load_options *sql = values;
-    return (struct source_facts){text_string(&sql->bundle->source.text), sql->outline->has_costs,
-                                 sql->outline->has_sleeps, sql->outline->changes_keys};
+    return (struct source_facts){text_string(&sql->bundle->source.text),
+                                 sql->outline->has_costs,
+                                 sql->outline->has_sleeps,
+                                 sql->outline->changes_keys,
+                                 sql->outline->watches.items,
+                                 sql->outline->watches.count};
 }
 
 static void raise_costs(void *values, double cost_share, double sleep_share) {

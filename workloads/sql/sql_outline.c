@@ -20,10 +20,17 @@ static void describe(struct sql_outline *outline, const struct sql_script *scrip
     for (size_t i = 0; i < script->setup.count; i++) {
         outline->set_up_has_level |= script->setup.items[i]->traits.level != LEVEL_OWN;
     }
-    outline->changes_keys = !sql_fixed_keys_hold(script);
+    for (size_t i = 0; i < script->watches.count; i++) {
+        vector_push(&outline->watches, mem_string(script->watches.items[i].name));
+    }
+
+    /* The outline must hold for other values of the variables too. */
+    outline->set_up_has_level |= script->setup_branches;
+    outline->changes_keys = script->setup_branches || !sql_fixed_keys_hold(script);
     outline->set_up_names = mem_new(variables->count, sizeof *outline->set_up_names);
     for (size_t i = 0; i < variables->count; i++) {
         outline->set_up_names[i] =
+            script->setup_branches ||
             sql_bundle_set_up_names(script, sql_script_variable(script, variables->items[i].name));
     }
 }
@@ -80,6 +87,10 @@ void sql_outline_free(struct sql_outline *outline) {
         for (size_t i = 0; i < outline->types.count; i++) {
             mem_free(outline->types.items[i].name);
         }
+        for (size_t i = 0; i < outline->watches.count; i++) {
+            mem_free(outline->watches.items[i]);
+        }
+        vector_free(&outline->watches);
         vector_free(&outline->types);
         text_free(&outline->key);
         mem_free(outline->set_up_names);

@@ -34,6 +34,7 @@ struct calibration {
     const char *schema_path;        /* or NULL */
     int level;                      /* the database's default; LEVEL_OWN: unknown */
     int64_t cpus;                   /* the number of the server's CPUs; 0: the config gets no CPU time */
+    int64_t drivers;                /* only with --on; 0: not given */
 
     /* The SQL. */
     struct sql_arena arena;

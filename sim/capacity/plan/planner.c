@@ -505,6 +505,10 @@ static bool types_exist(const struct planner_request *request, const struct expe
 
 /* For a server: returns the experiment as the model reads it, or NULL with the reason in no_prediction. */
 static struct experiment *load_for_model(struct planner *planner, const char *set) {
+    if (planner_watches(planner->request)) {
+        text_add(&planner->no_prediction, "the model has no watches");
+        return NULL;
+    }
     if (planner->request->skips_simulation) {
         text_add(&planner->no_prediction, "--skip-simulation was given");
         return NULL;

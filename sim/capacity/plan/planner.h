@@ -25,33 +25,21 @@
 
 #include "sim/core/base/text/text.h"
 #include "sim/experiments/run/lab.h"
-#include "sim/experiments/stats/metric_name.h"
+#include "sim/experiments/stats/objective.h"
 #include "sim/experiments/sweep/experiment.h"
 
 enum planner_variable { PLANNER_ARRIVAL_RATE, PLANNER_TERMINALS, PLANNER_MPL, PLANNER_CPUS, PLANNER_OTHER };
 /* the full key of each variable, such as "system.arrival_rate" */
 extern const char *const planner_keys[PLANNER_OTHER];
 
-/* `METRIC < VALUE`, or with <=, > or >=. VALUE is a number in the metric's unit, or has a unit: 50ms, 5%, 100/s. */
-struct planner_objective {
-    struct metric_name of;
-    size_t slot; /* index in the metrics of a run: of.metric, unless the objective names a type */
-    char *name;  /* the metric's name, after the transaction type if there is one: "order.response_p99_ms" */
-    bool below, strict;
-    double limit;
-    char *text;  /* the objective in JSON and in errors: "response_p99_ms < 100" */
-    char *label; /* the name in sentences and headings: "order.p99" */
-};
-/* `position` counts the objectives of a request from 0. Returns false with a message on failure. Free with planner_objective_free. */
-bool planner_objective_parse(const char *words, size_t position, struct planner_objective *objective,
-                             struct text *error);
-void planner_objective_free(struct planner_objective *objective);
+/* `position` counts the objectives of a request from 0. Returns false with a message on failure. Free with objective_free. */
+bool planner_objective_parse(const char *words, size_t position, struct objective *objective, struct text *error);
 
 struct planner_request {
     const struct experiment_request *experiment; /* the configs and settings, without the key that is varied */
     enum planner_variable vary;
     const char *key, *from_text, *to_text; /* for PLANNER_OTHER: the key and the bounds as typed; a bound may be NULL */
-    const struct planner_objective *objectives;
+    const struct objective *objectives;
     size_t objective_count;
     double from, to; /* bounds of the search; 0: the default bound */
     int workers;     /* 0: one per processor */
@@ -67,6 +55,9 @@ struct planner_request {
     double budget_s;       /* the time for all runs on the server */
     struct timespec began; /* the start of the command, on the monotonic clock */
 };
+
+/* Whether an objective is about a watch. The model has no watches, so only a server can search for the answer. */
+bool planner_watches(const struct planner_request *request);
 
 /* Checks a request before its server starts. Returns the experiment with the varied key at its upper bound, or NULL
  * after a message. */

@@ -139,7 +139,7 @@ double planner_mean(const struct planner *planner, size_t point, double value, s
 static void find_binding(const struct planner *planner, struct answer *answer) {
     double least = (double)INFINITY;
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct planner_objective *objective = &planner->request->objectives[i];
+        const struct objective *objective = &planner->request->objectives[i];
         double margin = objective_margin(objective, answer->metrics[objective->slot]);
         if (margin < least) {
             least = margin;

@@ -188,7 +188,7 @@ enum lab_exit planner_weigh_costs(struct planner *planner, const struct answer *
         list_effects(planner, &point);
     }
     point_free(&point);
-    const struct planner_objective *binding = &planner->request->objectives[answer->binding];
+    const struct objective *binding = &planner->request->objectives[answer->binding];
     planner->effect_metric = planner->goal == GOAL_BEST ? metric_number("throughput_tps") : binding->slot;
     planner->effect_name = planner->goal == GOAL_BEST ? "throughput_tps" : binding->name;
     size_t first = planner->probes.count;
@@ -280,12 +280,12 @@ static void add_noisy_effect(const struct planner *planner, size_t metric, doubl
     }
     if (largest->is_noise) {
         text_add(out, ". But the noise may hide a larger effect of %s, whose runs averaged ", largest->name);
-        planner_add_amount(metric, largest->value, out);
+        objective_add_amount(metric, largest->value, out);
     }
 }
 
 void planner_add_effects(const struct planner *planner, const struct answer *answer, struct text *out) {
-    const struct planner_objective *binding = &planner->request->objectives[answer->binding];
+    const struct objective *binding = &planner->request->objectives[answer->binding];
     const char *label = planner->goal == GOAL_BEST ? "throughput" : binding->label;
     size_t metric = planner->goal == GOAL_BEST ? planner->effect_metric : binding->of.metric;
 
@@ -298,13 +298,13 @@ void planner_add_effects(const struct planner *planner, const struct answer *ans
         }
         if (shown++ == 0) {
             text_add(out, "takes %s from ", label);
-            planner_add_amount(metric, answer->metrics[planner->effect_metric], out);
+            objective_add_amount(metric, answer->metrics[planner->effect_metric], out);
         }
         text_add(out, "%s to ", shown > 1 ? "," : "");
         if (isnan(effect->value)) {
             text_add(out, "overload");
         } else {
-            planner_add_amount(metric, effect->value, out);
+            objective_add_amount(metric, effect->value, out);
         }
         text_add(out, " (%s%s)", effect->name, effect->met ? "" : ": a replication misses the objective");
     }

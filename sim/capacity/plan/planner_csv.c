@@ -55,7 +55,10 @@ static bool is_other_axis(const struct planner *planner, size_t axis) {
 }
 
 static bool has_type_column(const struct planner *planner, size_t objective) {
-    return planner->request->objectives[objective].of.type[0] != '\0' && !planner_repeats_metric(planner, objective);
+    const struct objective *own = &planner->request->objectives[objective];
+    size_t columns;
+    metrics_all(&columns);
+    return own->slot >= columns && !planner_repeats_metric(planner, objective);
 }
 
 static void add_header(const struct planner *planner, const char *own_columns, struct text *out) {

@@ -25,7 +25,7 @@ static json_t *metrics_of(const struct planner *planner, const double *values) {
         json_object_set_new(object, metrics[i].name, number(values[i]));
     }
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct planner_objective *objective = &planner->request->objectives[i];
+        const struct objective *objective = &planner->request->objectives[i];
         json_object_set_new(object, objective->name, number(values[objective->slot]));
     }
     return object;

@@ -7,25 +7,6 @@
 
 #define COLD_FACTOR 10 /* a run of this many response times has room for a warm-up of one */
 
-bool objective_limits_latency(const struct planner_objective *objective, struct latency_limit *limit) {
-    static const struct {
-        const char *metric;
-        double quantile;
-    } kinds[] = {{"response_mean_ms", LATENCY_MEAN},
-                 {"response_p50_ms", .5},
-                 {"response_p95_ms", .95},
-                 {"response_p99_ms", .99},
-                 {"response_max_ms", 1}};
-
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-        if (objective->below && strcmp(metric_at(objective->of.metric)->name, kinds[i].metric) == 0) {
-            *limit = (struct latency_limit){kinds[i].quantile, objective->limit};
-            return true;
-        }
-    }
-    return false;
-}
-
 struct judgement {
     struct planner_reading *reading;
     struct confirm_run *run;
@@ -61,7 +42,7 @@ static double weigh_latency(struct judgement *judgement, const struct latency_sa
     return estimate.value_ms;
 }
 
-static void judge_objective(struct judgement *judgement, const struct planner_objective *objective,
+static void judge_objective(struct judgement *judgement, const struct objective *objective,
                             const struct latency_sample *sample) {
     double *metric = &judgement->reading->outcome.metrics[objective->slot];
     struct latency_limit limit;
@@ -72,7 +53,8 @@ static void judge_objective(struct judgement *judgement, const struct planner_ob
     if (objective_needs_throughput(objective)) {
         judgement->wants_throughput = true;
         judgement->lacks_throughput |= !objective_holds(objective, *metric);
-    } else if (isnan(*metric)) { /* no transaction of a rare type has occurred, and less load would not help */
+    } else if (isnan(*metric) && !objective->of.is_watch) {
+        /* No transaction of a rare type has occurred, and less load would not help. */
         doubt(judgement, DOUBT_FEW, judgement->run->judged_s);
     } else {
         judgement->is_overloaded |= !objective_holds(objective, *metric);
@@ -101,7 +83,7 @@ static double most_clients(const struct planner *planner, const struct planner_r
     }
 
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct planner_objective *objective = &planner->request->objectives[i];
+        const struct objective *objective = &planner->request->objectives[i];
         struct latency_limit limit;
         if (objective_limits_latency(objective, &limit) && objective->of.type[0] == '\0') {
             most = fmin(most, reading->ended_per_second * (reading->think_s + limit.ms / 1e3));

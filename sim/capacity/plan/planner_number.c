@@ -12,36 +12,6 @@ void planner_add_number(double value, struct text *out) {
     text_add(out, "%s", isnan(value) ? "-" : text_number(number, statistics_round(value, DETAIL_DIGITS)));
 }
 
-static void add_with_unit(size_t metric, double value, struct text *out) {
-    const char *unit = metric_at(metric)->unit;
-    char number[32];
-    if (strcmp(unit, "share") == 0) {
-        text_add(out, "%s%%", text_number(number, 100 * value));
-        return;
-    }
-
-    text_add(out, "%s", text_number(number, value));
-    if (strcmp(unit, "ms") == 0) {
-        text_add(out, " ms");
-    } else if (strcmp(unit, "commits/s") == 0) {
-        text_add(out, "/s");
-    }
-}
-
-void planner_add_amount(size_t metric, double value, struct text *out) {
-    if (isnan(value)) {
-        text_add(out, "-");
-    } else {
-        add_with_unit(metric, statistics_round(value, DETAIL_DIGITS), out);
-    }
-}
-
-void objective_add(const struct planner_objective *objective, struct text *out) {
-    char sign = objective->below ? '<' : '>';
-    text_add(out, "%s %c%s ", objective->label, sign, objective->strict ? "" : "=");
-    add_with_unit(objective->of.metric, objective->limit, out);
-}
-
 /* `direction` is 1 to round up, and -1 to round down. */
 static double round_towards(double value, double direction) {
     double nearest = statistics_round(value, ANSWER_DIGITS);

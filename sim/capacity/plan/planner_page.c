@@ -115,7 +115,7 @@ static void add_data(const struct planner *planner, const struct sketch *sketch,
 }
 
 /* Without an objective, it draws the throughput. */
-static void add_figure(const struct planner *planner, const struct planner_objective *objective, struct text *out) {
+static void add_figure(const struct planner *planner, const struct objective *objective, struct text *out) {
     const struct answer *answer = planner_best(planner);
     answer = answer == NULL && planner->answers.count > 0 ? planner->answers.items : answer;
     size_t slot = objective != NULL ? objective->slot : metric_number("throughput_tps");

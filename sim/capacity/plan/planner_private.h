@@ -15,8 +15,7 @@
 #include "sim/experiments/stats/usl.h"
 #include "sim/system/progress.h"
 
-#define PLANNER_GIVE_UP_MAX  .01 /* the share of the transactions that may give up */
-#define PLANNER_SIMULATION_S 25  /* the time limit of the simulation, if a search on a real server follows */
+#define PLANNER_SIMULATION_S 25 /* the time limit of the simulation, if a search on a real server follows */
 
 /* The names of the files, without their endings. */
 #define PLANNER_NAME   "plan"
@@ -279,8 +278,6 @@ enum lab_exit planner_confirm(struct planner *planner);
 
 /* --- planner_judge.c --- */
 
-/* Returns false if the objective is no upper limit on the response time. */
-bool objective_limits_latency(const struct planner_objective *objective, struct latency_limit *limit);
 /* Gives the verdict on a run that is not yet in planner->readings. `samples` has an entry for each objective, with the
  * times of all runs of this check. The objectives' metrics in `reading` become those of the whole check. */
 void planner_judge(const struct planner *planner, const struct latency_sample *samples, struct planner_reading *reading,
@@ -331,16 +328,12 @@ void planner_copy_name(char *buffer, size_t size, const char *name); /* a long n
 /* Returns false with a message if an objective's metric is undefined in a run with commits, and so can never be met. */
 bool planner_objectives_are_defined(const struct planner *planner, const struct probe_outcome *outcome,
                                     const char *where);
-bool objective_needs_throughput(const struct planner_objective *objective);
+bool objective_needs_throughput(const struct objective *objective);
 bool planner_meets(const struct planner *planner, const struct probe_outcome *outcome);
 /* Returns the smallest objective_margin of the run, or minus infinity if the system did not keep up. */
 double planner_margin(const struct planner *planner, const struct probe_outcome *outcome);
 /* Is there an objective with > or >=? */
 bool planner_asks_for_more(const struct planner *planner);
-bool objective_holds(const struct planner_objective *objective, double value);
-/* Returns the relative distance of `value` from the limit: negative if it violates the limit, minus infinity if it
- * is undefined. */
-double objective_margin(const struct planner_objective *objective, double value);
 
 /* --- planner_search.c --- */
 
@@ -392,10 +385,6 @@ void planner_add_slide(const struct planner *planner, const char *curve_csv, str
 /* --- planner_number.c --- */
 
 void planner_add_number(double value, struct text *out);
-/* Adds a value of the metric with its unit: "89.49 ms", "5%", "400/s". */
-void planner_add_amount(size_t metric, double value, struct text *out);
-/* Adds "p99 < 100 ms". */
-void objective_add(const struct planner_objective *objective, struct text *out);
 /* The same fields of an answer, rounded to three digits towards the values that meet the objectives. */
 struct planner_rounded {
     double value;

@@ -99,7 +99,7 @@ static double patience_of(const char *metric) {
     return is_tail ? 5 : 20;
 }
 
-static bool limits_response(const struct planner_objective *objective) {
+static bool limits_response(const struct objective *objective) {
     return objective->below && strncmp(metric_at(objective->of.metric)->name, "response_", 9) == 0;
 }
 
@@ -119,7 +119,7 @@ static bool is_only_rate(const struct run_spec *spec, const char *type) {
 static uint64_t live_max(const struct planner *planner, const struct run_spec *spec) {
     double patience_ms = 10e3;
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct planner_objective *objective = &planner->request->objectives[i];
+        const struct objective *objective = &planner->request->objectives[i];
         if (limits_response(objective) && (objective->of.type[0] == '\0' || is_only_rate(spec, objective->of.type))) {
             patience_ms = fmin(patience_ms, patience_of(metric_at(objective->of.metric)->name) * objective->limit);
         }
@@ -129,12 +129,7 @@ static uint64_t live_max(const struct planner *planner, const struct run_spec *s
 }
 
 bool planner_allows_giving_up(const struct planner *planner) {
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        if (strcmp(metric_at(planner->request->objectives[i].of.metric)->name, "gave_up") == 0) {
-            return true;
-        }
-    }
-    return false;
+    return objectives_allow_giving_up(planner->request->objectives, planner->request->objective_count);
 }
 
 static double ended_of(const struct run_result *result) {
@@ -142,15 +137,18 @@ static double ended_of(const struct run_result *result) {
 }
 
 static bool gives_up(const struct planner *planner, const struct run_result *result) {
-    return (double)result->gave_up > PLANNER_GIVE_UP_MAX * ended_of(result) && !planner_allows_giving_up(planner);
+    return (double)result->gave_up > OBJECTIVE_GIVE_UP_MAX * ended_of(result) && !planner_allows_giving_up(planner);
 }
 
-/* Checks the implicit objectives. At most 1% of the transactions may give up, unless an objective names gave_up. The
- * backlog may grow by at most 1% of the arrivals plus random variation. */
+/* Checks the implicit objectives. At most 1% of the transactions may give up, unless an objective names gave_up.
+ * Neither the backlog nor a watched value with a limit may keep growing. */
 static bool keeps_up(const struct planner *planner, const struct run_spec *spec, const struct run_result *result) {
-    double arrivals = rate_of(spec) * result->sim_seconds;
-    return !gives_up(planner, result) &&
-           (!demand_of(spec).is_open || (double)result->live_change <= .01 * arrivals + 2 * sqrt(arrivals) + 10);
+    for (size_t i = 0; i < planner->request->objective_count; i++) {
+        if (objective_watch_grows(&planner->request->objectives[i], result)) {
+            return false;
+        }
+    }
+    return !gives_up(planner, result) && !objective_backlog_grows(spec, result, rate_of(spec) * result->sim_seconds);
 }
 
 static bool has_objective(const struct planner *planner, const char *type) {
@@ -242,7 +240,7 @@ static struct slow_type find_slow_type(const struct planner *planner, const stru
                                        const struct run_result *result) {
     struct slow_type slow = {0};
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct planner_objective *objective = &planner->request->objectives[i];
+        const struct objective *objective = &planner->request->objectives[i];
         const struct metric *metric = metric_at(objective->of.metric);
         for (size_t t = 0; t < result->type_count && limits_response(objective) && objective->of.type[0] == '\0'; t++) {
             double value = metric->get(&result->types[t], metric->argument);
@@ -294,7 +292,7 @@ void planner_summarize(const struct planner *planner, const struct run_spec *spe
         outcome->metrics[i] = metrics[i].get(result, metrics[i].argument);
     }
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct planner_objective *objective = &planner->request->objectives[i];
+        const struct objective *objective = &planner->request->objectives[i];
         outcome->metrics[objective->slot] = metric_name_value(&objective->of, spec, result);
     }
 
@@ -311,7 +309,7 @@ void planner_summarize(const struct planner *planner, const struct run_spec *spe
 static void count_overdue(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
                           struct probe_outcome *outcome) {
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct planner_objective *objective = &planner->request->objectives[i];
+        const struct objective *objective = &planner->request->objectives[i];
         const struct run_result *own = metric_name_result(&objective->of, spec, result);
         double *metric = &outcome->metrics[objective->slot];
         struct latency_limit limit;

@@ -62,7 +62,7 @@ static bool shows_other_end(const struct planner *planner) {
     return any;
 }
 
-static void add_metric_heading(const struct planner_objective *objective, struct grid_rows *table) {
+static void add_metric_heading(const struct objective *objective, struct grid_rows *table) {
     struct text heading = {0};
     bool is_time = strcmp(metric_at(objective->of.metric)->unit, "ms") == 0;
     text_add(&heading, "%s%s", objective->label, is_time ? " ms" : "");
@@ -260,7 +260,7 @@ static void add_sweep(const struct planner *planner, size_t width, struct text *
     struct grid_rows table = {.columns = planner->answers.count + 1};
     struct text scratch = {0}, prose = {0};
     bool has_law = planner->request->vary != PLANNER_OTHER;
-    const struct planner_objective *first = planner->request->objectives;
+    const struct objective *first = planner->request->objectives;
     /* In an open system, all pools that keep up have the same throughput. */
     bool is_fixed = planner->request->vary == PLANNER_MPL && !planner->is_closed;
     text_add(&prose, "\n%s over %s (* meets the objective):\n", is_fixed ? first->name : "Commits/s",

@@ -39,7 +39,7 @@ void planner_add_objectives(const struct planner *planner, struct text *out) {
 
 /* Returns true if an earlier objective has the same metric, as with a lower and an upper limit. */
 bool planner_repeats_metric(const struct planner *planner, size_t objective) {
-    const struct planner_objective *all = planner->request->objectives;
+    const struct objective *all = planner->request->objectives;
     size_t first = 0;
     while (strcmp(all[first].name, all[objective].name) != 0) {
         first++;
@@ -229,16 +229,16 @@ static void add_comparisons(const struct planner *planner, const struct answer *
 void planner_add_metrics(const struct planner *planner, const double *metrics, struct text *out) {
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         if (!planner_repeats_metric(planner, i)) {
-            const struct planner_objective *objective = &planner->request->objectives[i];
+            const struct objective *objective = &planner->request->objectives[i];
             text_add(out, "%s%s = ", i > 0 ? ", " : " (", objective->label);
-            planner_add_amount(objective->of.metric, metrics[objective->slot], out);
+            objective_add_amount(objective->of.metric, metrics[objective->slot], out);
         }
     }
     double gave_up = metrics[metric_number("gave_up")];
     double share = gave_up / (gave_up + metrics[metric_number("commits")] + metrics[metric_number("rollbacks")]);
-    if (share > PLANNER_GIVE_UP_MAX) {
+    if (share > OBJECTIVE_GIVE_UP_MAX) {
         text_add(out, ", and %.1f%% of the transactions give up; the default limit is %g%%", 100 * share,
-                 100 * PLANNER_GIVE_UP_MAX);
+                 100 * OBJECTIVE_GIVE_UP_MAX);
     }
     text_add(out, ")");
 }
@@ -311,7 +311,7 @@ void planner_add_slow_type(const struct planner *planner, const struct slow_type
     if (slow->name[0] != '\0') {
         text_add(out, " Warning: the objective covers all types together; for %s alone, %s reaches ", slow->name,
                  planner->request->objectives[slow->objective].label);
-        planner_add_amount(planner->request->objectives[slow->objective].of.metric, slow->value, out);
+        objective_add_amount(planner->request->objectives[slow->objective].of.metric, slow->value, out);
         text_add(out, ".");
     }
 }
@@ -405,7 +405,7 @@ void planner_add_limit(const struct answer *answer, struct text *out) {
 static void add_give_up_limit(const struct planner *planner, const struct answer *answer, struct text *out) {
     if (answer->metrics[metric_number("gave_up")] > 0 && !planner_allows_giving_up(planner)) {
         text_add(out, " Some transactions give up, and more than %g%% of them would count as an overload.",
-                 100 * PLANNER_GIVE_UP_MAX);
+                 100 * OBJECTIVE_GIVE_UP_MAX);
     }
 }
 

@@ -63,6 +63,7 @@ static void name_statement(const struct run_result *result, struct planner_readi
 static void prepare_run(const struct planner *planner, const struct confirm_run *run, struct run_spec *spec) {
     spec->warmup_ns = (int64_t)(run->warmup_s * 1e9);
     spec->duration_ns = (int64_t)(run->duration_s * 1e9);
+    spec->series_ns = 0;
     spec->replication = 1;
     if (planner->readings.count > 0) {
         spec->replication += planner->readings.items[planner->readings.count - 1].replication;
@@ -103,7 +104,7 @@ static void take_reading(struct planner_visit *visit, const struct run_spec *spe
     memcpy(reading->settings, remarks.settings, sizeof reading->settings);
 
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct planner_objective *objective = &planner->request->objectives[i];
+        const struct objective *objective = &planner->request->objectives[i];
         struct latency_limit limit;
         if (objective_limits_latency(objective, &limit)) {
             latency_add_run(&visit->samples[i], limit, metric_name_result(&objective->of, spec, &result));

@@ -12,7 +12,7 @@
 enum { LINEAR_RANGE = 8 }; /* values that differ by a larger factor need a logarithmic axis */
 
 /* Returns NULL for the best pool, which the throughput decides. */
-static const struct planner_objective *deciding_objective(const struct planner *planner) {
+static const struct objective *deciding_objective(const struct planner *planner) {
     const struct answer *best = planner_best(planner);
     if (best == NULL) {
         return &planner->request->objectives[planner->answers.items[0].binding];
@@ -34,7 +34,7 @@ static bool needs_log_x(const struct planner *planner) {
 }
 
 /* Chooses the scale of the y axis, and draws the limit if it lies on that axis. */
-static void show_objective(const struct planner_objective *objective, struct figure *figure, struct cells *data,
+static void show_objective(const struct objective *objective, struct figure *figure, struct cells *data,
                            struct text *caption) {
     double lowest = HUGE_VAL;
     double highest = 0;
@@ -81,7 +81,7 @@ void planner_add_slide(const struct planner *planner, const char *curve_csv, str
     struct text caption = {0};
     struct text y_label = {0};
     const char *metric = throughput;
-    const struct planner_objective *objective = deciding_objective(planner);
+    const struct objective *objective = deciding_objective(planner);
     text_add(&caption, "Simulated.");
     if (objective != NULL) {
         show_objective(objective, &figure, &data, &caption);

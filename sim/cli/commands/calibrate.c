@@ -45,6 +45,7 @@ static const struct argp_option options[] = {
      "measure on a real database: postgres, mysql or mariadb for a temporary server, postgresql://..., mysql://... or env:NAME",
      0},
     ON_YES_FLAG,
+    ON_LOAD_FLAGS,
     {"seconds", KEY_SECONDS, "N", 0,
      "the length of a pgbench run with one client (default: 30); the other runs scale with it. With --on: the time for all runs (default: 90)",
      0},
@@ -167,8 +168,7 @@ static void take_logs(struct calibrate_arguments *arguments, const char *first, 
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct calibrate_arguments *arguments = state->input;
     const char *command = arguments->command;
-    if (key == ON_YES) {
-        arguments->order.yes = true;
+    if (key != ON_TARGET && on_flags_take(&arguments->order, key, text)) {
         return 0;
     }
     if (text == NULL) {
@@ -188,6 +188,9 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     case KEY_PING: take_report(arguments, key, "--ping: the file's", text); break;
     case KEY_BUSY:
     case KEY_TPS: take_figure(arguments, key, text); break;
+    case CLI_DRIVERS:
+        arguments->calibration.drivers = cli_whole(command, "--drivers", text, 1, SYSTEM_DRIVERS_MAX);
+        break;
     case KEY_CPUS: arguments->calibration.cpus = cli_whole(command, "--cpus", text, 1, CPUS_MOST); break;
     case KEY_LOG: take_logs(arguments, cli_named(command, "--log: the file's", text), state); break;
     case KEY_MANY:
@@ -267,6 +270,12 @@ static void parse_arguments(struct calibrate_arguments *arguments, int argc, cha
     if (calibration->arguments.count == 0 && arguments->stored == NULL) {
         cli_bad_usage(argv[0], "no script given");
     }
+
+    bool shapes_load = arguments->order.prepares || arguments->order.reloads || calibration->drivers > 0;
+    if (shapes_load && arguments->order.word == NULL) {
+        cli_bad_usage(argv[0], "--prepared, --reload and --drivers need --on");
+    }
+
     if (arguments->order.word != NULL || arguments->stored != NULL) {
         check_without_pgbench(arguments, own + 1 < argc);
     } else if (own + 1 >= argc) {

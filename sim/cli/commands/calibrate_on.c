@@ -66,6 +66,9 @@ enum lab_exit calibrate_on(struct calibration *calibration, struct live_order or
     for (size_t i = 0; i < calibration->defines.count; i++) {
         text_add(&lines, "variables.%s%c", calibration->defines.items[i], '\0');
     }
+    if (calibration->drivers > 0) {
+        text_add(&lines, "system.drivers=%" PRId64 "%c", calibration->drivers, '\0');
+    }
     if (calibration->cpus > 0) {
         text_add(&lines, "experiment.measured_cpus=%" PRId64 "%c", calibration->cpus, '\0');
     }

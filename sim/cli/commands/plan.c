@@ -62,6 +62,7 @@ static const struct argp_option options[] = {
     {"quiet", 'q', NULL, 0, "do not show progress", 0},
     {.doc = "Real servers:"},
     ON_FLAGS("confirm the answer on a real database"),
+    ON_LOAD_FLAGS,
     {"search-time", KEY_SEARCH_TIME, "TIME", 0,
      "with --on: measure for at most this time, plus the loading of the tables (default: 140s)", 0},
     {"skip-simulation", KEY_SKIP_SIMULATION, NULL, 0,
@@ -71,7 +72,7 @@ static const struct argp_option options[] = {
 
 struct plan_arguments {
     struct cli_config config;
-    VECTOR(struct planner_objective) objectives;
+    VECTOR(struct objective) objectives;
     enum planner_variable vary;
     const char *key, *from, *to, *command;
     struct live_order order;
@@ -80,7 +81,7 @@ struct plan_arguments {
 };
 
 static void take_objective(struct plan_arguments *arguments, const char *option, const char *words) {
-    struct planner_objective objective;
+    struct objective objective;
     struct text error = {0};
     if (!planner_objective_parse(words, arguments->objectives.count, &objective, &error)) {
         cli_bad_usage(arguments->command, "%s: %s", option, text_string(&error));
@@ -239,7 +240,8 @@ static enum lab_exit calibrate_and_plan(struct planner_request request, const st
     struct text folder = {0};
     enum lab_exit end = LAB_DONE;
     text_add(&folder, "results/%s", facts->stem);
-    if (!request.skips_simulation && (sweep_sql_is_alone(request.experiment) || facts->calibrates)) {
+    bool simulates = !request.skips_simulation && !planner_watches(&request);
+    if (simulates && (sweep_sql_is_alone(request.experiment) || facts->calibrates)) {
         struct live_calibration_order order = {.target = target,
                                                .experiment = *request.experiment,
                                                .folder = request.folder != NULL ? request.folder : folder.bytes,
@@ -358,7 +360,7 @@ int cli_plan(int argc, char **argv) {
     }
     int end = plan(&arguments);
     for (size_t i = 0; i < arguments.objectives.count; i++) {
-        planner_objective_free(&arguments.objectives.items[i]);
+        objective_free(&arguments.objectives.items[i]);
     }
     vector_free(&arguments.objectives);
     if (end == LAB_DONE) {

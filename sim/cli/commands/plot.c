@@ -10,6 +10,7 @@
 #include "sim/cli/style_flags.h"
 #include "sim/core/base/text/text.h"
 #include "sim/experiments/results/measured.h"
+#include "sim/experiments/run/lab.h"
 #include "sim/system/jsonout.h"
 
 enum { KEY_JSON = 256, KEY_ONLY, KEY_X, KEY_Y, KEY_TITLE, KEY_LOG, KEY_LOG_X, KEY_LOG_Y, KEY_KIND };
@@ -162,6 +163,7 @@ int cli_plot(int argc, char **argv) {
 
     struct jsonout_files files;
     jsonout_files_open(&files, arguments.json);
+    lab_recover(arguments.folder);
     struct measured_folders folders = measured_folders(arguments.folder);
     enum lab_exit end = LAB_DONE;
 

@@ -8,6 +8,7 @@
 #include "sim/experiments/figure/plot.h"
 #include "sim/experiments/report/report_page.h"
 #include "sim/experiments/results/measured.h"
+#include "sim/experiments/run/lab.h"
 #include "sim/system/ownership.h"
 
 static const struct argp_option options[] = {
@@ -77,6 +78,7 @@ int cli_report(int argc, char **argv) {
         cli_bad_usage(arguments.command, "%s prints to standard output. Use > FILE instead of -o",
                       arguments.table.format == EXPORT_JSON ? "--json" : "--table");
     }
+    lab_recover(arguments.folder);
     struct measured_folders folders = measured_folders(arguments.folder);
     if (folders.count > 1 && (is_table || arguments.output != NULL)) {
         fprintf(stderr, "ccsim: note: these results are simulated. The measured results are in %s\n",

@@ -159,3 +159,10 @@ uint64_t histogram_below(const struct histogram *histogram, int step, int64_t *e
     }
     return sum;
 }
+
+void histogram_merge(struct histogram *sum, const struct histogram *part) {
+    struct histogram_bin bin;
+    for (int at = 0; histogram_next_bin(part, &at, &bin);) {
+        histogram_add_bin(sum, bin);
+    }
+}

@@ -30,8 +30,9 @@ struct histogram_bin {
 
 /* Visits the bins that have values, in rising order. Start with *position = 0. Returns false after the last bin. */
 bool histogram_next_bin(const struct histogram *histogram, int *position, struct histogram_bin *bin);
-/* Records the bin's value `count` times. Adding all bins of another histogram merges the two. */
+/* Records the bin's value `count` times. */
 void histogram_add_bin(struct histogram *histogram, struct histogram_bin bin);
+void histogram_merge(struct histogram *sum, const struct histogram *part);
 
 /* Plots use coarser bins, called steps: 16 per power of two, and 1 ns wide up to 32 ns. histogram_below stores the
  * upper edge of `step` (counted from 0) in *edge_ns and returns the number of values below that edge. */

@@ -24,10 +24,22 @@ struct run_sample {
     double response_sum_ns, wait_sum_ns;
     double live_area_ns; /* the area of the transactions that are submitted and have not ended */
     double blocked_area_ns, active_area_ns, versions_area_ns, versions_dead_area_ns;
-    bool is_measured; /* the sample comes from a real server, so `waits` is not known */
+    bool is_measured;      /* the sample comes from a real server, so `waits` is not known */
+    int64_t recent_p99_ns; /* of the response times since the previous sample. Only a measured series has it above 0 */
 };
 struct run_samples {
     struct run_sample *items;
+    size_t count, capacity;
+};
+
+/* One value of a query `-- watch NAME: SELECT ...` on a real server. */
+struct run_watched {
+    char name[64];
+    int64_t time_ns; /* since the end of the warm-up */
+    double value;
+};
+struct run_watches {
+    struct run_watched *items;
     size_t count, capacity;
 };
 
@@ -122,7 +134,9 @@ struct run_result {
     bool quiescent;                      /* every transaction has ended and left nothing behind (transactions_max) */
     /* The ages of the transactions that were running or queued at the end. A real server adds those that gave up. */
     struct histogram unfinished;
-    uint64_t arrivals; /* only on a real server, which counts them and `live_change` for each type too */
+    uint64_t arrivals;          /* only on a real server, which counts them and `live_change` for each type too */
+    struct run_watches watched; /* in the order of time */
+    bool lacks_watched_values;  /* the query of a watch has failed or has hung */
 };
 
 /* `result` is overwritten; free it with run_result_free. Never returns half a result: a bug aborts the process. */

@@ -6,11 +6,16 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "sim/core/base/text/text.h"
+
 /* The file from which a figure is drawn. */
 enum figure_source {
     FIGURE_SUMMARY,    /* summary.csv: a mean against an axis or another mean, with its interval */
     FIGURE_SERIES,     /* series.csv: a metric against time_s, averaged over the replications */
     FIGURE_HISTOGRAMS, /* histograms.csv: the cumulative distribution of a time */
+    /* Only standard figures have these two. */
+    FIGURE_TYPES,   /* types.csv: like the summary, with the transaction type as a further axis */
+    FIGURE_WATCHES, /* watches.csv: like a series, for one watch */
     FIGURE_SOURCES
 };
 extern const char *const figure_sources[]; /* the names for enum figure_source, NULL-terminated */
@@ -35,6 +40,7 @@ struct figure {
     enum figure_source source;
     char *x, *y, *group; /* column names; for a histogram, x names the metric. group may be NULL */
     char *value;         /* the metric that ranks the groups of a map; NULL for curves */
+    char *watch;         /* the name of the watch, with FIGURE_WATCHES; otherwise NULL */
     bool lowest;         /* is the lowest value the best? */
     bool log_x, log_y;
     char *x_label, *y_label; /* NULL: derived from the column's name and unit */
@@ -57,5 +63,8 @@ struct figure {
 static inline bool figure_is_overview(const struct figure *figure) {
     return figure->is_standard && strcmp(figure->name, FIGURE_OVERVIEW) == 0;
 }
+
+/* Adds the figure's title. A standard figure that has only the experiment's title adds its subject: `shop: abort rate`. */
+void figure_add_title(const struct figure *figure, const char *experiment_title, struct text *out);
 
 #endif

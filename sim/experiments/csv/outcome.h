@@ -18,6 +18,7 @@ enum outcome_table {
     OUTCOME_HISTOGRAMS,
     OUTCOME_BATCHES,
     OUTCOME_WAITS,
+    OUTCOME_WATCHES,
     OUTCOME_TABLES
 };
 

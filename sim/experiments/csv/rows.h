@@ -108,4 +108,12 @@ char *rows_split(char *record, char **cells, size_t room, size_t *count);
 /* Parses a cell as a number. Returns NaN if it is empty or not numeric, and infinity for `inf`. */
 double rows_value(const char *cell);
 
+/* ---- Only for measurements ---- */
+
+#define ROWS_SERIES_P99 "response_p99_ms" /* this column of a simulated series is empty */
+/* Like rows_series_cells, without the intervals before number `first`. */
+void rows_series_cells_from(const struct run_samples *samples, size_t first, struct text *lines);
+void rows_watches_header(const char *const *axes, size_t axis_count, struct text *row);
+void rows_watches_cells(const struct run_watches *watched, struct text *lines);
+
 #endif

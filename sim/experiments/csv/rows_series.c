@@ -1,4 +1,4 @@
-/* rows_series.c - the rows of series.csv, batches.csv and histograms.csv. */
+/* rows_series.c - the rows of series.csv, batches.csv, watches.csv and histograms.csv. */
 #include "sim/experiments/csv/rows.h"
 
 #include <math.h>
@@ -40,6 +40,9 @@ static double blocked(const struct piece *p) { return average(p, p->to.blocked_a
 static double wait_per_commit(const struct piece *p) { return metric_wait_per_commit_ms(blocked(p), throughput(p)); }
 static double active(const struct piece *p) { return average(p, p->to.active_area_ns - p->from.active_area_ns); }
 static double versions(const struct piece *p) { return average(p, p->to.versions_area_ns - p->from.versions_area_ns); }
+static double p99(const struct piece *p) {
+    return p->to.recent_p99_ns > 0 ? (double)p->to.recent_p99_ns / NS_PER_MS : NAN;
+}
 static double dead(const struct piece *p) {
     return average(p, p->to.versions_dead_area_ns - p->from.versions_dead_area_ns);
 }
@@ -67,6 +70,7 @@ static const struct column {
     {"versions_mean", versions, false, false},
     {"versions_dead_mean", dead, false, false},
     {METRIC_WAIT_PER_COMMIT, wait_per_commit, false, false},
+    {ROWS_SERIES_P99, p99, false, false},
 };
 enum { COLUMNS = sizeof columns / sizeof columns[0], TIME_COLUMN = 0 };
 _Static_assert((int)COLUMNS <= (int)ROWS_BATCH_COLUMNS, "room for all of them");
@@ -82,8 +86,16 @@ void rows_series_header(const char *const *axes, size_t axis_count, struct text 
 }
 
 void rows_series_cells(const struct run_samples *samples, struct text *lines) {
+    rows_series_cells_from(samples, 0, lines);
+}
+
+void rows_series_cells_from(const struct run_samples *samples, size_t first, struct text *lines) {
     struct piece piece = {0};
-    for (size_t s = 0; s < samples->count; s++, piece.from = piece.to) {
+    if (first > 0) {
+        piece.from = samples->items[first - 1];
+    }
+
+    for (size_t s = first; s < samples->count; s++, piece.from = piece.to) {
         struct text row = {0};
         piece.to = samples->items[s];
         for (size_t i = 0; i < COLUMNS; i++) {
@@ -139,6 +151,20 @@ double rows_batches_half_width(const struct rows_batches *batches, const char *m
         }
     }
     return (double)NAN;
+}
+
+void rows_watches_header(const char *const *axes, size_t axis_count, struct text *row) {
+    rows_place_header(axes, axis_count, row);
+    text_add(row, ",time_s,watch,value\n");
+}
+
+void rows_watches_cells(const struct run_watches *watched, struct text *lines) {
+    for (size_t i = 0; i < watched->count; i++) {
+        char number[32];
+        text_add(lines, "%s,", text_number(number, (double)watched->items[i].time_ns / NS_PER_S));
+        rows_quoted(lines, watched->items[i].name);
+        text_add(lines, ",%.15g\n", watched->items[i].value);
+    }
 }
 
 void rows_histograms_header(const char *const *axes, size_t axis_count, struct text *row) {

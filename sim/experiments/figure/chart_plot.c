@@ -17,7 +17,7 @@ static const char *point_colour(const struct chart *chart, const struct chart_cu
 
 void chart_add_line_style(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
     bool is_thin = chart->curves.count > CHART_CURVES_FEW || chart->figure->source == FIGURE_SERIES ||
-                   (chart->overlay != NULL && !chart->has_prediction);
+                   chart->figure->source == FIGURE_WATCHES || (chart->overlay != NULL && !chart->has_prediction);
     double width = (is_thin ? 0.13 : 0.215) * chart->data->canvas.font;
     if (chart->is_in_row) {
         width *= CHART_ROW_SCALE;
@@ -184,7 +184,11 @@ static void add_coloured_bars(const struct chart *chart, struct text *out) {
 
 /* Series are averaged over the replications. Histograms become cumulative shares. */
 static void add_curve(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
-    static const char *const smooth[] = {"", " smooth unique", " smooth cnormal"};
+    static const char *const smooth[FIGURE_SOURCES] = {[FIGURE_SUMMARY] = "",
+                                                       [FIGURE_SERIES] = " smooth unique",
+                                                       [FIGURE_HISTOGRAMS] = " smooth cnormal",
+                                                       [FIGURE_TYPES] = "",
+                                                       [FIGURE_WATCHES] = " smooth unique"};
     add_using(chart, curve, chart->has_prediction ? "prediction" : "data", NULL, out);
     if (chart->form == CHART_LINES) {
         text_add(out, "%s with lines", smooth[chart->figure->source]);

@@ -266,7 +266,7 @@ enum lab_exit plot_completeness(const char *folder) {
     bool missing =
         manifest_read_figures(folder, &figures, &error) && figures.runs_finished + figures.runs_refused < figures.runs;
     if (missing && manifest_is_measured(&figures)) {
-        fprintf(stderr, "ccsim: %s holds %zu of %zu runs, because the measurement was not completed\n", folder,
+        fprintf(stderr, "ccsim: %s holds %zu of %zu runs in full, because the measurement was not completed\n", folder,
                 figures.runs_finished, figures.runs);
     } else if (missing) {
         fprintf(stderr, "ccsim: %s holds %zu of %zu runs; to compute them all: %s\n", folder, figures.runs_finished,

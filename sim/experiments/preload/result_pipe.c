@@ -98,6 +98,8 @@ static void pass_members(struct result_pipe *pipe, struct run_result *result) {
     pass_histogram(pipe, &result->unfinished);
     pass_samples(pipe, &result->samples);
     pass_samples(pipe, &result->batches);
+    result->watched.capacity = result->watched.count;
+    result->watched.items = pass_array(pipe, result->watched.items, result->watched.count, sizeof(struct run_watched));
     pass_blames(pipe, &result->blames);
     result->hotspots = pass_array(pipe, result->hotspots, 1, sizeof *result->hotspots);
     result->types = pass_array(pipe, result->types, result->type_count, sizeof *result->types);

@@ -10,6 +10,8 @@
 #include "sim/experiments/report/report_json.h"
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
+#include "sim/experiments/report/report_watches.h"
+#include "sim/experiments/results/type_summary.h"
 #include "sim/experiments/table/percentile.h"
 
 enum { PAPER_CHARACTERS = 63 }; /* a column of 3.33 inches holds about this many characters of 8 points */
@@ -59,7 +61,7 @@ static bool choose_of_type(struct report_folder *folder, const char *words, stru
                            struct summary_columns *columns) {
     struct metric_name name = {0};
     if (!metric_name_parse(words, &name, &names[0]) ||
-        !report_types_append(&folder->types.cells, &name, &folder->table)) {
+        !type_summary_append(&folder->types.cells, &name, &folder->table)) {
         fprintf(stderr,
                 "ccsim: --metrics %s: %s/types.csv has no type `%s'. Only a run with several types writes that file\n",
                 words, folder->path, name.type);
@@ -124,6 +126,16 @@ static void note_other_scripts(const char *latex) {
     }
 }
 
+static void add_watches_and_verdict(const struct report_folder *folder, struct text *out) {
+    if (folder->watches.cells.rows > 0) {
+        text_add(out, "\n");
+        report_watches_add_lines(&folder->watches.cells, out);
+    }
+    if (report_folder_verdict(folder)[0] != '\0') {
+        text_add(out, "\n%s", report_folder_verdict(folder));
+    }
+}
+
 static void print_table(const struct report_folder *folder, const struct summary_columns *columns,
                         enum export_format format) {
     struct summary_table table = summary_table_new(&folder->table.cells, columns);
@@ -138,6 +150,7 @@ static void print_table(const struct report_folder *folder, const struct summary
         struct ceiling_source source = report_folder_source(folder);
         ceilings_add_wrapped(&source, &out);
         report_waits_add_lines(&folder->summary.cells, &folder->waits.cells, summary_width(), &out);
+        add_watches_and_verdict(folder, &out);
     } else if (format == EXPORT_CSV) {
         fputs(text_string(&folder->caveats), stderr);
         if (table.lacks_samples) {

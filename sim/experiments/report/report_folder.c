@@ -118,6 +118,9 @@ enum lab_exit report_folder_open(struct report_folder *folder, const char *path)
     if (end == LAB_DONE && folder->manifest.has_types) {
         end = reload_optional(&folder->types, &source, "types");
     }
+    if (end == LAB_DONE && folder->manifest.has_watches) {
+        end = reload_optional(&folder->watches, &source, "watches");
+    }
     if (end == LAB_DONE && manifest_is_measured(&folder->manifest)) {
         end = reload_optional(&folder->prediction, &source, "prediction");
     }
@@ -146,9 +149,15 @@ void report_folder_close(struct report_folder *folder) {
     csv_free(&folder->compare);
     csv_free(&folder->waits);
     csv_free(&folder->types);
+    csv_free(&folder->watches);
     csv_free(&folder->prediction);
     experiment_free(folder->experiment);
     manifest_figures_free(&folder->manifest);
+}
+
+const char *report_folder_verdict(const struct report_folder *folder) {
+    const char *lines = json_string_value(json_object_get(folder->manifest.verdict, "text"));
+    return lines != NULL ? lines : "";
 }
 
 bool report_folder_choose(const struct report_folder *folder, const char *name, struct summary_columns *columns) {
@@ -177,6 +186,12 @@ static bool has_nonzero(const struct cells *summary, const char *metric) {
         }
     }
     return false;
+}
+
+bool report_folder_has_only_zeros(const struct report_folder *folder, const char *metric) {
+    const struct cells *summary = &folder->summary.cells;
+    bool is_metric = cells_column(summary, metric) < summary->width;
+    return is_metric && !has_nonzero(summary, metric) && !has_nonzero(&folder->prediction.cells, metric);
 }
 
 void report_folder_choose_plotted(const struct report_folder *folder, struct summary_columns *columns) {

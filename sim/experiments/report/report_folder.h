@@ -13,6 +13,7 @@ struct report_folder {
     struct experiment *experiment;                         /* NULL if this build cannot load the stored config */
     struct text config_error;                              /* why `experiment` is NULL */
     struct csv summary, compare, waits, types, prediction; /* the last four may have 0 rows */
+    struct csv watches;                                    /* 0 rows without watches */
     VECTOR(char *) command;                                /* the words of the stored command */
     struct csv table;                                      /* summary.csv with the extra columns of summary_table.h */
     struct text method;   /* a sentence about replications, times and seed, and one about missing runs */
@@ -36,5 +37,11 @@ static inline struct ceiling_source report_folder_source(const struct report_fol
     return (struct ceiling_source){folder->sql_has_changed ? NULL : folder->experiment, &folder->summary.cells,
                                    &folder->waits.cells};
 }
+
+/* The lines that answer --against, --slo and --require, or "". */
+const char *report_folder_verdict(const struct report_folder *folder);
+
+/* Whether the metric is 0 or empty at all points, also in the prediction. */
+bool report_folder_has_only_zeros(const struct report_folder *folder, const char *metric);
 
 #endif

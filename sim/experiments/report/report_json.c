@@ -74,6 +74,9 @@ static void print_facts(const struct report_folder *folder) {
     if (manifest_is_measured(manifest)) {
         json_object_set(facts, "measured", manifest->measured.object);
     }
+    if (manifest->verdict != NULL) {
+        json_object_set(facts, "verdict", manifest->verdict);
+    }
     json_dumpf(facts, stdout, JSON_EMBED);
     json_decref(facts);
     text_free(&warnings);

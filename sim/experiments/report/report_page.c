@@ -13,6 +13,7 @@
 #include "sim/experiments/report/report_folder.h"
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
+#include "sim/experiments/report/report_watches.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/outfile.h"
 #include "sim/system/seal.h"
@@ -124,9 +125,15 @@ static enum lab_exit draw_missing(const char *folder, const struct manifest_figu
     return lacks_own ? end : LAB_DONE;
 }
 
-static enum lab_exit add_figure(const char *folder, const struct figure *figure, struct text *out) {
+static enum lab_exit add_figure(const struct report_folder *folder, const struct figure *figure, struct text *out) {
+    if (figure->is_standard && report_folder_has_only_zeros(folder, figure->y)) {
+        markup_add_html("<p class=\"note\">The figure &ldquo;", figure->title,
+                        "&rdquo; is left out, because it has no value above 0.</p>\n", out);
+        return LAB_DONE;
+    }
+
     struct text path = {0};
-    text_add(&path, "%s/%s.svg", folder, figure->name);
+    text_add(&path, "%s/%s.svg", folder->path, figure->name);
     if (figure->is_standard && !seal_is_intact(path.bytes)) { /* it was not drawn, or the file is the user's */
         text_free(&path);
         return LAB_DONE;
@@ -250,7 +257,17 @@ static void add_command(const struct report_folder *folder, struct text *out) {
     text_free(&command);
 }
 
-/* The stored config reflects --set, --seed and --only, except for --only replication. It lacks --on. */
+/* Whether the stored config does not reflect this flag. */
+static bool config_lacks(const char *flag, const char *value) {
+    if (strcmp(flag, "--only") == 0) {
+        return strncmp(value, "replication=", strlen("replication=")) == 0;
+    }
+    if (strcmp(flag, "--against") == 0) {
+        return !sweep_sql_is_file(value);
+    }
+    return strcmp(flag, "--on") == 0;
+}
+
 static void add_script(const struct report_folder *folder, struct text *out) {
     struct text script = {0}, end = {0};
     text_add(&end, "END");
@@ -261,13 +278,15 @@ static void add_script(const struct report_folder *folder, struct text *out) {
              end.bytes);
     for (size_t i = 1; i < folder->command.count; i++) {
         const char *flag = folder->command.items[i - 1];
-        if (strcmp(flag, "--on") == 0 ||
-            (strcmp(flag, "--only") == 0 &&
-             strncmp(folder->command.items[i], "replication=", strlen("replication=")) == 0)) {
+        const char *word = folder->command.items[i];
+        if (config_lacks(flag, word)) {
             text_add(&script, " %s ", flag);
-            text_add_shell_word(&script, folder->command.items[i]);
+            text_add_shell_word(&script, word);
+        } else if (strcmp(word, "--prepared") == 0 || strcmp(word, "--reload") == 0) {
+            text_add(&script, " %s", word);
         }
     }
+
     const char *needs = folder->experiment == NULL                  ? ""
                         : sweep_sql_needs_files(folder->experiment) ? ", but need the SQL files"
                                                                     : " and need no other file";
@@ -301,13 +320,27 @@ static void add_unread_config(const struct report_folder *folder, struct text *o
     }
 }
 
+/* A section without lines is left out. */
+static void add_section(const char *heading, const char *lines, struct text *out) {
+    if (lines[0] != '\0') {
+        text_add(out, "<h2>%s</h2>\n", heading);
+        markup_add_lines(MARKUP_HTML, "<p>", lines, "</p>\n", out);
+    }
+}
+
+static void add_watches(const struct report_folder *folder, struct text *out) {
+    struct text lines = {0};
+    report_watches_add_lines(&folder->watches.cells, &lines);
+    add_section("Watched values", text_string(&lines), out);
+    text_free(&lines);
+}
+
 static void add_limits(const struct report_folder *folder, struct text *out) {
     struct ceiling_source source = report_folder_source(folder);
     struct ceilings ceilings = ceilings_find(&source, NULL);
     struct text lines = {0};
     ceilings_add(&ceilings, &lines);
-    text_add(out, "%s", lines.length > 0 ? "<h2>Limits</h2>\n" : "");
-    markup_add_lines(MARKUP_HTML, "<p>", text_string(&lines), "</p>\n", out);
+    add_section("Limits", text_string(&lines), out);
     text_free(&lines);
     ceilings_free(&ceilings);
 }
@@ -321,6 +354,7 @@ enum lab_exit report_page_add(const char *path, struct text *out) {
             add_server(&folder.manifest.measured, folder.prediction.cells.rows > 0, out);
         }
         add_description(&folder, out);
+        add_section("Verdict", report_folder_verdict(&folder), out);
         if (folder.manifest.count > 0) {
             add_caveats(&folder, out);
         }
@@ -328,10 +362,11 @@ enum lab_exit report_page_add(const char *path, struct text *out) {
     }
     for (size_t i = 0; end == LAB_DONE && i < folder.manifest.count; i++) {
         text_add(out, "%s", i == 0 ? "<h2>Figures</h2>\n" : "");
-        end = add_figure(path, &folder.manifest.figures[i], out);
+        end = add_figure(&folder, &folder.manifest.figures[i], out);
     }
     if (end == LAB_DONE) {
         add_table(&folder, out);
+        add_watches(&folder, out);
         add_unread_config(&folder, out);
         add_limits(&folder, out);
         report_waits_add_html(&folder.summary.cells, &folder.waits.cells, out);

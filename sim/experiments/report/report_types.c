@@ -1,110 +1,13 @@
 #include "sim/experiments/report/report_types.h"
 
-#include <math.h>
 #include <string.h>
-#include <strings.h>
 
-#include "sim/experiments/csv/point_index.h"
-#include "sim/experiments/csv/rows.h"
 #include "sim/experiments/report/markup.h"
-#include "sim/experiments/results/results.h"
-#include "sim/experiments/stats/metrics.h"
-#include "sim/experiments/stats/statistics.h"
-
-/* The rows of one type at one point. */
-struct report_runs {
-    size_t *items;
-    size_t count, capacity;
-};
-
-static void push_number(struct text *out, double value) {
-    char buffer[32];
-    csv_push(out, text_number(buffer, value));
-}
-
-/* Pushes the names of a metric's two columns: its mean and its half-width. */
-static void push_names(struct text *out, const char *metric) {
-    csv_push(out, metric);
-    text_add(out, "%s", metric);
-    csv_push(out, SUMMARY_SPREAD);
-}
-
-static void add_mean(const struct cells *types, const struct report_runs *runs, size_t column, struct text *out) {
-    double *values = mem_new(runs->count, sizeof *values);
-    size_t count = 0;
-    for (size_t i = 0; i < runs->count && column < types->width; i++) {
-        values[count] = rows_value(cells_at(types, runs->items[i], column));
-        count += isnan(values[count]) ? 0 : 1;
-    }
-    push_number(out, statistics_mean(values, count));
-    push_number(out, statistics_half_width95(values, count));
-    mem_free(values);
-}
-
-/* Returns types->rows groups, in the order of their first rows. The last ones are empty. */
-static struct report_runs *group_runs(const struct cells *types, size_t keys, size_t type) {
-    size_t *columns = mem_new(keys + 1, sizeof *columns);
-    for (size_t i = 0; i <= keys; i++) {
-        columns[i] = i < keys ? i : type;
-    }
-    size_t *numbers = cells_number_values(types, columns, keys + 1);
-    struct report_runs *groups = mem_new(types->rows, sizeof *groups);
-    for (size_t row = 1; row < types->rows; row++) {
-        vector_push(&groups[numbers[row]], row);
-    }
-    mem_free(numbers);
-    mem_free(columns);
-    return groups;
-}
-
-static void push_mark(const struct point_index *marks, struct cells_row row, struct text *out) {
-    struct cells point = point_index_rows(marks, row);
-    csv_push(out, point.rows > 1 ? cells_named(&point, 1, SUMMARY_STARVATION) : "");
-    mem_free(point.cells);
-}
-
-/* Makes a table like summary.csv, whose last axis is the type. Returns false if no table is to be shown. */
-static bool summarize(const struct cells *types, const struct cells *table, struct csv *summary) {
-    size_t keys = cells_column(types, "replication"), type = cells_column(types, "type"), rows = 1;
-    if (types->rows < 2 || type == types->width || strcmp(cells_at(types, 1, 1), "sql") != 0) {
-        return false;
-    }
-    struct text *out = &(struct text){0};
-    csv_push_cells(out, types, 0, keys);
-    csv_push(out, "type");
-    csv_push(out, "replications");
-    for (size_t column = type + 1; column < types->width; column++) {
-        push_names(out, cells_at(types, 0, column));
-    }
-    csv_push(out, SUMMARY_STARVATION);
-
-    struct point_index marks = point_index_new(table, keys);
-    struct report_runs *groups = group_runs(types, keys, type);
-    for (size_t i = 0, points = 0, before = 0; groups[i].count > 0; i++) {
-        size_t row = groups[i].items[0];
-        points += !cells_same_point(types, before, types, row, keys);
-        before = row;
-        if (points <= RESULTS_REPORT_POINTS) {
-            rows++;
-            csv_push_cells(out, types, row, keys);
-            csv_push(out, cells_at(types, row, type));
-            push_number(out, (double)groups[i].count);
-            for (size_t column = type + 1; column < types->width; column++) {
-                add_mean(types, &groups[i], column, out);
-            }
-            push_mark(&marks, (struct cells_row){types, row}, out);
-        }
-        vector_free(&groups[i]);
-    }
-    csv_take(summary, out, rows);
-    point_index_free(&marks);
-    mem_free(groups);
-    return true;
-}
+#include "sim/experiments/results/type_summary.h"
 
 void report_types_add_lines(const struct cells *types, const struct cells *table, bool is_measured, struct text *out) {
     struct csv summary = {0};
-    if (summarize(types, table, &summary)) {
+    if (type_summary_make(types, table, &summary)) {
         text_add(out, "\nEach transaction type%s:\n", is_measured ? ", as measured" : "");
         summary_add(&summary.cells, true, out);
     }
@@ -123,47 +26,11 @@ void report_types_add_html(const struct cells *types, const struct cells *table,
             vector_push(&columns, name);
         }
     }
-    if (summarize(types, table, &summary)) {
+    if (type_summary_make(types, table, &summary)) {
         struct summary_table shown = summary_table_new(&summary.cells, &columns);
         markup_add_table(MARKUP_HTML, &shown, "Each transaction type at the same points.", out);
         summary_table_free(&shown);
     }
     vector_free(&columns);
     csv_free(&summary);
-}
-
-/* Appends the columns TYPE.METRIC and its half-width. Returns whether the type has any runs. */
-static bool append_metric(const struct cells *types, const char *type, const char *metric, struct csv *table) {
-    const struct cells *summary = &table->cells;
-    struct text content = {0};
-    csv_push_cells(&content, summary, 0, summary->width);
-
-    struct text name = {0};
-    text_add(&name, "%s.%s", type, metric);
-    push_names(&content, name.bytes);
-    text_free(&name);
-
-    size_t keys = cells_keys(summary);
-    size_t found = 0;
-    for (size_t point = 1; point < summary->rows; point++) {
-        struct report_runs runs = {0};
-        for (size_t row = 1; row < types->rows; row++) {
-            if (cells_same_point(types, row, summary, point, keys) &&
-                strcasecmp(cells_named(types, row, "type"), type) == 0) {
-                vector_push(&runs, row);
-            }
-        }
-        csv_push_cells(&content, summary, point, summary->width);
-        add_mean(types, &runs, cells_column(types, metric), &content);
-        found += runs.count;
-        vector_free(&runs);
-    }
-    csv_take(table, &content, summary->rows);
-    return found > 0;
-}
-
-/* The type's counts come along, because they tell whether a percentile has enough samples. */
-bool report_types_append(const struct cells *types, const struct metric_name *name, struct csv *table) {
-    return append_metric(types, name->type, metric_at(name->metric)->name, table) &&
-           append_metric(types, name->type, "commits", table) && append_metric(types, name->type, "rollbacks", table);
 }

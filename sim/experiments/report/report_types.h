@@ -1,4 +1,4 @@
-/* report_types.h - the means of each transaction type at each point, from the cells of types.csv. These may have 0 rows. */
+/* report_types.h - the tables of the transaction types, from the cells of types.csv. These may have 0 rows. */
 #ifndef CCSIM_EXPERIMENTS_REPORT_REPORT_TYPES_H
 #define CCSIM_EXPERIMENTS_REPORT_REPORT_TYPES_H
 
@@ -12,9 +12,5 @@
 void report_types_add_lines(const struct cells *types, const struct cells *table, bool is_measured, struct text *out);
 void report_types_add_html(const struct cells *types, const struct cells *table, const struct summary_columns *wanted,
                            struct text *out);
-
-/* Appends two columns to the summary in `table`: the type's metric under its full name, and its half-width. Returns
- * false if no point has the type. */
-bool report_types_append(const struct cells *types, const struct metric_name *name, struct csv *table);
 
 #endif

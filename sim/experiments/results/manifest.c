@@ -66,7 +66,11 @@ static json_t *figures_of(const struct manifest *manifest) {
         const struct figure *figure = &facts->figures[i];
         json_t *object = json_object();
         put_words(object, "name", figure->name);
-        put_words(object, "title", figure->title != NULL ? figure->title : facts->title);
+        struct text title = {0};
+        figure_add_title(figure, facts->title, &title);
+        put_words(object, "title", text_string(&title));
+        text_free(&title);
+
         put_words(object, "source", figure_sources[figure->source]);
         put_words(object, "kind", figure_kinds[figure->kind]);
         put_words(object, "x", figure->x);
@@ -75,6 +79,9 @@ static json_t *figures_of(const struct manifest *manifest) {
         if (figure->kind == FIGURE_MAP) {
             put_words(object, "value", figure->value);
             put(object, "lowest", json_boolean(figure->lowest));
+        }
+        if (figure->watch != NULL) {
+            put_words(object, "watch", figure->watch);
         }
         put(object, "log_x", json_boolean(figure->log_x));
         put(object, "log_y", json_boolean(figure->log_y));
@@ -185,7 +192,7 @@ static json_t *measured_settings(const char *lines) {
     return settings;
 }
 
-static json_t *measured_facts(const struct manifest_measured *measured) {
+json_t *manifest_measured_json(const struct manifest_measured *measured) {
     json_t *facts = json_object();
     put_words(facts, "server", measured->server);
     put(facts, "temporary", json_boolean(measured->is_temporary));
@@ -199,7 +206,14 @@ static json_t *measured_facts(const struct manifest_measured *measured) {
 }
 
 static const char *sql_digest(const struct experiment *experiment, char digits[32]) {
-    snprintf(digits, 32, "%016llx", (unsigned long long)text_digest(0, text_string(&experiment->sql->text)));
+    uint64_t digest = text_digest(0, text_string(&experiment->sql->text));
+    for (size_t i = 0; i < experiment->variants.count; i++) {
+        const struct workload_source *own = experiment->variants.items[i].sql;
+        if (own != NULL) {
+            digest = text_digest(digest, text_string(&own->text));
+        }
+    }
+    snprintf(digits, 32, "%016llx", (unsigned long long)digest);
     return digits;
 }
 
@@ -245,7 +259,10 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     put(root, "wall_seconds", rounded(manifest->wall_seconds));
     put(root, "host", host_facts(manifest->workers));
     if (manifest->measured != NULL) {
-        put(root, "measured", measured_facts(manifest->measured));
+        put(root, "measured", manifest_measured_json(manifest->measured));
+    }
+    if (manifest->verdict != NULL) {
+        put(root, "verdict", json_incref(manifest->verdict));
     }
     CHECK(jsonout_add(root, JSON_INDENT(2) | JSON_REAL_PRECISION(9), out));
     text_add(out, "\n");
@@ -304,7 +321,7 @@ static char *words_of(const json_t *object, const char *key) {
 /* Returns the figure's source. The default is the summary, because older manifests have no such field. */
 static enum figure_source source_of(const json_t *object) {
     const char *name = json_string_value(json_object_get(object, "source"));
-    int source = FIGURE_HISTOGRAMS;
+    int source = FIGURE_SOURCES - 1;
     while (source > FIGURE_SUMMARY && (name == NULL || strcmp(name, figure_sources[source]) != 0)) {
         source--;
     }
@@ -330,6 +347,7 @@ static bool figure_read(const json_t *object, struct figure *figure) {
                               .y = words_of(object, "y"),
                               .group = words_of(object, "group"),
                               .value = words_of(object, "value"),
+                              .watch = words_of(object, "watch"),
                               .lowest = json_is_true(json_object_get(object, "lowest")),
                               .log_x = json_is_true(json_object_get(object, "log_x")),
                               .log_y = json_is_true(json_object_get(object, "log_y")),
@@ -399,6 +417,8 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
         }
     }
     out->has_types = manifest_lists(root, "types.csv");
+    out->has_watches = manifest_lists(root, "watches.csv");
+    out->verdict = json_incref(json_object_get(root, "verdict"));
     out->config = words_of(root, "config");
     out->sql_digest = words_of(root, "sql_digest");
     out->title = words_of(root, "title");
@@ -428,8 +448,8 @@ const char *manifest_read_word(const char *at, struct text *word) {
 void manifest_figures_free(struct manifest_figures *figures) {
     for (size_t i = 0; i < figures->count; i++) {
         struct figure *figure = &figures->figures[i];
-        char *words[] = {figure->name,  figure->title, figure->x,       figure->y,
-                         figure->group, figure->value, figure->x_label, figure->y_label};
+        char *words[] = {figure->name,  figure->title,   figure->x,       figure->y,    figure->group,
+                         figure->value, figure->x_label, figure->y_label, figure->watch};
         for (size_t w = 0; w < sizeof words / sizeof words[0]; w++) {
             mem_free(words[w]);
         }
@@ -439,6 +459,7 @@ void manifest_figures_free(struct manifest_figures *figures) {
         mem_free(figures->axes.items[i]);
     }
     vector_free(&figures->axes);
+    json_decref(figures->verdict);
     mem_free(figures->restore);
     mem_free(figures->command);
     mem_free(figures->config);

@@ -37,6 +37,7 @@ struct manifest {
     bool tables[OUTCOME_TABLES];              /* which of the per-run CSV files exist */
     bool compared;                            /* compare.csv exists */
     const struct results *results;            /* supplies the digests of the tables; NULL: they are not written yet */
+    json_t *verdict;                          /* or NULL */
     int workers;
     time_t started;
     double wall_seconds;
@@ -44,6 +45,8 @@ struct manifest {
 };
 
 void manifest_add(const struct manifest *manifest, struct text *out);
+
+json_t *manifest_measured_json(const struct manifest_measured *measured); /* the field `measured` */
 
 /* Whether the file belongs to the results of a parsed manifest, which may be NULL. */
 bool manifest_lists(const json_t *manifest, const char *file);
@@ -65,6 +68,8 @@ struct manifest_figures {
     char *description, *version, *source; /* NULL if missing; `source` is the SHA-256 of the program's source */
     char *sql_digest;                     /* a digest of the SQL files that ran; NULL if missing */
     bool has_types;                       /* the run wrote types.csv. Otherwise a file of that name is the user's */
+    bool has_watches;                     /* the same for watches.csv */
+    json_t *verdict;                      /* the answer to --against, --slo and --require, or NULL */
     struct measured measured;
 };
 

@@ -88,6 +88,9 @@ static const char *missing_cell(const char *column, struct text *lacking) {
     if (strncmp(column, "aborts_", strlen("aborts_")) == 0) {
         return "0";
     }
+    if (strcmp(column, ROWS_SERIES_P99) == 0) { /* only a series can lack it, and a simulation leaves it empty there */
+        return "";
+    }
     const struct metric *metric = metric_find(column);
     if ((metric == NULL || !metric_needs_setting(metric)) && !is_listed(lacking, column)) {
         text_add(lacking, " %s", column);

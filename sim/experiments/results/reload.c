@@ -20,12 +20,13 @@ static const struct reload_kind {
 } kinds[] = {{"summary", rows_summary_header, false},      {"runs", rows_runs_header, false},
              {"compare", rows_compare_header, false},      {"series", rows_series_header, true},
              {"histograms", rows_histograms_header, true}, {"waits", rows_waits_header, true},
-             {"prediction", rows_summary_header, false},   {"types", rows_types_header, true}};
+             {"prediction", rows_summary_header, false},   {"types", rows_types_header, true},
+             {"watches", rows_watches_header, true}};
 
 static enum csv_type type_of(const char *name, size_t column, const void *context) {
-    static const char *const texts[] = {"algorithm",       "workload", "compared_to", "metric",    "audit",
-                                        "digest",          "kind",     "place",       "statement", "other_place",
-                                        "other_statement", "cause",    "type",        "starvation"};
+    static const char *const texts[] = {"algorithm",       "workload", "compared_to", "metric",     "audit",
+                                        "digest",          "kind",     "place",       "statement",  "other_place",
+                                        "other_statement", "cause",    "type",        "starvation", "watch"};
     const struct manifest_figures *manifest = context;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (strcmp(name, texts[i]) == 0) {

@@ -13,8 +13,8 @@ struct reload_source {
     const struct experiment *experiment; /* NULL if this build cannot load the config: the rows then keep their order */
 };
 
-/* Reads FOLDER/NAME.csv, unless `csv` is loaded already. NAME is summary, runs, types, compare, series, histograms, waits or
- * prediction. Returns the result of csv_read. */
+/* Reads FOLDER/NAME.csv, unless `csv` is loaded already. NAME is summary, runs, types, compare, series, histograms, waits,
+ * watches or prediction. Returns the result of csv_read. */
 enum lab_exit reload_table(struct csv *csv, const struct reload_source *source, const char *name);
 /* Like reload_table, but a missing file gives 0 rows. */
 enum lab_exit reload_optional(struct csv *csv, const struct reload_source *source, const char *name);

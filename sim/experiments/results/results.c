@@ -27,7 +27,8 @@ struct results_slot {
 const char *const results_table_names[OUTCOME_TABLES] = {
     [OUTCOME_RUNS] = "runs.csv",       [OUTCOME_TYPES] = "types.csv",
     [OUTCOME_SERIES] = "series.csv",   [OUTCOME_HISTOGRAMS] = "histograms.csv",
-    [OUTCOME_BATCHES] = "batches.csv", [OUTCOME_WAITS] = "waits.csv"};
+    [OUTCOME_BATCHES] = "batches.csv", [OUTCOME_WAITS] = "waits.csv",
+    [OUTCOME_WATCHES] = "watches.csv"};
 
 static bool explain(const char *path, int failure, struct text *error) {
     text_add(error, "%s: %s", path, strerror(failure));
@@ -64,7 +65,8 @@ bool results_all_well(struct results *results, struct text *error) {
 results_header *const results_table_headers[OUTCOME_TABLES] = {
     [OUTCOME_RUNS] = rows_runs_header,      [OUTCOME_TYPES] = rows_types_header,
     [OUTCOME_SERIES] = rows_series_header,  [OUTCOME_HISTOGRAMS] = rows_histograms_header,
-    [OUTCOME_BATCHES] = rows_series_header, [OUTCOME_WAITS] = rows_waits_header};
+    [OUTCOME_BATCHES] = rows_series_header, [OUTCOME_WAITS] = rows_waits_header,
+    [OUTCOME_WATCHES] = rows_watches_header};
 
 void results_add_header(const struct experiment *experiment, results_header *writer, struct text *row) {
     size_t count = experiment_facts(experiment)->axes;

@@ -1,4 +1,4 @@
-/* lab.c - starts and ends an experiment and prints its summary. lab_runs.c computes the runs. */
+/* lab.c - starts and ends an experiment. lab_runs.c computes the runs. */
 #include "sim/experiments/run/lab.h"
 
 #include <errno.h>
@@ -11,18 +11,13 @@
 #include <unistd.h>
 
 #include "sim/core/base/assertion.h"
-#include "sim/core/base/text/terminal.h"
-#include "sim/core/cc/product.h"
 #include "sim/experiments/csv/csv.h"
 #include "sim/experiments/figure/plot.h"
-#include "sim/experiments/report/report_types.h"
-#include "sim/experiments/report/report_waits.h"
-#include "sim/experiments/results/ceiling.h"
 #include "sim/experiments/results/folder.h"
 #include "sim/experiments/results/manifest.h"
 #include "sim/experiments/run/lab_history.h"
 #include "sim/experiments/run/lab_private.h"
-#include "sim/experiments/table/summary_table.h"
+#include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/jsonout.h"
 #include "sim/system/ownership.h"
 #include "workloads/workload.h"
@@ -52,6 +47,7 @@ static void tables_plan(const struct lab *lab, bool tables[OUTCOME_TABLES]) {
         struct point point;
         experiment_point(lab->experiment, i, &point);
         tables[OUTCOME_SERIES] = point.spec.series_ns > 0;
+        tables[OUTCOME_WATCHES] |= sweep_sql_facts(&point.spec).watch_count > 0;
         tables[OUTCOME_WAITS] = point.spec.workload->watch != NULL;
         const struct workload_types *types = &point.spec.workload->types;
         tables[OUTCOME_TYPES] = types->count != NULL && types->count(point.workload_options) > 1;
@@ -119,26 +115,26 @@ bool lab_may_write(const struct lab *lab) {
     return good;
 }
 
-static bool commit(struct lab *lab) {
+bool lab_commit(struct lab *lab) {
     const struct lab_server *server = lab->request->server;
     if (server != NULL && server->facts.no_prediction == NULL &&
         !results_add_prediction(&lab->results, server->prediction, &lab->error)) {
         return false;
     }
     struct text command = {0}, content = {0}, notes = {0};
-    struct manifest_measured measured = server != NULL ? server->facts : (struct manifest_measured){.notes = ""};
-    text_add(&notes, "%s", measured.notes);
-    lab_add_warnings(lab, false, &notes);
-    measured.notes = text_string(&notes);
-    measured.settings = text_string(&lab->measured.settings);
-    measured.driver_cpu_share = lab->measured.driver_cpu_share;
+    struct manifest_measured measured = {0};
+    if (server != NULL) {
+        measured = lab_measured_facts(lab, &notes);
+    }
+
     lab_add_command(lab, (struct shard){0}, &command);
     struct manifest manifest = {.measured = server != NULL ? &measured : NULL,
                                 .experiment = lab->experiment,
                                 .workload = lab->workload,
                                 .command = text_string(&command),
                                 .runs = lab->known + lab->todo.count,
-                                .runs_finished = lab->results.finished,
+                                .runs_finished = lab->results.finished - lab->measured.unfinished,
+                                .verdict = lab->verdict.json,
                                 .runs_refused = lab->refused,
                                 .results = &lab->results,
                                 .workers = lab_workers(lab),
@@ -152,185 +148,42 @@ static bool commit(struct lab *lab) {
     manifest.compared = lab->facts->compare != NULL;
     manifest_add(&manifest, &content);
     bool good = results_commit(&lab->results, &content, &lab->error);
+    if (good && server != NULL) {
+        lab_remove_recording(lab);
+    }
+
     text_free(&content);
     text_free(&command);
     text_free(&notes);
     return good;
 }
 
-static void print_beside_table(const char *words, size_t indent) {
-    struct text wrapped = {0};
-    terminal_add_wrapped(&wrapped, words, indent, summary_width());
-    fputs(text_string(&wrapped), stdout);
-    text_free(&wrapped);
-}
-
-/* Adds a line such as `postgres: PostgreSQL at READ COMMITTED; innodb-rr: MariaDB`, if the table shows a product. */
-static void add_products(const struct lab *lab, struct text *out) {
-    struct text all = {0}, one = {0};
-    for (size_t i = 0; i < lab->facts->points && i < RESULTS_REPORT_POINTS; i++) {
-        struct point point;
-        experiment_point(lab->experiment, i, &point);
-        text_clear(&one);
-        text_add(&one, " %s: ", point.algorithm);
-        product_describe(point.spec.algorithm, point.algorithm_options, &one);
-        text_add(&one, ";");
-        if (product_name(point.spec.algorithm, NULL) != NULL && strstr(text_string(&all), one.bytes) == NULL) {
-            text_add(&all, "%s", one.bytes);
-        }
-        point_free(&point);
-    }
-    if (all.length > 0) {
-        text_add(out, "%.*s\n", (int)all.length - 2, all.bytes + 1);
-    }
-    text_free(&all);
-    text_free(&one);
-}
-
-/* Prints the title and a line such as `5 replications of 100 s after 20 s of warm-up, seed 1`. */
-static void print_method(const struct lab *lab) {
-    const struct experiment_facts *facts = lab->facts;
-    uint32_t least = UINT32_MAX, most = 0;
-    for (size_t i = 0; i < facts->points; i++) {
-        least = lab->points[i].wanted < least ? lab->points[i].wanted : least;
-        most = lab->points[i].wanted > most ? lab->points[i].wanted : most;
-    }
-    struct text out = {0};
-    text_add(&out, "%s\n%s, ", facts->title, lab->workload);
-    summary_add_method(facts, least, most, &out);
-    text_add(&out, "%s%s\n", most > 1 || facts->batches > 0 ? "; +- half the 95% confidence interval" : "",
-             most == 1 && facts->batches > 0 ? ", from batches" : "");
-    if (lab->request->server != NULL) {
-        const struct manifest_measured *measured = &lab->request->server->facts;
-        text_add(&out, "measured on %s%s\n", measured->server,
-                 measured->has_existing_tables ? ", in existing tables" : "");
-        if (measured->no_prediction != NULL) {
-            text_add(&out, "no prediction: %s\n", measured->no_prediction);
-        }
-    } else {
-        add_products(lab, &out);
-    }
-    text_add(&out, "\n");
-    print_beside_table(text_string(&out), 0);
-    text_free(&out);
-}
-
-static int by_value(const void *left, const void *right) {
-    double a = *(const double *)left, b = *(const double *)right;
-    return (a > b) - (a < b);
-}
-
-/* Prints how much pairing the runs has narrowed the confidence intervals. */
-static void print_narrower(struct lab *lab) {
-    double *factors = lab->results.narrower.items;
-    size_t count = lab->results.narrower.count;
-    const struct lab_server *server = lab->request->server;
-    bool has_same_transactions = server == NULL || !server->facts.has_existing_tables;
-    if (count > 0 && has_same_transactions) {
-        qsort(factors, count, sizeof *factors, by_value);
-        double median = factors[count / 2];
-        struct text out = {0};
-        text_add(&out,
-                 "against %s: the difference in throughput, from pairs of runs with the same transactions. Without "
-                 "pairing, the intervals would be %.3g times as wide (median of %zu points).\n\n",
-                 lab->facts->compare, median, count);
-        print_beside_table(text_string(&out), 2);
-        text_free(&out);
-    }
-}
-
-static void print_causes(const struct lab *lab) {
-    struct text path = {0}, out = {0};
-    const struct cells *summary = &lab->results.report.cells;
-    struct csv waits = {0};
-    text_add(&path, "%s/%s", lab->folder, results_table_names[OUTCOME_WAITS]);
-    char *content = results_have(&lab->results, OUTCOME_WAITS) ? outfile_load(path.bytes) : NULL;
-    if (content == NULL || csv_parse(&waits, content, path.bytes)) {
-        ceilings_add_wrapped(&(struct ceiling_source){lab->experiment, summary, &waits.cells}, &out);
-        report_waits_add_lines(summary, &waits.cells, summary_width(), &out);
-    }
-    fputs(text_string(&out), stdout);
-    csv_free(&waits);
-    mem_free(content);
-    text_free(&path);
-    text_free(&out);
-}
-
-static void print_files(const struct lab *lab) {
-    for (int i = 0; i < OUTCOME_TABLES; i++) {
-        if (results_have(&lab->results, (enum outcome_table)i)) {
-            printf("%s/%s\n", lab->folder, results_table_names[i]);
-        }
-    }
-    if (lab->facts->compare != NULL) {
-        printf("%s/compare.csv\n", lab->folder);
-    }
-    if (lab->results.prediction.path != NULL) {
-        printf("%s\n", lab->results.prediction.path);
-    }
-    printf("%s/summary.csv\n%s/manifest.json\n", lab->folder, lab->folder);
-}
-
-static void add_types(const struct lab *lab, struct text *out) {
-    const char *path = lab->results.tables[OUTCOME_TYPES].path;
-    char *content = path != NULL && strcmp(lab->workload, "sql") == 0 ? outfile_load(path) : NULL;
-    struct csv types = {0};
-    if (content != NULL && csv_parse(&types, content, path)) {
-        report_types_add_lines(&types.cells, &lab->results.report.cells, false, out);
-    }
-    csv_free(&types);
-    mem_free(content);
-}
-
-static void print_simulated(const struct lab *lab) {
-    struct text table = {0};
-    if (advice_add_failed_test(lab->facts, &table)) {
-        print_beside_table(table.bytes, 0);
-        text_clear(&table);
-        text_add(&table, "\n");
-    }
-    summary_add(&lab->results.report.cells, false, &table);
-    add_types(lab, &table);
-    fputs(text_string(&table), stdout);
-    text_free(&table);
-    if (lab->facts->points > RESULTS_REPORT_POINTS) {
-        printf("... and %zu points more\n", lab->facts->points - RESULTS_REPORT_POINTS);
-    }
-    print_causes(lab);
-}
-
-/* The table of a measurement comes from its folder, which also holds the prediction. */
-static enum lab_exit print_summary(struct lab *lab) {
-    enum lab_exit end = LAB_DONE;
-    print_method(lab);
-    if (lab->facts->is_live) {
-        end = report_export(lab->folder, &(struct export_request){.format = EXPORT_TEXT});
-    } else {
-        print_simulated(lab);
-    }
-    printf("\n");
-    print_narrower(lab);
-    print_files(lab);
-    return end;
-}
-
-static enum lab_exit table_print(struct lab *lab) {
-    const struct export_request *table = &lab->request->table;
-    if ((table->format == EXPORT_NONE ? print_summary(lab) : report_export(lab->folder, table)) != LAB_DONE) {
-        return LAB_INCOMPLETE;
-    }
-    /* Flush the table first, so that the warnings follow it if both streams go to one log. */
-    int error = fflush(stdout) != 0 ? errno : 0;
-    advice_print(&lab->results.advice, lab->experiment, stderr);
-    if (error != 0 && error != EPIPE) {
-        fprintf(stderr, "ccsim: standard output: %s; the files are in %s\n", strerror(error), lab->folder);
-        return LAB_INCOMPLETE;
-    }
-    return LAB_DONE;
-}
-
 static enum lab_exit end_of(const struct lab *lab) {
     return lab->lost ? LAB_INCOMPLETE : lab->broken ? LAB_BROKEN : lab->refused > 0 ? LAB_USAGE : LAB_DONE;
+}
+
+/* Returns the exit code. Runs that are missing or cut short allow no verdict. */
+static enum lab_exit reach_verdict(struct lab *lab, enum lab_exit end) {
+    const struct lab_request *request = lab->request;
+    if (!verdict_is_asked(&request->verdict)) {
+        return end;
+    }
+    if (lab->lost || lab->refused > 0) {
+        fprintf(stderr, "ccsim: there is no verdict, because some runs did not finish\n");
+        return end;
+    }
+
+    verdict_reach(&lab->verdict);
+    bool has_failed = request->verdict.is_required && lab->verdict.result != VERDICT_MET;
+    enum export_format format = request->table.format;
+    if (format == EXPORT_NONE) {
+        if (request->quiet && has_failed) {
+            fputs(text_string(&lab->verdict.lines), stderr);
+        }
+    } else if (format != EXPORT_TEXT && format != EXPORT_JSON) { /* such a table has no room for the verdict */
+        fputs(text_string(&lab->verdict.lines), stderr);
+    }
+    return has_failed ? LAB_BROKEN : end;
 }
 
 enum lab_exit lab_conclude(struct lab *lab) {
@@ -339,12 +192,18 @@ enum lab_exit lab_conclude(struct lab *lab) {
         fprintf(stderr, "ccsim: no run finished; nothing was written\n");
         return end;
     }
-    if (!results_summarize(&lab->results, &lab->error) || !commit(lab)) {
+    if (!results_summarize(&lab->results, &lab->error)) {
         return cannot_write(lab);
     }
+    end = reach_verdict(lab, end);
+    if (!lab_commit(lab)) {
+        return cannot_write(lab);
+    }
+
     if (lab->request->summary != NULL) {
         outfile_load_bytes(lab->results.summary.path, lab->request->summary);
-    } else if ((!lab->request->quiet || lab->request->table.format != EXPORT_NONE) && table_print(lab) != LAB_DONE) {
+    } else if ((!lab->request->quiet || lab->request->table.format != EXPORT_NONE) &&
+               lab_print_table(lab) != LAB_DONE) {
         end = LAB_INCOMPLETE;
     }
     lab_print_warnings(lab);
@@ -353,18 +212,24 @@ enum lab_exit lab_conclude(struct lab *lab) {
 
 /* After an interruption, writes the finished runs to the result files and prints the command that resumes. */
 static enum lab_exit keep_finished(struct lab *lab) {
+    if (lab->computed < lab->todo.count) { /* a server's runs end in their order */
+        lab_keep_unfinished(lab, lab->todo.items[lab->computed]);
+    }
     if (lab->request->server != NULL ? lab->results.finished == 0 : lab->known + lab->computed == 0) {
         fprintf(stderr, "ccsim: interrupted before a run had finished; nothing was written\n");
         return LAB_INTERRUPTED;
     }
     if (lab->results.finished > 0 && (!results_summarize(&lab->results, &lab->error) ||
-                                      !results_step_aside(&lab->results, &lab->error) || !commit(lab))) {
+                                      !results_step_aside(&lab->results, &lab->error) || !lab_commit(lab))) {
         return cannot_write(lab);
     }
+    lab_print_warnings(lab);
+
     struct text command = {0};
     lab_add_command(lab, lab->request->shard, &command);
-    fprintf(stderr, "ccsim: interrupted; the %zu of %zu runs that had finished are in %s. To %s: %s\n",
+    fprintf(stderr, "ccsim: interrupted; the %zu of %zu runs that had finished%s are in %s. To %s: %s\n",
             lab->known + lab->computed, lab->known + lab->todo.count,
+            lab->measured.unfinished > 0 ? " and the intervals so far" : "",
             lab->results.finished > 0 ? lab->results.folder : lab->journal.path,
             lab->request->server != NULL ? "measure all again" : "compute the others", text_string(&command));
     text_free(&command);
@@ -481,11 +346,13 @@ static bool open_shard(struct lab *lab) {
 }
 
 static bool open_all(struct lab *lab) {
-    bool whole = lab->request->shard.count == 0;
-    return (whole
-                ? results_open(&lab->results, lab->experiment, lab->folder, lab->request->only_replication, &lab->error)
-                : open_shard(lab)) &&
-           (lab->request->server != NULL || lab_open_journals(lab));
+    if (lab->request->shard.count > 0) {
+        return open_shard(lab) && lab_open_journals(lab);
+    }
+    if (!results_open(&lab->results, lab->experiment, lab->folder, lab->request->only_replication, &lab->error)) {
+        return false;
+    }
+    return lab_open_journals(lab) && (lab->request->server == NULL || lab_record_start(lab));
 }
 
 void lab_begin(struct lab *lab, const struct experiment *experiment, const struct lab_request *request) {
@@ -496,6 +363,7 @@ void lab_begin(struct lab *lab, const struct experiment *experiment, const struc
                         .journal = {.descriptor = -1},
                         .results = {.folder_lock = -1},
                         .jobs = results_jobs(experiment, request->only_replication),
+                        .verdict = {.request = &request->verdict, .results = &lab->results},
                         .started = time(NULL)};
     outcome_columns(&lab->columns);
     clock_gettime(CLOCK_MONOTONIC, &lab->began);
@@ -504,6 +372,7 @@ void lab_begin(struct lab *lab, const struct experiment *experiment, const struc
 void lab_end(struct lab *lab) {
     lab_close_journals(lab);
     lab_free_remarks(lab);
+    verdict_close(&lab->verdict);
     vector_free(&lab->todo);
     results_close(&lab->results);
     text_free(&lab->error);
@@ -534,6 +403,10 @@ enum lab_exit lab_run(const struct experiment *experiment, const struct lab_requ
     signal(SIGXFSZ, SIG_IGN); /* write then fails with an error if a file exceeds the size limit */
     sigset_t before;
     interruptions_hold(&before);
+    if (request->server != NULL) {
+        lab_recover(lab.folder);
+    }
+
     enum lab_exit end = lab_may_write(&lab) ? look_up_and_run(&lab) : LAB_USAGE;
     if (request->history != NULL) {
         lab_history_sweep(request->history);

@@ -10,11 +10,12 @@
 #include "sim/experiments/results/manifest.h"
 #include "sim/experiments/results/shard.h"
 #include "sim/experiments/run/disturbance.h"
+#include "sim/experiments/run/verdict.h"
 #include "sim/experiments/sweep/experiment.h"
 #include "sim/system/picture/picture.h"
 #include "sim/system/release.h"
 
-enum { LAB_SETTINGS_SIZE = 1024 };
+enum { LAB_SETTINGS_SIZE = 1024, LAB_SENTENCE_SIZE = 512 };
 
 enum lab_outage {
     LAB_OUTAGE_NONE,
@@ -24,11 +25,16 @@ enum lab_outage {
 
 /* What a measured run reports beside its result. */
 struct lab_remarks {
+    /* The caller may set these two. `observe` gets the result so far, after each sample of the series. */
+    void (*observe)(void *observer, const struct run_result *result);
+    void *observer;
+
     bool is_lost; /* the server or a connection failed, and the SQL is not to blame */
     enum lab_outage outage;
     double driver_cpu_share;
     struct disturbances disturbances;
     char settings[LAB_SETTINGS_SIZE]; /* a line NAME=VALUE for each recorded setting of the clients */
+    char protocol[LAB_SENTENCE_SIZE]; /* says which statements were prepared; empty without --prepared */
     struct text warnings;             /* lines. Equal lines of several runs are printed once */
     size_t notes_length;              /* the warnings begin with this many bytes about the settings of the clients */
 };
@@ -36,6 +42,7 @@ struct lab_remarks {
 /* A real server that takes the simulator's place. */
 struct lab_server {
     const void *context;
+    const void *second_context; /* for the variant EXPERIMENT_SECOND_SERVER, or NULL */
     /* Measures one run on the server, in place of run_simulate. A worker process calls it. */
     void (*measure)(const void *context, const struct run_spec *spec, struct run_result *result,
                     struct lab_remarks *remarks);
@@ -60,6 +67,7 @@ struct lab_request {
     const char *selection;           /* the --only arguments, a blank before each; "" if there are none */
     struct picture_style style;
     struct export_request table;
+    struct verdict_request verdict;
 };
 
 /* Runs the experiment and returns the exit code. Messages go to stderr, the table to stdout.
@@ -68,7 +76,7 @@ struct lab_request {
  * replaced only at the end. An interrupted experiment writes them from its finished runs, into the subfolder
  * `interrupted` if the folder holds complete results. A shard writes only its journal, for lab_merge.
  *
- * Measurements go to the subfolder `measured`. They have no journal, and the previous ones are set aside. */
+ * Measurements go to the subfolder `measured`. They are never resumed, and the previous ones are set aside. */
 enum lab_exit lab_run(const struct experiment *experiment, const struct lab_request *request);
 
 /* lab_merge joins the shards in `folders` and produces the same output as lab_run. For missing runs, it prints the
@@ -83,6 +91,9 @@ struct merge_request {
     struct export_request table;
 };
 enum lab_exit lab_merge(const struct merge_request *request);
+
+/* Writes the result files of a killed measurement in this folder or its subfolder `measured`, if there is one. */
+void lab_recover(const char *folder);
 
 /* The folder that lab_run writes to. */
 void lab_folder(const struct experiment *experiment, const struct lab_request *request, struct text *out);

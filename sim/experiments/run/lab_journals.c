@@ -12,7 +12,10 @@
 
 static void report_unread_journals(const struct lab *lab) {
     const struct journal *own = &lab->journal;
-    if (own->set_aside.length > 0 && !(lab->request->fresh && lab->request->quiet)) {
+    if (own->set_aside.length > 0 && lab->request->server != NULL) {
+        fprintf(stderr, "ccsim: the journal of an earlier measurement was moved to %s.\n",
+                text_string(&own->set_aside));
+    } else if (own->set_aside.length > 0 && !(lab->request->fresh && lab->request->quiet)) {
         fprintf(stderr, "ccsim: the journal %s was moved to %s, because %s.\n", own->path, text_string(&own->set_aside),
                 lab->request->fresh ? "--fresh starts a new one" : "it is damaged or has an unknown format");
     }
@@ -38,9 +41,10 @@ bool lab_open_journals(struct lab *lab) {
                                     .columns = text_string(&lab->columns)};
     journal_name(lab->request->shard, &name);
     text_add(&path, "%s/%s", lab->folder, text_string(&name));
-    bool good =
-        journal_open(&lab->journal, text_string(&path), &header, lab->request->fresh, &lab->error) &&
-        (lab->request->fresh || journal_read_folder(lab->folder, text_string(&name), &lab->others, &lab->error));
+
+    bool is_fresh = lab->request->fresh || lab->request->server != NULL;
+    bool good = journal_open(&lab->journal, text_string(&path), &header, is_fresh, &lab->error) &&
+                (is_fresh || journal_read_folder(lab->folder, text_string(&name), &lab->others, &lab->error));
     if (good) {
         report_unread_journals(lab);
     }
@@ -54,7 +58,8 @@ bool lab_open_journals(struct lab *lab) {
 void lab_close_journals(struct lab *lab) {
     /* A shard with nothing to do leaves its part file too, so that scripts can collect one file from each shard. */
     bool is_idle_shard = lab->request->shard.count > 0 && lab->todo.count == 0 && lab->error.length == 0;
-    if (lab->known + lab->computed == 0 && !is_idle_shard) {
+    size_t kept_runs = lab->request->server != NULL ? lab->results.finished : lab->known + lab->computed;
+    if (kept_runs == 0 && !is_idle_shard) {
         journal_discard(&lab->journal);
     }
     journal_close(&lab->journal);

@@ -1,8 +1,9 @@
 /* lab_measured.c - the runs of an experiment that a real server measures.
  *
- * A measurement cannot be repeated, so it has no journal and is never looked up. A worker's answer has a head and the
+ * A measurement cannot be repeated, so it is never looked up. A worker's answer has a head and the
  * run's warnings before the usual outcome. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/core/base/text/terminal.h"
@@ -15,9 +16,49 @@ struct lab_answer_head {
     struct disturbances disturbances;
     size_t warnings_length;
     char settings[LAB_SETTINGS_SIZE];
+    char protocol[LAB_SENTENCE_SIZE];
 };
 
-void lab_measure(const struct lab *lab, const struct point *point, struct run_result *result, struct text *answer) {
+/* ---- The order of a comparison ---- */
+
+struct lab_turn {
+    size_t rank, job;
+};
+
+static int by_rank(const void *left, const void *right) {
+    size_t a = ((const struct lab_turn *)left)->rank, b = ((const struct lab_turn *)right)->rank;
+    if (a == b) {
+        return 0;
+    }
+    return a < b ? -1 : 1;
+}
+
+void lab_alternate(struct lab *lab) {
+    size_t points = lab->facts->points;
+    size_t *jobs = lab->todo.items + lab->round.first;
+    struct lab_turn *turns = mem_new(lab->round.count, sizeof *turns);
+
+    /* The runs with the same baseline stay together. Every second replication has its points in reverse. */
+    for (size_t i = 0; i < lab->round.count; i++) {
+        size_t point = lab_point_of(lab, jobs[i]);
+        size_t replication = jobs[i] / points;
+        size_t place = replication % 2 == 0 ? point : points - 1 - point;
+        size_t base;
+        experiment_compared_to(lab->experiment, point, &base);
+        turns[i] = (struct lab_turn){base * lab->jobs + replication * points + place, jobs[i]};
+    }
+
+    qsort(turns, lab->round.count, sizeof *turns, by_rank);
+    for (size_t i = 0; i < lab->round.count; i++) {
+        jobs[i] = turns[i].job;
+    }
+    mem_free(turns);
+}
+
+/* ---- A run and its remarks ---- */
+
+void lab_measure(struct lab *lab, size_t job, const struct point *point, struct run_result *result,
+                 struct text *answer) {
     const struct lab_server *server = lab->request->server;
 
     /* Points that share their tables must not insert the same keys. The point's number would change with --only. */
@@ -26,14 +67,18 @@ void lab_measure(const struct lab *lab, const struct point *point, struct run_re
         spec.seed = text_digest(text_digest(spec.seed, point->algorithm), text_string(&point->columns));
     }
 
-    struct lab_remarks remarks = {0};
-    server->measure(server->context, &spec, result, &remarks);
+    struct lab_remarks remarks = {.observe = lab_observe_interval};
+    struct lab_intervals intervals = {.lab = lab, .job = job, .point = point, .remarks = &remarks};
+    remarks.observer = &intervals;
+    bool is_second = server->second_context != NULL && strcmp(point->algorithm, EXPERIMENT_SECOND_SERVER) == 0;
+    server->measure(is_second ? server->second_context : server->context, &spec, result, &remarks);
 
     struct lab_answer_head head = {.is_lost = remarks.is_lost,
                                    .outage = remarks.outage,
                                    .driver_cpu_share = remarks.driver_cpu_share,
                                    .disturbances = remarks.disturbances,
                                    .warnings_length = remarks.warnings.length};
+    memcpy(head.protocol, remarks.protocol, sizeof head.protocol);
     memcpy(head.settings, remarks.settings, sizeof head.settings);
     text_add_bytes(answer, (const char *)&head, sizeof head);
     text_add_bytes(answer, text_string(&remarks.warnings), remarks.warnings.length);
@@ -84,6 +129,9 @@ size_t lab_take_remarks(struct lab *lab, size_t job, const char *answer, bool *i
         count_warning(lab, lab_point_of(lab, job), line, (size_t)(next - line), false);
     }
 
+    if (head.protocol[0] != '\0') {
+        count_warning(lab, lab_point_of(lab, job), head.protocol, strlen(head.protocol), true);
+    }
     for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
         const char *sentence = disturbance_sentence(kind);
         if (head.disturbances.has[kind]) {
@@ -107,6 +155,20 @@ void lab_add_warnings(const struct lab *lab, bool is_labelled, struct text *out)
         }
         text_add(out, "\n");
     }
+
+    for (const char *line = text_string(&lab->measured.stops); *line != '\0'; line = strchr(line, '\n') + 1) {
+        text_add(out, "%s%.*s\n", is_labelled ? "ccsim: warning: " : "", (int)strcspn(line, "\n"), line);
+    }
+}
+
+struct manifest_measured lab_measured_facts(const struct lab *lab, struct text *notes) {
+    struct manifest_measured facts = lab->request->server->facts;
+    text_add(notes, "%s", facts.notes);
+    lab_add_warnings(lab, false, notes);
+    facts.notes = text_string(notes);
+    facts.settings = text_string(&lab->measured.settings);
+    facts.driver_cpu_share = lab->measured.driver_cpu_share;
+    return facts;
 }
 
 void lab_print_warnings(const struct lab *lab) {
@@ -122,4 +184,5 @@ void lab_free_remarks(struct lab *lab) {
     }
     vector_free(&lab->measured.warnings);
     text_free(&lab->measured.settings);
+    text_free(&lab->measured.stops);
 }

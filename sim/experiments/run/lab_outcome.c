@@ -31,6 +31,7 @@ void lab_add_outcome(const struct point *point, const struct run_result *result,
         rows_series_cells(&result->samples, &tables[OUTCOME_SERIES]);
         rows_series_cells(&result->batches, &tables[OUTCOME_BATCHES]);
         rows_waits_cells(&result->blames, &tables[OUTCOME_WAITS]);
+        rows_watches_cells(&result->watched, &tables[OUTCOME_WATCHES]);
         if (histograms) {
             rows_histograms_cells(result, &tables[OUTCOME_HISTOGRAMS]);
         }

@@ -67,7 +67,10 @@ struct lab {
         enum lab_outage outage;  /* of the latest run */
         double driver_cpu_share; /* the highest value that a run has reported */
         struct text settings;    /* the different lines of all runs */
+        size_t unfinished;       /* runs that stopped early, but have rows */
+        struct text stops;       /* a line for each of these runs */
     } measured;
+    struct lab_verdict verdict;
     struct progress progress;
     size_t jobs, known, computed; /* numbers of jobs: possible, found in a journal, run by this process */
     size_t messages;
@@ -82,11 +85,18 @@ struct lab {
 
 /* Writes the result files from the finished runs and prints the table. */
 enum lab_exit lab_conclude(struct lab *lab);
+/* Writes the manifest, and puts the result files in place. False with lab->error set. */
+bool lab_commit(struct lab *lab);
 /* Returns false after a message if a planned output would replace a file that ccsim did not write. */
 bool lab_may_write(const struct lab *lab);
 enum lab_exit lab_draw(const struct lab *lab, enum lab_exit end);
 void lab_begin(struct lab *lab, const struct experiment *experiment, const struct lab_request *request);
 void lab_end(struct lab *lab);
+
+/* --- lab_table.c --- */
+
+/* Prints the table in the requested format, and then the advice. */
+enum lab_exit lab_print_table(struct lab *lab);
 
 /* --- lab_runs.c --- */
 
@@ -115,13 +125,43 @@ void lab_add_outcome(const struct point *point, const struct run_result *result,
 /* --- lab_measured.c --- */
 
 /* Measures the run in a worker, and starts its answer with the remarks. */
-void lab_measure(const struct lab *lab, const struct point *point, struct run_result *result, struct text *answer);
+void lab_measure(struct lab *lab, size_t job, const struct point *point, struct run_result *result,
+                 struct text *answer);
 /* In the parent process: records the remarks at the start of a worker's answer, and returns their length in bytes. */
 size_t lab_take_remarks(struct lab *lab, size_t job, const char *answer, bool *is_lost);
-/* Adds a line for each warning, which begins with `label`. */
+/* Adds a line for each warning, with or without "ccsim: warning: " before it. */
 void lab_add_warnings(const struct lab *lab, bool is_labelled, struct text *out);
 void lab_print_warnings(const struct lab *lab);
 void lab_free_remarks(struct lab *lab);
+/* Returns the server's facts with the remarks of the runs so far. They point into `notes`. */
+struct manifest_measured lab_measured_facts(const struct lab *lab, struct text *notes);
+/* Orders the jobs of a comparison as A B B A, so that a drift of the server favours neither version. */
+void lab_alternate(struct lab *lab);
+
+/* --- lab_intervals.c --- */
+
+struct lab_intervals {
+    struct lab *lab;
+    size_t job;
+    const struct point *point;
+    const struct lab_remarks *remarks;
+    /* What has been printed and recorded so far. */
+    int64_t done_ns;
+    size_t samples_done, watched_done;
+};
+/* For lab_remarks.observe. */
+void lab_observe_interval(void *context, const struct run_result *result);
+
+/* --- lab_recording.c --- */
+
+/* These four return false with lab->error set. */
+bool lab_record_start(struct lab *lab);
+bool lab_record_facts(struct lab *lab);
+bool lab_record_interval(struct lab *lab, size_t job, const struct text *outcome);
+bool lab_record_run(struct lab *lab, size_t job, const char *outcome, size_t length);
+void lab_remove_recording(const struct lab *lab);
+/* Gives the results the recorded intervals of a run that has stopped. Returns false if there are none. */
+bool lab_keep_unfinished(struct lab *lab, size_t job);
 
 /* --- lab_journals.c --- */
 

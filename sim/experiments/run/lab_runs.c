@@ -63,7 +63,7 @@ static int64_t warmup_of(const struct lab *lab, const struct point *point) {
 }
 
 static void run_job(void *context, size_t number, struct text *out) {
-    const struct lab *lab = context;
+    struct lab *lab = context;
     size_t job = lab->todo.items[lab->round.first + number];
     struct point point;
     struct run_result result = {0};
@@ -76,11 +76,12 @@ static void run_job(void *context, size_t number, struct text *out) {
     struct lab_history history;
     point.spec.history = lab_history_open(&history, lab->request->history);
     if (lab->request->server != NULL) {
-        lab_measure(lab, &point, &result, out);
+        lab_measure(lab, job, &point, &result, out);
     } else {
         preload_simulate(&point.spec, &result);
     }
     lab_history_close(&history, result.status == RUN_OK);
+    verdict_pack_run(&lab->request->verdict, &point.spec, &result, out);
     lab_add_outcome(&point, &result, lab->facts->histograms, out);
     run_result_free(&result);
     point_free(&point);
@@ -138,16 +139,19 @@ static bool settle(struct lab *lab, size_t job, const struct outcome *outcome) {
     if (!outcome->refused) {
         return results_row(&lab->results, job, outcome, &lab->error);
     }
-    results_missing(&lab->results, job);
+    if (!lab_keep_unfinished(lab, job)) {
+        results_missing(&lab->results, job);
+    }
     return true;
 }
 
 static bool run_done(void *context, size_t number, const char *bytes, size_t length) {
     struct lab *lab = context;
     size_t job = lab->todo.items[lab->round.first + number];
+    size_t head = verdict_take_run(&lab->verdict, lab_point_of(lab, job), bytes);
     struct outcome outcome;
-    CHECK(outcome_read(bytes, length, &outcome));
-    if (!lab_keep(lab, lab_point_of(lab, job), lab->keys[job], bytes, length)) {
+    CHECK(outcome_read(bytes + head, length - head, &outcome));
+    if (!lab_keep(lab, lab_point_of(lab, job), lab->keys[job], bytes + head, length - head)) {
         return false;
     }
     lab->computed++;
@@ -161,17 +165,20 @@ static bool measurement_done(void *context, size_t number, const char *bytes, si
     struct lab *lab = context;
     size_t job = lab->todo.items[lab->round.first + number];
     bool is_lost;
-    size_t remarks = lab_take_remarks(lab, job, bytes, &is_lost);
+    size_t head = lab_take_remarks(lab, job, bytes, &is_lost);
+    head += verdict_take_run(&lab->verdict, lab_point_of(lab, job), bytes + head);
     struct outcome outcome;
-    CHECK(outcome_read(bytes + remarks, length - remarks, &outcome));
+    CHECK(outcome_read(bytes + head, length - head, &outcome));
+
     lab->computed++;
-    bool good = settle(lab, job, &outcome);
+    bool good =
+        settle(lab, job, &outcome) && (outcome.refused || lab_record_run(lab, job, bytes + head, length - head));
     if (is_lost) {
         lab->refused--;
         lab->lost = true;
     }
 
-    bool is_first_refused = lab->refused > 0 && lab->results.finished == 0;
+    bool is_first_refused = lab->refused > 0 && lab->results.finished == lab->measured.unfinished;
     return good && !is_first_refused && lab->measured.outage != LAB_OUTAGE_LASTS;
 }
 
@@ -180,7 +187,7 @@ static void run_lost(void *context, size_t number, int wait_status) {
     size_t job = lab->todo.items[lab->round.first + number];
     lab->computed++;
     lab->lost = true;
-    if (is_open(&lab->results)) {
+    if (is_open(&lab->results) && !lab_keep_unfinished(lab, job)) {
         results_missing(&lab->results, job);
     }
     if (message_begin(lab, job)) {
@@ -204,7 +211,10 @@ bool lab_want(struct lab *lab, size_t job) {
     struct outcome outcome;
     bool good = true;
     lab->keys[job] = experiment_run_key(lab->experiment, lab_point_of(lab, job), replication_of(lab, job));
-    if (lab->request->history == NULL && lab_find(lab, lab_point_of(lab, job), lab->keys[job], &found, &outcome)) {
+
+    /* A stored run has neither its history nor the histograms that objectives need. */
+    bool may_reuse = lab->request->history == NULL && lab->request->verdict.objective_count == 0;
+    if (may_reuse && lab_find(lab, lab_point_of(lab, job), lab->keys[job], &found, &outcome)) {
         lab->known++;
         good = settle(lab, job, &outcome);
     } else {
@@ -250,7 +260,8 @@ enum workers_end lab_work(struct lab *lab, void (*run)(void *context, size_t num
                                   .lost = lost,
                                   .tick = run_tick};
     lab->round.computed_before = lab->computed;
-    progress_start(&lab->progress, order.jobs, lab->request->quiet);
+    bool prints_intervals = lab->request->server != NULL && lab->facts->series_ns > 0;
+    progress_start(&lab->progress, order.jobs, lab->request->quiet || prints_intervals);
     for (size_t i = 0; i < order.jobs && lab->round.points == NULL; i++) {
         lab->progress.work +=
             experiment_work(lab->experiment, lab_point_of(lab, lab->todo.items[lab->round.first + i]));
@@ -274,6 +285,10 @@ static enum workers_end compute_rounds(struct lab *lab) {
     while (end == WORKERS_DONE && lab->round.first < lab->todo.count) {
         bool more = true;
         lab->round.count = lab->todo.count - lab->round.first;
+        if (lab->request->server != NULL && lab->facts->compare != NULL) {
+            lab_alternate(lab);
+        }
+
         end = lab_work(lab, run_job, lab->request->server != NULL ? measurement_done : run_done, run_lost);
         lab->round.first = lab->todo.count;
         while (end == WORKERS_DONE && more && lab->todo.count == lab->round.first) {

@@ -15,10 +15,8 @@
 static double to_ms(int64_t ns) { return (double)ns / 1e6; }
 
 void latency_add_run(struct latency_sample *sample, struct latency_limit limit, const struct run_result *result) {
+    histogram_merge(&sample->times, &result->response);
     struct histogram_bin bin;
-    for (int at = 0; histogram_next_bin(&result->response, &at, &bin);) {
-        histogram_add_bin(&sample->times, bin);
-    }
     for (int at = 0; histogram_next_bin(&result->unfinished, &at, &bin);) {
         if (to_ms(bin.value_ns) > limit.ms) {
             histogram_add_bin(&sample->times, bin);
@@ -30,6 +28,15 @@ void latency_add_run(struct latency_sample *sample, struct latency_limit limit, 
         sample->oldest_ns = result->unfinished.max_ns;
     }
     sample->seconds += result->sim_seconds;
+}
+
+void latency_merge(struct latency_sample *sum, const struct latency_sample *part) {
+    histogram_merge(&sum->times, &part->times);
+    sum->overdue += part->overdue;
+    sum->seconds += part->seconds;
+    if (part->oldest_ns > sum->oldest_ns) {
+        sum->oldest_ns = part->oldest_ns;
+    }
 }
 
 void latency_free(struct latency_sample *sample) {

@@ -33,6 +33,7 @@ struct latency_estimate {
 
 /* `result` may be that of one transaction type. */
 void latency_add_run(struct latency_sample *sample, struct latency_limit limit, const struct run_result *result);
+void latency_merge(struct latency_sample *sum, const struct latency_sample *part);
 struct latency_estimate latency_judge(const struct latency_sample *sample, struct latency_limit limit);
 void latency_free(struct latency_sample *sample);
 

@@ -1,10 +1,12 @@
 #include "sim/experiments/stats/metric_name.h"
 
 #include <math.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
 #include "sim/core/base/memory.h"
+#include "sim/experiments/stats/trend.h"
 #include "workloads/workload.h"
 
 static const char *const short_names[][2] = {
@@ -61,6 +63,56 @@ bool metric_name_parse(const char *words, struct metric_name *name, struct text 
     return true;
 }
 
+/* Whether the words are ENDING or NAME.ENDING. If so, the NAME becomes the type. */
+static bool ends_with(const char *words, const char *ending, struct metric_name *name) {
+    if (strlen(words) < strlen(ending)) {
+        return false;
+    }
+    size_t start = strlen(words) - strlen(ending);
+    if (strcasecmp(words + start, ending) != 0 || (start > 0 && words[start - 1] != '.')) {
+        return false;
+    }
+    snprintf(name->type, sizeof name->type, "%.*s", start > 0 ? (int)start - 1 : 0, words);
+    return true;
+}
+
+bool metric_name_parse_for_objective(const char *words, struct metric_name *name, struct text *error) {
+    size_t columns;
+    metrics_all(&columns);
+    for (size_t i = columns; i < metric_count_with_objectives(); i++) {
+        *name = (struct metric_name){.metric = i, .is_watch = metric_at(i)->get == NULL};
+        bool is_named = ends_with(words, metric_at(i)->name, name);
+        if (name->is_watch) {
+            is_named = is_named && name->type[0] != '\0';
+        } else {
+            is_named = is_named || ends_with(words, "p99.9", name) || ends_with(words, "p999", name);
+        }
+        if (is_named) {
+            return true;
+        }
+    }
+
+    const char *dot = strrchr(words, '.');
+    if (dot != NULL && dot[1] >= '0' && dot[1] <= '9') {
+        text_add(error, "the percentiles are p50, p95, p99 and p99.9");
+        return false;
+    }
+    return metric_name_parse(words, name, error);
+}
+
+static bool check_watch(const char *name, const struct run_spec *spec, struct text *error) {
+    const struct workload_files *files = &spec->workload->files;
+    struct source_facts source = files->facts != NULL ? files->facts(spec->workload_options) : (struct source_facts){0};
+    for (size_t i = 0; i < source.watch_count; i++) {
+        if (strcasecmp(source.watches[i], name) == 0) {
+            return true;
+        }
+    }
+    text_add(error, "there is no watch `%s'. A watch needs --on, and a line `-- watch %s: SELECT ...' in the SQL", name,
+             name);
+    return false;
+}
+
 static size_t type_count(const struct run_spec *spec) {
     return spec->workload->types.count != NULL ? spec->workload->types.count(spec->workload_options) : 0;
 }
@@ -76,6 +128,9 @@ static size_t type_of(const struct metric_name *name, const struct run_spec *spe
 }
 
 bool metric_name_check(const struct metric_name *name, const struct run_spec *spec, struct text *error) {
+    if (name->is_watch) {
+        return check_watch(name->type, spec, error);
+    }
     if (name->type[0] == '\0' || type_of(name, spec) != SIZE_MAX) {
         return true;
     }
@@ -98,6 +153,11 @@ const struct run_result *metric_name_result(const struct metric_name *name, cons
 
 double metric_name_value(const struct metric_name *name, const struct run_spec *spec, const struct run_result *result) {
     const struct metric *metric = metric_at(name->metric);
+    if (name->is_watch) {
+        return result->lacks_watched_values ? (double)NAN
+                                            : trend_of_watch(result, name->type).figures[metric->argument];
+    }
+
     const struct run_result *own = metric_name_result(name, spec, result);
     if (own == NULL) {
         return (double)NAN;

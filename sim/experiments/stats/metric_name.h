@@ -6,13 +6,16 @@
 #include "sim/experiments/stats/metrics.h"
 
 struct metric_name {
-    size_t metric;  /* index in metrics_all */
+    size_t metric;  /* for metric_at */
     char type[128]; /* empty: all transactions */
+    bool is_watch;  /* `type` names a watch, as in `backlog.max` */
 };
 
 /* Both return false with a message. metric_name_check tests that the run has the type. */
 bool metric_name_parse(const char *words, struct metric_name *name, struct text *error);
 bool metric_name_check(const struct metric_name *name, const struct run_spec *spec, struct text *error);
+/* Like metric_name_parse, but also accepts `p99.9` and the figures of a watch. */
+bool metric_name_parse_for_objective(const char *words, struct metric_name *name, struct text *error);
 /* The counts of the named type, or `result` itself if no type is named. NULL if the run lacks the type. */
 const struct run_result *metric_name_result(const struct metric_name *name, const struct run_spec *spec,
                                             const struct run_result *result);

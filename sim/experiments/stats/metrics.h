@@ -25,6 +25,8 @@ struct metric {
  * columns. */
 const struct metric *metrics_all(size_t *number);
 const struct metric *metric_at(size_t number); /* by its index in metrics_all */
+/* metric_at also has some metrics behind those of metrics_all. They are no columns, but objectives can name them. */
+size_t metric_count_with_objectives(void);
 const struct metric *metric_find(const char *name);
 size_t metric_number(const char *name); /* index in metrics_all; the metric must exist */
 /* Whether the metric is defined only with several sites, a distributed database or a burst. */

@@ -54,6 +54,10 @@ double statistics_t95(size_t degrees) {
     return last_quantile;
 }
 
+double statistics_t95_of_all(size_t degrees, size_t intervals) {
+    return statistics_round(gsl_cdf_tdist_Pinv(1 - 0.025 / (double)intervals, (double)degrees), QUANTILE_DIGITS);
+}
+
 double statistics_half_width95(const double *values, size_t count) {
     if (count < 2) {
         return (double)NAN;

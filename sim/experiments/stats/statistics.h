@@ -42,4 +42,7 @@ struct statistics_pair statistics_compare(const double *values, const double *ba
 /* Rounds `value` to `digits` significant decimal digits (1 to 17). */
 double statistics_round(double value, int digits);
 
+/* Like statistics_t95, for several intervals that are to hold together with 95% confidence. */
+double statistics_t95_of_all(size_t degrees, size_t intervals);
+
 #endif

@@ -32,9 +32,10 @@ struct sweep_section {
 };
 
 struct variant {
-    const char *name;         /* points into `section` */
-    const char *section;      /* "algorithm NAME" */
-    const struct cc_ops *ops; /* NULL: its type is missing or unknown */
+    const char *name;            /* points into `section` */
+    const char *section;         /* "algorithm NAME" */
+    const struct cc_ops *ops;    /* NULL: its type is missing or unknown */
+    struct workload_source *sql; /* its own files of SQL, or NULL */
 };
 
 /* The option to which a full key refers. */
@@ -85,6 +86,7 @@ struct experiment {
         size_t count, capacity;
     } sources; /* names of the files, then of the arguments */
     size_t file_count;
+    bool is_live;       /* as in the request */
     bool is_preset;     /* the user named only a workload, and not the config */
     bool assumes_costs; /* the command line has SQL files and no config, so the default costs apply */
     bool (*explain_algorithm)(const char *word, struct text *out); /* from the request */
@@ -263,6 +265,10 @@ bool sweep_point(const struct experiment *sweep, const size_t *positions, struct
 
 void sweep_check_workload(struct experiment *sweep);
 
+/* --- sweep_against.c --- */
+
+void sweep_take_against(struct experiment *sweep, const struct experiment_against *against);
+
 /* --- sweep_calibration.c --- */
 
 /* Whether the points get sweep_move_clients. The candidates must be filled in. `varied` is as in the request. */
@@ -315,6 +321,8 @@ uint64_t sweep_program_digest(const struct experiment *sweep, const struct candi
 
 /* --- sweep_method.c: replications, batches and comparisons --- */
 
+/* Gives a long measured run a series, unless experiment.series is set. */
+void sweep_default_series(struct experiment *sweep);
 void sweep_check_method(struct experiment *sweep);
 int64_t sweep_replications_most(const struct experiment *sweep);
 /* Returns true if `compare` names an algorithm that --only has not removed. */
@@ -328,5 +336,7 @@ void sweep_make_figures(struct experiment *sweep);
 
 /* Adds the sections of the standard figures, so that --set can change them. The files must be read. */
 void sweep_add_standard_figures(struct experiment *sweep);
+/* Adds the figures of the transaction types, the watches and a measured series. The points must be valid. */
+void sweep_make_sql_figures(struct experiment *sweep);
 
 #endif

@@ -87,7 +87,10 @@ uint64_t experiment_sql_digest(const struct experiment *experiment) {
 
 bool sweep_has_unfitted_sql(const struct experiment *sweep) {
     const char *fitted = sweep->own.fitted_sql;
-    return fitted[0] != '\0' && strtoull(fitted, NULL, 16) != experiment_sql_digest(sweep);
+    if (fitted[0] == '\0') {
+        return false;
+    }
+    return sweep_sql_differs_by_variant(sweep) || strtoull(fitted, NULL, 16) != experiment_sql_digest(sweep);
 }
 
 void sweep_keep_old_calibration(struct experiment *sweep) {

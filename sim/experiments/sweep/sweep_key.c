@@ -16,7 +16,7 @@ uint64_t experiment_run_key(const struct experiment *experiment, size_t number, 
     const struct run_spec *spec = &point.spec;
     uint64_t key = text_digest(text_digest(0, spec->algorithm->name), spec->workload->name);
     key = option_digest(spec->algorithm->options, spec->algorithm_options, key);
-    key = sweep_sql_is_used(experiment) ? spec->workload->files.digest(experiment->sql, key)
+    key = sweep_sql_is_used(experiment) ? spec->workload->files.digest(sweep_sql_of(experiment, point.algorithm), key)
                                         : option_digest(spec->workload->options, spec->workload_options, key);
     if (sweep_has_program(experiment)) {
         size_t *positions = mem_new(experiment->axes.count, sizeof *positions);

@@ -1,6 +1,7 @@
 /* sweep_method.c - checks the settings for replications, batches, series and comparisons, and finds the baseline of a
  * comparison. */
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/core/base/assertion.h"
@@ -17,6 +18,29 @@ int64_t sweep_replications_most(const struct experiment *sweep) {
 static struct place place_of(const struct experiment *sweep, const char *key) {
     const struct setting *setting = sweep_find(sweep, "experiment", key);
     return setting != NULL ? setting->place : sweep_whole();
+}
+
+void sweep_default_series(struct experiment *sweep) {
+    enum { SECOND_NS = 1000000000, LONG_RUN_SECONDS = 30, INTERVALS = 60, INTERVAL_SECONDS_MAX = 10 };
+    int64_t run_seconds = sweep->own.duration_ns / SECOND_NS;
+    if (!sweep->is_live || run_seconds < LONG_RUN_SECONDS || sweep_find(sweep, "experiment", "series") != NULL) {
+        return;
+    }
+
+    const struct setting *burst = sweep_find(sweep, "system", "burst");
+    if (burst != NULL && strcmp(burst->value, "no") != 0) {
+        return; /* a burst's duration is only a time limit */
+    }
+
+    int64_t seconds = (run_seconds + INTERVALS - 1) / INTERVALS;
+    if (seconds > INTERVAL_SECONDS_MAX) {
+        seconds = INTERVAL_SECONDS_MAX + run_seconds / PIECES_MOST;
+    }
+
+    char value[32];
+    snprintf(value, sizeof value, "%" PRId64 "s", seconds);
+    sweep_put(sweep, "experiment", "series", value, sweep_whole());
+    sweep->own.series_ns = seconds * SECOND_NS;
 }
 
 /* Limits the length of a series, because a run keeps it in memory. */

@@ -315,7 +315,8 @@ bool sweep_point(const struct experiment *sweep, const size_t *positions, struct
         return false;
     }
     return !sweep_sql_is_used(sweep) ||
-           sweep->workload->files.attach(point->workload_options, sweep->sql, &point->spec, error);
+           sweep->workload->files.attach(point->workload_options, sweep_sql_of(sweep, candidate->name), &point->spec,
+                                         error);
 }
 
 static void add_columns(const struct experiment *sweep, const size_t *positions, struct text *out) {
@@ -368,7 +369,10 @@ static void add_argument(const char *before, const char *key, const char *value,
     text_free(&word);
 }
 
-static void add_point(const struct experiment *experiment, size_t number, bool as_flags, struct text *out) {
+enum point_form { POINT_FLAGS, POINT_WORDS, POINT_WITHOUT_ALGORITHM };
+
+static void add_point(const struct experiment *experiment, size_t number, enum point_form form, struct text *out) {
+    bool as_flags = form == POINT_FLAGS;
     const char *before = as_flags ? " --only " : " ";
     experiment = sweep_owner(experiment, &number);
     if (experiment->workload_names.count > 1) {
@@ -378,17 +382,24 @@ static void add_point(const struct experiment *experiment, size_t number, bool a
     sweep_positions(experiment, number, positions);
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const struct axis *axis = &experiment->axes.items[i];
+        if (form == POINT_WITHOUT_ALGORITHM && i == experiment->algorithm_axis) {
+            continue;
+        }
         add_argument(before, as_flags ? axis->key : short_key_shown(axis->key), axis->values.items[positions[i]], out);
     }
     mem_free(positions);
 }
 
 void experiment_select(const struct experiment *experiment, size_t number, struct text *out) {
-    add_point(experiment, number, true, out);
+    add_point(experiment, number, POINT_FLAGS, out);
 }
 
 void experiment_tell(const struct experiment *experiment, size_t number, struct text *out) {
-    add_point(experiment, number, false, out);
+    add_point(experiment, number, POINT_WORDS, out);
+}
+
+void experiment_tell_settings(const struct experiment *experiment, size_t number, struct text *out) {
+    add_point(experiment, number, POINT_WITHOUT_ALGORITHM, out);
 }
 
 /* --- building the candidates --- */

@@ -389,6 +389,8 @@ void sweep_read(struct experiment *sweep, const struct experiment_request *reque
     sweep_take_sets(sweep, request, PASS_SQL_AND_ALGORITHMS);
     sweep_sql_read(sweep, request);
     sweep_take_sets(sweep, request, PASS_OTHERS);
+    sweep_sql_read_variants(sweep, request);
+    sweep_take_against(sweep, &request->against);
     sweep_take_sets(sweep, request, PASS_LEVEL);
     sweep_take_seed(sweep, request);
     sweep_spell_values(sweep);

@@ -90,8 +90,15 @@ static const char *take_path(const char *at, struct text *path) {
     return at + strspn(at, " ");
 }
 
+static void free_source(struct workload_source *source) {
+    if (source != NULL) {
+        files()->discard(source);
+        mem_free(source);
+    }
+}
+
 static void clear_source(struct experiment *sweep) {
-    sweep_sql_free(sweep);
+    free_source(sweep->sql);
     sweep->sql = mem_new(1, files()->source_size);
 }
 
@@ -108,15 +115,20 @@ void sweep_sql_echo(const struct experiment *sweep, struct text *out) {
     }
 }
 
-static void add_file(struct experiment *sweep, const char *word, struct place place, struct text *value) {
-    struct text error = {0};
+/* Returns the experiment's source for files, which replace a section [sql]. */
+static struct workload_source *source_for_files(struct experiment *sweep) {
     if (is_embedded(sweep)) {
         bool is_verbatim = sweep->sql->is_verbatim;
         clear_source(sweep);
         sweep->sql->is_verbatim = is_verbatim;
     }
+    return sweep->sql;
+}
 
-    if (!files()->add(sweep->sql, word, &error)) {
+static void add_file(struct experiment *sweep, struct workload_source *source, const char *word, struct place place,
+                     struct text *value) {
+    struct text error = {0};
+    if (!files()->add(source, word, &error)) {
         mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
     }
     text_add(value, "%s", value->length > 0 ? " " : "");
@@ -125,20 +137,22 @@ static void add_file(struct experiment *sweep, const char *word, struct place pl
 }
 
 /* A path in a config starts at the config's folder. */
-static void add_named(struct experiment *sweep, const struct experiment_request *request, const struct setting *setting,
-                      struct text *value) {
+static void add_named(struct experiment *sweep, struct workload_source *source,
+                      const struct experiment_request *request, const struct setting *setting, struct text *value) {
     bool is_in_file = setting->place.source < request->file_count && request->text == NULL;
     const char *config = is_in_file ? request->files[setting->place.source] : "", *slash = strrchr(config, '/');
     for (const char *at = setting->value; *at != '\0';) {
         struct text path = {0};
         text_add_bytes(&path, config, slash != NULL && *at != '/' ? (size_t)(slash + 1 - config) : 0);
         at = take_path(at, &path);
-        add_file(sweep, text_string(&path), setting->place, value);
+        add_file(sweep, source, text_string(&path), setting->place, value);
         text_free(&path);
     }
 }
 
-bool sweep_sql_needs_files(const struct experiment *sweep) { return sweep_sql_is_used(sweep) && !is_embedded(sweep); }
+bool sweep_sql_needs_files(const struct experiment *sweep) {
+    return sweep_sql_is_used(sweep) && (!is_embedded(sweep) || sweep_sql_differs_by_variant(sweep));
+}
 
 void sweep_sql_read(struct experiment *sweep, const struct experiment_request *request) {
     const struct setting *named = sweep_find(sweep, "workload", "file");
@@ -152,7 +166,7 @@ void sweep_sql_read(struct experiment *sweep, const struct experiment_request *r
 
     for (size_t i = 0; i < request->file_count && request->text == NULL; i++) {
         if (sweep_sql_is_file(request->files[i])) {
-            add_file(sweep, request->files[i], (struct place){.source = i}, &value);
+            add_file(sweep, source_for_files(sweep), request->files[i], (struct place){.source = i}, &value);
         }
     }
     if (files()->path(sweep->sql, 0) != NULL && !sweep_sql_is_used(sweep)) {
@@ -160,14 +174,15 @@ void sweep_sql_read(struct experiment *sweep, const struct experiment_request *r
     } else if (sweep_sql_is_used(sweep)) {
         bool is_set_by_flag = named != NULL && named->place.source >= request->file_count;
         if (value.length == 0 && named != NULL) {
-            add_named(sweep, request, named, &value);
+            add_named(sweep, source_for_files(sweep), request, named, &value);
         } else if (is_set_by_flag && strcmp(named->value, text_string(&value)) != 0) {
             mistakes_add(&sweep->mistakes, place,
                          "workload.file conflicts with the argument %s. Name the SQL in only one way",
                          text_string(&value));
         }
         if (swept != NULL) {
-            mistakes_add(&sweep->mistakes, swept->place, "workload.file cannot be swept. Run each file on its own");
+            mistakes_add(&sweep->mistakes, swept->place,
+                         "workload.file cannot be swept. Compare two files with --against");
         } else if (value.length > 0) {
             sweep_put(sweep, "workload", "file", text_string(&value), place);
         } else if (!is_embedded(sweep)) {
@@ -181,9 +196,80 @@ void sweep_sql_read(struct experiment *sweep, const struct experiment_request *r
     text_free(&value);
 }
 
-bool sweep_sql_report(struct experiment *sweep, const char *error) {
-    for (size_t i = 0; files()->path(sweep->sql, i) != NULL; i++) {
-        const char *path = files()->path(sweep->sql, i);
+/* ---- Variants with their own files ---- */
+
+static void add_own_source(const struct experiment *sweep, struct variant *variant) {
+    variant->sql = mem_new(1, files()->source_size);
+    variant->sql->is_verbatim = sweep->sql->is_verbatim;
+}
+
+static void set_own_files(struct experiment *sweep, const struct variant *variant, struct text *paths,
+                          struct place place) {
+    text_add(&variant->sql->arguments, "%s", text_string(paths));
+    sweep_put(sweep, variant->section, "workload.file", text_string(paths), place);
+    text_free(paths);
+}
+
+void sweep_sql_read_variants(struct experiment *sweep, const struct experiment_request *request) {
+    for (size_t i = 0; i < sweep->variants.count && sweep_sql_is_used(sweep); i++) {
+        struct variant *variant = &sweep->variants.items[i];
+        const struct setting *named = sweep_find(sweep, variant->section, "workload.file");
+        if (named != NULL && named->value[0] != '\0') {
+            struct text paths = {0};
+            add_own_source(sweep, variant);
+            add_named(sweep, variant->sql, request, named, &paths);
+            set_own_files(sweep, variant, &paths, named->place);
+        }
+    }
+}
+
+void sweep_sql_replace_last(struct experiment *sweep, struct variant *variant, const char *path) {
+    struct text paths = {0}, word = {0};
+    add_own_source(sweep, variant);
+
+    const char *rest = is_embedded(sweep) ? "" : sweep_find(sweep, "workload", "file")->value;
+    for (rest = take_path(rest, &word); *rest != '\0'; rest = take_path(rest, &word)) {
+        add_file(sweep, variant->sql, word.bytes, sweep_whole(), &paths);
+        text_clear(&word);
+    }
+
+    /* The new script keeps the weight of the old one, unless it has its own. */
+    const char *weight = is_embedded(sweep) ? "" : word.bytes + strlen(sweep_sql_last_path(sweep));
+    struct text last = {0};
+    text_add(&last, "%s%s", path, strchr(path, '@') == NULL ? weight : "");
+    add_file(sweep, variant->sql, last.bytes, sweep_whole(), &paths);
+    set_own_files(sweep, variant, &paths, sweep_whole());
+    text_free(&word);
+    text_free(&last);
+}
+
+const char *sweep_sql_last_path(const struct experiment *sweep) {
+    size_t last = 0;
+    while (files()->path(sweep->sql, last + 1) != NULL) {
+        last++;
+    }
+    return files()->path(sweep->sql, last);
+}
+
+struct workload_source *sweep_sql_of(const struct experiment *sweep, const char *algorithm) {
+    const struct variant *variant = sweep_variant(sweep, algorithm);
+    return variant != NULL && variant->sql != NULL ? variant->sql : sweep->sql;
+}
+
+bool sweep_sql_differs_by_variant(const struct experiment *sweep) {
+    for (size_t i = 0; i < sweep->variants.count; i++) {
+        if (sweep->variants.items[i].sql != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- Mistakes and trials ---- */
+
+static bool report_in(struct experiment *sweep, const struct workload_source *source, const char *error) {
+    for (size_t i = 0; source != NULL && files()->path(source, i) != NULL; i++) {
+        const char *path = files()->path(source, i);
         size_t length = strlen(path);
         if (strncmp(error, path, length) == 0 && error[length] == ':') {
             struct text place = {0};
@@ -196,6 +282,14 @@ bool sweep_sql_report(struct experiment *sweep, const char *error) {
         }
     }
     return false;
+}
+
+bool sweep_sql_report(struct experiment *sweep, const char *error) {
+    bool is_reported = report_in(sweep, sweep->sql, error);
+    for (size_t i = 0; i < sweep->variants.count && !is_reported; i++) {
+        is_reported = report_in(sweep, sweep->variants.items[i].sql, error);
+    }
+    return is_reported;
 }
 
 struct source_facts sweep_sql_facts(const struct run_spec *spec) {
@@ -221,8 +315,8 @@ struct run_result sweep_sql_try(const struct run_spec *spec, size_t rounds, sour
 }
 
 void sweep_sql_free(struct experiment *sweep) {
-    if (sweep->sql != NULL) {
-        files()->discard(sweep->sql);
-        mem_free(sweep->sql);
+    free_source(sweep->sql);
+    for (size_t i = 0; i < sweep->variants.count; i++) {
+        free_source(sweep->variants.items[i].sql);
     }
 }

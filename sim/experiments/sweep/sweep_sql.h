@@ -30,6 +30,14 @@ void sweep_sql_embed(struct experiment *sweep, const char *path, const struct in
 void sweep_sql_echo(const struct experiment *sweep, struct text *out);
 /* Reads the files that the request or workload.file names. They replace a section [sql]. */
 void sweep_sql_read(struct experiment *sweep, const struct experiment_request *request);
+/* Reads the files of the variants that set workload.file. */
+void sweep_sql_read_variants(struct experiment *sweep, const struct experiment_request *request);
+/* Gives the variant the experiment's files, with `path` in place of the last one. */
+void sweep_sql_replace_last(struct experiment *sweep, struct variant *variant, const char *path);
+const char *sweep_sql_last_path(const struct experiment *sweep);
+/* The SQL that this algorithm or variant runs. */
+struct workload_source *sweep_sql_of(const struct experiment *sweep, const char *algorithm);
+bool sweep_sql_differs_by_variant(const struct experiment *sweep);
 /* Reports an error that begins with a place in an SQL file. Returns false for any other error. */
 bool sweep_sql_report(struct experiment *sweep, const char *error);
 /* Describes the SQL of a run. With another workload, the text is empty. */

@@ -37,6 +37,7 @@ void live_disconnect(struct live_link *link) {
         link->driver->close(link);
     }
     live_answer_free(&link->answer);
+    vector_free(&link->prepared);
     mem_free(link);
 }
 
@@ -46,6 +47,14 @@ bool live_send(struct live_link *link, const char *sql) {
     }
     live_answer_clear(&link->answer);
     return link->driver->send(link, sql);
+}
+
+bool live_send_call(struct live_link *link, const struct live_call *call) {
+    if (link->answer.is_lost) {
+        return true;
+    }
+    live_answer_clear(&link->answer);
+    return link->driver->call(link, call);
 }
 
 bool live_link_wait(struct live_link *link) {
@@ -156,7 +165,7 @@ void live_answer_clear(struct live_answer *answer) {
     answer->code[0] = '\0';
     answer->count = 0;
     answer->columns = answer->cells.count = 0;
-    answer->rolled_back = answer->is_raised = false;
+    answer->rolled_back = answer->is_raised = answer->is_unprepared = false;
     text_clear(&answer->message);
     text_clear(&answer->context);
     text_clear(&answer->bytes);

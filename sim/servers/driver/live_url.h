@@ -6,7 +6,7 @@
 #include "sim/core/base/text/text.h"
 
 #define LIVE_URL_PASSWORD_ADVICE \
-    "other users can see a password on the command line. Put it into ~/.pgpass or ~/.my.cnf, or put the connection string into a variable and write --on env:NAME"
+    "other users can see a password on the command line. Put it into ~/.pgpass or ~/.my.cnf, or put the connection string into a variable and name it, as in --on env:NAME"
 
 struct live_parameter {
     const char *written; /* NAME=VALUE, not decoded */

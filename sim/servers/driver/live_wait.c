@@ -10,6 +10,7 @@ enum { GLANCE_MS = 50 };
 static sigset_t held, mask_before;
 static void (*broken_pipe_before)(int);
 static bool was_interrupted;
+static int holders; /* a comparison of two servers holds the signals twice */
 
 int64_t live_now_ns(void) {
     struct timespec now;
@@ -18,6 +19,11 @@ int64_t live_now_ns(void) {
 }
 
 void live_hold_signals(void) {
+    holders++;
+    if (holders > 1) {
+        return;
+    }
+
     struct sigaction hangup;
     sigaction(SIGHUP, NULL, &hangup);
     sigemptyset(&held);
@@ -31,6 +37,13 @@ void live_hold_signals(void) {
 }
 
 void live_release_signals(void) {
+    holders--;
+    if (holders == 0) {
+        live_restore_signals();
+    }
+}
+
+void live_restore_signals(void) {
     while (sigtimedwait(&held, NULL, &(struct timespec){0}) > 0) {
         was_interrupted = true;
     }

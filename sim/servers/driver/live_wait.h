@@ -25,4 +25,7 @@ bool live_interrupted(void);
 bool live_wait(int descriptor, short events, struct live_patience patience);
 bool live_pause(int milliseconds, struct live_patience patience);
 
+/* For a forked process that starts another program: undoes all calls of live_hold_signals. */
+void live_restore_signals(void);
+
 #endif

@@ -77,6 +77,9 @@ struct sql_statements live_fence_sent(const struct live_target *target, struct s
     for (size_t i = 0; i < script->invariants.count; i++) {
         add_sent(script, script->invariants.items[i].statement, &sent);
     }
+    for (size_t i = 0; i < script->watches.count; i++) {
+        add_sent(script, script->watches.items[i].statement, &sent);
+    }
     return sent;
 }
 

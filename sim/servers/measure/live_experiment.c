@@ -27,12 +27,25 @@ struct live_experiment {
 /* ---- Before the server starts ---- */
 
 static const char *unmeasurable(const struct run_spec *spec) {
-    return spec->workload != &workload_sql          ? "needs SQL, such as the experiment sql_hot_row or a file app.sql"
-           : spec->warmup_ns == OPTION_AUTO         ? "needs a fixed warm-up. Add --set experiment.warmup=1s"
-           : spec->system.connections > 1           ? "does not measure system.connections above 1"
-           : spec->system.connection_timeout_ns > 0 ? "does not measure system.connection_timeout"
-           : demand_of(spec).clients > LIVE_TERMINALS_MAX ? "drives at most 10,000 clients. Use --rate"
-                                                          : NULL;
+    if (spec->workload != &workload_sql) {
+        return "needs SQL, such as the experiment sql_hot_row or a file app.sql";
+    }
+    if (spec->warmup_ns == OPTION_AUTO) {
+        return "needs a fixed warm-up. Add --set experiment.warmup=1s";
+    }
+    if (spec->system.connections > 1) {
+        return "does not measure system.connections above 1";
+    }
+    if (spec->system.connection_timeout_ns > 0) {
+        return "does not measure system.connection_timeout";
+    }
+    if (demand_of(spec).clients > LIVE_TERMINALS_MAX) {
+        return "drives at most 10,000 clients. Use --rate";
+    }
+    if (system_is_burst(&spec->system) && spec->system.drivers > 1) {
+        return "measures system.burst with only one driver";
+    }
+    return NULL;
 }
 
 size_t live_experiment_connections(const struct experiment *experiment) {
@@ -41,7 +54,9 @@ size_t live_experiment_connections(const struct experiment *experiment) {
         struct point point;
         experiment_point(experiment, i, &point);
         const char *obstacle = unmeasurable(&point.spec);
-        size_t connections = live_measure_connections(&point.spec);
+
+        /* Each further driver needs a connection to end its clients. */
+        size_t connections = live_measure_connections(&point.spec) + live_measure_drivers(&point.spec) - 1;
         point_free(&point);
         if (obstacle != NULL) {
             fprintf(stderr, "ccsim: --on %s\n", obstacle);
@@ -81,7 +96,11 @@ static bool choose_algorithms(struct live_experiment *live, const struct experim
         struct point point;
         experiment_point(experiment, i, &point);
         bool fits = product_dialect(point.spec.algorithm, point.algorithm_options) == live->target->driver->dialect;
-        add_once(fits ? &kept : &others, point.algorithm);
+        bool has_own_server = live->asked->second != NULL && strcmp(point.algorithm, EXPERIMENT_SECOND_SERVER) == 0;
+        if (!has_own_server) {
+            bool is_version = experiment_against_is_set(&live->request.against);
+            add_once(fits ? &kept : &others, is_version ? point.spec.algorithm->name : point.algorithm);
+        }
         point_free(&point);
     }
     bool good = others.length == 0 || !sets_algorithm(&live->request);
@@ -121,10 +140,7 @@ static void note_simulated_axes(struct live_experiment *live, const struct exper
 
 /* ---- The two experiments ---- */
 
-enum lab_exit live_experiment_admit(const struct experiment *experiment, struct live_target *target) {
-    struct point point;
-    experiment_point(experiment, 0, &point);
-    const struct sql_load_options *options = point.workload_options;
+static enum lab_exit admit_files(const struct sql_load_options *options, struct live_target *target) {
     const struct sql_bundle *bundle = options->bundle;
     struct live_script live = {.target = target};
     sql_bundle_read(bundle, target->driver->dialect, &options->variables, &live.script, &live.mistake);
@@ -146,7 +162,28 @@ enum lab_exit live_experiment_admit(const struct experiment *experiment, struct 
 
     mem_free(files);
     live_script_free(&live);
-    point_free(&point);
+    return end;
+}
+
+enum lab_exit live_experiment_admit(const struct experiment *experiment, struct live_target *target) {
+    VECTOR(const struct sql_bundle *) admitted = {0};
+    enum lab_exit end = LAB_DONE;
+    for (size_t i = 0; i < experiment_facts(experiment)->points && end == LAB_DONE; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        const struct sql_load_options *options = point.workload_options;
+
+        bool is_new = true;
+        for (size_t k = 0; k < admitted.count && is_new; k++) {
+            is_new = admitted.items[k] != options->bundle;
+        }
+        if (is_new) {
+            vector_push(&admitted, options->bundle);
+            end = admit_files(options, target);
+        }
+        point_free(&point);
+    }
+    vector_free(&admitted);
     return end;
 }
 
@@ -167,6 +204,7 @@ static enum lab_exit predict(struct live_experiment *live) {
             text_add_shell_word(&command, live->choice.bytes);
         }
         lab.command = command.bytes;
+        lab.verdict = (struct verdict_request){0};
         lab.summary = &live->prediction;
         end = lab_run(experiment, &lab);
         text_add(&live->no_prediction, "%s", live->prediction.length > 0 ? "" : "the simulation failed");
@@ -178,13 +216,48 @@ static enum lab_exit predict(struct live_experiment *live) {
 }
 
 /* The stored command names no host and no user. */
+static void add_target(const char *flag, const struct live_target *target, struct text *command) {
+    text_add(command, " %s ", flag);
+    text_add_shell_word(command, strstr(target->order.word, "://") != NULL ? "URL" : target->order.word);
+}
+
+static void add_flags(const struct live_request *request, struct text *command) {
+    const struct live_order *order = &request->target->order;
+    add_target("--on", request->target, command);
+    if (request->second != NULL) {
+        add_target("--against", request->second, command);
+    }
+
+    const struct {
+        bool is_given;
+        const char *name;
+    } flags[] = {{order->existing_tables, "--existing-tables"},
+                 {request->skips_simulation, "--skip-simulation"},
+                 {order->prepares, "--prepared"},
+                 {order->reloads, "--reload"}};
+    for (size_t i = 0; i < sizeof flags / sizeof *flags; i++) {
+        if (flags[i].is_given) {
+            text_add(command, " %s", flags[i].name);
+        }
+    }
+}
+
 static enum lab_exit measure(struct live_experiment *live, const struct experiment *experiment, double load) {
     const struct live_order *order = &live->target->order;
+    const struct live_target *second = live->asked->second;
+    struct text name = {0};
+    text_add(&name, "%s", text_string(&live->target->version));
+    if (second != NULL) {
+        text_add(&name, " and %s", text_string(&second->version));
+    }
+
     struct lab_server server = {
         .context = live->target,
+        .second_context = second,
         .measure = live_measure,
-        .facts = {.server = text_string(&live->target->version),
-                  .is_temporary = strchr(order->word, ':') == NULL,
+        .facts = {.server = name.bytes,
+                  .is_temporary =
+                      strchr(order->word, ':') == NULL && (second == NULL || strchr(second->order.word, ':') == NULL),
                   .has_existing_tables = order->existing_tables,
                   .settings = "", /* the runs report them */
                   .no_prediction = live->prediction.length > 0 ? NULL : text_string(&live->no_prediction),
@@ -193,14 +266,13 @@ static enum lab_exit measure(struct live_experiment *live, const struct experime
         .prediction = text_string(&live->prediction)};
     struct lab_request lab = *live->asked->lab;
     struct text command = {0};
-    text_add(&command, "%s --on ", lab.command);
-    text_add_shell_word(&command, strstr(order->word, "://") != NULL ? "URL" : order->word);
-    text_add(&command, "%s%s", order->existing_tables ? " --existing-tables" : "",
-             live->asked->skips_simulation ? " --skip-simulation" : "");
+    text_add(&command, "%s", lab.command);
+    add_flags(live->asked, &command);
     lab.command = command.bytes;
     lab.server = &server;
     lab.workers = 1;
     enum lab_exit end = lab_run(experiment, &lab);
+    text_free(&name);
     text_free(&command);
     return end;
 }
@@ -214,8 +286,9 @@ static enum lab_exit run_both(struct live_experiment *live) {
     fputs(text_string(&errors), stderr);
     if (experiment != NULL) {
         note_simulated_axes(live, experiment);
-        text_add(&live->no_prediction, "%s", live->asked->skips_simulation ? "--skip-simulation was given" : "");
-        bool is_interrupted = !live->asked->skips_simulation && predict(live) == LAB_INTERRUPTED;
+        const char *reason = live->asked->skips_simulation ? "--skip-simulation was given" : live->asked->no_prediction;
+        text_add(&live->no_prediction, "%s", reason != NULL ? reason : "");
+        bool is_interrupted = reason == NULL && predict(live) == LAB_INTERRUPTED;
         end = is_interrupted ? LAB_INTERRUPTED : measure(live, experiment, load);
     }
     experiment_free(experiment);

@@ -9,7 +9,9 @@ struct live_request {
     struct experiment_request experiment;
     const struct lab_request *lab;
     const struct live_target *target; /* open */
+    const struct live_target *second; /* the open server of --against, or NULL */
     bool skips_simulation;
+    const char *no_prediction; /* another reason to skip the simulation, or NULL */
 };
 
 /* Returns the most connections that a run needs, or 0 after a message about what a server cannot measure. */

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/timerfd.h>
-#include <unistd.h>
 
 #include "sim/servers/measure/live_bench.h"
 
@@ -56,11 +55,7 @@ void live_loop_open(struct live_bench *bench) {
         return;
     }
     subscribe(bench, &loop->timer_source, loop->timer, POLLIN);
-}
-
-void live_loop_close(const struct live_bench *bench) {
-    close(bench->loop.timer);
-    close(bench->loop.epoll);
+    subscribe(bench, &loop->wake_up_source, bench->drivers.processes.items[bench->driver].wake_up, POLLIN);
 }
 
 /* ---- Timers ---- */
@@ -69,6 +64,7 @@ static int64_t earlier(int64_t a_ns, int64_t b_ns) { return a_ns < b_ns ? a_ns :
 
 static int64_t next_due_ns(const struct live_bench *bench) {
     int64_t due_ns = earlier(bench->end_ns, earlier(bench->due_ns, bench->sampler.due_ns));
+    due_ns = earlier(due_ns, bench->tally.interval_end_ns); /* a stalled run has no other event */
     if (bench->free != NULL) {
         due_ns = earlier(due_ns, bench->arrival_ns);
     }
@@ -95,8 +91,9 @@ static void fire_timers(struct live_bench *bench, int64_t now_ns) {
     for (size_t i = 0; i < bench->users.count; i++) {
         struct live_user *user = bench->users.items[i];
         if (user->due_ns <= now_ns) {
-            if (user->phase != LIVE_RESTING && live_bench_counts(bench, user->due_ns)) {
-                bench->tally.late_ns += (double)(now_ns - user->due_ns);
+            bool has_slept = user->phase == LIVE_RUNNING || user->phase == LIVE_BACKING_OFF;
+            if (has_slept && live_bench_counts(bench, user->due_ns)) {
+                bench->tally.report.head.late_ns += (double)(now_ns - user->due_ns);
             }
             live_user_advance(bench, user);
         }
@@ -130,6 +127,9 @@ static void serve(struct live_bench *bench, const struct epoll_event *events, in
         struct live_source *source = events[i].data.ptr;
         if (source == &sampler->source) {
             has_sample = true;
+        } else if (source == &bench->loop.wake_up_source) {
+            live_bench_await_wake_up(bench);
+            live_sampler_charge(bench);
         } else if (source != &bench->loop.timer_source) {
             serve_connection(bench, events[i].data.ptr);
         }
@@ -140,6 +140,7 @@ static void serve(struct live_bench *bench, const struct epoll_event *events, in
         fire_timers(bench, now_ns);
     }
     live_users_admit(bench);
+    live_tally_catch_up(bench, now_ns);
 
     if (has_sample && !sampler->is_busy) {
         subscribe(bench, &sampler->source, sampler->link->descriptor, 0);
@@ -149,7 +150,7 @@ static void serve(struct live_bench *bench, const struct epoll_event *events, in
 }
 
 void live_loop_run(struct live_bench *bench) {
-    while (!bench->live.mistake.found) {
+    while (!bench->live.mistake.found && !bench->drivers.shared->is_stopped) {
         int64_t now_ns = live_bench_now_ns(bench);
         if (now_ns >= bench->end_ns) {
             return;

@@ -15,6 +15,8 @@ enum {
 uint64_t live_measure_default_seed(const struct live_order *order);
 /* The number of connections that the users of the run share. */
 size_t live_measure_connections(const struct run_spec *spec);
+/* The number of drivers. Each has at least one connection. */
+size_t live_measure_drivers(const struct run_spec *spec);
 /* For struct lab_server. `target` is an open struct live_target, and the workload is sql. */
 void live_measure(const void *target, const struct run_spec *spec, struct run_result *result,
                   struct lab_remarks *remarks);

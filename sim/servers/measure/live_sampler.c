@@ -2,8 +2,13 @@
  *
  * Each waiter is charged the time since the previous answer. The sum estimates the total wait, but says nothing about
  * single waits, so their number and their quantiles stay unknown. The pauses are random, because a fixed pause could
- * fall into step with the transactions. */
+ * fall into step with the transactions.
+ *
+ * Only the first driver asks, because InnoDB does not refresh a list that is read too often. It marks the waiters of
+ * all drivers in shared memory. */
 #include "sim/servers/measure/live_bench.h"
+
+#include <stdlib.h>
 
 void live_sampler_open(struct live_bench *bench) {
     struct live_sampler *sampler = &bench->sampler;
@@ -14,8 +19,13 @@ void live_sampler_open(struct live_bench *bench) {
         return;
     }
 
+    if (bench->driver > 0) {
+        sampler->due_ns = LIVE_NEVER;
+        return;
+    }
     if (bench->live.target->has_stale_waits) {
-        text_add(&bench->remarks->warnings, "the wait time was not measured, because " LIVE_STALE_WAITS ".\n");
+        text_add(&bench->tally.report.counts.message,
+                 "the wait time was not measured, because " LIVE_STALE_WAITS ".\n");
         sampler->works = false;
         sampler->due_ns = LIVE_NEVER;
         return;
@@ -40,14 +50,47 @@ void live_sampler_open(struct live_bench *bench) {
     }
 }
 
-/* The server looked at some instant between the question and the answer. If the connection has run several statements
- * in that time, the longest one most likely waited. */
-static void charge(struct live_bench *bench, const struct live_connection *connection, int64_t now_ns) {
-    bool is_latest = connection->is_busy && now_ns - connection->latest.sent_ns >= connection->longest.length_ns;
-    const struct live_execution *waiter = is_latest ? &connection->latest : &connection->longest;
-    if (waiter->statement != NULL) {
-        live_tally_wait(bench, waiter, bench->sampler.previous_ns, now_ns);
+static bool has_ended_since_question(const struct live_bench *bench, const struct live_execution *execution) {
+    return execution->statement != NULL && execution->sent_ns + execution->length_ns >= bench->drivers.shared->asked_ns;
+}
+
+void live_sampler_note_answer(const struct live_bench *bench, struct live_connection *connection, int64_t now_ns) {
+    connection->latest.length_ns = now_ns - connection->latest.sent_ns;
+    if (!has_ended_since_question(bench, &connection->longest) ||
+        connection->latest.length_ns > connection->longest.length_ns) {
+        connection->longest = connection->latest;
     }
+}
+
+/* The server looked at some instant between the question and the answer. If the connection has run several statements
+ * in that time, the longest one most likely waited. Returns NULL if it has run none. */
+static const struct live_execution *find_waiter(const struct live_bench *bench,
+                                                const struct live_connection *connection, int64_t now_ns) {
+    if (!has_ended_since_question(bench, &connection->longest)) {
+        return connection->is_busy ? &connection->latest : NULL;
+    }
+    bool is_latest_longer = connection->is_busy && now_ns - connection->latest.sent_ns >= connection->longest.length_ns;
+    return is_latest_longer ? &connection->latest : &connection->longest;
+}
+
+static bool is_waiting(const struct live_connection *connection) {
+    const struct live_driver *driver = connection->link->driver;
+    if (driver->is_waiting != NULL) {
+        return driver->is_waiting(connection->link);
+    }
+    return connection->shared->is_waiting;
+}
+
+void live_sampler_charge(struct live_bench *bench) {
+    int64_t now_ns = live_bench_now_ns(bench);
+    for (size_t i = 0; i < bench->connection_count; i++) {
+        const struct live_connection *connection = &bench->connections[i];
+        const struct live_execution *waiter = is_waiting(connection) ? find_waiter(bench, connection, now_ns) : NULL;
+        if (waiter != NULL) {
+            live_tally_wait(bench, waiter, bench->sampler.previous_ns, now_ns);
+        }
+    }
+    bench->sampler.previous_ns = now_ns;
 }
 
 static void give_up(struct live_bench *bench) {
@@ -57,7 +100,7 @@ static void give_up(struct live_bench *bench) {
         live_script_take_error(&bench->live, bench->sampler.link, (struct sql_place){0});
     } else {
         text_add(
-            &bench->remarks->warnings,
+            &bench->tally.report.counts.message,
             "the wait time was not measured, because the server does not show its lock waits to this user (%s %s).\n",
             answer->code, text_string(&answer->message));
     }
@@ -70,17 +113,35 @@ static bool ask(struct live_bench *bench) {
         return sampler->link->driver->resume(sampler->link);
     }
 
-    for (size_t i = 0; i < bench->connection_count; i++) {
-        bench->connections[i].longest = (struct live_execution){0};
-    }
+    bench->drivers.shared->asked_ns = live_bench_now_ns(bench);
     return sampler->link == NULL || live_send(sampler->link, sampler->query);
 }
 
-static bool is_waiting(const struct live_sampler *sampler, const struct live_link *client) {
-    if (sampler->link == NULL) {
-        return client->driver->is_waiting(client);
+static int by_id(const void *left, const void *right) {
+    int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
+    if (a == b) {
+        return 0;
     }
-    return live_answer_lists(&sampler->link->answer, client->id);
+    return a < b ? -1 : 1;
+}
+
+static void publish_waiters(const struct live_bench *bench) {
+    const struct live_answer *answer = &bench->sampler.link->answer;
+    size_t count = live_rows(answer);
+    int64_t *ids = mem_new(count + 1, sizeof *ids);
+    for (size_t i = 0; i < count; i++) {
+        const char *cell = live_cell(answer, i + 1, 0);
+        ids[i] = cell != NULL ? strtoll(cell, NULL, 10) : -1;
+    }
+    qsort(ids, count, sizeof *ids, by_id);
+
+    for (size_t i = 0; i < bench->drivers.connection_count; i++) {
+        struct live_shared_connection *connection = &bench->drivers.shared->connections[i];
+        bool is_listed = bsearch(&connection->id, ids, count, sizeof *ids, by_id) != NULL;
+        atomic_store_explicit(&connection->is_waiting, is_listed, memory_order_release);
+    }
+    mem_free(ids);
+    live_drivers_wake(&bench->drivers, 1);
 }
 
 void live_sampler_advance(struct live_bench *bench) {
@@ -96,24 +157,21 @@ void live_sampler_advance(struct live_bench *bench) {
         return;
     }
 
-    int64_t now_ns = live_bench_now_ns(bench);
-    for (size_t i = 0; i < bench->connection_count; i++) {
-        if (is_waiting(sampler, bench->connections[i].link)) {
-            charge(bench, &bench->connections[i], now_ns);
-        }
+    if (sampler->link != NULL) {
+        publish_waiters(bench);
     }
+    live_sampler_charge(bench);
 
     int64_t pause_ns = bench->live.target->driver->sample_ns;
-    sampler->previous_ns = now_ns;
-    sampler->due_ns = now_ns + pause_ns + (int64_t)stream_below(&sampler->stream, (uint64_t)pause_ns / 2 + 1);
+    sampler->due_ns =
+        sampler->previous_ns + pause_ns + (int64_t)stream_below(&sampler->stream, (uint64_t)pause_ns / 2 + 1);
 }
 
-void live_sampler_close(struct live_bench *bench) {
-    const struct live_sampler *sampler = &bench->sampler;
-    bool lacks_samples = sampler->works && sampler->previous_ns <= bench->start_ns;
-    if (lacks_samples && !bench->live.mistake.found) {
-        text_add(&bench->remarks->warnings,
+void live_sampler_finish(struct live_bench *bench) {
+    struct live_sampler *sampler = &bench->sampler;
+    if (bench->driver == 0 && sampler->works && sampler->previous_ns <= bench->start_ns) {
+        sampler->works = false;
+        text_add(&bench->tally.report.counts.message,
                  "the wait time was not measured, because the run ended before the first sample of the lock waits.\n");
     }
-    live_disconnect(sampler->link);
 }

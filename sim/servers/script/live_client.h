@@ -22,6 +22,8 @@ enum live_yield live_client_start(struct sql_session *session, const struct sql_
                                   const struct live_link *link, struct text *sql);
 /* Sets ROW_COUNT and the variables of \gset from the answer. A wrong number of rows for \gset turns the answer into an error. */
 void live_client_store(struct sql_session *session, const struct sql_statement *statement, struct live_answer *answer);
+/* Adds the text of a value that is not NULL, without quotes. */
+void live_client_add_plain(const struct sql_values *values, int64_t value, struct text *out);
 /* The value of a cell, which may be NULL. A number that the interpreter cannot hold, such as NaN, stays a text. */
 int64_t live_client_value(struct sql_values *values, const char *cell, bool is_number);
 

@@ -5,14 +5,15 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/cc/cc.h"
-#include "sim/core/store/key_order.h"
 #include "sim/servers/guard/live_dump.h"
 #include "sim/servers/guard/live_fence.h"
 #include "sim/servers/script/live_inherit.h"
+#include "sim/servers/script/live_memo.h"
 #include "sim/servers/script/live_options.h"
 #include "sim/servers/target/live_scratch.h"
 #include "sim/servers/target/live_settings.h"
 #include "sim/servers/target/live_statistics.h"
+#include "sim/servers/target/live_template.h"
 #include "sim/sql/session/sql_stage.h"
 
 void live_script_take_error(struct live_script *live, const struct live_link *link, struct sql_place place) {
@@ -78,7 +79,8 @@ static void send_alone(struct live_script *live, struct sql_session *session, co
 }
 
 /* With existing tables, only the settings run, and the queries that set variables. */
-static void set_up(struct live_script *live, struct sql_session *session, const struct sql_statement *statement) {
+static void set_up(struct live_script *live, struct sql_session *session, const struct sql_statement *statement,
+                   struct live_memo *memo) {
     enum live_kind kind = live_fence_kind(statement, live->script.values.dialect);
     bool is_blank = kind == LIVE_BLANK && !sql_command_is_client(statement->command);
     if (is_blank || live_fence_skips(live->target, statement)) {
@@ -91,8 +93,12 @@ static void set_up(struct live_script *live, struct sql_session *session, const 
         return;
     }
 
-    if (kind == LIVE_SETTING || !live->target->order.existing_tables) {
+    if (memo->replays) {
+        live_memo_read_answer(memo, &live->link->answer);
+        live_client_store(session, statement, &live->link->answer);
+    } else if (kind == LIVE_SETTING || !live->target->order.existing_tables) {
         send_alone(live, session, statement, text_string(&sql));
+        live_memo_write_answer(memo, &live->link->answer);
     } else {
         run_own(live, live->link, "START TRANSACTION READ ONLY");
         if (!live->mistake.found) {
@@ -103,7 +109,7 @@ static void set_up(struct live_script *live, struct sql_session *session, const 
     text_free(&sql);
 }
 
-static void run_setup(struct live_script *live) {
+static void run_setup(struct live_script *live, struct live_memo *memo) {
     struct sql_script *script = &live->script;
     struct sql_session session;
     sql_session_init(&session, &live->server, 0);
@@ -111,7 +117,7 @@ static void run_setup(struct live_script *live) {
         stream_open(&session.stream, &(struct stream_key){.seed = live->setup_seed, .purpose = STREAM_PROGRAM});
     }
     for (size_t i = 0; i < script->setup.count && !live->mistake.found; i++) {
-        set_up(live, &session, script->setup.items[i]);
+        set_up(live, &session, script->setup.items[i], memo);
     }
     memcpy(live->server.variables, session.variables, script->variables.count * sizeof(int64_t));
     sql_session_free(&session);
@@ -120,7 +126,7 @@ static void run_setup(struct live_script *live) {
     }
 }
 
-static void run_setup_and_inherit(struct live_script *live) {
+static void run_setup_and_inherit(struct live_script *live, struct live_memo *memo) {
     const struct live_state_reader *reader = live_state_reader_of(live->link);
     struct live_state start = {0};
     struct live_state changes = {0};
@@ -128,9 +134,17 @@ static void run_setup_and_inherit(struct live_script *live) {
         live_script_take_error(live, live->link, (struct sql_place){0});
     }
 
-    run_setup(live);
+    run_setup(live, memo);
+    if (live->mistake.found) {
+        live_state_free(&start);
+        return;
+    }
 
-    if (!live->mistake.found && !reader->read_changes(live->link, &live->script, &start, &changes)) {
+    if (memo->replays) {
+        live_memo_read_settings(memo, &changes);
+    } else if (reader->read_changes(live->link, &live->script, &start, &changes)) {
+        live_memo_write_settings(memo, &changes);
+    } else {
         live_script_take_error(live, live->link, (struct sql_place){0});
     }
     live_inherit_choose(live, &changes);
@@ -138,20 +152,59 @@ static void run_setup_and_inherit(struct live_script *live) {
     live_state_free(&changes);
 }
 
+static void update_statistics(struct live_script *live) {
+    if (live->skips_statistics || live->target->order.existing_tables) {
+        return;
+    }
+
+    struct live_link *link = connect_bare(live);
+    if (link == NULL) {
+        return;
+    }
+    live_settings_lift_timeouts(link);
+    if (!live_statistics_update(live->target, link)) {
+        live_script_take_error(live, link, (struct sql_place){0});
+    }
+    live_disconnect(link);
+}
+
+/* Fills the scratch, and learns the variables and settings of the set-up. It leaves no connection open. */
+static void fill_scratch(struct live_script *live, const struct cc_ops *algorithm, const void *options) {
+    struct live_memo memo = {0};
+    memo.replays = live->template_key != 0 && live_template_restore(live->target, live->template_key, &memo.bytes);
+    if (!memo.replays && !live_scratch_reset(live->target, &live->mistake.message)) {
+        live->mistake.found = live->is_lost = true;
+    }
+
+    int64_t start_ns = live_now_ns();
+    live->link = connect_bare(live);
+    if (live->link != NULL) {
+        live_options_apply(live, algorithm, options);
+        live->is_lost = live->link->answer.is_lost;
+        run_setup_and_inherit(live, &memo);
+        live_script_disconnect(live);
+    }
+
+    if (!memo.replays) {
+        update_statistics(live);
+        if (live->template_key != 0 && !live->mistake.found) {
+            live_template_offer(live->target, live->template_key, &memo.bytes, live_now_ns() - start_ns);
+        }
+    }
+    text_free(&memo.bytes);
+}
+
 /* The set-up may leave locks and settings in its connection, so the invariants get a new one. It is a client's
  * connection without the timeouts. */
 static void prepare_audit(struct live_script *live) {
-    live_disconnect(live->link);
     live->link = connect_bare(live);
     if (live->link == NULL) {
         return;
     }
 
     struct text defaults = {0};
-    bool needs_statistics = !live->skips_statistics && !live->target->order.existing_tables;
     live_settings_lift_timeouts(live->link);
-    if (!live_settings_read(live->link, &defaults) ||
-        (needs_statistics && !live_statistics_update(live->target, live->link))) {
+    if (!live_settings_read(live->link, &defaults)) {
         live_script_take_error(live, live->link, (struct sql_place){0});
     }
 
@@ -194,15 +247,7 @@ static void find_false_invariants(struct live_script *live) {
 static void create_model(struct live_script *live) {
     struct sql_script *script = &live->script;
     live->schema = (struct sql_schema){.values = &script->values};
-    live->server = (struct sql_server){.script = script,
-                                       .schema = &live->schema,
-                                       .mistake = &live->mistake,
-                                       .settings = sql_settings_default(script->values.dialect),
-                                       .programs = key_order_new(sizeof(void *)),
-                                       .variables = mem_new(script->variables.count + 1, sizeof(int64_t))};
-    for (size_t i = 0; i < script->variables.count; i++) {
-        live->server.variables[i] = SQL_UNSET;
-    }
+    live->server = sql_server_without_tables(script, &live->schema, &live->mistake);
 }
 
 static void unload(struct live_script *live) {
@@ -213,7 +258,7 @@ static void unload(struct live_script *live) {
     live_state_free(&live->inherited);
     text_free(&live->settings);
     text_free(&live->notes);
-    live_disconnect(live->link);
+    live_script_disconnect(live);
     if (live->server.script != NULL) {
         sql_server_free(&live->server);
     }
@@ -231,15 +276,11 @@ bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, 
         sql_refuse(&live->mistake, (struct sql_place){0}, "%s is no model of %s. Choose the algorithm %s",
                    algorithm->name, text_string(&live->target->version), live_algorithm(live->target));
     }
-    if (passes_fence(live) && !live_scratch_reset(live->target, &live->mistake.message)) {
-        live->mistake.found = live->is_lost = true;
-    }
-    if ((live->link = connect_bare(live)) == NULL) {
+    if (!passes_fence(live)) {
         return false;
     }
-    live_options_apply(live, algorithm, options);
-    live->is_lost = live->link->answer.is_lost;
-    run_setup_and_inherit(live);
+
+    fill_scratch(live, algorithm, options);
     prepare_audit(live);
     find_false_invariants(live);
     return !live->mistake.found;
@@ -269,6 +310,11 @@ struct live_link *live_script_connect_own(struct live_script *live) {
         live_settings_lift_timeouts(link);
     }
     return link;
+}
+
+void live_script_disconnect(struct live_script *live) {
+    live_disconnect(live->link);
+    live->link = NULL;
 }
 
 void live_script_print_notes(const struct live_script *live) {

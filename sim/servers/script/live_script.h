@@ -10,12 +10,13 @@
 struct cc_ops;
 
 struct live_script {
-    /* The caller sets these five. It reads the script verbatim. */
+    /* The caller sets these six. It reads the script verbatim. */
     const struct live_target *target;
     struct sql_script script;
     bool skips_statistics; /* no ANALYZE follows the set-up */
     int64_t until_ns;      /* a play stops at this time of live_now_ns; 0: never */
     uint64_t setup_seed;   /* for the random values of the set-up; 0: those of the model */
+    uint64_t template_key; /* loads with the same key may start from a copy of the first one; 0: no copy is made */
 
     struct sql_mistake mistake;
     bool is_lost;      /* the mistake is a failure of the server or the connection (exit code 3), not of the SQL (2) */
@@ -36,7 +37,7 @@ struct live_script {
 /* Calls live_consent_obtain. A command must admit the user's script before it loads that script or a variant of it. */
 bool live_script_admit(struct live_script *live, struct live_target *target, const struct live_file *files,
                        size_t file_count);
-/* Empties the scratch, and runs the set-up. It may be called again. */
+/* Empties the scratch, and runs the set-up, or restores its template. It may be called again. */
 bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, const void *options);
 /* False after a mistake, an interruption or `until_ns`. */
 bool live_script_goes_on(const struct live_script *live);
@@ -44,6 +45,7 @@ void live_script_free(struct live_script *live);
 struct live_link *live_script_connect(struct live_script *live); /* connects a client; NULL after a mistake */
 /* Connects like a client, but without timeouts. For ccsim's own work. */
 struct live_link *live_script_connect_own(struct live_script *live);
+void live_script_disconnect(struct live_script *live); /* closes live->link */
 void live_script_print_notes(const struct live_script *live);
 bool live_script_holds(struct live_script *live, const struct sql_invariant *invariant);
 /* If the link's latest answer is an error, records it in live->mistake. */

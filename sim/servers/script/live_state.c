@@ -68,5 +68,10 @@ const char *live_state_script_text(const struct sql_script *script, size_t numbe
     if (number < script->invariants.count) {
         return script->invariants.items[number].statement->text;
     }
+
+    number -= script->invariants.count;
+    if (number < script->watches.count) {
+        return script->watches.items[number].statement->text;
+    }
     return NULL;
 }

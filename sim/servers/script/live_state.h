@@ -37,7 +37,7 @@ void live_state_add_changes(struct live_state *changes, const struct live_state 
 const char *live_state_value(const struct live_state *state, const char *name); /* NULL if the name is missing */
 bool live_state_has(const struct live_state *state, const struct live_setting *setting); /* with the same value */
 void live_state_free(struct live_state *state);
-/* The text of a statement, counted through the set-up, the steps and the invariants. NULL after the last one. */
+/* The text of a statement, counted through the set-up, steps, invariants and watches. NULL after the last one. */
 const char *live_state_script_text(const struct sql_script *script, size_t number);
 
 #endif

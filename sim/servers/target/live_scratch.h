@@ -9,7 +9,11 @@
 bool live_scratch_create(struct live_target *target);
 /* Ends all clients, and empties the scratch. Existing tables stay as they are. */
 bool live_scratch_reset(const struct live_target *target, struct text *error);
-/* Ends all clients, and drops the scratch. It works after an interruption too. */
+/* For PostgreSQL's templates. Both end all clients. The first copies the scratch to a new database, and the second
+ * replaces the scratch by a copy of that database. */
+bool live_scratch_copy(const struct live_target *target, const char *copy, struct text *error);
+bool live_scratch_replace(const struct live_target *target, const char *original);
+/* Ends all clients, and drops the scratch and its templates. It works after an interruption too. */
 void live_scratch_drop(const struct live_target *target);
 
 /* From live_target.c: a connection to the database of the URL that does not count as a client. */

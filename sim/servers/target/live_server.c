@@ -102,7 +102,7 @@ static _Noreturn void become(const struct live_server *server, pid_t parent, cha
     }
     setsid();
     signal(SIGQUIT, SIG_DFL);
-    live_release_signals();
+    live_restore_signals();
     prctl(PR_SET_PDEATHSIG, products[server->driver->dialect].stop_signal);
     setenv("TMPDIR", server->folder, 1);
     if (getppid() == parent) {

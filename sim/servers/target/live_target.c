@@ -11,6 +11,7 @@
 #include "sim/servers/target/live_outage.h"
 #include "sim/servers/target/live_scratch.h"
 #include "sim/servers/target/live_settings.h"
+#include "sim/servers/target/live_template.h"
 #include "sim/sql/host/sql_host.h"
 
 enum { CLEANUP_SECONDS = 30, RESERVED_CONNECTIONS = 8 };
@@ -245,6 +246,7 @@ bool live_open(struct live_target *target, const struct live_order *order, struc
         return false;
     }
 
+    live_templates_open(target);
     if (target->driver == &live_sqlite) { /* a forked worker must not inherit the state of an open file */
         live_disconnect(target->control);
         target->control = NULL;
@@ -261,6 +263,7 @@ void live_close(struct live_target *target) {
         (void)live_outage_wait(target, LIVE_OUTAGE_CLOSE_SECONDS);
         live_scratch_drop(target);
     }
+    live_templates_close(target);
     live_disconnect(target->control);
     live_server_stop(&target->server);
     live_folder_remove(&target->folder);

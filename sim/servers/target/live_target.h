@@ -20,8 +20,13 @@ struct live_order {
     bool existing_tables; /* work in the database of the URL, without a set-up */
     bool yes;             /* the user agrees to each question of live_consent.h */
     bool allows_drop;     /* the SQL may drop and truncate existing objects */
-    bool skips_sync;      /* nothing is timed, so a temporary database need not wait for the disk */
-    size_t connections;   /* the most connections that the caller's clients need at one time */
+    bool is_second;       /* --against has named the server, and not --on */
+    bool prepares;        /* timed runs send prepared statements */
+    bool reloads;         /* each run repeats the set-up, even a slow one */
+    bool has_one_run;
+    bool skips_watches; /* a calibration measures only what the model runs */
+    bool skips_sync;    /* nothing is timed, so a temporary database need not wait for the disk */
+    size_t connections; /* the most connections that the caller's clients need at one time */
 };
 
 /* Connections besides the clients' and `control`: for the set-up, for sampling waits, and for live_end. */
@@ -47,6 +52,7 @@ struct live_target {
     struct live_link *control; /* the owning process's connection, which marks the scratch as in use; NULL for SQLite */
     struct live_folder folder; /* the folder of SQLite's file or of a temporary server */
     struct live_server server;
+    struct live_templates *templates; /* live_template.h */
 };
 
 /* Whether the value of --on has the form of a target. */

@@ -269,4 +269,8 @@ static inline bool sql_session_recovers(const struct sql_session *session) {
 void sql_session_ended(struct sql_session *session, enum reason reason);
 void sql_functions_add_names(struct text *out); /* adds the name of each function with an effect, and a blank */
 
+/* Returns a server whose sessions can run only the commands of the client, such as \set and \if. The schema is empty. */
+struct sql_server sql_server_without_tables(struct sql_script *script, struct sql_schema *schema,
+                                            struct sql_mistake *mistake);
+
 #endif

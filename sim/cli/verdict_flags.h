@@ -1,0 +1,29 @@
+/* verdict_flags.h - the flags that ask `ccsim run` for a verdict: --against, --slo and --require. */
+#ifndef CCSIM_CLI_VERDICT_FLAGS_H
+#define CCSIM_CLI_VERDICT_FLAGS_H
+
+#include "sim/experiments/run/verdict.h"
+
+enum { VERDICT_KEY_AGAINST = 2560, VERDICT_KEY_SLO, VERDICT_KEY_REQUIRE };
+
+/* clang-format off */
+#define VERDICT_FLAGS                                                                                               \
+    {.doc = "Verdicts:"},                                                                                           \
+    {"against", VERDICT_KEY_AGAINST, "FILE|TARGET", 0,                                                              \
+     "compare with another version of the SQL, or with --on, with another server", 0},                              \
+    {"slo", VERDICT_KEY_SLO, "OBJECTIVE", 0, "test an objective such as 'order.p99 < 200ms'; may be repeated", 0},  \
+    {"require", VERDICT_KEY_REQUIRE, "met|'loss<5%'", 0,                                                            \
+     "exit with 1 unless the objectives and invariants hold, and the other version loses less than this", 0}
+/* clang-format on */
+
+struct verdict_flags {
+    const char *file, *server; /* the value of --against. At most one is not NULL */
+    VECTOR(struct objective) objectives;
+    struct verdict_request request;
+};
+
+/* Returns false if the key belongs to another flag. A wrong value is a usage error. */
+bool verdict_flags_take(struct verdict_flags *flags, const char *command, int key, const char *text);
+void verdict_flags_free(struct verdict_flags *flags);
+
+#endif

@@ -1,0 +1,24 @@
+#include "sim/experiments/config/figure.h"
+
+#include "sim/experiments/config/label.h"
+
+const char *const figure_sources[] = {"summary", "series", "histograms", "types", "watches", NULL};
+
+void figure_add_title(const struct figure *figure, const char *experiment_title, struct text *out) {
+    text_add(out, "%s", figure->title);
+    if (!figure->is_standard || figure_is_overview(figure) || strcmp(figure->title, experiment_title) != 0) {
+        return;
+    }
+
+    if (figure->watch != NULL) {
+        text_add(out, ": %s", figure->watch);
+    } else if (figure->source == FIGURE_TYPES) {
+        text_add(out, ": each transaction type");
+    } else if (strchr(figure->y, ' ') == NULL) {
+        text_add(out, ": ");
+        label_add_words(figure->y, NULL, out);
+    }
+    if (figure->source == FIGURE_SERIES) {
+        text_add(out, " over time");
+    }
+}

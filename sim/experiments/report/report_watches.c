@@ -1,0 +1,60 @@
+#include "sim/experiments/report/report_watches.h"
+
+#include "sim/core/base/memory.h"
+#include "sim/core/base/text/encoding.h"
+#include "sim/experiments/config/short_key.h"
+#include "sim/experiments/figure/drawing.h"
+
+static double number_at(const struct cells *watches, size_t row, const char *column) {
+    return cells_number(watches, row, cells_column(watches, column));
+}
+
+/* `groups` numbers the combinations of point and watch. `highest` is the row with its group's highest value. */
+static void add_line(const struct cells *watches, const size_t *groups, size_t highest, struct text *out) {
+    size_t replication = cells_column(watches, "replication");
+    size_t first = highest, last = highest;
+    for (size_t row = 1; row < watches->rows; row++) {
+        if (groups[row] == groups[highest] &&
+            cells_number(watches, row, replication) == cells_number(watches, highest, replication)) {
+            first = row < first ? row : first;
+            last = row;
+        }
+    }
+
+    encoding_add_plain(cells_named(watches, highest, "watch"), out);
+    for (size_t column = 0; column < replication; column++) {
+        if (drawing_varies(watches, column)) {
+            text_add(out, ", %s=%s", short_key_shown(cells_at(watches, 0, column)), cells_at(watches, highest, column));
+        }
+    }
+    text_add(out, ": %s at first, %s at most, %s at the end\n", cells_named(watches, first, "value"),
+             cells_named(watches, highest, "value"), cells_named(watches, last, "value"));
+}
+
+void report_watches_add_lines(const struct cells *watches, struct text *out) {
+    if (watches->rows < 2 || cells_column(watches, "watch") == watches->width) {
+        return;
+    }
+
+    VECTOR(size_t) columns = {0};
+    for (size_t column = 0; column < cells_column(watches, "replication"); column++) {
+        vector_push(&columns, column);
+    }
+    vector_push(&columns, cells_column(watches, "watch"));
+    size_t *groups = cells_number_values(watches, columns.items, columns.count);
+
+    size_t *highest = mem_new(watches->rows, sizeof *highest); /* by group; 0 after the last group */
+    for (size_t row = 1; row < watches->rows; row++) {
+        size_t *best = &highest[groups[row]];
+        if (*best == 0 || number_at(watches, row, "value") > number_at(watches, *best, "value")) {
+            *best = row;
+        }
+    }
+    for (size_t i = 0; highest[i] != 0; i++) {
+        add_line(watches, groups, highest[i], out);
+    }
+
+    mem_free(highest);
+    mem_free(groups);
+    vector_free(&columns);
+}

@@ -1,0 +1,111 @@
+/* lab_intervals.c - prints and records the intervals of a measured run while it lasts. All of it runs in the worker. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "sim/core/base/text/encoding.h"
+#include "sim/experiments/csv/rows.h"
+#include "sim/experiments/run/lab_private.h"
+#include "sim/experiments/stats/trend.h"
+#include "sim/experiments/sweep/sweep_sql.h"
+
+enum { SHOWN_GAP_NS = 1000000000 }; /* shorter intervals are handled together */
+
+static void print_heading(const struct lab_intervals *intervals) {
+    const struct point *point = intervals->point;
+    struct text lines = {0};
+    text_add(&lines, "ccsim: measuring");
+    experiment_tell(intervals->lab->experiment, point->number, &lines);
+    text_add(&lines, " replication=%" PRIu64 "\n%9s %10s %8s %9s", point->spec.replication, "time", "commits/s",
+             "aborted", "p99 ms");
+
+    struct source_facts source = sweep_sql_facts(&point->spec);
+    for (size_t i = 0; i < source.watch_count; i++) {
+        struct text name = {0};
+        encoding_add_plain(source.watches[i], &name);
+        text_add(&lines, " %12s", text_string(&name));
+        text_free(&name);
+    }
+    fprintf(stderr, "%s\n", lines.bytes);
+    text_free(&lines);
+}
+
+/* The line describes the latest interval, and has the latest value of each watch. */
+static void print_line(const struct lab_intervals *intervals, const struct run_result *recent,
+                       const struct run_sample *from, const struct run_sample *to) {
+    double commits = (double)(to->commits - from->commits);
+    double aborts = (double)(to->aborts - from->aborts);
+    double aborted_percent = aborts > 0 ? 100 * aborts / (commits + aborts) : 0;
+
+    struct text line = {0};
+    text_add(&line, "%7g s %10.1f %7.1f%%", (double)to->time_ns / 1e9,
+             1e9 * commits / (double)(to->time_ns - from->time_ns), aborted_percent);
+    if (commits > 0) {
+        text_add(&line, " %9.2f", (double)to->recent_p99_ns / 1e6);
+    } else {
+        text_add(&line, " %9s", "-");
+    }
+
+    struct source_facts source = sweep_sql_facts(&intervals->point->spec);
+    for (size_t i = 0; i < source.watch_count; i++) {
+        char number[32];
+        const char *value = text_number(number, trend_of_watch(recent, source.watches[i]).figures[TREND_LAST]);
+        text_add(&line, " %12s", value[0] != '\0' ? value : "-");
+    }
+    fprintf(stderr, "%s\n", line.bytes);
+    text_free(&line);
+}
+
+/* If the journal cannot be written, the parent finds that out at the end of the run. */
+static void record(const struct lab_intervals *intervals, const struct run_result *recent,
+                   const struct run_samples *series) {
+    struct text totals = {0}, rows = {0}, whole = {0};
+    struct outcome outcome;
+    lab_add_outcome(intervals->point, recent, false, &totals);
+    outcome_read(totals.bytes, totals.length, &outcome);
+
+    rows_series_cells_from(series, intervals->samples_done, &rows);
+    outcome.tables[OUTCOME_SERIES] = (struct outcome_section){text_string(&rows), rows.length};
+    outcome_add(&outcome, &whole);
+    lab_record_interval(intervals->lab, intervals->job, &whole);
+
+    text_free(&totals);
+    text_free(&rows);
+    text_free(&whole);
+}
+
+void lab_observe_interval(void *context, const struct run_result *result) {
+    static const struct run_sample start = {0};
+    struct lab_intervals *intervals = context;
+    const struct run_samples *series = &result->samples;
+    const struct run_sample *latest = &series->items[series->count - 1];
+    if (latest->time_ns - intervals->done_ns < SHOWN_GAP_NS) {
+        return;
+    }
+
+    /* This copy has the run's totals, as if it ended now, but only the new values of the watches. */
+    struct run_result recent = *result;
+    recent.commits_first_half = (uint64_t)trend_commits_until(series, latest->time_ns / 2);
+    recent.samples.count = recent.batches.count = 0;
+    if (intervals->watched_done > 0) {
+        recent.watched.items += intervals->watched_done;
+        recent.watched.count -= intervals->watched_done;
+    }
+
+    bool is_first = intervals->samples_done == 0;
+    if (is_first && intervals->lab->measured.settings.length == 0) { /* the parent learns them only after the run */
+        text_add(&intervals->lab->measured.settings, "%s", intervals->remarks->settings);
+        lab_record_facts(intervals->lab);
+    }
+    record(intervals, &recent, series);
+
+    if (!intervals->lab->request->quiet) {
+        if (is_first) {
+            print_heading(intervals);
+        }
+        print_line(intervals, &recent, series->count > 1 ? latest - 1 : &start, latest);
+    }
+
+    intervals->done_ns = latest->time_ns;
+    intervals->samples_done = series->count;
+    intervals->watched_done = result->watched.count;
+}

@@ -1,0 +1,297 @@
+/* lab_recording.c - keeps a measurement in a journal until its result files are written.
+ *
+ * The worker appends a record for each interval of the series, at most once a second. It has the run's totals so far,
+ * and the new rows of the series. The parent appends each finished run. So an unfinished run can be put together after
+ * an interruption or an error, and after `kill -9` the next command can write the result files.
+ *
+ * A measurement is never resumed, because the server's speed drifts. */
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/core/base/assertion.h"
+#include "sim/experiments/run/lab_private.h"
+#include "sim/system/jsonout.h"
+
+/* These words take the place of a simulated run's revision. */
+#define RECORD_RUN      "measured"
+#define RECORD_INTERVAL "interval"
+#define RECORD_FACTS    "server"
+
+enum { KEY_FACTS, KEY_PREDICTION, KEY_FIRST_RUN };
+
+/* The key does not depend on --only replication, which the stored config lacks. */
+static uint64_t key_of(const struct lab *lab, size_t job) {
+    return KEY_FIRST_RUN + (results_replication(&lab->results, job) - 1) * lab->facts->points + lab_point_of(lab, job);
+}
+
+static void add_path(const char *folder, struct text *path) {
+    text_add(path, "%s/", folder);
+    journal_name((struct shard){0}, path);
+}
+
+/* ---- Writing ---- */
+
+static bool append(struct lab *lab, uint64_t key, const char *kind, const char *bytes, size_t length) {
+    if (journal_add(&lab->journal, key, kind, bytes, length)) {
+        return true;
+    }
+    text_clear(&lab->error);
+    text_add(&lab->error, "%s: %s", lab->journal.path, strerror(errno));
+    return false;
+}
+
+bool lab_record_facts(struct lab *lab) {
+    struct text notes = {0}, record = {0};
+    struct manifest_measured measured = lab_measured_facts(lab, &notes);
+    json_t *facts = manifest_measured_json(&measured);
+    json_object_set_new(facts, "settings", jsonout_string(measured.settings));
+    json_object_set_new(facts, "notes", jsonout_string(measured.notes));
+    json_object_set_new(facts, "sql", json_integer((json_int_t)experiment_sql_digest(lab->experiment)));
+    json_object_set_new(facts, "started", json_integer(lab->started));
+
+    char directory[PATH_MAX];
+    if (getcwd(directory, sizeof directory) != NULL) {
+        json_object_set_new(facts, "directory", jsonout_string(directory));
+    }
+
+    jsonout_add(facts, JSON_COMPACT, &record);
+    bool good = append(lab, KEY_FACTS, RECORD_FACTS, record.bytes, record.length);
+    json_decref(facts);
+    text_free(&notes);
+    text_free(&record);
+    return good;
+}
+
+bool lab_record_start(struct lab *lab) {
+    const char *prediction = lab->request->server->prediction;
+    return lab_record_facts(lab) && append(lab, KEY_PREDICTION, RECORD_FACTS, prediction, strlen(prediction));
+}
+
+bool lab_record_interval(struct lab *lab, size_t job, const struct text *outcome) {
+    return append(lab, key_of(lab, job), RECORD_INTERVAL, outcome->bytes, outcome->length);
+}
+
+bool lab_record_run(struct lab *lab, size_t job, const char *outcome, size_t length) {
+    return append(lab, key_of(lab, job), RECORD_RUN, outcome, length) && lab_record_facts(lab);
+}
+
+void lab_remove_recording(const struct lab *lab) {
+    struct text path = {0};
+    add_path(lab->folder, &path);
+    unlink(path.bytes);
+    text_free(&path);
+}
+
+/* ---- Reading ---- */
+
+static void take_record(struct text tables[OUTCOME_TABLES], const struct outcome *record, bool is_whole_run) {
+    for (int i = 0; i < OUTCOME_TABLES; i++) {
+        bool continues = !is_whole_run && (i == OUTCOME_SERIES || i == OUTCOME_WATCHES);
+        if (!continues) {
+            text_clear(&tables[i]);
+        }
+        text_add_bytes(&tables[i], record->tables[i].bytes, record->tables[i].length);
+    }
+}
+
+/* The beginning of a run must not count as much as an earlier, whole run of its point. */
+static void take_fragment(struct lab *lab, size_t job, struct text tables[OUTCOME_TABLES]) {
+    struct text *stops = &lab->measured.stops;
+    const char *seconds = tables[OUTCOME_RUNS].bytes; /* the first cell */
+    lab->measured.unfinished++;
+    text_add(stops, "the run with");
+    experiment_tell(lab->experiment, lab_point_of(lab, job), stops);
+    text_add(stops, " stopped early, after %.*s s. ", (int)strcspn(seconds, ","), seconds);
+
+    if (job < lab->facts->points) {
+        text_add(stops, "The means include it, but its invariants were not tested.\n");
+        return;
+    }
+
+    text_add(stops, "Only its intervals are kept.\n");
+    for (int i = 0; i < OUTCOME_TABLES; i++) {
+        if (i != OUTCOME_SERIES && i != OUTCOME_WATCHES) {
+            text_clear(&tables[i]);
+        }
+    }
+}
+
+/* Passes what the journal has of the job to the results. Returns false if it has nothing. */
+static bool restore(struct lab *lab, const struct journal *journal, size_t job) {
+    struct text tables[OUTCOME_TABLES] = {{0}};
+    struct journal_entry entry = {0};
+    struct outcome outcome = {0};
+    bool is_finished = false;
+    for (size_t skip = 0; journal_find(journal, key_of(lab, job), skip, &entry); skip++) {
+        if (outcome_read(entry.outcome.bytes, entry.outcome.length, &outcome)) {
+            is_finished = strcmp(text_string(&entry.revision), RECORD_RUN) == 0;
+            take_record(tables, &outcome, is_finished);
+        }
+    }
+
+    bool is_found = tables[OUTCOME_RUNS].length > 0;
+    if (is_found && !is_finished) {
+        take_fragment(lab, job, tables);
+    }
+    if (is_found) {
+        for (int i = 0; i < OUTCOME_TABLES; i++) {
+            outcome.tables[i] = (struct outcome_section){text_string(&tables[i]), tables[i].length};
+        }
+        results_row(&lab->results, job, &outcome, &lab->error);
+    }
+
+    for (int i = 0; i < OUTCOME_TABLES; i++) {
+        text_free(&tables[i]);
+    }
+    journal_entry_free(&entry);
+    return is_found;
+}
+
+bool lab_keep_unfinished(struct lab *lab, size_t job) {
+    if (lab->request->server == NULL) {
+        return false;
+    }
+
+    struct journal journal;
+    struct text ignored = {0};
+    bool is_kept = journal_read(&journal, lab->journal.path, &ignored) && restore(lab, &journal, job);
+    journal_close(&journal);
+    text_free(&ignored);
+    return is_kept;
+}
+
+/* ---- After `kill -9` ---- */
+
+/* Returns the last record with this key, or NULL. The caller frees it. */
+static char *read_latest(const struct journal *journal, uint64_t key) {
+    char *latest = NULL;
+    struct journal_entry entry = {0};
+    for (size_t skip = 0; journal_find(journal, key, skip, &entry); skip++) {
+        mem_free(latest);
+        latest = mem_string(text_string(&entry.outcome));
+    }
+    journal_entry_free(&entry);
+    return latest;
+}
+
+static const char *string_at(const json_t *facts, const char *key) {
+    const char *string = json_string_value(json_object_get(facts, key));
+    return string != NULL ? string : "";
+}
+
+static void write_recovered(struct lab *lab, const struct journal *journal, const json_t *facts) {
+    if (strcmp(journal->header.columns, text_string(&lab->columns)) != 0) {
+        text_add(&lab->error, "another version of ccsim has recorded it");
+        return;
+    }
+    if (!results_open(&lab->results, lab->experiment, lab->folder, 0, &lab->error)) {
+        return;
+    }
+
+    size_t planned = lab->facts->points * (size_t)lab->facts->replications;
+    for (size_t job = 0; job < lab->jobs; job++) {
+        if (restore(lab, journal, job) || job < planned) {
+            vector_push(&lab->todo, job);
+        }
+    }
+    if (lab->results.finished == 0) {
+        lab_remove_recording(lab);
+        return;
+    }
+
+    lab->started = (time_t)json_integer_value(json_object_get(facts, "started"));
+    lab->measured.driver_cpu_share = json_number_value(json_object_get(facts, "driver_cpu_share"));
+    text_add(&lab->measured.settings, "%s", string_at(facts, "settings"));
+    if ((uint64_t)json_integer_value(json_object_get(facts, "sql")) != experiment_sql_digest(lab->experiment)) {
+        text_add(&lab->measured.stops, "the SQL has changed since this measurement.\n");
+    }
+    if (results_summarize(&lab->results, &lab->error) && lab_commit(lab)) {
+        fprintf(stderr, "ccsim: the results of a killed measurement are now in %s\n", lab->folder);
+    }
+}
+
+/* The config's files are relative to the directory in which the measurement started, if that still exists. */
+static struct experiment *load_in(const char *directory, const struct experiment_request *config, struct text *error) {
+    int here = open(".", O_PATH | O_CLOEXEC);
+    bool has_moved = here >= 0 && chdir(directory) == 0;
+    struct experiment *experiment = experiment_load(config, error);
+
+    bool is_back = !has_moved || fchdir(here) == 0;
+    CHECK(is_back);
+    if (here >= 0) {
+        close(here);
+    }
+    return experiment;
+}
+
+static void recover_with(const char *folder, const struct journal *journal, const json_t *facts, struct text *error) {
+    const struct journal_header *header = &journal->header;
+    struct experiment_request config = {.files = &header->name,
+                                        .file_count = 1,
+                                        .text = header->config,
+                                        .description = header->description,
+                                        .is_live = true};
+    struct experiment *experiment = load_in(string_at(facts, "directory"), &config, error);
+    if (experiment == NULL) {
+        return;
+    }
+
+    char *prediction = read_latest(journal, KEY_PREDICTION);
+    struct lab_server server = {
+        .facts = {.server = string_at(facts, "server"),
+                  .is_temporary = json_is_true(json_object_get(facts, "temporary")),
+                  .has_existing_tables = json_is_true(json_object_get(facts, "existing_tables")),
+                  .no_prediction = json_string_value(json_object_get(facts, "no_prediction")),
+                  .load_before = json_number_value(json_object_get(facts, "load_before")),
+                  .notes = string_at(facts, "notes")},
+        .prediction = prediction != NULL ? prediction : ""};
+    struct lab_request request = {.server = &server, .workers = 1, .command = header->command, .selection = ""};
+
+    struct lab lab;
+    lab_begin(&lab, experiment, &request);
+    lab.folder = folder;
+    write_recovered(&lab, journal, facts);
+    text_add(error, "%s", text_string(&lab.error));
+
+    lab_end(&lab);
+    mem_free(prediction);
+    experiment_free(experiment);
+}
+
+static void recover_folder(const char *folder) {
+    struct text path = {0}, error = {0};
+    struct journal journal;
+    add_path(folder, &path);
+    char *record = journal_read(&journal, path.bytes, &error) ? read_latest(&journal, KEY_FACTS) : NULL;
+    json_t *facts = record != NULL ? json_loads(record, 0, NULL) : NULL;
+
+    if (facts != NULL) {
+        recover_with(folder, &journal, facts, &error);
+        if (error.length > 0) {
+            fprintf(stderr, "ccsim: note: the unfinished measurement in %s is not used: %.*s\n", path.bytes,
+                    (int)strcspn(error.bytes, "\n"), error.bytes);
+        }
+    }
+
+    json_decref(facts);
+    mem_free(record);
+    journal_close(&journal);
+    text_free(&path);
+    text_free(&error);
+}
+
+void lab_recover(const char *folder) {
+    /* The journal of a simulation may be huge, and is of no interest here. */
+    if (!outfile_exists(folder, "manifest.json") || manifest_folder_is_measured(folder)) {
+        recover_folder(folder);
+    }
+
+    struct text inner = {0};
+    text_add(&inner, "%s/" MANIFEST_MEASURED_FOLDER, folder);
+    recover_folder(inner.bytes);
+    text_free(&inner);
+}

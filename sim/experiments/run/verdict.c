@@ -1,0 +1,123 @@
+#include "sim/experiments/run/verdict.h"
+
+#include <string.h>
+
+#include "sim/experiments/csv/rows.h"
+#include "sim/system/jsonout.h"
+
+static const char *const result_names[] = {
+    [VERDICT_MET] = "met", [VERDICT_UNDECIDED] = "undecided", [VERDICT_MISSED] = "missed"};
+
+bool verdict_is_asked(const struct verdict_request *request) {
+    return request->objective_count > 0 || request->compares_versions || request->is_required;
+}
+
+static bool is_old_version(const struct verdict_request *request, const struct experiment *experiment, size_t point) {
+    size_t base;
+    bool has_versions = request->compares_versions && experiment_facts(experiment)->compare != NULL;
+    return has_versions && !experiment_compared_to(experiment, point, &base);
+}
+
+bool verdict_check(const struct verdict_request *request, const struct experiment *experiment, struct text *error) {
+    const struct experiment_facts *facts = experiment_facts(experiment);
+    bool has_comparison = false;
+    for (size_t i = 0, base; facts->compare != NULL && i < facts->points && !has_comparison; i++) {
+        has_comparison = experiment_compared_to(experiment, i, &base);
+    }
+    if (request->limits_loss && !has_comparison) {
+        text_add(error, "--require: a loss needs two versions. Add --against");
+        return false;
+    }
+
+    bool is_valid = true;
+    for (size_t i = 0; request->objective_count > 0 && i < facts->points && is_valid; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        for (size_t k = 0; k < request->objective_count && is_valid; k++) {
+            is_valid = is_old_version(request, experiment, i) ||
+                       metric_name_check(&request->objectives[k].of, &point.spec, error);
+        }
+        point_free(&point);
+    }
+    return is_valid;
+}
+
+void verdict_note(struct lab_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
+                  const char *reason) {
+    const struct experiment *experiment = verdict->results->experiment;
+    struct text words = {0};
+    experiment_tell(experiment, point, &words);
+    const char *place = text_trim(words.bytes);
+
+    if (experiment_facts(experiment)->points > 1) {
+        text_add(&verdict->lines, "%s: ", place);
+    }
+    text_add(&verdict->lines, "%s is %s: %s.\n", requirement, result_names[result], reason);
+
+    bool counts = !is_old_version(verdict->request, experiment, point);
+    if (counts && result > verdict->result) {
+        verdict->result = result;
+    }
+    json_array_append_new(json_object_get(verdict->json, "requirements"),
+                          json_pack("{so so ss so sb}", "point", jsonout_string(place), "requirement",
+                                    jsonout_string(requirement), "result", result_names[result], "reason",
+                                    jsonout_string(reason), "counts", counts));
+    text_free(&words);
+}
+
+struct csv verdict_runs_of(const struct lab_verdict *verdict, size_t point) {
+    struct results *results = verdict->results;
+    char **rows = mem_new(results->jobs / results->points, sizeof *rows);
+    size_t count = results_rows_of_point(results, OUTCOME_RUNS, point, rows);
+    struct csv runs = results_split(results->experiment, rows_runs_header, rows, count);
+
+    for (size_t i = 0; i < count; i++) {
+        mem_free(rows[i]);
+    }
+    mem_free(rows);
+    return runs;
+}
+
+static void judge_invariants(struct lab_verdict *verdict, size_t point) {
+    struct csv runs = verdict_runs_of(verdict, point);
+    size_t broken = 0;
+    for (size_t row = 1; row < runs.cells.rows; row++) {
+        if (strcmp(cells_named(&runs.cells, row, "audit"), "broken") == 0) {
+            broken++;
+        }
+    }
+
+    if (broken > 0) {
+        struct text reason = {0};
+        text_add(&reason, "it is broken after %zu of %zu runs", broken, runs.cells.rows - 1);
+        verdict_note(verdict, point, "an invariant", VERDICT_MISSED, reason.bytes);
+        text_free(&reason);
+    }
+    csv_free(&runs);
+}
+
+void verdict_reach(struct lab_verdict *verdict) {
+    const struct verdict_request *request = verdict->request;
+    const struct experiment_facts *facts = experiment_facts(verdict->results->experiment);
+    verdict->json = json_pack("{s[] s[]}", "differences", "requirements");
+
+    if (facts->compare != NULL && (request->compares_versions || request->limits_loss)) {
+        verdict_compare(verdict);
+    }
+    for (size_t point = 0; point < facts->points; point++) {
+        verdict_judge_objectives(verdict, point);
+        judge_invariants(verdict, point);
+    }
+
+    if (request->is_required) {
+        text_add(&verdict->lines, "The requirements are %s.\n", result_names[verdict->result]);
+    }
+    json_object_set_new(verdict->json, "result", json_string(result_names[verdict->result]));
+    json_object_set_new(verdict->json, "text", jsonout_string(text_string(&verdict->lines)));
+}
+
+void verdict_close(struct lab_verdict *verdict) {
+    verdict_free_evidence(verdict);
+    text_free(&verdict->lines);
+    json_decref(verdict->json);
+}

@@ -1,0 +1,60 @@
+/* verdict.h - the answer of `ccsim run` to --against, --slo and --require.
+ *
+ * A question that the runs cannot decide is "undecided", which fails --require like a miss. */
+#ifndef CCSIM_EXPERIMENTS_RUN_VERDICT_H
+#define CCSIM_EXPERIMENTS_RUN_VERDICT_H
+
+#include <jansson.h>
+
+#include "sim/experiments/results/results.h"
+#include "sim/experiments/stats/objective.h"
+
+struct verdict_request {
+    const struct objective *objectives;
+    size_t objective_count;
+    bool compares_versions; /* the baseline is the old version. It need not meet the objectives and invariants */
+    bool limits_loss;
+    double loss_max;  /* a share of the baseline's value */
+    bool is_required; /* a failed verdict gives the exit code 1 */
+};
+
+/* The worse result has the higher number. */
+enum verdict_result { VERDICT_MET, VERDICT_UNDECIDED, VERDICT_MISSED };
+
+struct lab_verdict {
+    const struct verdict_request *request;
+    struct results *results;
+    struct verdict_evidence *evidence; /* for each point and objective; NULL before the first run */
+
+    /* verdict_reach fills these. */
+    enum verdict_result result;
+    struct text lines;
+    json_t *json;
+};
+
+bool verdict_is_asked(const struct verdict_request *request);
+/* Returns false with a message if the experiment cannot answer the request. */
+bool verdict_check(const struct verdict_request *request, const struct experiment *experiment, struct text *error);
+
+/* Percentiles are judged from the merged histograms of all runs, which the rows of a run lack. So a worker packs what
+ * the objectives need, and the parent takes it. verdict_take_run returns the number of bytes that it has used. */
+void verdict_pack_run(const struct verdict_request *request, const struct run_spec *spec,
+                      const struct run_result *result, struct text *out);
+size_t verdict_take_run(struct lab_verdict *verdict, size_t point, const char *bytes);
+
+/* Call it after results_summarize. */
+void verdict_reach(struct lab_verdict *verdict);
+void verdict_close(struct lab_verdict *verdict);
+
+/* ---- For the verdict's own files ---- */
+
+/* Adds a line such as "clients=16: p99 < 100 ms is missed: p99 is 140 ms.", and the same to the JSON. */
+void verdict_note(struct lab_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
+                  const char *reason);
+/* Returns the point's rows of runs.csv, below their header. */
+struct csv verdict_runs_of(const struct lab_verdict *verdict, size_t point);
+void verdict_compare(struct lab_verdict *verdict);
+void verdict_judge_objectives(struct lab_verdict *verdict, size_t point);
+void verdict_free_evidence(struct lab_verdict *verdict);
+
+#endif

@@ -1,0 +1,212 @@
+/* verdict_objectives.c - judges each objective at a point from all runs of that point. */
+#include <math.h>
+#include <string.h>
+
+#include "sim/experiments/run/verdict.h"
+#include "sim/experiments/stats/statistics.h"
+
+/* What one run shows about one objective. A latency_sample follows it in a worker's answer. */
+struct verdict_reading {
+    double value;
+    bool is_overloaded, gives_up, keeps_growing;
+};
+
+struct verdict_evidence {
+    VECTOR(double) values; /* in rising order, so that no sum depends on the order in which the runs finished */
+    bool is_overloaded, gives_up, keeps_growing, lacks_value;
+    struct latency_sample latency;
+};
+
+/* ---- The evidence ---- */
+
+static bool gives_up(const struct verdict_request *request, const struct run_result *result) {
+    double ended = (double)(result->commits + result->rollbacks + result->gave_up);
+    return (double)result->gave_up > OBJECTIVE_GIVE_UP_MAX * ended &&
+           !objectives_allow_giving_up(request->objectives, request->objective_count);
+}
+
+void verdict_pack_run(const struct verdict_request *request, const struct run_spec *spec,
+                      const struct run_result *result, struct text *out) {
+    for (size_t i = 0; i < request->objective_count; i++) {
+        const struct objective *objective = &request->objectives[i];
+        struct verdict_reading reading = {.value = (double)NAN};
+        struct latency_sample sample = {0};
+        struct latency_limit limit;
+
+        if (result->status == RUN_OK) {
+            double arrivals =
+                (double)(result->commits + result->rollbacks + result->gave_up) + (double)result->live_change;
+            reading.value = metric_name_value(&objective->of, spec, result);
+            reading.is_overloaded = objective_backlog_grows(spec, result, arrivals);
+            reading.keeps_growing = objective_watch_grows(objective, result);
+
+            const struct run_result *own = metric_name_result(&objective->of, spec, result);
+            reading.gives_up = gives_up(request, result) || (own != NULL && gives_up(request, own));
+            if (own != NULL && objective_limits_latency(objective, &limit)) {
+                latency_add_run(&sample, limit, own);
+            }
+        }
+
+        text_add_bytes(out, (const char *)&reading, sizeof reading);
+        latency_pack(&sample, out);
+        latency_free(&sample);
+    }
+}
+
+static void add_reading(struct verdict_evidence *evidence, const struct verdict_reading *reading) {
+    evidence->is_overloaded |= reading->is_overloaded;
+    evidence->gives_up |= reading->gives_up;
+    evidence->keeps_growing |= reading->keeps_growing;
+    if (isnan(reading->value)) {
+        evidence->lacks_value = true;
+        return;
+    }
+
+    vector_push(&evidence->values, reading->value);
+    double *values = evidence->values.items;
+    for (size_t i = evidence->values.count - 1; i > 0 && values[i - 1] > reading->value; i--) {
+        values[i] = values[i - 1];
+        values[i - 1] = reading->value;
+    }
+}
+
+size_t verdict_take_run(struct lab_verdict *verdict, size_t point, const char *bytes) {
+    size_t count = verdict->request->objective_count;
+    if (count > 0 && verdict->evidence == NULL) {
+        verdict->evidence = mem_new(verdict->results->points * count, sizeof *verdict->evidence);
+    }
+
+    const char *rest = bytes;
+    for (size_t i = 0; i < count; i++) {
+        struct verdict_evidence *evidence = &verdict->evidence[point * count + i];
+        struct verdict_reading reading;
+        memcpy(&reading, rest, sizeof reading);
+        add_reading(evidence, &reading);
+
+        struct latency_sample sample;
+        rest = latency_unpack(rest + sizeof reading, &sample);
+        latency_merge(&evidence->latency, &sample);
+        latency_free(&sample);
+    }
+    return (size_t)(rest - bytes);
+}
+
+void verdict_free_evidence(struct lab_verdict *verdict) {
+    for (size_t i = 0; verdict->evidence != NULL && i < verdict->results->points * verdict->request->objective_count;
+         i++) {
+        vector_free(&verdict->evidence[i].values);
+        latency_free(&verdict->evidence[i].latency);
+    }
+    mem_free(verdict->evidence);
+}
+
+/* ---- The judgement ---- */
+
+static double worst_value(const struct objective *objective, const struct verdict_evidence *evidence) {
+    if (evidence->values.count == 0) {
+        return (double)NAN;
+    }
+    return evidence->values.items[objective->below ? evidence->values.count - 1 : 0];
+}
+
+static void add_value(const struct objective *objective, double value, struct text *reason) {
+    text_add(reason, "it is ");
+    objective_add_amount(objective->of.metric, value, reason);
+}
+
+static enum verdict_result judge_latency(const struct objective *objective, struct latency_limit limit,
+                                         const struct verdict_evidence *evidence, struct text *reason) {
+    const struct latency_sample *sample = &evidence->latency;
+    struct latency_estimate estimate = latency_judge(sample, limit);
+    add_value(objective, estimate.value_ms, reason);
+    if (!objective_holds(objective, estimate.value_ms)) {
+        text_add(reason, "%s", sample->overdue > 0 ? ", with the ages of unfinished transactions" : "");
+        return VERDICT_MISSED;
+    }
+
+    if (sample->seconds < estimate.needed_s) {
+        text_add(reason, ", but the runs have too few transactions to show that. Set a longer --duration");
+        return VERDICT_UNDECIDED;
+    }
+    if (sample->seconds / (double)evidence->values.count < estimate.run_s) {
+        text_add(reason, ", but the runs are too short for their slowest transactions. Set a longer --duration");
+        return VERDICT_UNDECIDED;
+    }
+
+    /* Near saturation, long queues are rare. The runs then differ widely, and even their merged tail is too short. */
+    if (!objective_holds(objective, worst_value(objective, evidence))) {
+        text_add(reason, ", but one run had ");
+        objective_add_amount(objective->of.metric, worst_value(objective, evidence), reason);
+        text_add(reason, ". The load may be near saturation, so set a longer --duration");
+        return VERDICT_UNDECIDED;
+    }
+    return VERDICT_MET;
+}
+
+static enum verdict_result judge_watch(const struct objective *objective, const struct verdict_evidence *evidence,
+                                       struct text *reason) {
+    double worst = worst_value(objective, evidence);
+    add_value(objective, worst, reason);
+    if (evidence->keeps_growing) {
+        text_add(reason, ", and keeps growing");
+        return VERDICT_MISSED;
+    }
+    return objective_holds(objective, worst) ? VERDICT_MET : VERDICT_MISSED;
+}
+
+/* A single run has no interval, so its value decides. */
+static enum verdict_result judge_mean(const struct objective *objective, const struct verdict_evidence *evidence,
+                                      struct text *reason) {
+    double mean = statistics_mean(evidence->values.items, evidence->values.count);
+    double half_width = 0;
+    add_value(objective, mean, reason);
+    if (evidence->values.count > 1) {
+        half_width = statistics_half_width95(evidence->values.items, evidence->values.count);
+        text_add(reason, " +-");
+        objective_add_amount(objective->of.metric, statistics_round(half_width, 2), reason);
+    }
+
+    if (objective_holds(objective, mean - half_width) != objective_holds(objective, mean + half_width)) {
+        text_add(reason, ". Use more --replications");
+        return VERDICT_UNDECIDED;
+    }
+    return objective_holds(objective, mean) ? VERDICT_MET : VERDICT_MISSED;
+}
+
+static enum verdict_result judge(const struct objective *objective, const struct verdict_evidence *evidence,
+                                 struct text *reason) {
+    struct latency_limit limit;
+    if (evidence->is_overloaded) {
+        text_add(reason, "the system does not keep up with its arrivals");
+        return VERDICT_MISSED;
+    }
+    if (evidence->gives_up) {
+        text_add(reason, "over %g%% of the transactions gave up", 100 * OBJECTIVE_GIVE_UP_MAX);
+        return VERDICT_MISSED;
+    }
+
+    if (objective_limits_latency(objective, &limit) && evidence->latency.times.count > 0) {
+        return judge_latency(objective, limit, evidence, reason);
+    }
+    if (evidence->lacks_value || evidence->values.count == 0) {
+        text_add(reason, "a run has no value for it");
+        return VERDICT_UNDECIDED;
+    }
+    if (objective->of.is_watch) {
+        return judge_watch(objective, evidence, reason);
+    }
+    return judge_mean(objective, evidence, reason);
+}
+
+void verdict_judge_objectives(struct lab_verdict *verdict, size_t point) {
+    size_t count = verdict->request->objective_count;
+    for (size_t i = 0; i < count; i++) {
+        const struct objective *objective = &verdict->request->objectives[i];
+        struct text requirement = {0}, reason = {0};
+        objective_add(objective, &requirement);
+        enum verdict_result result = judge(objective, &verdict->evidence[point * count + i], &reason);
+        verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
+        text_free(&requirement);
+        text_free(&reason);
+    }
+}

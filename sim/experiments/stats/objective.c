@@ -1,0 +1,190 @@
+#include "sim/experiments/stats/objective.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/core/base/memory.h"
+#include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/stats/statistics.h"
+#include "sim/experiments/stats/trend.h"
+
+enum { DETAIL_DIGITS = 4 };
+
+/* ---- Parsing ---- */
+
+/* Parses a limit with or without the metric's unit: 50 or 50ms, 0.05 or 5%, 100 or 100/s. */
+static bool parse_limit(const char *words, const char *unit, double *limit) {
+    int64_t duration_ns;
+    if (text_parse_number(words, limit)) {
+        return isfinite(*limit);
+    }
+    if (strcmp(unit, "ms") == 0 && text_parse_duration(words, &duration_ns)) {
+        *limit = (double)duration_ns / 1e6;
+        return true;
+    }
+    return (strcmp(unit, "share") == 0 && text_parse_share(words, limit)) ||
+           (strcmp(unit, "commits/s") == 0 && text_parse_rate(words, limit));
+}
+
+/* The label omits the unit, which stands behind the value. --slo accepts each label. */
+static char *label_of(const struct metric_name *name) {
+    static const char *const labels[][2] = {{"response_p50_ms", "p50"},
+                                            {"response_p95_ms", "p95"},
+                                            {"response_p99_ms", "p99"},
+                                            {"response_p999_ms", "p99.9"},
+                                            {"throughput_tps", "throughput"}};
+    const char *word = metric_at(name->metric)->name;
+    for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
+        if (strcmp(word, labels[i][0]) == 0) {
+            word = labels[i][1];
+        }
+    }
+
+    const char *ending = strrchr(word, '_');
+    size_t length = strlen(word);
+    if (ending != NULL && strcmp(ending, "_ms") == 0) {
+        length -= strlen(ending);
+    }
+
+    struct text label = {0};
+    text_add(&label, "%s%s%.*s", name->type, name->type[0] != '\0' ? "." : "", (int)length, word);
+    return label.bytes;
+}
+
+static bool parse_terms(char *words, struct objective *objective, struct text *error) {
+    char *sign = strpbrk(words, "<>");
+    if (sign == NULL) {
+        text_add(error, "there is no < or > in it; an objective is like `response_p99_ms < 50'");
+        return false;
+    }
+    objective->below = *sign == '<';
+    objective->strict = sign[1] != '=';
+    char *limit = text_trim(sign + (objective->strict ? 1 : 2));
+    *sign = '\0';
+    const char *name = text_trim(words);
+
+    if (!metric_name_parse_for_objective(name, &objective->of, error)) {
+        return false;
+    }
+    const char *unit = metric_at(objective->of.metric)->unit;
+    if (!parse_limit(limit, unit, &objective->limit)) {
+        bool known = strcmp(unit, "ms") == 0 || strcmp(unit, "share") == 0 || strcmp(unit, "commits/s") == 0;
+        text_add(error, "`%s' is not a value of %s%s%s%s", limit, name, known ? " (" : "", known ? unit : "",
+                 known ? ")" : "");
+        return false;
+    }
+    if (strcmp(unit, "share") == 0 && objective->limit > 1) {
+        text_add(error, "`%s' is more than 100%%; a share is written 5%% or 0.05", limit);
+        return false;
+    }
+
+    char number[32];
+    struct text shown = {0}, full = {0};
+    metric_name_add(&objective->of, &full);
+    text_add(&shown, "%s %c%s %s", full.bytes, objective->below ? '<' : '>', objective->strict ? "" : "=",
+             text_number(number, objective->limit));
+    objective->text = shown.bytes;
+    objective->name = full.bytes;
+    objective->label = label_of(&objective->of);
+    return true;
+}
+
+bool objective_parse(const char *words, struct objective *objective, struct text *error) {
+    *objective = (struct objective){0};
+    char *copy = mem_string(words);
+    struct text reason = {0};
+    bool good = parse_terms(copy, objective, &reason);
+    if (!good) {
+        text_add(error, "`%s': %s", words, text_string(&reason));
+    }
+    text_free(&reason);
+    mem_free(copy);
+    return good;
+}
+
+void objective_free(struct objective *objective) {
+    mem_free(objective->text);
+    mem_free(objective->name);
+    mem_free(objective->label);
+}
+
+/* ---- Judging ---- */
+
+/* An undefined value (NaN), such as a percentile without commits, meets no objective. */
+bool objective_holds(const struct objective *objective, double value) {
+    if (objective->below) {
+        return objective->strict ? value < objective->limit : value <= objective->limit;
+    }
+    return objective->strict ? value > objective->limit : value >= objective->limit;
+}
+
+double objective_margin(const struct objective *objective, double value) {
+    double scale = fabs(objective->limit) > 0 ? fabs(objective->limit) : 1;
+    double margin = (objective->below ? objective->limit - value : value - objective->limit) / scale;
+    return isnan(value) ? -(double)INFINITY : margin;
+}
+
+bool objective_limits_latency(const struct objective *objective, struct latency_limit *limit) {
+    static const struct {
+        const char *metric;
+        double quantile;
+    } kinds[] = {{"response_mean_ms", LATENCY_MEAN}, {"response_p50_ms", .5},    {"response_p95_ms", .95},
+                 {"response_p99_ms", .99},           {"response_p999_ms", .999}, {"response_max_ms", 1}};
+
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        if (objective->below && strcmp(metric_at(objective->of.metric)->name, kinds[i].metric) == 0) {
+            *limit = (struct latency_limit){kinds[i].quantile, objective->limit};
+            return true;
+        }
+    }
+    return false;
+}
+
+bool objective_watch_grows(const struct objective *objective, const struct run_result *result) {
+    return objective->of.is_watch && objective->below && trend_of_watch(result, objective->of.type).keeps_growing;
+}
+
+bool objective_backlog_grows(const struct run_spec *spec, const struct run_result *result, double arrivals) {
+    return demand_of(spec).is_open && (double)result->live_change > .01 * arrivals + 2 * sqrt(arrivals) + 10;
+}
+
+bool objectives_allow_giving_up(const struct objective *objectives, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        if (objectives[i].of.metric == metric_number("gave_up")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- Words ---- */
+
+static void add_with_unit(size_t metric, double value, struct text *out) {
+    const char *unit = metric_at(metric)->unit;
+    char number[32];
+    if (strcmp(unit, "share") == 0) {
+        text_add(out, "%s%%", text_number(number, 100 * value));
+        return;
+    }
+
+    text_add(out, "%s", text_number(number, value));
+    if (strcmp(unit, "ms") == 0) {
+        text_add(out, " ms");
+    } else if (strcmp(unit, "commits/s") == 0) {
+        text_add(out, "/s");
+    }
+}
+
+void objective_add_amount(size_t metric, double value, struct text *out) {
+    if (isnan(value)) {
+        text_add(out, "-");
+    } else {
+        add_with_unit(metric, statistics_round(value, DETAIL_DIGITS), out);
+    }
+}
+
+void objective_add(const struct objective *objective, struct text *out) {
+    char sign = objective->below ? '<' : '>';
+    text_add(out, "%s %c%s ", objective->label, sign, objective->strict ? "" : "=");
+    add_with_unit(objective->of.metric, objective->limit, out);
+}

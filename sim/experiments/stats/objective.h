@@ -1,0 +1,42 @@
+/* objective.h - a limit on a metric, such as `order.p99 < 200ms`, for `ccsim plan` and `ccsim run`. */
+#ifndef CCSIM_EXPERIMENTS_STATS_OBJECTIVE_H
+#define CCSIM_EXPERIMENTS_STATS_OBJECTIVE_H
+
+#include "sim/experiments/stats/latency.h"
+#include "sim/experiments/stats/metric_name.h"
+
+#define OBJECTIVE_GIVE_UP_MAX 0.01 /* the share of transactions that may give up, unless an objective names gave_up */
+
+/* `METRIC < VALUE`, or with <=, > or >=. VALUE is a number in the metric's unit, or has a unit: 50ms, 5%, 100/s. */
+struct objective {
+    struct metric_name of;
+    size_t slot; /* only in the planner: the index in the metrics of a run */
+    char *name;  /* the metric's name, after the transaction type if there is one: "order.response_p99_ms" */
+    bool below, strict;
+    double limit;
+    char *text;  /* the objective in JSON and in errors: "response_p99_ms < 100" */
+    char *label; /* the name in sentences and headings: "order.p99" */
+};
+
+/* Returns false with a message on failure. */
+bool objective_parse(const char *words, struct objective *objective, struct text *error);
+void objective_free(struct objective *objective);
+
+bool objective_holds(const struct objective *objective, double value);
+/* Returns the relative distance of `value` from the limit: negative if it violates the limit, minus infinity if it
+ * is undefined. */
+double objective_margin(const struct objective *objective, double value);
+/* Returns false if the objective is no upper limit on the response time. */
+bool objective_limits_latency(const struct objective *objective, struct latency_limit *limit);
+/* Whether the objective is an upper limit on a watch that keeps growing. A longer run would then miss the limit. */
+bool objective_watch_grows(const struct objective *objective, const struct run_result *result);
+/* Every objective implies that an open system keeps up. Its backlog may grow by 1% of the arrivals, and by chance. */
+bool objective_backlog_grows(const struct run_spec *spec, const struct run_result *result, double arrivals);
+bool objectives_allow_giving_up(const struct objective *objectives, size_t count);
+
+/* Adds "p99 < 100 ms". */
+void objective_add(const struct objective *objective, struct text *out);
+/* Adds a value of the metric with its unit: "89.49 ms", "5%", "400/s". */
+void objective_add_amount(size_t metric, double value, struct text *out);
+
+#endif

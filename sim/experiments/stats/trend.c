@@ -1,0 +1,121 @@
+#include "sim/experiments/stats/trend.h"
+
+#include <math.h>
+#include <strings.h>
+
+#include "sim/core/base/memory.h"
+#include "sim/experiments/stats/statistics.h"
+#include "workloads/workload.h"
+
+#define FALL_SHARE 0.2 /* the throughput of a busy machine varies by less than this */
+
+enum {
+    VALUES_MIN = 8,   /* each quarter needs two values */
+    RISE_STEPS = 2,   /* a rise counts if it is this many times the usual step from one value to the next */
+    FALL_ERRORS = 4,  /* a fall counts if it is this many times the error of random counts */
+    FALL_SECONDS = 3, /* in a shorter run, one stall looks like a fall */
+};
+
+/* ---- Watches ---- */
+
+/* A queue that keeps up returns to its usual level. So no value of the last quarter may be as low as the mean of the
+ * first half. A value that has only filled up at the start no longer rises in the second half. One jump is no growth. */
+static bool keeps_growing(const double *values, size_t count) {
+    if (count < VALUES_MIN) {
+        return false;
+    }
+
+    double squares = 0, largest_step = 0;
+    for (size_t i = 1; i < count; i++) {
+        largest_step = fmax(largest_step, values[i] - values[i - 1]);
+        squares += (values[i] - values[i - 1]) * (values[i] - values[i - 1]);
+    }
+    double step = sqrt(squares / (double)(count - 1));
+
+    size_t quarter = count / 4;
+    const double *late = values + count - quarter;
+    double early_mean = statistics_mean(values, count / 2);
+    for (size_t i = 0; i < quarter; i++) {
+        if (late[i] <= early_mean) {
+            return false;
+        }
+    }
+
+    double late_mean = statistics_mean(late, quarter);
+    double middle_mean = statistics_mean(values + quarter, count - 2 * quarter);
+    return late_mean - early_mean > fmax(RISE_STEPS * step, largest_step) && late_mean - middle_mean > step;
+}
+
+struct trend trend_of_values(const double *values, size_t count) {
+    struct trend trend = {.keeps_growing = keeps_growing(values, count)};
+    for (size_t i = 0; i < TREND_FIGURES; i++) {
+        trend.figures[i] = count > 0 ? values[0] : (double)NAN;
+    }
+
+    for (size_t i = 0; i < count; i++) {
+        trend.figures[TREND_LAST] = values[i];
+        trend.figures[TREND_MIN] = fmin(trend.figures[TREND_MIN], values[i]);
+        trend.figures[TREND_MAX] = fmax(trend.figures[TREND_MAX], values[i]);
+    }
+    trend.figures[TREND_MEAN] = statistics_mean(values, count);
+    return trend;
+}
+
+struct trend trend_of_watch(const struct run_result *result, const char *name) {
+    VECTOR(double) values = {0};
+    for (size_t i = 0; i < result->watched.count; i++) {
+        if (strcasecmp(result->watched.items[i].name, name) == 0) {
+            vector_push(&values, result->watched.items[i].value);
+        }
+    }
+
+    struct trend trend = trend_of_values(values.items, values.count);
+    vector_free(&values);
+    return trend;
+}
+
+/* ---- The throughput ---- */
+
+double trend_commits_until(const struct run_samples *series, int64_t time_ns) {
+    struct run_sample from = {0};
+    for (size_t i = 0; i < series->count; i++) {
+        const struct run_sample *to = &series->items[i];
+        if (to->time_ns >= time_ns) {
+            double share = (double)(time_ns - from.time_ns) / (double)(to->time_ns - from.time_ns);
+            return (double)from.commits + share * (double)(to->commits - from.commits);
+        }
+        from = *to;
+    }
+    return (double)from.commits;
+}
+
+/* Compares the first quarter of the run with the last, or without a series the two halves. Returns 0 for no clear fall. */
+static double fallen_share(const struct run_result *result) {
+    double early = (double)result->commits_first_half;
+    double late = (double)result->commits - early;
+    if (result->samples.count >= VALUES_MIN) {
+        int64_t quarter_ns = (int64_t)(1e9 * result->sim_seconds / 4);
+        early = trend_commits_until(&result->samples, quarter_ns);
+        late = (double)result->commits - trend_commits_until(&result->samples, 3 * quarter_ns);
+    }
+
+    bool is_clear = early - late > FALL_ERRORS * sqrt(early + late) && early - late > FALL_SHARE * early;
+    return is_clear ? 1 - late / early : 0;
+}
+
+void trend_add_warnings(const struct run_spec *spec, const struct run_result *result, struct text *warnings) {
+    bool has_constant_load = !system_is_burst(&spec->system) && spec->system.arrival_rate.count <= 1;
+    double share = fallen_share(result);
+    if (has_constant_load && result->sim_seconds >= FALL_SECONDS && share > 0) {
+        text_add(warnings,
+                 "the throughput fell by about %.0f%% during the run, so its mean describes no steady state.\n",
+                 10 * round(10 * share));
+    }
+
+    struct source_facts source = spec->workload->files.facts(spec->workload_options);
+    for (size_t i = 0; i < source.watch_count; i++) {
+        if (trend_of_watch(result, source.watches[i]).keeps_growing) {
+            text_add(warnings, "the watched value `%s` kept growing during the run.\n", source.watches[i]);
+        }
+    }
+}

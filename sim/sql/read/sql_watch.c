@@ -1,0 +1,73 @@
+/* sql_watch.c - tells the mark `-- watch NAME: SELECT ...` from prose such as `-- watch out: SELECT takes no lock`. */
+#include <ctype.h>
+#include <string.h>
+#include <strings.h>
+
+#include "sim/sql/read/sql_reader.h"
+
+enum { NAME_BYTES_MAX = 60, WATCHES_MAX = 16 };
+
+static bool continues_sentence(const char *name) {
+    static const char *const words[] = {"out", "for",  "the",     "this", "that", "these",     "it",      "here",
+                                        "how", "what", "whether", "if",   "your", "carefully", "closely", "with"};
+    size_t length = strcspn(name, " \t:,!");
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+        if (length == strlen(words[i]) && strncasecmp(name, words[i], length) == 0) {
+            return true;
+        }
+    }
+    return length == 0;
+}
+
+/* A query has a table, a function or a value. If it has only one word after SELECT, it goes on in the next line. */
+static bool looks_like_query(const char *query) {
+    size_t length = strlen(query);
+    if (strchr(".!?", query[length - 1]) != NULL || strstr(query, "...") != NULL) {
+        return false;
+    }
+
+    bool is_with = strncasecmp(query, "with", 4) == 0;
+    if (strcasestr(query, " from the ") != NULL || strcasestr(query, " from an ") != NULL ||
+        (is_with && strcasestr(query, " as") == NULL)) {
+        return false;
+    }
+
+    const char *rest = query + strcspn(query, " \t");
+    rest += strspn(rest, " \t");
+    if (strncasecmp(rest, "for ", 4) == 0 || strncasecmp(rest, "the ", 4) == 0) {
+        return false;
+    }
+    bool has_value = !isalpha((unsigned char)*rest) || strchr(rest, ' ') == NULL;
+    return has_value || strchr(rest, '(') != NULL || strcasestr(rest, " from") != NULL;
+}
+
+bool sql_watch_is_prose(const char *name, const char *colon, const char *end) {
+    if (continues_sentence(name + strspn(name, " \t"))) {
+        return true;
+    }
+
+    struct text query = {0};
+    text_add_bytes(&query, colon + 1, (size_t)(end - colon - 1));
+    bool is_query = looks_like_query(text_trim(query.bytes));
+    text_free(&query);
+    return !is_query;
+}
+
+void sql_watch_add(struct sql_reader *reader, struct sql_invariant watch, struct sql_place place) {
+    struct sql_script *script = reader->script;
+    for (size_t i = 0; i < script->watches.count; i++) {
+        if (strcasecmp(script->watches.items[i].name, watch.name) == 0) {
+            sql_refuse(reader->mistake, place, "there is a watch `%s` already", watch.name);
+        }
+    }
+
+    if (strlen(watch.name) > NAME_BYTES_MAX) {
+        sql_refuse(reader->mistake, place, "the name of a watch may have at most %d bytes", NAME_BYTES_MAX);
+    } else if (strchr("=+-@", watch.name[0]) != NULL) {
+        sql_refuse(reader->mistake, place, "a spreadsheet would take this name for a formula. Begin it with a letter");
+    } else if (script->watches.count == WATCHES_MAX) {
+        sql_refuse(reader->mistake, place, "the SQL may have at most %d watches", WATCHES_MAX);
+    } else if (watch.statement != NULL) {
+        sql_push(reader->arena, &script->watches, watch);
+    }
+}

@@ -1,0 +1,88 @@
+#include "workloads/sql/sql_branches.h"
+
+#include <string.h>
+
+#include "sim/core/store/level.h"
+#include "sim/sql/session/sql_session.h"
+#include "sim/sql/session/sql_stage.h"
+
+/* Whether the statement's result depends on the SQL that has run before it. */
+static bool depends_on_sql(const struct sql_statement *statement) {
+    if (!sql_command_is_client(statement->command)) {
+        return statement->stores.count > 0 || statement->gset != NULL;
+    }
+
+    static const char *const words[] = {"random", "rand(", "row_count", "select"};
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+        if (strcasestr(statement->text, words[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void run_command(struct sql_session *session, const struct sql_statement *statement) {
+    struct step unused;
+    sql_session_start(session, statement, false);
+    if (sql_session_next(session, NULL, &unused) != SQL_YIELD_DONE || session->result.code != NULL) {
+        sql_refuse(session->server->mistake, statement->place, "this statement fails: %s",
+                   text_string(&session->result.message));
+    }
+}
+
+static void disable(struct sql_statement *statement) {
+    *statement = (struct sql_statement){.command = SQL_NOTHING,
+                                        .text = statement->text,
+                                        .place = statement->place,
+                                        .session = statement->session,
+                                        .traits.level = LEVEL_OWN};
+}
+
+/* Handles the first `count` statements of the set-up. */
+static void follow(struct sql_session *session, size_t count) {
+    const struct sql_script *script = session->server->script;
+    struct sql_mistake *mistake = session->server->mistake;
+    bool knows_variables = true;
+
+    for (size_t i = 0; i < count && !mistake->found; i++) {
+        struct sql_statement *statement = script->setup.items[i];
+        bool branches = sql_command_branches(statement->command);
+        if (!branches && sql_session_skips(session)) {
+            disable(statement);
+            continue;
+        }
+
+        knows_variables = knows_variables && !depends_on_sql(statement);
+        if (branches && statement->query != NULL && !knows_variables) {
+            sql_refuse(
+                mistake, statement->place,
+                "ccsim does not model an \\if in the set-up after a query or a random number has set a variable");
+        } else if (branches) {
+            run_command(session, statement);
+            disable(statement);
+        } else if (statement->command == SQL_ASSIGN && knows_variables) {
+            run_command(session, statement);
+        }
+    }
+}
+
+void sql_branches_decide(struct sql_script *script, struct sql_mistake *mistake) {
+    size_t count = script->setup.count;
+    while (count > 0 && !sql_command_branches(script->setup.items[count - 1]->command)) {
+        count--;
+    }
+    if (count == 0) {
+        return;
+    }
+
+    struct sql_schema schema = {.values = &script->values};
+    struct sql_server server = sql_server_without_tables(script, &schema, mistake);
+    struct sql_session session;
+    sql_session_init(&session, &server, 0);
+    follow(&session, count);
+    script->setup_branches = true;
+
+    sql_session_free(&session);
+    sql_server_free(&server);
+    sql_arena_free(&schema.arena);
+}
