@@ -51,7 +51,8 @@ answers() { ccsim "${@:2}" --json >answer && has_shape "$1"; }
     mv answer whole
     ccsim report out --json | cmp - whole
     for shard in 1/2 2/2; do answers 'run --shard' run "${small[@]}" --shard $shard -o parts; done
-    answers 'run, merge, report' merge parts --no-plot
+    ccsim merge parts --no-plot --json >answer
+    [ "$(jq keys answer)" = "$(jq keys whole)" ]
     [ "$(jq .points answer)" = "$(jq .points whole)" ]
     answers 'run --dry-run' run "${small[@]}" --dry-run
     [ "$(jq .runs answer)" = "$(jq .runs whole)" ]
