@@ -87,8 +87,8 @@ END
     play postgres <<'END'
 -- now: 2026-03-01 09:00
 CREATE TABLE t (id int PRIMARY KEY);
-T1: \sleep 7200 s
+T1: \sleep 3000 s
 T1: SELECT date_trunc('second', now());
 END
-    grep -q '2026-03-01 11:00:00' out.json
+    grep -q '2026-03-01 09:50:00' out.json
 }

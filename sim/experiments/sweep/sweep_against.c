@@ -71,6 +71,12 @@ static void set_method(struct experiment *sweep, const char *base, const char *o
     bool is_swept = sweep_find(sweep, "sweep", "algorithm") != NULL;
     sweep_put(sweep, is_swept ? "sweep" : "experiment", "algorithm", both.bytes, sweep_whole());
     sweep_put(sweep, "experiment", "compare", base, sweep_whole());
+
+    if (sweep_find(sweep, "experiment", "title") == NULL) {
+        text_clear(&both);
+        text_add(&both, "%s against %s", other, base);
+        sweep_put(sweep, "experiment", "title", both.bytes, sweep_whole());
+    }
     text_free(&both);
 
     /* SQL without a config and a calibration have three replications, and three pairs give a wide interval. */
