@@ -271,16 +271,26 @@ static bool is_same(const struct exercise_answer *a, const struct exercise_answe
            memcmp(&a->step, &b->step, sizeof a->step) == 0;
 }
 
+/* Words in any script count, and so do signs such as a check mark. */
+static bool has_content(const char *text) {
+    for (const unsigned char *at = (const unsigned char *)text; *at != '\0'; at++) {
+        if (!isascii(*at) || isalnum(*at)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Reads the answer that begins with `rest` on line `first`, from 0. */
 static struct exercise_answer read_answer(const struct exercise *exercise, const struct answer_lines *lines,
                                           size_t first, const char *rest) {
     struct exercise_answer answer = {.line = (int)first + 1};
     read_line(exercise, rest, &answer);
-    bool has_words = strpbrk(rest, LETTERS) != NULL;
+    bool has_words = has_content(rest);
     long number;
     for (size_t i = first + 1; i < lines->count && after_number(lines->items[i], &number) == NULL; i++) {
         read_line(exercise, lines->items[i], &answer);
-        has_words |= strpbrk(lines->items[i], LETTERS) != NULL;
+        has_words |= has_content(lines->items[i]);
     }
     if (is_empty(&answer) && !has_words) {
         answer.line = 0;

@@ -2,6 +2,7 @@
  *
  *     all commit          T1 and T2 commit, T3 aborts          committed: T1, T2; aborted: T3
  *     nobody dies         only T1 commits                      T1 wounds T3
+ *     no aborts           T1 waits for T2, T3 dies
  *
  * Any word could reverse the meaning, so a sentence with an unknown word is left to exercise_answer.c. */
 #include <ctype.h>
@@ -26,7 +27,7 @@ static enum fate fate_of(enum exercise_kind kind, const char *word, size_t lengt
         is_about_steps ? " accepted granted " : " commit commits committed succeed succeeds survive survives ";
     const char *fails = kind == ASK_INTENTION ? " wait waits blocked "
                         : is_about_steps      ? " rejected "
-                                              : " abort aborts aborted die dies died fail fails wounded rolled ";
+                                         : " abort aborts aborted die dies died fail fails wounded rolled rollbacks ";
     return exercise_is_among(word, length, passes)  ? FATE_PASSES
            : exercise_is_among(word, length, fails) ? FATE_FAILS
                                                     : FATE_UNKNOWN;
@@ -58,7 +59,9 @@ static bool take_word(struct fates *fates, const char *word, size_t length) {
     if (length == 2 && word[0] == 't' && isdigit((unsigned char)word[1])) {
         fates->subject |= 1U << (word[1] - '0');
     } else if (exercise_is_among(word, length, " none nobody nothing neither ") ||
-               (is_no && exercise_is_among(next, strcspn(next, " "), " one transaction transactions step request "))) {
+               (is_no &&
+                exercise_is_among(next, strcspn(next, " .,!\""),
+                                  " one transaction transactions step request abort aborts rollbacks waits "))) {
         fates->subject = fates->all;
         fates->is_negated = true;
         return strpbrk(next, "123456789") == NULL; /* "no transaction T2 aborts" lacks a comma */
@@ -80,11 +83,33 @@ static bool take_word(struct fates *fates, const char *word, size_t length) {
         fates->says_yes |= exercise_is_among(word, length, " yes ");
         fates->is_only |= exercise_is_among(word, length, " only ");
         return (fates->subject == 0 && exercise_is_among(word, length, " yes no only but while so answer ")) ||
-               exercise_is_among(word, length,
-                                 " and is are gets will must can be do does the of them they other one three four "
-                                 "transaction transactions step steps request requests back successfully at once ");
+               exercise_is_among(
+                   word, length,
+                   " and is are gets will must can be do does the of them they other one three four "
+                   "transaction transactions step steps request requests back successfully at once there occur occurs ");
     }
     return true;
+}
+
+static bool begins_with_txn(const char *at) { return at[0] == 't' && isdigit((unsigned char)at[1]); }
+
+/* A wait does not say how a transaction ends. Takes "waits" or "waits for T2", and returns its length. Returns 0 if
+ * the clause does not clearly end there. */
+static size_t take_wait(struct fates *fates, const char *word, size_t length) {
+    if (fates->subject == 0 || fates->label != FATE_UNKNOWN || fates->is_negated || fates->is_only) {
+        return 0;
+    }
+    fates->subject = 0;
+
+    const char *rest = word + length;
+    if (strncmp(rest, " for ", strlen(" for ")) != 0 || !begins_with_txn(rest + strlen(" for "))) {
+        return length;
+    }
+    rest += strlen(" for t2");
+
+    const char *next = rest + strspn(rest, ", ");
+    bool may_list_holders = *rest == ' ' || (begins_with_txn(next) && next[strlen("t3")] == ',');
+    return may_list_holders ? 0 : (size_t)(rest - word);
 }
 
 bool exercise_fates_read(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
@@ -103,6 +128,9 @@ bool exercise_fates_read(const struct exercise *exercise, const char *line, stru
         }
         if (strncmp(at, "by t", strlen("by t")) == 0 && isdigit((unsigned char)at[strlen("by t")])) {
             length = strlen("by t1");
+        } else if (wants_aborted && exercise_is_among(at, length, " wait waits waited ")) {
+            length = take_wait(&fates, at, length);
+            is_clear = length > 0;
         } else if (length > 0) {
             is_clear = verb != FATE_UNKNOWN ? take_verb(&fates, verb) : take_word(&fates, at, length);
         }
@@ -115,7 +143,9 @@ bool exercise_fates_read(const struct exercise *exercise, const char *line, stru
         (failed == 0 ? passed != fates.all || fates.says_no : !wants_aborted || fates.says_yes)) {
         return false;
     }
+
     answer->says_yes = failed == 0;
+    answer->denies_fault = failed == 0 && !fates.says_yes;
     answer->says_no = fates.says_no;
     for (; failed != 0; failed &= failed - 1) {
         answer->txns.items[answer->txns.count++] = __builtin_ctz(failed);

@@ -170,6 +170,9 @@ static const char *doubt_about(const struct exercise *exercise, const struct exe
 
 /* A student may list the edges first, and draw the conclusion afterwards. */
 static bool may_conclude_later(const struct exercise_answer *answer, bool yes, enum exercise_mark mark) {
+    if (answer->denies_fault && mark == MARK_WRONG && answer->has_later_evidence) {
+        return true; /* "no aborts" above a list lacks a comma */
+    }
     if (answer->says_yes || answer->says_no) {
         return mark == MARK_PARTLY && answer->has_later_evidence;
     }
