@@ -469,8 +469,15 @@ static void add_summary(struct text *out, const struct schedule *schedule, const
     struct text words = {0};
     add_brief_order(&words, verdict);
     add_row(out, "conflict-serializable", &words);
-    text_add(&words, "%s", answers[verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE)]);
+
+    enum judge_answer by_view = verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE);
+    bool is_only_by_view = by_view == JUDGE_YES && verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO;
+    text_add(&words, "%s", answers[by_view]);
+    if (is_only_by_view && verdict->view_order.length > 0) {
+        text_add(&words, ", as%s", verdict->view_order.bytes);
+    }
     add_row(out, "view-serializable", &words);
+
     enum judge_property broken = add_brief_rollbacks(&words, verdict);
     if (broken < JUDGE_PROPERTIES && detail >= DETAIL_ROLLBACKS) {
         text_add(&words, "\n%s", check_reason(verdict, broken));

@@ -185,6 +185,7 @@ void verdict_free(struct verdict *verdict) {
         text_free(&verdict->broken[i].witness);
     }
     text_free(&verdict->stale_read.witness);
+    text_free(&verdict->view_order);
     vector_free(&verdict->arrows);
     caveats_free(&verdict->caveats);
     mem_free(verdict->order);

@@ -61,6 +61,7 @@ struct verdict {
     struct judge_finding broken[JUDGE_LEVELS]; /* `found` is set if the level forbids the schedule */
     int64_t *order;                            /* transaction numbers: a serial order, or else a cycle */
     size_t order_count;
+    struct text view_order; /* " T3 T1 T2", if a written schedule is view-serializable */
     uint64_t cycle_members; /* as in judge_finding, if `order` is a cycle */
     VECTOR(struct judge_arrow) arrows;
     int64_t *members;                          /* the committed transactions, the smallest number first */

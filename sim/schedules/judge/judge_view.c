@@ -157,8 +157,7 @@ static bool place(struct view_search *view, unsigned placed, uint32_t *order, si
     return false;
 }
 
-static void say_order(const struct view_search *view, const uint32_t *order, struct text *out) {
-    text_add(out, view->count > 1 ? "in the serial order" : "only");
+static void add_order(const struct view_search *view, const uint32_t *order, struct text *out) {
     for (size_t i = 0; i < view->count; i++) {
         for (uint32_t life = 0; life < view->history->life_count; life++) {
             if (view->member_of[life] == order[i]) {
@@ -167,8 +166,6 @@ static void say_order(const struct view_search *view, const uint32_t *order, str
             }
         }
     }
-    text_add(out, view->count > 1 ? ", every read sees the same writer and every row has the same last writer"
-                                  : " committed");
 }
 
 static void search_orders(struct view_search *view, struct verdict *verdict) {
@@ -178,10 +175,19 @@ static void search_orders(struct view_search *view, struct verdict *verdict) {
     verdict->properties[JUDGE_VIEW_SERIALIZABLE] = found ? JUDGE_YES : JUDGE_NO;
     if (!found) {
         text_add(reason, "no serial order has the same reads and the same last writes");
-    } else if (view->count == 0) {
+        return;
+    }
+
+    add_order(view, order, &verdict->view_order);
+    const char *names = text_string(&verdict->view_order);
+    if (view->count == 0) {
         text_add(reason, "nothing committed");
+    } else if (view->count == 1) {
+        text_add(reason, "only%s committed", names);
     } else {
-        say_order(view, order, reason);
+        text_add(reason,
+                 "in the serial order%s, every read sees the same writer and every row has the same last writer",
+                 names);
     }
 }
 

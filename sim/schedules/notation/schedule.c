@@ -327,7 +327,7 @@ static void add_step(struct schedule_parser *parser) {
         return;
     }
     follow_savepoints(parser, (uint32_t)parser->steps.count - 1);
-    if (parser->in_cell) {
+    if (parser->in_cell || parser->prefixed) {
         schedule_follow_variables(parser, &parser->steps.items[parser->steps.count - 1]);
     }
 }
@@ -344,7 +344,7 @@ void schedule_read_steps(struct schedule_parser *parser) {
             parser->book->is_too_large = true;
             return;
         }
-        if (!parser->in_cell || !schedule_read_formula(parser)) {
+        if (!schedule_read_formula(parser)) {
             add_step(parser);
         }
         parser->at = schedule_after_separators(parser->at, parser->end);

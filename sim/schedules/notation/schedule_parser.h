@@ -149,6 +149,7 @@ struct schedule_parser {
     struct schedule_values values;
     struct names variable_names; /* "1 A" is the variable A of T1 */
     VECTOR(uint32_t) variables;  /* the formula of each variable */
+    const char *step_variable;   /* the t of the latest step, if that is like READ(A,t). Otherwise NULL */
 };
 
 /* Reports a mistake at position `at` of the current line. */
@@ -339,9 +340,9 @@ void schedule_follow_validations(struct schedule_parser *parser, struct schedule
 /* --- schedule_values.c --- */
 
 bool schedule_is_assignment(struct schedule_parser *parser, const char *at, const char *end);
-/* Reads the assignment or print at parser->at. Returns false if there is none. */
+/* Reads the assignment or print at parser->at, in a cell or after `T1:`. Returns false if there is none. */
 bool schedule_read_formula(struct schedule_parser *parser);
-/* Lets a read set its variable, and gives a write the formula of its variable. Call it for each step of a table. */
+/* Lets a read set its variable, and gives a write the formula of its variable. */
 void schedule_follow_variables(struct schedule_parser *parser, struct schedule_step *step);
 void schedule_assign_values(struct schedule_parser *parser, struct schedule *schedule);
 

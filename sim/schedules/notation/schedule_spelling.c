@@ -74,7 +74,7 @@ static char take_operation(const char **from, const char *end) {
     } words[] = {{"read_item", 'r'}, {"write_item", 'w'}, {"read", 'r'},     {"write", 'w'}, {"commit", 'c'},
                  {"com", 'c'},       {"abort", 'a'},      {"rollback", 'a'}, {"begin", 'b'}, {"start", 'b'},
                  {"st", 'b'},        {"insert", 'i'},     {"delete", 'd'},   {"e", 'c'},     {"end", 'c'},
-                 {"beginro", 'b'},   {"begin_ro", 'b'},   {"validate", 'v'}};
+                 {"beginro", 'b'},   {"begin_ro", 'b'},   {"validate", 'v'}, {"cmt", 'c'}};
     const char *word = *from, *at = word;
     while (at < end &&
            (schedule_letter(*at) || (*at == '_' && end - at > 2 && schedule_letter(at[1]) && schedule_letter(at[2])))) {
@@ -88,6 +88,13 @@ static char take_operation(const char **from, const char *end) {
         if (schedule_word_is(word, at, words[i].word)) {
             return words[i].letter;
         }
+    }
+
+    /* Without the number of a transaction, these two may be names. */
+    int64_t number;
+    bool is_short_end = schedule_word_is(word, at, "co") || schedule_word_is(word, at, "ab");
+    if (is_short_end && schedule_take_number(&at, end, &number)) {
+        return (char)(*word | ('a' - 'A'));
     }
     return 0;
 }
@@ -136,6 +143,15 @@ static void read_context(struct schedule_head *head, const char *end) {
     }
 }
 
+/* Whether the word is like RA or Wx: a read or a write, joined to a row of one letter. */
+static bool is_joined_to_row(const char *word, const char *end) {
+    if (schedule_after_name(word, end) - word != 2) {
+        return false;
+    }
+    bool has_brackets = word + 2 < end && schedule_one_of(word[2], "([");
+    return schedule_one_of(word[0], "rRwW") && schedule_letter(word[1]) && !has_brackets;
+}
+
 struct schedule_head schedule_read_head(const char *at, const char *end, bool implied) {
     struct schedule_head head = {.prefix = SCHEDULE_NO_TXN, .number = SCHEDULE_NO_TXN};
     if (schedule_take_txn(&at, end, &head.prefix)) {
@@ -147,6 +163,11 @@ struct schedule_head schedule_read_head(const char *at, const char *end, bool im
     head.word = at;
     head.lock = schedule_take_lock_word(&at, end);
     head.letter = (char)(head.lock != SCHEDULE_NO_LOCK ? SCHEDULE_LOCKING : take_operation(&at, end));
+    if (head.letter == 0 && implied && is_joined_to_row(head.word, end)) {
+        at = head.word;
+        head.letter = take_operation(&at, at + 1);
+    }
+
     head.word_end = head.end = at;
     if (head.letter != 0 && !schedule_take_number(&head.end, end, &head.number)) {
         take_later_txn(&head, end, implied);

@@ -43,6 +43,7 @@ struct reading {
     char letter;
     unsigned takes;
     bool says_read_only;
+    bool may_name_variable;          /* as READ(A,t) and WRITE(A,t) do */
     const char *inside, *inside_end; /* the text in the brackets */
 };
 
@@ -131,9 +132,7 @@ static bool take_value(struct reading *reading, struct schedule_value *value) {
             parser, parser->at,
             "expected a value, but %.*s is a name. Write $%.*s for the value last read, or @%.*s for the current value%s",
             shown, parser->at, shown, parser->at, shown, parser->at,
-            parser->in_cell
-                ? ". A table can also compute, if the variable has the name of its row: read(A), A := A + 1, write(A)"
-                : "");
+            parser->in_cell ? ". A table can also compute: read(A), A := A + 1, write(A)" : "");
     }
     value->form = SCHEDULE_CONSTANT;
     return schedule_integer(parser, "a value", &value->constant);
@@ -275,6 +274,35 @@ static bool skip_read_value(struct schedule_parser *parser, const struct schedul
     return good;
 }
 
+/* Returns the place of t if `A,t)` follows, or NULL. A name that a header line lists is a row, and no variable. */
+static const char *find_variable(const struct schedule_parser *parser) {
+    const char *comma = schedule_after_blanks(parser->at + schedule_name_length(parser), parser->end);
+    if (!schedule_upper(*parser->at) || comma == parser->end || *comma != ',') {
+        return NULL;
+    }
+
+    const char *name = schedule_after_blanks(comma + 1, parser->end);
+    const char *name_end = schedule_after_name(name, parser->end);
+    const char *next = schedule_after_blanks(name_end, parser->end);
+    bool is_last = name_end > name && next < parser->end && *next == ')';
+    bool is_row = names_find(&parser->setting_names, name, (size_t)(name_end - name)) != NAMES_NONE;
+    return is_last && !is_row && !schedule_upper(*name) ? name : NULL;
+}
+
+static bool take_row_and_variable(struct reading *reading) {
+    struct schedule_parser *parser = reading->parser;
+    uint32_t row;
+    if (!take_row(parser, &row)) {
+        return false;
+    }
+
+    vector_push(&parser->row_list, row);
+    reading->step->row_count = 1;
+    reading->inside_end = parser->at;
+    parser->at = strchr(parser->step_variable, ')') + 1;
+    return true;
+}
+
 static bool take_brackets(struct reading *reading, bool opened) {
     struct schedule_parser *parser = reading->parser;
     char closing = ')';
@@ -288,6 +316,14 @@ static bool take_brackets(struct reading *reading, bool opened) {
     }
     reading->inside = opened ? schedule_after_blanks(parser->at, parser->end) : parser->at;
     schedule_skip_blanks(parser);
+
+    if (reading->may_name_variable) {
+        parser->step_variable = find_variable(parser);
+    }
+    if (parser->step_variable != NULL) {
+        return take_row_and_variable(reading);
+    }
+
     if (!take_object(reading) || ((reading->takes & VALUE) != 0 && !take_values(reading))) {
         return false;
     }
@@ -357,6 +393,9 @@ static bool take_head(struct reading *reading, const struct schedule_head *head)
     /* RepCRec's beginRO starts a read-only transaction. */
     reading->says_read_only = head->letter == 'b' && schedule_one_of(head->word_end[-1], "oO");
     reading->step->read_only = reading->says_read_only;
+    bool is_word = head->word_end - head->word > 1;
+    reading->may_name_variable =
+        is_word && schedule_one_of(head->letter, "rw") && parser->implied_txn != SCHEDULE_NO_TXN;
     reading->takes = grammar[reading->step->kind];
     if (head->letter == SCHEDULE_LOCKING && !schedule_locks_table(parser, head)) {
         bool has_no_mode =
@@ -419,6 +458,8 @@ bool schedule_read_step(struct schedule_parser *parser) {
                                  .column = schedule_column_of(parser, start)};
     struct reading reading = {.parser = parser, .step = &step};
     struct schedule_head head = schedule_read_head(start, parser->end, parser->implied_txn != SCHEDULE_NO_TXN);
+
+    parser->step_variable = NULL;
     bool good = take_head(&reading, &head);
     bool brackets = (reading.takes & (ROWS | PREDICATE | SAVEPOINT | TABLE)) != 0;
     good = good && (!brackets || take_brackets(&reading, head.in_brackets));

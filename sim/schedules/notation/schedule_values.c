@@ -1,8 +1,9 @@
-/* schedule_values.c - reads the assignments and prints in a table's cells, and gives each write its formula (formula.h).
+/* schedule_values.c - reads the assignments and prints of a transaction, and gives each write its formula (formula.h).
  *
  * A read sets the variable that is named like its row, and a write without a value stores that variable. A formula with
  * an unknown name is unknown, and its write keeps an unspecified value. */
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "sim/core/base/text/text.h"
 #include "sim/schedules/notation/schedule_cells.h"
@@ -17,10 +18,10 @@ struct formula_reader {
     struct cell unknown; /* a name without a value */
 };
 
-/* Returns the place of a variable of the cell's transaction. It is valid until the next call. */
-static uint32_t *variable_of(struct schedule_parser *parser, struct cell name) {
+/* Returns the place of a variable of a transaction. It is valid until the next call. */
+static uint32_t *variable_of(struct schedule_parser *parser, int64_t txn, struct cell name) {
     struct text key = {0};
-    text_add(&key, "%" PRId64 " %.*s", parser->implied_txn, (int)(name.end - name.at), name.at);
+    text_add(&key, "%" PRId64 " %.*s", txn, (int)(name.end - name.at), name.at);
     uint32_t number = names_add(&parser->variable_names, key.bytes, key.length);
     if (number == parser->variables.count) {
         vector_push(&parser->variables, FORMULA_UNKNOWN);
@@ -94,7 +95,8 @@ static uint32_t take_factor(struct formula_reader *reader) {
         reader->depth--;
     } else {
         struct cell name = take_name(reader);
-        factor = name.at < name.end ? *variable_of(reader->parser, name) : take_decimal(reader);
+        factor =
+            name.at < name.end ? *variable_of(reader->parser, reader->parser->implied_txn, name) : take_decimal(reader);
         reader->unknown = factor == FORMULA_UNKNOWN ? name : reader->unknown;
     }
     return is_negative ? combine(reader->parser, '-', add_constant(reader->parser, (struct fraction){0, 1}), factor)
@@ -169,7 +171,7 @@ static void add_print(struct schedule_parser *parser, uint32_t formula, struct c
     vector_push(&parser->values.prints, print);
 }
 
-bool schedule_read_formula(struct schedule_parser *parser) {
+static bool read_formula(struct schedule_parser *parser) {
     struct formula_reader reader = {.parser = parser, .at = parser->at, .end = parser->end};
     struct cell rest = {parser->at, parser->end}, name = take_name(&reader);
     bool assigns = take_assignment_sign(&reader);
@@ -190,11 +192,32 @@ bool schedule_read_formula(struct schedule_parser *parser) {
         add_print(parser, formula, cell_trimmed(rest.at, reader.at));
     }
     if (assigns) {
-        *variable_of(parser, name) = formula;
+        *variable_of(parser, parser->implied_txn, name) = formula;
     }
     parser->values.are_computed |= formula != FORMULA_UNKNOWN;
     parser->at = reader.at;
     return true;
+}
+
+bool schedule_read_formula(struct schedule_parser *parser) {
+    const char *start = parser->at;
+    int64_t earlier_txn = parser->implied_txn;
+    if (!parser->in_cell && schedule_one_of(*start, "tT")) {
+        struct schedule_head head = schedule_read_head(start, parser->end, false);
+        if (head.prefix != SCHEDULE_NO_TXN && schedule_after_name(head.word, parser->end) > head.word) {
+            parser->at = head.word;
+            parser->implied_txn = head.prefix;
+        }
+    }
+
+    bool has_txn = parser->in_cell || parser->implied_txn != SCHEDULE_NO_TXN;
+    if (has_txn && read_formula(parser)) {
+        parser->prefixed |= !parser->in_cell;
+        return true;
+    }
+    parser->at = start;
+    parser->implied_txn = earlier_txn;
+    return false;
 }
 
 /* --- steps --- */
@@ -202,9 +225,16 @@ bool schedule_read_formula(struct schedule_parser *parser) {
 void schedule_follow_variables(struct schedule_parser *parser, struct schedule_step *step) {
     bool is_locking_read = step->kind == SCHEDULE_UPDATE_LOCK || step->kind == SCHEDULE_SHARE_LOCK;
     bool writes = step->kind == SCHEDULE_WRITE || step->kind == SCHEDULE_INSERT;
+    int64_t txn = strtoll(parser->txns.items[step->txn], NULL, 10);
+
     for (uint32_t entry = step->first_row; entry < step->first_row + step->row_count; entry++) {
         const char *row = parser->rows.items[parser->row_list.items[entry]];
-        uint32_t *variable = variable_of(parser, (struct cell){row, row + strlen(row)});
+        struct cell name = {row, row + strlen(row)};
+        if (parser->step_variable != NULL) {
+            name = (struct cell){parser->step_variable, schedule_after_name(parser->step_variable, parser->end)};
+        }
+
+        uint32_t *variable = variable_of(parser, txn, name);
         if (step->kind == SCHEDULE_READ || (is_locking_read && !parser->has_lock_words)) {
             *variable = add_formula(parser, (struct formula){.operation = FORMULA_READ, .left = entry});
         } else if (writes && step->value.form == SCHEDULE_ANY) {

@@ -402,7 +402,13 @@ void play_add_sites(const struct schedule *schedule, const char *prefix, struct 
 
 void play_add_start(const struct play *play, bool sql, size_t width, struct text *out) {
     struct text lines = {0};
-    text_add(&lines, "%s\n", text_string(&play->heading));
+    if (play->schedule->has_lock_steps) {
+        text_add(&lines, "%s: with the locks as written. `ccsim check` tests whether they are two-phase\n",
+                 play->algorithm->name);
+    } else {
+        text_add(&lines, "%s\n", text_string(&play->heading));
+    }
+
     if (play->schedule->has_only_locks) {
         text_add(&lines, "\n");
     } else {
