@@ -80,3 +80,12 @@ within() { awk -F, -v most="$1" 'NR > 1 { n += (100 * ($5 / $4 - 1)) ^ 2 <= most
     run -2 "$ccsim" calibrate app.sql --on postgres -o app.sql
     run -2 "$ccsim" run app.sql --calibrate 5
 }
+
+@test "a misspelt server or probe is refused with its line" {
+    cp -r "$stored" copy
+    for change in 's/^/x/' 's/,/,x/'; do
+        sed "3$change" "$stored/probes.csv" >copy/probes.csv
+        run "$ccsim" calibrate --from copy
+        [[ $status == 2 && $output == 'copy/probes.csv:3: the '*' must be '* ]]
+    done
+}
