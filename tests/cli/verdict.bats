@@ -91,3 +91,14 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
     jq -e '[.figures[].title] | length == (unique | length)' r/manifest.json
     [ "$(grep -c 'is left out' r/report.html)" -eq 1 ]
 }
+
+@test "an objective on a type that never runs is refused" {
+    hold app.sql 100
+    printf '%s\n' '-- transaction browse' 'SELECT 1;' >>app.sql
+    for setting in clients.browse=0 rates.browse=0/s weights.browse=0; do
+        for command in run plan; do
+            run -2 "$ccsim" $command app.sql --set $setting --slo 'browse.p99 < 50ms'
+            [[ $output == *"browse' never runs"* ]]
+        done
+    done
+}

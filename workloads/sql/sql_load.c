@@ -203,6 +203,15 @@ static struct type_load type_load(const void *values, size_t type) {
     return options->is_trial ? none : options->types.items[type].load;
 }
 
+static bool type_is_off(const void *values, size_t number) {
+    const struct sql_load_options *options = values;
+    const struct source_type *type = &options->types.items[number];
+    if (type->load.is_own) {
+        return type->load.clients == 0 && type->load.per_second <= 0;
+    }
+    return type->weight == 0;
+}
+
 /* ---- Clients ---- */
 
 size_t sql_load_draw_type(const struct source_types *types, size_t only_type, struct stream *stream) {
@@ -520,7 +529,7 @@ const struct workload_ops workload_sql = {
     .join = join,
     .watch = &sql_blame_watch,
     .events = {.committed = sql_terminal_committed},
-    .types = {.count = type_count, .name = type_name, .of = type_of, .load = type_load},
+    .types = {.count = type_count, .name = type_name, .of = type_of, .load = type_load, .is_off = type_is_off},
     .requests = {.handles_errors = true,
                  .declares = declares,
                  .isolation = sql_terminal_isolation,

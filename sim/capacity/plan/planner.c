@@ -13,6 +13,7 @@
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/config/short_key.h"
+#include "sim/experiments/run/verdict.h"
 #include "sim/experiments/stats/statistics.h"
 #include "sim/sql/data/sql_failure.h"
 
@@ -487,14 +488,23 @@ static bool open_system_key(struct planner *planner, const struct experiment *pl
     return planner->request->vary != PLANNER_CPUS || has_cpu_time(plain);
 }
 
-static bool types_exist(const struct planner_request *request, const struct experiment *experiment) {
+static bool types_run(const struct planner *planner, const struct experiment *experiment) {
+    const struct planner_request *request = planner->request;
     struct point point;
     struct text error = {0};
     bool all = true;
     experiment_point(experiment, 0, &point);
     for (size_t i = 0; i < request->objective_count && all; i++) {
-        all = metric_name_check(&request->objectives[i].of, &point.spec, &error);
+        const struct objective *objective = &request->objectives[i];
+        all = metric_name_check(&objective->of, &point.spec, &error);
+
+        /* A key such as rates.order gets its value only in the search. */
+        bool is_varied = request->vary == PLANNER_OTHER && strcasestr(planner->key, objective->of.type) != NULL;
+        if (all && !is_varied) {
+            all = verdict_type_runs(objective, experiment, &error);
+        }
     }
+
     if (!all) {
         fprintf(stderr, "ccsim: --slo: %s\n", error.bytes);
     }
@@ -548,7 +558,7 @@ static struct experiment *prepare(struct planner *planner) {
     bool sound = vary == PLANNER_OTHER ? planner_open_key(planner, plain, &set) : open_system_key(planner, plain, &set);
     planner->current = lacks_load ? 0 : planner->current;
     planner->nothing_beyond |= planner->varies_type && planner_wants_least(planner) && planner->least == 1;
-    sound = sound && types_exist(planner->request, plain);
+    sound = sound && types_run(planner, plain);
     experiment_free(plain);
     struct experiment *experiment = sound && bounds_are_sound(planner) ? load(planner, set.bytes, NULL) : NULL;
     planner->modelled =

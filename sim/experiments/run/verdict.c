@@ -18,6 +18,21 @@ static bool is_old_version(const struct verdict_request *request, const struct e
     return has_versions && !experiment_compared_to(experiment, point, &base);
 }
 
+bool verdict_type_runs(const struct objective *objective, const struct experiment *experiment, struct text *error) {
+    for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        bool is_off = metric_name_never_runs(&objective->of, &point.spec);
+        point_free(&point);
+        if (!is_off) {
+            return true;
+        }
+    }
+
+    text_add(error, "the type `%s' never runs, because its weight, clients or rate is 0", objective->of.type);
+    return false;
+}
+
 bool verdict_check(const struct verdict_request *request, const struct experiment *experiment, struct text *error) {
     const struct experiment_facts *facts = experiment_facts(experiment);
     bool has_comparison = false;
@@ -27,6 +42,12 @@ bool verdict_check(const struct verdict_request *request, const struct experimen
     if (request->limits_loss && !has_comparison) {
         text_add(error, "--require: a loss needs two versions. Add --against");
         return false;
+    }
+
+    for (size_t i = 0; i < request->objective_count; i++) {
+        if (!verdict_type_runs(&request->objectives[i], experiment, error)) {
+            return false;
+        }
     }
 
     bool is_valid = true;

@@ -35,6 +35,8 @@ struct lab_verdict {
 bool verdict_is_asked(const struct verdict_request *request);
 /* Returns false with a message if the experiment cannot answer the request. */
 bool verdict_check(const struct verdict_request *request, const struct experiment *experiment, struct text *error);
+/* Returns false with a message if the objective is about a type that runs at no point. */
+bool verdict_type_runs(const struct objective *objective, const struct experiment *experiment, struct text *error);
 
 /* Percentiles are judged from the merged histograms of all runs, which the rows of a run lack. So a worker packs what
  * the objectives need, and the parent takes it. verdict_take_run returns the number of bytes that it has used. */

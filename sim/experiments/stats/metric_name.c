@@ -142,6 +142,14 @@ bool metric_name_check(const struct metric_name *name, const struct run_spec *sp
     return false;
 }
 
+bool metric_name_never_runs(const struct metric_name *name, const struct run_spec *spec) {
+    if (name->is_watch || name->type[0] == '\0' || spec->workload->types.is_off == NULL) {
+        return false;
+    }
+    size_t type = type_of(name, spec);
+    return type != SIZE_MAX && spec->workload->types.is_off(spec->workload_options, type);
+}
+
 const struct run_result *metric_name_result(const struct metric_name *name, const struct run_spec *spec,
                                             const struct run_result *result) {
     size_t type = type_of(name, spec);

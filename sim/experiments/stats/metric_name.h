@@ -14,6 +14,8 @@ struct metric_name {
 /* Both return false with a message. metric_name_check tests that the run has the type. */
 bool metric_name_parse(const char *words, struct metric_name *name, struct text *error);
 bool metric_name_check(const struct metric_name *name, const struct run_spec *spec, struct text *error);
+/* Whether the name belongs to a type without weight, clients or rate. */
+bool metric_name_never_runs(const struct metric_name *name, const struct run_spec *spec);
 /* Like metric_name_parse, but also accepts `p99.9` and the figures of a watch. */
 bool metric_name_parse_for_objective(const char *words, struct metric_name *name, struct text *error);
 /* The counts of the named type, or `result` itself if no type is named. NULL if the run lacks the type. */
