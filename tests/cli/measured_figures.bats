@@ -199,3 +199,15 @@ TEXT
     "$ccsim" report $m
     grep -q 'Measured on SQLite' $m/f.svg $m/report.html
 }
+
+@test "a table repeats the warnings, and plot can leave the prediction out" {
+    run --separate-stderr -0 "$ccsim" report $m --table latex
+    # shellcheck disable=SC2154
+    [[ $stderr == *'warning: A note.'* ]]
+
+    "$ccsim" plot $m
+    grep -q '^prediction' $m/f.gp
+    "$ccsim" plot $m --no-prediction --title 'On {system.cpus} CPUs'
+    absent '^prediction' $m/f.gp
+    grep -q '(simulated) CPUs' $m/f.svg
+}

@@ -13,7 +13,7 @@
 #include "sim/experiments/run/lab.h"
 #include "sim/system/jsonout.h"
 
-enum { KEY_JSON = 256, KEY_ONLY, KEY_X, KEY_Y, KEY_TITLE, KEY_LOG, KEY_LOG_X, KEY_LOG_Y, KEY_KIND };
+enum { KEY_JSON = 256, KEY_ONLY, KEY_X, KEY_Y, KEY_TITLE, KEY_LOG, KEY_LOG_X, KEY_LOG_Y, KEY_KIND, KEY_NO_PREDICTION };
 
 static const struct argp_option options[] = {
     {.doc = "What to draw:", .group = 1},
@@ -26,6 +26,7 @@ static const struct argp_option options[] = {
     {"logy", KEY_LOG_Y, NULL, 0, "the same as --log y. With --logx, the same as --log xy", 0},
     {"set", CLI_SET, "figure.NAME.KEY=VALUE", 0, "replace a key of a figure: --set figure.throughput.log=xy", 0},
     {"only", KEY_ONLY, "[KEY=]VALUE,...", 0, "draw only these values of an axis: --only 2pl,occ", 0},
+    {"no-prediction", KEY_NO_PREDICTION, NULL, 0, "draw measurements without the simulated lines", 0},
     {.doc = "Output:", .group = 2},
     {"output", 'o', "FILE", 0, "write only the first figure, to FILE. Its name ends in .svg, .png or .pdf", 0},
     {"json", KEY_JSON, NULL, 0, "print the names of the files as one JSON object", 0},
@@ -38,7 +39,7 @@ struct plot_arguments {
     const char *output;
     VECTOR(struct plot_key) keys;
     VECTOR(const char *) sets, onlys;
-    bool json;
+    bool json, omits_prediction;
 };
 
 static void take_set(struct plot_arguments *arguments, const char *text) {
@@ -102,6 +103,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     case KEY_LOG_X: take_log_axis(arguments, "x", "y"); break;
     case KEY_LOG_Y: take_log_axis(arguments, "y", "x"); break;
     case 'o': arguments->output = text; break;
+    case KEY_NO_PREDICTION: arguments->omits_prediction = true; break;
     case KEY_JSON: arguments->json = true; break;
     case KEY_ONLY: vector_push(&arguments->onlys, text); break;
     case CLI_SET: take_set(arguments, text); break;
@@ -172,6 +174,7 @@ int cli_plot(int argc, char **argv) {
     for (size_t i = first; end == LAB_DONE && i < folders.count; i++) {
         end = plot_draw(&(struct plot_request){.folder = folders.items[i],
                                                .style = arguments.style,
+                                               .omits_prediction = arguments.omits_prediction,
                                                .keys = arguments.keys.items,
                                                .key_count = arguments.keys.count,
                                                .output = arguments.output,

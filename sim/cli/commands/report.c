@@ -65,7 +65,7 @@ static int page_write(const struct report_command *arguments, const char *folder
 }
 
 int cli_report(int argc, char **argv) {
-    struct report_command arguments = {.command = argv[0]};
+    struct report_command arguments = {.command = argv[0], .table.warns = true};
     cli_parse(&cli_report_parser, argc, argv, &arguments);
     table_flags_check(arguments.command, &arguments.table);
     struct stat file;

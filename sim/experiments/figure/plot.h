@@ -28,7 +28,8 @@ struct plot_request {
     size_t key_count;
     const char *output; /* if not NULL, only the first figure is drawn, into this file. `style` has its format */
     bool with_trace;
-    FILE *list; /* receives the path of each picture; may be NULL */
+    bool omits_prediction; /* a measured figure shows only the measurements */
+    FILE *list;            /* receives the path of each picture; may be NULL */
 };
 
 /* Draws all figures, and the pictures of a trace if `with_trace` is set.

@@ -169,6 +169,15 @@ static void print_table(const struct report_folder *folder, const struct summary
     summary_table_free(&table);
 }
 
+static void print_warnings(const struct report_folder *folder) {
+    struct text lines = {0};
+    text_add(&lines, "%s%s", text_string(&folder->manifest.measured.notes), text_string(&folder->warnings));
+    for (char *rest = lines.bytes; rest != NULL && *rest != '\0';) {
+        fprintf(stderr, "ccsim: warning: %s\n", strsep(&rest, "\n"));
+    }
+    text_free(&lines);
+}
+
 enum lab_exit report_export(const char *path, const struct export_request *request) {
     struct report_folder folder;
     struct summary_columns columns = {0};
@@ -180,7 +189,11 @@ enum lab_exit report_export(const char *path, const struct export_request *reque
         end = LAB_INCOMPLETE;
     } else if (end == LAB_DONE) {
         print_table(&folder, &columns, request->format);
+        if (request->warns) {
+            print_warnings(&folder);
+        }
     }
+
     for (size_t i = 0; i < 2 * request->metric_count; i++) {
         text_free(&names[i]);
     }

@@ -14,6 +14,7 @@ struct export_request {
     enum export_format format;
     const char *metrics[EXPORT_METRICS_MOST];
     size_t metric_count; /* 0: as many of the figures' metrics as fit a column of a paper */
+    bool warns;          /* repeats the warnings of the run on stderr */
 };
 
 /* Prints the table on stdout. Returns the exit code, after a message on stderr. */

@@ -244,6 +244,17 @@ static const char *value_of(const struct experiment *sweep, const char *key) {
     return setting != NULL ? setting->value : has_default ? target.option->fallback : NULL;
 }
 
+/* Whether the key describes the simulated machine, and so says nothing about a real server. */
+static bool is_of_machine(const char *key) {
+    static const char *const starts[] = {"cost.", "log.", "system.cpus", "system.disks", "system.tick"};
+    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++) {
+        if (strncmp(key, starts[i], strlen(starts[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Replaces each {section.key} by the key's value, or by `instead` unless that is NULL. Other text in braces stays. */
 static char *keys_replace(const struct experiment *sweep, const char *pattern, const char *instead) {
     struct text title = {0}, key = {0};
@@ -262,7 +273,8 @@ static char *keys_replace(const struct experiment *sweep, const char *pattern, c
             text_free(&unused);
         }
         if (value != NULL) {
-            text_add(&title, "%s", value);
+            bool needs_mark = sweep->is_live && instead == NULL && is_of_machine(key.bytes);
+            text_add(&title, "%s%s", value, needs_mark ? " (simulated)" : "");
             at = end;
         } else {
             text_add_bytes(&title, at, 1);
