@@ -121,6 +121,7 @@ static void note_reach(struct explore *search, bool is_whole) {
 void explore_stage_begin(struct explore *search) {
     search->rules = stages[search->stage].rules;
     search->rules.is_plain = search->request.is_plain;
+    search->rules.judges_copy = search->request.judges_copy;
     search->work = 0;
     search->work_most = work_of(search, &stages[search->stage]);
 }
