@@ -152,5 +152,5 @@ UPDATE t SET n = n + 1 WHERE id = 1;
 COMMIT;
 END
     run "$ccsim" explore crossed.sql --fix
-    [[ $output == *'id = 1;   (after line 8)'*'id = 1;   (moved from line 10)'* ]]
+    [[ $output == *$'id = 1;\n    (after line 8)'*$'id = 1;\n    (moved from line 10)'* ]]
 }

@@ -73,7 +73,7 @@ static void new_statements_stay_in_their_session(void **state) {
            "  - T1> " READ ";\n  + T1> BEGIN;\n  + T1> " READ " FOR NO KEY UPDATE;\n"
            "  - T1> " WRITE "\n  + T1> " WRITE ";\n  + T1> COMMIT;\n");
     expect("postgres", TABLE READ "; -- session ada\n" WRITE "; -- ada\n", "FOR NO KEY UPDATE",
-           "  + COMMIT; -- session ada   (after line 3)\n");
+           "  + COMMIT; -- session ada\n    (after line 3)\n");
     expect("postgres", TABLE READ "; " WRITE "; -- T1\n", "FOR NO KEY UPDATE",
            "  + BEGIN; " READ " FOR NO KEY UPDATE; " WRITE "; COMMIT; -- T1\n");
     expect("postgres", "setup {" TABLE "}\nsession a\nsetup { BEGIN; }\nstep w { " WRITE " }\nstep c { COMMIT }\n",
@@ -93,7 +93,7 @@ static void names_and_texts_are_printed_as_written(void **state) {
 static void a_transaction_does_not_cross_a_branch(void **state) {
     (void)state;
     expect("postgres", TABLE "-- T1\n" READ " \\gset\n\\if :v > 0\n" WRITE ";\n\\endif\n", "FOR NO KEY UPDATE",
-           "  + COMMIT;   (after line 6)\n");
+           "  + COMMIT;\n    (after line 6)\n");
     expect("postgres", TABLE "-- T1\nBEGIN;\n\\if true\n" WRITE ";\nCOMMIT;\n\\else\nROLLBACK;\n\\endif\n",
            "LOCK TABLE", "(line 4).\n  + LOCK TABLE t IN EXCLUSIVE MODE;");
 }
@@ -149,18 +149,17 @@ static void pairs_and_other_outcomes_are_reported(void **state) {
     expect("postgres", file, "no cure has this", "order: turns the fault into a session that hangs.\n");
 }
 
-static void an_equal_change_is_shown_once_and_a_long_line_is_cut(void **state) {
+static void an_equal_change_is_shown_once_and_a_long_line_is_whole(void **state) {
     (void)state;
 #define LONG \
     "SELECT v AS first_long_name, v AS second_long_name, v AS third_long_name, v AS fourth_long_name FROM t WHERE id = 1"
-    expect(
-        "mysql", TABLE "T1: BEGIN; " LONG "; " WRITE "; COMMIT;\nT2: BEGIN; " LONG "; " WRITE "; COMMIT;\n",
-        "FOR UPDATE",
-        "(lines 2 and 3).\n  - ... fourth_long_name FROM t WHERE id = 1; UPDATE t SET v = 2 WHERE ...\n"
-        "  + ... fourth_long_name FROM t WHERE id = 1 FOR UPDATE; UPDATE t SET v = 2 WHERE ...\nSafe in all orders.");
+    expect("mysql", TABLE "T1: BEGIN; " LONG "; " WRITE "; COMMIT;\nT2: BEGIN; " LONG "; " WRITE "; COMMIT;\n",
+           "FOR UPDATE",
+           "(lines 2 and 3).\n  - T1: BEGIN; " LONG "; " WRITE "; COMMIT;\n  + T1: BEGIN; " LONG " FOR UPDATE; " WRITE
+           "; COMMIT;\nSafe in all orders.");
 }
 
-TEST_GROUP(explore_cure, cmocka_unit_test(an_equal_change_is_shown_once_and_a_long_line_is_cut),
+TEST_GROUP(explore_cure, cmocka_unit_test(an_equal_change_is_shown_once_and_a_long_line_is_whole),
            cmocka_unit_test(new_statements_stay_in_their_session),
            cmocka_unit_test(names_and_texts_are_printed_as_written),
            cmocka_unit_test(a_transaction_does_not_cross_a_branch), cmocka_unit_test(each_product_gets_its_own_syntax),

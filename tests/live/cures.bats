@@ -26,3 +26,5 @@ holds() {
 @test "the cure skip-locked holds on a real server" { holds postgres skip-locked; }
 @test "the cure upsert holds on a real server" { holds postgres upsert; }
 @test "the cure immediate holds on a real server" { holds sqlite immediate; }
+@test "the cure advisory-lock holds on PostgreSQL" { holds postgres advisory-lock; }
+@test "the cure advisory-lock holds on MariaDB" { holds mariadb advisory-lock; }

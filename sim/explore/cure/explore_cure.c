@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "sim/core/base/sort.h"
-#include "sim/explore/cure/explore_alone.h"
 #include "sim/explore/cure/explore_level.h"
+#include "sim/explore/cure/explore_meaning.h"
 #include "sim/explore/cure/explore_remedy.h"
 
 enum { OFFERS_MOST = 3, COMBINED_MOST = 4 };
@@ -69,16 +69,12 @@ static bool keeps_equal_code(const struct explore_draft *before, const struct ex
     return true;
 }
 
-/* Only an upsert is tested by running each session twice. A cure that adds a condition to an UPDATE is not, because
- * that condition is meant to stop a second run with the same values. */
-static bool keeps_meaning(const struct explore_trials *trials, const struct explore_remedy *remedy,
-                          const struct explore_input *input) {
-    struct explore_draft after;
-    bool repeats = (remedy->kinds & (EXPLORE_CURE_UPSERT | EXPLORE_CURE_RECHECK)) == EXPLORE_CURE_UPSERT;
-    bool is_kept = explore_draft_open(&after, input) && keeps_equal_code(trials->before, &after) &&
-                   explore_alone_is_kept(trials->before, &after, &remedy->edits, repeats);
-    explore_draft_close(&after);
-    return is_kept;
+/* Whether locks or a high level can cause a fault of the file. An index or another order prevents no anomaly, although
+ * it may hide one for the file's rows. A lower level can prevent one, because it renews the snapshot behind a lock. */
+static bool has_conflict(const struct explore_answer *base) {
+    return base->warnings.count > 0 || explore_find(base, EXPLORE_DEADLOCK) != NULL ||
+           explore_find(base, EXPLORE_HANG) != NULL || explore_find(base, EXPLORE_ERROR) != NULL ||
+           explore_find(base, EXPLORE_RETRY) != NULL;
 }
 
 static bool only_reads_differ(const struct explore_answer *answer) {
@@ -90,26 +86,98 @@ static bool only_reads_differ(const struct explore_answer *answer) {
     return is_harmless;
 }
 
-/* Returns false if the cure changes the meaning of the file, or is refused. A lower level often only makes a read stale.
- * To say so, the search must go on after that finding. */
+/* Whether the file shows that the session decides or computes something from what the database returns. */
+static bool acts_on_reads(const struct explore_draft *draft, const char *name) {
+    const struct explore_session *session = &draft->sessions[explore_draft_find_session(draft, name)];
+    for (const struct explore_passage *passage = session->first; passage < session->end; passage++) {
+        const struct sql_statement *statement = passage->statement;
+        bool stores_result = passage->uses.count > 0 && statement->stores.count > 0;
+        bool reads_in_write = passage->uses.count > 1 && sql_query_changes(statement->query);
+        if (stores_result || reads_in_write || statement->contains.row_count) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the cure's only fault is a race of a session with its own copy that advice can cover. It cannot if the cure
+ * removes the locks on which a decision of the session relies. */
+static bool has_only_copy_race(const struct explore_trials *trials, const struct explore_cure *cure) {
+    const struct explore_findings *warnings = &cure->answer.warnings;
+    bool removes_locks = (cure->kinds & (EXPLORE_CURE_LOWER_LEVEL | EXPLORE_CURE_INDEX)) != 0;
+    for (size_t i = 0; i < warnings->count; i++) {
+        const struct explore_finding *warning = &warnings->items[i];
+        if (warning->kind != EXPLORE_UNSERIAL || (removes_locks && acts_on_reads(&trials->draft, warning->types))) {
+            return false;
+        }
+    }
+    return warnings->count > 0;
+}
+
+static void advise_on_copies(struct explore_cure *cure) {
+    const struct explore_findings *warnings = &cure->answer.warnings;
+    text_add(&cure->advice, "%sIf two clients run ", cure->advice.length > 0 ? " " : "");
+    for (size_t i = 0; i < warnings->count; i++) {
+        text_add(&cure->advice, "%s%s", text_separator(i, warnings->count, " or "), warnings->items[i].types);
+    }
+    text_add(&cure->advice, " at once with the same values, they can leave rows that no serial order gives. "
+                            "Prevent that with a unique index or a lock.");
+}
+
+/* Returns false if the file is refused. A search ends at its first fault, so it is repeated if that fault is tolerable. */
 static bool search(const struct explore_trials *trials, const struct explore_remedy *remedy,
-                   struct explore_cure *cure) {
-    struct explore_input input = *trials->draft.input;
+                   const struct explore_input *input, struct explore_cure *cure) {
     struct explore_request request = trials->request;
     struct explore_answer *answer = &cure->answer;
-    void *options = apply(cure, &input);
-    bool is_accepted = (!trials->is_sql || remedy->edits.count == 0 || keeps_meaning(trials, remedy, &input)) &&
-                       trials->searcher(trials->context, &input, request, answer);
-    if (is_accepted && trials->is_sql && remedy->kinds == EXPLORE_CURE_LOWER_LEVEL && !remedy->is_long_shot &&
-        only_reads_differ(answer)) {
+    request.judges_copy = true;
+    if (!trials->searcher(trials->context, input, request, answer)) {
+        return false;
+    }
+
+    if (has_only_copy_race(trials, cure)) {
+        advise_on_copies(cure);
+        explore_answer_free(answer);
+        bool is_accepted = trials->searcher(trials->context, input, trials->request, answer);
+        answer->has_further_session = false;
+        return is_accepted;
+    }
+
+    /* A lower level often removes a conflict, and only makes a read stale. */
+    bool only_lowers = trials->is_sql && remedy->kinds == EXPLORE_CURE_LOWER_LEVEL && !remedy->is_long_shot;
+    if (only_lowers && has_conflict(trials->base) && only_reads_differ(answer)) {
         explore_answer_free(answer);
         request.stops_when_unsafe = false;
-        is_accepted = trials->searcher(trials->context, &input, request, answer);
+        if (!trials->searcher(trials->context, input, request, answer)) {
+            return false;
+        }
         cure->only_reads_differ =
             only_reads_differ(answer) && (answer->is_complete || answer->bound == EXPLORE_BOUND_MOST);
     }
+    return true;
+}
+
+/* Searches the changed file. Returns false if it is refused, or if the cure changes its meaning. */
+static bool examine(const struct explore_trials *trials, const struct explore_remedy *remedy,
+                    struct explore_cure *cure) {
+    struct explore_input input = *trials->draft.input;
+    void *options = apply(cure, &input);
+    struct explore_draft after = {0};
+    bool is_edited = trials->is_sql && remedy->edits.count > 0;
+    bool is_valid = true;
+    if (is_edited) {
+        is_valid = explore_draft_open(&after, &input) && keeps_equal_code(trials->before, &after) &&
+                   explore_meaning_holds_alone(trials->before, &after, &remedy->edits);
+    }
+    is_valid = is_valid && search(trials, remedy, &input, cure);
+
+    /* Most remedies fail the search, so the many serial orders come last. */
+    if (is_valid && is_edited && !explore_is_unsafe(&cure->answer)) {
+        is_valid = explore_meaning_holds_in_series(trials->before, &after, remedy->kinds);
+    }
+
+    explore_draft_close(&after);
     mem_free(options);
-    return is_accepted;
+    return is_valid;
 }
 
 /* Whether the server rejects a statement itself, whatever the order: SQLSTATE's classes 0A and 42, a write in a
@@ -165,7 +233,7 @@ static void try_remedy(struct explore_trials *trials, struct explore_remedy reme
     text_add(&cure.title, "%s", remedy.title);
     text_add(&cure.advice, "%s", remedy.advice != NULL ? remedy.advice : "");
     bool is_valid =
-        explore_edits_apply(draft, &edits, &cure) && search(trials, &remedy, &cure) && !is_rejected(&cure.answer);
+        explore_edits_apply(draft, &edits, &cure) && examine(trials, &remedy, &cure) && !is_rejected(&cure.answer);
     bool has_fault = explore_cure_has_fault(&cure);
     bool is_useless = !has_fault && trials->only_retries && explore_find(&cure.answer, EXPLORE_RETRY) != NULL;
     bool is_safe = is_valid && !is_useless && explore_is_cured(&cure.answer);
@@ -214,11 +282,12 @@ static struct explore_remedies propose(struct explore_trials *trials) {
         explore_remedy_order(draft, &remedies);
         explore_remedy_moves(draft, &remedies);
         explore_remedy_prelock(draft, &remedies);
+        explore_remedy_parents(draft, &remedies);
+        explore_remedy_tables(draft, &remedies);
     } else {
         explore_remedy_schedule(draft, &remedies);
     }
     explore_remedy_levels(draft, &remedies);
-    explore_remedy_tables(draft, &remedies);
     return remedies;
 }
 
@@ -276,12 +345,16 @@ static void try_combined(struct explore_trials *trials, const struct explore_rem
     }
 }
 
-/* Whether locks or a high level can cause a fault of the file. An index, another order or a lower level prevents no
- * anomaly, although it may hide one for the file's rows. */
-static bool has_conflict(const struct explore_answer *base) {
-    return base->warnings.count > 0 || explore_find(base, EXPLORE_DEADLOCK) != NULL ||
-           explore_find(base, EXPLORE_HANG) != NULL || explore_find(base, EXPLORE_ERROR) != NULL ||
-           explore_find(base, EXPLORE_RETRY) != NULL;
+/* If no cure is safe yet, tries further remedies of these kinds: alone, and then each with one that has failed. */
+static void fall_back(struct explore_trials *trials,
+                      void (*proposer)(struct explore_draft *, struct explore_remedies *), unsigned kinds) {
+    if (!trials->is_sql || trials->safe.count > 0) {
+        return;
+    }
+    struct explore_remedies remedies = {0};
+    proposer(&trials->draft, &remedies);
+    try_kinds(trials, &remedies, kinds);
+    try_combined(trials, &(struct explore_remedy){0}, 0, 2);
 }
 
 static void try_all(struct explore_trials *trials) {
@@ -295,19 +368,19 @@ static void try_all(struct explore_trials *trials) {
     if (trials->safe.count > 0) {
         return;
     }
-    unsigned needless =
-        has_conflict(trials->base) ? 0 : EXPLORE_CURE_INDEX | EXPLORE_CURE_ORDER | EXPLORE_CURE_LOWER_LEVEL;
+    unsigned needless = has_conflict(trials->base) ? 0 : EXPLORE_CURE_INDEX | EXPLORE_CURE_ORDER;
     try_kinds(trials, &remedies, ~(needless | EXPLORE_CURE_RAISE_LEVEL | EXPLORE_CURE_LOCK_TABLES));
     for (int count = 2; count <= COMBINED_MOST; count++) {
         try_combined(trials, &none, 0, count);
     }
     if (!trials->only_retries) {
+        fall_back(trials, explore_remedy_wider_indexes, ~needless);
+        fall_back(trials, explore_remedy_advisory_groups, ~needless);
+        fall_back(trials, explore_remedy_advisory_tables, ~needless);
         try_kinds(trials, &remedies, EXPLORE_CURE_RAISE_LEVEL);
         try_combined(trials, &none, 0, 2);
         /* Both of these lock a whole table. */
-        struct explore_remedies scans = {0};
-        explore_remedy_primary(&trials->draft, &scans);
-        try_kinds(trials, &scans, trials->safe.count == 0 ? ~needless : 0);
+        fall_back(trials, explore_remedy_primary, ~needless);
         try_kinds(trials, &remedies, trials->safe.count == 0 ? EXPLORE_CURE_LOCK_TABLES : 0);
     }
 }

@@ -1,7 +1,7 @@
 /* explore_cure.h - tries the usual cures on transactions that are unsafe, and searches each result again.
  *
- * A *cure* is a changed text of the user's file, another default level, or both. It keeps what each
- * session does alone, and changes equal code alike. docs/reference/cures.md has the order in which cures are tried. */
+ * A *cure* is a changed text of the user's file, another default level, or both. It keeps what the
+ * serial orders do, and changes equal code alike. docs/reference/cures.md has the order in which cures are tried. */
 #ifndef CCSIM_EXPLORE_CURE_EXPLORE_CURE_H
 #define CCSIM_EXPLORE_CURE_EXPLORE_CURE_H
 
@@ -26,16 +26,20 @@ enum explore_cure_kind {
     EXPLORE_CURE_ORDER = 1 << 8,
     EXPLORE_CURE_PRELOCK = 1 << 9,
     EXPLORE_CURE_LOWER_LEVEL = 1 << 10,
-    EXPLORE_CURE_RAISE_LEVEL = 1 << 11,
-    EXPLORE_CURE_LOCK_TABLES = 1 << 12
+    EXPLORE_CURE_ADVISORY_LOCK = 1 << 11,
+    EXPLORE_CURE_RAISE_LEVEL = 1 << 12,
+    EXPLORE_CURE_LOCK_TABLES = 1 << 13
 };
 
-/* A line that a cure removes or adds. */
+/* A line that a cure removes or adds. A changed statement is listed with all its lines. */
 struct explore_cure_line {
     /* the line number in the user's file. An added line has the number of the line that it replaces or precedes */
     uint32_t number;
     bool is_added;
     bool is_repeated; /* an earlier session with equal code shows the change */
+    /* These two are 0 except on the last line of a run. */
+    uint32_t follows;    /* for new statements: the line of the user's file before them */
+    uint32_t moved_from; /* for a statement that moves elsewhere: its first line */
     char *text;
 };
 struct explore_cure_lines {

@@ -100,6 +100,67 @@ enum explore_use explore_passage_use(struct explore_draft *draft, const struct e
     return defines ? EXPLORE_USE_DDL : use;
 }
 
+struct explore_cascades {
+    const struct sql_reference **items;
+    size_t count, capacity;
+};
+
+/* Adds the foreign keys whose actions follow a change of `parent`. `update` is NULL unless that is a plain UPDATE. */
+static void add_cascades(struct explore_cascades *cascades, const struct sql_relation *parent,
+                         const struct explore_outline *update) {
+    for (size_t i = 0; i < parent->children.count; i++) {
+        const struct sql_reference *reference = parent->children.items[i];
+        bool changes_key = update == NULL;
+        for (size_t k = 0; !changes_key && k < reference->parent_columns.count; k++) {
+            changes_key = explore_terms_find(&update->sets, reference->parent_columns.items[k]) != NULL;
+        }
+        bool acts = sql_action_cascades(reference->on_delete) || sql_action_cascades(reference->on_update);
+
+        bool is_known = false;
+        for (size_t k = 0; k < cascades->count; k++) {
+            is_known |= cascades->items[k] == reference;
+        }
+        if (changes_key && acts && !is_known) {
+            vector_push(cascades, reference);
+            add_cascades(cascades, reference->child, NULL);
+        }
+    }
+}
+
+bool explore_passage_cascades(const struct explore_draft *draft, const struct explore_passage *passage,
+                              const struct sql_relation *relation) {
+    const struct explore_outline *outline = passage->outline;
+    struct explore_cascades cascades = {0};
+    for (size_t i = 0; i < passage->uses.count; i++) {
+        const struct sql_table_use *use = &passage->uses.items[i];
+        const struct sql_relation *changed = explore_draft_relation(draft, use->source);
+        bool is_main = use->source == outline->source;
+        if (changed == NULL || use->mode != TABLE_RX || (is_main && sql_token_is(passage->tokens, "insert"))) {
+            continue;
+        }
+        bool is_update = is_main && outline->verb == SQL_UPDATE;
+        add_cascades(&cascades, changed, is_update ? outline : NULL);
+    }
+
+    bool reaches = false;
+    for (size_t i = 0; i < cascades.count; i++) {
+        reaches |= cascades.items[i]->child == relation;
+    }
+    vector_free(&cascades);
+    return reaches;
+}
+
+bool explore_passage_changes(const struct explore_draft *draft, const struct explore_passage *passage,
+                             const struct sql_relation *relation) {
+    for (size_t i = 0; i < passage->uses.count; i++) {
+        const struct sql_table_use *use = &passage->uses.items[i];
+        if (use->mode == TABLE_RX && explore_draft_relation(draft, use->source) == relation) {
+            return true;
+        }
+    }
+    return false;
+}
+
 const struct explore_passage *explore_passage_condition(const struct explore_passage *passage) {
     const struct explore_passage *test = passage->branch;
     test = test != NULL && test->statement->command == SQL_ELSE ? test->branch : test;
@@ -113,25 +174,23 @@ const struct explore_passage *explore_passage_condition(const struct explore_pas
 static int64_t draw_low(void *context, struct sql_client *client, int64_t low, int64_t high) {
     (void)client;
     bool *is_second = context;
-    if (is_second == NULL || low == high) {
+    if (low == high) {
         return low;
     }
     *is_second = !*is_second;
     return low + *is_second;
 }
 
-bool explore_draft_play(struct explore_draft *draft, int session, int times, struct sql_play *play) {
+/* Returns false after a mistake. Free the play in either case. */
+static bool play_alone(struct explore_draft *draft, int session, struct sql_play *play) {
     bool is_second = true;
-    /* A repeated session must meet its own rows, so it always draws the same. */
-    const struct sql_watcher watcher = {.context = times == 1 ? &is_second : NULL, .draws = draw_low};
+    const struct sql_watcher watcher = {.context = &is_second, .draws = draw_low};
     struct {
         SQL_LIST(struct sql_play_step);
     } steps = {0};
-    for (; times > 0; times--) {
-        for (size_t i = 0; i < draft->script.steps.count; i++) {
-            if (draft->script.steps.items[i]->session == session) {
-                sql_push(&draft->arena, &steps, ((struct sql_play_step){&draft->script.steps.items[i], 1}));
-            }
+    for (size_t i = 0; i < draft->script.steps.count; i++) {
+        if (draft->script.steps.items[i]->session == session) {
+            sql_push(&draft->arena, &steps, ((struct sql_play_step){&draft->script.steps.items[i], 1}));
         }
     }
     struct sql_play_request request = {.script = &draft->script,
@@ -170,7 +229,7 @@ static bool add_session(struct explore_draft *draft, int number, struct explore_
     while (!have_equal_code(&draft->sessions[session->model], session)) {
         session->model++;
     }
-    bool is_good = explore_draft_play(draft, number, 1, &session->play);
+    bool is_good = play_alone(draft, number, &session->play);
     draft->schema = session->play.schema != NULL ? session->play.schema : draft->schema;
     const struct explore_passage *branch = NULL;
     for (size_t next = 0; is_good && passage < end; passage++) {

@@ -63,8 +63,6 @@ struct explore_draft {
 /* Returns false if the file is refused. Close the draft in either case. */
 bool explore_draft_open(struct explore_draft *draft, const struct explore_input *input);
 void explore_draft_close(struct explore_draft *draft);
-/* Plays the session alone, `times` times in a row. Returns false after a mistake. Free the play in either case. */
-bool explore_draft_play(struct explore_draft *draft, int session, int times, struct sql_play *play);
 /* -1 if no session has this name. */
 int explore_draft_find_session(const struct explore_draft *draft, const char *name);
 static inline const struct explore_session *explore_session_of(const struct explore_draft *draft,
@@ -94,6 +92,12 @@ const struct sql_relation *explore_draft_relation(const struct explore_draft *dr
 enum explore_use { EXPLORE_USE_NONE, EXPLORE_USE_READ, EXPLORE_USE_WRITE, EXPLORE_USE_DDL };
 enum explore_use explore_passage_use(struct explore_draft *draft, const struct explore_passage *passage,
                                      const struct sql_relation *relation);
+/* Whether the actions of foreign keys can carry a change of the statement to the table. */
+bool explore_passage_cascades(const struct explore_draft *draft, const struct explore_passage *passage,
+                              const struct sql_relation *relation);
+/* Whether the statement itself inserts, updates or deletes rows of the table. */
+bool explore_passage_changes(const struct explore_draft *draft, const struct explore_passage *passage,
+                             const struct sql_relation *relation);
 bool explore_passage_is_work(const struct explore_passage *passage);
 /* Whether it is an UPDATE, a DELETE or a locking SELECT of one table that waits for all rows that match. */
 bool explore_passage_locks_rows(const struct explore_passage *passage);

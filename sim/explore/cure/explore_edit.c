@@ -95,11 +95,20 @@ static bool has_comment(const char *bytes, size_t from, size_t to) {
     return false;
 }
 
+/* The place of the statement's semicolon or \gset, which may be on a later line. Without one, it is the text's end. */
+static size_t end_of(const struct explore_draft *draft, const struct explore_passage *passage) {
+    const char *bytes = draft->bytes.bytes;
+    size_t next = passage->end + strspn(bytes + passage->end, " \t\n");
+    bool is_end = bytes[next] == ';' || (bytes[next] == '\\' && passage->statement->gset != NULL);
+    return is_end ? next : passage->end;
+}
+
 /* Whether no other statement is on the passage's lines. */
 static bool has_own_lines(const struct explore_draft *draft, const struct explore_passage *passage) {
     const char *bytes = draft->bytes.bytes;
     size_t start = line_start(bytes, passage->start);
-    const char *rest = bytes + passage->end + strspn(bytes + passage->end, " \t;");
+    const char *rest = bytes + end_of(draft, passage);
+    rest += strspn(rest, " \t;");
     return !draft->script.is_spec && strcspn(bytes + start, ";\\") >= passage->start - start &&
            (strchr("\n#", *rest) != NULL || strncmp(rest, "--", 2) == 0 || strncmp(rest, "\\g", 2) == 0);
 }
@@ -109,7 +118,8 @@ static const char *new_line(struct explore_draft *draft, const struct explore_ed
     const char *bytes = draft->bytes.bytes, *mark = "";
     const struct explore_passage *passage = edit->passage;
     size_t start = line_start(bytes, passage->start);
-    if (passage->statement->session >= 0 && has_comment(bytes, passage->start, line_end(bytes, passage->end))) {
+    if (passage->statement->session >= 0 &&
+        has_comment(bytes, passage->start, line_end(bytes, end_of(draft, passage)))) {
         const char *name = draft->script.sessions.items[passage->statement->session].name;
         bool is_short =
             strchr("TtSs", *name) != NULL && name[1] != '\0' && name[1 + strspn(name + 1, "0123456789")] == '\0';
@@ -127,14 +137,21 @@ static struct explore_edit placed(struct explore_draft *draft, struct explore_ed
         return edit;
     }
     if (edit.spot == EXPLORE_SPOT_REMOVE || edit.spot == EXPLORE_SPOT_LEAVE) {
-        bool is_whole = has_own_lines(draft, passage);
-        edit.from = is_whole ? line_start(bytes, passage->start) : passage->start;
-        edit.to = is_whole ? line_end(bytes, passage->end) : passage->end + strspn(bytes + passage->end, " \t;");
-        edit.to += !is_whole && passage->statement->gset != NULL ? strlen(passage->statement->gset) : 0;
+        size_t end = end_of(draft, passage);
+        if (has_own_lines(draft, passage)) {
+            edit.from = line_start(bytes, passage->start);
+            edit.to = line_end(bytes, end);
+            return edit;
+        }
+        edit.from = passage->start;
+        edit.to = end + strspn(bytes + end, " \t;");
+        if (passage->statement->gset != NULL && bytes[edit.to] == '\\') {
+            edit.to += strlen(passage->statement->gset);
+        }
         return edit;
     }
     if (has_own_lines(draft, passage)) {
-        edit.from = is_before ? line_start(bytes, passage->start) : line_end(bytes, passage->end);
+        edit.from = is_before ? line_start(bytes, passage->start) : line_end(bytes, end_of(draft, passage));
         edit.text = explore_draft_format(draft, is_before ? "%s\n" : "\n%s", new_line(draft, &edit));
     } else {
         edit.from = is_before ? passage->start : passage->end;
@@ -146,7 +163,7 @@ static struct explore_edit placed(struct explore_draft *draft, struct explore_ed
 
 /* Whether a statement lacks the semicolon that a new line behind it needs. */
 static bool lacks_end(const struct explore_draft *draft, const struct explore_passage *passage) {
-    const char *rest = draft->bytes.bytes + passage->end;
+    const char *rest = draft->bytes.bytes + end_of(draft, passage);
     rest += strspn(rest, " \t");
     return has_own_lines(draft, passage) && passage->tokens->kind != SQL_TOKEN_COMMAND && *rest != ';' && *rest != '\\';
 }
@@ -190,65 +207,113 @@ static bool is_repeated(const struct explore_draft *draft, const struct explore_
     return false;
 }
 
-static void add_line(struct explore_cure_lines *lines, uint32_t number, bool is_added, const char *line) {
-    size_t length = strcspn(line, "\n");
-    char *copy = memcpy(mem_new(length + 1, 1), line, length);
-    vector_push(lines, ((struct explore_cure_line){.number = number, .is_added = is_added, .text = copy}));
+/* Whole lines of the user's file that hold whole statements, and what the edits make of them. */
+struct explore_hunk {
+    size_t start, end; /* without the last \n */
+    uint32_t number;   /* of the first line */
+    bool is_repeated, has_moved;
+    const char *old, *new; /* each line has its \n */
+};
+
+static struct explore_hunk hunk_around(const struct explore_draft *draft, const struct explore_edit *edit) {
+    const char *bytes = draft->bytes.bytes;
+    struct explore_hunk hunk = {.start = line_start(bytes, edit->from), .end = line_end(bytes, edit->to), .number = 1};
+    for (bool has_grown = true; has_grown;) {
+        has_grown = false;
+        for (size_t i = 0; i < draft->passages.count; i++) {
+            size_t start = draft->passages.items[i].start, end = end_of(draft, &draft->passages.items[i]);
+            if (start < hunk.start && hunk.start <= end) {
+                hunk.start = line_start(bytes, start);
+                has_grown = true;
+            }
+            if (start < hunk.end && hunk.end < end) {
+                hunk.end = line_end(bytes, end);
+                has_grown = true;
+            }
+        }
+    }
+
+    for (size_t at = 0; at < hunk.start; at++) {
+        if (bytes[at] == '\n') {
+            hunk.number++;
+        }
+    }
+    return hunk;
 }
 
 static const char *next_line(const char *line) { return strchr(line, '\n') + 1; }
 
-/* Compares whole lines, each with its \n. The old ones begin at the line `number`. */
-static void add_difference(struct explore_cure_lines *lines, uint32_t number, const char *old, const char *new) {
-    for (uint32_t place = number;; old = next_line(old), number++) {
-        const char *same = new;
-        while (*same != '\0' && (*old == '\0' || strncmp(same, old, (size_t)(next_line(old) - old)) != 0)) {
-            same = next_line(same);
+/* Lists the lines from `from` up to `to`, with the fields of `model`. */
+static void add_lines(struct explore_cure_lines *lines, struct explore_cure_line model, const char *from,
+                      const char *to) {
+    for (; from < to; from = next_line(from)) {
+        struct explore_cure_line line = model;
+        size_t length = strcspn(from, "\n");
+        line.text = memcpy(mem_new(length + 1, 1), from, length);
+        if (next_line(from) < to) {
+            line.follows = line.moved_from = 0;
         }
-        if (*old != '\0' && *same == '\0') {
-            add_line(lines, number, false, old);
-            continue;
+        vector_push(lines, line);
+        if (!model.is_added) {
+            model.number++;
         }
-        for (; new < same; new = next_line(new)) {
-            add_line(lines, place, true, new);
-        }
-        if (*old == '\0') {
-            return;
-        }
-        new = next_line(new);
-        place = number + 1;
     }
+}
+
+static void add_difference(struct explore_cure_lines *lines, const struct explore_hunk *hunk) {
+    size_t length = strlen(hunk->old);
+    const char *kept = hunk->new, *end = strchr(hunk->new, '\0');
+    while (kept < end && strncmp(kept, hunk->old, length) != 0) {
+        kept = next_line(kept);
+    }
+
+    struct explore_cure_line added = {.number = hunk->number, .is_added = true, .is_repeated = hunk->is_repeated};
+    if (kept == end) {
+        struct explore_cure_line removed = {.number = hunk->number, .is_repeated = hunk->is_repeated};
+        if (hunk->has_moved && *hunk->new == '\0') {
+            removed.moved_from = hunk->number;
+        }
+        add_lines(lines, removed, hunk->old, hunk->old + length);
+        add_lines(lines, added, hunk->new, end);
+        return;
+    }
+
+    /* The old lines stay, with new statements before or behind them. */
+    added.follows = added.number - 1;
+    add_lines(lines, added, hunk->new, kept);
+    for (const char *line = hunk->old; *line != '\0'; line = next_line(line)) {
+        added.follows = added.number++;
+    }
+    add_lines(lines, added, kept + length, end);
 }
 
 /* `edits` are placed and sorted. */
 static void write_source(struct explore_draft *draft, const struct explore_edits *edits, struct explore_cure *cure) {
     const char *bytes = draft->bytes.bytes;
-    size_t done = 0, counted = 0;
-    uint32_t number = 1;
+    size_t done = 0;
     for (size_t i = 0; i < edits->count;) {
-        size_t start = line_start(bytes, edits->items[i].from);
-        text_add_bytes(&cure->source, bytes + done, start - done);
-        bool repeats = is_repeated(draft, edits, edits->items[i].passage);
+        struct explore_hunk hunk = hunk_around(draft, &edits->items[i]);
+        hunk.is_repeated = is_repeated(draft, edits, edits->items[i].passage);
+        text_add_bytes(&cure->source, bytes + done, hunk.start - done);
+
         struct text lines = {0};
-        for (done = start; i < edits->count && edits->items[i].from <= line_end(bytes, done); i++) {
-            text_add(&lines, "%.*s%s", (int)(edits->items[i].from - done), bytes + done, edits->items[i].text);
-            done = edits->items[i].to;
+        for (done = hunk.start; i < edits->count && edits->items[i].from <= hunk.end; i++) {
+            const struct explore_edit *edit = &edits->items[i];
+            text_add(&lines, "%.*s%s", (int)(edit->from - done), bytes + done, edit->text);
+            hunk.has_moved |= edit->spot == EXPLORE_SPOT_LEAVE;
+            done = edit->to;
         }
-        size_t end = line_end(bytes, done), known = cure->change.count;
-        text_add_bytes(&lines, bytes + done, end - done);
+        text_add_bytes(&lines, bytes + done, hunk.end - done);
+        done = bytes[hunk.end] == '\n' ? hunk.end + 1 : hunk.end;
+
         /* A removed statement leaves no empty line. */
-        text_add(&lines, "%s", lines.length > 0 && lines.bytes[lines.length - 1] != '\n' ? "\n" : "");
-        const char *new = text_string(&lines) + (*text_string(&lines) == '\n');
-        text_add(&cure->source, "%s", new);
-        done = end + (bytes[end] == '\n');
-        for (; counted < start; counted++) {
-            number += bytes[counted] == '\n';
+        if (lines.length > 0 && lines.bytes[lines.length - 1] != '\n') {
+            text_add(&lines, "\n");
         }
-        add_difference(&cure->change, number, explore_draft_format(draft, "%.*s\n", (int)(end - start), bytes + start),
-                       new);
-        for (; known < cure->change.count; known++) {
-            cure->change.items[known].is_repeated = repeats;
-        }
+        hunk.new = text_string(&lines) + strspn(text_string(&lines), "\n");
+        hunk.old = explore_draft_format(draft, "%.*s\n", (int)(hunk.end - hunk.start), bytes + hunk.start);
+        text_add(&cure->source, "%s", hunk.new);
+        add_difference(&cure->change, &hunk);
         text_free(&lines);
     }
     text_add_bytes(&cure->source, bytes + done, draft->bytes.length - done);

@@ -167,6 +167,31 @@ bool explore_outline_sets(struct explore_draft *draft, const struct explore_outl
     return false;
 }
 
+int explore_outline_compare_keys(struct explore_draft *draft, const struct explore_outline *a,
+                                 const struct explore_outline *b) {
+    const struct explore_terms *left = a->verb == SQL_INSERT ? &a->sets : &a->tests;
+    const struct explore_terms *right = b->verb == SQL_INSERT ? &b->sets : &b->tests;
+    int order = 0;
+    for (size_t i = 0; a->relation != NULL && a->relation == b->relation && i < a->relation->indexes.count; i++) {
+        const struct sql_index *index = a->relation->indexes.items[i];
+        for (size_t k = 0; index->unique && k < index->declared && order == 0; k++) {
+            const struct explore_term *x = explore_terms_find(left, index->columns.items[k]);
+            const struct explore_term *y = explore_terms_find(right, index->columns.items[k]);
+            if (x == NULL || y == NULL || x->value + 1 != x->to || y->value + 1 != y->to ||
+                x->value->kind != y->value->kind) {
+                break;
+            }
+            if (x->value->kind == SQL_TOKEN_NUMBER && x->value->length != y->value->length) {
+                order = x->value->length < y->value->length ? -1 : 1;
+            } else if (x->value->kind != SQL_TOKEN_VARIABLE) {
+                order =
+                    strcmp(explore_draft_words(draft, x->value, x->to), explore_draft_words(draft, y->value, y->to));
+            }
+        }
+    }
+    return order;
+}
+
 /* ---- Variables ---- */
 
 /* The position of the variable among those that the statement sets, or else their number. */
@@ -190,6 +215,17 @@ const struct explore_passage *explore_token_origin(struct explore_draft *draft, 
         }
     }
     return NULL;
+}
+
+bool explore_term_is_known(struct explore_draft *draft, const struct explore_passage *passage,
+                           const struct explore_term *term, const struct explore_passage *start) {
+    for (const struct sql_token *token = term->value; token < term->to; token++) {
+        const struct explore_passage *origin = explore_token_origin(draft, passage, token);
+        if (origin != NULL && origin >= start) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* `is_seen` has an entry for each statement from `read` on. */
@@ -241,7 +277,11 @@ static const char *definition_of(struct explore_draft *draft, const struct explo
         return NULL;
     }
     for (const struct sql_token *token = from; token < to; token++) {
-        if (token->kind == SQL_TOKEN_WORD && sql_token_is(token + 1, "(")) {
+        bool is_call = token->kind == SQL_TOKEN_WORD && sql_token_is(token + 1, "(");
+        /* The client's division of integers drops the remainder, but MySQL's and Oracle's does not. */
+        bool divides_otherwise = origin->statement->is_meta && sql_token_is(token, "/") &&
+                                 (sql_is_innodb(draft->dialect) || draft->dialect == SQL_ORACLE);
+        if (is_call || divides_otherwise) {
             return NULL;
         }
     }

@@ -35,6 +35,9 @@ struct explore_outline explore_outline_of_read(struct explore_draft *draft, cons
 /* Whether a later statement names the only row that `read` returns. */
 bool explore_outline_is_same_row(struct explore_draft *draft, const struct explore_passage *read,
                                  const struct explore_passage *write);
+/* Compares the constants with which two statements name one row each of a table. 0: the rows may be the same. */
+int explore_outline_compare_keys(struct explore_draft *draft, const struct explore_outline *a,
+                                 const struct explore_outline *b);
 /* Whether the statement assigns a column that the term names. */
 bool explore_outline_sets(struct explore_draft *draft, const struct explore_outline *write,
                           const struct explore_term *term);
@@ -58,6 +61,9 @@ const struct explore_passage *explore_token_origin(struct explore_draft *draft, 
 bool explore_tokens_depend(struct explore_draft *draft, const struct explore_passage *passage,
                            const struct sql_token *from, const struct sql_token *to,
                            const struct explore_passage *read);
+/* Whether the variables in the value of a term of `passage` are all set before the statement `start`. */
+bool explore_term_is_known(struct explore_draft *draft, const struct explore_passage *passage,
+                           const struct explore_term *term, const struct explore_passage *start);
 /* These tokens of `passage` as an expression on the row of `read`: columns replace the variables that come from `read`.
  * `prefix` replaces the qualifier of each column. Returns NULL if the row does not give the value. */
 const char *explore_tokens_on_row(struct explore_draft *draft, const struct explore_passage *passage,

@@ -1,6 +1,9 @@
 #include "sim/explore/cure/explore_remedy.h"
 
+#include <ctype.h>
 #include <string.h>
+
+#include "sim/core/base/text/encoding.h"
 
 void explore_remedies_add(struct explore_draft *draft, struct explore_remedies *remedies,
                           struct explore_remedy remedy) {
@@ -35,6 +38,62 @@ const char *explore_remedy_lock_clause(struct explore_draft *draft, const struct
         }
     }
     return keeps_keys ? "FOR NO KEY UPDATE" : "FOR UPDATE";
+}
+
+const char *explore_remedy_lock_select(struct explore_draft *draft, const struct explore_block *block,
+                                       const struct sql_relation *relation, const char *columns, const char *where) {
+    const char *table = explore_draft_table(draft, relation);
+    if (draft->dialect == SQL_SQLSERVER) {
+        return explore_draft_format(draft, "SELECT %s FROM %s WITH (UPDLOCK) WHERE %s", columns, table, where);
+    }
+    return explore_draft_format(draft, "SELECT %s FROM %s WHERE %s %s", columns, table, where,
+                                explore_remedy_lock_clause(draft, block, relation));
+}
+
+const char *explore_remedy_plain_name(struct explore_draft *draft, const char *words, size_t bytes_most) {
+    char *name = sql_arena_string(&draft->arena, words, encoding_prefix_length(words, strlen(words), bytes_most));
+    for (char *at = name; *at != '\0';) {
+        size_t letter = encoding_letter_length(at, strlen(at));
+        if (letter == 0 && !(at == name ? isalpha((unsigned char)*at) : isalnum((unsigned char)*at))) {
+            *at = '_';
+        }
+        at += letter > 0 ? letter : 1;
+    }
+    return name;
+}
+
+void explore_remedy_advise(struct explore_draft *draft, struct explore_remedy *remedy, const char *sentence) {
+    if (remedy->advice == NULL || strstr(remedy->advice, sentence) == NULL) {
+        remedy->advice = explore_draft_join(draft, remedy->advice, " ", sentence);
+    }
+}
+
+/* MySQL assigns from left to right, so a later value sees the new value of an earlier column. */
+static bool sees_earlier_set(struct explore_draft *draft, const struct explore_outline *write,
+                             const struct explore_term *set, const char *value) {
+    struct sql_lexer lexer = {value, value + strlen(value), {1, 1}, draft->dialect};
+    for (struct sql_token token = sql_token_next(&lexer); token.kind != SQL_TOKEN_END; token = sql_token_next(&lexer)) {
+        if (token.kind != SQL_TOKEN_WORD && token.kind != SQL_TOKEN_NAME) {
+            continue;
+        }
+        int column = sql_column_find(write->relation, sql_token_text(&draft->arena, &token, draft->dialect));
+        const struct explore_term *other = explore_terms_find(&write->sets, column);
+        if (other != NULL && other < set) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *explore_remedy_value_on_row(struct explore_draft *draft, const struct explore_passage *read,
+                                        const struct explore_passage *write, const struct explore_term *set,
+                                        const char *prefix) {
+    const char *value = explore_tokens_on_row(draft, write, set->value, set->to, read, prefix);
+    bool is_rewritten = value != NULL && explore_tokens_depend(draft, write, set->value, set->to, read);
+    if (is_rewritten && sql_is_innodb(draft->dialect) && sees_earlier_set(draft, write->outline, set, value)) {
+        return NULL;
+    }
+    return value;
 }
 
 /* Whether the edits remove the variable from its place, and put it nowhere else in the session. */

@@ -31,6 +31,10 @@ void explore_remedy_indexes(struct explore_draft *draft, struct explore_remedies
 void explore_remedy_order(struct explore_draft *draft, struct explore_remedies *out);
 void explore_remedy_moves(struct explore_draft *draft, struct explore_remedies *out);
 void explore_remedy_prelock(struct explore_draft *draft, struct explore_remedies *out);
+void explore_remedy_parents(struct explore_draft *draft, struct explore_remedies *out);
+void explore_remedy_wider_indexes(struct explore_draft *draft, struct explore_remedies *out);
+void explore_remedy_advisory_groups(struct explore_draft *draft, struct explore_remedies *out);
+void explore_remedy_advisory_tables(struct explore_draft *draft, struct explore_remedies *out);
 void explore_remedy_primary(struct explore_draft *draft, struct explore_remedies *out);
 void explore_remedy_tables(struct explore_draft *draft, struct explore_remedies *out);
 /* These two take the draft of a schedule, which has only `input`, `bytes` and the arena. */
@@ -40,6 +44,17 @@ void explore_remedy_levels(struct explore_draft *draft, struct explore_remedies 
 /* The weakest locking clause that covers what the session does to the table from this block on. */
 const char *explore_remedy_lock_clause(struct explore_draft *draft, const struct explore_block *block,
                                        const struct sql_relation *relation);
+/* A SELECT that locks rows of the table in that way. */
+const char *explore_remedy_lock_select(struct explore_draft *draft, const struct explore_block *block,
+                                       const struct sql_relation *relation, const char *columns, const char *where);
+/* A short name that needs no quotes. */
+const char *explore_remedy_plain_name(struct explore_draft *draft, const char *words, size_t bytes_most);
+/* Adds the sentence to the advice, unless it is there. */
+void explore_remedy_advise(struct explore_draft *draft, struct explore_remedy *remedy, const char *sentence);
+/* Like explore_tokens_on_row, for the value of an assignment of `write`. */
+const char *explore_remedy_value_on_row(struct explore_draft *draft, const struct explore_passage *read,
+                                        const struct explore_passage *write, const struct explore_term *set,
+                                        const char *prefix);
 /* Removes the statement unless the edited session uses one of its variables. */
 void explore_remedy_drop_unused(struct explore_draft *draft, const struct explore_passage *passage,
                                 struct explore_edits *edits);

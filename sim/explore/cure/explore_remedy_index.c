@@ -1,11 +1,8 @@
 /* explore_remedy_index.c - makes InnoDB use an index, because its scans lock every row that they pass. */
-#include <ctype.h>
-#include <string.h>
-
-#include "sim/core/base/text/encoding.h"
 #include "sim/explore/cure/explore_remedy.h"
 #include "sim/sql/compile/sql_plan.h"
 
+enum { INDEX_NAME_BYTES = 50 };
 enum { INDEXED_TEXT_MAX = 768 }; /* characters: InnoDB's longest key with utf8mb4 */
 
 /* The column of the loop's table that the condition compares with other values, or NULL. */
@@ -30,43 +27,44 @@ static const struct sql_column *compared_column(const struct sql_loop *loop, con
     return is_long ? NULL : column;
 }
 
-/* A short name that needs no quotes. */
-static const char *plain_name(struct explore_draft *draft, const char *words) {
-    enum { NAME_BYTES = 50 };
-    char *name = sql_arena_string(&draft->arena, words, encoding_prefix_length(words, strlen(words), NAME_BYTES));
-    for (char *at = name; *at != '\0';) {
-        size_t letter = encoding_letter_length(at, strlen(at));
-        if (letter == 0 && !(at == name ? isalpha((unsigned char)*at) : isalnum((unsigned char)*at))) {
-            *at = '_';
+/* Adds the numbers of the columns that the conditions compare. An index can use only one range. */
+static void add_columns(struct explore_draft *draft, const struct sql_loop *loop, const struct sql_exprs *conditions,
+                        bool is_range, struct sql_numbers *numbers) {
+    for (size_t i = 0; i < conditions->count; i++) {
+        const struct sql_column *column = compared_column(loop, conditions->items[i], is_range);
+        if (column == NULL) {
+            continue;
         }
-        at += letter > 0 ? letter : 1;
-    }
-    return name;
-}
-
-/* The index has the columns of the equalities, and then one with a range. */
-static void propose_index(struct explore_draft *draft, const struct sql_loop *loop,
-                          const struct explore_passage *last_ddl, struct explore_remedy *all,
-                          struct explore_remedies *out) {
-    const struct sql_relation *relation = loop->source->relation;
-    const char *columns = NULL, *name = relation->name;
-    bool *is_used = sql_arena_new(&draft->arena, relation->columns.count, sizeof(bool));
-    for (size_t i = 0, count = loop->filters.count; i < 2 * count; i++) {
-        bool is_range = i >= count;
-        const struct sql_column *column =
-            compared_column(loop, loop->filters.items[is_range ? i - count : i], is_range);
-        if (column != NULL && !is_used[column - relation->columns.items]) {
-            is_used[column - relation->columns.items] = true;
-            columns = explore_draft_join(draft, columns, ", ", explore_draft_name(draft, column->name));
-            name = explore_draft_join(draft, name, "_", column->name);
+        int number = (int)(column - loop->source->relation->columns.items);
+        if (!sql_numbers_have(numbers, numbers->count, number)) {
+            sql_push(&draft->arena, numbers, number);
             if (is_range) {
-                break;
+                return;
             }
         }
     }
+}
+
+/* The index has the columns of the equalities, and then one with a range. It begins with the columns that the present
+ * plan tests row by row. */
+static void propose_index(struct explore_draft *draft, const struct sql_loop *loop,
+                          const struct explore_passage *last_ddl, struct explore_remedy *all,
+                          struct explore_remedies *out) {
+    struct sql_numbers numbers = {0};
+    add_columns(draft, loop, &loop->filters, false, &numbers);
+    add_columns(draft, loop, &loop->conditions, false, &numbers);
+    add_columns(draft, loop, &loop->conditions, true, &numbers);
+
+    const struct sql_relation *relation = loop->source->relation;
+    const char *columns = NULL, *name = relation->name;
+    for (size_t i = 0; i < numbers.count; i++) {
+        columns = explore_draft_join(draft, columns, ", ", explore_draft_column(draft, relation, numbers.items[i]));
+        name = explore_draft_join(draft, name, "_", relation->columns.items[numbers.items[i]].name);
+    }
     if (columns != NULL) {
         const char *on = explore_draft_format(draft, "%s (%s)", explore_draft_table(draft, relation), columns);
-        const char *create = explore_draft_format(draft, "CREATE INDEX %s_idx ON %s", plain_name(draft, name), on);
+        const char *create = explore_draft_format(draft, "CREATE INDEX %s_idx ON %s",
+                                                  explore_remedy_plain_name(draft, name, INDEX_NAME_BYTES), on);
         struct explore_remedy one = {.kinds = EXPLORE_CURE_INDEX,
                                      .title = explore_draft_format(draft, "add an index on %s", on),
                                      .is_long_shot = true};
@@ -162,6 +160,28 @@ void explore_remedy_indexes(struct explore_draft *draft, struct explore_remedies
     explore_remedies_add(draft, out, all);
     explore_remedies_add(draft, out, own);
     explore_remedies_add(draft, out, rival);
+}
+
+void explore_remedy_wider_indexes(struct explore_draft *draft, struct explore_remedies *out) {
+    struct explore_remedy all = {.kinds = EXPLORE_CURE_INDEX};
+    const struct explore_passage *last_ddl = NULL;
+    for (size_t i = 0; i < draft->passages.count && sql_is_innodb(draft->dialect); i++) {
+        const struct explore_passage *passage = &draft->passages.items[i];
+        if (passage->statement->session < 0) {
+            last_ddl = passage;
+        }
+        if (last_ddl == NULL || passage->program == NULL || fills_gap(draft, passage)) {
+            continue;
+        }
+
+        for (size_t k = 0; k < passage->program->loops.count; k++) {
+            const struct sql_loop *loop = passage->program->loops.items[k];
+            if (loop->index != NULL && loop->filters.count > 0 && !passage->outline->is_one_row) {
+                propose_index(draft, loop, last_ddl, &all, out);
+            }
+        }
+    }
+    explore_remedies_add(draft, out, all);
 }
 
 void explore_remedy_primary(struct explore_draft *draft, struct explore_remedies *out) {

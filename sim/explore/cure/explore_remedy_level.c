@@ -57,7 +57,11 @@ static void add_level(struct explore_draft *draft, int session, enum level level
             continue;
         }
         if (begin == NULL || (dialect != SQL_POSTGRES && dialect != SQL_STANDARD)) {
-            explore_edits_insert(draft, edits, begin != NULL ? begin : block->first, EXPLORE_SPOT_SETTING,
+            const struct explore_passage *start = begin != NULL ? begin : block->first;
+            while (start->branch != NULL) { /* the later transactions need the setting too */
+                start = start->branch;
+            }
+            explore_edits_insert(draft, edits, start, EXPLORE_SPOT_SETTING,
                                  explore_draft_join(draft, command, " ", level_sql_names[level]));
             return;
         }
@@ -127,7 +131,7 @@ static void propose(struct explore_draft *draft, int model, enum level level, un
     for (int i = 0; i < (int)draft->script.sessions.count; i++) {
         if (is_among(draft, i, model)) {
             names = explore_draft_join(draft, names, " and ", draft->script.sessions.items[i].name);
-            if (is_new && remedy.option == NULL) {
+            if (is_new) {
                 add_level(draft, i, level, &remedy.edits);
             }
         }
@@ -137,10 +141,6 @@ static void propose(struct explore_draft *draft, int model, enum level level, un
                                         level_sql_names[level]);
     if (draft->dialect == SQL_SQLSERVER && level == LEVEL_SI) {
         remedy.title = explore_draft_join(draft, remedy.title, ", ", "with ALLOW_SNAPSHOT_ISOLATION ON");
-    }
-    if (kind == EXPLORE_CURE_LOWER_LEVEL && level == LEVEL_RC && sql_is_innodb(draft->dialect)) {
-        remedy.advice =
-            "This level locks no gaps, so only a unique index keeps two sessions from inserting the same value.";
     }
     explore_remedies_add(draft, out, remedy);
 }

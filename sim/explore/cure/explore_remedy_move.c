@@ -5,31 +5,6 @@
 
 enum { MOVES_MOST = 16 }; /* each single move costs a search */
 
-/* Compares the constants with which two statements name one row each of a table. 0: the rows may be the same. */
-static int compare_keys(struct explore_draft *draft, const struct explore_outline *a, const struct explore_outline *b) {
-    const struct explore_terms *left = a->verb == SQL_INSERT ? &a->sets : &a->tests;
-    const struct explore_terms *right = b->verb == SQL_INSERT ? &b->sets : &b->tests;
-    int order = 0;
-    for (size_t i = 0; a->relation != NULL && a->relation == b->relation && i < a->relation->indexes.count; i++) {
-        const struct sql_index *index = a->relation->indexes.items[i];
-        for (size_t k = 0; index->unique && k < index->declared && order == 0; k++) {
-            const struct explore_term *x = explore_terms_find(left, index->columns.items[k]);
-            const struct explore_term *y = explore_terms_find(right, index->columns.items[k]);
-            if (x == NULL || y == NULL || x->value + 1 != x->to || y->value + 1 != y->to ||
-                x->value->kind != y->value->kind) {
-                break;
-            }
-            if (x->value->kind == SQL_TOKEN_NUMBER && x->value->length != y->value->length) {
-                order = x->value->length < y->value->length ? -1 : 1;
-            } else if (x->value->kind != SQL_TOKEN_VARIABLE) {
-                order =
-                    strcmp(explore_draft_words(draft, x->value, x->to), explore_draft_words(draft, y->value, y->to));
-            }
-        }
-    }
-    return order;
-}
-
 /* The position of the first table that the statement locks, or -1. */
 static int rank_of(struct explore_draft *draft, const struct explore_passage *passage) {
     for (int i = 0; draft->relations[i] != NULL; i++) {
@@ -46,6 +21,17 @@ static bool is_asked_about(const struct explore_draft *draft, const struct explo
     return strcasestr(next, "row_count") != NULL || strcasestr(next, "last_insert") != NULL;
 }
 
+static bool may_share_rows(struct explore_draft *draft, const struct explore_passage *a,
+                           const struct explore_passage *b, const struct sql_relation *relation) {
+    bool a_uses = explore_passage_use(draft, a, relation) != EXPLORE_USE_NONE;
+    bool b_uses = explore_passage_use(draft, b, relation) != EXPLORE_USE_NONE;
+    if (a_uses && b_uses) {
+        return a->uses.count + b->uses.count != 2 || explore_outline_compare_keys(draft, a->outline, b->outline) == 0;
+    }
+    return (a_uses && explore_passage_cascades(draft, b, relation)) ||
+           (b_uses && explore_passage_cascades(draft, a, relation));
+}
+
 /* Whether `passage` may run before the earlier statement `other`. */
 static bool may_pass(struct explore_draft *draft, const struct explore_passage *passage,
                      const struct explore_passage *other) {
@@ -55,10 +41,7 @@ static bool may_pass(struct explore_draft *draft, const struct explore_passage *
                    !is_asked_about(draft, passage) && !is_asked_about(draft, other) &&
                    !explore_tokens_depend(draft, passage, passage->tokens, passage->stop, other);
     for (const struct sql_relation **relation = draft->relations; is_free && *relation != NULL; relation++) {
-        is_free = explore_passage_use(draft, passage, *relation) == EXPLORE_USE_NONE ||
-                  explore_passage_use(draft, other, *relation) == EXPLORE_USE_NONE ||
-                  (passage->uses.count + other->uses.count == 2 &&
-                   compare_keys(draft, passage->outline, other->outline) != 0);
+        is_free = !may_share_rows(draft, passage, other, *relation);
     }
     return is_free;
 }
@@ -74,7 +57,7 @@ static void sort_block(struct explore_draft *draft, const struct explore_block *
         for (size_t k = i; k-- > 0 && may_pass(draft, passage, block->first + order[k]);) {
             const struct explore_passage *other = block->first + order[k];
             if (rank_of(draft, passage) < rank_of(draft, other) ||
-                compare_keys(draft, passage->outline, other->outline) < 0) {
+                explore_outline_compare_keys(draft, passage->outline, other->outline) < 0) {
                 place = k;
             }
         }

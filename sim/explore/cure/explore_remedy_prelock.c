@@ -12,11 +12,8 @@ static bool is_known(struct explore_draft *draft, const struct explore_block *bl
     const struct sql_index *key = passage->outline->key;
     for (size_t i = 0; i < key->declared; i++) {
         const struct explore_term *test = explore_terms_find(&passage->outline->tests, key->columns.items[i]);
-        for (const struct sql_token *token = test->value; token < test->to; token++) {
-            const struct explore_passage *origin = explore_token_origin(draft, passage, token);
-            if (origin != NULL && origin >= block->first) {
-                return false;
-            }
+        if (!explore_term_is_known(draft, passage, test, block->first)) {
+            return false;
         }
     }
     return true;
@@ -49,11 +46,7 @@ static const char *select_of(struct explore_draft *draft, const struct explore_b
     where = key->declared == 1 ? explore_draft_format(draft, is_one ? "%s = %s" : "%s IN (%s)", columns, where)
                                : explore_draft_format(draft, rows->count == 1 ? "%s" : "(%s)", where);
     where = is_one ? where : explore_draft_join(draft, where, " ORDER BY ", columns);
-    const char *table = explore_draft_table(draft, key->relation);
-    return draft->dialect == SQL_SQLSERVER
-               ? explore_draft_format(draft, "SELECT %s FROM %s WITH (UPDLOCK) WHERE %s", columns, table, where)
-               : explore_draft_format(draft, "SELECT %s FROM %s WHERE %s %s", columns, table, where,
-                                      explore_remedy_lock_clause(draft, block, key->relation));
+    return explore_remedy_lock_select(draft, block, key->relation, columns, where);
 }
 
 static void lock_rows(struct explore_draft *draft, const struct explore_block *block, struct explore_edits *edits) {

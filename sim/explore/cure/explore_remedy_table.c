@@ -1,11 +1,37 @@
 /* explore_remedy_table.c - locks on whole tables, and on SQLite's whole database. */
 #include "sim/explore/cure/explore_remedy.h"
 
+/* Whether a change of the statement locks rows of the table through a foreign key, to change or to check them. */
+static bool locks_through_key(const struct explore_draft *draft, const struct explore_passage *passage,
+                              const struct sql_relation *relation) {
+    for (size_t i = 0; i < relation->children.count; i++) {
+        if (explore_passage_changes(draft, passage, relation->children.items[i]->child)) {
+            return true;
+        }
+    }
+    for (size_t i = 0; i < relation->parents.count; i++) {
+        const struct sql_relation *parent = relation->parents.items[i]->parent;
+        if (explore_passage_changes(draft, passage, parent) || explore_passage_cascades(draft, passage, parent)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The tables that a remedy may lock, in the order of their locks. */
+struct explore_tables {
+    SQL_LIST(const struct sql_relation *);
+    bool follows_keys; /* a table that a foreign key reaches counts as written */
+};
+
 static enum explore_use block_use(struct explore_draft *draft, const struct explore_block *block,
-                                  const struct sql_relation *relation) {
+                                  const struct sql_relation *relation, bool follows_keys) {
     enum explore_use most = EXPLORE_USE_NONE;
     for (const struct explore_passage *passage = block->first; passage <= block->last; passage++) {
         enum explore_use use = explore_passage_use(draft, passage, relation);
+        if (follows_keys && use < EXPLORE_USE_WRITE && locks_through_key(draft, passage, relation)) {
+            use = EXPLORE_USE_WRITE;
+        }
         most = use > most ? use : most;
     }
     return most;
@@ -13,16 +39,17 @@ static enum explore_use block_use(struct explore_draft *draft, const struct expl
 
 /* Tables that no session changes need no lock. */
 static void lock_in_postgres(struct explore_draft *draft, const struct explore_block *block,
-                             struct explore_edits *edits) {
+                             const struct explore_tables *all, struct explore_edits *edits) {
     const char *tables = NULL, *mode = block->writes ? "EXCLUSIVE" : "SHARE";
-    for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
-        enum explore_use use = block_use(draft, block, *relation);
+    for (size_t k = 0; k < all->count; k++) {
+        const struct sql_relation *relation = all->items[k];
+        enum explore_use use = block_use(draft, block, relation, all->follows_keys);
         bool is_changed = false;
         for (size_t i = 0; i < draft->blocks.count; i++) {
-            is_changed |= block_use(draft, &draft->blocks.items[i], *relation) > EXPLORE_USE_READ;
+            is_changed |= block_use(draft, &draft->blocks.items[i], relation, all->follows_keys) > EXPLORE_USE_READ;
         }
         if (use != EXPLORE_USE_NONE && is_changed) {
-            tables = explore_draft_join(draft, tables, ", ", explore_draft_table(draft, *relation));
+            tables = explore_draft_join(draft, tables, ", ", explore_draft_table(draft, relation));
             mode = use == EXPLORE_USE_DDL ? "ACCESS EXCLUSIVE" : mode;
         }
     }
@@ -36,12 +63,13 @@ static void lock_in_postgres(struct explore_draft *draft, const struct explore_b
 /* BEGIN would release the locks, so the transaction turns autocommit off instead (MySQL's manual, "LOCK TABLES and
  * UNLOCK TABLES Statements"). */
 static void lock_in_innodb(struct explore_draft *draft, const struct explore_block *block,
-                           struct explore_edits *edits) {
+                           const struct explore_tables *all, struct explore_edits *edits) {
     const char *tables = NULL;
-    for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
-        enum explore_use use = block_use(draft, block, *relation);
+    for (size_t k = 0; k < all->count; k++) {
+        const struct sql_relation *relation = all->items[k];
+        enum explore_use use = block_use(draft, block, relation, all->follows_keys);
         if (use != EXPLORE_USE_NONE) {
-            tables = explore_draft_join(draft, tables, ", ", explore_draft_table(draft, *relation));
+            tables = explore_draft_join(draft, tables, ", ", explore_draft_table(draft, relation));
             tables = explore_draft_join(draft, tables, " ", use == EXPLORE_USE_READ ? "READ" : "WRITE");
         }
     }
@@ -131,19 +159,34 @@ void explore_remedy_immediate(struct explore_draft *draft, struct explore_remedi
     explore_remedies_add(draft, out, waiting);
 }
 
-void explore_remedy_tables(struct explore_draft *draft, struct explore_remedies *out) {
+static void propose_locks(struct explore_draft *draft, const struct explore_tables *all, struct explore_remedies *out) {
     for (int has_readers = 0; has_readers < 2; has_readers++) {
-        struct explore_remedy remedy = {.kinds = EXPLORE_CURE_LOCK_TABLES, .is_long_shot = has_readers};
+        struct explore_remedy remedy = {.kinds = EXPLORE_CURE_LOCK_TABLES,
+                                        .is_long_shot = has_readers || all->follows_keys};
         remedy.title = has_readers ? "lock the tables first, in a fixed order, also to read them"
                                    : "lock the tables first, in a fixed order";
         for (size_t i = 0; i < draft->blocks.count; i++) {
             const struct explore_block *block = &draft->blocks.items[i];
             if (draft->dialect == SQL_POSTGRES && (block->writes || has_readers)) {
-                lock_in_postgres(draft, block, &remedy.edits);
+                lock_in_postgres(draft, block, all, &remedy.edits);
             } else if (sql_is_innodb(draft->dialect) && (block->writes || has_readers)) {
-                lock_in_innodb(draft, block, &remedy.edits);
+                lock_in_innodb(draft, block, all, &remedy.edits);
             }
         }
         explore_remedies_add(draft, out, remedy);
     }
+}
+
+void explore_remedy_tables(struct explore_draft *draft, struct explore_remedies *out) {
+    struct explore_tables named = {0};
+    for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
+        sql_push(&draft->arena, &named, *relation);
+    }
+    propose_locks(draft, &named, out);
+
+    struct explore_tables reached = {.follows_keys = true};
+    for (size_t i = 0; i < draft->schema->relations.count; i++) {
+        sql_push(&draft->arena, &reached, draft->schema->relations.items[i]);
+    }
+    propose_locks(draft, &reached, out);
 }

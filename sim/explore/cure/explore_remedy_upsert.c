@@ -36,12 +36,38 @@ static const char *take_new_value(const struct explore_upsert *upsert, int colum
                                 name);
 }
 
+/* Names the conflicts that the application no longer sees as errors. */
+static void advise_on_conflicts(const struct explore_upsert *upsert, bool keeps_row) {
+    struct explore_draft *draft = upsert->draft;
+    const struct explore_terms *values = &upsert->insert->outline->sets;
+    bool is_innodb = sql_is_innodb(draft->dialect);
+    if (keeps_row && values->count > upsert->key->declared) {
+        /* MySQL's count depends on the driver's settings, and an upsert that must return a row always counts 1. */
+        bool has_count = !is_innodb && upsert->insert->statement->stores.count == 0;
+        explore_remedy_advise(draft, upsert->remedy,
+                              "If another session was first, the INSERT stores nothing and gives no error.");
+        explore_remedy_advise(
+            draft, upsert->remedy,
+            has_count
+                ? "Test its row count: 0 means that the row has the other session's values."
+                : "Read the row with FOR UPDATE to see whose values it has; the row count can be 1 in both cases.");
+    }
+
+    const struct sql_index *primary = sql_rows_of(upsert->key->relation);
+    if (is_innodb && primary != upsert->key && explore_terms_find(values, primary->columns.items[0]) != NULL) {
+        explore_remedy_advise(
+            draft, upsert->remedy,
+            "ON DUPLICATE KEY also accepts a row that only has the same primary key, so that key must be new.");
+    }
+}
+
 /* Without `sets`, an existing row stays as it is. */
 static void add_clause(const struct explore_upsert *upsert, const char *sets) {
     struct explore_draft *draft = upsert->draft;
     const struct explore_passage *insert = upsert->insert;
     const struct sql_token *end = explore_token_find(insert->tokens, "returning");
     const char *clause, *name = explore_draft_column(draft, upsert->key->relation, upsert->key->columns.items[0]);
+    advise_on_conflicts(upsert, sets == NULL);
     if (sql_is_innodb(draft->dialect)) {
         clause = explore_draft_format(draft, "ON DUPLICATE KEY UPDATE %s",
                                       sets != NULL ? sets : explore_draft_join(draft, name, " = ", name));
@@ -49,7 +75,8 @@ static void add_clause(const struct explore_upsert *upsert, const char *sets) {
         if (sets == NULL && insert->statement->stores.count > 0) { /* DO NOTHING would return no row */
             sets = take_new_value(upsert, upsert->key->columns.items[0]);
         } else if (sets == NULL && end < insert->stop) {
-            upsert->remedy->advice = "If the INSERT returns no row, read the existing one.";
+            explore_remedy_advise(upsert->draft, upsert->remedy,
+                                  "If the INSERT returns no row, read the existing one.");
         }
         clause = explore_draft_format(draft, "ON CONFLICT (%s) DO %s%s", explore_draft_columns(draft, upsert->key),
                                       sets != NULL ? "UPDATE SET " : "NOTHING", sets != NULL ? sets : "");
@@ -89,7 +116,8 @@ static void replace_delete(const struct explore_upsert *upsert) {
             continue;
         }
         if (column->sequence != NULL && explore_terms_find(&insert->outline->sets, number) == NULL) {
-            upsert->remedy->advice = explore_draft_format(upsert->draft, "An existing row keeps its %s.", column->name);
+            explore_remedy_advise(upsert->draft, upsert->remedy,
+                                  explore_draft_format(upsert->draft, "An existing row keeps its %s.", column->name));
         } else {
             sets = explore_draft_join(upsert->draft, sets, ", ", take_new_value(upsert, number));
             is_ready = is_ready && overwrites(insert, number);
@@ -113,7 +141,7 @@ static const char *sets_of(const struct explore_upsert *upsert, const struct exp
     const char *prefix = sql_is_innodb(draft->dialect) ? "" : explore_draft_format(draft, "%s.", table);
     for (size_t i = 0; i < update->outline->sets.count; i++) {
         const struct explore_term *set = &update->outline->sets.items[i];
-        const char *value = explore_tokens_on_row(draft, update, set->value, set->to, upsert->probe, prefix);
+        const char *value = explore_remedy_value_on_row(draft, upsert->probe, update, set, prefix);
         if (value == NULL || set->column < 0) {
             return NULL;
         }
@@ -123,6 +151,35 @@ static const char *sets_of(const struct explore_upsert *upsert, const struct exp
     return sets;
 }
 
+/* Whether the \if asks only what the probe has found. Any other condition is a rule of the application. */
+static bool tests_only_probe(const struct explore_upsert *upsert, const struct explore_passage *test) {
+    const struct explore_passage *probe = upsert->probe;
+    if (test->branch != probe->branch || explore_token_find(test->tokens, "and|or") < test->stop) {
+        return false;
+    }
+    if (test->statement->contains.row_count && test != probe + 1) {
+        return false;
+    }
+
+    bool has_variable = false;
+    for (const struct sql_token *token = test->tokens; token < test->stop; token++) {
+        if (token->kind != SQL_TOKEN_VARIABLE) {
+            continue;
+        }
+        has_variable = true;
+        struct explore_draft *draft = upsert->draft;
+        const struct explore_passage *origin = explore_token_origin(draft, test, token);
+        bool is_count = sql_same_name(sql_token_text(&draft->arena, token, draft->dialect), "ROW_COUNT");
+        if (is_count || origin == probe) {
+            continue;
+        }
+        if (origin == NULL || origin < probe || origin->uses.count > 0 || !tests_only_probe(upsert, origin)) {
+            return false;
+        }
+    }
+    return has_variable; /* a constant stands for an input of the application */
+}
+
 /* The \if, if there is one, may have no write but the INSERT and an UPDATE of the same row in its other branch. With
  * `is_short`, the upsert replaces the probe and the whole \if. */
 static void replace_test(const struct explore_upsert *upsert, bool is_short) {
@@ -130,9 +187,10 @@ static void replace_test(const struct explore_upsert *upsert, bool is_short) {
     const struct explore_passage *insert = upsert->insert, *probe = upsert->probe;
     const struct explore_passage *update = probe->outline->verb == SQL_UPDATE ? probe : NULL;
     const struct explore_passage *test = insert->branch != probe->branch ? explore_passage_condition(insert) : NULL;
-    bool may_drop = test != NULL
-                        ? test->branch == probe->branch && explore_token_find(test->tokens, "and|or") == test->stop
-                        : insert->branch == probe->branch;
+    bool may_drop = insert->branch == probe->branch;
+    if (test != NULL) {
+        may_drop = probe->uses.count == 1 && tests_only_probe(upsert, test);
+    }
     struct explore_edits dropped = {0};
     for (const struct explore_passage *passage = test; passage != NULL;
          passage = passage->statement->command == SQL_ENDIF ? NULL : passage + 1) {
@@ -161,8 +219,9 @@ static void replace_test(const struct explore_upsert *upsert, bool is_short) {
     for (const struct explore_passage *passage = insert + 1;
          test == NULL && passage < explore_session_of(draft, insert)->end; passage++) {
         if (passage->statement->query != NULL && sql_query_changes(passage->statement->query)) {
-            upsert->remedy->advice =
-                "The later writes now also run if the row exists. If they must run only once, test the INSERT's row count.";
+            explore_remedy_advise(
+                upsert->draft, upsert->remedy,
+                "The later writes now also run if the row exists. If they must run only once, test the INSERT's row count.");
         }
     }
     if (may_drop && (is_short || update != NULL)) {
@@ -181,7 +240,8 @@ static void replace_subquery(struct explore_upsert *upsert) {
     const struct explore_outline *own = insert->outline;
     struct explore_outline probe =
         explore_outline_of_read(draft, insert, insert->uses.items[insert->uses.items[0].source == own->source].source);
-    if (own->tests.count == 1 && probes(draft, &probe, own)) {
+    bool is_only_test = sql_behind_brackets(explore_token_find(own->where, "(")) == own->end;
+    if (is_only_test && probes(draft, &probe, own)) {
         const char *values =
             explore_draft_words(draft, own->sets.items[0].from, own->sets.items[own->sets.count - 1].to);
         explore_edits_replace(draft, &upsert->remedy->edits, insert, own->sets.items[0].from - 1, own->end,
@@ -198,6 +258,30 @@ static bool asks_for_key(const struct explore_draft *draft, const struct explore
         const char *text = passage->statement->text;
         if (strcasestr(text, "last_insert_") != NULL || strcasestr(text, "currval") != NULL ||
             strcasestr(text, "lastval") != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The upsert does the probe's work later. So a statement between the two must neither change the row, nor see the
+ * probe's change. */
+static bool is_interrupted(const struct explore_upsert *upsert) {
+    struct explore_draft *draft = upsert->draft;
+    const struct explore_passage *probe = upsert->probe, *insert = upsert->insert;
+    const struct sql_relation *relation = upsert->key->relation;
+    for (const struct explore_passage *passage = probe + 1; passage < insert; passage++) {
+        bool is_in_test = passage->branch != probe->branch && passage->branch == explore_passage_condition(insert);
+        bool has_other_row =
+            passage->uses.count == 1 && explore_outline_compare_keys(draft, passage->outline, probe->outline) != 0;
+        if (is_in_test || has_other_row) {
+            continue;
+        }
+
+        bool sees_change =
+            probe->outline->verb != SQL_SELECT && explore_passage_use(draft, passage, relation) != EXPLORE_USE_NONE;
+        if (sees_change || explore_passage_changes(draft, passage, relation) ||
+            explore_passage_cascades(draft, passage, relation)) {
             return true;
         }
     }
@@ -221,9 +305,12 @@ static void add_upsert(struct explore_upsert upsert, bool is_short) {
             upsert.key = passage->outline->key;
         }
     }
-    if (upsert.probe != NULL && upsert.probe->outline->verb == SQL_DELETE) {
+    if (upsert.probe == NULL || is_interrupted(&upsert)) {
+        return;
+    }
+    if (upsert.probe->outline->verb == SQL_DELETE) {
         replace_delete(&upsert);
-    } else if (upsert.probe != NULL && conflict == SQL_CONFLICT_FAILS) {
+    } else if (conflict == SQL_CONFLICT_FAILS) {
         replace_test(&upsert, is_short);
     }
 }

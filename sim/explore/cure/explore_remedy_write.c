@@ -1,17 +1,66 @@
 /* explore_remedy_write.c - moves the client's arithmetic or its test into the UPDATE, which sees the latest row. */
 #include "sim/explore/cure/explore_remedy.h"
 
-/* Whether the read always runs before the UPDATE, and no branch between them changes the table. The play of the session
- * alone tests the other statements between them. */
+/* Whether the UPDATE assigns a column on which the result of the read can depend. */
+static bool sets_read_column(struct explore_draft *draft, const struct explore_outline *update,
+                             const struct explore_passage *read) {
+    for (size_t i = 0; i < update->sets.count; i++) {
+        if (update->sets.items[i].column < 0) { /* SET (a, b) = ... */
+            return true;
+        }
+    }
+    for (const struct sql_token *token = read->tokens; token < read->stop; token++) {
+        int number = explore_token_column(draft, update->relation, token);
+        if (number < 0) {
+            continue;
+        }
+        const struct sql_column *column = &update->relation->columns.items[number];
+        if (column->generated != NULL || column->on_update != NULL ||
+            explore_terms_find(&update->sets, number) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the statement can change what the read has returned, also with other rows than those of the file. */
+static bool may_outdate(struct explore_draft *draft, const struct explore_passage *passage,
+                        const struct explore_passage *read) {
+    const struct sql_relation *relation = read->outline->relation;
+    if (explore_passage_cascades(draft, passage, relation) ||
+        explore_passage_use(draft, passage, relation) == EXPLORE_USE_DDL) {
+        return true;
+    }
+    if (!explore_passage_changes(draft, passage, relation)) {
+        return false;
+    }
+
+    const struct explore_outline *own = passage->outline;
+    const struct sql_query *query = passage->statement->query;
+    if (own->relation != relation || query->with.count > 0) {
+        return true;
+    }
+    if (own->verb == SQL_INSERT) {
+        return query->conflict != SQL_CONFLICT_FAILS || !read->outline->is_one_row;
+    }
+    if (explore_outline_compare_keys(draft, own, read->outline) != 0) {
+        return false;
+    }
+    return own->verb != SQL_UPDATE || sets_read_column(draft, own, read);
+}
+
+/* Whether the read always runs before the UPDATE, and its own session leaves the row as it was read. */
 static bool leads_to(struct explore_draft *draft, const struct explore_passage *read,
                      const struct explore_passage *write) {
     for (const struct explore_passage *passage = read + 1; passage < write; passage++) {
+        enum sql_command command = passage->statement->command;
+        if (passage->branch == read->branch && sql_command_ends_branch(command)) {
+            return false;
+        }
+
         bool is_alternative = write->branch != NULL && write->branch->statement->command == SQL_ELSE &&
                               passage->branch == write->branch->branch;
-        if (passage->branch == read->branch
-                ? sql_command_ends_branch(passage->statement->command)
-                : passage->branch != write->branch && !is_alternative &&
-                      explore_passage_use(draft, passage, read->outline->relation) > EXPLORE_USE_READ) {
+        if (!is_alternative && (command == SQL_ROLLBACK_TO || may_outdate(draft, passage, read))) {
             return false;
         }
     }
@@ -25,7 +74,7 @@ static bool compute_in_update(struct explore_draft *draft, const struct explore_
     for (size_t i = 0; i < write->outline->sets.count; i++) {
         const struct explore_term *set = &write->outline->sets.items[i];
         if (explore_tokens_depend(draft, write, set->value, set->to, read)) {
-            const char *value = explore_tokens_on_row(draft, write, set->value, set->to, read, "");
+            const char *value = explore_remedy_value_on_row(draft, read, write, set, "");
             if (value != NULL && explore_outline_is_same_row(draft, read, write)) {
                 explore_edits_replace(draft, edits, write, set->value, set->to, value);
             } else {

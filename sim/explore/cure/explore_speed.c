@@ -115,7 +115,10 @@ static const struct distribution *ended(void *state, const void *arguments, cons
     (void)registers;
     struct explore_rounds *rounds = rounds_of(state);
     struct sql_session *session = &sql_terminal_of(arguments)->session;
-    rounds->failures += !has_committed && session->result.code != NULL;
+    bool has_given_up = sql_terminal_of(arguments)->actor->gave_up;
+    if (!has_committed && (session->result.code != NULL || has_given_up)) {
+        rounds->failures++;
+    }
     sql_metadata_release(&rounds->server.metadata, session, 0, SIZE_MAX, true);
     wake_ready(rounds);
     return NULL;
@@ -211,7 +214,7 @@ static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, str
         struct run_result result;
         spec->replication = (uint64_t)++count;
         run_simulate(spec, &result);
-        if (result.status != RUN_OK || !result.burst_ended || result.gave_up > 0) {
+        if (result.status != RUN_OK || !result.burst_ended) {
             sql_refuse(&rounds->mistake, (struct sql_place){0}, "a session waits or retries without end");
         }
         for (int reason = 0; reason < REASON_COUNT; reason++) {

@@ -18,12 +18,13 @@ struct explore_costs {
 };
 
 struct explore_speed {
-    int rounds;           /* 0: there are no figures */
-    struct text missing;  /* why there are no figures. The caller frees it */
-    int clients;          /* the number of clients in a round */
-    double per_second;    /* the clients that end without an error, per simulated second */
-    double retry_share;   /* the share of attempts that were aborted and retried */
-    double failure_share; /* the share of clients that ended with an error, such as a duplicate key */
+    int rounds;          /* 0: there are no figures */
+    struct text missing; /* why there are no figures. The caller frees it */
+    int clients;         /* the number of clients in a round */
+    double per_second;   /* the clients that end without an error, per simulated second */
+    double retry_share;  /* the share of attempts that were aborted and retried */
+    double
+        failure_share; /* the share of clients that gave up retrying, or ended with an error such as a duplicate key */
 };
 
 static inline bool explore_speed_is_tried(const struct explore_speed *speed) {

@@ -11,7 +11,7 @@
 
 /* ---- The lines that a cure changes ---- */
 
-enum { PLACES_MOST = 4, CONTEXT_BYTES = 24, WIDTH_MOST = 120, MARGIN = 4 };
+enum { PLACES_MOST = 4 };
 
 /* Adds " (lines 5 and 8)", or nothing if no line changes. */
 static void add_line_numbers(const struct explore_cure_lines *lines, struct text *out) {
@@ -52,74 +52,23 @@ static void add_sql(const char *line, size_t length, struct text *out) {
     mem_free(copy);
 }
 
-static size_t common_start(const char *a, const char *b) {
-    size_t length = 0;
-    while (a[length] != '\0' && a[length] == b[length]) {
-        length++;
-    }
-    return length;
-}
-
-/* The other version of a changed line. NULL if the line is only added or only removed. */
-static const char *counterpart_of(const struct explore_cure_lines *lines, const struct explore_cure_line *line) {
-    const char *best = NULL;
-    for (size_t i = 0, longest = 0; i < lines->count; i++) {
-        const struct explore_cure_line *other = &lines->items[i];
-        size_t shared = common_start(other->text, line->text);
-        if (other->number == line->number && other->is_added != line->is_added && shared >= longest) {
-            best = other->text;
-            longest = shared;
-        }
-    }
-    return best;
-}
-
-/* Shortens a long changed line. It cuts at blanks, and drops only text that the old and the new line share. */
-static void add_cut(const char *line, const char *other, struct text *out) {
-    size_t length = strlen(line), from = common_start(line, other), to = length;
-    for (size_t end = strlen(other); to > from && end > from && line[to - 1] == other[end - 1]; end--) {
-        to--;
-    }
-    from = from > 2 * (size_t)CONTEXT_BYTES ? from - CONTEXT_BYTES : 0;
-    while (from > 0 && line[from - 1] != ' ') {
-        from--;
-    }
-    to = to + CONTEXT_BYTES < length ? to + CONTEXT_BYTES + strcspn(line + to + CONTEXT_BYTES, " ") : length;
-    text_add(out, "%s", from > 0 ? "... " : "");
-    add_sql(line + from, to - from, out);
-    text_add(out, "%s", to < length ? " ..." : "");
-}
-
-static bool is_added_elsewhere(const struct explore_cure_lines *lines, const char *text) {
-    bool found = false;
-    for (size_t i = 0; i < lines->count; i++) {
-        found |= lines->items[i].is_added && strcmp(lines->items[i].text, text) == 0;
-    }
-    return found;
-}
-
-/* Adds the removed and the added lines, once for sessions with equal code. A long line is cut around its change. */
-static void add_changed_lines(const struct explore_cure_lines *lines, size_t width, struct text *out) {
-    width = width < WIDTH_MOST ? width : WIDTH_MOST;
+/* Adds the removed and the added lines, once for sessions with equal code. The user may copy them, so a line is never
+ * cut, and holds nothing but SQL. */
+static void add_changed_lines(const struct explore_cure_lines *lines, struct text *out) {
     for (size_t i = 0; i < lines->count; i++) {
         const struct explore_cure_line *line = &lines->items[i];
         if (line->is_repeated) {
             continue;
         }
-        size_t length = strlen(line->text);
-        const char *other = counterpart_of(lines, line);
         text_add(out, "  %c ", line->is_added ? '+' : '-');
-        if (other != NULL && (MARGIN + length > width || MARGIN + strlen(other) > width)) {
-            add_cut(line->text, other, out);
-        } else {
-            add_sql(line->text, length, out);
-        }
-        if (other == NULL && line->is_added) {
-            text_add(out, "   (after line %" PRIu32 ")", line->number - 1);
-        } else if (other == NULL && is_added_elsewhere(lines, line->text)) {
-            text_add(out, "   (moved from line %" PRIu32 ")", line->number);
-        }
+        add_sql(line->text, strlen(line->text), out);
         text_add(out, "\n");
+
+        if (line->follows > 0) {
+            text_add(out, "    (after line %" PRIu32 ")\n", line->follows);
+        } else if (line->moved_from > 0) {
+            text_add(out, "    (moved from line %" PRIu32 ")\n", line->moved_from);
+        }
     }
 }
 
@@ -257,7 +206,7 @@ static void add_best(const struct explore_cures *cures, size_t width, struct tex
     add_line_numbers(&cure->change, &words);
     text_add(&words, ".\n");
     flush(&words, 0, width, out);
-    add_changed_lines(&cure->change, width, out);
+    add_changed_lines(&cure->change, out);
     if (cure->advice.length > 0) {
         encoding_add_plain(cure->advice.bytes, &words);
         text_add(&words, "\n");
@@ -285,14 +234,18 @@ static void add_other(const struct explore_cure *cure, size_t number, size_t wid
     text_add(out, "%s", number == 2 ? "\nAlso safe:\n" : "");
     text_add(&words, "  %zu  ", number);
     add_sentence(text_string(&cure->title), &words);
-    text_add(&words, "%s", (cure->kinds & EXPLORE_CURE_RECHECK) != 0 ? "; test its row count" : "");
     (void)add_retry(cure, "; ", &words);
     if (cure->speed.rounds > 0) {
         text_add(&words, ". ");
         add_rate(cure->speed.per_second, &words);
         text_add(&words, " transactions/s");
     }
-    text_add(&words, ".\n");
+    text_add(&words, ".");
+    if (cure->advice.length > 0) {
+        text_add(&words, " ");
+        encoding_add_plain(cure->advice.bytes, &words);
+    }
+    text_add(&words, "\n");
     flush(&words, strlen("  2  "), width, out);
 }
 
@@ -344,18 +297,23 @@ void explore_show_cures(const struct explore_cures *cures, const char *costs, si
         add_other(&cures->list.items[i], i + 1, width, out);
     }
     add_nearly_safe(cures, &words);
-    if (best != NULL && best->speed.rounds > 0) {
-        text_add(&words, "\nSimulated with %d clients. ", best->speed.clients);
+    for (size_t i = 0; i < cures->list.count; i++) {
+        const struct explore_speed *speed = &cures->list.items[i].speed;
+        if (speed->rounds == 0) {
+            continue;
+        }
+        text_add(&words, "\nSimulated with %d clients. ", speed->clients);
         encoding_add_plain(costs, &words);
         text_add(&words, "\n");
+        break;
     }
     flush(&words, 0, width, out);
 }
 
 static json_t *kinds_json(unsigned kinds) {
-    static const char *const names[] = {"commit",      "immediate",   "skip-locked", "arithmetic", "guard",
-                                        "upsert",      "for-update",  "index",       "order",      "prelock",
-                                        "lower-level", "raise-level", "lock-tables"};
+    static const char *const names[] = {"commit",      "immediate",     "skip-locked", "arithmetic", "guard",
+                                        "upsert",      "for-update",    "index",       "order",      "prelock",
+                                        "lower-level", "advisory-lock", "raise-level", "lock-tables"};
     json_t *array = json_array();
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         if ((kinds >> i & 1) != 0) {

@@ -26,7 +26,7 @@ import sys
 from typing import Any
 
 KINDS = {"arithmetic", "guard", "upsert", "for-update", "skip-locked", "order", "prelock", "index", "immediate",
-         "lower-level", "raise-level", "lock-tables", "commit"}
+         "lower-level", "advisory-lock", "raise-level", "lock-tables", "commit"}
 CURES_MOST = 3
 TIME_LIMIT = 60  # seconds, for one command with one process
 Json = dict[str, Any]
