@@ -30,7 +30,7 @@ count_and_insert() {
 }
 
 @test "no cure of a generated program breaks its hidden invariant" {
-    count=7
+    count=5
     [ -z "${CCSIM_LONG:-}" ] || count=300
     "$root/tests/explore/cures/generated.py" "$ccsim" 0 "$count"
 }

@@ -142,6 +142,14 @@ static bool search(const struct explore_trials *trials, const struct explore_rem
         return is_accepted;
     }
 
+    bool lowers = trials->is_sql && (remedy->kinds & EXPLORE_CURE_LOWER_LEVEL) != 0;
+    if (lowers && explore_is_cured(answer) && !answer->has_further_session) {
+        text_add(
+            &cure->advice,
+            "%sThe search has not covered one more client. At this level, two clients with the same values may need a unique index or a lock.",
+            cure->advice.length > 0 ? " " : "");
+    }
+
     /* A lower level often removes a conflict, and only makes a read stale. */
     bool only_lowers = trials->is_sql && remedy->kinds == EXPLORE_CURE_LOWER_LEVEL && !remedy->is_long_shot;
     if (only_lowers && has_conflict(trials->base) && only_reads_differ(answer)) {

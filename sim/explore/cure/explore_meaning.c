@@ -225,7 +225,7 @@ static int64_t count_updated_rows(const struct sql_play *play) {
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
         if (record->has_count && record->statement->query->verb == SQL_UPDATE) {
-            count += record->matched;
+            count += record->count;
         }
     }
     return count;

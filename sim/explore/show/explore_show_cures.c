@@ -157,7 +157,13 @@ static void add_sentence(const char *words, struct text *out) {
 }
 
 static void add_share(double share, const char *words, struct text *out) {
-    text_add(out, "; %s%.0f%% of the %s", share < 0.01 ? "under " : "", share < 0.01 ? 1 : 100 * share, words);
+    if (share < 0.01) {
+        text_add(out, "; under 1%% of the %s", words);
+    } else if (share > 0.99) {
+        text_add(out, "; over 99%% of the %s", words);
+    } else {
+        text_add(out, "; %.0f%% of the %s", 100 * share, words);
+    }
 }
 
 /* Adds the rate with only two significant digits, because it comes from a sample. */
