@@ -29,6 +29,7 @@ struct sql_constraint {
     bool is_inline;        /* written inside a column. MySQL 8 ignores such a foreign key */
     struct sql_exprs keys; /* SQL_COLUMN, or any expression in an index. MySQL's prefix c(10) is left(c, 10) */
     uint64_t descending;   /* bit i: the key i has DESC */
+    bool moves_nulls;      /* NULLS FIRST or NULLS LAST differs from the default of a key */
     struct sql_expr *expr; /* the condition of a CHECK or of a partial index */
     /* A foreign key. */
     const char *index_name; /* MySQL's FOREIGN KEY name (..), or NULL */

@@ -44,6 +44,7 @@ struct sql_index {
     /* The prefix length of a MySQL index, such as 3 for KEY (path(3)), or 0. ccsim indexes the whole column. */
     int64_t prefix;
     bool unique, primary;
+    bool moves_nulls;       /* as in struct sql_constraint. The model keeps the NULLs in their default place */
     bool is_internal;       /* the index's only column is the row id */
     bool is_pending;        /* CREATE INDEX has not run yet: it is kept up to date, but no plan uses it */
     uint64_t built_at;      /* the stamp of the store when DDL last built it, or 0 */

@@ -65,6 +65,7 @@ static struct sql_index *new_index(struct sql_draft *draft, struct sql_relation 
                                      .relation = relation,
                                      .columns = columns_of(draft, relation, alteration),
                                      .declared = alteration->constraint.keys.count};
+    made->index.moves_nulls = alteration->constraint.moves_nulls;
     made->keys = alteration->constraint.keys;
     made->is_late = sql_draft_of(relation)->creation != draft->statement;
     made->is_from_step = made->is_late && draft->is_step;

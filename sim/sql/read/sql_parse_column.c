@@ -337,6 +337,7 @@ bool sql_read_index(struct sql_parser *parser, struct sql_constraint *index) {
         }
         bool descends = !sql_accept(parser, "asc") && sql_accept(parser, "desc");
         index->descending |= (uint64_t)descends << (index->keys.count - 1) % 64;
+        index->moves_nulls |= sql_sees(parser, descends ? "nulls last" : "nulls first");
         sql_accept(parser, "nulls first|nulls last");
     } while (sql_accept(parser, ","));
     sql_expect(parser, ")");
