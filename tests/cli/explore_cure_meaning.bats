@@ -50,6 +50,14 @@ count_and_insert() {
     first_adds "SELECT RELEASE_LOCK(concat('rider/', 7));"
 }
 
+@test "a lock on a row that never changes says that all clients must read this row" {
+    sessions "$riders" 'SELECT id FROM van WHERE id = 3;
+SELECT count(*) AS n FROM rider \gset
+INSERT INTO rider VALUES (1, :n);'
+    cures postgres
+    jq -e '.[0].advice | contains("the same row of van")' cures.json
+}
+
 @test "an upsert deletes no limit" {
     sessions 'CREATE TABLE rider (van int, who int PRIMARY KEY);' "SELECT van FROM rider WHERE who = ME;
 $(count_and_insert 'van = 1' '1, ME')"

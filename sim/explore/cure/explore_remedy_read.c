@@ -220,6 +220,16 @@ static bool belongs(struct explore_draft *draft, enum explore_group group, const
     }
 }
 
+static bool is_ever_changed(const struct explore_draft *draft, const struct sql_relation *relation) {
+    for (size_t i = 0; i < draft->passages.count; i++) {
+        const struct explore_passage *passage = &draft->passages.items[i];
+        if (explore_passage_changes(draft, passage, relation) || explore_passage_cascades(draft, passage, relation)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void propose(const struct explore_reads *reads, enum explore_group group, const struct explore_read *model,
                     struct explore_remedies *out) {
     struct explore_draft *draft = reads->draft;
@@ -239,6 +249,10 @@ static void propose(const struct explore_reads *reads, enum explore_group group,
     remedy.title = explore_draft_format(draft, "%s%s %s with %s", wraps ? "in one transaction, " : "",
                                         skips ? "claim rows of" : "read",
                                         group == EXPLORE_GROUP_ALL ? "all tables" : model->relation->name, clause);
+    if (group != EXPLORE_GROUP_ALL && !is_ever_changed(draft, model->relation)) {
+        remedy.advice = explore_draft_format(
+            draft, "This helps only if all clients that can conflict read the same row of %s.", model->relation->name);
+    }
     explore_remedies_add(draft, out, remedy);
 }
 
