@@ -11,7 +11,7 @@
 #include "sim/sql/compile/sql_bind.h"
 #include "sim/sql/compile/sql_row.h"
 
-/* MariaDB runs a subquery that finds its row by a constant key before all else. */
+/* MariaDB first runs a subquery that finds its row by a constant key, or at the end of an index. */
 static void start(struct sql_unit *unit) {
     CHECK(sql_is_innodb(unit->dialect));
     struct sql_exprs subqueries = {0};
@@ -30,7 +30,7 @@ static void start(struct sql_unit *unit) {
         const struct sql_plan *plan = sql_plan_of(unit, subquery->query);
         bool is_constant = plan->loops.count > 0;
         for (size_t j = 0; j < plan->loops.count; j++) {
-            is_constant &= sql_search_is_constant(plan->loops.items[j]);
+            is_constant &= sql_search_is_constant(plan->loops.items[j]) || plan->loops.items[j]->extreme;
         }
         if (is_constant) {
             sql_materialize(unit, subquery->query, subquery->op == SQL_EXISTS ? 1 : subquery->op == SQL_SCALAR ? 2 : 0);

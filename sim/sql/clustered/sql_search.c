@@ -164,7 +164,8 @@ static struct sql_access *next_record(const struct searcher *searcher) {
         unique &= loop->equal.items[i].op != SQL_IS_NULL;
     }
     access->part = search->part;
-    access->part.equal = equal;
+    bool takes_first = loop->extreme && !loop->backwards && !unique; /* see plan_search */
+    access->part.equal = equal && !takes_first;
     access->part.unique = unique;
     access->part.backwards &= !unique;
     access->part.takes_old = takes_old(searcher);

@@ -292,6 +292,11 @@ static void plan_search(const struct search_planner *planner, struct sql_plan *p
         .tests_first = plan->query->verb == SQL_UPDATE && (depth > 0 || !plan->sorts) &&
                        search->patience == PATIENCE_BLOCK && (planner->is_simple || (is_mysql && depth == 0)),
         .built_at = &index->built_at};
+    if (loop->extreme && loop->way != SQL_BY_KEY) {
+        /* min() and max() lock the first entry that they meet, even if it does not match. A forward range and a backward
+         * lookup would lock only its gap. */
+        search->part.looks_up = !loop->backwards;
+    }
     search->answer = sql_registers(unit, 1);
     search->key = sql_registers(unit, 1);
     bool needs_memory = !search->is_constant || source->left || plan->query != unit->top;

@@ -446,12 +446,27 @@ static bool has_same_start(const struct sql_loop *loop, const struct sql_index *
     return is_same;
 }
 
+/* MySQL and MariaDB read min or max from the end of an index only if constants bound the search, and no other
+ * condition remains. Otherwise they read, and lock, all matching rows. */
+static bool can_take_end(const struct sql_unit *unit, const struct sql_query *query, const struct sql_loop *loop) {
+    if (!sql_is_innodb(unit->dialect)) {
+        return true;
+    }
+    for (size_t i = 0; i < loop->range.count; i++) {
+        if (!sql_operator_is_range(loop->range.items[i].op)) {
+            return false;
+        }
+    }
+    return query->outer == 0 && loop->filters.count == 0;
+}
+
 static void choose_order(struct sql_unit *unit, struct sql_plan *plan) {
     const struct sql_query *query = plan->query;
     struct sql_loop *loop = plan->loops.items[0];
     const struct sql_relation *relation = loop->source->relation;
     const struct sql_expr *call = query->aggregates.count == 1 ? query->aggregates.items[0] : NULL;
     bool is_extreme = call != NULL && query->group.count == 0 && plan->loops.count == 1 &&
+                      can_take_end(unit, query, loop) &&
                       (strcmp(call->name, "min") == 0 || strcmp(call->name, "max") == 0);
     struct sql_orders order = query->order;
     if (is_extreme) {
