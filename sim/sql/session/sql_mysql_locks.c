@@ -355,9 +355,26 @@ static enum sql_yield define(struct sql_session *session) {
     return sql_end(session, true, sql_done);
 }
 
+/* A session can use MODIFY only to change the default or the position of a column. */
+static bool changes_only_defaults(const struct sql_definition *definition) {
+    for (size_t i = 0; i < definition->alterations.count; i++) {
+        const struct sql_alteration *alteration = &definition->alterations.items[i];
+        bool stays = !alteration->column.first && alteration->column.after == NULL;
+        if (alteration->kind != SQL_SET_DEFAULT && !(alteration->kind == SQL_MODIFY_COLUMN && stays)) {
+            return false;
+        }
+    }
+    return definition->alterations.count > 0;
+}
+
 static enum sql_yield finish_alter(struct sql_session *session) {
     const struct sql_relation *relation = target_of(session);
     want(session, relation, SQL_METADATA_EXCLUSIVE);
+    /* MariaDB changes a default without InnoDB, which would lock the children. */
+    if (!is_mysql(session) && changes_only_defaults(session->statement->definition)) {
+        return acquire(session, define);
+    }
+
     for (size_t i = 0; i < relation->children.count; i++) {
         const struct sql_relation *child = relation->children.items[i]->child;
         want(session, child, is_mysql(session) ? SQL_METADATA_EXCLUSIVE : SQL_METADATA_DEFINITION);
