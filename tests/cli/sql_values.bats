@@ -43,5 +43,5 @@ note() {
 @test "a file that leaves strict mode gets a note" {
     [[ $(note mysql 'v int' "SET SQL_MODE = ''") == *"stays in strict mode"* ]]
     [ -z "$(note mysql 'v int' "SET sql_mode = 'STRICT_ALL_TABLES'")" ]
-    [ -z "$(note mysql 'v int' "SET sql_mode = CONCAT(@@sql_mode, ',ANSI_QUOTES')")" ]
+    [ -z "$(note mysql 'v int' "SET sql_mode = CONCAT(@@sql_mode, ',NO_ENGINE_SUBSTITUTION')")" ]
 }

@@ -194,6 +194,7 @@ struct sql_play_moment {
 struct sql_play_table {
     const struct sql_relation *relation;
     struct sql_play_rows rows;
+    size_t size; /* the number of its rows. With `is_cut`, the number after the set-up */
     bool is_cut; /* the table is large and the play is brief, so `rows` has only the rows that differ from the set-up */
     uint64_t digest; /* with `is_cut`: a digest of all differences, including the deleted rows */
 };
@@ -211,7 +212,7 @@ struct sql_play {
     struct sql_fixture *fixture;
     bool owns_fixture;
     bool was_patient;  /* `is_patient` has kept a timeout from firing */
-    bool is_rehearsal; /* `explore` made this play, so the notes on it must hold for every order of the statements */
+    bool is_rehearsal; /* the notes on this play must hold for every order of the statements, as in `explore` */
     /* The members `table` of its indexes are no longer valid. The next play on the fixture undoes its DDL. */
     struct sql_schema *schema;
     const struct cc_ops *algorithm;

@@ -150,6 +150,10 @@ static void take_table(struct sql_player *player, const struct sql_relation *rel
         }
     }
     take_values(play, &final.rows, &values);
+    final.size = final.rows.count;
+    if (final.is_cut) {
+        final.size = (size_t)shelf->table.committed_rows;
+    }
     sql_push(&play->arena, &play->tables, final);
     vector_free(&values);
 }

@@ -6,9 +6,11 @@
 #include <string.h>
 
 #include "sim/core/store/level.h"
+#include "sim/sql/caveat/sql_caveat.h"
 #include "sim/sql/compile/sql_plan.h"
 #include "sim/sql/data/sql_time.h"
 #include "sim/sql/define/sql_define.h"
+#include "sim/sql/play/sql_fixture.h"
 #include "sim/sql/show/sql_words.h"
 
 /* ---- The plan ---- */
@@ -169,20 +171,6 @@ static void add_constructs(const struct sql_play *play, struct text *out) {
             text_add(out, "%s%s", names[i], found >> i > 1 ? ", " : "");
         }
     }
-    sql_doubts_add(play, out);
-}
-
-/* Whether a statement sets an sql_mode that names neither a strict mode nor the mode before it. */
-static bool leaves_strict_mode(const struct sql_statements *statements) {
-    for (size_t i = 0; i < statements->count; i++) {
-        const struct sql_statement *statement = statements->items[i];
-        const char *mode = statement->query == NULL ? strcasestr(statement->text, "sql_mode") : NULL;
-        if (mode != NULL && strcasestr(mode, "strict") == NULL && strcasestr(mode, "traditional") == NULL &&
-            strcasestr(mode + 1, "sql_mode") == NULL) {
-            return true;
-        }
-    }
-    return false;
 }
 
 static bool sets_variable(const struct sql_statements *statements, size_t variable) {
@@ -231,51 +219,43 @@ static void add_start(const struct sql_play *play, const char *separator, struct
     }
 }
 
-/* On a server, ANALYZE locks its table, and in InnoDB it commits the open transaction. */
-static void add_analyze(const struct sql_play *play, const char *separator, struct text *out) {
+static void add_caveats(const struct sql_play *play, struct text *out) {
+    struct sql_evidence evidence = {.server = &play->fixture->loaded,
+                                    .coverage = play->is_rehearsal ? SQL_COVERS_ALL_ORDERS : SQL_COVERS_ONE_ORDER,
+                                    .has_product = play->product != NULL};
     for (size_t i = 0; i < play->statements.count; i++) {
-        if (play->statements.items[i].statement->analyzes) {
-            text_add(out, "%sin step %zu, ccsim ignores ANALYZE. On the server, it may wait, block others or commit",
-                     separator, i + 1);
-            return;
-        }
+        const struct sql_play_statement *record = &play->statements.items[i];
+        struct sql_sample sample = {.statement = record->statement,
+                                    .program = record->program,
+                                    .level = record->level,
+                                    .rows = record->has_count ? (size_t)record->count : record->rows.count,
+                                    .waited = record->waited,
+                                    .is_victim = record->failure.reason == REASON_DEADLOCK,
+                                    .number = play->is_rehearsal ? record->statement->place.line : i + 1};
+        vector_push(&evidence.samples, sample);
+        evidence.has_deadlock |= sample.is_victim;
+        evidence.has_failure |= record->failure.kind == SQL_FAILS_IN_ENGINE;
     }
+
+    for (size_t i = 0; i < play->tables.count; i++) {
+        const struct sql_play_table *table = &play->tables.items[i];
+        vector_push(&evidence.sizes, ((struct sql_table_size){table->relation, table->size}));
+    }
+    sql_caveat_add(&evidence, out);
 }
 
 void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
     size_t start = out->length;
-    unsigned guesses = sql_values_guesses(&play->script->values);
     add_constructs(play, out);
-    if ((guesses & SQL_GUESSES_LETTERS) != 0) {
-        text_add(out, "%sthe server may treat the case, the accents or the order of letters beyond ASCII differently",
-                 out->length > start ? "; " : "");
-    }
+    add_caveats(play, out);
     add_start(play, out->length > start ? "; " : "", out);
-    add_analyze(play, out->length > start ? "; " : "", out);
-    if (leaves_strict_mode(&play->script->steps) || leaves_strict_mode(&play->script->setup)) {
-        text_add(out, "%sccsim ignores sql_mode, and stays in strict mode", out->length > start ? "; " : "");
-    }
     const char *unset = find_unset_variable(play);
     if (unset != NULL) {
         text_add(out, "%sthe variable %s is never set, so it is NULL. Write its value instead",
                  out->length > start ? "; " : "", unset);
     }
-    if ((guesses & SQL_GUESSES_ZONE) != 0) {
-        text_add(out, "%sccsim ignores the time zone that the file sets, and keeps all times in UTC",
-                 out->length > start ? "; " : "");
-    }
-    if ((guesses & SQL_GUESSES_CACHE) != 0) {
-        text_add(
-            out,
-            "%sccsim ignores the CACHE of a sequence, but on the server each session takes its own block of numbers",
-            out->length > start ? "; " : "");
-    }
     if (play->schema != NULL) {
         sql_define_add_note(play->schema, out->length > start ? "; " : "", out);
-    }
-    if ((guesses & SQL_GUESSES_FLOATS) != 0) {
-        text_add(out, "%sccsim computes floats as exact decimals, but the server rounds them in binary",
-                 out->length > start ? "; " : "");
     }
 }
 

@@ -27,5 +27,7 @@ void sql_tester_add_summary(const struct sql_tester_run *run, struct text *out);
  * timing, or it would hang. */
 bool sql_tester_add_start(const struct sql_script *script, struct text *out, struct sql_mistake *mistake);
 bool sql_tester_add_run(const struct sql_tester_run *run, struct text *out, struct sql_mistake *mistake);
+/* Adds a line with the notes that hold for all orders of the spec, if there are any. */
+void sql_tester_add_note(const struct sql_tester_run *run, struct text *out);
 
 #endif

@@ -53,11 +53,6 @@ void sql_why_add_failure(const struct sql_play *play, uint32_t number, struct te
 /* The sentence for an event of any kind. */
 void sql_why_add_event(const struct sql_play *play, const struct sql_play_event *event, struct text *out);
 
-/* ---- sql_doubts.c ---- */
-
-/* Adds a sentence for each other plan that the server may choose, and that would change the locks. */
-void sql_doubts_add(const struct sql_play *play, struct text *out);
-
 /* ---- sql_notes.c: what the answer rests on ---- */
 
 /* Whether the statement's locks depend on a plan that is more than a search by primary key. */

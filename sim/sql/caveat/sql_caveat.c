@@ -1,0 +1,174 @@
+/* sql_caveat.c - collects the notes on single statements, and adds those on the whole file (sql_caveat.h).
+ * Statements with the same note share it. */
+#include "sim/sql/caveat/sql_caveat.h"
+
+#include <string.h>
+
+#include "sim/sql/caveat/sql_doubt.h"
+#include "sim/sql/session/sql_stage.h"
+
+static void add_sentence(const char *words, struct text *out) {
+    text_add(out, "%s%s", out->length > 0 ? "; " : "", words);
+}
+
+/* ---- Notes on statements ---- */
+
+enum { NOTES_MAX = 8, PLACES_MAX = 8 };
+
+struct sql_caveat {
+    struct text words, places;
+    size_t count;
+    const struct sql_sample *latest;
+};
+
+/* `notes` has one more item than NOTES_MAX, for all statements whose own note finds no room. */
+static void file_note(struct sql_caveat *notes, const struct sql_sample *sample, const struct text *words) {
+    if (words->length == 0) {
+        return;
+    }
+    size_t at = 0;
+    while (at < NOTES_MAX && notes[at].count > 0 && strcmp(notes[at].words.bytes, words->bytes) != 0) {
+        at++;
+    }
+
+    struct sql_caveat *note = &notes[at];
+    if (note->count == 0) {
+        text_add(&note->words, "%s", at < NOTES_MAX ? words->bytes : "the server may differ too");
+    } else if (note->latest->number == sample->number && note->latest->file == sample->file) {
+        return;
+    }
+
+    if (note->count < PLACES_MAX) {
+        text_add(&note->places, "%s%zu", note->count > 0 ? ", " : "", sample->number);
+        if (sample->file != NULL) {
+            text_add(&note->places, " of %s", sample->file);
+        }
+    } else if (note->count == PLACES_MAX) {
+        text_add(&note->places, " and later");
+    }
+    note->latest = sample;
+    note->count++;
+}
+
+static void add_statements(const struct sql_evidence *evidence, struct text *out) {
+    struct sql_caveat notes[NOTES_MAX + 1] = {0};
+    for (size_t i = 0; i < evidence->samples.count; i++) {
+        const struct sql_sample *sample = &evidence->samples.items[i];
+        struct text words = {0};
+        sql_doubt_add(evidence, sample, &words);
+        file_note(notes, sample, &words);
+        text_clear(&words);
+        sql_ignored_add(evidence, sample, &words);
+        file_note(notes, sample, &words);
+        text_free(&words);
+    }
+
+    for (size_t i = 0; i <= NOTES_MAX && notes[i].count > 0; i++) {
+        add_sentence(evidence->coverage == SQL_COVERS_ONE_ORDER ? "in step" : "in line", out);
+        text_add(out, "%s %s, %s", notes[i].count > 1 ? "s" : "", notes[i].places.bytes, notes[i].words.bytes);
+        text_free(&notes[i].words);
+        text_free(&notes[i].places);
+    }
+}
+
+/* Another order may take a branch that the evidence has skipped. Such a query gets the level of the query before it. */
+static void compile_skipped(struct sql_evidence *evidence, struct sql_arena *arena) {
+    int levels[SQL_SESSIONS_MAX];
+    for (size_t i = 0; i < SQL_SESSIONS_MAX; i++) {
+        levels[i] = (int)evidence->server->level;
+    }
+
+    struct sql_session session;
+    sql_session_init(&session, evidence->server, -1);
+    session.is_checking = true;
+    for (size_t i = 0; i < evidence->samples.count; i++) {
+        struct sql_sample *sample = &evidence->samples.items[i];
+        const struct sql_statement *statement = sample->statement;
+        if (statement->traits.level != LEVEL_OWN && statement->command == SQL_BEGIN) {
+            levels[statement->session] = statement->traits.level;
+        } else if (sample->program != NULL && statement->command == SQL_QUERY) {
+            levels[statement->session] = sample->level;
+        } else if (sample->program == NULL && statement->query != NULL) {
+            struct sql_mistake ignored = {0};
+            sample->program = sql_query_compile(&session, statement->query, arena, &ignored);
+            sample->level = levels[statement->session];
+            text_free(&ignored.message);
+        }
+    }
+    sql_session_free(&session);
+}
+
+/* ---- Notes on the whole file ---- */
+
+/* `mode` is the text of a statement from the word sql_mode on. */
+static bool changes_rules(const char *mode) {
+    static const char *const unmodelled[] = {"ansi",
+                                             "pipes_as_concat",
+                                             "no_backslash_escapes",
+                                             "no_unsigned_subtraction",
+                                             "high_not_precedence",
+                                             "pad_char_to_full_length",
+                                             "_fractional",
+                                             "allow_invalid_dates",
+                                             "oracle",
+                                             "simultaneous_assignment",
+                                             "empty_string_is_null",
+                                             "replace"};
+    for (size_t i = 0; i < sizeof unmodelled / sizeof *unmodelled; i++) {
+        if (strcasestr(mode, unmodelled[i]) != NULL) {
+            return true;
+        }
+    }
+
+    bool keeps_old_mode = strcasestr(mode + 1, "sql_mode") != NULL;
+    return !keeps_old_mode && strcasestr(mode, "strict") == NULL && strcasestr(mode, "traditional") == NULL;
+}
+
+static bool sets_other_mode(const struct sql_statements *statements) {
+    for (size_t i = 0; i < statements->count; i++) {
+        if (statements->items[i]->query != NULL) {
+            continue;
+        }
+        const char *mode = strcasestr(statements->items[i]->text, "sql_mode");
+        if (mode != NULL && changes_rules(mode)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_guesses(const struct sql_script *script, struct text *out) {
+    static const struct {
+        unsigned guess;
+        const char *words;
+    } notes[] = {
+        {SQL_GUESSES_LETTERS,
+         "the server may treat the case, the accents or the order of letters beyond ASCII differently"},
+        {SQL_GUESSES_ZONE, "ccsim ignores the time zone that the file sets, and keeps all times in UTC"},
+        {SQL_GUESSES_CACHE,
+         "ccsim ignores the CACHE of a sequence, but on the server each session takes its own block of numbers"},
+        {SQL_GUESSES_FLOATS, "ccsim computes floats as exact decimals, but the server rounds them in binary"}};
+    for (size_t i = 0; i < sizeof notes / sizeof *notes; i++) {
+        if ((sql_values_guesses(&script->values) & notes[i].guess) != 0) {
+            add_sentence(notes[i].words, out);
+        }
+    }
+}
+
+void sql_caveat_add(struct sql_evidence *evidence, struct text *out) {
+    const struct sql_script *script = evidence->server->script;
+    struct sql_arena arena = {0};
+    if (evidence->coverage != SQL_COVERS_ONE_ORDER) {
+        compile_skipped(evidence, &arena);
+    }
+
+    add_statements(evidence, out);
+    if (sets_other_mode(&script->steps) || sets_other_mode(&script->setup)) {
+        add_sentence("ccsim ignores sql_mode, and stays in strict mode", out);
+    }
+    add_guesses(script, out);
+
+    sql_arena_free(&arena);
+    vector_free(&evidence->samples);
+    vector_free(&evidence->sizes);
+}

@@ -1,0 +1,300 @@
+/* sql_doubt_rewrite.c - where MySQL and MariaDB may rewrite a subquery or a join (sql_doubt.h).
+ *
+ * Source: the locks of single statements, measured on MySQL 8.4 and MariaDB 10.11. */
+#include "sim/sql/caveat/sql_doubt.h"
+#include "sim/sql/compile/sql_bind.h"
+
+/* Whether the search looks one row up by constants. */
+static bool is_constant(const struct sql_loop *loop) {
+    for (size_t i = 0; i < loop->equal.count; i++) {
+        const struct sql_bound *bound = &loop->equal.items[i];
+        if (bound->op != SQL_EQ || bound->args.items[0]->uses != 0) {
+            return false;
+        }
+    }
+    return loop->way == SQL_BY_KEY;
+}
+
+/* ---- Subqueries ---- */
+
+static bool has_part(const struct sql_query *outer, const struct sql_query *inner, enum sql_operator op) {
+    if (outer == NULL) {
+        return false;
+    }
+
+    struct sql_arena arena = {0};
+    struct sql_exprs subqueries = {0};
+    sql_query_subqueries(&arena, outer, &subqueries);
+    bool found = has_part(outer->input, inner, op);
+    for (size_t i = 0; i < subqueries.count && !found; i++) {
+        const struct sql_expr *subquery = subqueries.items[i];
+        found = (subquery->query == inner && subquery->op == op) || has_part(subquery->query, inner, op);
+    }
+    sql_arena_free(&arena);
+    return found;
+}
+
+/* Whether the search belongs to a subquery of this kind. */
+static bool is_inside(const struct sql_doubt *doubt, enum sql_operator op) {
+    return has_part(doubt->sample->program->query, doubt->query, op);
+}
+
+/* The server drops the result columns of EXISTS, so an index may cover the rest. */
+static void add_exists_columns(const struct sql_doubt *doubt, struct text *out) {
+    const struct sql_index *index = doubt->loop->index;
+    if (index == NULL || sql_holds_rows(index) || sql_plan_covers(index, doubt->source)) {
+        return;
+    }
+    if (doubt->query->items.items != NULL && doubt->query->items.items[0].expr->uses != 0 &&
+        is_inside(doubt, SQL_EXISTS)) {
+        text_add(out, "for EXISTS, the server may lock only the index %s, and no row. To see that plan, write SELECT 1",
+                 index->name);
+    }
+}
+
+static bool supplies_keys(const struct sql_doubt *doubt) {
+    const struct sql_program *program = doubt->sample->program;
+    for (size_t i = 0; i < program->loops.count; i++) {
+        const struct sql_bounds *equal = &program->loops.items[i]->equal;
+        for (size_t k = 0; k < equal->count; k++) {
+            if (equal->items[k].condition->query == doubt->query) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void add_probed_subquery(const struct sql_doubt *doubt, struct text *out) {
+    bool reads_all = sql_doubt_plan(doubt) != NULL && doubt->loop->way != SQL_BY_KEY && !supplies_keys(doubt);
+    if (reads_all && is_inside(doubt, SQL_IN_QUERY)) {
+        text_add(
+            out,
+            "ccsim reads the whole subquery of IN. The server may search it for each value. To see that plan, write EXISTS");
+    }
+}
+
+static void add_kept_rows(const struct sql_doubt *doubt, struct text *out) {
+    const struct sql_query *top = doubt->sample->program->query;
+    bool is_in_values = top->verb == SQL_INSERT && top->input->verb == SQL_ROWS;
+    bool may_keep = doubt->dialect == SQL_MARIADB && (is_in_values || doubt->query->aggregates.count > 0);
+    if (may_keep && doubt->sample->level < LEVEL_RR && doubt->loop->filters.count > 0) {
+        text_add(out, "ccsim releases the rows that do not match. The server may keep their locks");
+    }
+}
+
+/* Two conditions on one column of the key may let the optimizer prove that no row matches. */
+static bool retests_key(const struct sql_loop *loop) {
+    size_t count = 0;
+    for (size_t i = 0; i < loop->conditions.count; i++) {
+        if (sql_doubt_uses_key(loop, loop->conditions.items[i])) {
+            count++;
+        }
+    }
+    return count > loop->equal.count;
+}
+
+/* Whether the server may search another table first than the model does, or the subquery through another index. */
+static bool may_turn(const struct sql_doubt *doubt, const struct sql_expr *subquery) {
+    const struct sql_loop *inner = sql_doubt_loop_of(doubt, subquery->query, 0);
+    bool locks_inner = sql_query_changes(doubt->sample->program->query) || doubt->sample->level == LEVEL_SER ||
+                       subquery->query->locking.strength != SQL_UNLOCKED;
+    bool has_one_row = inner != NULL && is_constant(inner);
+    if (is_constant(doubt->loop)) {
+        bool reads_many = subquery->op == SQL_IN_QUERY && !has_one_row;
+        return locks_inner && (reads_many || (inner != NULL && retests_key(inner)));
+    }
+
+    if (subquery->op == SQL_EXISTS) {
+        bool has_choice = inner == NULL || inner->way == SQL_BY_ALL || subquery->query->conditions.count > 1;
+        bool scans_outer = doubt->loop->equal.count == 0 && locks_inner;
+        return subquery->query->outer != 0 && (has_choice || scans_outer || doubt->query->limit != NULL);
+    }
+    if (doubt->dialect == SQL_MARIADB || doubt->query->limit != NULL || doubt->query->order.count > 0) {
+        return true;
+    }
+    bool gives_only_key = doubt->query->conditions.count == 1 && doubt->loop->way == SQL_BY_KEY;
+    bool has_other_search =
+        locks_inner && inner != NULL &&
+        (inner->equal.count == 0 || sql_doubt_uses_key(inner, subquery->query->items.items[0].expr));
+    return !has_one_row && (!gives_only_key || has_other_search);
+}
+
+static void add_semijoin(const struct sql_doubt *doubt, struct text *out) {
+    const char *table = doubt->source->relation->name;
+    for (size_t i = 0; i < doubt->query->conditions.count && out->length == 0; i++) {
+        const struct sql_expr *test = doubt->query->conditions.items[i];
+        if (test->op == SQL_NOT) {
+            test = test->args.items[0];
+        }
+        if ((test->op != SQL_IN_QUERY && test->op != SQL_EXISTS) || !may_turn(doubt, test)) {
+            continue;
+        }
+
+        bool gives_keys = doubt->loop->equal.count > 0 && doubt->loop->equal.items[0].condition == test;
+        if (doubt->dialect == SQL_MARIADB && gives_keys) {
+            text_add(out,
+                     "ccsim begins with the subquery. The server may scan all of %s instead. To avoid that plan, "
+                     "write a join",
+                     table);
+        } else {
+            text_add(out,
+                     "the server may join %s and the subquery in another order, and lock other rows. Compare "
+                     "the plan with EXPLAIN",
+                     table);
+        }
+    }
+}
+
+static bool has_subquery(const struct sql_expr *expr) {
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (has_subquery(expr->args.items[i])) {
+            return true;
+        }
+    }
+    return expr->query != NULL;
+}
+
+/* The optimizer itself tests a condition that needs no row. It knows the columns that an equality fixes. */
+static void add_early_subquery(const struct sql_doubt *doubt, struct text *out) {
+    const struct sql_loop *loop = doubt->loop;
+    for (size_t i = 0; i < loop->filters.count + loop->after.count; i++) {
+        const struct sql_expr *test = NULL;
+        if (i < loop->filters.count) {
+            test = loop->filters.items[i];
+        } else {
+            test = loop->after.items[i - loop->filters.count];
+        }
+
+        if (has_subquery(test) && (test->uses == 0 || sql_doubt_uses_key(loop, test))) {
+            text_add(out,
+                     "ccsim's plan locks rows of %s before it tests the subquery. The server may test it first, and "
+                     "then lock no row",
+                     doubt->source->relation->name);
+            return;
+        }
+    }
+}
+
+/* MariaDB plans an UPDATE or a DELETE before it knows the value of a costly subquery. */
+static void add_late_key(const struct sql_doubt *doubt, struct text *out) {
+    const struct sql_loop *loop = doubt->loop;
+    if (doubt->dialect != SQL_MARIADB || doubt->query->target != doubt->source) {
+        return;
+    }
+
+    for (size_t i = 0; i < loop->equal.count; i++) {
+        const struct sql_bound *bound = &loop->equal.items[i];
+        if (bound->op != SQL_EQ || bound->args.items[0]->query == NULL) {
+            continue;
+        }
+        const struct sql_loop *inner = sql_doubt_loop_of(doubt, bound->args.items[0]->query, 0);
+        bool is_cheap = inner != NULL && (inner->way == SQL_BY_KEY || inner->extreme);
+        if (!is_cheap || loop->filters.count > 0) {
+            text_add(out,
+                     "ccsim takes the key of %s from the subquery. The server may scan the table or another index. "
+                     "Compare the plan with EXPLAIN",
+                     doubt->source->relation->name);
+            return;
+        }
+    }
+}
+
+static void add_sorted_subquery(const struct sql_doubt *doubt, struct text *out) {
+    const struct sql_query *query = doubt->query;
+    bool stops_early = query->limit != NULL && query->order.count > 0 && !sql_doubt_plan(doubt)->sorts;
+    if (doubt->dialect == SQL_MYSQL && query->outer != 0 && stops_early && doubt->loop->way != SQL_BY_KEY) {
+        text_add(out,
+                 "ccsim's plan stops at the LIMIT of the subquery. The server may lock and sort all matching rows");
+    }
+}
+
+/* ---- Joins ---- */
+
+/* The server merges such a query in FROM into the join, but the model reads it first. */
+static bool can_merge(const struct sql_query *query) {
+    return query->verb == SQL_SELECT && query->sources.count > 0 && query->limit == NULL && !query->distinct &&
+           query->group.count == 0 && query->aggregates.count == 0;
+}
+
+/* Whether a condition tests only the loop's own table, so that a join could begin there. */
+static bool has_own_condition(const struct sql_query *query, const struct sql_loop *loop) {
+    for (size_t i = 0; i < query->conditions.count; i++) {
+        if (query->conditions.items[i]->uses == loop->source->bit) {
+            return true;
+        }
+    }
+    return loop->filters.count > 0;
+}
+
+static bool has_other_join(const struct sql_doubt *doubt) {
+    const struct sql_plan *plan = sql_doubt_plan(doubt);
+    const struct sql_loop *first = plan->loops.items[0];
+    if (first->source->query != NULL) {
+        const struct sql_query *derived = first->source->query;
+        bool has_few_rows = derived->limit != NULL || derived->sources.count == 0;
+        return can_merge(derived) || !has_few_rows || doubt->loop->way != SQL_BY_KEY;
+    }
+
+    bool has_fixed_order = is_constant(first) && plan->loops.count == 2;
+    if (first->equal.count == 0 || (doubt->query->limit != NULL && plan->sorts)) {
+        return true;
+    }
+    if (has_fixed_order) {
+        return false;
+    }
+
+    for (size_t i = 1; i < plan->loops.count; i++) {
+        const struct sql_loop *inner = plan->loops.items[i];
+        if (inner->equal.count == 0 || has_own_condition(doubt->query, inner)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_other_join(const struct sql_doubt *doubt, struct text *out) {
+    if (doubt->query->sources.count > 1 && has_other_join(doubt)) {
+        text_add(out, "the server may join the tables in another order or without an index, and lock other rows. "
+                      "Compare the plan with EXPLAIN");
+    }
+}
+
+static void add_outer_limit(const struct sql_doubt *doubt, struct text *out) {
+    const struct sql_program *program = doubt->sample->program;
+    for (size_t i = 0; i < program->loops.count && doubt->loop->way != SQL_BY_KEY; i++) {
+        const struct sql_source *reader = program->loops.items[i]->source;
+        if (reader->query != doubt->query || !can_merge(doubt->query)) {
+            continue;
+        }
+        if (reader->home->limit != NULL || reader->home->aggregates.count > 0) {
+            text_add(
+                out,
+                "ccsim plans the query in FROM by itself. The server may merge it with the outer query, and lock fewer rows");
+            return;
+        }
+    }
+}
+
+/* MariaDB leaves out a LEFT JOIN that cannot change the result. */
+static void add_unused_table(const struct sql_doubt *doubt, struct text *out) {
+    const struct sql_query *query = doubt->query;
+    uint64_t used = 0;
+    for (size_t i = 0; i < query->items.count; i++) {
+        used |= query->items.items[i].expr->uses;
+    }
+    for (size_t i = 0; i < query->conditions.count; i++) {
+        used |= query->conditions.items[i]->uses;
+    }
+
+    bool is_unused = (used & doubt->source->bit) == 0 && query->target != doubt->source;
+    if (doubt->dialect == SQL_MARIADB && doubt->source->left && doubt->loop->way == SQL_BY_KEY && is_unused) {
+        text_add(out, "the server's plan may leave out the LEFT JOIN, and lock nothing in %s",
+                 doubt->source->relation->name);
+    }
+}
+
+sql_doubt_rule *const sql_doubt_rewrite_rules[] = {
+    add_semijoin,        add_early_subquery, add_late_key,  add_sorted_subquery,
+    add_probed_subquery, add_exists_columns, add_kept_rows, add_other_join,
+    add_outer_limit,     add_unused_table,   NULL};
