@@ -11,6 +11,7 @@
 #include "sim/sql/session/sql_audit.h"
 #include "workloads/sql/sql_blame.h"
 #include "workloads/sql/sql_kept.h"
+#include "workloads/sql/sql_trial.h"
 
 /* ---- The config ---- */
 
@@ -239,11 +240,12 @@ struct sql_load {
     struct sql_mistake mistake;
     struct sql_statements types[SQL_SESSIONS_MAX];
     struct sql_cost *costs;
-    size_t client_id;   /* the number of pgbench's variable client_id, or SIZE_MAX */
-    bool keeps_locks;   /* a type takes a session-level lock */
-    uint64_t step_work; /* what one step adds to run_result.program_work */
-    uint8_t *finds;     /* an enum sql_find for each line if options->miss is set, or else NULL */
-    bool *starts_false; /* in a trial, for each invariant; or else NULL */
+    size_t client_id;           /* the number of pgbench's variable client_id, or SIZE_MAX */
+    bool keeps_locks;           /* a type takes a session-level lock */
+    uint64_t step_work;         /* what one step adds to run_result.program_work */
+    uint8_t *finds;             /* an enum sql_find for each line if options->miss is set, or else NULL */
+    bool *starts_false;         /* in a trial, for each invariant; or else NULL */
+    struct sql_sample *samples; /* in a trial, for each step; or else NULL */
     struct sql_terminals terminals;
     struct sql_collection collector;
 };
@@ -380,6 +382,7 @@ static void open_load(void *state, const void *options, struct store *store, str
     }
     if (load->options->is_trial) {
         find_false_invariants(load);
+        load->samples = sql_trial_new(&load->script, load->options->bundle);
     }
 }
 
@@ -396,6 +399,7 @@ static void unload(void *state) {
         }
     }
     mem_free(load->finds);
+    mem_free(load->samples);
     mem_free(load->starts_false);
     vector_free(&load->blame.row);
     sql_server_free(&load->server);
@@ -412,6 +416,7 @@ static struct sql_terminal *new_terminal(struct sql_load *load) {
     terminal->charges.costs = load->costs;
     terminal->sleep_surcharge = load->options->sleep_surcharge;
     terminal->finds = load->finds;
+    terminal->samples = load->samples;
     if (load->keeps_locks) {
         sql_kept_open(terminal);
     }
@@ -485,7 +490,7 @@ static void next(void *state, const void *arguments, void *registers, const stru
 
 /* Checks the indexes, and then the user's invariants. A broken invariant is never blamed on the algorithm, because
  * the SQL itself may break it at any isolation level. A trial reports only the invariants that were false from the
- * start, and still are. */
+ * start, and still are. Its message also has the notes on where a server may differ. */
 static void audit(const void *state, const struct store *store, struct workload_audit *result) {
     (void)store;
     struct sql_load *load = load_of(state);
@@ -511,6 +516,10 @@ static void audit(const void *state, const struct store *store, struct workload_
     }
     if (load->mistake.found) {
         stop(load);
+    } else if (load->options->is_trial) {
+        const struct run_spec *spec = load->run->spec;
+        bool has_product = product_name(spec->algorithm, spec->algorithm_options) != NULL;
+        sql_trial_add_notes(load->samples, &load->server, has_product, &result->message);
     }
 }
 

@@ -1,6 +1,7 @@
 #include "workloads/sql/sql_terminal.h"
 
 #include "sim/core/base/assertion.h"
+#include "workloads/sql/sql_trial.h"
 #include <string.h>
 
 void sql_terminal_init(struct sql_terminal *terminal, struct sql_server *server, int number, struct runtime *run) {
@@ -97,6 +98,9 @@ static void end_statement(struct sql_terminal *terminal) {
     if (terminal->finds != NULL && !session->result.skipped) {
         uint8_t *find = &terminal->finds[latest(terminal)->place.line];
         *find = *find == SQL_FIND_ROW || session->result.count > 0 ? SQL_FIND_ROW : SQL_FIND_NO_ROW;
+    }
+    if (terminal->samples != NULL) {
+        sql_trial_record(terminal->samples, session, latest(terminal));
     }
     /* MySQL's GET_LOCK needs no transaction, but a restart must not repeat it. */
     terminal->bookmark_is_due |= terminal->keeps_locks && !session->transaction.in_block &&

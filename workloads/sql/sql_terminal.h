@@ -60,8 +60,9 @@ struct sql_terminal {
     bool has_begin;   /* a BEGIN has not paid its round trip */
     int trips_owed;   /* the round trips still to be paid for statements that sent no step */
     struct distribution sleep;
-    double sleep_surcharge; /* the share that is added to a sleep inside a transaction */
-    uint8_t *finds;         /* NULL, or an enum sql_find for each line */
+    double sleep_surcharge;     /* the share that is added to a sleep inside a transaction */
+    uint8_t *finds;             /* NULL, or an enum sql_find for each line */
+    struct sql_sample *samples; /* NULL, or those of sql_trial.h */
     struct sql_charges charges;
     int64_t timeout_ns;        /* for txn.lock_timeout_ns */
     enum declaration declares; /* what the current attempt declares, such as READ ONLY */

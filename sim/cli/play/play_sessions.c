@@ -198,6 +198,10 @@ static void play_spec(struct played_file *file, const struct sql_play_request *w
             } else {
                 print_permutation(file, &run, i == 0);
             }
+            bool is_summary = !request->as_tester && play_show_is_text(&request->show) && !request->show.locks;
+            if (is_summary && out.length == 0) {
+                sql_tester_add_note(&run, &out);
+            }
             report_bugs(file, &run.play);
         }
         sql_play_free(&run.play);

@@ -118,7 +118,7 @@ static bool check_workload_at(struct experiment *sweep, const size_t *positions)
         struct run_result trial = sweep_sql_try(&point.spec, 1, NULL, NULL);
         sound = trial.status != RUN_WORKLOAD_MISTAKE && trial.status != RUN_NO_SUCH_LEVEL;
         text_add(&error, "%s", sound ? "" : text_string(&trial.message));
-        if (sound && trial.audit == RUN_AUDIT_BROKEN) {
+        if (sound && trial.audit_message.length > 0) {
             mistakes_add(&sweep->notes, sweep_whole(), "note: %s", text_string(&trial.audit_message));
         }
         run_result_free(&trial);

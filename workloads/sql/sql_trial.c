@@ -1,0 +1,52 @@
+#include "workloads/sql/sql_trial.h"
+
+struct sql_sample *sql_trial_new(const struct sql_script *script, const struct sql_bundle *bundle) {
+    struct sql_sample *samples = mem_new(script->steps.count + 1, sizeof *samples);
+    bool names_files = bundle->files.count > 1 || bundle->source.is_embedded;
+    for (size_t i = 0; i < script->steps.count; i++) {
+        const struct sql_statement *statement = script->steps.items[i];
+        uint32_t line = statement->place.line;
+        const char *file = sql_bundle_locate(bundle, &line);
+        samples[i] = (struct sql_sample){.statement = statement, .number = line, .file = names_files ? file : NULL};
+    }
+    return samples;
+}
+
+void sql_trial_record(struct sql_sample *samples, const struct sql_session *session,
+                      const struct sql_statement *statement) {
+    const struct sql_result *result = &session->result;
+    if (result->skipped || result->program == NULL) {
+        return;
+    }
+
+    size_t width = result->program->query->items.count;
+    size_t rows = (size_t)result->count;
+    if (width > 0) {
+        rows = result->rows.count / width;
+    }
+
+    for (size_t i = 0; i < session->server->script->steps.count; i++) {
+        if (samples[i].statement == statement) {
+            samples[i].program = result->program;
+            samples[i].level = (int)result->level;
+            samples[i].rows = rows;
+        }
+    }
+}
+
+void sql_trial_add_notes(const struct sql_sample *samples, struct sql_server *server, bool has_product,
+                         struct text *out) {
+    struct sql_evidence evidence = {.server = server, .coverage = SQL_COVERS_LOAD, .has_product = has_product};
+    for (size_t i = 0; i < server->script->steps.count; i++) {
+        vector_push(&evidence.samples, samples[i]);
+    }
+
+    for (size_t i = 0; i < server->schema->relations.count; i++) {
+        const struct sql_relation *relation = server->schema->relations.items[i];
+        const struct table *table = sql_rows_of(relation)->table;
+        if (table != NULL) {
+            vector_push(&evidence.sizes, ((struct sql_table_size){relation, (size_t)table->committed_rows}));
+        }
+    }
+    sql_caveat_add(&evidence, out);
+}
