@@ -117,6 +117,12 @@ static uint64_t compared_columns(const struct serial_search *search, size_t numb
         (search->mode == SERIAL_UNITS && tie->is_ignored)) {
         return UINT64_MAX;
     }
+
+    /* A blind write that has missed another transaction's row is no stale read: the row stays unchanged. */
+    bool is_blind_miss = record->has_count && record->stays_open && !tie->depends && !search->play->serializable;
+    if (search->mode == SERIAL_UNITS && is_blind_miss) {
+        return UINT64_MAX;
+    }
     return search->mode == SERIAL_UNITS && tie->is_contested ? tie->needed : 0;
 }
 
