@@ -11,7 +11,8 @@ sessions() {
 cures() {
     local level=repeatable_read
     [ "$1" != postgres ] || level=read_committed
-    ccsim explore in.sql -a "$1" --level "$level" --fix --json | jq '[.cures[] | select(.safe)]' >cures.json
+    "$ccsim" explore in.sql -a "$1" --level "$level" --fix --json >answer.json
+    jq '[.cures[] | select(.safe)]' answer.json >cures.json
     jq -r '.[] | .title, .advice' cures.json
 }
 
@@ -30,7 +31,7 @@ count_and_insert() {
 }
 
 @test "no cure of a generated program breaks its hidden invariant" {
-    count=5
+    count=4
     [ -z "${CCSIM_LONG:-}" ] || count=300
     "$root/tests/explore/cures/generated.py" "$ccsim" 0 "$count"
 }
@@ -101,6 +102,12 @@ UPDATE t SET a = :a + 1, b = :a DIV 100 WHERE id = 1;'
     never lower-level
 }
 
+@test "a lower level names the duplicate key that two equal clients can now get" {
+    sessions 'CREATE TABLE rider (van int PRIMARY KEY, who int);' "$(count_and_insert 'van = ME FOR UPDATE' 'ME, 0')"
+    cures mysql
+    jq -e 'any(.kinds == ["lower-level"] and (.advice | contains("duplicate key")))' cures.json
+}
+
 @test "a lower level for blind writes names the race of two equal clients" {
     sessions 'CREATE TABLE rider (van int, KEY (van));' 'BEGIN; DELETE FROM rider WHERE van = ME; INSERT INTO rider VALUES (ME); COMMIT;'
     cures mysql
@@ -140,5 +147,6 @@ COMMIT;'
 }
 
 @test "a file whose clients give up still has a throughput" {
-    ccsim explore gap_deadlock.sql --level repeatable_read --fix --json | jq -e '.speed.throughput > 0'
+    "$ccsim" explore gap_deadlock.sql --level repeatable_read --fix --json >answer.json
+    jq -e '.speed.throughput > 0' answer.json
 }

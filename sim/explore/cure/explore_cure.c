@@ -107,6 +107,9 @@ static bool has_only_copy_race(const struct explore_trials *trials, const struct
     bool removes_locks = (cure->kinds & (EXPLORE_CURE_LOWER_LEVEL | EXPLORE_CURE_INDEX)) != 0;
     for (size_t i = 0; i < warnings->count; i++) {
         const struct explore_finding *warning = &warnings->items[i];
+        if (warning->kind == EXPLORE_ERROR) {
+            continue;
+        }
         if (warning->kind != EXPLORE_UNSERIAL || (removes_locks && acts_on_reads(&trials->draft, warning->types))) {
             return false;
         }
@@ -114,14 +117,20 @@ static bool has_only_copy_race(const struct explore_trials *trials, const struct
     return warnings->count > 0;
 }
 
-static void advise_on_copies(struct explore_cure *cure) {
-    const struct explore_findings *warnings = &cure->answer.warnings;
-    text_add(&cure->advice, "%sIf two clients run ", cure->advice.length > 0 ? " " : "");
-    for (size_t i = 0; i < warnings->count; i++) {
-        text_add(&cure->advice, "%s%s", text_separator(i, warnings->count, " or "), warnings->items[i].types);
+/* Names the sessions with a warning of this kind, if there are any. */
+static void advise_on_copies(struct explore_cure *cure, enum explore_kind kind, const char *effect) {
+    struct text names = {0};
+    for (size_t i = 0; i < cure->answer.warnings.count; i++) {
+        const struct explore_finding *warning = &cure->answer.warnings.items[i];
+        if (warning->kind == kind) {
+            text_add(&names, "%s%s", names.length > 0 ? " or " : "", warning->types);
+        }
     }
-    text_add(&cure->advice, " at once with the same values, they can leave rows that no serial order gives. "
-                            "Prevent that with a unique index or a lock.");
+    if (names.length > 0) {
+        text_add(&cure->advice, "%sIf two clients run %s at once with the same values, %s",
+                 cure->advice.length > 0 ? " " : "", names.bytes, effect);
+    }
+    text_free(&names);
 }
 
 /* Returns false if the file is refused. A search ends at its first fault, so it is repeated if that fault is tolerable. */
@@ -135,7 +144,9 @@ static bool search(const struct explore_trials *trials, const struct explore_rem
     }
 
     if (has_only_copy_race(trials, cure)) {
-        advise_on_copies(cure);
+        advise_on_copies(cure, EXPLORE_UNSERIAL,
+                         "they can leave rows that no serial order gives. Prevent that with a unique index or a lock.");
+        advise_on_copies(cure, EXPLORE_ERROR, "one can get a duplicate key. It must then roll back and start again.");
         explore_answer_free(answer);
         bool is_accepted = trials->searcher(trials->context, input, trials->request, answer);
         answer->has_further_session = false;

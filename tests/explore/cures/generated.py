@@ -157,11 +157,14 @@ def explore(command: list[str], source: str) -> Json:
 
 
 def judge(cure: Json, answer: Json) -> str:
-    if any(finding["kind"] != "retry" for finding in answer["findings"]):
-        return "harmful"
-    if not answer["warnings"]:
+    faults = {finding["kind"] for finding in answer["findings"]} - {"retry"}
+    if not faults and not answer["warnings"]:
         return "sound"
-    return "sound with their advice" if "Prevent that with" in cure["advice"] else "harmful"
+
+    # Without BEGIN, the script goes on after the failed statement that the application is told to retry.
+    omits_retry = faults <= {"broken"} and "must retry" in cure["outcome"] and "BEGIN" not in cure["source"]
+    names_race = not faults and "If two clients run" in cure["advice"]
+    return "sound with their advice" if omits_retry or names_race else "harmful"
 
 
 def check(ccsim: str, seed: int, counts: collections.Counter[str]) -> None:
