@@ -20,8 +20,8 @@
 /* Gives the source its bit and its registers. Without a relation or a query, it has no columns. */
 static void open_source(struct sql_unit *unit, struct sql_source *source) {
     if (unit->source_count == SQL_SOURCES_MAX) {
-        sql_refuse(unit->mistake, source->place, "a statement may use at most %d tables and subqueries",
-                   SQL_SOURCES_MAX);
+        sql_refuse_unmodelled(unit->mistake, source->place, "a statement may use at most %d tables and subqueries",
+                              SQL_SOURCES_MAX);
     } else {
         source->bit = UINT64_C(1) << unit->source_count++;
     }
@@ -64,8 +64,9 @@ static struct sql_query *use_named(const struct sql_scope *scope, const struct s
         named->query = sql_bind_within(&around, scope->with->query);
         named->source_count = unit->source_count - count;
     } else if (named->query->outer != 0) {
-        sql_refuse(unit->mistake, source->place,
-                   "ccsim does not model a second use of %s, because it depends on an outer query", source->name);
+        sql_refuse_unmodelled(unit->mistake, source->place,
+                              "ccsim does not model a second use of %s, because it depends on an outer query",
+                              source->name);
     } else {
         count += named->source_count;
         unit->source_count = count < SQL_SOURCES_MAX ? count : SQL_SOURCES_MAX;
@@ -259,8 +260,9 @@ static void bind_distinct_on(const struct sql_scope *scope, const struct sql_exp
             at++;
         }
         if (key->waits || !sql_has_postgres_values(unit->dialect)) {
-            sql_refuse(unit->mistake, keys->items[i]->place,
-                       "DISTINCT ON is modelled only for PostgreSQL, and for keys without subqueries or effects");
+            sql_refuse_unmodelled(
+                unit->mistake, keys->items[i]->place,
+                "DISTINCT ON is modelled only for PostgreSQL, and for keys without subqueries or effects");
         } else if (at >= keys->count) {
             sql_refuse(unit->mistake, keys->items[i]->place, "ORDER BY must begin with the keys of DISTINCT ON");
         } else if (at == query->order.count) {
@@ -339,7 +341,8 @@ static void bind_assignments(const struct sql_scope *scope, const struct sql_que
             sql_scope_bind(scope, named(scope->unit, assignment.table, assignment.name, assignment.place));
         }
         if (owner == NULL || owner != query->target) {
-            sql_refuse(scope->unit->mistake, assignment.place, "an UPDATE of several tables at once is not modelled");
+            sql_refuse_unmodelled(scope->unit->mistake, assignment.place,
+                                  "an UPDATE of several tables at once is not modelled");
             return;
         }
         assignment.column = sql_scope_column(owner, assignment.name);
@@ -504,8 +507,9 @@ static void bind_union(const struct sql_scope *scope, const struct sql_query *wr
                 *type = (struct sql_type){.kind = SQL_DECIMAL};
             } else if (type->kind == SQL_TEXT && own.kind == SQL_TEXT && type->keeps_case != own.keeps_case &&
                        sql_ignores_case(scope->unit->dialect)) {
-                sql_refuse(scope->unit->mistake, arm->place,
-                           "ccsim does not model a UNION of texts of which only some ignore case; write COLLATE");
+                sql_refuse_unmodelled(
+                    scope->unit->mistake, arm->place,
+                    "ccsim does not model a UNION of texts of which only some ignore case; write COLLATE");
             }
         }
     }

@@ -92,12 +92,13 @@ static void refuse_column(const struct sql_scope *scope, const struct sql_expr *
     static const char *const hidden[] = {"ctid", "xmin", "xmax"};
     for (size_t i = 0; i < sizeof hidden / sizeof *hidden; i++) {
         if (scope->unit->dialect == SQL_POSTGRES && sql_same_name(expr->name, hidden[i])) {
-            sql_refuse(scope->unit->mistake, expr->place, "ccsim does not model the system column %s", hidden[i]);
+            sql_refuse_unmodelled(scope->unit->mistake, expr->place, "ccsim does not model the system column %s",
+                                  hidden[i]);
         }
     }
     for (const struct sql_scope *outer = scope; outer != NULL; outer = outer->outer) {
         if (outer->is_of_in) {
-            sql_refuse(
+            sql_refuse_unmodelled(
                 scope->unit->mistake, expr->place,
                 "the subquery has no column %s. ccsim does not model a row IN a subquery that uses the outer query; write EXISTS",
                 expr->name);
@@ -164,7 +165,8 @@ static void refuse_number(struct sql_unit *unit, const struct sql_expr *column, 
     if (unit->dialect == SQL_POSTGRES && (is_moment || kind == SQL_TEXT || kind == SQL_BOOLEAN)) {
         sql_refuse(unit->mistake, number->place, "PostgreSQL cannot compare %s with a number", column->name);
     } else if (sql_is_innodb(unit->dialect) && is_moment) {
-        sql_refuse(unit->mistake, number->place, "ccsim does not model a number as a date; write the date in quotes");
+        sql_refuse_unmodelled(unit->mistake, number->place,
+                              "ccsim does not model a number as a date; write the date in quotes");
     }
 }
 
@@ -186,7 +188,8 @@ static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_
             return sql_constant(unit, SQL_NULL);
         }
         if (is_outer_aggregate(scope, call)) {
-            sql_refuse(unit->mistake, call->place, "ccsim does not model an aggregate over the rows of an outer query");
+            sql_refuse_unmodelled(unit->mistake, call->place,
+                                  "ccsim does not model an aggregate over the rows of an outer query");
         }
         call->column = sql_registers(unit, 1);
         sql_push(unit->arena, &scope->query->aggregates, call);
@@ -201,13 +204,13 @@ static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_
         call->op = SQL_ASK;
         call->waits = true;
     } else if (strspn(call->name, "&<>-#@~!*^|") > 0 || (*call->name >= 'A' && *call->name <= 'Z')) {
-        sql_refuse(unit->mistake, call->place, "the operator %s is not modelled; " INSTEAD, call->name);
+        sql_refuse_unmodelled(unit->mistake, call->place, "the operator %s is not modelled; " INSTEAD, call->name);
         return sql_constant(unit, SQL_NULL);
     } else {
-        sql_refuse(unit->mistake, call->place,
-                   "the function %s with %zu argument%s is not modelled; " INSTEAD
-                   ". docs/reference/functions.md lists the known functions",
-                   call->name, call->args.count, call->args.count == 1 ? "" : "s");
+        sql_refuse_unmodelled(unit->mistake, call->place,
+                              "the function %s with %zu argument%s is not modelled; " INSTEAD
+                              ". docs/reference/functions.md lists the known functions",
+                              call->name, call->args.count, call->args.count == 1 ? "" : "s");
         return sql_constant(unit, SQL_NULL);
     }
     return call;
@@ -240,7 +243,7 @@ static void adapt_to_numbers(struct sql_unit *unit, struct sql_expr *expr) {
     for (size_t i = 0; wants_numbers && i < expr->args.count; i++) {
         sql_hex_to_number(unit->values, expr->args.items[i], unit->mistake);
         if (expr->args.items[i]->type.members != 0) {
-            sql_refuse(unit->mistake, expr->place, "ccsim does not model a SET as a number");
+            sql_refuse_unmodelled(unit->mistake, expr->place, "ccsim does not model a SET as a number");
         }
     }
 }
@@ -279,8 +282,9 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
     }
     for (size_t i = 0; signs[expr->op] != NULL && unit->dialect == SQL_POSTGRES && i < expr->args.count; i++) {
         if (expr->args.items[i]->type.kind == SQL_OPAQUE) {
-            sql_refuse(unit->mistake, expr->place,
-                       "the operator %s is not modelled for JSON, arrays and similar types; " INSTEAD, signs[expr->op]);
+            sql_refuse_unmodelled(unit->mistake, expr->place,
+                                  "the operator %s is not modelled for JSON, arrays and similar types; " INSTEAD,
+                                  signs[expr->op]);
         }
     }
     if (sql_operator_compares(expr->op) || expr->op == SQL_IN) {

@@ -64,7 +64,7 @@ int sql_each_derived(struct sql_unit *unit, struct sql_source *source, bool stre
     if (!streams || !can_stream(unit, source)) {
         if (streams && query->locking.strength != SQL_UNLOCKED && query->limit == NULL && source->home->limit != NULL &&
             source->home->order.count == 0) {
-            sql_refuse(
+            sql_refuse_unmodelled(
                 unit->mistake, source->place,
                 "ccsim does not model a LIMIT on %s, which locks rows and is read several times; move the LIMIT into WITH",
                 source->name);

@@ -56,8 +56,8 @@ static void check_compared(struct sql_unit *unit, struct sql_type type, bool sor
         sql_refuse(unit->mistake, place, "PostgreSQL cannot compare values of the type json (error 42883); use jsonb");
     } else if (sorts && (type.members != 0 ||
                          (type.kind == SQL_OPAQUE && unit->dialect != SQL_SQLITE && unit->dialect != SQL_MARIADB))) {
-        sql_refuse(unit->mistake, place,
-                   "ccsim does not model the order of JSON, SET, timetz, arrays and similar types");
+        sql_refuse_unmodelled(unit->mistake, place,
+                              "ccsim does not model the order of JSON, SET, timetz, arrays and similar types");
     }
 }
 

@@ -5,6 +5,7 @@
 #ifndef CCSIM_SQL_DATA_SQL_FAILURE_H
 #define CCSIM_SQL_DATA_SQL_FAILURE_H
 
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -15,22 +16,32 @@ struct sql_place {
     uint32_t line, column;
 };
 
+enum sql_mistake_kind {
+    SQL_MISTAKE_WRONG,     /* a real server would not help */
+    SQL_MISTAKE_UNREAD,    /* a syntax error, or syntax that ccsim does not know */
+    SQL_MISTAKE_UNMODELLED /* a real server can run it */
+};
+
 /* {0}: no mistake. The owner frees the message. */
 struct sql_mistake {
     bool found;
+    enum sql_mistake_kind kind;
     struct sql_place place;
     struct text message;
-    const char *server; /* the value of --on for the file, or NULL if no server can run it */
+    size_t advice_length; /* this many bytes at the end of the message say what to write instead */
+    const char *server;   /* the value of --on for the file, or NULL if no server can run it */
 };
 
 /* Records the first mistake and ignores later ones, so a caller may go on until it is convenient to stop. */
-void sql_refuse(struct sql_mistake *mistake, struct sql_place place, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+void sql_mistake_record(struct sql_mistake *mistake, enum sql_mistake_kind kind, struct sql_place place,
+                        const char *format, va_list arguments) __attribute__((format(printf, 4, 0)));
+void sql_refuse_as(struct sql_mistake *mistake, enum sql_mistake_kind kind, struct sql_place place, const char *format,
+                   ...) __attribute__((format(printf, 4, 5)));
+#define sql_refuse(mistake, ...)            sql_refuse_as(mistake, SQL_MISTAKE_WRONG, __VA_ARGS__)
+#define sql_refuse_unmodelled(mistake, ...) sql_refuse_as(mistake, SQL_MISTAKE_UNMODELLED, __VA_ARGS__)
 
-/* If the mistake names a thing beyond the border of the model, adds the command that runs it on a real server. */
+/* Adds the command that runs the file on a real server, unless the input is known to be wrong. */
 void sql_mistake_add_offer(const struct sql_mistake *mistake, const char *command, const char *files, struct text *out);
-/* The length of the first line without that offer, for a command that already uses a server. */
-int sql_mistake_reason_length(const char *lines);
 
 enum sql_failure_kind {
     SQL_NO_FAILURE,

@@ -34,9 +34,11 @@ struct sql_skipped {
     const char *column;
     struct sql_names columns;
     enum sql_skip_action action;
-    struct sql_place place, end;   /* `end` is the place of its DROP or DISABLE, or line 0 */
-    const char *program;           /* in the schema's copy: the text of its statement */
-    const char *reason;            /* the message of the mistake */
+    struct sql_place place, end; /* `end` is the place of its DROP or DISABLE, or line 0 */
+    const char *program;         /* in the schema's copy: the text of its statement */
+    const char *reason;          /* the message of the mistake */
+    enum sql_mistake_kind mistake_kind;
+    size_t advice_length;          /* as in struct sql_mistake */
     struct sql_relation *relation; /* in the schema's copy: the table, or NULL */
 };
 
@@ -47,6 +49,8 @@ struct sql_skips {
 /* Moves the message and the place of the mistake into the object, and clears the mistake. */
 static inline void sql_skipped_take(struct sql_skipped *object, struct sql_arena *arena, struct sql_mistake *mistake) {
     object->place = mistake->place;
+    object->mistake_kind = mistake->kind;
+    object->advice_length = mistake->advice_length;
     object->reason = sql_arena_string(arena, text_string(&mistake->message), mistake->message.length);
     text_free(&mistake->message);
     *mistake = (struct sql_mistake){.server = mistake->server};

@@ -8,7 +8,7 @@
 
 void sql_alter_refuse_in_step(struct sql_draft *draft, struct sql_place place, const char *what) {
     if (draft->is_step && draft->statement->definition->kind != SQL_CREATE_TABLE) {
-        sql_refuse(draft->mistake, place, "%s is not modelled in a session, only in the set-up", what);
+        sql_refuse_unmodelled(draft->mistake, place, "%s is not modelled in a session, only in the set-up", what);
     }
 }
 
@@ -103,14 +103,15 @@ static void add_column(struct sql_draft *draft, struct sql_relation *relation,
         return;
     }
     if (relation->columns.count == SQL_COLUMNS_MAX) {
-        sql_refuse(draft->mistake, alteration->place, "a table may have at most %d columns", SQL_COLUMNS_MAX);
+        sql_refuse_unmodelled(draft->mistake, alteration->place, "a table may have at most %d columns",
+                              SQL_COLUMNS_MAX);
         return;
     }
     struct sql_column column = column_of(draft, relation, definition);
     if (column.not_null && column.fallback == NULL && column.sequence == NULL && column.generated == NULL &&
         sql_reveal_is_late(draft, relation)) {
-        sql_refuse(draft->mistake, alteration->place,
-                   "adding a NOT NULL column without a DEFAULT is modelled only before the table has rows");
+        sql_refuse_unmodelled(draft->mistake, alteration->place,
+                              "adding a NOT NULL column without a DEFAULT is modelled only before the table has rows");
     }
     int number = (int)relation->columns.count;
     sql_push(draft->arena, &relation->columns, column);
@@ -124,7 +125,7 @@ static void drop_column(struct sql_draft *draft, struct sql_relation *relation, 
     sql_alter_refuse_in_step(draft, place, "DROP COLUMN");
     for (const char *name; (name = sql_constraint_using(relation, column, false)) != NULL;) {
         if (sql_is_innodb(draft->dialect) || !sql_constraint_drop(draft, relation, name)) {
-            sql_refuse(draft->mistake, place, "dropping a column that %s uses is not modelled", name);
+            sql_refuse_unmodelled(draft->mistake, place, "dropping a column that %s uses is not modelled", name);
             return;
         }
     }
@@ -138,7 +139,7 @@ static void set_defaults(struct sql_draft *draft, struct sql_relation *relation,
         sql_alter_refuse_in_step(draft, place, "renaming a column");
         const char *user = sql_constraint_using(relation, column, true);
         if (user != NULL) {
-            sql_refuse(draft->mistake, place, "renaming a column that %s uses is not modelled", user);
+            sql_refuse_unmodelled(draft->mistake, place, "renaming a column that %s uses is not modelled", user);
         } else if (sql_column_find(relation, other.name) >= 0) {
             sql_refuse(draft->mistake, place, "the table %s has a column %s already", relation->name, other.name);
         }
@@ -177,7 +178,7 @@ static void modify_column(struct sql_draft *draft, struct sql_relation *relation
     struct sql_column column = column_of(draft, relation, &definition);
     column.sequence = kept != NULL ? kept : column.sequence;
     if (column.generated != NULL || relation->columns.items[number].generated != NULL) {
-        sql_refuse(draft->mistake, alteration->place, "changing a generated column is not modelled");
+        sql_refuse_unmodelled(draft->mistake, alteration->place, "changing a generated column is not modelled");
     }
     set_defaults(draft, relation, number, column, alteration->place);
     set_type(draft, relation, number, alteration);

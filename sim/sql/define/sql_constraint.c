@@ -39,7 +39,7 @@ static int column_of_key(struct sql_draft *draft, const struct sql_relation *rel
         key = key->args.items[0];
     }
     if (key->op != SQL_COLUMN && (kind == SQL_PRIMARY_KEY || kind == SQL_FOREIGN_KEY)) {
-        sql_refuse(draft->mistake, key->place, "a primary or foreign key must consist of whole columns");
+        sql_refuse_unmodelled(draft->mistake, key->place, "a primary or foreign key must consist of whole columns");
     }
     return key->op == SQL_COLUMN ? sql_column_find(relation, key->name) : -1;
 }
@@ -49,7 +49,8 @@ static struct sql_numbers columns_of(struct sql_draft *draft, const struct sql_r
     const struct sql_constraint *constraint = &alteration->constraint;
     struct sql_numbers columns = {0};
     if (constraint->keys.count > SQL_KEY_COLUMNS_MAX) {
-        sql_refuse(draft->mistake, alteration->place, "a key may have at most %d columns", SQL_KEY_COLUMNS_MAX);
+        sql_refuse_unmodelled(draft->mistake, alteration->place, "a key may have at most %d columns",
+                              SQL_KEY_COLUMNS_MAX);
     }
     for (size_t i = 0; i < constraint->keys.count; i++) {
         int column = column_of_key(draft, relation, constraint->keys.items[i], constraint->kind);
@@ -159,8 +160,8 @@ void sql_constraint_add(struct sql_draft *draft, struct sql_relation *relation,
         return;
     }
     if (relation->indexes.count + relation->checks.count + relation->parents.count >= CONSTRAINTS_MAX) {
-        sql_refuse(draft->mistake, alteration->place, "a table may have at most %d indexes and constraints",
-                   CONSTRAINTS_MAX);
+        sql_refuse_unmodelled(draft->mistake, alteration->place, "a table may have at most %d indexes and constraints",
+                              CONSTRAINTS_MAX);
         return;
     }
     bool is_primary = constraint->kind == SQL_PRIMARY_KEY;

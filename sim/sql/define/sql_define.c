@@ -53,7 +53,8 @@ static void create_table(struct sql_draft *draft, const struct sql_definition *d
         return;
     }
     if (draft->schema->relations.count == SQL_RELATIONS_MAX) {
-        sql_refuse(draft->mistake, definition->place, "a file may have at most %d tables", SQL_RELATIONS_MAX);
+        sql_refuse_unmodelled(draft->mistake, definition->place, "a file may have at most %d tables",
+                              SQL_RELATIONS_MAX);
         return;
     }
     struct sql_draft_relation *made = sql_arena_new(draft->arena, 1, sizeof *made);
@@ -83,8 +84,9 @@ static void drop_table(struct sql_draft *draft, const struct sql_table_lock *tab
     struct sql_schema *schema = draft->schema;
     struct sql_relation *relation = find_exactly(schema, table->schema, table->name);
     if (relation != NULL && sql_draft_of(relation)->has_rows) {
-        sql_refuse(draft->mistake, table->place,
-                   "DROP TABLE is not modelled for %s, which has rows; leave the table out of the set-up", table->name);
+        sql_refuse_unmodelled(draft->mistake, table->place,
+                              "DROP TABLE is not modelled for %s, which has rows; leave the table out of the set-up",
+                              table->name);
     }
     for (size_t i = schema->relations.count; i-- > 0;) {
         if (schema->relations.items[i] == relation) {

@@ -13,7 +13,7 @@
 #include "sim/sql/define/sql_draft.h"
 #include "sim/sql/read/sql_token.h"
 
-enum { OBSTACLES_SHOWN = 5, CALLS_FOLLOWED = 4 };
+enum { OBSTACLES_SHOWN = 5, REASON_BYTES_SHOWN = 120, CALLS_FOLLOWED = 4 };
 
 /* ---- The list ---- */
 
@@ -53,16 +53,16 @@ static void spoil(struct sql_draft *draft, const struct sql_skipped *cause, cons
                                             "alter index", "drop index", "setval"};
     for (size_t i = 0; i < sizeof boundless / sizeof *boundless; i++) {
         if (depth > CALLS_FOLLOWED || mentions(text, boundless[i])) {
-            sql_refuse(draft->mistake, cause->place, "%s, and this one may change any table", cause->reason);
+            sql_refuse_unmodelled(draft->mistake, cause->place, "%s, and this one may change any table", cause->reason);
         }
     }
     for (size_t i = 0; i < draft->schema->relations.count; i++) {
         struct sql_relation *table = draft->schema->relations.items[i];
         bool is_child = table->parents.count > 0 && sql_draft_of(table)->has_rows;
         if (mentions(text, table->name) || (is_child && (mentions(text, "delete") || mentions(text, "update")))) {
-            sql_obstacle_add(draft,
-                             (struct sql_skipped){"table", table->name, table->schema, table->name, SQL_USE_TABLE,
-                                                  .place = cause->place, .reason = cause->reason});
+            sql_obstacle_add(draft, (struct sql_skipped){"table", table->name, table->schema, table->name,
+                                                         SQL_USE_TABLE, .place = cause->place, .reason = cause->reason,
+                                                         .mistake_kind = cause->mistake_kind});
         }
     }
     for (size_t i = 0; i < draft->schema->skips.count && !draft->mistake->found; i++) {
@@ -171,9 +171,9 @@ static void report(struct obstacle_search *search, const struct sql_skipped *obj
         text_add(&search->message, ". Line %u uses ", (unsigned)search->statement->place.line);
     }
     add_name(object, &search->message);
-    const char *advice = strstr(object->reason, "; remove this one");
+    int length = (int)(strlen(object->reason) - object->advice_length);
     text_add(&search->message, " (line %u: %.*s)", (unsigned)object->place.line,
-             advice != NULL ? (int)(advice - object->reason) : 120, object->reason);
+             length < REASON_BYTES_SHOWN ? length : REASON_BYTES_SHOWN, object->reason);
 }
 
 /* Whether the statement has the word, or with `is_call`, calls it. */
@@ -342,21 +342,17 @@ static void visit_statement(struct obstacle_search *search, const struct sql_sta
     }
 }
 
-/* Whether the object was skipped for a typing error, and not for a limit of the model. Such an error is reported at
- * the object's own line. */
-static bool is_error(const struct sql_skipped *object) {
-    return strstr(object->reason, "model") == NULL || strstr(object->reason, "did you mean") != NULL;
-}
-
 static void refuse(struct obstacle_search *search, struct sql_mistake *mistake) {
-    if (is_error(search->found.items[0])) {
-        sql_refuse(mistake, search->found.items[0]->place, "%s", search->found.items[0]->reason);
+    /* A typing error is reported at the object's own line. */
+    const struct sql_skipped *first = search->found.items[0];
+    if (first->mistake_kind != SQL_MISTAKE_UNMODELLED) {
+        sql_refuse_as(mistake, first->mistake_kind, first->place, "%s", first->reason);
         return;
     }
     if (search->found.count > OBSTACLES_SHOWN) {
         text_add(&search->message, ". The statements use %zu more such objects", search->found.count - OBSTACLES_SHOWN);
     }
-    sql_refuse(mistake, search->place, "%s", "");
+    sql_refuse_unmodelled(mistake, search->place, "%s", "");
     text_add(&mistake->message, "%s", text_string(&search->message));
 }
 

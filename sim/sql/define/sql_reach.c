@@ -81,10 +81,11 @@ static bool need(struct reach *reach, struct sql_relation *relation) {
         return true;
     }
     if ((size_t)reach->store->table_count + relation->indexes.count > STORE_TABLES_MAX) {
-        sql_refuse(reach->mistake, reach->place,
-                   "with %s, the statements reach more than %d tables and indexes; leave out the tables, indexes and "
-                   "foreign keys that do not matter",
-                   relation->name, STORE_TABLES_MAX);
+        sql_refuse_unmodelled(
+            reach->mistake, reach->place,
+            "with %s, the statements reach more than %d tables and indexes; leave out the tables, indexes and "
+            "foreign keys that do not matter",
+            relation->name, STORE_TABLES_MAX);
         return false;
     }
     for (size_t i = 0; i < relation->indexes.count; i++) {

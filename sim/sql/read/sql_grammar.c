@@ -115,13 +115,16 @@ void sql_skip_brackets(struct sql_parser *parser) {
 
 /* ---- Mistakes ---- */
 
-void sql_stop(struct sql_parser *parser, struct sql_place place, const char *format, ...) {
-    char message[512];
+void sql_stop_as(struct sql_parser *parser, enum sql_mistake_kind kind, struct sql_place place, const char *format,
+                 ...) {
+    if (parser->is_client) {
+        kind = SQL_MISTAKE_WRONG; /* no server sees a command such as \set */
+    }
+
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(message, sizeof message, format, arguments);
+    sql_mistake_record(parser->file->mistake, kind, place, format, arguments);
     va_end(arguments);
-    sql_refuse(parser->file->mistake, place, "%s", message);
     parser->at = parser->last;
 }
 
@@ -180,7 +183,8 @@ void sql_expected(struct sql_parser *parser, const char *what) {
         sql_stop(parser, token->place, "expected %s, but found '%.*s'; did you mean %s?", what, shown_length(token),
                  token->start, meant);
     } else {
-        sql_stop(parser, token->place, "expected %s, but found '%.*s'", what, shown_length(token), token->start);
+        sql_stop_as(parser, SQL_MISTAKE_UNREAD, token->place, "expected %s, but found '%.*s'", what,
+                    shown_length(token), token->start);
     }
 }
 
@@ -201,7 +205,7 @@ void sql_expected_statement(struct sql_parser *parser) {
 }
 
 void sql_unmodelled(struct sql_parser *parser, const char *what) {
-    sql_stop(parser, parser->at->place, "ccsim does not model %s", what);
+    sql_stop_unmodelled(parser, parser->at->place, "ccsim does not model %s", what);
 }
 
 void sql_forbid(struct sql_parser *parser, const char *phrase, const char *what) {
@@ -211,7 +215,7 @@ void sql_forbid(struct sql_parser *parser, const char *phrase, const char *what)
 }
 
 static void refuse_depth(struct sql_parser *parser, struct sql_place place) {
-    sql_stop(parser, place, "the statement is nested too deeply: the limit is %d levels", SQL_DEPTH_MAX);
+    sql_stop_unmodelled(parser, place, "the statement is nested too deeply: the limit is %d levels", SQL_DEPTH_MAX);
 }
 
 bool sql_descend(struct sql_parser *parser, int levels) {
@@ -329,8 +333,8 @@ size_t sql_read_variable(struct sql_parser *parser) {
     if (parser->at->kind != SQL_TOKEN_VARIABLE) {
         sql_expected(parser, "a variable");
     } else if (parser->at->start[1] == '@') {
-        sql_stop(parser, parser->at->place, "ccsim does not model the system variable %.*s", shown_length(parser->at),
-                 parser->at->start);
+        sql_stop_unmodelled(parser, parser->at->place, "ccsim does not model the system variable %.*s",
+                            shown_length(parser->at), parser->at->start);
     } else if (parser->file->variables->count > SQL_VARIABLES_MAX) {
         sql_stop(parser, parser->at->place, "the file has more than %d variables", SQL_VARIABLES_MAX);
     } else {
@@ -355,7 +359,7 @@ static void read_hints(struct sql_parser *parser, struct sql_lexer lexer) {
         }
         bool scans = sql_phrase_at(&method, "seqscan|full|no_index") > 0;
         if (!opens || count != (scans ? 1 : 2) || !(scans || sql_phrase_at(&method, "indexscan|indexonlyscan|index"))) {
-            sql_refuse(
+            sql_refuse_unmodelled(
                 parser->file->mistake, method.place,
                 "ccsim does not model the hint %.*s in this form; write IndexScan(table index) or SeqScan(table)",
                 shown_length(&method), method.start);
@@ -406,8 +410,9 @@ static void refuse_splice(struct sql_parse *file, const struct sql_token *token)
     const char *colon = may_splice ? memchr(token->start, ':', token->length) : NULL;
     size_t length = colon != NULL ? sql_parse_known_variable(file, colon + 1) : 0;
     if (length > 0) {
-        sql_refuse(file->mistake, token->place,
-                   "ccsim does not model the variable %.*s as a part of a name or a number", (int)length + 1, colon);
+        sql_refuse_unmodelled(file->mistake, token->place,
+                              "ccsim does not model the variable %.*s as a part of a name or a number", (int)length + 1,
+                              colon);
     }
 }
 
@@ -470,8 +475,8 @@ static bool audit_admits(struct audit *audit, struct sql_place place, int depth)
     if (depth > SQL_DEPTH_MAX) {
         refuse_depth(audit->parser, place);
     } else if (audit->budget-- == 0) {
-        sql_stop(audit->parser, place,
-                 "the expression is too large: BETWEEN, CASE or a row repeats this part too often");
+        sql_stop_unmodelled(audit->parser, place,
+                            "the expression is too large: BETWEEN, CASE or a row repeats this part too often");
     }
     return !audit->parser->file->mistake->found;
 }
@@ -491,7 +496,8 @@ static void audit_expr(struct audit *audit, const struct sql_expr *expr, int dep
     statement->contains.row_count |= statement->query != NULL && expr->op == SQL_VARIABLE &&
                                      strcmp(audit->parser->file->variables->items[expr->value], "ROW_COUNT") == 0;
     if (sql_is_call(expr, "row") || sql_is_call(expr, "array")) {
-        sql_stop(audit->parser, expr->place, "ccsim does not model %ss, except in comparisons with lists", expr->name);
+        sql_stop_unmodelled(audit->parser, expr->place, "ccsim does not model %ss, except in comparisons with lists",
+                            expr->name);
     }
     for (size_t i = 0; i < expr->args.count; i++) {
         audit_expr(audit, expr->args.items[i], depth + 1);

@@ -62,8 +62,10 @@ void sql_expected_statement(struct sql_parser *parser); /* it also recognizes th
 void sql_unmodelled(struct sql_parser *parser, const char *what);
 /* Refuses `what` as not modelled if the phrase stands at the cursor. */
 void sql_forbid(struct sql_parser *parser, const char *phrase, const char *what);
-void sql_stop(struct sql_parser *parser, struct sql_place place, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+void sql_stop_as(struct sql_parser *parser, enum sql_mistake_kind kind, struct sql_place place, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+#define sql_stop(parser, ...)            sql_stop_as(parser, SQL_MISTAKE_WRONG, __VA_ARGS__)
+#define sql_stop_unmodelled(parser, ...) sql_stop_as(parser, SQL_MISTAKE_UNMODELLED, __VA_ARGS__)
 /* Opens levels of nesting, and returns false if they are too many. The caller lowers `depth` in either case. */
 bool sql_descend(struct sql_parser *parser, int levels);
 

@@ -204,7 +204,8 @@ static void read_settings(struct sql_parser *parser) {
         sql_accept(parser, "session|local|global");
         sql_read_setting(parser);
         if (statement->command != SQL_NOTHING && kept.command != SQL_NOTHING) {
-            sql_stop(parser, place, "ccsim does not model several settings in one SET; write a SET for each");
+            sql_stop_unmodelled(parser, place,
+                                "ccsim does not model several settings in one SET; write a SET for each");
         }
         kept = kept.command == SQL_NOTHING ? *statement : kept;
     } while (sql_accept(parser, ","));
@@ -371,7 +372,7 @@ static void read_query(struct sql_parser *parser) {
 
 static void read_do(struct sql_parser *parser) {
     if (parser->at->kind == SQL_TOKEN_STRING || sql_sees(parser, "language|$")) {
-        sql_stop(parser, parser->statement->place, "ccsim does not model DO blocks");
+        sql_stop_unmodelled(parser, parser->statement->place, "ccsim does not model DO blocks");
     }
     parser->statement->query = sql_query_begin(parser, SQL_SELECT);
     parser->statement->query->is_of_command = true;

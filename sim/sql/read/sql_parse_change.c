@@ -13,7 +13,7 @@ static void read_row_assignment(struct sql_parser *parser, struct sql_query *que
     sql_expect(parser, "=");
     struct sql_expr *row = sql_read_expression(parser);
     if (row->op == SQL_SCALAR) {
-        sql_stop(parser, place, "ccsim does not model the assignment of several columns from one subquery");
+        sql_stop_unmodelled(parser, place, "ccsim does not model the assignment of several columns from one subquery");
     } else if (!sql_is_call(row, "row") || row->args.count != names.count) {
         sql_stop(parser, row->place, "expected a row with a value for each of the columns");
     } else {
@@ -174,7 +174,8 @@ static void read_joined(struct sql_parser *parser, struct sql_query *query) {
 
 static void read_filter(struct sql_parser *parser, struct sql_query *query) {
     if (query->target != NULL && query->target->query != NULL) {
-        sql_stop(parser, query->target->place, "ccsim does not model a change of a subquery; name the table");
+        sql_stop_unmodelled(parser, query->target->place,
+                            "ccsim does not model a change of a subquery; name the table");
     }
     sql_forbid(parser, "where current of", "cursors");
     query->where = sql_accept(parser, "where") ? sql_read_expression(parser) : NULL;

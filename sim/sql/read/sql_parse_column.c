@@ -72,8 +72,9 @@ static void read_user_type(struct sql_parser *parser, struct sql_column_definiti
     } else if (column->type.kind == SQL_UNKNOWN) {
         char hint[64];
         const char *meant = text_suggestion(hint, sizeof hint, name, common, sizeof common / sizeof *common);
-        sql_stop(parser, place, "ccsim does not model the type %.40s%s", name,
-                 *meant != '\0' ? meant : "; write a common type, such as text");
+        enum sql_mistake_kind kind = *meant != '\0' ? SQL_MISTAKE_UNREAD : SQL_MISTAKE_UNMODELLED;
+        sql_stop_as(parser, kind, place, "ccsim does not model the type %.40s%s", name,
+                    *meant != '\0' ? meant : "; write a common type, such as text");
     }
 }
 
@@ -81,7 +82,7 @@ static int64_t read_size(struct sql_parser *parser, int64_t most) {
     struct sql_place place = parser->at->place;
     int64_t size = sql_read_integer(parser);
     if (size < 0 || size > most) {
-        sql_stop(parser, place, "this size is out of range: ccsim models 0 to %lld", (long long)most);
+        sql_stop_unmodelled(parser, place, "this size is out of range: ccsim models 0 to %lld", (long long)most);
         return 0;
     }
     return size;
@@ -242,7 +243,7 @@ void sql_read_collation(struct sql_parser *parser, struct sql_type *type) {
     }
     bool ignores_case = strstr(name, "_ci") != NULL || strcmp(name, "nocase") == 0;
     if (ignores_case && parser->running == parser->written && !sql_ignores_case(parser->running)) {
-        sql_stop(parser, place, "ccsim does not model the collation %.40s", name);
+        sql_stop_unmodelled(parser, place, "ccsim does not model the collation %.40s", name);
     }
     set_collation(parser, name, type);
 }
@@ -469,7 +470,7 @@ void sql_read_sequence_options(struct sql_parser *parser, struct sql_column_defi
         } else if (sql_accept(parser, "increment by|increment =|increment")) {
             column->step = sql_read_integer(parser);
             if (column->step <= 0) {
-                sql_stop(parser, place, "ccsim does not model sequences that do not ascend");
+                sql_stop_unmodelled(parser, place, "ccsim does not model sequences that do not ascend");
             }
         } else if (sql_accept(parser, "minvalue")) {
             int64_t least = sql_read_integer(parser);

@@ -37,28 +37,39 @@ const char *sql_sequence_in(struct sql_parser *parser, const struct sql_expr *ex
     return sql_arena_string(parser->arena, text, strcspn(text, "\""));
 }
 
+static void refuse_with_advice(struct sql_parser *parser, const char *what, const char *instead) {
+    struct sql_mistake *mistake = parser->file->mistake;
+    bool is_first = !mistake->found;
+    sql_stop_unmodelled(parser, parser->statement->place, "ccsim does not model %s", what);
+    if (is_first && instead != NULL) {
+        size_t start = mistake->message.length;
+        text_add(&mistake->message, "; remove this one, and %s", instead);
+        mistake->advice_length = mistake->message.length - start;
+    }
+}
+
 /* Refuses a statement about any other kind of object. MySQL puts options such as DEFINER before the kind. */
 static void refuse_object(struct sql_parser *parser, const char *expected) {
     static const struct {
-        const char *phrase, *what;
-    } objects[] = {{"trigger", "triggers; remove this one, and write its statements in the sessions that fire it"},
-                   {"function|aggregate", "functions; remove this one, and write its statements in place of each call"},
-                   {"procedure|proc", "procedures; remove this one, and write its statements in place of each call"},
-                   {"view", "views; remove this one, and write its query in place of each use"},
-                   {"rule", "rules"},
-                   {"policy", "policies of row security"},
-                   {"domain", "domains; remove this one, and give its columns the base type"},
-                   {"event", "events"},
-                   {"package", "packages"},
-                   {"type", "types other than CREATE TYPE ... AS ENUM"},
-                   {"collation", "collations of your own"},
-                   {"foreign table|virtual table|server", "foreign and virtual tables"},
-                   {"attach partition", partitions},
-                   {"index", "ALTER INDEX"}};
+        const char *phrase, *what, *instead;
+    } objects[] = {{"trigger", "triggers", "write its statements in the sessions that fire it"},
+                   {"function|aggregate", "functions", "write its statements in place of each call"},
+                   {"procedure|proc", "procedures", "write its statements in place of each call"},
+                   {"view", "views", "write its query in place of each use"},
+                   {"rule", "rules", NULL},
+                   {"policy", "policies of row security", NULL},
+                   {"domain", "domains", "give its columns the base type"},
+                   {"event", "events", NULL},
+                   {"package", "packages", NULL},
+                   {"type", "types other than CREATE TYPE ... AS ENUM", NULL},
+                   {"collation", "collations of your own", NULL},
+                   {"foreign table|virtual table|server", "foreign and virtual tables", NULL},
+                   {"attach partition", partitions, NULL},
+                   {"index", "ALTER INDEX", NULL}};
     for (size_t ahead = 0; ahead < 16; ahead++) {
         for (size_t i = 0; i < sizeof objects / sizeof *objects; i++) {
             if (sql_phrase_at(sql_peek(parser, ahead), objects[i].phrase)) {
-                sql_stop(parser, parser->statement->place, "ccsim does not model %s", objects[i].what);
+                refuse_with_advice(parser, objects[i].what, objects[i].instead);
             }
         }
         if (sql_token_is(sql_peek(parser, ahead), "(")) {
@@ -168,8 +179,8 @@ static bool read_table_option(struct sql_parser *parser, struct sql_definition *
     if (sql_accept(parser, "engine =|engine")) {
         const struct sql_token *engine = parser->at;
         if (strcmp(sql_read_word(parser), "innodb") != 0) {
-            sql_stop(parser, engine->place, "ccsim does not model the storage engine %.40s",
-                     sql_token_text(parser->arena, engine, parser->written));
+            sql_stop_unmodelled(parser, engine->place, "ccsim does not model the storage engine %.40s",
+                                sql_token_text(parser->arena, engine, parser->written));
         }
     } else if (sql_accept(parser, "auto_increment =|auto_increment")) {
         counter.column.start = sql_read_integer(parser);
@@ -331,7 +342,8 @@ static void read_alter_column(struct sql_parser *parser, struct sql_definition *
             const struct sql_expr *value = sql_read_expression(parser);
             value = value->op == SQL_CAST ? value->args.items[0] : value;
             if (value->op != SQL_COLUMN || !sql_same_name(value->name, column->name)) {
-                sql_stop(parser, value->place, "ccsim does not model USING with more than a cast of the column");
+                sql_stop_unmodelled(parser, value->place,
+                                    "ccsim does not model USING with more than a cast of the column");
             }
         }
     }

@@ -297,7 +297,7 @@ static struct sql_expr *compare_each(struct sql_parser *parser, enum sql_operato
     }
     bool is_in = op == SQL_EQ && joint == SQL_OR && !sql_is_call(value, "row");
     if (sql_is_call(value, "row") && value->args.count > SQL_KEY_COLUMNS_MAX) {
-        sql_stop(parser, value->place, "the row has more than %d values", SQL_KEY_COLUMNS_MAX);
+        sql_stop_unmodelled(parser, value->place, "the row has more than %d values", SQL_KEY_COLUMNS_MAX);
         return value;
     }
     struct sql_expr *result = is_in ? sql_expr_of(parser->arena, SQL_IN, value, NULL) : NULL;
@@ -336,7 +336,7 @@ static struct sql_exprs elements_of(struct sql_parser *parser, const struct sql_
     struct sql_exprs elements = {0};
     const char *text = sql_text_in(parser, array);
     if (text == NULL || text[0] != '{' || text[strlen(text) - 1] != '}' || strpbrk(text + 1, "\"\\{") != NULL) {
-        sql_stop(parser, array->place, "ccsim does not model this array; write ARRAY[a, b] or IN (a, b)");
+        sql_stop_unmodelled(parser, array->place, "ccsim does not model this array; write ARRAY[a, b] or IN (a, b)");
         return elements;
     }
     for (text++; *text != '\0' && *text != '}';) {
@@ -377,7 +377,7 @@ static struct sql_expr *read_escape(struct sql_parser *parser, struct sql_expr *
         return written;
     }
     if (!is_known || !has_escapes) {
-        sql_stop(parser, place, "ccsim does not model ESCAPE with this pattern");
+        sql_stop_unmodelled(parser, place, "ccsim does not model ESCAPE with this pattern");
         return written;
     }
     char *plain = sql_arena_new(parser->arena, 2, strlen(pattern) + 1), *out = plain;
@@ -453,7 +453,8 @@ static struct sql_expr *read_slice(struct sql_parser *parser, struct sql_expr *a
     struct sql_expr *slice = sql_expr_of(parser->arena, SQL_FUNCTION, array, sql_read_operand(parser));
     slice->name = "[:]";
     if (!sql_accept(parser, ":")) {
-        sql_stop(parser, array->place, "ccsim does not model the elements of arrays, only slices such as a[1:2]");
+        sql_stop_unmodelled(parser, array->place,
+                            "ccsim does not model the elements of arrays, only slices such as a[1:2]");
     }
     sql_expr_add(parser->arena, slice, sql_read_operand(parser));
     sql_expect(parser, "]");
@@ -477,7 +478,7 @@ static struct sql_expr *read_postfix(struct sql_parser *parser) {
         } else if (sql_accept(parser, "at time zone")) {
             struct sql_expr *zone = sql_read_term(parser);
             if (!sql_same_name(sql_text_in(parser, zone), "utc")) {
-                sql_stop(parser, zone->place, "ccsim does not model time zones other than UTC");
+                sql_stop_unmodelled(parser, zone->place, "ccsim does not model time zones other than UTC");
             }
         } else if (sql_accept(parser, "[")) {
             expr = read_slice(parser, expr);

@@ -59,8 +59,8 @@ static void read_lock_hints(struct sql_parser *parser, struct sql_source *source
         } else if (!sql_accept(parser, "rowlock")) {
             const struct sql_token *hint = parser->at;
             sql_read_word(parser);
-            sql_stop(parser, place, "ccsim does not model the table hint %.40s",
-                     sql_token_text(parser->arena, hint, parser->written));
+            sql_stop_unmodelled(parser, place, "ccsim does not model the table hint %.40s",
+                                sql_token_text(parser->arena, hint, parser->written));
         }
     } while (sql_accept(parser, ",") || parser->at->kind == SQL_TOKEN_WORD);
     sql_expect(parser, ")");
@@ -124,8 +124,9 @@ static struct sql_source *read_source(struct sql_parser *parser) {
         sql_forbid(parser, "(", "a join in brackets at this place");
         source = sql_read_table(parser);
         if (sql_sees(parser, "(") && !sql_sees(parser, "( nolock|( updlock|( holdlock")) {
-            sql_stop(parser, place, "ccsim does not model the function %.40s in FROM; write its rows with VALUES",
-                     source->name);
+            sql_stop_unmodelled(parser, place,
+                                "ccsim does not model the function %.40s in FROM; write its rows with VALUES",
+                                source->name);
         }
     }
     const char *alias = sql_read_alias(parser);

@@ -67,11 +67,12 @@ static void check_expr(struct sql_parser *parser, const struct sql_expr *expr, b
         return; /* sql_parser_close refuses a tree that is too large */
     }
     if (sql_is_call(expr, "row") || sql_is_call(expr, "array")) {
-        sql_stop(parser, expr->place, "ccsim does not model %ss, except in comparisons with lists", expr->name);
+        sql_stop_unmodelled(parser, expr->place, "ccsim does not model %ss, except in comparisons with lists",
+                            expr->name);
     } else if (expr->op == SQL_FUNCTION && !is_default && sql_function_find(expr->name, expr->args.count) < 0 &&
                strcmp(expr->name, "now") != 0 && strncmp(expr->name, "current_", strlen("current_")) != 0) {
-        sql_stop(parser, expr->place, "the %s %s is not modelled",
-                 strspn(expr->name, "&<>-#@~!*^|?") > 0 ? "operator" : "function", expr->name);
+        sql_stop_unmodelled(parser, expr->place, "the %s %s is not modelled",
+                            strspn(expr->name, "&<>-#@~!*^|?") > 0 ? "operator" : "function", expr->name);
     }
     for (size_t i = 0; i < expr->args.count; i++) {
         check_expr(parser, expr->args.items[i], is_default, depth + 1);
@@ -199,7 +200,8 @@ static void keep_switch(struct sql_parser *parser, const struct sql_definition *
     if (sql_token_is(name, "all")) {
         keep(parser, (struct sql_skipped){"disabled foreign keys", NULL, table->schema, table->name, SQL_USE_TABLE,
                                           .action = enables ? SQL_SKIP_ENDS : SQL_SKIP_CREATES, .place = start->place,
-                                          .reason = "ccsim does not model DISABLE TRIGGER ALL"});
+                                          .reason = "ccsim does not model DISABLE TRIGGER ALL",
+                                          .mistake_kind = SQL_MISTAKE_UNMODELLED});
     }
 }
 
@@ -274,7 +276,8 @@ static void skip_object(struct sql_parser *parser) {
     } else if (sql_phrase_at(kind, "function|aggregate|procedure|proc")) {
         object.uses = SQL_USE_CALL;
     }
-    if (strstr(text_string(&parser->file->mistake->message), "does not model") == NULL) {
+    if (parser->file->mistake->kind != SQL_MISTAKE_UNMODELLED) {
+        parser->file->mistake->kind = SQL_MISTAKE_UNMODELLED;
         text_clear(&parser->file->mistake->message);
         text_add(&parser->file->mistake->message, "ccsim does not model this %s", object.kind);
     }

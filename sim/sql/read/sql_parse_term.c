@@ -37,7 +37,8 @@ static struct sql_expr *read_number(struct sql_parser *parser) {
     }
     if (parser->at->start == digits + token->length && parser->at->kind == SQL_TOKEN_WORD &&
         (*parser->at->start == '_' || (*digits == '0' && strchr("bBoO", *parser->at->start) != NULL))) {
-        sql_stop(parser, place, "ccsim does not model this spelling of a number; write only its decimal digits");
+        sql_stop_unmodelled(parser, place,
+                            "ccsim does not model this spelling of a number; write only its decimal digits");
     }
     if (negative) {
         char *text = sql_arena_new(parser->arena, 1, token->length + 2);
@@ -49,7 +50,7 @@ static struct sql_expr *read_number(struct sql_parser *parser) {
     int64_t value = sql_number(values, digits, token->length + negative);
     if (value == SQL_NULL) {
         values->failure = (struct sql_failure){0};
-        sql_stop(parser, place, "this number is out of the range that ccsim models");
+        sql_stop_unmodelled(parser, place, "this number is out of the range that ccsim models");
     }
     bool is_lowest = negative && token->length == 19 && strspn(digits + 1, "0123456789") == 19 &&
                      strcmp(digits, "-9223372036854775808") <= 0; /* a bigint, although it is stored as a decimal */
@@ -83,7 +84,7 @@ static struct sql_expr *read_string(struct sql_parser *parser) {
         return bytes_value(parser, token->place, text);
     }
     if ((*token->start | 0x20) == 'e' && strchr(text, 0xff) != NULL) {
-        sql_stop(
+        sql_stop_unmodelled(
             parser, token->place,
             "ccsim does not model an escape for a zero byte, a surrogate or a byte above 127; write a code such as \\u00e9");
     }
@@ -93,7 +94,7 @@ static struct sql_expr *read_string(struct sql_parser *parser) {
     size_t length = strspn(text, "01");
     int64_t bits = 0;
     if (text[length] != '\0' || length > 62) {
-        sql_stop(parser, token->place, "a string of bits has at most 62 digits, and each is 0 or 1");
+        sql_stop_unmodelled(parser, token->place, "a string of bits has at most 62 digits, and each is 0 or 1");
         length = 0;
     }
     for (size_t i = 0; i < length; i++) {
@@ -141,7 +142,8 @@ static struct sql_expr *series_column(struct sql_parser *parser, const struct sq
     struct sql_expr *column = sql_expr_new(parser->arena, SQL_COLUMN, call->place);
     column->table = column->name = call->name;
     if (parser->series == NULL || parser->series->count > 0) {
-        sql_stop(parser, call->place, "ccsim models generate_series only in FROM, or once among the items of a SELECT");
+        sql_stop_unmodelled(parser, call->place,
+                            "ccsim models generate_series only in FROM, or once among the items of a SELECT");
     } else {
         struct sql_source *source = sql_series_source(parser, call);
         sql_push(parser->arena, &source->columns, call->name);
@@ -212,7 +214,7 @@ static void read_arguments(struct sql_parser *parser, struct sql_expr *call) {
     } while (sql_accept(parser, sql_is_call(call, "substring") ? ",|from|for" : commas));
     if (sql_is_call(call, "substring") && parser->running == SQL_POSTGRES && call->args.count == 2 &&
         call->args.items[1]->op == SQL_VALUE && sql_text_in(parser, call->args.items[1]) != NULL) {
-        sql_stop(parser, call->place, "ccsim does not model substring with a pattern");
+        sql_stop_unmodelled(parser, call->place, "ccsim does not model substring with a pattern");
     }
     sql_forbid(parser, "order by|separator", "ORDER BY or SEPARATOR inside an aggregate");
 }
@@ -234,7 +236,7 @@ static struct sql_expr *read_call(struct sql_parser *parser, struct sql_place pl
         sql_expect(parser, ")");
     }
     if (sql_sees(parser, "over|within group")) {
-        sql_stop(parser, place, "ccsim does not model window functions, such as %.40s() OVER", call->name);
+        sql_stop_unmodelled(parser, place, "ccsim does not model window functions, such as %.40s() OVER", call->name);
     }
     return rewrite_call(parser, call);
 }

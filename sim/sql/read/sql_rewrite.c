@@ -45,7 +45,8 @@ struct sql_expr *sql_rewrite_row_in(struct sql_parser *parser, const struct sql_
         has_columns &= query->items.items[i].expr->op != SQL_STAR;
     }
     if (parser->head == NULL || !has_columns || sql_is_innodb(parser->running)) {
-        sql_stop(parser, row->place, "ccsim does not model a row IN a subquery of this form; write EXISTS or a join");
+        sql_stop_unmodelled(parser, row->place,
+                            "ccsim does not model a row IN a subquery of this form; write EXISTS or a join");
         return all;
     }
     struct sql_with with = {
@@ -111,9 +112,10 @@ void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with) {
     struct sql_expr *last =
         query == with->query && query->arms.count == 2 && name != NULL ? last_of(parser, with, name) : NULL;
     if (last == NULL) {
-        sql_stop(parser, query->place,
-                 "ccsim does not model WITH RECURSIVE, except SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 9. "
-                 "It accepts generate_series in each dialect");
+        sql_stop_unmodelled(
+            parser, query->place,
+            "ccsim does not model WITH RECURSIVE, except SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 9. "
+            "It accepts generate_series in each dialect");
         return;
     }
     struct sql_expr *call = sql_node_call(parser, query->place, "generate_series");

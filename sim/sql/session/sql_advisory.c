@@ -147,8 +147,8 @@ bool sql_advisory_have(const char *name, size_t count, struct sql_type *type) {
 enum sql_yield sql_advisory_call(struct sql_session *session) {
     const struct sql_expr *call = session->machine.question;
     if (sql_dialect_of(session) != SQL_POSTGRES || session->number < 0 || session->statement->command != SQL_QUERY) {
-        sql_refuse(session->server->mistake, call->place,
-                   "ccsim models %s() only in the queries of PostgreSQL's sessions", call->name);
+        sql_refuse_unmodelled(session->server->mistake, call->place,
+                              "ccsim models %s() only in the queries of PostgreSQL's sessions", call->name);
         return sql_done(session);
     }
     /* The statement takes its snapshot before it waits. */

@@ -125,8 +125,8 @@ static enum sql_yield start_again(struct sql_session *session) {
 static enum sql_yield run_machine(struct sql_session *session) {
     struct sql_machine *machine = &session->machine;
     if (++session->step_count > STEPS_MAX && session->number >= 0) {
-        sql_refuse(session->server->mistake, session->statement->place,
-                   "this statement needs more than 5 million accesses");
+        sql_refuse_unmodelled(session->server->mistake, session->statement->place,
+                              "this statement needs more than 5 million accesses");
         return sql_done(session);
     }
     if (!session->keeps_clock) {

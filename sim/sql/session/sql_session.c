@@ -197,10 +197,10 @@ static void note_failure(struct sql_session *session, struct sql_failure failure
 enum sql_yield sql_raise_with(struct sql_session *session, struct sql_failure failure) {
     if (failure.kind == SQL_FAILS_LIMIT) {
         if (failure.index != NULL) {
-            sql_refuse(session->server->mistake, session->statement->place, "the index %s of %s: %s",
-                       failure.index->name, failure.index->relation->name, failure.name);
+            sql_refuse_unmodelled(session->server->mistake, session->statement->place, "the index %s of %s: %s",
+                                  failure.index->name, failure.index->relation->name, failure.name);
         } else {
-            sql_refuse(session->server->mistake, session->statement->place, "%s", failure.name);
+            sql_refuse_unmodelled(session->server->mistake, session->statement->place, "%s", failure.name);
         }
         return sql_done(session);
     }

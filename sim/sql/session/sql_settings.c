@@ -119,15 +119,17 @@ void sql_settings_apply(struct sql_settings *settings, const struct sql_server *
         settings->errors_roll_back = read_switch(statement, mistake);
     } else if (is_named(statement, " user_version application_id ")) {
         if (statement->session >= 0) {
-            sql_refuse(mistake, statement->place, "ccsim models a change of %s only in the set-up", statement->name);
+            sql_refuse_unmodelled(mistake, statement->place, "ccsim models a change of %s only in the set-up",
+                                  statement->name);
         }
     } else if (is_named(statement, unused) || is_named(statement, switched_off)) {
         if (!is_off(statement) && !is_listed(" default ", value_of(statement))) {
-            sql_refuse(mistake, statement->place, "ccsim models the setting %s only when it is off", statement->name);
+            sql_refuse_unmodelled(mistake, statement->place, "ccsim models the setting %s only when it is off",
+                                  statement->name);
         }
     } else if (!apply_timeout(settings, server, statement) && !is_named(statement, harmless) &&
                !is_named(statement, " journal_mode read_committed_snapshot allow_snapshot_isolation ")) {
-        sql_refuse(mistake, statement->place, "ccsim does not model the setting %s", statement->name);
+        sql_refuse_unmodelled(mistake, statement->place, "ccsim does not model the setting %s", statement->name);
     }
 }
 
@@ -181,8 +183,9 @@ static void note_modes(const struct sql_script *script, const struct sql_stateme
         enum sql_switch *mode = allows ? &modes->allows_snapshot : &modes->read_committed_snapshot;
         enum sql_switch value = read_switch(statement, mistake) ? SQL_ON : SQL_OFF;
         if (databases[allows] != NULL && !sql_same_name(databases[allows], database) && *mode != value) {
-            sql_refuse(mistake, statement->place,
-                       "the steps use two databases that differ in %s. ccsim models only one", statement->name);
+            sql_refuse_unmodelled(mistake, statement->place,
+                                  "the steps use two databases that differ in %s. ccsim models only one",
+                                  statement->name);
         }
         *mode = value;
         databases[allows] = database;

@@ -226,8 +226,8 @@ static enum sql_yield return_to_savepoint(struct sql_session *session) {
         return roll_back(session, after_return);
     }
     if (savepoint->slot < 0) {
-        sql_refuse(session->server->mistake, session->statement->place,
-                   "ccsim can roll back only to the %d innermost savepoints", STEP_SAVEPOINTS_MAX);
+        sql_refuse_unmodelled(session->server->mistake, session->statement->place,
+                              "ccsim can roll back only to the %d innermost savepoints", STEP_SAVEPOINTS_MAX);
         return sql_done(session);
     }
     return sql_send(session, (struct step){.kind = STEP_ROLLBACK_TO, .savepoint = (uint8_t)savepoint->slot},
@@ -377,8 +377,9 @@ static enum sql_yield change_traits(struct sql_session *session) {
         return sql_raise(session, "25001", "transaction read-write mode must be set before any query");
     }
     if (traits.level != before.level && (is_late || transaction->has_locked)) {
-        sql_refuse(session->server->mistake, session->statement->place,
-                   "ccsim does not model a change of the isolation level after a transaction has taken locks");
+        sql_refuse_unmodelled(
+            session->server->mistake, session->statement->place,
+            "ccsim does not model a change of the isolation level after a transaction has taken locks");
     }
     transaction->traits = traits;
     session->result.level = (enum level)traits.level;

@@ -84,8 +84,8 @@ enum sql_yield sql_validate(struct sql_session *session) {
             continue;
         }
         if (session->transaction.traits.level > LEVEL_RC) { /* the server reads the newest rows at each level */
-            sql_refuse(session->server->mistake, session->statement->place,
-                       "ccsim does not model the test of a new foreign key above READ COMMITTED");
+            sql_refuse_unmodelled(session->server->mistake, session->statement->place,
+                                  "ccsim does not model the test of a new foreign key above READ COMMITTED");
             return sql_done(session);
         }
         if (session->has_parts) { /* the test needs a snapshot from after the locks */
