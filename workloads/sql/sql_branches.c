@@ -54,7 +54,7 @@ static void follow(struct sql_session *session, size_t count) {
 
         knows_variables = knows_variables && !depends_on_sql(statement);
         if (branches && statement->query != NULL && !knows_variables) {
-            sql_refuse(
+            sql_refuse_unmodelled(
                 mistake, statement->place,
                 "ccsim does not model an \\if in the set-up after a query or a random number has set a variable");
         } else if (branches) {

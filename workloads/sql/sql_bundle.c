@@ -194,7 +194,9 @@ void sql_bundle_tell(const struct sql_bundle *bundle, const struct sql_mistake *
         text_add(out, "%s:%u:%u: ", file->path, line > 0 ? line : 1, line > 0 ? mistake->place.column : 1);
     }
     text_add(out, "%s", text_string(&mistake->message));
-    sql_mistake_add_offer(mistake, "run", text_string(&bundle->source.arguments), out);
+    if (bundle->source.arguments.length > 0) {
+        sql_mistake_add_offer(mistake, "run", text_string(&bundle->source.arguments), out);
+    }
 }
 
 /* ---- What a timed run does not model ---- */
@@ -216,11 +218,13 @@ void sql_bundle_check_setting(const struct sql_script *script, const struct sql_
     bool is_off = strcmp(value, "0") == 0 && !sql_is_innodb(script->values.dialect);
     bool is_for_clients = statement->session >= 0 || strncasecmp(statement->text, "alter", 5) == 0;
     if (strstr(statement->name, "timeout") != NULL && !is_off) {
-        sql_refuse(mistake, statement->place, "a timed run does not model the setting %s. %s", statement->name,
-                   statement->name[0] == 'd' ? "Set postgres.detect in the config" : "It models timeouts of row locks");
+        sql_refuse_unmodelled(
+            mistake, statement->place, "a timed run does not model the setting %s. %s", statement->name,
+            statement->name[0] == 'd' ? "Set postgres.detect in the config" : "It models timeouts of row locks");
     } else if (strcmp(statement->name, "synchronous_commit") == 0 && is_for_clients && strcmp(value, "on") != 0) {
-        sql_refuse(mistake, statement->place,
-                   "a timed run does not model the setting synchronous_commit. Set cost.log_force in the config");
+        sql_refuse_unmodelled(
+            mistake, statement->place,
+            "a timed run does not model the setting synchronous_commit. Set cost.log_force in the config");
     }
 }
 
@@ -261,8 +265,8 @@ static void check_steps(const struct sql_bundle *bundle, const struct sql_script
         } else if (file->is_script && is_same_file != (statement->session == before->session)) {
             sql_refuse(mistake, statement->place, "a pgbench script is one type, and its file needs a name of its own");
         } else if (sql_bundle_unmodelled(script, statement) != NULL) {
-            sql_refuse(mistake, statement->place, "a timed run does not model %s",
-                       sql_bundle_unmodelled(script, statement));
+            sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model %s",
+                                  sql_bundle_unmodelled(script, statement));
         }
         sql_bundle_check_setting(script, statement, mistake);
     }

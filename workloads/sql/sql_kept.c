@@ -80,9 +80,10 @@ void sql_kept_next(struct sql_terminal *terminal, const struct reply *reply, str
         sql_metadata_release(metadata, session, 0, SIZE_MAX, true);
         sql_kept_begin(terminal);
     } else if (ends && sql_metadata_count_lasting(metadata, session) > 0) {
-        sql_refuse(session->server->mistake, terminal->statements->items[terminal->position - 1]->place,
-                   "a timed run does not model a type that ends while it holds a session-level lock. Add %s",
-                   sql_is_innodb(session->server->script->values.dialect) ? "RELEASE_LOCK" : "pg_advisory_unlock");
+        sql_refuse_unmodelled(session->server->mistake, terminal->statements->items[terminal->position - 1]->place,
+                              "a timed run does not model a type that ends while it holds a session-level lock. Add %s",
+                              sql_is_innodb(session->server->script->values.dialect) ? "RELEASE_LOCK"
+                                                                                     : "pg_advisory_unlock");
     }
     wake_ready(metadata);
 }

@@ -255,8 +255,8 @@ static void refuse_open_end(struct sql_terminal *terminal) {
 
 static void hold(struct sql_terminal *terminal, struct step *step) {
     if (!terminal->holds_waits) {
-        sql_refuse(terminal->session.server->mistake, latest(terminal)->place,
-                   "a timed run does not model a wait for a metadata lock");
+        sql_refuse_unmodelled(terminal->session.server->mistake, latest(terminal)->place,
+                              "a timed run does not model a wait for a metadata lock");
     }
     terminal->is_held = true;
     *step = (struct step){.kind = STEP_HOLD};

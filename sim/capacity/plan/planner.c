@@ -15,7 +15,6 @@
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/run/verdict.h"
 #include "sim/experiments/stats/statistics.h"
-#include "sim/sql/data/sql_failure.h"
 
 enum {
     TERMINALS_TO = 128,
@@ -184,6 +183,7 @@ static struct experiment *load(const struct planner *planner, const char *set, s
     request.onlys = onlys.items;
     request.only_count = onlys.count;
     request.is_live = planner->is_live;
+    request.has_server = planner->request->experiment->is_live;
     struct text printed = {0};
     struct experiment *experiment = experiment_load(&request, errors != NULL ? errors : &printed);
     print_mistakes(planner, set, text_string(&printed));
@@ -527,8 +527,8 @@ static struct experiment *load_for_model(struct planner *planner, const char *se
     planner->is_live = false;
     struct experiment *experiment = load(planner, set, &errors);
     if (experiment == NULL) {
-        text_add(&planner->no_prediction, "the model refuses the SQL (%.*s)",
-                 sql_mistake_reason_length(text_string(&errors)), text_string(&errors));
+        text_add(&planner->no_prediction, "the model refuses the SQL (%.*s)", (int)strcspn(text_string(&errors), "\n"),
+                 text_string(&errors));
     }
     text_free(&errors);
     return experiment;

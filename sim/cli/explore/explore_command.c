@@ -145,7 +145,7 @@ static void add_mistake(const struct explore_command *command, const struct expl
     if (command->main_count > 1 || result != command->results.items) {
         text_add(out, " (under %s)", result->label);
     }
-    struct sql_mistake mistake = {.message = subject->mistake, .server = subject->server};
+    struct sql_mistake mistake = {.kind = (enum sql_mistake_kind)subject->mistake_kind, .server = subject->server};
     sql_mistake_add_offer(&mistake, "explore", command->arguments.play.argument, out);
 }
 

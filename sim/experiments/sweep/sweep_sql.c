@@ -189,7 +189,7 @@ void sweep_sql_read(struct experiment *sweep, const struct experiment_request *r
             mistakes_add(&sweep->mistakes, place, "[workload] needs `file`, or the config a section [sql]");
         }
     }
-    for (size_t i = 0; i < request->file_count; i++) {
+    for (size_t i = 0; i < request->file_count && !request->has_server; i++) {
         text_add(&sweep->sql->arguments, i > 0 ? " %s" : "%s", request->files[i]);
     }
     sweep->assumes_costs = sweep_sql_is_alone(request);
@@ -205,7 +205,9 @@ static void add_own_source(const struct experiment *sweep, struct variant *varia
 
 static void set_own_files(struct experiment *sweep, const struct variant *variant, struct text *paths,
                           struct place place) {
-    text_add(&variant->sql->arguments, "%s", text_string(paths));
+    if (sweep->sql->arguments.length > 0) {
+        text_add(&variant->sql->arguments, "%s", text_string(paths));
+    }
     sweep_put(sweep, variant->section, "workload.file", text_string(paths), place);
     text_free(paths);
 }

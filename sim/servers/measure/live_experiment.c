@@ -192,10 +192,11 @@ static enum lab_exit predict(struct live_experiment *live) {
     struct experiment_request request = live->request;
     struct text errors = {0}, command = {0};
     request.is_live = false;
+    request.has_server = true;
     struct experiment *experiment = experiment_load(&request, &errors);
     enum lab_exit end = LAB_DONE;
     if (experiment == NULL) {
-        text_add(&live->no_prediction, "%.*s", sql_mistake_reason_length(text_string(&errors)), text_string(&errors));
+        text_add(&live->no_prediction, "%.*s", (int)strcspn(text_string(&errors), "\n"), text_string(&errors));
     } else {
         struct lab_request lab = *live->asked->lab;
         text_add(&command, "%s", lab.command);

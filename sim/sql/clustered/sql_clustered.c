@@ -81,7 +81,7 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
     const struct sql_source *target = query->target;
     struct sql_plan *plan = sql_plan_of(unit, query);
     if (query->conflict != SQL_CONFLICT_FAILS) {
-        sql_refuse(unit->mistake, query->place, "UPDATE IGNORE and DELETE IGNORE are not modelled");
+        sql_refuse_unmodelled(unit->mistake, query->place, "UPDATE IGNORE and DELETE IGNORE are not modelled");
     }
     int after = 0, written = sql_label(unit);
     int next = query->verb == SQL_DELETE ? sql_find(unit, plan, done) : each_assigned(unit, plan, &after, done);

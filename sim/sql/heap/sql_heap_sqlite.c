@@ -64,7 +64,8 @@ static void write_row(struct sql_unit *unit, struct sql_relation *relation, int 
 static void update_target(struct sql_unit *unit, struct sql_query *query) {
     struct sql_relation *relation = query->target->relation;
     if (relation->row_id >= 0 && sql_query_assigns(query, relation->row_id)) {
-        sql_refuse(unit->mistake, query->place, "ccsim does not model an UPDATE of a rowid that is no declared column");
+        sql_refuse_unmodelled(unit->mistake, query->place,
+                              "ccsim does not model an UPDATE of a rowid that is no declared column");
     }
     int before = query->target->row, after = sql_row_assign(unit, query, false);
     sql_row_validate(unit, relation, after, false);

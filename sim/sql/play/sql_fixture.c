@@ -28,7 +28,7 @@ void sql_fixture_free(struct sql_fixture *fixture) {
 
 static void pass_on(const struct sql_mistake *from, struct sql_mistake *to) {
     if (from->found) {
-        sql_refuse(to, from->place, "%s", text_string(&from->message));
+        sql_refuse_as(to, from->kind, from->place, "%s", text_string(&from->message));
     }
 }
 

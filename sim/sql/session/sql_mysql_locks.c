@@ -398,9 +398,9 @@ static enum sql_yield after_truncate(struct sql_session *session) {
     const struct sql_relation *relation = target_of(session);
     struct store *store = session->server->store;
     if ((size_t)store->table_count + relation->indexes.count > STORE_TABLES_MAX) {
-        sql_refuse(session->server->mistake, session->statement->place,
-                   "each TRUNCATE makes the table and its indexes anew, and a play has at most %d of them",
-                   STORE_TABLES_MAX);
+        sql_refuse_unmodelled(session->server->mistake, session->statement->place,
+                              "each TRUNCATE makes the table and its indexes anew, and a play has at most %d of them",
+                              STORE_TABLES_MAX);
         return sql_done(session);
     }
     for (size_t i = 0; i < relation->indexes.count; i++) {
@@ -496,8 +496,8 @@ enum sql_yield sql_mysql_locks_get_lock(struct sql_session *session) {
     const int64_t *arguments = session->machine.arguments;
     int timeout = sql_compare(sql_values_of(session), arguments[1], 0);
     if (!sql_is_innodb(sql_dialect_of(session)) || session->number < 0) {
-        sql_refuse(session->server->mistake, session->machine.question->place,
-                   "GET_LOCK is modelled only in the sessions of MySQL and MariaDB");
+        sql_refuse_unmodelled(session->server->mistake, session->machine.question->place,
+                              "GET_LOCK is modelled only in the sessions of MySQL and MariaDB");
         return sql_done(session);
     }
     if (name_of(session) == SQL_NULL) {

@@ -104,10 +104,11 @@ static void refuse_race(struct sql_server *server, const struct sql_statement *s
     const struct sql_statement *first = find_creation(&server->script->steps, statement->definition);
     if (first != NULL && first->session != statement->session &&
         find_creation(&server->script->setup, statement->definition) == NULL) {
-        sql_refuse(server->mistake, statement->place,
-                   "ccsim does not model CREATE TABLE %s in two sessions. If they overlap, the second waits for the "
-                   "first and then fails with 23505, even with IF NOT EXISTS",
-                   statement->definition->name);
+        sql_refuse_unmodelled(
+            server->mistake, statement->place,
+            "ccsim does not model CREATE TABLE %s in two sessions. If they overlap, the second waits for the "
+            "first and then fails with 23505, even with IF NOT EXISTS",
+            statement->definition->name);
     }
 }
 
@@ -125,8 +126,8 @@ void sql_tables_check(struct sql_server *server, const struct sql_statement *sta
         refuse_race(server, statement);
     }
     if (refused != NULL) {
-        sql_refuse(server->mistake, statement->place, "ccsim does not model %s among the steps for this algorithm",
-                   refused);
+        sql_refuse_unmodelled(server->mistake, statement->place,
+                              "ccsim does not model %s among the steps for this algorithm", refused);
     }
     for (size_t i = 0; i < statement->tables.count && statement->command != SQL_DEFINE; i++) {
         const struct sql_table_lock *named = &statement->tables.items[i];
