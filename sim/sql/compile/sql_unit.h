@@ -76,7 +76,7 @@ int sql_each(struct sql_unit *unit, int buffer, int row, int width, int done);
 void sql_sort(struct sql_unit *unit, int buffer, int width, const struct sql_orders *order);
 /* A loop over the rows in that order. It sorts only as far as the loop runs. Sets *row to the registers of the row. */
 int sql_each_sorted(struct sql_unit *unit, int buffer, int *row, int width, const struct sql_orders *order, int done);
-/* Treats the buffer as a sorted set of rows. Adds a row, or jumps if the set has it already. */
+/* Treats the buffer as a set of rows, which no loop can read. Adds a row, or jumps if the set has it already. */
 void sql_remember(struct sql_unit *unit, int buffer, int row, int width, int known);
 /* The same at run time. Returns false if the set has the row already. */
 bool sql_set_add(struct sql_values *values, struct sql_buffer *set, const int64_t *row, size_t width);

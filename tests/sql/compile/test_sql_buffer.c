@@ -166,7 +166,7 @@ static void abbreviations_have_the_order_of_their_texts(void **state) {
     }
 }
 
-static void a_set_has_each_row_once_and_in_order(void **state) {
+static void a_set_has_each_row_once(void **state) {
     (void)state;
     enum { SIDE = 6 };
     struct sql_values values;
@@ -179,9 +179,6 @@ static void a_set_has_each_row_once_and_in_order(void **state) {
             assert_int_equal(sql_set_add(&values, &set, row, 2), !has[row[0]][row[1]]);
             has[row[0]][row[1]] = true;
         }
-        for (size_t at = 2; at < set.count; at += 2) {
-            assert_true(set.items[at - 2] * SIDE + set.items[at - 1] < set.items[at] * SIDE + set.items[at + 1]);
-        }
         vector_free(&set);
     }
     sql_values_free(&values);
@@ -189,5 +186,4 @@ static void a_set_has_each_row_once_and_in_order(void **state) {
 
 TEST_GROUP(sql_buffer, cmocka_unit_test(a_sort_is_stable), cmocka_unit_test(a_sorted_loop_can_stop_early_and_run_again),
            cmocka_unit_test(a_guess_about_letters_does_not_depend_on_the_limit),
-           cmocka_unit_test(abbreviations_have_the_order_of_their_texts),
-           cmocka_unit_test(a_set_has_each_row_once_and_in_order))
+           cmocka_unit_test(abbreviations_have_the_order_of_their_texts), cmocka_unit_test(a_set_has_each_row_once))
