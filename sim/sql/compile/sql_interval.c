@@ -73,10 +73,17 @@ static bool meets_descending(const struct sql_loop *loop, int position) {
     return loop->backwards != (loop->index != NULL && sql_descends(loop->index, (size_t)position));
 }
 
+static void append_once(struct sql_unit *unit, int list, int set, int row, int width) {
+    int known = sql_label(unit);
+    sql_remember(unit, set, row, width, known);
+    sql_append(unit, list, row, width);
+    sql_place(unit, known);
+}
+
 /* A loop over the distinct values of IN that are not NULL, in the register `value`. */
 static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, bool as_found, bool descends, int value,
                        int done) {
-    int set = sql_buffer_fresh(unit);
+    int set = sql_buffer_fresh(unit), list = sql_buffer_fresh(unit);
     if (bound->op == SQL_IN_QUERY) {
         int ended = as_found ? done : sql_label(unit);
         int next = sql_each(unit, sql_materialize(unit, bound->condition->query, 0), value, 1, ended);
@@ -85,40 +92,37 @@ static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, boo
         if (as_found) {
             return next;
         }
+        sql_append(unit, list, value, 1);
         sql_jump(unit, next);
         sql_place(unit, ended);
     }
     for (size_t i = 0; i < bound->args.count; i++) {
         sql_set(unit, value, bound->args.items[i]);
-        sql_remember(unit, set, value, 1, 0);
+        append_once(unit, list, set, value, 1);
     }
-    if (descends) {
-        sql_sort(unit, set, 1, &(struct sql_orders){&(struct sql_order){.descending = true}, 1, 1});
-    }
-    int next = sql_each(unit, set, value, 1, done);
+    sql_sort(unit, list, 1, &(struct sql_orders){&(struct sql_order){.descending = descends}, 1, 1});
+    int next = sql_each(unit, list, value, 1, done);
     sql_unless(unit, sql_present(unit, sql_register(unit, value)), next);
     return next;
 }
 
 /* A loop over the distinct keys of an OR that have no NULL, in the registers from `key` on. */
 static int each_key(struct sql_unit *unit, const struct sql_loop *loop, int key, int done) {
-    int set = sql_buffer_fresh(unit), width = 1 + (int)loop->listed.count;
+    int set = sql_buffer_fresh(unit), list = sql_buffer_fresh(unit), width = 1 + (int)loop->listed.count;
     for (size_t i = 0; i < loop->range.items[0].args.count; i++) {
         for (int k = 0; k < width; k++) {
             const struct sql_bound *bound = k == 0 ? &loop->range.items[0] : &loop->listed.items[k - 1];
             sql_set(unit, key + k, bound->args.items[bound->op == SQL_IN ? i : 0]);
         }
-        sql_remember(unit, set, key, width, 0);
+        append_once(unit, list, set, key, width);
     }
-    if (loop->backwards || (loop->index != NULL && loop->index->descending != 0)) {
-        struct sql_orders order = {0};
-        for (int k = 0; k < width; k++) {
-            sql_push(unit->arena, &order,
-                     (struct sql_order){.descending = meets_descending(loop, (int)loop->equal.count + k)});
-        }
-        sql_sort(unit, set, width, &order);
+    struct sql_orders order = {0};
+    for (int k = 0; k < width; k++) {
+        sql_push(unit->arena, &order,
+                 (struct sql_order){.descending = meets_descending(loop, (int)loop->equal.count + k)});
     }
-    int next = sql_each(unit, set, key, width, done);
+    sql_sort(unit, list, width, &order);
+    int next = sql_each(unit, list, key, width, done);
     for (int k = 0; k < width; k++) {
         sql_unless(unit, sql_present(unit, sql_register(unit, key + k)), next);
     }
