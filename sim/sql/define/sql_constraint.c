@@ -129,6 +129,7 @@ static void add_reference(struct sql_draft *draft, struct sql_relation *relation
         .alteration = alteration,
         .statement = draft->statement,
         .added_at = draft->statements,
+        .serial = draft->references++,
         .is_hidden = sql_reveal_is_late(draft, relation),
     };
     struct sql_reference *reference = sql_arena_copy(draft->arena, &made, sizeof made);

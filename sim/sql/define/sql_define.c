@@ -34,9 +34,7 @@ static void alter_all(struct sql_draft *draft, struct sql_relation *relation, co
             if (!creates || (alteration->kind == SQL_ADD_COLUMN) == (pass == 0)) {
                 size_t indexes = relation->indexes.count, parents = relation->parents.count;
                 sql_alter(draft, relation, alteration);
-                if (!draft->is_step &&
-                    sql_obstacle_excuse(draft, (struct sql_skipped){"table", relation->name, relation->schema,
-                                                                    relation->name, .uses = SQL_USE_TABLE})) {
+                if (!draft->is_step && sql_obstacle_excuse_table(draft, relation)) {
                     relation->indexes.count = relation->indexes.count < indexes ? relation->indexes.count : indexes;
                     relation->parents.count = relation->parents.count < parents ? relation->parents.count : parents;
                 }

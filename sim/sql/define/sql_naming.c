@@ -94,6 +94,24 @@ static const char *postgres_name(struct sql_draft *draft, const struct sql_relat
     return name;
 }
 
+/* The highest N among the foreign keys that are named TABLE_ibfk_N, or 0. */
+static int highest_reference_number(const struct sql_relation *relation) {
+    struct text stem = {0};
+    text_add(&stem, "%s_ibfk_", relation->name);
+    int highest = 0;
+    for (size_t i = 0; i < relation->parents.count; i++) {
+        const char *name = relation->parents.items[i]->name;
+        int64_t number = 0;
+        bool is_numbered =
+            strncmp(name, stem.bytes, stem.length) == 0 && text_parse_integer(name + stem.length, &number);
+        if (is_numbered && number > highest && number < INT32_MAX) {
+            highest = (int)number;
+        }
+    }
+    text_free(&stem);
+    return highest;
+}
+
 static const char *innodb_name(struct sql_draft *draft, struct sql_relation *relation,
                                const struct sql_constraint *constraint) {
     struct sql_draft_relation *own = sql_draft_of(relation);
@@ -101,6 +119,9 @@ static const char *innodb_name(struct sql_draft *draft, struct sql_relation *rel
         return "PRIMARY";
     }
     if (constraint->kind == SQL_FOREIGN_KEY) {
+        if (own->creation != draft->statement) {
+            own->unnamed_references = highest_reference_number(relation);
+        }
         return numbered(draft, relation->name, "_ibfk_", ++own->unnamed_references);
     }
     if (constraint->kind == SQL_CHECK && draft->dialect == SQL_MYSQL) {

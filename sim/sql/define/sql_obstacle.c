@@ -117,6 +117,20 @@ bool sql_obstacle_excuse(struct sql_draft *draft, struct sql_skipped object) {
     return true;
 }
 
+bool sql_obstacle_excuse_table(struct sql_draft *draft, const struct sql_relation *relation) {
+    if (!draft->mistake->found || !draft->may_skip) {
+        return false;
+    }
+
+    struct sql_skipped table = {"table", relation->name, relation->schema, relation->name, .uses = SQL_USE_TABLE};
+    sql_skipped_take(&table, draft->arena, draft->mistake);
+    const struct sql_skipped *known = sql_obstacle_hiding(draft->schema, relation);
+    if (known == NULL || strcmp(known->kind, table.kind) != 0) {
+        sql_obstacle_add(draft, table);
+    }
+    return true;
+}
+
 bool sql_define_skips(const struct sql_schema *schema, const struct sql_statement *statement) {
     const struct sql_definition *definition = statement->definition;
     const struct sql_source *target = statement->query != NULL ? statement->query->target : NULL;
