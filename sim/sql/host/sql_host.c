@@ -31,6 +31,7 @@ void sql_host_take_modes(const struct cc_ops *algorithm, void *options, const st
     struct sql_modes modes = sql_modes_of(script, mistake);
     take_mode(find_option(algorithm, "journal_mode"), modes.wal, journal_modes, options);
     take_mode(find_option(algorithm, "read_committed_snapshot"), modes.read_committed_snapshot, answers, options);
+    take_mode(find_option(algorithm, "snapshot_isolation"), modes.snapshot_isolation, answers, options);
 }
 
 static void check_mode(const struct sql_server *server, const struct cc_ops *algorithm, const void *options,
@@ -46,6 +47,7 @@ static void check_mode(const struct sql_server *server, const struct cc_ops *alg
 void sql_host_check_modes(const struct sql_server *server, const struct cc_ops *algorithm, const void *options) {
     check_mode(server, algorithm, options, "journal_mode", server->modes.wal, journal_modes);
     check_mode(server, algorithm, options, "read_committed_snapshot", server->modes.read_committed_snapshot, answers);
+    check_mode(server, algorithm, options, "snapshot_isolation", server->modes.snapshot_isolation, answers);
 }
 
 /* ---- The server ---- */

@@ -104,8 +104,10 @@ bool sql_script_is_sql(const char *name, const char *bytes, size_t length) {
 
 /* ---- Dialects ---- */
 
-/* A weak sign also occurs in another dialect, or as a name. A strong sign beats any number of weak ones. */
-enum { WEAK = 1, STRONG = 4 };
+/* A weak sign also occurs in another dialect, or as a name. A strong sign beats any number of weak ones.
+ * A faint sign only decides between PostgreSQL and MySQL if the user names no product. It does not change how another
+ * product reads the text. */
+enum { FAINT = 1, WEAK = 2, STRONG = 4 };
 
 static const struct sign {
     const char *first, *second; /* tokens in a row; `second` may be NULL. The last one is none of , ( ) ; */
@@ -164,6 +166,17 @@ static const struct sign {
     {"unique", "key", SQL_MYSQL, STRONG},
     {"consistent", "snapshot", SQL_MYSQL, STRONG},
     {"mysql", ">", SQL_MYSQL, STRONG},
+    {"innodb_snapshot_isolation", NULL, SQL_MARIADB, 2 * STRONG},
+    {"replace", "into", SQL_MYSQL, FAINT},
+    {"autocommit", "=", SQL_MYSQL, FAINT},
+    {"foreign_key_checks", NULL, SQL_MYSQL, FAINT},
+    {"sql_mode", NULL, SQL_MYSQL, FAINT},
+    {"lock_wait_timeout", NULL, SQL_MYSQL, FAINT},
+    {"<=>", NULL, SQL_MYSQL, FAINT},
+    {"on", "conflict", SQL_POSTGRES, FAINT},
+    {"returning", NULL, SQL_POSTGRES, FAINT},
+    {"generate_series", NULL, SQL_POSTGRES, FAINT},
+    {"begin", "isolation", SQL_POSTGRES, FAINT},
     {"pragma", NULL, SQL_SQLITE, STRONG},
     {"autoincrement", NULL, SQL_SQLITE, STRONG},
     {"without", "rowid", SQL_SQLITE, STRONG},
@@ -217,22 +230,70 @@ static void count_signs(const struct sql_token *last, int *weights) {
     }
 }
 
-enum sql_dialect sql_script_dialect(const char *bytes, size_t length) {
+static bool begins_element(const struct sql_token *before) {
+    return sql_token_is(before, "(") || sql_token_is(before, ",");
+}
+
+/* KEY name (column, or KEY (column. A column named `key` has a number in the brackets of its type. */
+static bool ends_inline_index(const struct sql_token *last) {
+    bool is_name = last->kind == SQL_TOKEN_WORD || last->kind == SQL_TOKEN_NAME;
+    if (!is_name || !sql_token_is(&last[1], "(") || sql_token_is(last, "select") || sql_token_is(&last[2], "in")) {
+        return false;
+    }
+    for (size_t i = 2; i <= 3; i++) {
+        bool is_index = sql_token_is(&last[i], "key") || sql_token_is(&last[i], "index");
+        bool is_declared = sql_token_is(&last[i + 1], ",") || sql_token_is(&last[i + 1], "add") ||
+                           sql_token_is(&last[i + 1], "unique");
+        if (is_index && is_declared && last[2].kind != SQL_TOKEN_SYMBOL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the latest tokens are a form that MySQL has and PostgreSQL lacks. */
+static bool ends_mysql_form(const struct sql_token *last) {
+    if (*last->start == '@') {
+        return sql_token_is(&last[1], "into") || sql_token_is(&last[1], "set");
+    }
+    if (last->kind == SQL_TOKEN_NUMBER) {
+        return sql_token_is(&last[1], "interval");
+    }
+    if (sql_token_is(last, "datetime") || sql_token_is(last, "tinyint") || sql_token_is(last, "enum")) {
+        bool follows_name =
+            last[1].kind == SQL_TOKEN_WORD && !sql_parse_begins(&last[1]) && !sql_token_is(&last[1], "distinct");
+        return follows_name && begins_element(&last[2]);
+    }
+    return ends_inline_index(last);
+}
+
+static enum sql_dialect find_dialect(const char *bytes, size_t length, bool counts_faint) {
     struct sql_lexer lexer = {.at = bytes, .end = bytes + length};
     if (sql_spec_begins(lexer)) {
         return SQL_POSTGRES;
     }
     int weights[SQL_DIALECTS] = {0};
-    struct sql_token last[3] = {{.start = ""}, {.start = ""}, {.start = ""}};
+    struct sql_token last[] = {{.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}};
     while ((last[0] = sql_token_next(&lexer)).kind != SQL_TOKEN_END) {
         count_signs(last, weights);
-        last[2] = last[1];
-        last[1] = last[0];
+        if (counts_faint && ends_mysql_form(last)) {
+            weights[SQL_MYSQL] |= FAINT;
+        }
+        memmove(last + 1, last, sizeof last - sizeof *last);
         lexer.dialect = weights[SQL_MYSQL] >= STRONG ? SQL_MYSQL : SQL_STANDARD; /* for the escapes in its strings */
     }
     enum sql_dialect best = SQL_STANDARD;
     for (enum sql_dialect dialect = 0; dialect < SQL_DIALECTS; dialect++) {
-        best = weights[dialect] > weights[best] ? dialect : best;
+        if ((weights[dialect] & ~FAINT) > (weights[best] & ~FAINT)) {
+            best = dialect;
+        }
+    }
+    if (best == SQL_STANDARD && counts_faint && weights[SQL_MYSQL] > weights[SQL_POSTGRES]) {
+        return SQL_MYSQL;
     }
     return best;
 }
+
+enum sql_dialect sql_script_dialect(const char *bytes, size_t length) { return find_dialect(bytes, length, true); }
+
+enum sql_dialect sql_detect_written(const char *bytes, size_t length) { return find_dialect(bytes, length, false); }

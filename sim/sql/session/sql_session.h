@@ -32,7 +32,7 @@ struct sql_settings {
 /* The settings of the database that a script's steps use. The host needs them before it creates the algorithm. */
 enum sql_switch { SQL_UNSAID, SQL_OFF, SQL_ON };
 struct sql_modes {
-    enum sql_switch wal, read_committed_snapshot, allows_snapshot;
+    enum sql_switch wal, read_committed_snapshot, allows_snapshot, snapshot_isolation;
 };
 struct sql_modes sql_modes_of(const struct sql_script *script, struct sql_mistake *mistake);
 

@@ -106,6 +106,22 @@ static bool apply_timeout(struct sql_settings *settings, const struct sql_server
     return true;
 }
 
+/* The model has one value for all sessions. */
+static void check_snapshot_isolation(const struct sql_server *server, const struct sql_statement *statement) {
+    enum sql_switch value = read_switch(statement, server->mistake) ? SQL_ON : SQL_OFF;
+    bool differs = statement->session >= 0 && value != server->modes.snapshot_isolation;
+    if (server->script->values.dialect != SQL_MARIADB) {
+        sql_refuse(server->mistake, statement->place, "only MariaDB has the setting %s; add -a mariadb",
+                   statement->name);
+    } else if (differs || strcmp(value_of(statement), "default") == 0) {
+        sql_refuse_unmodelled(
+            server->mistake, statement->place,
+            "ccsim models %s only for all sessions; set it to ON or OFF in the set-up, or use the option "
+            "mariadb.snapshot_isolation",
+            statement->name);
+    }
+}
+
 void sql_settings_apply(struct sql_settings *settings, const struct sql_server *server,
                         const struct sql_statement *statement) {
     struct sql_mistake *mistake = server->mistake;
@@ -122,6 +138,8 @@ void sql_settings_apply(struct sql_settings *settings, const struct sql_server *
             sql_refuse_unmodelled(mistake, statement->place, "ccsim models a change of %s only in the set-up",
                                   statement->name);
         }
+    } else if (is_named(statement, " innodb_snapshot_isolation ")) {
+        check_snapshot_isolation(server, statement);
     } else if (is_named(statement, unused) || is_named(statement, switched_off)) {
         if (!is_off(statement) && !is_listed(" default ", value_of(statement))) {
             sql_refuse_unmodelled(mistake, statement->place, "ccsim models the setting %s only when it is off",
@@ -173,6 +191,9 @@ static void note_modes(const struct sql_script *script, const struct sql_stateme
         const struct sql_statement *statement = statements->items[i];
         if (is_named(statement, " journal_mode ") && *value_of(statement) != '\0') {
             modes->wal = strcmp(statement->setting, "wal") == 0 ? SQL_ON : SQL_OFF;
+        }
+        if (is_named(statement, " innodb_snapshot_isolation ") && statement->session < 0) {
+            modes->snapshot_isolation = read_switch(statement, mistake) ? SQL_ON : SQL_OFF;
         }
         const char *database = statement->scope != NULL ? statement->scope : "current";
         if (!is_named(statement, " read_committed_snapshot allow_snapshot_isolation ") ||
