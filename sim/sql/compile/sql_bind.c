@@ -296,9 +296,8 @@ static void bind_clauses(struct sql_scope *scope, const struct sql_query *writte
     bind_distinct_on(scope, &written->distinct_on);
     query->limit = bind_count(scope, written->limit);
     query->offset = bind_count(scope, written->offset);
-    if (scope->unit->dialect == SQL_POSTGRES) {
-        sql_strict_check(scope->unit, query);
-    }
+    sql_strict_check(scope->unit, query);
+    sql_caveat_check_query(scope->unit, query);
 }
 
 /* ---- Changes ---- */
@@ -346,6 +345,10 @@ static void bind_assignments(const struct sql_scope *scope, const struct sql_que
             return;
         }
         assignment.column = sql_scope_column(owner, assignment.name);
+        if (scope->unit->dialect == SQL_POSTGRES && sql_query_assigns(query, assignment.column)) {
+            sql_refuse(scope->unit->mistake, assignment.place,
+                       "PostgreSQL allows only one assignment to %s (error 42601)", assignment.name);
+        }
         assignment.expr = bind_value(scope, assignment.expr);
         if (assignment.expr->op != SQL_DEFAULT) {
             note_given(scope->unit, query, assignment.column);

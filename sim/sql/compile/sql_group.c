@@ -11,6 +11,30 @@
 
 enum aggregate { AGGREGATE_COUNT, AGGREGATE_SUM, AGGREGATE_AVERAGE, AGGREGATE_MIN, AGGREGATE_MAX };
 
+static struct sql_type type_of(enum sql_dialect dialect, const struct sql_expr *call) {
+    enum aggregate kind = (enum aggregate)call->value;
+    struct sql_type bigint = {.kind = SQL_INTEGER, .bits = dialect == SQL_POSTGRES ? 64 : 0};
+    if (kind == AGGREGATE_COUNT) {
+        return bigint;
+    }
+
+    struct sql_type of = call->args.items[0]->type;
+    if (kind == AGGREGATE_MIN || kind == AGGREGATE_MAX) {
+        return (struct sql_type){
+            .kind = of.kind, .bits = of.bits, .is_unsigned = of.is_unsigned, .scale = of.scale, .form = of.form};
+    }
+    if (kind == AGGREGATE_AVERAGE) {
+        return (struct sql_type){.kind = dialect == SQL_SQLSERVER ? of.kind : SQL_DECIMAL};
+    }
+    if (of.kind != SQL_INTEGER && of.kind != SQL_BOOLEAN) {
+        return (struct sql_type){.kind = of.kind, .scale = of.scale};
+    }
+    if (sql_is_innodb(dialect) || (dialect == SQL_POSTGRES && of.bits == 64)) {
+        return (struct sql_type){.kind = SQL_DECIMAL};
+    }
+    return bigint;
+}
+
 bool sql_group_knows(enum sql_dialect dialect, struct sql_expr *call) {
     static const struct {
         const char *name;
@@ -23,21 +47,25 @@ bool sql_group_knows(enum sql_dialect dialect, struct sql_expr *call) {
         if (strcmp(known[i].name, call->name) == 0 && call->args.count <= 1 &&
             (call->args.count == 1 || kind == AGGREGATE_COUNT)) {
             call->value = kind;
-            call->type.kind = kind == AGGREGATE_COUNT ? SQL_INTEGER : call->args.items[0]->type.kind;
-            if (kind == AGGREGATE_MIN || kind == AGGREGATE_MAX || kind == AGGREGATE_SUM) {
-                call->type.scale = call->args.items[0]->type.scale;
-                call->type.form = kind != AGGREGATE_SUM ? call->args.items[0]->type.form : SQL_FORM_PLAIN;
-            }
-            if (kind == AGGREGATE_SUM && call->type.kind == SQL_BOOLEAN) {
-                call->type.kind = SQL_INTEGER;
-            } else if ((kind == AGGREGATE_AVERAGE && dialect != SQL_SQLSERVER) ||
-                       (kind == AGGREGATE_SUM && dialect == SQL_POSTGRES && call->args.items[0]->type.bits == 64)) {
-                call->type.kind = SQL_DECIMAL;
-            }
+            call->type = type_of(dialect, call);
             return true;
         }
     }
     return false;
+}
+
+/* A total beyond 64 bits becomes a decimal, except in SQL Server and in SQLite's sum(). */
+static int64_t add_up(struct sql_values *values, enum aggregate kind, int64_t total, int64_t value) {
+    int64_t sum;
+    bool overflows = sql_is_integer(total) && sql_is_integer(value) && __builtin_add_overflow(total, value, &sum);
+    if (overflows && values->dialect == SQL_SQLITE && kind == AGGREGATE_SUM) {
+        values->failure = (struct sql_failure){.kind = SQL_FAILS_OVERFLOW};
+        return SQL_NULL;
+    }
+    if (overflows && values->dialect != SQL_SQLSERVER) {
+        total = sql_convert(values, total, (struct sql_type){.kind = SQL_DECIMAL});
+    }
+    return sql_apply(values, SQL_ADD, total, value);
 }
 
 static int64_t combine(struct sql_values *values, enum aggregate kind, int64_t total, int64_t value) {
@@ -45,7 +73,7 @@ static int64_t combine(struct sql_values *values, enum aggregate kind, int64_t t
         return value;
     }
     if (kind == AGGREGATE_SUM || kind == AGGREGATE_AVERAGE) {
-        return sql_apply(values, SQL_ADD, total, value);
+        return add_up(values, kind, total, value);
     }
     return (sql_compare(values, value, total) < 0) == (kind == AGGREGATE_MIN) ? value : total;
 }

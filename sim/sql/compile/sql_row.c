@@ -189,10 +189,27 @@ static void store(struct sql_unit *unit, const struct sql_relation *relation, in
     sql_set(unit, row + column, converted);
 }
 
+/* Register a must fit b bits, without a sign if c is 1. */
+static bool run_check_drawn(struct sql_frame *frame, const struct sql_op *op) {
+    int bits = op->c == 1 ? op->b : op->b - 1;
+    if (frame->registers[op->a] >= INT64_C(1) << bits) {
+        frame->values->failure = (struct sql_failure){
+            .kind = SQL_FAILS_LIMIT, .name = "ccsim does not model a sequence that outgrows the type of its column"};
+    }
+    return true;
+}
+
 static void store_default(struct sql_unit *unit, struct sql_relation *relation, int row, int number, bool draws) {
     const struct sql_column *column = &relation->columns.items[number];
     if (column->sequence != NULL && draws && !column->is_internal) {
         sql_row_draw(unit, column->sequence, row + number);
+        if (column->type.bits > 0 && column->type.bits < 64) {
+            sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION,
+                                           .run = run_check_drawn,
+                                           .a = row + number,
+                                           .b = column->type.bits,
+                                           .c = column->type.is_unsigned});
+        }
     } else if (column->sequence == NULL && column->fallback != NULL) {
         store(unit, relation, row, number, sql_bind_to_row(unit, column->fallback, relation, row));
     } else if (sql_is_innodb(unit->dialect) && column->not_null && column->type.labels != 0) {
@@ -321,9 +338,12 @@ void sql_row_validate(struct sql_unit *unit, struct sql_relation *relation, int 
     for (size_t i = 0; i < relation->shown.count; i++) {
         const struct sql_column *column = &relation->columns.items[relation->shown.items[i]];
         if (column->not_null && !(spares_serial && column->sequence != NULL)) {
-            sql_fail_if(
-                unit, sql_expr_of(unit->arena, SQL_IS_NULL, sql_register(unit, row + relation->shown.items[i]), NULL),
-                (struct sql_failure){.kind = SQL_FAILS_NOT_NULL, .relation = relation, .name = column->name}, row);
+            bool is_row_id =
+                relation->has_named_row_id && relation->shown.items[i] == sql_rows_of(relation)->columns.items[0];
+            enum sql_failure_kind kind = is_row_id ? SQL_FAILS_BAD_VALUE : SQL_FAILS_NOT_NULL;
+            sql_fail_if(unit,
+                        sql_expr_of(unit->arena, SQL_IS_NULL, sql_register(unit, row + relation->shown.items[i]), NULL),
+                        (struct sql_failure){.kind = kind, .relation = relation, .name = column->name}, row);
         }
     }
     for (size_t i = 0; i < relation->checks.count; i++) {

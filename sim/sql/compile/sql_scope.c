@@ -251,7 +251,9 @@ static void adapt_to_numbers(struct sql_unit *unit, struct sql_expr *expr) {
 /* In SQLite, a computed text follows every computed number, even if it spells a number. Only a column or a cast
  * converts the other side. A letter at the end keeps sql_compare from converting the text. */
 static void keep_text(struct sql_unit *unit, struct sql_expr **text, const struct sql_expr *number) {
-    bool is_text = (*text)->op == SQL_CONCAT || ((*text)->op == SQL_FUNCTION && (*text)->type.kind == SQL_TEXT);
+    bool is_literal = (*text)->op == SQL_VALUE && sql_kind_of(unit->values, (*text)->value) == SQL_TEXT;
+    bool is_text =
+        is_literal || (*text)->op == SQL_CONCAT || ((*text)->op == SQL_FUNCTION && (*text)->type.kind == SQL_TEXT);
     if (is_text && sql_kind_is_number(number->type.kind) && number->source == NULL && number->op != SQL_CAST &&
         number->op != SQL_SCALAR) {
         *text = sql_expr_of(unit->arena, SQL_CONCAT, *text, sql_constant(unit, sql_text(unit->values, "x", 1)));
@@ -267,6 +269,9 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
     struct sql_scope inner = *scope;
     struct sql_expr probe = *written;
     inner.has_aggregates &= written->op != SQL_FUNCTION || !sql_group_knows(unit->dialect, &probe);
+    if (written->op != SQL_CAST) {
+        inner.is_lock_key = written->op == SQL_FUNCTION && strstr(written->name, "_advisory_") != NULL;
+    }
     expr->args = (struct sql_exprs){0};
     for (size_t i = 0; i < written->args.count; i++) {
         sql_expr_add(unit->arena, expr, sql_scope_bind(&inner, written->args.items[i]));
@@ -276,6 +281,7 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
     }
     adapt_to_numbers(unit, expr);
     sql_typing_check_operands(unit, expr);
+    sql_caveat_check_expr(scope, expr);
     sql_typing_convert(unit, scope->query, expr);
     if (expr->op == SQL_FUNCTION) {
         return bind_function(scope, expr);
@@ -287,6 +293,9 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
                                   signs[expr->op]);
         }
     }
+    for (size_t i = 0; unit->dialect == SQL_SQLITE && sql_operator_compares(expr->op) && i < 2; i++) {
+        keep_text(unit, &expr->args.items[i], expr->args.items[1 - i]);
+    }
     if (sql_operator_compares(expr->op) || expr->op == SQL_IN) {
         for (size_t i = 1; i < expr->args.count; i++) {
             refuse_number(unit, expr->args.items[0], expr->args.items[i]);
@@ -294,9 +303,6 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
             sql_typing_adapt(unit, expr->args.items[i], expr->args.items[0]->type);
             sql_typing_adapt(unit, expr->args.items[0], expr->args.items[i]->type);
         }
-    }
-    for (size_t i = 0; unit->dialect == SQL_SQLITE && sql_operator_compares(expr->op) && i < 2; i++) {
-        keep_text(unit, &expr->args.items[i], expr->args.items[1 - i]);
     }
     if (expr->query != NULL) {
         bind_subquery(scope, expr);

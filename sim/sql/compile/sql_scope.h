@@ -22,7 +22,8 @@ struct sql_scope {
     bool has_aliases;           /* the names of the query's items may stand here */
     /* An alias wins over a column of the same name that is not in GROUP BY, as in MySQL's HAVING. */
     bool prefers_aliases;
-    bool is_of_in; /* the scope encloses the subquery of a row IN, which cannot see the outer query */
+    bool is_of_in;    /* the scope encloses the subquery of a row IN, which cannot see the outer query */
+    bool is_lock_key; /* the expression is an argument of an advisory lock */
     /* A scope may instead declare one query of WITH. */
     const struct sql_with *with;
     struct sql_named *named;
@@ -39,5 +40,9 @@ struct sql_expr *sql_scope_item(const struct sql_query *query, const char *name)
 void sql_strict_check(struct sql_unit *unit, const struct sql_query *query);
 /* Whether two bound expressions are the same. It cannot tell two variables, aggregates or subqueries apart. */
 bool sql_strict_alike(const struct sql_expr *a, const struct sql_expr *b);
+
+/* sql_caveat.c. The expression's arguments and the query are bound. */
+void sql_caveat_check_expr(const struct sql_scope *scope, const struct sql_expr *expr);
+void sql_caveat_check_query(const struct sql_unit *unit, const struct sql_query *query);
 
 #endif

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "sim/sql/data/sql_decimal.h"
 #include "sim/sql/data/sql_time.h"
 
 static bool is_quoted(const struct sql_unit *unit, const struct sql_expr *expr) {
@@ -26,6 +27,22 @@ static int64_t convert_early(struct sql_unit *unit, int64_t text, struct sql_typ
     return converted;
 }
 
+/* PostgreSQL reads a literal as the exact type that it meets, so '1.5' cannot be compared with an integer column. */
+static void check_number(struct sql_unit *unit, int64_t text, struct sql_type type) {
+    bool is_exact =
+        type.kind == SQL_BOOLEAN || type.storage == SQL_STORES_MONEY || (type.bits != 0 && type.form != SQL_FORM_BIT);
+    if (unit->dialect != SQL_POSTGRES || !is_exact) {
+        return;
+    }
+
+    sql_convert(unit->values, text, type);
+    struct sql_failure failure = unit->values->failure;
+    unit->values->failure = (struct sql_failure){0};
+    if (failure.kind != SQL_NO_FAILURE) {
+        sql_fail(unit, failure, 0);
+    }
+}
+
 void sql_typing_adapt(struct sql_unit *unit, struct sql_expr *literal, struct sql_type other) {
     if (!is_quoted(unit, literal) || other.kind == SQL_UNKNOWN) {
         return;
@@ -33,6 +50,7 @@ void sql_typing_adapt(struct sql_unit *unit, struct sql_expr *literal, struct sq
     if (sql_kind_is_moment(other.kind) && sql_time_is_named(sql_text_of(unit->values, literal->value))) {
         return; /* it depends on the clock */
     }
+    check_number(unit, literal->value, other);
     bool is_mysql = sql_is_innodb(unit->dialect);
     struct sql_type type = {.kind = other.kind, .keeps_case = other.keeps_case, .collation = other.collation};
     type.form = other.form != SQL_FORM_BIT ? other.form : SQL_FORM_PLAIN;
@@ -103,20 +121,75 @@ static bool needs_label(const struct sql_query *query, const struct sql_expr *ex
                                            : expr->op == SQL_CASE || expr->op == SQL_COALESCE;
 }
 
+static bool is_choice(const struct sql_expr *expr) {
+    bool is_extreme =
+        expr->op == SQL_FUNCTION && (strcmp(expr->name, "least") == 0 || strcmp(expr->name, "greatest") == 0);
+    return is_extreme || expr->op == SQL_COALESCE;
+}
+
+/* The digits behind the point in the type of an expression, or 0 if they are not known. */
+static int scale_of(const struct sql_unit *unit, const struct sql_expr *expr) {
+    enum { QUOTIENT_DIGITS = 4 };
+    if (expr->type.kind != SQL_DECIMAL) {
+        return 0;
+    }
+    if (expr->op == SQL_VALUE && sql_kind_of(unit->values, expr->value) == SQL_DECIMAL) {
+        return sql_decimal_scale(unit->values, expr->value);
+    }
+    if (expr->op == SQL_DIVIDE) {
+        return scale_of(unit, expr->args.items[0]) + QUOTIENT_DIGITS;
+    }
+    if (expr->op == SQL_MULTIPLY) {
+        return scale_of(unit, expr->args.items[0]) + scale_of(unit, expr->args.items[1]);
+    }
+
+    int widest = expr->type.scale;
+    bool inherits = sql_operator_is_arithmetic(expr->op) || is_choice(expr) || expr->op == SQL_CASE;
+    for (size_t i = 0; inherits && i < expr->args.count; i++) {
+        int scale = scale_of(unit, expr->args.items[i]);
+        widest = scale > widest ? scale : widest;
+    }
+    return widest;
+}
+
+/* Gives the numbers of a choice the same digits behind the point. Adding 0.00 never drops a digit, as a cast could. */
+static void align_scales(struct sql_unit *unit, struct sql_expr *choice) {
+    enum { SCALE_MAX = 30 };
+    int widest = 0;
+    for (size_t i = 0; i < choice->args.count; i++) {
+        const struct sql_expr *argument = choice->args.items[i];
+        if (argument->type.is_float || argument->type.kind == SQL_TEXT || is_quoted(unit, argument)) {
+            return;
+        }
+        int scale = scale_of(unit, argument);
+        widest = scale > widest ? scale : widest;
+    }
+
+    for (size_t i = 0; widest <= SCALE_MAX && i < choice->args.count; i++) {
+        struct sql_expr *number = choice->args.items[i];
+        bool is_number = number->type.kind == SQL_INTEGER || number->type.kind == SQL_DECIMAL;
+        if (is_number && scale_of(unit, number) < widest) {
+            struct sql_expr *zero = sql_constant(unit, sql_decimal_round(unit->values, 0, widest, SQL_HALF_AWAY));
+            choice->args.items[i] = sql_expr_of(unit->arena, SQL_ADD, number, zero);
+            choice->args.items[i]->type = (struct sql_type){.kind = SQL_DECIMAL};
+        }
+    }
+}
+
 void sql_typing_convert(struct sql_unit *unit, const struct sql_query *query, struct sql_expr *expr) {
-    struct sql_type widest = {.kind = SQL_DECIMAL, .has_scale = true};
+    if (!sql_is_innodb(unit->dialect)) {
+        return;
+    }
+
     for (size_t i = 0; i < expr->args.count; i++) {
         struct sql_type type = expr->args.items[i]->type;
-        widest.scale = type.kind == SQL_DECIMAL && type.scale > widest.scale ? type.scale : widest.scale;
-        if (type.labels != 0 && sql_is_innodb(unit->dialect) && needs_label(query, expr, i)) {
+        if (type.labels != 0 && needs_label(query, expr, i)) {
             type.labels = 0;
             expr->args.items[i] = sql_cast(unit, expr->args.items[i], type);
         }
     }
-    for (size_t i = 0; sql_is_innodb(unit->dialect) && expr->op == SQL_COALESCE && i < expr->args.count; i++) {
-        if (widest.scale > 0 && expr->args.items[i]->type.kind == SQL_INTEGER) {
-            expr->args.items[i] = sql_cast(unit, expr->args.items[i], widest);
-        }
+    if (is_choice(expr) || (expr->op == SQL_CASE && unit->dialect == SQL_MARIADB)) {
+        align_scales(unit, expr);
     }
 }
 

@@ -130,3 +130,14 @@ void sql_hex_to_number(struct sql_values *values, struct sql_expr *literal, stru
     literal->type = (struct sql_type){.kind = SQL_INTEGER, .is_unsigned = sql_is_innodb(values->dialect)};
     literal->name = NULL;
 }
+
+size_t sql_bits_size(const char *text) {
+    size_t size = strlen(text);
+    if (sql_bits_is_hex(text)) {
+        return (size - 1) / 2;
+    }
+    for (const char *zero = text; (zero = strstr(zero, "\\0")) != NULL; zero++) {
+        size--;
+    }
+    return size;
+}

@@ -335,6 +335,11 @@ bool sql_decimal_fits(const struct sql_values *values, int64_t number, struct sq
     return compare_sizes(&n, &bound) <= 0;
 }
 
+int sql_decimal_scale(const struct sql_values *values, int64_t number) {
+    struct sql_digits n = load(values, number);
+    return n.scale - n.hidden;
+}
+
 int sql_decimal_magnitude(const struct sql_values *values, int64_t number) {
     struct sql_digits n = load(values, number);
     return n.count == 0 ? -SQL_DIGITS_MAX : n.count - n.scale;

@@ -24,6 +24,8 @@ int64_t sql_decimal_whole(struct sql_values *values, int64_t number, enum sql_ro
 bool sql_decimal_fits(const struct sql_values *values, int64_t number, struct sql_type type);
 /* The number as a double, which may be inexact. */
 double sql_decimal_estimate(const struct sql_values *values, int64_t number);
+/* The number of digits that are printed behind the point. */
+int sql_decimal_scale(const struct sql_values *values, int64_t number);
 /* The number of digits before the point. It is 0 or negative for a number below 1. */
 int sql_decimal_magnitude(const struct sql_values *values, int64_t number);
 

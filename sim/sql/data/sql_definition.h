@@ -83,7 +83,7 @@ struct sql_definition {
     bool is_optional;          /* IF EXISTS or IF NOT EXISTS */
     bool is_conditional_ddl;   /* in a DO block: a column or a constraint that exists already stays as it is */
     bool concurrently;
-    bool without_rowid; /* SQLite */
+    bool without_rowid, is_strict; /* SQLite */
     struct {
         SQL_LIST(struct sql_alteration);
     } alterations;

@@ -42,6 +42,9 @@ static int64_t compute(struct sql_values *values, enum sql_operator op, int64_t 
             return sql_value_limit(values, "ccsim does not model + - * / and % for JSON, arrays and similar types");
         }
     }
+    if (op == SQL_REMAINDER && dialect == SQL_SQLITE && (!sql_is_integer(a) || !sql_is_integer(b))) {
+        sql_values_note(values, "SQLite's % drops the fractions of its operands, and ccsim keeps them");
+    }
     if ((op == SQL_DIVIDE || op == SQL_REMAINDER) && !sql_value_holds(values, b)) {
         if (op == SQL_REMAINDER && dialect == SQL_ORACLE) {
             return a;
@@ -55,6 +58,9 @@ static int64_t compute(struct sql_values *values, enum sql_operator op, int64_t 
         return result;
     }
     result = sql_decimal_apply(values, op, a, b);
+    if (is_whole && dialect == SQL_SQLITE) {
+        sql_values_guess(values, SQL_GUESSES_FLOATS);
+    }
     if (is_whole && dialect != SQL_ORACLE && dialect != SQL_SQLITE &&
         !sql_decimal_fits(values, result, (struct sql_type){.kind = SQL_INTEGER})) {
         return sql_value_fail(values, SQL_FAILS_OVERFLOW, result);
@@ -219,7 +225,11 @@ static int64_t cast(struct sql_values *values, const struct sql_expr *expr, cons
     int64_t value = expr->type.kind == SQL_TEXT ? text_operand(values, argument, registers)
                                                 : sql_evaluate(values, argument, registers);
     bool had_failed = values->failure.kind != SQL_NO_FAILURE;
-    value = (expr->value == 1 ? sql_value_cast : sql_convert)(values, value, expr->type);
+    int64_t given = value;
+    value = (expr->value == 1 ? sql_value_cast : sql_convert)(values, given, expr->type);
+    if (expr->type.storage != SQL_STORES_ANY && value != SQL_NULL) {
+        value = sql_storage_fit(values, given, value, expr->type);
+    }
     if (value == SQL_NULL && !had_failed && values->failure.kind != SQL_NO_FAILURE && values->failure.name == NULL) {
         values->failure.name = expr->name; /* the column that stores the value */
     }
@@ -258,13 +268,21 @@ static int64_t concatenate(struct sql_values *values, const struct sql_expr *exp
     return sql_apply(values, SQL_CONCAT, a, text_operand(values, expr->args.items[1], registers));
 }
 
+/* A decimal expression such as sum(n) may have an integer as its value. It must not divide or overflow like one. */
+static bool needs_decimal(enum sql_operator op, int64_t a, int64_t b) {
+    if (!sql_is_integer(a) || op == SQL_REMAINDER) {
+        return false;
+    }
+    int64_t result;
+    return op == SQL_DIVIDE || (sql_is_integer(b) && !compute_integer(op, a, b, &result));
+}
+
 static int64_t binary(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
     CHECK((sql_operator_is_arithmetic(expr->op) || sql_operator_is_predicate(expr->op)) && expr->args.count == 2);
     int64_t a = sql_evaluate(values, expr->args.items[0], registers);
     int64_t b = sql_evaluate(values, expr->args.items[1], registers);
-    if (expr->op == SQL_DIVIDE && expr->type.kind == SQL_DECIMAL && sql_is_integer(a) &&
-        values->dialect != SQL_SQLITE) {
-        a = sql_convert(values, a, (struct sql_type){.kind = SQL_DECIMAL}); /* as in coalesce(1, 0.5) / 2 */
+    if (expr->type.kind == SQL_DECIMAL && values->dialect != SQL_SQLITE && needs_decimal(expr->op, a, b)) {
+        a = sql_convert(values, a, (struct sql_type){.kind = SQL_DECIMAL});
     }
     return fitted(values, expr, sql_apply(values, expr->op, a, b));
 }

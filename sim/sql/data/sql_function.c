@@ -52,6 +52,9 @@ static int64_t length(const struct sql_invocation *call) {
         sql_object_of(call->values, call->variant == 'b' && sql_kind_of(call->values, call->args[0]) == SQL_TEXT
                                         ? call->args[0]
                                         : sql_value_spell(call->values, call->args[0]));
+    if (call->expr->args.items[0]->type.keeps_case && sql_bits_is_hex(text->bytes)) {
+        return (int64_t)sql_bits_size(text->bytes);
+    }
     size_t blanks = call->variant == 'e' ? text->size - sql_collation_unpadded(text) : 0;
     return counts_bytes ? (int64_t)text->size : sql_object_characters(text) - (int64_t)blanks;
 }
@@ -79,6 +82,8 @@ static int64_t substring(const struct sql_invocation *call) {
         if (count < 0) {
             return sql_value_limit(call->values, "substring() has a negative length, which the server rejects");
         }
+    } else if (count < 0 && dialect == SQL_SQLITE) {
+        return sql_value_limit(call->values, "ccsim does not model substr() with a negative length");
     } else if (start < 0) {
         start += sql_object_characters(text) + 1;
     } else if (start == 0 && dialect == SQL_ORACLE) {
@@ -159,6 +164,10 @@ static int64_t repeat(const struct sql_invocation *call) {
 }
 
 static int64_t pad(const struct sql_invocation *call) {
+    if (call->args[1] < 0 && sql_is_innodb(call->values->dialect)) {
+        return SQL_NULL;
+    }
+
     const struct sql_object *text = text_at(call, 0), blank = {.size = 1, .bytes = " "};
     const struct sql_object *fill = call->count > 2 ? text_at(call, 2) : &blank;
     int64_t missing = call->args[1] - sql_object_characters(text);
@@ -270,6 +279,9 @@ static int64_t compute_float(const struct sql_invocation *call) {
     case 'l': result = x > 0 ? exact_log(x) : (double)NAN; break;
     case '^': result = power(x, float_at(call, 1)); break;
     default: result = 3.141592653589793;
+    }
+    if (isinf(result) && !sql_is_integer(call->args[0]) && !call->expr->args.items[0]->type.is_float) {
+        return sql_value_limit(call->values, "ccsim computes numbers of at most 80 digits");
     }
     if (!isfinite(result)) {
         return isnan(result)
@@ -531,6 +543,9 @@ static int64_t argument(struct sql_values *values, int64_t value, char letter) {
     }
     int64_t whole = sql_decimal_whole(values, value, SQL_HALF_AWAY);
     bool fits = sql_is_integer(whole) && (letter == 'l' || (whole >= INT32_MIN && whole <= INT32_MAX));
+    if (!fits && letter == 'i') {
+        return sql_value_limit(values, "ccsim does not model a length or a position of more than 32 bits");
+    }
     return fits ? whole : sql_value_fail(values, SQL_FAILS_OUT_OF_RANGE, value);
 }
 
@@ -548,6 +563,31 @@ int64_t sql_function_call(struct sql_values *values, const struct sql_expr *call
     return function->run(&(struct sql_invocation){values, call, args, count, function->variant});
 }
 
+/* Gives a mix of integers the widest of their types, if all widths are known. A constant alone decides nothing. */
+static void set_common_width(struct sql_type *common, const struct sql_exprs *exprs, size_t first, size_t step) {
+    uint8_t bits = 0;
+    bool is_unsigned = true, has_declared = false;
+    for (size_t i = first; i < exprs->count; i++) {
+        if ((i - first) % step != 0 && i + 1 < exprs->count) {
+            continue;
+        }
+        const struct sql_expr *expr = exprs->items[i];
+        if (expr->type.kind != SQL_INTEGER || (expr->type.bits == 0 && expr->op != SQL_VALUE)) {
+            return;
+        }
+        has_declared |= expr->type.bits != 0;
+        is_unsigned &= expr->type.is_unsigned;
+        if (sql_integer_bits(expr) > bits) {
+            bits = sql_integer_bits(expr);
+        }
+    }
+
+    if (has_declared) {
+        common->bits = bits;
+        common->is_unsigned = is_unsigned;
+    }
+}
+
 struct sql_type sql_common_type(const struct sql_exprs *exprs, size_t first, size_t step) {
     struct sql_type common = {0};
     for (size_t i = first; i < exprs->count; i++) {
@@ -559,6 +599,7 @@ struct sql_type sql_common_type(const struct sql_exprs *exprs, size_t first, siz
             common.form = type.form == SQL_FORM_ZONELESS || type.kind == SQL_OPAQUE ? type.form : common.form;
         }
     }
+    set_common_width(&common, exprs, first, step);
     return common;
 }
 
@@ -579,6 +620,9 @@ struct sql_type sql_function_type(enum sql_dialect dialect, int number, const st
         return sql_bits_type(dialect, call, function->variant);
     }
     struct sql_type type = sql_common_type(&call->args, 0, 1);
+    if (function->run == round_number) {
+        type.bits = 0; /* PostgreSQL rounds an integer as a float */
+    }
     if (function->gives == SQL_UNKNOWN) {
         return type;
     }

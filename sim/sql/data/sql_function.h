@@ -31,6 +31,7 @@ struct sql_type sql_bits_type(enum sql_dialect dialect, const struct sql_expr *c
 int64_t sql_bits_value(struct sql_values *values, uint64_t bits, bool is_unsigned);
 /* The parser spells the binary string 0x01 as \x01, and a zero byte in quotes as \0. */
 bool sql_bits_is_hex(const char *text);
+size_t sql_bits_size(const char *text); /* the number of bytes that a binary string spells */
 /* Decodes a binary string of printable ASCII, such as 0x41, to its text. Returns any other value unchanged. */
 int64_t sql_bits_to_text(struct sql_values *values, int64_t text);
 int64_t sql_bits_read(struct sql_values *values, int64_t text); /* as a number, with the highest byte first */

@@ -25,6 +25,7 @@ struct sql_objects {
     size_t large;             /* the number of other objects */
     bool has_unused;          /* a collection is running. Otherwise sql_value_keep need not read the object */
     unsigned guesses;
+    VECTOR(const char *) notes;
 };
 
 void sql_values_init(struct sql_values *values, enum sql_dialect dialect) {
@@ -72,12 +73,26 @@ void sql_values_free(struct sql_values *values) {
     vector_free(&objects->all);
     vector_free(&objects->spare);
     mem_unmap(objects->slots, objects->mask + 1, sizeof *objects->slots);
+    vector_free(&objects->notes);
     mem_free(objects);
     values->objects = NULL;
 }
 
 void sql_values_guess(const struct sql_values *values, unsigned guess) { values->objects->guesses |= guess; }
 unsigned sql_values_guesses(const struct sql_values *values) { return values->objects->guesses; }
+
+void sql_values_note(const struct sql_values *values, const char *sentence) {
+    for (size_t i = 0; i < values->objects->notes.count; i++) {
+        if (values->objects->notes.items[i] == sentence) {
+            return;
+        }
+    }
+    vector_push(&values->objects->notes, sentence);
+}
+
+const char *sql_values_note_at(const struct sql_values *values, size_t position) {
+    return position < values->objects->notes.count ? values->objects->notes.items[position] : NULL;
+}
 
 int64_t sql_value_fail(struct sql_values *values, enum sql_failure_kind kind, int64_t bad) {
     if (values->strictness == SQL_ADJUSTS) {

@@ -36,6 +36,13 @@ int64_t sql_value_spell(struct sql_values *values, int64_t value);
 /* An explicit CAST. */
 int64_t sql_value_cast(struct sql_values *values, int64_t value, struct sql_type type);
 
+/* sql_storage.c: applies type.storage to `value`, which is the conversion of `given` to the type, and not NULL. */
+int64_t sql_storage_fit(struct sql_values *values, int64_t given, int64_t value, struct sql_type type);
+
+/* sql_spelling.c: whether a server may read a text that ccsim cannot. */
+bool sql_spelling_may_be_number(enum sql_dialect dialect, const char *text, struct sql_type type);
+bool sql_spelling_may_be_time(enum sql_dialect dialect, const char *text);
+
 /* sql_enum.c. Positions count from 1. */
 int64_t sql_enum_position(const struct sql_values *values, int64_t value);
 const char *sql_enum_label(const struct sql_values *values, int64_t value);

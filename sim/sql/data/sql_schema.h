@@ -13,7 +13,7 @@ struct sql_numbers {
     SQL_LIST(int);
 };
 
-/* The source of serial, identity and AUTO_INCREMENT values, and of row ids. No rollback returns a number. */
+/* The source of serial, identity and AUTO_INCREMENT values, and of row ids. Only SQLite rolls it back. */
 struct sql_sequence {
     const char *name;
     int64_t next, step;

@@ -314,20 +314,26 @@ static bool read_digits(const char **at, int most, int64_t *number) {
 #define BAD_CLOCK (INT64_MAX / 2)
 
 /* hours:minutes[:seconds[.fraction]]. A field out of range gives BAD_CLOCK. */
-static bool read_clock(const char **at, int64_t *us) {
+static bool read_clock(const struct sql_values *values, const char **at, int64_t *us) {
     int64_t hours, minutes, seconds = 0, tenths_of_us = 0;
-    if (!read_digits(at, 8, &hours) || !accept(at, ":") || !read_digits(at, 2, &minutes) ||
-        (accept(at, ":") && !read_digits(at, 2, &seconds))) {
+    if (!read_digits(at, 8, &hours) || !accept(at, ":") || !read_digits(at, 2, &minutes)) {
         return false;
     }
-    if (accept(at, ".")) {
+    bool has_seconds = accept(at, ":");
+    if (has_seconds && !read_digits(at, 2, &seconds)) {
+        return false;
+    }
+    if (has_seconds && accept(at, ".")) {
         for (int64_t worth = SECOND_US; sql_char_is_digit(**at); worth /= 10) {
             tenths_of_us += worth * (*(*at)++ - '0');
         }
     }
     *us = hours * HOUR_US + minutes * MINUTE_US + seconds * SECOND_US + (tenths_of_us + 5) / 10;
-    *us = minutes < 60 && seconds <= 60 ? *us : BAD_CLOCK;
-    return true;
+    int64_t last_second = sql_is_innodb(values->dialect) ? 59 : 60;
+    if (minutes >= 60 || seconds > last_second) {
+        *us = BAD_CLOCK;
+    }
+    return **at != '.'; /* the products disagree about 10:30.5 */
 }
 
 static bool read_zone(const char **at, int64_t *us) {
@@ -358,8 +364,7 @@ static int64_t reject(struct sql_values *values, int64_t text, enum reading read
         return sql_value_limit(values,
                                "ccsim does not model zero dates such as '0000-00-00', which depend on sql_mode");
     }
-    bool is_word = strpbrk(at, "0123456789") == NULL && !sql_same_name(at, "allballs");
-    if (reading == UNREAD && !is_word) {
+    if (reading == UNREAD && sql_spelling_may_be_time(values->dialect, at)) {
         return sql_value_limit(values, "ccsim does not model this spelling of a time, or time zones by name; write "
                                        "'2024-05-31 10:00:00+02:00', '10:00:00' or '3 days'");
     }
@@ -369,17 +374,17 @@ static int64_t reject(struct sql_values *values, int64_t text, enum reading read
     return sql_value_fail(values, reading == UNREAD ? SQL_FAILS_BAD_TIME : SQL_FAILS_TIME_FIELD, text);
 }
 
-/* Reads the rest of a text: a clock and a zone. Strict MySQL rejects a zone's name, and MariaDB also an offset. */
+/* Reads the rest of a text: a clock and a zone. Strict MySQL takes only a zone such as +02:00, and MariaDB none. */
 static enum reading read_rest(const struct sql_values *values, const char *at, int64_t *us, int64_t *zone_us) {
-    if ((accept(&at, "t") || sql_char_is_digit(*at)) && !read_clock(&at, us)) {
+    if ((accept(&at, "t") || sql_char_is_digit(*at)) && !read_clock(values, &at, us)) {
         return UNREAD;
     }
     const char *zone = at = sql_skip_blanks(at);
     if (!read_zone(&at, zone_us) || *sql_skip_blanks(at) != 0) {
         return UNREAD;
     }
-    bool rejects_zone = values->strictness == SQL_STRICT &&
-                        (sql_char_is_letter(*zone) || (*zone != 0 && values->dialect == SQL_MARIADB));
+    bool rejects_zone =
+        values->strictness == SQL_STRICT && *zone != 0 && (strchr(zone, ':') == NULL || values->dialect == SQL_MARIADB);
     return *us > DAY_US - sql_is_innodb(values->dialect) || rejects_zone ? BAD_FIELD : READ;
 }
 
@@ -410,8 +415,12 @@ static enum reading read_time(const struct sql_values *values, const char *at, i
     if (!sql_is_innodb(values->dialect)) {
         return sql_char_is_digit(*at) ? read_rest(values, at, us, &zone_us) : UNREAD;
     }
+    if (*at == 0 && values->dialect == SQL_MYSQL && values->strictness == SQL_STRICT) {
+        *us = 0;
+        return READ;
+    }
     int64_t sign = accept(&at, "-") ? -1 : 1;
-    if (!read_clock(&at, us) || *at != 0) {
+    if (!read_clock(values, &at, us) || *at != 0) {
         return UNREAD;
     }
     *us *= sign;
@@ -454,35 +463,47 @@ const struct sql_span *sql_time_unit(const char *name) {
     return *name == 0 ? span : NULL;
 }
 
-/* One term of an interval: 5 minutes, 01:30:00, or a number of seconds. */
-static bool read_term(struct sql_values *values, const char **at, struct sql_span *term) {
+/* One term of an interval: 5 minutes, 01:30:00, or a number of seconds. `seen` has a bit for each earlier unit. */
+static bool read_term(struct sql_values *values, const char **at, struct sql_span *term, unsigned *seen) {
     const char *start = *at;
     int64_t number = sql_decimal_read(values, start, at);
-    if (*at == start || number == SQL_NULL) {
+    bool has_exponent = start + strcspn(start, "eE") < *at;
+    if (*at == start || number == SQL_NULL || has_exponent) {
         return false;
     }
     if (**at == ':') {
         *at = start + (*start == '-' || *start == '+');
         *term = (struct sql_span){0};
-        bool is_valid = read_clock(at, &term->us) && term->us != BAD_CLOCK;
+        bool is_valid = read_clock(values, at, &term->us) && term->us != BAD_CLOCK;
         term->us *= *start == '-' ? -1 : 1;
         return is_valid;
     }
     *at = sql_skip_blanks(*at);
     static const struct sql_span second = {.us = SECOND_US};
     const struct sql_span *unit = **at == 0 ? &second : read_unit(at);
-    if (unit == NULL) {
+    if (unit == NULL || unit->months == 3) { /* an interval has no quarters */
         return false;
     }
+    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
+        unsigned bit = unit == &units[i].span ? 1u << i : 0;
+        if ((*seen & bit) != 0) {
+            return false;
+        }
+        *seen |= bit;
+    }
+
     *term = *unit;
-    return span_scale(values, term, SQL_MULTIPLY, number);
+    bool is_in_bounds = span_scale(values, term, SQL_MULTIPLY, number);
+    bool needs_rounding = unit->months == 12 && (term->days != 0 || term->us != 0); /* to whole months */
+    return is_in_bounds && !needs_rounding;
 }
 
 static int64_t read_interval(struct sql_values *values, int64_t text) {
     const char *at = sql_skip_blanks(sql_text_of(values, text));
     struct sql_span sum = {0}, term;
+    unsigned seen = 0;
     do {
-        if (!read_term(values, &at, &term) || !is_in_range(sum)) {
+        if (!read_term(values, &at, &term, &seen) || !is_in_range(sum)) {
             return reject(values, text, UNREAD);
         }
         sum = span_sum(sum, term, 1);
@@ -503,7 +524,8 @@ int64_t sql_time_convert(struct sql_values *values, int64_t value, struct sql_ty
     int64_t us = 0;
     if (kind == SQL_TEXT) {
         const char *text = sql_skip_blanks(sql_text_of(values, value));
-        bool is_named = read_name(values, text, &us);
+        bool knows_only_now = is_time || values->dialect == SQL_SQLITE;
+        bool is_named = (!knows_only_now || sql_same_name(text, "now")) && read_name(values, text, &us);
         enum reading reading = is_named  ? READ
                                : is_time ? read_time(values, text, &us)
                                          : read_moment(values, text, type, &us);

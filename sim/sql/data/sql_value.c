@@ -38,15 +38,32 @@ int64_t sql_number(struct sql_values *values, const char *bytes, size_t length) 
     return is_valid ? number : sql_value_fail(values, SQL_FAILS_BAD_VALUE, sql_text(values, bytes, length));
 }
 
+/* For a text that read_number cannot read. */
+static int64_t reject_number(struct sql_values *values, int64_t text, struct sql_type type) {
+    const char *start = sql_skip_blanks(sql_text_of(values, text)), *end;
+    if (sql_spelling_may_be_number(values->dialect, start, type)) {
+        return sql_value_limit(values,
+                               "ccsim does not model the numbers NaN and Infinity, or spellings such as '1_000', "
+                               "'0x1f' and '$5'; write decimal digits");
+    }
+
+    sql_decimal_read(values, start, &end);
+    bool reports_cut = type.kind == SQL_INTEGER || type.is_float || values->dialect == SQL_MARIADB;
+    bool is_cut = sql_is_innodb(values->dialect) && reports_cut && end != start;
+    return sql_value_fail(values, is_cut ? SQL_FAILS_TRUNCATED : SQL_FAILS_BAD_VALUE, text);
+}
+
+/* The start of a word is enough, unless it is the `o` of both on and off. */
 static int64_t read_boolean(struct sql_values *values, int64_t text) {
-    static const char *const words[] = {"f", "t", "false", "true", "n", "y", "no", "yes", "off", "on", "0", "1"};
+    static const char *const words[] = {"false", "true", "no", "yes", "off", "on", "0", "1"};
     const char *start = sql_skip_blanks(sql_text_of(values, text));
+    size_t least = sql_char_lower(*start) == 'o' ? 2 : 1;
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         size_t length = 0;
         while (words[i][length] != 0 && sql_char_lower(start[length]) == words[i][length]) {
             length++;
         }
-        if (words[i][length] == 0 && *sql_skip_blanks(start + length) == 0) {
+        if (length >= least && *sql_skip_blanks(start + length) == 0) {
             return (int64_t)(i % 2);
         }
     }
@@ -141,6 +158,9 @@ static int64_t to_text(struct sql_values *values, int64_t value, struct sql_type
         value = sql_bits_to_text(values, value);
         text = sql_object_of(values, value);
     }
+    if (type.keeps_case && values->dialect == SQL_POSTGRES && text->size > 0 && !sql_bits_is_hex(text->bytes)) {
+        sql_values_note(values, "ccsim keeps a bytea as it is written, so 'a' does not equal '\\x61'");
+    }
     size_t size = text->size;
     if (type.kind == SQL_TEXT && type.length > 0 && size > type.length && values->dialect != SQL_SQLITE) {
         size = sql_object_skip(text, 0, type.length);
@@ -214,17 +234,12 @@ static int64_t to_number(struct sql_values *values, int64_t value, struct sql_ty
         return read_boolean(values, value);
     }
     int64_t number = kind == SQL_TEXT ? read_number(values, value) : value;
-    if (number == SQL_NULL && is_strict && type.kind == SQL_DECIMAL &&
-        (sql_same_name(sql_text_of(values, value), "nan") || strcasestr(sql_text_of(values, value), "infinity"))) {
-        return sql_value_limit(values, "ccsim does not model the numbers NaN and Infinity");
-    }
     if (kind == SQL_TEXT && values->strictness == SQL_ADJUSTS) {
         number = sql_value_adapt(values, value, type.kind);
     }
     if (number == SQL_NULL || (kind == SQL_TEXT && type.kind == SQL_INTEGER && is_strict &&
                                strpbrk(sql_text_of(values, value), ".eE") != NULL)) {
-        bool is_cut = !is_strict && type.kind == SQL_INTEGER && sql_char_is_digit(*sql_text_of(values, value));
-        return sql_value_fail(values, is_cut ? SQL_FAILS_TRUNCATED : SQL_FAILS_BAD_VALUE, value);
+        return reject_number(values, value, type);
     }
     if (type.kind == SQL_DECIMAL) {
         return to_decimal(values, number, type);
@@ -324,8 +339,12 @@ int64_t sql_value_adapt(struct sql_values *values, int64_t value, enum sql_kind 
         if (number != SQL_NULL) {
             return number;
         }
-        /* A boolean is an integer at run time. */
-        return kind == SQL_DECIMAL ? sql_value_fail(values, SQL_FAILS_BAD_VALUE, value) : read_boolean(values, value);
+        struct sql_type type = {.kind = SQL_DECIMAL};
+        if (kind == SQL_DECIMAL || (sql_has_postgres_values(values->dialect) &&
+                                    sql_spelling_may_be_number(values->dialect, sql_text_of(values, value), type))) {
+            return reject_number(values, value, type);
+        }
+        return read_boolean(values, value); /* a boolean is an integer at run time */
     }
     if (sql_kind_is_moment(kind)) {
         return sql_time_convert(values, value,
@@ -334,12 +353,28 @@ int64_t sql_value_adapt(struct sql_values *values, int64_t value, enum sql_kind 
     return sql_convert(values, value, (struct sql_type){.kind = kind});
 }
 
+/* A CAST of '1e2' to an integer stops at the letter. */
+static int64_t without_exponent(struct sql_values *values, int64_t value) {
+    const char *text = sql_text_of(values, value);
+    size_t length = strspn(text, "0123456789.+- ");
+    if (sql_char_lower(text[length]) != 'e') {
+        return value;
+    }
+    if (values->strictness == SQL_STRICT) {
+        return sql_value_fail(values, SQL_FAILS_NO_NUMBER, value);
+    }
+    return sql_text(values, text, length);
+}
+
 int64_t sql_value_cast(struct sql_values *values, int64_t value, struct sql_type type) {
     if (value != SQL_NULL && type.kind == SQL_TEXT && type.labels == 0) {
         return to_text(values, value, type, true);
     }
     if (reads_any_number(values->dialect) && sql_kind_is_number(type.kind)) {
         bool cuts = values->dialect == SQL_SQLITE || sql_kind_of(values, value) == SQL_TEXT;
+        if (type.kind == SQL_INTEGER && sql_kind_of(values, value) == SQL_TEXT) {
+            value = without_exponent(values, value);
+        }
         value = sql_value_adapt(values, value, type.kind);
         if (cuts && type.kind == SQL_INTEGER && sql_kind_of(values, value) == SQL_DECIMAL) {
             value = sql_decimal_whole(values, value, SQL_TOWARDS_ZERO);

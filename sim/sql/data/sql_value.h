@@ -45,6 +45,19 @@ enum sql_type_form {
     SQL_FORM_BIT         /* an integer that is a string of `bits` bits */
 };
 
+/* A further rule for the values that a column stores (sql_storage.c). It does not affect comparisons. */
+enum sql_storage {
+    SQL_STORES_ANY,
+    SQL_STORES_UNIX_TIME, /* MySQL's TIMESTAMP */
+    SQL_STORES_YEAR,
+    SQL_STORES_BYTES,       /* at most `bytes` of them */
+    SQL_STORES_FIXED_BYTES, /* MySQL's BINARY(n) */
+    SQL_STORES_SHORT_FLOAT,
+    SQL_STORES_MONEY,
+    SQL_STORES_JSON,    /* MariaDB tests the text with a CHECK */
+    SQL_STORES_OWN_KIND /* a column of SQLite's STRICT tables */
+};
+
 /* How the collation of a text differs from the product's default. */
 enum {
     SQL_KEEPS_CASE = 1,       /* case matters. A type stores this flag in `keeps_case` */
@@ -65,6 +78,8 @@ struct sql_type {
     bool has_scale;    /* a decimal or a timestamp is rounded to `scale` digits behind the point */
     uint8_t scale;
     uint8_t form;    /* enum sql_type_form */
+    uint8_t storage; /* enum sql_storage */
+    uint16_t bytes;
     uint32_t length; /* the most characters of a text, or digits of a decimal */
     int64_t labels;  /* the labels of an enum, as a tuple of texts that is never freed */
     int64_t members; /* the members of MySQL's SET, as such a tuple. The values of a SET are texts */
@@ -128,6 +143,9 @@ enum {
 };
 void sql_values_guess(const struct sql_values *values, unsigned guess);
 unsigned sql_values_guesses(const struct sql_values *values);
+/* Collects the note for a difference that has no flag. The sentence must be a literal. */
+void sql_values_note(const struct sql_values *values, const char *sentence);
+const char *sql_values_note_at(const struct sql_values *values, size_t position); /* NULL behind the last */
 
 static inline bool sql_is_integer(int64_t value) { return value >= INT64_MIN + (INT64_C(1) << 32); }
 static inline bool sql_is_true(int64_t value) { return value != 0 && value != SQL_NULL; }

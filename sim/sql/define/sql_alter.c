@@ -53,15 +53,27 @@ static struct sql_sequence *named_sequence(struct sql_draft *draft, const char *
 
 static struct sql_column column_of(struct sql_draft *draft, struct sql_relation *relation,
                                    const struct sql_column_definition *definition) {
+    bool is_serial = definition->is_serial;
+    if (is_serial && draft->dialect == SQL_SQLITE && !definition->is_rowid) {
+        sql_values_note(
+            draft->schema->values,
+            "SQLite numbers only an INTEGER PRIMARY KEY, so a serial or auto-increment column is NULL by default");
+        is_serial = false;
+    }
+
+    struct sql_type type = definition->type;
+    if (sql_draft_of(relation)->is_strict && sql_kind_is_number(type.kind)) {
+        type.storage = SQL_STORES_OWN_KIND;
+    }
     return (struct sql_column){
         .name = definition->name,
-        .type = definition->type,
-        .not_null = definition->not_null || definition->is_serial,
+        .type = type,
+        .not_null = definition->not_null || is_serial,
         .fallback = definition->fallback,
         .generated = definition->generated,
         .on_update = definition->on_update,
-        .sequence = definition->is_serial ? own_sequence(draft, relation, definition->name, definition)
-                                          : named_sequence(draft, definition->sequence),
+        .sequence = is_serial ? own_sequence(draft, relation, definition->name, definition)
+                              : named_sequence(draft, definition->sequence),
     };
 }
 

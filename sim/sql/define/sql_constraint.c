@@ -97,7 +97,8 @@ static void add_index(struct sql_draft *draft, struct sql_relation *relation, co
     if (index->where != NULL) {
         check_columns(draft, relation, index->where);
     }
-    for (size_t i = 0; index->primary && !draft->mistake->found && i < index->declared; i++) {
+    bool forbids_null = index->primary && draft->dialect != SQL_SQLITE; /* sql_shape.c decides for SQLite */
+    for (size_t i = 0; forbids_null && !draft->mistake->found && i < index->declared; i++) {
         relation->columns.items[index->columns.items[i]].not_null = true;
     }
     if (draft->is_step) {

@@ -62,6 +62,7 @@ static void create_table(struct sql_draft *draft, const struct sql_definition *d
         .creation = draft->statement,
         .created_at = draft->statements,
         .without_rowid = definition->without_rowid,
+        .is_strict = definition->is_strict && draft->dialect == SQL_SQLITE,
     };
     sql_push(draft->arena, &draft->schema->relations, &made->relation);
     alter_all(draft, &made->relation, definition);

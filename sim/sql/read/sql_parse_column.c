@@ -23,7 +23,7 @@ static const struct {
     {"boolean|bool", {.kind = SQL_BOOLEAN}},
     {"decimal|numeric|number|dec", {.kind = SQL_DECIMAL}},
     {"double precision|double|float|float4|float8|real|binary_double", {.kind = SQL_DECIMAL, .is_float = true}},
-    {"money|smallmoney", {.kind = SQL_DECIMAL, .has_scale = true, .scale = 2}},
+    {"money|smallmoney", {.kind = SQL_DECIMAL, .has_scale = true, .scale = 2, .storage = SQL_STORES_MONEY}},
     {"character varying|char varying|varchar|varchar2|nvarchar|nvarchar2|text|tinytext|"
      "mediumtext|longtext|ntext|clob|name|enum|set",
      {.kind = SQL_TEXT}},
@@ -102,7 +102,11 @@ static void read_type_arguments(struct sql_parser *parser, const struct sql_toke
     } else if (type->form == SQL_FORM_BIT) {
         int64_t bits = read_size(parser, INT32_MAX);
         type->bits = (uint8_t)(bits < 64 ? bits : 64);
-    } else if (sql_phrase_at(name, "decimal|numeric|number|dec")) {
+    } else if (sql_is_innodb(parser->running) && sql_phrase_at(name, "binary|varbinary") && !sql_sees(parser, "max")) {
+        type->storage = sql_token_is(name, "binary") ? SQL_STORES_FIXED_BYTES : SQL_STORES_BYTES;
+        type->bytes = (uint16_t)read_size(parser, UINT16_MAX);
+    } else if (sql_phrase_at(name, "decimal|numeric|number|dec") ||
+               (type->is_float && sql_token_is(sql_peek(parser, 1), ","))) {
         type->length = sql_accept(parser, "*") ? 0 : (uint32_t)read_size(parser, 1000);
         type->has_scale = true;
         type->scale = (uint8_t)(sql_accept(parser, ",") ? read_size(parser, UINT8_MAX) : 0);
@@ -114,6 +118,9 @@ static void read_type_arguments(struct sql_parser *parser, const struct sql_toke
             sql_accept(parser, "max") ? 0 : (uint32_t)read_size(parser, type->is_fixed ? 10485760 : UINT32_MAX);
         sql_accept(parser, "char|byte");
     } else {
+        if (type->kind == SQL_INTERVAL && !sql_sees(parser, "6")) {
+            sql_values_note(parser->file->values, "ccsim does not round an interval to the precision of its type");
+        }
         parser->at--;
         sql_skip_brackets(parser);
         return;
@@ -148,6 +155,25 @@ void sql_read_charset(struct sql_parser *parser, struct sql_type *type) {
     set_collation(parser, name, type);
 }
 
+static void set_mysql_range(const struct sql_parser *parser, const struct sql_token *name, struct sql_type *type) {
+    bool has_size = name != parser->last && sql_token_is(name + 1, "(");
+    if (sql_token_is(name, "timestamp") && parser->at->kind != SQL_TOKEN_STRING) { /* a literal is a DATETIME */
+        type->storage = SQL_STORES_UNIX_TIME;
+    } else if (sql_token_is(name, "year")) {
+        type->storage = SQL_STORES_YEAR;
+        type->is_unsigned = true;
+    } else if (sql_phrase_at(name, "tinytext|tinyblob|text|blob") && !has_size) {
+        type->storage = SQL_STORES_BYTES;
+        type->bytes = sql_phrase_at(name, "text|blob") ? UINT16_MAX : UINT8_MAX;
+    } else if (sql_phrase_at(name, "decimal|numeric|dec") && !has_size) {
+        type->length = 10;
+    } else if (sql_token_is(name, "float")) {
+        type->storage = SQL_STORES_SHORT_FLOAT;
+    } else if (sql_token_is(name, "json") && parser->running == SQL_MARIADB) {
+        type->storage = SQL_STORES_JSON;
+    }
+}
+
 /* The same name means different things in different products. */
 static void adapt_type(const struct sql_parser *parser, const struct sql_token *name, struct sql_type *type) {
     if (type->keeps_case) {
@@ -172,6 +198,12 @@ static void adapt_type(const struct sql_parser *parser, const struct sql_token *
         type->has_scale |=
             type->kind == SQL_TIMESTAMP || type->form == SQL_FORM_TIME || sql_phrase_at(name, "decimal|numeric|dec");
         type->bits = sql_token_is(name, "serial") ? 64 : type->bits;
+        set_mysql_range(parser, name, type);
+    } else if (parser->running == SQL_POSTGRES && sql_phrase_at(name, "real|float4")) {
+        type->storage = SQL_STORES_SHORT_FLOAT;
+    } else if (parser->written == SQL_POSTGRES && type->is_fixed && type->length == 0 &&
+               !sql_token_is(name, "bpchar")) {
+        type->length = 1;
     } else if (parser->written == SQL_SQLSERVER) {
         type->is_unsigned |= sql_token_is(name, "tinyint");
     } else if (parser->written == SQL_ORACLE) {
@@ -482,7 +514,12 @@ void sql_read_sequence_options(struct sql_parser *parser, struct sql_column_defi
         } else if (sql_accept(parser, "cache")) {
             bool is_private = sql_read_integer(parser) > 1 && parser->running == SQL_POSTGRES;
             sql_values_guess(parser->file->values, is_private ? SQL_GUESSES_CACHE : 0);
-        } else if (sql_accept(parser, "as|maxvalue|engine =")) {
+        } else if (sql_accept(parser, "maxvalue")) {
+            int64_t most = 0;
+            if (text_parse_integer(sql_read_word(parser), &most) && most < INT32_MAX) {
+                sql_values_note(parser->file->values, "ccsim ignores the MAXVALUE of a sequence");
+            }
+        } else if (sql_accept(parser, "as|engine =")) {
             sql_read_word(parser);
         } else if (!sql_accept(parser,
                                "no minvalue|no maxvalue|no cycle|nocycle|nocache|noorder|nominvalue|nomaxvalue")) {
@@ -510,6 +547,9 @@ static bool read_property(struct sql_parser *parser, struct sql_column_definitio
     } else if (sql_accept(parser, "default")) {
         sql_read_default(parser, column);
     } else if (sql_accept(parser, "auto_increment|autoincrement")) {
+        if (parser->running == SQL_SQLITE && column->is_rowid && sql_token_is(parser->at - 1, "auto_increment")) {
+            sql_values_note(parser->file->values, "SQLite has no AUTO_INCREMENT, and ccsim reads it as AUTOINCREMENT");
+        }
         column->is_serial = true;
     } else if (sql_accept(parser, "identity")) {
         column->is_serial = true;
@@ -578,7 +618,7 @@ void sql_read_column(struct sql_parser *parser, struct sql_definition *table, st
         sql_read_type(parser, &column);
         sql_skip_property(parser, table, clause, &column, true);
     }
-    column.not_null = column.is_serial;
+    column.not_null = column.is_serial && parser->running != SQL_SQLITE;
     column.type.length += column.type.is_fixed && column.type.length == 0 && !is_bpchar;
     for (bool more = true; more;) {
         struct sql_clause clause = {parser->at, table->alterations.count};

@@ -187,6 +187,8 @@ static bool read_table_option(struct sql_parser *parser, struct sql_definition *
         sql_push(parser->arena, &table->alterations, counter);
     } else if (sql_accept(parser, "without rowid")) {
         table->without_rowid = true;
+    } else if (sql_accept(parser, "strict")) {
+        table->is_strict = true;
     } else if (sql_accept(parser, "with|set|reset")) {
         sql_skip_brackets(parser);
     } else if (sql_accept(parser, "character set|charset|collate|comment|row_format|key_block_size|stats_persistent|"
@@ -196,7 +198,7 @@ static bool read_table_option(struct sql_parser *parser, struct sql_definition *
         sql_accept(parser, "=");
         sql_read_word(parser);
     } else {
-        return sql_accept(parser, "default|strict|without oids|force");
+        return sql_accept(parser, "default|without oids|force");
     }
     return true;
 }

@@ -105,11 +105,40 @@ static struct sql_expr *read_string(struct sql_parser *parser) {
 
 static struct sql_expr *times(struct sql_parser *parser, struct sql_expr *amount, const char *unit) {
     struct text text = {0};
-    text_add(&text, "1 %s", unit);
+    if (strcmp(unit, "quarter") == 0) {
+        text_add(&text, "3 months");
+    } else {
+        text_add(&text, "1 %s", unit);
+    }
     struct sql_expr *one = sql_node_text(parser, amount->place, text_string(&text));
     text_free(&text);
     return sql_expr_of(parser->arena, SQL_MULTIPLY, amount,
                        sql_node_cast(parser, one, (struct sql_type){.kind = SQL_INTERVAL}));
+}
+
+/* Starts at the unit. Only seconds keep a fraction. MySQL rounds a number, and a text is cut in all products. */
+static struct sql_expr *count_of_units(struct sql_parser *parser, struct sql_expr *amount, bool is_quoted) {
+    const char *text = is_quoted ? sql_text_in(parser, amount) : NULL;
+    if (text != NULL && !sql_is_innodb(parser->written) && text[strspn(text, "0123456789.+- ")] != '\0') {
+        sql_unmodelled(parser, "a unit behind this interval; write INTERVAL '90 minutes'");
+    }
+    if (parser->written == SQL_POSTGRES && (!is_quoted || sql_sees(parser, "microsecond|week|quarter"))) {
+        sql_values_note(parser->file->values,
+                        "ccsim reads an INTERVAL as MySQL does. For PostgreSQL, write INTERVAL '2 weeks'");
+    }
+
+    if (is_quoted) {
+        amount = sql_node_cast(parser, amount, (struct sql_type){.kind = SQL_DECIMAL});
+    }
+    if (sql_sees(parser, "second") || (amount->op == SQL_VALUE && sql_is_integer(amount->value))) {
+        return amount;
+    }
+    if (!is_quoted) {
+        return sql_node_cast(parser, amount, (struct sql_type){.kind = SQL_INTEGER});
+    }
+    struct sql_expr *whole = sql_node_call(parser, amount->place, "trunc");
+    sql_expr_add(parser->arena, whole, amount);
+    return whole;
 }
 
 /* INTERVAL '3 days', INTERVAL '3' DAY or INTERVAL n DAY. */
@@ -123,8 +152,8 @@ static struct sql_expr *read_interval(struct sql_parser *parser) {
         }
         return sql_node_cast(parser, amount, interval);
     }
-    const char *word = sql_read_word(parser);
-    return times(parser, quoted ? sql_node_cast(parser, amount, (struct sql_type){.kind = SQL_DECIMAL}) : amount, word);
+    amount = count_of_units(parser, amount, quoted);
+    return times(parser, amount, sql_read_word(parser));
 }
 
 /* ---- Calls ---- */

@@ -155,8 +155,21 @@ static int serial_column(const struct sql_session *session) {
 
 void sql_functions_note_start(struct sql_session *session) {
     int column = serial_column(session);
-    if (column >= 0) {
-        session->first_free_id = session->result.program->query->target->relation->columns.items[column].sequence->next;
+    if (column < 0) {
+        return;
+    }
+
+    struct sql_sequence *sequence = session->result.program->query->target->relation->columns.items[column].sequence;
+    session->first_free_id = sequence->next;
+    if (sql_dialect_of(session) == SQL_SQLITE && !sequence->reuses && session->number >= 0) {
+        vector_push(&session->counters, ((struct sql_counter){sequence, sequence->next}));
+    }
+}
+
+void sql_functions_restore_counters(struct sql_session *session, size_t kept) {
+    while (session->counters.count > kept) {
+        struct sql_counter counter = session->counters.items[--session->counters.count];
+        counter.sequence->next = counter.next;
     }
 }
 

@@ -44,6 +44,7 @@ void sql_session_free(struct sql_session *session) {
     vector_free(&session->savepoints);
     vector_free(&session->branches);
     vector_free(&session->drawn);
+    vector_free(&session->counters);
     vector_free(&session->defined);
     vector_free(&session->mysql_locks.wanted);
 }
@@ -171,6 +172,7 @@ static enum sql_yield finish_failed(struct sql_session *session) {
 }
 
 static enum sql_yield undo(struct sql_session *session) {
+    sql_functions_restore_counters(session, session->earlier_counters);
     if (session->has_parts && session->transaction.in_block) {
         return sql_send(session, (struct step){.kind = STEP_UNDO}, finish_failed);
     }
@@ -227,6 +229,11 @@ static void take_abort(struct sql_session *session, enum reason reason) {
 
 void sql_session_ended(struct sql_session *session, enum reason reason) {
     session->is_open = session->has_parts = false;
+    if (reason != REASON_NONE) {
+        sql_functions_restore_counters(session, 0);
+    }
+    session->counters.count = 0;
+
     if (reason == REASON_NONE) {
         session->reply = (struct reply){0};
         session->stage = session->after_step;
@@ -376,6 +383,7 @@ static void read_clock(struct sql_session *session) {
 }
 
 void sql_session_start(struct sql_session *session, const struct sql_statement *statement, bool has_sequel) {
+    session->earlier_counters = session->counters.count;
     struct sql_result *result = &session->result;
     CHECK(session->statement == NULL);
     session->statement = statement;

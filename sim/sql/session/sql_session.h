@@ -118,6 +118,7 @@ struct sql_savepoint {
     bool begins;     /* SQLite: it began the transaction */
     size_t deferred; /* machine.deferred.count when the savepoint was set */
     size_t mark;     /* metadata.serial when the savepoint was set */
+    size_t counters; /* counters.count when the savepoint was set */
 };
 
 /* The transaction as the client sees it. */
@@ -177,6 +178,12 @@ struct sql_defined {
 struct sql_drawn {
     const struct sql_sequence *sequence;
     int64_t value;
+};
+
+/* SQLite: the state of AUTOINCREMENT before an INSERT. */
+struct sql_counter {
+    struct sql_sequence *sequence;
+    int64_t next;
 };
 
 /* The fields are grouped by the code that sets them. */
@@ -240,7 +247,9 @@ struct sql_session {
     sql_stage *after_deferred;     /* the stage after the deferred checks, NOTIFY's lock or TRUNCATE's deletes */
 
     /* ---- sql_functions.c: the ids that the running INSERT draws from its table's sequence ---- */
-    int64_t first_free_id; /* the next value of the sequence when the statement began */
+    int64_t first_free_id;               /* the next value of the sequence when the statement began */
+    VECTOR(struct sql_counter) counters; /* one for each such INSERT of the transaction */
+    size_t earlier_counters;             /* counters.count before the statement */
 
     /* ---- sql_tables.c and the files that it calls: table locks, DDL and TRUNCATE ---- */
     size_t next_use;   /* the next table to lock or truncate, or the next alteration of the DDL */
@@ -267,6 +276,8 @@ static inline bool sql_session_recovers(const struct sql_session *session) {
 /* The transaction has ended: by the session's own step with REASON_NONE, or else by an abort. If a statement is
  * running, continue with sql_session_next. */
 void sql_session_ended(struct sql_session *session, enum reason reason);
+/* Rolls back all but the first `kept` of `counters`. Call it before the rollback releases the lock of the database. */
+void sql_functions_restore_counters(struct sql_session *session, size_t kept);
 void sql_functions_add_names(struct text *out); /* adds the name of each function with an effect, and a blank */
 
 /* Returns a server whose sessions can run only the commands of the client, such as \set and \if. The schema is empty. */

@@ -76,6 +76,7 @@ void sql_transaction_forget(struct sql_session *session, bool committed) {
     session->has_next_traits &= !session->transaction.has_queried && !session->transaction.in_block;
     session->transaction = (struct sql_transaction){0};
     session->savepoints.count = 0;
+    session->counters.count = 0;
     session->machine.deferred.count = 0;
 }
 
@@ -101,6 +102,7 @@ static enum sql_yield commit(struct sql_session *session) {
 }
 
 static enum sql_yield roll_back(struct sql_session *session, sql_stage *then) {
+    sql_functions_restore_counters(session, 0);
     return session->is_open ? sql_send(session, (struct step){.kind = STEP_ROLLBACK}, then) : sql_then(session, then);
 }
 
@@ -206,6 +208,7 @@ static enum sql_yield set_savepoint(struct sql_session *session) {
                                       .is_early = sql_is_innodb(dialect) && !session->is_open,
                                       .begins = begins && dialect == SQL_SQLITE,
                                       .deferred = session->machine.deferred.count,
+                                      .counters = session->counters.count,
                                       .mark = session->server->metadata.serial};
     vector_push(&session->savepoints, savepoint);
     struct step step = {.kind = STEP_SAVEPOINT, .savepoint = (uint8_t)savepoint.slot};
@@ -213,6 +216,7 @@ static enum sql_yield set_savepoint(struct sql_session *session) {
 }
 
 static enum sql_yield after_return(struct sql_session *session) {
+    sql_functions_restore_counters(session, last_savepoint(session)->counters);
     session->machine.deferred.count = last_savepoint(session)->deferred;
     sql_tables_return(session, last_savepoint(session)->mark);
     return sql_done(session);

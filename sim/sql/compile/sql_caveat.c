@@ -1,0 +1,106 @@
+/* sql_caveat.c - adds a note for each expression or query whose result may differ on the server (sql_scope.h).
+ *
+ * These forms give the right result for most values, so they are not refused. */
+#include <string.h>
+
+#include "sim/sql/compile/sql_scope.h"
+
+static bool calls(const struct sql_expr *expr, const char *name) {
+    return expr->op == SQL_FUNCTION && strcmp(expr->name, name) == 0;
+}
+
+/* The text of a quoted literal, or NULL. */
+static const char *quoted_text(const struct sql_unit *unit, const struct sql_expr *expr) {
+    if (expr->op != SQL_VALUE || sql_kind_of(unit->values, expr->value) != SQL_TEXT) {
+        return NULL;
+    }
+    return sql_text_of(unit->values, expr->value);
+}
+
+static bool is_short_year(const struct sql_unit *unit, const struct sql_expr *expr) {
+    const char *text = quoted_text(unit, expr);
+    if (text != NULL) {
+        return strlen(text) <= 2;
+    }
+    return expr->op == SQL_VALUE && expr->value > 0 && expr->value < 100;
+}
+
+static void check_mysql(const struct sql_unit *unit, const struct sql_expr *expr) {
+    enum { EXACT_BITS = 53 };
+    bool has_number = false, has_text = false, is_inexact = false, has_year = false, has_short_year = false;
+    for (size_t i = 0; i < expr->args.count; i++) {
+        const struct sql_expr *operand = expr->args.items[i];
+        const char *text = quoted_text(unit, operand);
+        has_number |= sql_kind_is_number(operand->type.kind);
+        has_text |= text != NULL || operand->type.kind == SQL_TEXT;
+        is_inexact |= text != NULL && strchr(text, '.') != NULL;
+        is_inexact |= operand->op == SQL_VALUE && operand->value > INT64_C(1) << EXACT_BITS;
+        has_year |= operand->type.storage == SQL_STORES_YEAR;
+        has_short_year |= is_short_year(unit, operand);
+    }
+
+    if (has_year && has_short_year && sql_operator_is_predicate(expr->op)) {
+        sql_values_note(unit->values,
+                        "the server adds a century to two digits that it compares with a YEAR. Write all four");
+    }
+    if (has_number && has_text && is_inexact && sql_operator_is_arithmetic(expr->op)) {
+        sql_values_guess(unit->values, SQL_GUESSES_FLOATS); /* a text counts as a float */
+    }
+    if (has_number && has_text && unit->dialect == SQL_MYSQL && (calls(expr, "least") || calls(expr, "greatest"))) {
+        sql_values_note(unit->values,
+                        "MySQL's least() and greatest() compare a number with a text as texts, and ccsim as numbers");
+    }
+}
+
+static void check_postgres(const struct sql_unit *unit, const struct sql_expr *expr) {
+    bool spells =
+        expr->op == SQL_CONCAT || calls(expr, "concat") || (expr->op == SQL_CAST && expr->type.kind == SQL_TEXT);
+    bool compares = sql_operator_compares(expr->op) || expr->op == SQL_IN;
+    for (size_t i = 0; i < expr->args.count; i++) {
+        struct sql_type type = expr->args.items[i]->type;
+        if (spells && type.kind == SQL_TIMESTAMP && type.form != SQL_FORM_ZONELESS) {
+            sql_values_note(unit->values, "ccsim turns a timestamptz into a text without its offset");
+        }
+        if (compares && type.kind == SQL_OPAQUE && type.form == SQL_FORM_PLAIN) {
+            sql_values_note(unit->values, "ccsim compares arrays, inet and similar types by their spelling");
+        }
+    }
+}
+
+void sql_caveat_check_expr(const struct sql_scope *scope, const struct sql_expr *expr) {
+    const struct sql_unit *unit = scope->unit;
+    if (calls(expr, "hashtext") && !scope->is_lock_key) {
+        sql_values_note(unit->values, "hashtext() gives other numbers than on the server");
+    }
+    if (sql_is_innodb(unit->dialect)) {
+        check_mysql(unit, expr);
+    } else if (unit->dialect == SQL_POSTGRES) {
+        check_postgres(unit, expr);
+    }
+}
+
+static bool sorts_by_hidden_column(const struct sql_query *query) {
+    for (size_t i = 0; i < query->order.count; i++) {
+        const struct sql_expr *key = query->order.items[i].expr;
+        bool is_hidden = key->uses != 0;
+        for (size_t k = 0; k < query->items.count && is_hidden; k++) {
+            is_hidden = !sql_strict_alike(key, query->items.items[k].expr);
+        }
+        if (is_hidden) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void sql_caveat_check_query(const struct sql_unit *unit, const struct sql_query *query) {
+    bool checks_order = unit->dialect == SQL_POSTGRES || unit->dialect == SQL_MYSQL;
+    if (checks_order && query->distinct && sorts_by_hidden_column(query)) {
+        sql_values_note(unit->values,
+                        "the server may reject a SELECT DISTINCT that sorts by a value which it does not return");
+    }
+    if (query->changes.count > 0 && unit->dialect != SQL_POSTGRES) {
+        sql_values_note(unit->values,
+                        "only PostgreSQL allows a change in WITH, and hides it from the rest of the statement");
+    }
+}
