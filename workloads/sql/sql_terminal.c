@@ -237,6 +237,7 @@ static void give_up(struct sql_terminal *terminal, struct step *step) {
     bool retries = result->failure.kind == SQL_FAILS_IN_ENGINE && reason != REASON_DUPLICATE && reason < REASON_COUNT;
     bool sends =
         terminal->trip_is_due || latest(terminal)->command == SQL_COMMIT || terminal->session.transaction.in_block;
+    sql_functions_restore_counters(&terminal->session, 0);
     *step = (struct step){.kind = retries ? STEP_RETRY : STEP_ROLLBACK, .flags = sends ? 0 : STEP_NO_TRIP};
 }
 

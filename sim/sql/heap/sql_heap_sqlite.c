@@ -3,9 +3,7 @@
  *
  * A row passes all its tests before any of it is written, because even an undone write makes other snapshots stale. The
  * order is NOT NULL, CHECK, and then the unique indexes as the relation lists them. An update that changes nothing
- * writes nothing.
- *
- * Differs from the engine: a rollback does not return the numbers that AUTOINCREMENT has used. */
+ * writes nothing. */
 #include "sim/core/base/assertion.h"
 #include "sim/sql/compile/sql_bind.h"
 #include "sim/sql/data/sql_evaluate.h"
@@ -192,6 +190,7 @@ static int insert(struct sql_unit *unit, struct sql_query *query, int done) {
     int met = sql_label(unit), written = sql_label(unit);
     if (sequence != NULL) {
         number_row(unit, relation, proposed);
+        sql_row_raise(unit, sequence, proposed + sql_rows_of(relation)->columns.items[0]);
     }
     if (query->conflict == SQL_CONFLICT_REPLACES) {
         replace_nulls(unit, relation, proposed);
@@ -202,9 +201,6 @@ static int insert(struct sql_unit *unit, struct sql_query *query, int done) {
     search_arbiters(unit, query, proposed, updates ? met : next);
     refuse_duplicates(unit, relation, proposed, 0);
     sql_heap_write_new(unit, &(struct sql_query){.target = query->target}, proposed, next);
-    if (sequence != NULL) {
-        sql_row_raise(unit, sequence, proposed + sql_rows_of(relation)->columns.items[0]);
-    }
     sql_copy(unit, query->target->row, proposed, sql_row_width(relation));
     sql_jump(unit, written);
     sql_place(unit, met);
