@@ -296,8 +296,10 @@ static void bind_clauses(struct sql_scope *scope, const struct sql_query *writte
     bind_distinct_on(scope, &written->distinct_on);
     query->limit = bind_count(scope, written->limit);
     query->offset = bind_count(scope, written->offset);
-    sql_strict_check(scope->unit, query);
-    sql_caveat_check_query(scope->unit, query);
+    if (scope->unit->dialect == SQL_POSTGRES) {
+        sql_strict_check(scope->unit, query);
+    }
+    sql_inexact_check_query(scope->unit, query);
 }
 
 /* ---- Changes ---- */

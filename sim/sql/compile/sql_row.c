@@ -189,27 +189,27 @@ static void store(struct sql_unit *unit, const struct sql_relation *relation, in
     sql_set(unit, row + column, converted);
 }
 
-/* Register a must fit b bits, without a sign if c is 1. */
+/* Register a must fit b bits. */
 static bool run_check_drawn(struct sql_frame *frame, const struct sql_op *op) {
-    int bits = op->c == 1 ? op->b : op->b - 1;
-    if (frame->registers[op->a] >= INT64_C(1) << bits) {
+    if (frame->registers[op->a] >= INT64_C(1) << op->b) {
         frame->values->failure = (struct sql_failure){
             .kind = SQL_FAILS_LIMIT, .name = "ccsim does not model a sequence that outgrows the type of its column"};
     }
     return true;
 }
 
+void sql_row_check_drawn(struct sql_unit *unit, struct sql_type type, int number) {
+    if (type.bits > 0 && type.bits < 64) {
+        int bits = type.is_unsigned ? type.bits : type.bits - 1;
+        sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_check_drawn, .a = number, .b = bits});
+    }
+}
+
 static void store_default(struct sql_unit *unit, struct sql_relation *relation, int row, int number, bool draws) {
     const struct sql_column *column = &relation->columns.items[number];
     if (column->sequence != NULL && draws && !column->is_internal) {
         sql_row_draw(unit, column->sequence, row + number);
-        if (column->type.bits > 0 && column->type.bits < 64) {
-            sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION,
-                                           .run = run_check_drawn,
-                                           .a = row + number,
-                                           .b = column->type.bits,
-                                           .c = column->type.is_unsigned});
-        }
+        sql_row_check_drawn(unit, column->type, row + number);
     } else if (column->sequence == NULL && column->fallback != NULL) {
         store(unit, relation, row, number, sql_bind_to_row(unit, column->fallback, relation, row));
     } else if (sql_is_innodb(unit->dialect) && column->not_null && column->type.labels != 0) {

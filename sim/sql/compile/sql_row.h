@@ -16,6 +16,8 @@ struct sql_expr *sql_row_has_all(struct sql_unit *unit, const int *columns, size
 
 /* Sets a register to the next number of a sequence. */
 void sql_row_draw(struct sql_unit *unit, struct sql_sequence *sequence, int into);
+/* Refuses the file if the number from a sequence does not fit its column. */
+void sql_row_check_drawn(struct sql_unit *unit, struct sql_type type, int number);
 /* Raises a sequence above the value in a register. */
 void sql_row_raise(struct sql_unit *unit, struct sql_sequence *sequence, int value);
 /* A loop over the rows that an INSERT proposes, converted and with their defaults. If it `draws`, sequences fill the

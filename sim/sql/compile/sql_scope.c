@@ -281,7 +281,7 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
     }
     adapt_to_numbers(unit, expr);
     sql_typing_check_operands(unit, expr);
-    sql_caveat_check_expr(scope, expr);
+    sql_inexact_check_expr(scope, expr);
     sql_typing_convert(unit, scope->query, expr);
     if (expr->op == SQL_FUNCTION) {
         return bind_function(scope, expr);

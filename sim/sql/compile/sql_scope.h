@@ -41,8 +41,8 @@ void sql_strict_check(struct sql_unit *unit, const struct sql_query *query);
 /* Whether two bound expressions are the same. It cannot tell two variables, aggregates or subqueries apart. */
 bool sql_strict_alike(const struct sql_expr *a, const struct sql_expr *b);
 
-/* sql_caveat.c. The expression's arguments and the query are bound. */
-void sql_caveat_check_expr(const struct sql_scope *scope, const struct sql_expr *expr);
-void sql_caveat_check_query(const struct sql_unit *unit, const struct sql_query *query);
+/* sql_inexact.c. The expression's arguments and the query are bound. */
+void sql_inexact_check_expr(const struct sql_scope *scope, const struct sql_expr *expr);
+void sql_inexact_check_query(const struct sql_unit *unit, const struct sql_query *query);
 
 #endif

@@ -60,18 +60,6 @@ static bool has_primary_key(const struct sql_query *query, struct sql_source *so
     return found;
 }
 
-/* MySQL also accepts a column that the conditions or a unique key determine, so it gets only a note. */
-static void report_ungrouped(struct sql_unit *unit, const struct sql_query *query, const struct sql_expr *column) {
-    if (unit->dialect == SQL_MYSQL) {
-        sql_values_note(
-            unit->values,
-            "MySQL may reject a column that is neither in GROUP BY nor in an aggregate (ONLY_FULL_GROUP_BY)");
-        return;
-    }
-    sql_refuse(unit->mistake, column->place.line > 0 ? column->place : query->place,
-               "PostgreSQL needs %s.%s in GROUP BY or in an aggregate (error 42803)", column->table, column->name);
-}
-
 static void refuse_ungrouped(void *context, struct sql_expr *expr) {
     const struct sql_grouping *grouping = context;
     const struct sql_query *query = grouping->query;
@@ -79,7 +67,8 @@ static void refuse_ungrouped(void *context, struct sql_expr *expr) {
         return;
     }
     if (expr->source != NULL && expr->source->home == query && !has_primary_key(query, expr->source)) {
-        report_ungrouped(grouping->unit, query, expr);
+        sql_refuse(grouping->unit->mistake, expr->place.line > 0 ? expr->place : query->place,
+                   "PostgreSQL needs %s.%s in GROUP BY or in an aggregate (error 42803)", expr->table, expr->name);
     }
     for (size_t i = 0; i < expr->args.count; i++) {
         refuse_ungrouped(context, expr->args.items[i]);
@@ -109,26 +98,19 @@ static void refuse_nullable_locks(struct sql_unit *unit, const struct sql_query 
     }
 }
 
-static void check_clauses(struct sql_unit *unit, const struct sql_query *query, bool groups) {
+void sql_strict_check(struct sql_unit *unit, const struct sql_query *query) {
     for (size_t i = 0; i < query->sources.count; i++) {
         refuse_non_boolean(unit, query, query->sources.items[i]->on, "ON");
     }
     refuse_non_boolean(unit, query, query->where, "WHERE");
     refuse_non_boolean(unit, query, query->having, "HAVING");
     refuse_nullable_locks(unit, query);
+    bool groups = query->aggregates.count > 0 || query->group.count > 0 || query->having != NULL;
     if (query->locking.strength != SQL_UNLOCKED && (groups || query->distinct)) {
         sql_refuse(unit->mistake, query->place,
                    "PostgreSQL allows no locking clause with an aggregate, GROUP BY or DISTINCT");
     }
-}
-
-void sql_strict_check(struct sql_unit *unit, const struct sql_query *query) {
-    bool is_postgres = unit->dialect == SQL_POSTGRES;
-    bool groups = query->aggregates.count > 0 || query->group.count > 0 || (is_postgres && query->having != NULL);
-    if (is_postgres) {
-        check_clauses(unit, query, groups);
-    }
-    if (groups && (is_postgres || unit->dialect == SQL_MYSQL)) {
+    if (groups) {
         struct sql_query results = {.items = query->items, .order = query->order, .having = query->having};
         sql_query_visit(&results, refuse_ungrouped, &(struct sql_grouping){unit, query});
     }

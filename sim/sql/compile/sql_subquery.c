@@ -5,7 +5,6 @@
  * argument can wait, and skip the arguments that they do not need. EXISTS stops at the first row. A subquery for one
  * value stops at the second row, which is an error. SQLite takes the first row and stops there. */
 #include "sim/core/base/assertion.h"
-#include "sim/core/store/level.h"
 #include "sim/sql/compile/sql_select.h"
 #include "sim/sql/data/sql_evaluate.h"
 
@@ -69,15 +68,6 @@ int sql_each_derived(struct sql_unit *unit, struct sql_source *source, bool stre
                 unit->mistake, source->place,
                 "ccsim does not model a LIMIT on %s, which locks rows and is read several times; move the LIMIT into WITH",
                 source->name);
-        }
-        bool may_stop_early = source->home != unit->top || source->home->limit != NULL;
-        bool locks =
-            query->locking.strength != SQL_UNLOCKED || (query->verb == SQL_SELECT && unit->context->level == LEVEL_SER);
-        if (unit->dialect == SQL_POSTGRES && query->emitted->readers > 1 && query->limit == NULL && locks &&
-            may_stop_early) {
-            sql_values_note(
-                unit->values,
-                "ccsim locks all rows of a WITH query that is used twice, and PostgreSQL only those that it needs");
         }
         return sql_each(unit, sql_materialize(unit, query, 0), source->row, source->width, done);
     }

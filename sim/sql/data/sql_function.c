@@ -620,8 +620,9 @@ struct sql_type sql_function_type(enum sql_dialect dialect, int number, const st
         return sql_bits_type(dialect, call, function->variant);
     }
     struct sql_type type = sql_common_type(&call->args, 0, 1);
-    if (function->run == round_number) {
-        type.bits = 0; /* PostgreSQL rounds an integer as a float */
+    if (dialect == SQL_POSTGRES && type.kind == SQL_INTEGER &&
+        (function->run == round_number || function->run == sign)) {
+        return (struct sql_type){.kind = SQL_DECIMAL}; /* PostgreSQL converts the integer to a float */
     }
     if (function->gives == SQL_UNKNOWN) {
         return type;

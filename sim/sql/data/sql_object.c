@@ -83,7 +83,7 @@ unsigned sql_values_guesses(const struct sql_values *values) { return values->ob
 
 void sql_values_note(const struct sql_values *values, const char *sentence) {
     for (size_t i = 0; i < values->objects->notes.count; i++) {
-        if (values->objects->notes.items[i] == sentence) {
+        if (strcmp(values->objects->notes.items[i], sentence) == 0) {
             return;
         }
     }

@@ -143,6 +143,8 @@ void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with); /*
 
 /* sql_reject.c: the word of the statement at which the product reports a syntax error, or NULL. */
 const char *sql_reject_find(const struct sql_parser *parser);
+/* Adds a note if the product lacks the function. */
+void sql_reject_note_call(const struct sql_parser *parser, const struct sql_token *name);
 
 /* sql_parse_skip.c. Call each behind the clause that it names. After a mistake, it skips that clause and clears the mistake. */
 struct sql_clause {

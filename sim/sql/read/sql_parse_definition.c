@@ -141,7 +141,8 @@ static void add_label(struct sql_parser *parser, struct sql_names *labels) {
 static void read_alter_type(struct sql_parser *parser) {
     struct sql_enum *type = sql_enum_named(parser->file, sql_read_path(parser, NULL));
     struct sql_skipped change = {"type", .action = SQL_SKIP_ALTERS, .place = parser->statement->place,
-                                 .reason = "ccsim does not model this change of a type"};
+                                 .reason = "ccsim does not model this change of a type",
+                                 .mistake_kind = SQL_MISTAKE_UNMODELLED};
     sql_push(parser->arena, &parser->statement->skips, change); /* it refuses the statement in a session */
     if (type != NULL && sql_accept(parser, "rename to")) {
         type->name = sql_read_name(parser);

@@ -122,6 +122,10 @@ static struct sql_expr *count_of_units(struct sql_parser *parser, struct sql_exp
     if (text != NULL && !sql_is_innodb(parser->written) && text[strspn(text, "0123456789.+- ")] != '\0') {
         sql_unmodelled(parser, "a unit behind this interval; write INTERVAL '90 minutes'");
     }
+    if (text != NULL && parser->running == SQL_MYSQL && strchr(text, '.') != NULL && !sql_sees(parser, "second")) {
+        sql_values_note(parser->file->values,
+                        "in a change, MySQL rejects an INTERVAL with a fraction in quotes (error 1292)");
+    }
     if (parser->written == SQL_POSTGRES && (!is_quoted || sql_sees(parser, "microsecond|week|quarter"))) {
         sql_values_note(parser->file->values,
                         "ccsim reads an INTERVAL as MySQL does. For PostgreSQL, write INTERVAL '2 weeks'");
@@ -219,7 +223,11 @@ static void read_arguments(struct sql_parser *parser, struct sql_expr *call) {
             if (!sql_accept(parser, "= >")) {
                 sql_unmodelled(parser, "make_interval without names; write days => 2");
             }
-            struct sql_expr *term = times(parser, sql_read_expression(parser), unit);
+            struct sql_expr *amount = sql_read_expression(parser);
+            if (amount->type.kind == SQL_DECIMAL && strcmp(unit, "secs") != 0) {
+                sql_stop(parser, amount->place, "make_interval takes a fraction only for secs (error 42883)");
+            }
+            struct sql_expr *term = times(parser, amount, unit);
             sum = sum == NULL ? term : sql_expr_of(parser->arena, SQL_ADD, sum, term);
         } while (sql_accept(parser, ","));
         sql_expr_add(parser->arena, call, sum);
@@ -336,6 +344,7 @@ static struct sql_expr *read_named(struct sql_parser *parser) {
         sql_unmodelled(parser, "the outer join (+); write LEFT JOIN");
     }
     if (sql_sees(parser, "(")) {
+        sql_reject_note_call(parser, parser->at - 1);
         return read_call(parser, expr->place, expr->name);
     }
     if (expr->table != NULL && sql_same_name(expr->name, "nextval")) {

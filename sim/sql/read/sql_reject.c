@@ -34,6 +34,10 @@ static const struct rejection {
     {SQLITE, false, "insert", "on duplicate key"},
 };
 
+static bool is_in_own_dialect(const struct sql_parser *parser) {
+    return parser->written == parser->running || (sql_is_innodb(parser->written) && sql_is_innodb(parser->running));
+}
+
 static const struct sql_token *find(const struct sql_parser *parser, const struct rejection *rejection) {
     const struct sql_token *token = parser->tokens;
     if (rejection->start != NULL && sql_phrase_at(token, rejection->start) == 0) {
@@ -46,13 +50,51 @@ static const struct sql_token *find(const struct sql_parser *parser, const struc
     return token < parser->last ? token : NULL;
 }
 
+/* The functions of ccsim that a product lacks. The user may have defined them, so they get only a note. */
+static const struct {
+    unsigned products;
+    const char *names;
+} missing_functions[] = {
+    {POSTGRES | INNODB | SQLITE, "getdate|getutcdate|sysdatetime|sysutcdatetime|len|replicate|newid|scope_identity|"
+                                 "hash_murmur2|hash_fnv1a|permute|random_exponential|random_gaussian|random_zipfian"},
+    {POSTGRES | INNODB, "unixepoch|last_insert_rowid|iif"},
+    {POSTGRES | SQLITE, "utc_timestamp|sysdate|curdate|utc_date|date_sub|year|month|day|hour|minute|second|"
+                        "unix_timestamp|from_unixtime|datediff|timestampdiff|lcase|ucase|truncate|field|rand|uuid|"
+                        "last_insert_id|sleep|isnull|if"},
+    {INNODB | SQLITE, "transaction_timestamp|statement_timestamp|clock_timestamp|date_trunc|date_part|to_timestamp|"
+                      "make_interval|jsonb_build_object|json_build_object|jsonb_build_array|json_build_array|"
+                      "to_jsonb|to_json|btrim|hashtext|bitand|bitor|bitxor|bitnot|gen_random_uuid|uuid_generate_v4|"
+                      "currval|pg_sleep|pg_notify|bool_and|bool_or|every"},
+    {POSTGRES | MYSQL | SQLITE, "nvl"},
+    {POSTGRES, "ifnull|datetime"},
+    {INNODB, "trunc|random|datetime"},
+    {MYSQL | SQLITE, "nextval|lastval"},
+    {MARIADB | SQLITE, "regexp_like"},
+    {SQLITE, "now|date_add|extract|char_length|character_length|left|right|repeat|lpad|rpad|md5|least|greatest"},
+};
+
+void sql_reject_note_call(const struct sql_parser *parser, const struct sql_token *name) {
+    if (parser->is_client || !is_in_own_dialect(parser)) {
+        return;
+    }
+    for (size_t i = 0; i < sizeof missing_functions / sizeof *missing_functions; i++) {
+        bool applies = (missing_functions[i].products >> parser->running & 1) != 0;
+        if (applies && sql_phrase_at(name, missing_functions[i].names) > 0) {
+            struct text note = {0};
+            text_add(&note, "ccsim computes %s(), but this database has no such function",
+                     sql_lower_case(sql_token_text(parser->arena, name, parser->written)));
+            sql_values_note(parser->file->values, sql_arena_string(parser->arena, note.bytes, note.length));
+            text_free(&note);
+        }
+    }
+}
+
 const char *sql_reject_find(const struct sql_parser *parser) {
     bool has_rows = sql_phrase_at(parser->tokens, "insert") > 0 && parser->last - parser->tokens > 1000; /* a dump */
     for (size_t i = 0; i < sizeof rejections / sizeof *rejections && !has_rows; i++) {
         const struct rejection *rejection = &rejections[i];
-        bool is_own =
-            parser->written == parser->running || (sql_is_innodb(parser->written) && sql_is_innodb(parser->running));
-        bool applies = (rejection->products >> parser->running & 1) != 0 && (rejection->is_lock || is_own);
+        bool applies =
+            (rejection->products >> parser->running & 1) != 0 && (rejection->is_lock || is_in_own_dialect(parser));
         const struct sql_token *token = applies ? find(parser, rejection) : NULL;
         if (token != NULL) {
             return sql_arena_string(parser->arena, token->start, token->length);

@@ -13,7 +13,7 @@ static const char harmless[] =
     " application_name client_encoding client_min_messages check_function_bodies datestyle intervalstyle timezone"
     " extra_float_digits search_path standard_conforming_strings xmloption row_security default_tablespace"
     " default_table_access_method default_with_oids escape_string_warning synchronous_commit work_mem"
-    " maintenance_work_mem jit log_* lc_* max_parallel_* debug_parallel_query"
+    " maintenance_work_mem jit log_* lc_* deadlock_timeout max_parallel_* debug_parallel_query"
     " names character_set_* collation_connection time_zone sql_notes sql_log_bin"
     " unique_checks profiling net_* gtid_purged innodb_status_output* innodb_print_all_deadlocks"
     " synchronous cache_size temp_store mmap_size page_size encoding wal_autocheckpoint journal_size_limit"
@@ -140,11 +140,6 @@ void sql_settings_apply(struct sql_settings *settings, const struct sql_server *
         }
     } else if (is_named(statement, " innodb_snapshot_isolation ")) {
         check_snapshot_isolation(server, statement);
-    } else if (is_named(statement, " deadlock_timeout ")) {
-        if (statement->session >= 0) {
-            sql_values_note(&server->script->values,
-                            "ccsim ignores deadlock_timeout, so the server may choose another victim");
-        }
     } else if (is_named(statement, unused) || is_named(statement, switched_off)) {
         if (!is_off(statement) && !is_listed(" default ", value_of(statement))) {
             sql_refuse_unmodelled(mistake, statement->place, "ccsim models the setting %s only when it is off",

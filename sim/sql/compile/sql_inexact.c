@@ -1,4 +1,4 @@
-/* sql_caveat.c - adds a note for each expression or query whose result may differ on the server (sql_scope.h).
+/* sql_inexact.c - adds a note for each expression or query whose result may differ on the server (sql_scope.h).
  *
  * These forms give the right result for most values, so they are not refused. */
 #include <string.h>
@@ -67,7 +67,7 @@ static void check_postgres(const struct sql_unit *unit, const struct sql_expr *e
     }
 }
 
-void sql_caveat_check_expr(const struct sql_scope *scope, const struct sql_expr *expr) {
+void sql_inexact_check_expr(const struct sql_scope *scope, const struct sql_expr *expr) {
     const struct sql_unit *unit = scope->unit;
     if (calls(expr, "hashtext") && !scope->is_lock_key) {
         sql_values_note(unit->values, "hashtext() gives other numbers than on the server");
@@ -93,7 +93,7 @@ static bool sorts_by_hidden_column(const struct sql_query *query) {
     return false;
 }
 
-void sql_caveat_check_query(const struct sql_unit *unit, const struct sql_query *query) {
+void sql_inexact_check_query(const struct sql_unit *unit, const struct sql_query *query) {
     bool checks_order = unit->dialect == SQL_POSTGRES || unit->dialect == SQL_MYSQL;
     if (checks_order && query->distinct && sorts_by_hidden_column(query)) {
         sql_values_note(unit->values,
