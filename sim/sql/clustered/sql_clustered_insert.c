@@ -105,6 +105,7 @@ static void draw_serial(const struct inserter *inserter) {
                                    .b = has_query(inserter) ? 0 : (int)inserter->query->input->rows.count,
                                    .subject = column->sequence});
     sql_place(unit, is_reserved);
+    sql_row_check_drawn(unit, column->type, inserter->reserved + RESERVED_NEXT);
     sql_set(unit, value, sql_cast(unit, sql_register(unit, inserter->reserved + RESERVED_NEXT), column->type));
     sql_place(unit, done);
 }
