@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # Rare values and forms get the server's answer, a refusal that names --on, or a note.
+# shellcheck disable=SC2154
 load common
 
 # write SET-UP STATEMENT...

@@ -143,7 +143,7 @@ enum {
 };
 void sql_values_guess(const struct sql_values *values, unsigned guess);
 unsigned sql_values_guesses(const struct sql_values *values);
-/* Collects the note for a difference that has no flag. The sentence must be a literal. */
+/* Collects the note for a difference that has no flag. The sentence is not copied. */
 void sql_values_note(const struct sql_values *values, const char *sentence);
 const char *sql_values_note_at(const struct sql_values *values, size_t position); /* NULL behind the last */
 

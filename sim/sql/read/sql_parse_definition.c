@@ -162,7 +162,8 @@ static void read_alter_type(struct sql_parser *parser) {
         if (table != NULL && sql_sees(parser, "rename value")) { /* its rows, defaults and checks have the old label */
             sql_push(parser->arena, &parser->statement->skips,
                      ((struct sql_skipped){"table", table->name, table->schema, table->name, SQL_USE_TABLE,
-                                           .place = change.place, .reason = change.reason}));
+                                           .place = change.place, .reason = change.reason,
+                                           .mistake_kind = change.mistake_kind}));
         }
     }
     parser->at = parser->last;
