@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # Rare values and forms get the server's answer, a refusal that names --on, or a note.
 # shellcheck disable=SC2154
+bats_require_minimum_version 1.5.0
 load common
 
 # write SET-UP STATEMENT...
