@@ -61,6 +61,9 @@ static void finish(struct sql_player *player, struct sql_client *client) {
     }
     sql_player_note(player, is_late ? SQL_PLAY_RESUMED : SQL_PLAY_DONE, client->session.number, client->current);
     client->has_given_up |= player->request->gives_up && gives_up_after(client, record);
+    if (player->request->gives_up && record->statement->command == SQL_DEFINE) {
+        client->lacks_ddl |= record->failure.reason == REASON_TIMEOUT || record->failure.reason == REASON_NOWAIT;
+    }
     if (player->is_paced) {
         driver_wake_pollers(&player->driver);
     }
@@ -163,6 +166,10 @@ bool sql_play_drops(struct sql_play *play, struct sql_play_statement *record, bo
     return command != SQL_BEGIN;
 }
 
+static bool changes_tables(const struct sql_statement *statement) {
+    return statement->command == SQL_DEFINE || (statement->command == SQL_QUERY && sql_query_changes(statement->query));
+}
+
 enum { STATEMENT_NS = 1000000 }; /* now() advances by this with each statement. Timers ignore it */
 
 static void start(struct sql_player *player, struct sql_client *client) {
@@ -173,6 +180,7 @@ static void start(struct sql_player *player, struct sql_client *client) {
     record->is_dropped =
         !client->skips_step &&
         sql_play_drops(player->play, record, client->session.transaction.in_block, &client->has_given_up);
+    record->is_dropped |= client->lacks_ddl && changes_tables(record->statement);
     record->ran_after = record->step < player->now ? player->now : record->ran_after;
     if (client->skips_step || record->is_dropped) {
         client->skips_step &= has_sequel(player, index);

@@ -101,7 +101,8 @@ struct sql_play_wait {
     int64_t row;                     /* a tuple with the columns of the row of `access` so far, or SQL_NULL */
     struct sql_play_lock lock;       /* the request. Without a mode, `target` is still set if `has_target` is */
     bool has_target;
-    enum step_kind kind; /* the kind of the step that waits, or before which the statement pauses */
+    const char *hidden_table; /* on a real server: the table of the lock, if the statement does not name it; or NULL */
+    enum step_kind kind;      /* the kind of the step that waits, or before which the statement pauses */
     struct {
         SQL_LIST(struct sql_play_blocker);
     } blockers;
@@ -161,6 +162,7 @@ struct sql_play_statement {
     const struct sql_program *program; /* NULL if it is no query, or failed before it was compiled */
     int level;                         /* enum level of its transaction, by the product's name for it */
     struct sql_clock clock;
+    int64_t table_timeout_ns; /* if DDL has waited: how long it may wait for a table. INT64_MAX: no limit */
     /* The next two fields explain a failure of the kind SQL_FAILS_IN_ENGINE. */
     uint32_t wait;  /* the request that was refused or timed out: an index into `waits`, or SQL_PLAY_NONE */
     uint32_t cause; /* the algorithm's latest report on its transaction: an index into `causes`, or SQL_PLAY_NONE */

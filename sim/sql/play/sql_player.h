@@ -45,6 +45,7 @@ struct sql_client {
     uint32_t last;          /* the statement that was issued last */
     bool was_in_block;      /* the current statement runs in a transaction block, or begins one */
     bool has_given_up;      /* the client has given its transaction up (sql_play_request.gives_up) */
+    bool lacks_ddl;         /* with `gives_up`: the client's DDL has timed out, so it skips its further changes */
     bool awaits_reply;      /* the walker has got session.step, and has not replied yet */
     /* In a paced play. */
     bool holds_step;  /* it is paused before session.step */

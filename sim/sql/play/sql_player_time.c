@@ -1,8 +1,16 @@
 /* sql_player_time.c - notes the waits of a play, and lets time pass for sleeps, timeouts and delayed deadlock searches. */
 #include "sim/sql/play/sql_player.h"
 
+static int64_t table_timeout_ns(const struct sql_client *client) {
+    if (client->yield == SQL_YIELD_WAIT) {
+        return client->session.mysql_locks.timeout_ns;
+    }
+    return client->timeout_ns > 0 ? client->timeout_ns : INT64_MAX;
+}
+
 static void note_wait(struct sql_player *player, const struct sql_client *client) {
     player->play->statements.items[client->current].waited = true;
+    player->play->statements.items[client->current].table_timeout_ns = table_timeout_ns(client);
     struct sql_play_event *event = sql_player_note(player, SQL_PLAY_WAITS, client->session.number, client->current);
     event->first = client->wait;
     event->count = 1;
@@ -51,7 +59,12 @@ static bool has_deadlock(struct sql_player *player) {
 }
 
 static bool can_expire(const struct sql_client *client) {
-    return client->yield == SQL_YIELD_WAIT && client->session.mysql_locks.timeout_ns < INT64_MAX;
+    if (client->yield != SQL_YIELD_WAIT || client->session.mysql_locks.timeout_ns == INT64_MAX) {
+        return false;
+    }
+
+    /* In a paced play, a client whose wait has ended does not go on at once. */
+    return sql_metadata_newest(&client->session.server->metadata, &client->session)->state == SQL_TICKET_WAITS;
 }
 
 /* The client whose wait for a metadata lock times out first, if that is by `until_ns`. Otherwise NULL. */

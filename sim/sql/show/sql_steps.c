@@ -240,6 +240,9 @@ static void add_statement(const struct sql_show_view *view, size_t number, struc
     if ((event->kind == SQL_PLAY_WAITS || event->kind == SQL_PLAY_PAUSES) && !view->as_story && play->server == NULL) {
         sql_why_add_event(play, event, &words);
         add_note(view, event->kind == SQL_PLAY_WAITS ? "why: " : "", &words, out);
+    } else if (event->kind == SQL_PLAY_WAITS && play->waits.items[event->first].hidden_table != NULL) {
+        text_add(&words, "the statement needs a lock in the table %s", play->waits.items[event->first].hidden_table);
+        add_note(view, "why: ", &words, out);
     } else if (event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_RESUMED) {
         add_outcome(view, event->statement, has_rows, out);
     }
