@@ -453,6 +453,10 @@ static int64_t comparable(struct sql_values *values, int64_t value, int64_t othe
     if (kind == SQL_OPAQUE && sql_is_json(values, other)) {
         return sql_document_adapt(values, value);
     }
+    if (own == SQL_OPAQUE && kind == SQL_TEXT && sql_bits_is_hex(sql_text_of(values, value))) {
+        /* A binary string from a real server is opaque, but a literal such as x'00ff' is a text. */
+        return sql_text(values, sql_text_of(values, value), sql_object_of(values, value)->size);
+    }
     if (values->dialect == SQL_SQLITE && sql_kind_is_number(kind)) {
         return sql_convert(values, value, (struct sql_type){.kind = kind});
     }

@@ -302,6 +302,9 @@ enum sql_yield sql_query_run(struct sql_session *session) {
         text_add(&result->message, "%s", unset);
         return sql_done(session);
     }
+    if (unset != NULL && sql_dialect_of(session) == SQL_SQLITE) {
+        return sql_raise(session, "SQLITE_ERROR", "unrecognized token: \":\": the variable %s has no value", unset);
+    }
     if (unset != NULL) { /* psql sends the name as it is */
         return sql_raise(session, "42601", "syntax error at or near \":\": the variable %s has no value", unset);
     }
@@ -310,6 +313,15 @@ enum sql_yield sql_query_run(struct sql_session *session) {
     sql_functions_note_start(session);
     sql_machine_start(&session->machine, result->program, session->variables);
     return sql_then(session, run_machine);
+}
+
+/* With DDL in the sessions, a query can be compiled only after it has its locks. */
+static bool lacks_variable(struct sql_session *session) {
+    if (session->statement->query == NULL || session->server->has_table_commands) {
+        return false;
+    }
+    const struct sql_program *program = program_of(session, session->statement->query);
+    return program != NULL && find_unset(session, program) != NULL;
 }
 
 enum sql_yield sql_query_start(struct sql_session *session) {
@@ -323,6 +335,9 @@ enum sql_yield sql_query_start(struct sql_session *session) {
         return sql_raise_for(session, REASON_EARLIER_ERROR);
     }
     sql_transaction_enter(session);
+    if (sql_dialect_of(session) == SQL_SQLITE && lacks_variable(session)) { /* this error comes before any lock */
+        return sql_query_run(session);
+    }
     if (transaction->traits.level == LEVEL_SI && session->server->modes.allows_snapshot == SQL_OFF &&
         sql_dialect_of(session) == SQL_SQLSERVER && session->uses.count > 0) {
         return sql_raise(session, "3952",
