@@ -41,6 +41,8 @@ export interface Search {
   findings: Finding[];
   /** The faults that need a second copy of a session. */
   warnings: Finding[];
+  /** The queues behind waiting DDL. */
+  queues?: { advice: string }[];
   bounds: string | null;
   note: string | null;
 }
