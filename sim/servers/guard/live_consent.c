@@ -289,6 +289,7 @@ static void ask(struct live_consent *consent) {
 
 bool live_consent_obtain(struct live_consent *consent) {
     struct live_target *target = consent->target;
+    bool skips_database = live_dump_skip_database(target, consent->script);
     size_t skipped = live_dump_adapt(target, consent->script, consent->mistake);
     live_fence_check(target, consent->script, consent->mistake);
 
@@ -300,6 +301,11 @@ bool live_consent_obtain(struct live_consent *consent) {
         return false;
     }
 
+    if (skips_database) {
+        fputs(
+            "ccsim: skipped the statements that create and use the file's database. The tables go into the scratch database, which has the server's default encoding and collation\n",
+            stderr);
+    }
     if (skipped > 0) {
         fprintf(stderr,
                 "ccsim: skipped %zu statement%s of the set-up about rights and owners (GRANT, REVOKE, "

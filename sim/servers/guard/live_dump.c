@@ -171,3 +171,69 @@ size_t live_dump_adapt(const struct live_target *target, struct sql_script *scri
     }
     return skipped;
 }
+
+/* ---- The file's own database ---- */
+
+/* The database that the statement creates or drops, depending on `verb`. Otherwise NULL. */
+static const char *database_after(const struct live_words *words, const char *verb) {
+    bool is_database =
+        LIVE_HAS(words, 1, "database") || (sql_is_innodb(words->dialect) && LIVE_HAS(words, 1, "schema"));
+    size_t name = LIVE_SKIP(words, 2, "if not exists", "if exists");
+    bool is_one_command = LIVE_FIND(words, 0, ";") == words->count;
+    if (!LIVE_HAS(words, 0, verb) || !is_database || !is_one_command || !live_words_is_name(words, name)) {
+        return NULL;
+    }
+    return live_words_text(words, name);
+}
+
+static void blank_database(const struct live_target *target, struct sql_script *script,
+                           const struct sql_statement *creation, const char *database) {
+    struct sql_statements sent = live_fence_sent(target, script);
+    bool is_created = false;
+    for (size_t i = 0; i < sent.count; i++) {
+        struct sql_arena arena = {0};
+        const struct sql_statement *statement = sent.items[i];
+        struct live_words words = live_words_split(&arena, statement->text, statement->place, script->values.dialect);
+        const char *dropped = database_after(&words, "drop");
+        bool makes_room = !is_created && dropped != NULL && strcmp(dropped, database) == 0;
+        bool enters = statement->session < 0 && words.count == 2 && LIVE_HAS(&words, 0, "use") &&
+                      strcmp(live_words_text(&words, 1), database) == 0;
+
+        if (statement == creation || makes_room || enters) {
+            blank_statement(statement);
+        } else if (sql_is_innodb(words.dialect)) {
+            blank_qualifiers(&words, database);
+        }
+        is_created |= statement == creation;
+        sql_arena_free(&arena);
+    }
+}
+
+bool live_dump_skip_database(const struct live_target *target, struct sql_script *script) {
+    if (target->order.existing_tables || target->is_schema || target->driver == &live_sqlite) {
+        return false;
+    }
+
+    const struct sql_statement *creation = NULL;
+    const char *database = NULL;
+    size_t creations = 0;
+    for (size_t i = 0; i < script->setup.count; i++) {
+        struct sql_arena arena = {0};
+        const struct sql_statement *statement = script->setup.items[i];
+        struct live_words words = live_words_split(&arena, statement->text, statement->place, script->values.dialect);
+        const char *name = database_after(&words, "create");
+        if (name != NULL) {
+            creation = statement;
+            database = sql_arena_string(&script->arena, name, strlen(name));
+            creations++;
+        }
+        sql_arena_free(&arena);
+    }
+
+    /* If MySQL has a database of this name, the file is about the user's data. The fence refuses it. */
+    if (creations != 1 || live_names_has(&target->others, database)) {
+        return false;
+    }
+    blank_database(target, script, creation, database);
+    return true;
+}

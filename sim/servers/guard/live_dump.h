@@ -12,4 +12,10 @@
  * Elsewhere such a script is a mistake. */
 size_t live_dump_adapt(const struct live_target *target, struct sql_script *script, struct sql_mistake *mistake);
 
+/* If the set-up creates a database for itself, the scratch takes its place: this overwrites the statements that drop,
+ * create and use it, and its name in other statements. Returns whether it has done so.
+ *
+ * It only removes text, and the guard then reads what is left. */
+bool live_dump_skip_database(const struct live_target *target, struct sql_script *script);
+
 #endif

@@ -224,6 +224,7 @@ bool live_script_admit(struct live_script *live, struct live_target *target, con
 
 static bool passes_fence(struct live_script *live) {
     CHECK(live->target->is_admitted);
+    live_dump_skip_database(live->target, &live->script);
     live_dump_adapt(live->target, &live->script, &live->mistake);
     live_fence_check(live->target, &live->script, &live->mistake);
     return !live->mistake.found;
