@@ -161,7 +161,31 @@ void live_lose(struct live_answer *answer, const char *code, const char *message
     answer->in_block = false;
 }
 
+void live_answer_note_losses(const struct live_answer *answer) {
+    static bool has_noted_text;
+    static bool has_noted_results;
+    static bool has_noted_bits;
+    if (answer->has_guessed_bits && !has_noted_bits) {
+        has_noted_bits = true;
+        fputs(
+            "ccsim: note: ccsim may misread an expression of the type BIT, because the server sends 1 and 49 alike. Add `+ 0' to it\n",
+            stderr);
+    }
+    if (answer->has_cut_text && !has_noted_text) {
+        has_noted_text = true;
+        fputs("ccsim: note: a text has a zero byte, and ccsim drops the rest of it. Select it as a binary string\n",
+              stderr);
+    }
+    if (answer->has_more_results && !has_noted_results) {
+        has_noted_results = true;
+        fputs("ccsim: note: a statement returns several results, and ccsim keeps only the last one\n", stderr);
+    }
+}
+
 void live_answer_clear(struct live_answer *answer) {
+    answer->has_cut_text = false;
+    answer->has_guessed_bits = false;
+    answer->has_more_results = false;
     answer->code[0] = '\0';
     answer->count = 0;
     answer->columns = answer->cells.count = 0;

@@ -156,12 +156,43 @@ static bool is_readable(const unsigned char *bytes, size_t length) {
     return true;
 }
 
-/* A column of the type BIT arrives as bytes. An expression with BINARY_FLAG, such as max(), arrives as digits. */
+static bool is_call_with_digits(const char *name) {
+    static const char *const calls[] = {"coalesce(", "ifnull(", "greatest(", "least(", "any_value("};
+    for (size_t i = 0; i < sizeof calls / sizeof *calls; i++) {
+        if (strncasecmp(name, calls[i], strlen(calls[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A column of the type BIT arrives as bytes. An expression arrives as bytes or as decimal digits, and only some of the
+ * latter have BINARY_FLAG. Most values fit only one of the two forms. */
+static bool has_bits_as_digits(struct live_answer *answer, const MYSQL_FIELD *field, const char *value, size_t length) {
+    if (strspn(value, "0123456789") < length) {
+        return false;
+    }
+    if ((field->flags & BINARY_FLAG) != 0) {
+        return true;
+    }
+    if (field->org_table_length > 0) {
+        return false;
+    }
+
+    unsigned long bits_of_first_byte = (field->length + 7) % 8 + 1;
+    bool fits_bytes = length == (field->length + 7) / 8 && (unsigned char)value[0] >> bits_of_first_byte == 0;
+    if (!fits_bytes) {
+        return true;
+    }
+    answer->has_guessed_bits = true;
+    return is_call_with_digits(field->name);
+}
+
 static void take_cell(struct live_answer *answer, const MYSQL_FIELD *field, const char *value, size_t length) {
     const unsigned char *bytes = (const unsigned char *)value;
     bool is_bit = field->type == MYSQL_TYPE_BIT;
     bool is_binary = field->type >= MYSQL_TYPE_TINY_BLOB && field->charsetnr == CHARSET_BINARY;
-    if (value != NULL && is_bit && ((field->flags & BINARY_FLAG) == 0 || strspn(value, "0123456789") < length)) {
+    if (value != NULL && is_bit && !has_bits_as_digits(answer, field, value, length)) {
         unsigned long long number = 0;
         for (size_t i = 0; i < length; i++) {
             number = number << 8 | bytes[i];
@@ -174,6 +205,7 @@ static void take_cell(struct live_answer *answer, const MYSQL_FIELD *field, cons
     } else if (value != NULL && is_binary && !is_readable(bytes, length)) {
         live_add_binary(answer, bytes, length);
     } else {
+        answer->has_cut_text |= value != NULL && strlen(value) < length;
         live_add_cell(answer, value, is_bit || (IS_NUM(field->type) && field->type != MYSQL_TYPE_TIMESTAMP));
     }
 }
@@ -181,6 +213,7 @@ static void take_cell(struct live_answer *answer, const MYSQL_FIELD *field, cons
 static void take_rows(struct live_link *link, MYSQL_RES *result) {
     struct live_answer *answer = &link->answer;
     unsigned columns = my.mysql_field_count(link->handle);
+    answer->has_more_results = answer->columns > 0;
     answer->columns = columns;
     answer->cells.count = 0;
     for (unsigned i = 0; i < columns; i++) {
@@ -297,6 +330,8 @@ const struct live_driver live_mysql = {
                 "JOIN owner r ON r.trx = requesting_engine_transaction_id "
                 "JOIN owner b ON b.trx = blocking_engine_transaction_id WHERE r.id = @ "
                 "UNION SELECT 0 " SERVER_WAITS " AND id = @",
+    .awaited_table = "SELECT object_name FROM performance_schema.data_locks JOIN performance_schema.threads "
+                     "USING (thread_id) WHERE lock_status = 'WAITING' AND processlist_id = @",
     .is_watched = "SELECT 1 FROM performance_schema.threads WHERE processlist_id = @",
     SHARED};
 
@@ -310,4 +345,7 @@ const struct live_driver live_mariadb = {
                 "JOIN information_schema.innodb_trx b ON b.trx_id = blocking_trx_id AND b.trx_lock_structs > 0 "
                 "WHERE r.trx_mysql_thread_id = @ AND b.trx_mysql_thread_id <> @ "
                 "UNION SELECT 0 " SERVER_WAITS " AND id = @; END",
+    .awaited_table = "SELECT substring_index(substring_index(lock_table, '`', 4), '`', -1) "
+                     "FROM information_schema.innodb_locks JOIN information_schema.innodb_trx "
+                     "ON trx_requested_lock_id = lock_id WHERE trx_mysql_thread_id = @",
     SHARED};

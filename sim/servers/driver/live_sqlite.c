@@ -90,7 +90,9 @@ static void take_cell(struct live_answer *answer, sqlite3_stmt *statement, int c
         double exact = lite.sqlite3_column_double(statement, column);
         live_add_float(answer, (const char *)lite.sqlite3_column_text(statement, column), exact, false);
     } else {
-        live_add_cell(answer, (const char *)lite.sqlite3_column_text(statement, column), type == SQLITE_INTEGER);
+        const char *text = (const char *)lite.sqlite3_column_text(statement, column);
+        answer->has_cut_text |= text != NULL && strlen(text) < (size_t)lite.sqlite3_column_bytes(statement, column);
+        live_add_cell(answer, text, type == SQLITE_INTEGER);
     }
 }
 

@@ -3,12 +3,14 @@
  * The two records have different stores of values, so values are compared as texts in a normal form. */
 #include "sim/servers/play/live_compare.h"
 
+#include <ctype.h>
 #include <fnmatch.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/core/store/reason.h"
+#include "sim/sql/data/sql_function.h"
 #include "sim/sql/read/sql_token.h"
 #include "sim/sql/show/sql_words.h"
 #include "sim/system/jsonout.h"
@@ -125,7 +127,41 @@ static void add_normal(const struct live_comparison *comparison, const struct sq
     text_free(&plain);
 }
 
+/* Adds the bytes of a binary string as hexadecimal digits. The model keeps the spelling of the user's literal. */
+static void add_bytes(const struct sql_values *values, const char *text, struct text *out) {
+    if (strncmp(text, "\\x", 2) == 0) {
+        for (const char *at = text + 2; *at != '\0'; at++) {
+            if (*at != ' ') {
+                text_add(out, "%c", tolower((unsigned char)*at));
+            }
+        }
+        return;
+    }
+
+    for (const char *at = text; *at != '\0'; at++) {
+        unsigned long byte = (unsigned char)*at;
+        bool is_escape = *at == '\\' && values->dialect == SQL_POSTGRES;
+        if (is_escape && strspn(at + 1, "01234567") >= 3) {
+            byte = strtoul((char[]){at[1], at[2], at[3], '\0'}, NULL, 8);
+            at += 3;
+        } else if (is_escape && at[1] == '\\') {
+            at++;
+        }
+        text_add(out, "%02lx", byte);
+    }
+}
+
 /* ---- Rows ---- */
+
+static bool is_binary_column(const struct sql_values *values, const struct sql_play_rows *real, size_t column) {
+    for (size_t row = 0; row < real->count && column < real->columns.count; row++) {
+        int64_t value = real->values[row * real->columns.count + column];
+        if (sql_kind_of(values, value) == SQL_TEXT && sql_bits_is_hex(sql_text_of(values, value))) {
+            return true;
+        }
+    }
+    return false;
+}
 
 struct live_row {
     struct text normal;
@@ -138,12 +174,22 @@ static int by_text(const void *a, const void *b) {
 }
 
 static struct live_row *normal_rows(const struct live_comparison *comparison, const struct sql_play *play,
-                                    const struct sql_play_rows *rows) {
+                                    const struct sql_play_rows *rows, const struct sql_play_rows *real) {
+    const struct sql_values *values = &play->script->values;
     struct live_row *list = mem_new(rows->count + 1, sizeof *list);
-    for (size_t i = 0; i < rows->count * rows->columns.count; i++) {
-        struct live_row *row = &list[i / rows->columns.count];
-        row->number = i / rows->columns.count;
-        add_normal(comparison, &play->script->values, rows->values[i], &row->normal);
+    for (size_t column = 0; column < rows->columns.count; column++) {
+        bool is_binary = (comparison->chances & CHANCE_RANDOM) == 0 &&
+                         is_binary_column(&comparison->measured->script->values, real, column);
+        for (size_t i = 0; i < rows->count; i++) {
+            int64_t value = rows->values[i * rows->columns.count + column];
+            list[i].number = i;
+            if (is_binary && sql_kind_of(values, value) == SQL_TEXT) {
+                add_bytes(values, sql_text_of(values, value), &list[i].normal);
+                text_add(&list[i].normal, ",");
+            } else {
+                add_normal(comparison, values, value, &list[i].normal);
+            }
+        }
     }
     return list;
 }
@@ -158,8 +204,8 @@ static void free_rows(struct live_row *list, size_t count) {
 /* Adds nothing if the rows agree. Otherwise it adds the predicted count, and the first rows that the server lacks. */
 static void add_row_difference(const struct live_comparison *comparison, const struct sql_play_rows *real,
                                const struct sql_play_rows *model, bool is_ordered, struct text *out) {
-    struct live_row *seen = normal_rows(comparison, comparison->measured, real);
-    struct live_row *wanted = normal_rows(comparison, comparison->predicted, model);
+    struct live_row *seen = normal_rows(comparison, comparison->measured, real, real);
+    struct live_row *wanted = normal_rows(comparison, comparison->predicted, model, real);
     bool has_same_order = true;
     for (size_t i = 0; i < real->count && i < model->count; i++) {
         has_same_order &= by_text(&seen[i], &wanted[i]) == 0;

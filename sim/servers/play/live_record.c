@@ -24,6 +24,7 @@ static struct sql_play_rows rows_of(struct sql_play *play, const struct live_ans
         sql_push(&play->arena, &rows.columns, head);
     }
     rows.values = values;
+    live_answer_note_losses(answer);
     return rows;
 }
 

@@ -145,6 +145,34 @@ static void note_database_settings(struct live_script *live, const struct live_s
     live_state_free(&of_scratch);
 }
 
+static void note_collation(struct live_script *live, struct live_link *client) {
+    const struct text *of_url = &live->target->collation;
+    bool is_temporary = live->target->folder.path.length > 0;
+    if (is_temporary || of_url->length == 0) {
+        return;
+    }
+
+    struct text of_scratch = {0};
+    live_settings_read_collation(client, &of_scratch);
+    if (of_scratch.length > 0 && strcmp(of_scratch.bytes, of_url->bytes) != 0) {
+        text_add(
+            &live->notes,
+            "the database of the URL has the collation %s, but the scratch database has %s. Name the collation in CREATE TABLE.\n",
+            of_url->bytes, of_scratch.bytes);
+    }
+    text_free(&of_scratch);
+}
+
+/* live_error.c tells some errors of PostgreSQL apart by their English words. */
+static void note_language(struct live_script *live, struct live_link *client) {
+    const char *query = "SELECT 1 WHERE current_setting('lc_messages') !~* '^(c$|c[.]|posix|en|$)'";
+    if (live_run(client, query) && live_rows(&client->answer) > 0) {
+        text_add(
+            &live->notes,
+            "lc_messages is not English, so ccsim may name a wrong reason for a timeout or a serialization failure\n");
+    }
+}
+
 void live_inherit_read_back(struct live_script *live, struct live_link *client, const struct text *defaults) {
     if (!live_settings_read(client, &live->settings)) {
         live_script_take_error(live, client, (struct sql_place){0});
@@ -157,6 +185,10 @@ void live_inherit_read_back(struct live_script *live, struct live_link *client, 
     live->level = level_of(&of_client, live->server.level);
     if (target->driver != &live_sqlite) {
         note_level(live, &of_url);
+        note_collation(live, client);
+    }
+    if (target->driver == &live_postgres) {
+        note_language(live, client);
     }
     if (target->driver == &live_postgres && !target->is_schema && !target->order.existing_tables) {
         note_database_settings(live, &of_url, &of_client, defaults);

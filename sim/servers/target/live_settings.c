@@ -35,6 +35,20 @@ bool live_settings_read(struct live_link *link, struct text *lines) {
     return true;
 }
 
+void live_settings_read_collation(struct live_link *link, struct text *out) {
+    if (link->driver == &live_sqlite) {
+        return;
+    }
+
+    const char *query = "SELECT @@collation_database";
+    if (link->driver == &live_postgres) {
+        query = "SELECT datcollate FROM pg_catalog.pg_database WHERE datname = current_database()";
+    }
+    if (live_run(link, query) && live_rows(&link->answer) == 1) {
+        text_add(out, "%s", live_cell(&link->answer, 1, 0));
+    }
+}
+
 /* ---- Timeouts. Errors are ignored, because older servers lack some of these settings ---- */
 
 void live_settings_allow_idling(struct live_link *link) {

@@ -13,5 +13,7 @@ bool live_settings_read(struct live_link *link, struct text *lines);
 void live_settings_allow_idling(struct live_link *link);
 /* For ccsim's own connections: also removes the time limits of statements and transactions. */
 void live_settings_lift_timeouts(struct live_link *link);
+/* Adds the default collation of the connection's database, if the server tells it. */
+void live_settings_read_collation(struct live_link *link, struct text *out);
 
 #endif

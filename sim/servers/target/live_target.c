@@ -156,6 +156,7 @@ static bool identify(struct live_target *target, struct text *error) {
     if (!live_settings_read(link, &target->settings)) {
         return fail(target, "read the server's settings", error);
     }
+    live_settings_read_collation(link, &target->collation);
     live_settings_lift_timeouts(link);
     return true;
 }
@@ -272,6 +273,7 @@ void live_close(struct live_target *target) {
     text_free(&target->url);
     text_free(&target->version);
     text_free(&target->settings);
+    text_free(&target->collation);
     live_release_signals();
 }
 

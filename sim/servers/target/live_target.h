@@ -35,8 +35,9 @@ enum { LIVE_SPARE_CONNECTIONS = 3 };
 struct live_target {
     struct live_order order;
     const struct live_driver *driver;
-    struct text version;  /* "MariaDB 10.11.6" */
-    struct text settings; /* a line NAME=VALUE for each recorded setting, as the URL's database has it */
+    struct text version;   /* "MariaDB 10.11.6" */
+    struct text collation; /* the default collation of the URL's database, or empty */
+    struct text settings;  /* a line NAME=VALUE for each recorded setting, as the URL's database has it */
     bool is_bad_usage; /* live_open failed because of the command line (exit code 2), not because of the system (3) */
     struct text url;   /* may hold a password: never print it */
     /* The name of the scratch database. It also identifies ccsim's connections, so it is set with existing tables
