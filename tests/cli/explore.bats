@@ -243,7 +243,7 @@ SPEC
     done <<'CASES'
 |no file given
 absent.sql|absent.sql
-doctors.sql doctors.sql|unexpected argument
+doctors.sql extra|unexpected argument
 doctors.sql --switch rows|not steps or statements
 doctors.sql --require ser|the only requirement
 doctors.sql --time-limit soon|such as 30s

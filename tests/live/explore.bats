@@ -41,6 +41,7 @@ SQL
     TARGET=$url run -1 "$ccsim" explore shop.sql --on env:TARGET --save saved --fix --require safe
     has '^Not safe on PostgreSQL .*: 12 of 20 orders deadlock\.$'
     has 'ERROR 40P01'
+    has 'a lock in the table product'
     has '^Not tried: switches inside statements'
     has '^--fix has no cure'
     has '^ccsim play saved/shop-1-deadlock.sql .* --on env:TARGET$'
@@ -60,9 +61,9 @@ SQL
 \set p random(1, 1000)
 INSERT INTO line VALUES (:p);
 SQL
-    run -1 "$ccsim" explore shop.sql --on "$url" --json --require safe
+    run -1 "$ccsim" explore shop.sql --on "$url" --json --require safe --switch statements
     holds 'a["orders"] == 8 and a["all_orders"] and not a["safe"] and not a["findings"] and "p is 11 or 12" in a["bounds"]'
-    run -1 "$ccsim" explore shop.sql --on "$url" -q --require safe
+    run -1 "$ccsim" explore shop.sql --on "$url" -q --require safe --switch statements
     has 'require safe fails'
     echo '-- invariant few: SELECT sold < 2 FROM product WHERE id = 12' >>shop.sql
     run -0 "$ccsim" explore shop.sql --on "$url" -q
@@ -109,7 +110,7 @@ COMMIT;
 SQL
     run -0 "$ccsim" explore lost.sql --on "$url" --fix
     has 'Finding 1 \(unserializable\): confirmed\.$'
-    has 'The first cure: no fault in all [0-9]+ orders of whole statements\.$'
+    has 'The first cure: no fault in all [0-9]+ orders of whole statements, nor in [0-9]+ rounds'
 }
 
 # reset NAMES HINT [SETUP]: an index scan locks east first, and a scan of the table west.
@@ -154,14 +155,15 @@ SQL
     holds 'a["played"][0]["unsafe"] and [c["safe"] for c in a["cures"] if c["title"] == a["played"][0]["cure"]] == [False]'
 }
 
-@test "a switch inside a statement is not testable" {
+@test "a switch inside a statement is tried in rounds" {
     cat >inner.sql <<'SQL'
 CREATE TABLE t (id int PRIMARY KEY);
 INSERT INTO t VALUES (1), (2) ON CONFLICT DO NOTHING; -- T1
 INSERT INTO t VALUES (2), (1) ON CONFLICT DO NOTHING; -- T2
 SQL
     run -0 "$ccsim" explore inner.sql --on "$url" -q
-    has 'Finding 1 \(deadlock\): not testable, because it needs a switch inside a statement'
+    has 'Finding 1 \(deadlock\): (confirmed|not testable, because it needs a switch inside a statement)'
+    has 'the same time'
 }
 
 sleeps() { [ "$(sql "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'")" = 1 ]; }

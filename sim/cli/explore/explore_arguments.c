@@ -41,7 +41,8 @@ static const struct argp_option options[] = {
      "time the cures with the costs of this config, such as one from `ccsim calibrate'", 0},
     {.doc = "Output:"},
     {"example", KEY_EXAMPLE, "N|all", 0, "show all steps of finding N, with the reason for each wait", 0},
-    {"save", KEY_SAVE, "DIR", 0, "write each finding's example into this folder, as a file for `ccsim play'", 0},
+    {"save", KEY_SAVE, "DIR", 0,
+     "write each finding's example into this folder, as a file for `ccsim play', and with --fix each cured file", 0},
     {"require", KEY_REQUIRE, "safe", 0, "exit with 1 unless the answer is safe at the default or the named level", 0},
     {"json", KEY_JSON, NULL, 0, "print one line of JSON for each algorithm, at the default or the named level", 0},
     {"quiet", 'q', NULL, 0, "print only the line of each level or algorithm, and no progress", 0},
@@ -97,15 +98,7 @@ static error_t take(int key, char *text, struct argp_state *state) {
     case KEY_COSTS: arguments->costs = cli_named(command, "--costs: the config's", text); return 0;
     case KEY_JSON: arguments->json = true; return 0;
     case 'q': arguments->quiet = true; return 0;
-    case ARGP_KEY_ARG:
-        if (play->arguments.count > 0) {
-            cli_bad_usage(
-                command,
-                "unexpected argument `%s'. Give one schedule in quotes, or one file with the schema and all sessions",
-                text);
-        }
-        vector_push(&play->arguments, text);
-        return 0;
+    case ARGP_KEY_ARG: vector_push(&play->arguments, text); return 0;
     case ARGP_KEY_NO_ARGS: cli_bad_usage(command, "no file given");
     case ON_EXISTING_TABLES:
         cli_bad_usage(command, "--existing-tables: each order must start with the same rows. Put a dump into the file");
@@ -116,7 +109,7 @@ static error_t take(int key, char *text, struct argp_state *state) {
 const struct argp cli_explore_parser = {
     .options = options,
     .parser = take,
-    .args_doc = "FILE|NAME|SCHEDULE|-",
+    .args_doc = "FILE...|NAME|SCHEDULE|-",
     .doc = "Plays some transactions in all orders, and says what can go wrong.\n\n"
            "  ccsim explore doctors.sql -a postgres\n"
            "  ccsim explore 'r1(x) w1(x) c1 r2(x) w2(x) c2' -a 2pl,si\v"

@@ -36,6 +36,7 @@ struct explore_command {
     struct explore_cures cures;
     struct explore_config config;
     struct explore_server server;
+    struct text saved_cures; /* a command for each cured file that --save has written */
     int status;
 };
 
@@ -140,13 +141,14 @@ static void add_results(struct explore_command *command) {
 
 static void add_mistake(const struct explore_command *command, const struct explore_result *result, struct text *out) {
     const struct explore_subject *subject = result->subject;
-    text_add(out, "%s:%" PRIu32 ":%" PRIu32 ": %s", play_request_source(&command->arguments.play), subject->line,
-             subject->column, text_string(&subject->mistake));
+    uint32_t line = subject->line;
+    const char *path = explore_files_locate(&command->arguments.files, &line);
+    text_add(out, "%s:%" PRIu32 ":%" PRIu32 ": %s", path, line, subject->column, text_string(&subject->mistake));
     if (command->main_count > 1 || result != command->results.items) {
         text_add(out, " (under %s)", result->label);
     }
     struct sql_mistake mistake = {.kind = (enum sql_mistake_kind)subject->mistake_kind, .server = subject->server};
-    sql_mistake_add_offer(&mistake, "explore", command->arguments.play.argument, out);
+    sql_mistake_add_offer(&mistake, "explore", text_string(&command->arguments.files.arguments), out);
 }
 
 static void report_problems(struct explore_command *command, const struct explore_result *result) {
@@ -211,6 +213,9 @@ static void print_json(const struct explore_command *command, const struct explo
     if (saved != NULL) {
         json_object_set_new(object, "saved", jsonout_lines(saved));
     }
+    if (saved != NULL && command->arguments.fixes) {
+        json_object_set_new(object, "saved_cures", jsonout_lines(text_string(&command->saved_cures)));
+    }
     if (command->arguments.fixes && !explore_show_is_refused(result)) {
         explore_show_cures_add_json(&command->cures, text_string(&command->config.sentence), object);
     }
@@ -263,7 +268,8 @@ static void print_hint(const struct explore_command *command, const struct explo
         text_free(&hint);
     } else if (has_fault && arguments->is_sql && !arguments->fixes) {
         terminal_print_wrapped(stdout, "\nAdd --fix to find a cure, or --example N for all steps of a finding.\n", 0);
-    } else if (answer->is_complete && !explore_needs_cure(answer) && arguments->fixes) {
+    } else if (answer->is_complete && !explore_needs_cure(answer) && explore_find(answer, EXPLORE_QUEUE) == NULL &&
+               arguments->fixes) {
         printf("\nThere is nothing to fix.\n");
     }
 }
@@ -285,7 +291,8 @@ static void print_text(struct explore_command *command, const struct explore_res
         print_table(command);
     }
     if (!arguments->quiet) {
-        bool tells = explore_is_unsafe(answer) || answer->warnings.count > 0 || arguments->fixes;
+        bool tells = explore_is_unsafe(answer) || answer->warnings.count > 0 ||
+                     explore_find(answer, EXPLORE_QUEUE) != NULL || arguments->fixes;
         explore_show_lead(focus, tells && arguments->example == 0, width, &out);
         printf("%s%s", command->main_count > 1 ? "\n" : "", text_string(&out));
         text_free(&out);
@@ -302,19 +309,26 @@ static void print_text(struct explore_command *command, const struct explore_res
         }
         explore_show_limits(focus, width, &out);
         print_block(&out);
+        explore_files_add_starts(&arguments->files, &out);
+        if (out.length > 0) {
+            play_sessions_print_line(stdout, &out, "");
+        }
         print_hint(command, focus);
     }
 }
 
 static void print_answer(struct explore_command *command, const struct explore_result *focus, const char *saved) {
     if (command->server.gives_answer) {
-        raise_status(command, explore_server_print_answer(&command->server, &command->arguments));
+        raise_status(command, explore_server_print_answer(&command->server, &command->arguments, focus));
     } else {
         print_text(command, focus);
         explore_server_print_tests(&command->server, command->arguments.quiet);
     }
     if (saved != NULL && saved[0] != '\0') {
         printf("\nThese commands play the saved examples:\n%s", saved);
+    }
+    if (command->saved_cures.length > 0) {
+        printf("\nThese commands search the cured files:\n%s", command->saved_cures.bytes);
     }
 }
 
@@ -391,7 +405,8 @@ static void answer(struct explore_command *command) {
     struct text commands = {0};
     const char *saved = NULL;
     if (focus != NULL && arguments->folder != NULL) {
-        raise_status(command, explore_examples_save(arguments, focus, &commands));
+        raise_status(command,
+                     explore_examples_save(arguments, focus, &command->cures, &commands, &command->saved_cures));
         saved = text_string(&commands);
     }
     for (size_t i = 0; arguments->json && i < command->main_count; i++) {
@@ -408,7 +423,7 @@ int cli_explore(int argc, char **argv) {
     struct explore_command command = {0};
     struct explore_arguments *arguments = &command.arguments;
     explore_arguments_parse(arguments, argc, argv);
-    arguments->is_sql = play_request_open(&arguments->play, 0, &command.input);
+    arguments->is_sql = explore_files_read(&arguments->files, &arguments->play, &command.input);
     command.status = arguments->play.on.word != NULL ? explore_server_prepare(arguments, &command.input) : LAB_DONE;
     if (command.status == LAB_DONE && choose_algorithms(&command)) {
         explore_runner_start(&command.runner, arguments->workers, arguments->quiet);
@@ -433,6 +448,8 @@ int cli_explore(int argc, char **argv) {
     vector_free(&command.results);
     vector_free(&command.options);
     text_free(&command.input);
+    text_free(&command.saved_cures);
+    explore_files_free(&arguments->files);
     play_request_free(&arguments->play);
     return command.status;
 }

@@ -65,23 +65,39 @@ int explore_examples_print(const struct explore_arguments *arguments, const stru
 
 static const char *format_of(const struct explore_arguments *arguments) { return arguments->is_sql ? "sql" : "txt"; }
 
+struct explore_saved {
+    struct text path;
+    const struct text *content;
+    const char *verb;      /* the command of ccsim that takes the file */
+    const char *level;     /* replaces the result's level, or NULL */
+    struct text *commands; /* gets the whole command */
+};
+struct explore_saves {
+    struct explore_saved *items;
+    size_t count, capacity;
+};
+
 /* Sets `path` to a name such as FOLDER/doctors-1-broken.sql. */
-static void name_file(const struct explore_arguments *arguments, const struct explore_result *result, size_t index,
-                      struct text *path) {
+static void name_file(const struct explore_arguments *arguments, size_t index, const char *word, struct text *path) {
     const char *source = arguments->play.source, *folder = arguments->folder, *slash = strrchr(source, '/');
     bool is_file = strcmp(source, "-") != 0 && !schedule_input_is_written(source);
     const char *stem = !is_file ? "example" : slash != NULL ? slash + 1 : source, *dot = strrchr(stem, '.');
     text_clear(path);
     text_add(path, "%s%s%s%.*s-%zu-%s.%s", folder[0] == '-' ? "./" : "", folder,
              folder[strlen(folder) - 1] == '/' ? "" : "/", (int)(dot != NULL ? (size_t)(dot - stem) : strlen(stem)),
-             stem, index + 1, explore_show_kind(explore_show_at(&result->answer, index)->kind), format_of(arguments));
+             stem, index + 1, word, format_of(arguments));
 }
 
 static void add_command(const struct explore_arguments *arguments, const struct explore_result *result,
-                        const char *path, const struct text *example, struct text *out) {
+                        const struct explore_saved *file) {
     struct play_request request = request_for(arguments, result);
-    text_add(out, "ccsim play ");
-    text_add_shell_word(out, path);
+    if (file->level != NULL) {
+        request.level = file->level;
+    }
+
+    struct text *out = file->commands;
+    text_add(out, "ccsim %s ", file->verb);
+    text_add_shell_word(out, file->path.bytes);
     text_add(out, " -a %s", result->input.algorithm->name);
     if (request.level != NULL) {
         text_add(out, " --level ");
@@ -92,7 +108,7 @@ static void add_command(const struct explore_arguments *arguments, const struct 
         text_add_shell_word(out, request.settings.items[i]);
     }
     const char *target = arguments->play.on.word;
-    if (target != NULL && strstr(text_string(example), "\n-- pace: ") == NULL) {
+    if (target != NULL && strstr(text_string(file->content), "\n-- pace: ") == NULL) {
         text_add(out, " --on ");
         text_add_shell_word(out, strstr(target, "://") != NULL ? "URL" : target); /* never print a URL */
     }
@@ -103,38 +119,68 @@ static void add_command(const struct explore_arguments *arguments, const struct 
 static int write_file(const char *path, const struct text *example, const char *format) {
     struct text content = {0};
     text_add_bytes(&content, text_string(example), example->length);
+    if (content.length > 0 && content.bytes[content.length - 1] != '\n') {
+        text_add(&content, "\n");
+    }
     seal_add(&content, format);
     int status = (int)ownership_save(path, OWNERSHIP_EXAMPLE, &content);
     text_free(&content);
     return status;
 }
 
-int explore_examples_save(const struct explore_arguments *arguments, const struct explore_result *result,
-                          struct text *commands) {
-    size_t count = explore_show_count(&result->answer);
-    struct text path = {0}, error = {0};
-    int status = LAB_DONE;
-    bool is_new;
+static int write_files(const struct explore_arguments *arguments, const struct explore_result *result,
+                       const struct explore_saves *files) {
     fflush(stdout);
-    for (size_t i = 0; i < count && status == LAB_DONE; i++) {
-        name_file(arguments, result, i, &path);
-        if (!ownership_allows(text_string(&path), OWNERSHIP_EXAMPLE, &error)) {
+    for (size_t i = 0; i < files->count; i++) {
+        struct text error = {0};
+        if (!ownership_allows(files->items[i].path.bytes, OWNERSHIP_EXAMPLE, &error)) {
             fprintf(stderr, "ccsim: %s\n", text_string(&error));
-            status = LAB_USAGE;
+            text_free(&error);
+            return LAB_USAGE;
         }
     }
-    if (count > 0 && status == LAB_DONE && !outfile_make_folder(arguments->folder, &is_new)) {
+
+    bool is_new;
+    if (files->count > 0 && !outfile_make_folder(arguments->folder, &is_new)) {
         fprintf(stderr, "ccsim: cannot create the folder %s: %s\n", arguments->folder, strerror(errno));
-        status = LAB_INCOMPLETE;
+        return LAB_INCOMPLETE;
     }
-    for (size_t i = 0; i < count && status == LAB_DONE; i++) {
-        name_file(arguments, result, i, &path);
-        status = write_file(text_string(&path), &explore_show_at(&result->answer, i)->example, format_of(arguments));
-        if (status == LAB_DONE) {
-            add_command(arguments, result, text_string(&path), &explore_show_at(&result->answer, i)->example, commands);
+
+    for (size_t i = 0; i < files->count; i++) {
+        const struct explore_saved *file = &files->items[i];
+        int status = write_file(file->path.bytes, file->content, format_of(arguments));
+        if (status != LAB_DONE) {
+            return status;
         }
+        add_command(arguments, result, file);
     }
-    text_free(&path);
-    text_free(&error);
+    return LAB_DONE;
+}
+
+int explore_examples_save(const struct explore_arguments *arguments, const struct explore_result *result,
+                          const struct explore_cures *cures, struct text *example_commands,
+                          struct text *cure_commands) {
+    struct explore_saves files = {0};
+    for (size_t i = 0; i < explore_show_count(&result->answer); i++) {
+        const struct explore_finding *finding = explore_show_at(&result->answer, i);
+        struct explore_saved file = {.content = &finding->example,
+                                     .verb = finding->round > 0 ? "explore" : "play",
+                                     .commands = example_commands};
+        name_file(arguments, i, explore_show_kind(finding->kind), &file.path);
+        vector_push(&files, file);
+    }
+    for (size_t i = 0; i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
+        const struct explore_cure *cure = &cures->list.items[i];
+        struct explore_saved file = {
+            .content = &cure->source, .verb = "explore", .level = cure->level, .commands = cure_commands};
+        name_file(arguments, i, "cured", &file.path);
+        vector_push(&files, file);
+    }
+
+    int status = write_files(arguments, result, &files);
+    for (size_t i = 0; i < files.count; i++) {
+        text_free(&files.items[i].path);
+    }
+    vector_free(&files);
     return status;
 }

@@ -10,6 +10,7 @@
 #include "sim/explore/cure/explore_level.h"
 
 enum { ORDERS_ALONE = 300, ORDERS_AFTER_MODEL = 100 };
+enum { ROUNDS_ALONE = 200, ROUNDS_AFTER_MODEL = 100, ROUNDS_OF_CURE = 30, ROUND_FACTOR_MOST = 100 };
 /* Connections beside those of the sessions: two copies of a session, the backup, and the snapshot that holds purge
  * back. */
 enum { FURTHER_CONNECTIONS = 4 };
@@ -17,7 +18,9 @@ enum { FURTHER_CONNECTIONS = 4 };
 static void report(const struct explore_arguments *arguments, const struct sql_mistake *mistake) {
     struct play_request request = arguments->play;
     request.show.json = arguments->json;
-    play_sessions_report(&request, request.algorithms.items[0], mistake);
+    struct sql_mistake located = *mistake;
+    request.source = explore_files_locate(&arguments->files, &located.place.line);
+    play_sessions_report(&request, request.algorithms.items[0], &located);
 }
 
 /* ---- Before the model's search ---- */
@@ -73,8 +76,16 @@ int explore_server_prepare(struct explore_arguments *arguments, const struct tex
 static bool overrules(struct explore_server *server, struct live_explorer *explorer, const struct explore_input *input,
                       const char *cure, struct explore_answer *answer) {
     bool is_alone = server->refusal.length > 0;
+    struct live_effort most = {.orders = ORDERS_AFTER_MODEL, .rounds = ROUNDS_AFTER_MODEL, .compares = true};
+    if (is_alone) {
+        most = (struct live_effort){.orders = ORDERS_ALONE, .rounds = ROUNDS_ALONE};
+    } else if (cure[0] != '\0') {
+        most.rounds = ROUNDS_OF_CURE;
+    }
+    most.rounds *= server->round_factor;
+
     struct live_survey survey;
-    live_explore_orders(explorer, input, is_alone ? ORDERS_ALONE : ORDERS_AFTER_MODEL, !is_alone, &survey);
+    live_explore_orders(explorer, input, most, &survey);
     vector_push(&server->samples, explore_server_describe(&survey, cure));
     bool replaces = is_alone || explore_is_unsafe(&survey.answer);
     explore_answer_free(replaces ? answer : &survey.answer);
@@ -89,7 +100,7 @@ static void play_file(struct explore_server *server, struct live_explorer *explo
     if (explore_is_unsafe(&result->answer)) {
         /* Play one order first, so that errors are reported with the lines of the user's file. */
         struct live_survey survey;
-        live_explore_orders(explorer, &result->input, 1, false, &survey);
+        live_explore_orders(explorer, &result->input, (struct live_effort){.orders = 1}, &survey);
         explore_answer_free(&survey.answer);
         text_free(&survey.bounds);
     } else {
@@ -98,11 +109,13 @@ static void play_file(struct explore_server *server, struct live_explorer *explo
 }
 
 static void play_examples(struct explore_server *server, struct live_explorer *explorer,
-                          const struct explore_result *result, bool are_warnings) {
-    const struct explore_findings *findings = are_warnings ? &result->answer.warnings : &result->answer.findings;
-    for (size_t i = 0; i < findings->count && findings->items[i].kind <= EXPLORE_RETRY; i++) {
-        struct explore_replay replay = {.finding = &findings->items[i], .is_warning = are_warnings, .index = i};
-        replay.proof = live_explore_example(explorer, &result->input, replay.finding, &replay.steps);
+                          const struct explore_result *result) {
+    for (size_t i = 0; i < explore_show_count(&result->answer); i++) {
+        const struct explore_finding *finding = explore_show_at(&result->answer, i);
+        struct explore_replay replay = {.finding = finding};
+        replay.is_warning = finding->kind == EXPLORE_QUEUE || finding->rules.variant == EXPLORE_COPY;
+        replay.played =
+            live_explore_example(explorer, &result->input, finding, ROUNDS_AFTER_MODEL * server->round_factor);
         vector_push(&server->replays, replay);
     }
 }
@@ -141,8 +154,7 @@ static void play_all(struct explore_server *server, struct live_explorer *explor
         explore_cures_free(cures);
         *cures = (struct explore_cures){0};
     }
-    play_examples(server, explorer, result, false);
-    play_examples(server, explorer, result, true);
+    play_examples(server, explorer, result);
     play_cures(server, explorer, result, cures);
     if (explorer->mistake.found) {
         explorer->mistake.place = (struct sql_place){0};
@@ -153,12 +165,11 @@ static void play_all(struct explore_server *server, struct live_explorer *explor
 static int admit(const struct explore_arguments *arguments, const struct explore_input *input,
                  struct live_target *target) {
     struct live_script live = {.target = target};
-    struct live_file file = {.path = play_request_source(&arguments->play)};
     (void)sql_script_read_verbatim(&live.script, input->bytes, input->length, target->driver->dialect, NULL,
                                    &live.mistake);
 
     int status = LAB_DONE;
-    if (!live_script_admit(&live, target, &file, 1)) {
+    if (!live_script_admit(&live, target, arguments->files.items, arguments->files.count)) {
         report(arguments, &live.mistake);
         status = live.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
     }
@@ -166,12 +177,23 @@ static int admit(const struct explore_arguments *arguments, const struct explore
     return status;
 }
 
+/* SQLite runs one writing statement at a time, so its orders have all races. */
+static uint64_t round_factor_of(const struct explore_arguments *arguments, const struct live_target *target) {
+    if (arguments->keeps_statements || target->driver == &live_sqlite) {
+        return 0;
+    }
+    double minutes = MAX(arguments->limit_seconds / 60, 1);
+    return (uint64_t)MIN(minutes, ROUND_FACTOR_MOST);
+}
+
 int explore_server_run(struct explore_server *server, const struct explore_arguments *arguments,
                        struct explore_result *result, struct explore_cures *cures) {
     struct explore_subject *subject = result->subject;
     if (explore_show_is_refused(result)) { /* the server decides whether it is a mistake */
         struct sql_mistake refusal = {.place = {subject->line, subject->column}, .message = subject->mistake};
-        play_sessions_add_mistake(&arguments->play, &refusal, &server->refusal);
+        struct play_request request = arguments->play;
+        request.source = explore_files_locate(&arguments->files, &refusal.place.line);
+        play_sessions_add_mistake(&request, &refusal, &server->refusal);
         text_clear(&subject->mistake);
     }
     struct live_target target;
@@ -186,6 +208,7 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
     }
     if (status == LAB_DONE) {
         text_add(&server->version, "%s", text_string(&target.version));
+        server->round_factor = round_factor_of(arguments, &target);
         play_all(server, &explorer, result, cures);
         server->level = explorer.level;
     }
@@ -200,7 +223,7 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
 
 void explore_server_free(struct explore_server *server) {
     for (size_t i = 0; i < server->replays.count; i++) {
-        text_free(&server->replays.items[i].steps);
+        text_free(&server->replays.items[i].played.steps);
     }
     for (size_t i = 0; i < server->samples.count; i++) {
         text_free(&server->samples.items[i].cure);

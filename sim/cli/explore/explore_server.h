@@ -13,25 +13,24 @@
 struct explore_replay {
     const struct explore_finding *finding;
     bool is_warning;
-    size_t index; /* among the findings or the warnings */
-    enum live_proof proof;
-    struct text steps;
+    struct live_replay played;
 };
 
 /* What the server found in the orders of the file or of a cure. */
 struct explore_sample {
     struct text cure; /* the title of the cure; empty for the original file */
     struct text sentence, bounds;
-    uint64_t orders, differences;
+    uint64_t orders, rounds, differences;
     bool has_all_orders, is_unsafe;
 };
 
 struct explore_server {
-    struct text version; /* empty: no server was used */
-    struct text refusal; /* why the model refuses the file, or empty */
-    const char *level;   /* the level of the server's clients, or NULL if none has connected */
-    bool gives_answer;   /* the server's answer has replaced the model's. It is also the first sample */
-    VECTOR(struct explore_replay) replays;
+    struct text version;   /* empty: no server was used */
+    struct text refusal;   /* why the model refuses the file, or empty */
+    const char *level;     /* the level of the server's clients, or NULL if none has connected */
+    bool gives_answer;     /* the server's answer has replaced the model's. It is also the first sample */
+    uint64_t round_factor; /* multiplies the usual numbers of rounds; 0: there are no rounds */
+    VECTOR(struct explore_replay) replays; /* in the order of explore_show_at */
     VECTOR(struct explore_sample) samples;
 };
 
@@ -48,7 +47,8 @@ void explore_server_free(struct explore_server *server);
 
 struct explore_sample explore_server_describe(const struct live_survey *survey, const char *cure);
 /* Prints the whole answer, if the server gives it. Returns an exit code. */
-int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments);
+int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments,
+                                const struct explore_result *result);
 /* Prints what the server says about the model's answer. */
 void explore_server_print_tests(const struct explore_server *server, bool quiet);
 /* Completes the object of explore_show_json. */

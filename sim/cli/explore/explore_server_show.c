@@ -6,14 +6,24 @@
 #include "sim/cli/play/play_sessions.h"
 #include "sim/experiments/run/lab.h"
 
-#define NOT_TRIED                                                                                              \
-    "Not tried: switches inside statements, other plans, more sessions, and a comparison with serial orders. " \
-    "So only an invariant shows a lost update."
+#define NEVER_TRIED \
+    "other plans, more sessions, and a comparison with serial orders. So only an invariant shows a lost update."
 
 static const char *const proofs[] = {[LIVE_NOT_PLAYED] = "not played",
                                      [LIVE_CONFIRMED] = "confirmed",
                                      [LIVE_NOT_REPRODUCED] = "not reproduced",
                                      [LIVE_NOT_TESTABLE] = "not testable"};
+
+static const char *limits_of(const struct explore_sample *sample) {
+    if (sample->rounds > 0) {
+        return "A round meets a race inside a statement only by chance. Not tried: " NEVER_TRIED;
+    }
+    return "Not tried: switches inside statements, " NEVER_TRIED;
+}
+
+static void add_rounds(uint64_t rounds, struct text *out) {
+    text_add(out, "%" PRIu64 " round%s with the sessions at the same time", rounds, rounds == 1 ? "" : "s");
+}
 
 static void add_sentence(const struct live_survey *survey, struct text *out) {
     const struct explore_answer *answer = &survey->answer;
@@ -23,6 +33,10 @@ static void add_sentence(const struct live_survey *survey, struct text *out) {
         text_add(out, "no fault in %s%" PRIu64 " order%s of whole statements",
                  answer->has_all_orders && answer->orders > 1 ? "all " : "", answer->orders,
                  answer->orders == 1 ? "" : "s");
+        if (survey->rounds > 0) {
+            text_add(out, ", nor in ");
+            add_rounds(survey->rounds, out);
+        }
     }
     for (size_t i = 0; i < explore_show_count(answer); i++) {
         text_add(out, "%s", out->length > 0 ? "; " : "");
@@ -41,6 +55,7 @@ static void add_sentence(const struct live_survey *survey, struct text *out) {
 
 struct explore_sample explore_server_describe(const struct live_survey *survey, const char *cure) {
     struct explore_sample sample = {.orders = survey->answer.orders,
+                                    .rounds = survey->rounds,
                                     .differences = survey->differences,
                                     .has_all_orders = survey->answer.has_all_orders,
                                     .is_unsafe = explore_is_unsafe(&survey->answer)};
@@ -62,13 +77,16 @@ static void print_limits(const struct explore_server *server, bool lacks_cure) {
     printf("\n");
     if (server->refusal.length > 0) {
         print_line("The server played the orders, because the model refuses ", server->refusal.bytes);
+    } else if (server->samples.items[0].rounds > 0) {
+        print_line("The model finds no fault here. ",
+                   "The server may use another query plan: compare it with `ccsim play --on'.");
     } else {
         print_line("The model finds no fault here. ", "Add --save DIR, and play the example to see where they differ.");
     }
     if (server->samples.items[0].bounds.length > 0) {
         print_line(server->samples.items[0].bounds.bytes, "");
     }
-    print_line(NOT_TRIED, "");
+    print_line(limits_of(&server->samples.items[0]), "");
     if (lacks_cure) {
         print_line(
             "--fix has no cure, because cures come from the model. Test your own change or another --level with this command.",
@@ -78,7 +96,8 @@ static void print_limits(const struct explore_server *server, bool lacks_cure) {
     }
 }
 
-int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments) {
+int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments,
+                                const struct explore_result *result) {
     const struct explore_sample *sample = &server->samples.items[0];
     const char *verdict = sample->orders > 0 ? "Played" : "No answer";
     if (sample->is_unsafe) {
@@ -102,13 +121,20 @@ int explore_server_print_answer(const struct explore_server *server, const struc
     size_t chosen = arguments->example != 0 ? arguments->example : sample->is_unsafe;
     for (size_t i = 0; i < server->replays.count; i++) {
         const struct explore_replay *replay = &server->replays.items[i];
-        if (replay->proof != LIVE_NOT_PLAYED && (chosen == i + 1 || chosen == EXPLORE_ALL_EXAMPLES)) {
+        if (replay->played.proof != LIVE_NOT_PLAYED && (chosen == i + 1 || chosen == EXPLORE_ALL_EXAMPLES)) {
             printf("\nFinding %zu (%s%s), %s", i + 1, explore_show_kind(replay->finding->kind),
-                   replay->proof == LIVE_CONFIRMED ? "" : "; not reproduced in this second play", replay->steps.bytes);
+                   replay->played.proof == LIVE_CONFIRMED ? "" : "; not reproduced in this second play",
+                   replay->played.steps.bytes);
         }
     }
 
-    print_limits(server, arguments->fixes && server->replays.count > 0);
+    explore_show_advice(result, &line);
+    if (line.length > 0) {
+        printf("\n");
+        play_sessions_print_line(stdout, &line, "");
+    }
+
+    print_limits(server, arguments->fixes && explore_needs_cure(&result->answer));
     if (chosen != EXPLORE_ALL_EXAMPLES && chosen > server->replays.count) {
         fflush(stdout);
         fprintf(stderr, "%s: --example: there is no finding %zu\n", arguments->play.command, chosen);
@@ -119,9 +145,10 @@ int explore_server_print_answer(const struct explore_server *server, const struc
 
 static const char *reason_of(const struct explore_replay *replay) {
     const struct explore_rules *rules = &replay->finding->rules;
-    if (replay->proof != LIVE_NOT_TESTABLE) {
-        return replay->proof == LIVE_NOT_REPRODUCED ? ". Add --save DIR, and play the example to see the difference"
-                                                    : "";
+    if (replay->played.proof != LIVE_NOT_TESTABLE) {
+        return replay->played.proof == LIVE_NOT_REPRODUCED
+                   ? ". Add --save DIR, and play the example to see the difference"
+                   : "";
     }
     return rules->purges || rules->variant == EXPLORE_LATE_PURGE ? ", because it needs a purge at the right time"
            : rules->grain == EXPLORE_WAKES                       ? ", because it needs a certain order of wake-ups"
@@ -136,7 +163,12 @@ void explore_server_print_tests(const struct explore_server *server, bool quiet)
     for (size_t i = 0; i < server->replays.count; i++) {
         const struct explore_replay *replay = &server->replays.items[i];
         text_add(&line, "%s %zu (%s): %s%s.", replay->is_warning ? "Warning" : "Finding", i + 1,
-                 explore_show_kind(replay->finding->kind), proofs[replay->proof], reason_of(replay));
+                 explore_show_kind(replay->finding->kind), proofs[replay->played.proof], reason_of(replay));
+        if (replay->played.rounds > 0) {
+            text_add(&line, replay->played.proof == LIVE_CONFIRMED ? " That took " : " It did not occur in ");
+            add_rounds(replay->played.rounds, &line);
+            text_add(&line, ".");
+        }
         play_sessions_print_line(stdout, &line, "  ");
     }
     for (size_t i = 0; i < server->samples.count; i++) {
@@ -161,19 +193,28 @@ void explore_server_add_json(const struct explore_server *server, json_t *object
     if (server->version.length == 0) {
         return;
     }
+
+    json_t *findings = json_array();
+    json_array_extend(findings, json_object_get(object, "findings"));
+    json_array_extend(findings, json_object_get(object, "queues"));
+    json_array_extend(findings, json_object_get(object, "warnings"));
     for (size_t i = 0; i < server->replays.count; i++) {
         const struct explore_replay *replay = &server->replays.items[i];
-        const json_t *list = json_object_get(object, replay->is_warning ? "warnings" : "findings");
-        json_object_set_new(json_array_get(list, replay->index), "on_server", json_string(proofs[replay->proof]));
+        json_t *finding = json_array_get(findings, i);
+        json_object_set_new(finding, "on_server", json_string(proofs[replay->played.proof]));
+        json_object_set_new(finding, "rounds", json_integer((json_int_t)replay->played.rounds));
     }
+    json_decref(findings);
+
     json_t *played = json_array();
     for (size_t i = 0; i < server->samples.count; i++) {
         const struct explore_sample *sample = &server->samples.items[i];
         json_array_append_new(played,
-                              json_pack("{so so so sb sb sI sI}", "cure", string_or_null(&sample->cure), "sentence",
+                              json_pack("{so so so sb sb sI sI sI}", "cure", string_or_null(&sample->cure), "sentence",
                                         string_or_null(&sample->sentence), "bounds", string_or_null(&sample->bounds),
                                         "unsafe", sample->is_unsafe, "all_orders", sample->has_all_orders, "orders",
-                                        (json_int_t)sample->orders, "differences", (json_int_t)sample->differences));
+                                        (json_int_t)sample->orders, "rounds", (json_int_t)sample->rounds, "differences",
+                                        (json_int_t)sample->differences));
     }
     json_object_set_new(object, "server", string_or_null(&server->version));
     if (server->level != NULL) {
@@ -186,6 +227,6 @@ void explore_server_add_json(const struct explore_server *server, json_t *object
         json_object_set_new(object, "switch", json_string("statements"));
         json_object_set_new(object, "sentence", string_or_null(&server->samples.items[0].sentence));
         json_object_set_new(object, "bounds", string_or_null(&server->samples.items[0].bounds));
-        json_object_set_new(object, "note", json_string(NOT_TRIED));
+        json_object_set_new(object, "note", json_string(limits_of(&server->samples.items[0])));
     }
 }

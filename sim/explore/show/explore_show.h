@@ -23,7 +23,7 @@ static inline bool explore_show_is_refused(const struct explore_result *result) 
 /* The number of findings that are shown. The warnings count too, and come last. Each has an example. */
 size_t explore_show_count(const struct explore_answer *answer);
 const struct explore_finding *explore_show_at(const struct explore_answer *answer, size_t index);
-/* One word for each kind up to EXPLORE_RETRY, such as "deadlock". */
+/* One word for each listed kind, such as "deadlock". */
 const char *explore_show_kind(enum explore_kind kind);
 /* The product's name for the level of a transaction that asks for none, or NULL if the algorithm takes no level. */
 const char *explore_show_level(const struct explore_input *input);
@@ -36,18 +36,20 @@ void explore_show_finding(const struct explore_answer *answer, const struct expl
 void explore_show_verdict(const struct explore_result *result, struct text *out);
 /* Adds the assumptions behind the answer, and what a file without findings may lack. `out` must be empty. */
 void explore_show_note(const struct explore_result *result, struct text *out);
+/* Adds the cure for a queue behind DDL, if the answer has such a queue. */
+void explore_show_advice(const struct explore_result *result, struct text *out);
 /* Adds a line with the label and the verdict of each result. */
 void explore_show_table(const struct explore_result *const *results, size_t count, size_t width, struct text *out);
 /* Adds the sessions, values and variants that were searched. `out` must be empty. */
 void explore_show_bounds(const struct explore_result *result, struct text *out);
-/* The first unsafe finding, or else the first warning, or else the first retry. It may be NULL. */
+/* The first unsafe finding, or else the first warning or queue, or else the first retry. It may be NULL. */
 const struct explore_finding *explore_show_worst(const struct explore_answer *answer);
 /* Adds the reason of the story, and what else the reader must know to repeat the finding. */
 void explore_show_why(const struct explore_finding *finding, const struct explore_story *story, struct text *out);
 /* Adds the verdict and a line for each further finding. If `tells` is set, it also shows the example of the worst
  * finding. */
 void explore_show_lead(const struct explore_result *result, bool tells, size_t width, struct text *out);
-/* Adds a line each for the bounds and the note, if they are not empty. */
+/* Adds a line each for the advice, the bounds and the note, if they are not empty. */
 void explore_show_limits(const struct explore_result *result, size_t width, struct text *out);
 
 json_t *explore_show_json(const struct explore_result *result);

@@ -12,6 +12,9 @@ static json_t *finding_json(const struct explore_answer *answer, const struct ex
     if (finding->rules.grain != EXPLORE_ORDERS) {
         json_array_append_new(needs, json_string(finding->rules.grain == EXPLORE_STEPS ? "steps" : "wakes"));
     }
+    if (finding->round > 0) {
+        json_array_append_new(needs, json_string("overlap"));
+    }
     static const char *const variants[EXPLORE_VARIANTS] = {"purge", "purge", "plan", "three", "copy"};
     if (finding->rules.purges || finding->rules.variant != EXPLORE_AS_WRITTEN) {
         json_array_append_new(needs, json_string(variants[finding->rules.variant]));
@@ -29,20 +32,32 @@ static json_t *finding_json(const struct explore_answer *answer, const struct ex
     return object;
 }
 
+static json_t *queue_json(const struct explore_result *result, const struct explore_finding *finding) {
+    json_t *object = finding_json(&result->answer, finding);
+    struct text advice = {0};
+    explore_show_advice(result, &advice);
+    json_object_set_new(object, "advice", string_or_null(advice.bytes));
+    text_free(&advice);
+    return object;
+}
+
 json_t *explore_show_json(const struct explore_result *result) {
     const struct explore_answer *answer = &result->answer;
     json_t *findings = json_array(), *codes = json_object(), *finals = json_array();
+    json_t *warnings = json_array();
+    json_t *queues = json_array();
     for (size_t i = 0; i < answer->findings.count; i++) {
         const struct explore_finding *finding = &answer->findings.items[i];
         if (finding->kind == EXPLORE_CODE) {
             json_object_set_new(codes, finding->name, json_integer((json_int_t)finding->orders));
         } else if (finding->kind == EXPLORE_FINAL) {
             json_array_append_new(finals, json_loads(finding->name, JSON_ALLOW_NUL, NULL));
+        } else if (finding->kind == EXPLORE_QUEUE) {
+            json_array_append_new(queues, queue_json(result, finding));
         } else if (finding->kind <= EXPLORE_RETRY) {
             json_array_append_new(findings, finding_json(answer, finding));
         }
     }
-    json_t *warnings = json_array();
     for (size_t i = 0; i < answer->warnings.count; i++) {
         json_array_append_new(warnings, finding_json(answer, &answer->warnings.items[i]));
     }
@@ -59,6 +74,7 @@ json_t *explore_show_json(const struct explore_result *result) {
         (json_int_t)answer->orders_with[EXPLORE_BROKEN], "codes", codes, "findings", findings, "bounds",
         string_or_null(text_string(&bounds)), "note", string_or_null(text_string(&note)), "finals", finals);
     json_object_set_new(object, "warnings", warnings);
+    json_object_set_new(object, "queues", queues);
     json_object_set_new(object, "bound", answer->is_complete ? json_null() : json_integer(answer->bound));
     text_free(&bounds);
     text_free(&note);

@@ -5,6 +5,7 @@
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/certifier/flaw.h"
+#include "sim/explore/sql/explore_ddl.h"
 #include "sim/explore/sql/explore_unit.h"
 #include "sim/sql/key/sql_key.h"
 #include "sim/sql/play/sql_player.h"
@@ -144,6 +145,82 @@ static bool has_row(const struct sql_play_rows *rows, const int64_t *row, size_t
     return false;
 }
 
+/* Whether the column belongs to the primary key. Without such a key, the first column names a row. */
+static bool names_row(const struct sql_play_table *table, size_t column) {
+    const struct sql_relation *relation = table->relation;
+    for (size_t i = 0; i < relation->indexes.count; i++) {
+        const struct sql_index *index = relation->indexes.items[i];
+        if (!index->primary || index->is_internal) {
+            continue;
+        }
+
+        for (size_t k = 0; k < index->declared; k++) {
+            if (sql_same_name(relation->columns.items[index->columns.items[k]].name,
+                              table->rows.columns.items[column].name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+    return column == 0;
+}
+
+static void add_row_name(const struct sql_play *play, const struct sql_play_table *table, const int64_t *row,
+                         struct text *out) {
+    text_add(out, ", in the row ");
+    const char *separator = "";
+    for (size_t i = 0; i < table->rows.columns.count; i++) {
+        const struct sql_play_column *column = &table->rows.columns.items[i];
+        if (names_row(table, i)) {
+            text_add(out, "%s%s = ", separator, column->name);
+            sql_literal_add(&play->script->values, row[i], column->type.kind, out);
+            separator = ", ";
+        }
+    }
+    text_add(out, " of %s", table->relation->name);
+}
+
+/* The row of `others` with the same key, or NULL. */
+static const int64_t *find_namesake(const struct sql_play_table *table, const int64_t *row,
+                                    const struct sql_play_rows *others) {
+    size_t width = others->columns.count;
+    for (size_t i = 0; i < others->count; i++) {
+        const int64_t *other = &others->values[i * width];
+        size_t column = 0;
+        while (column < width && (row[column] == other[column] || !names_row(table, column))) {
+            column++;
+        }
+        if (column == width) {
+            return other;
+        }
+    }
+    return NULL;
+}
+
+/* Names the first value of a row that the example has left differently. */
+static void add_row_difference(const struct sql_play *serial, const struct sql_play_table *table, size_t number,
+                               const struct sql_play_rows *wrong, struct text *out) {
+    size_t width = table->rows.columns.count;
+    const int64_t *row = &table->rows.values[number * width];
+    const int64_t *namesake = find_namesake(table, row, wrong);
+    const int64_t *other = namesake != NULL ? namesake : &wrong->values[number * width];
+    for (size_t i = 0; i < width; i++) {
+        const struct sql_play_column *column = &table->rows.columns.items[i];
+        if (row[i] == other[i] || column->type.kind == SQL_TIMESTAMP) {
+            continue;
+        }
+
+        text_add(out, "%s = ", column->name);
+        sql_literal_add(&serial->script->values, row[i], column->type.kind, out);
+        text_add(out, ", not ");
+        sql_literal_add(&serial->script->values, other[i], column->type.kind, out);
+        if (namesake != NULL && wrong->count > 1) {
+            add_row_name(serial, table, row, out);
+        }
+        return;
+    }
+}
+
 /* Names the first difference between the final rows of the serial play and those of the example. */
 static void add_difference(const struct sql_play *serial, const struct sql_play_table *table,
                            const struct sql_play_rows *wrong, struct text *out) {
@@ -153,14 +230,9 @@ static void add_difference(const struct sql_play *serial, const struct sql_play_
         text_add(out, "%zu row%s in %s, not %zu", rows->count, sql_words_plural(rows->count), table->relation->name,
                  wrong->count);
     }
-    for (size_t i = 0; i < rows->count * width && out->length == 0 && width == wrong->columns.count; i++) {
-        const struct sql_play_column *column = &rows->columns.items[i % width];
-        if (rows->values[i] != wrong->values[i] && column->type.kind != SQL_TIMESTAMP &&
-            !has_row(wrong, &rows->values[i - i % width], i / width)) {
-            text_add(out, "%s = ", column->name);
-            sql_literal_add(&serial->script->values, rows->values[i], column->type.kind, out);
-            text_add(out, ", not ");
-            sql_literal_add(&serial->script->values, wrong->values[i], column->type.kind, out);
+    for (size_t i = 0; i < rows->count && out->length == 0 && width == wrong->columns.count; i++) {
+        if (!has_row(wrong, &rows->values[i * width], i)) {
+            add_row_difference(serial, table, i, wrong, out);
         }
     }
 }
@@ -251,6 +323,7 @@ static bool shows(const struct sql_play *play, const struct sql_play_event *even
     switch (finding->kind) {
     case EXPLORE_DEADLOCK: return fails && record->failure.reason == REASON_DEADLOCK;
     case EXPLORE_HANG: return event->kind == SQL_PLAY_WAITS && record != NULL && record->outcome == SQL_PLAY_HANGS;
+    case EXPLORE_QUEUE: return explore_ddl_ahead(play, event) != NULL;
     case EXPLORE_BROKEN:
         return event->kind == SQL_PLAY_BROKEN &&
                strcmp(play->script->invariants.items[event->first].name, finding->name) == 0;
@@ -275,7 +348,7 @@ static void find_reason(struct explore_teller *teller, const struct explore_find
         }
     } else if (finding->kind == EXPLORE_UNSERIAL || finding->kind == EXPLORE_BROKEN) {
         story->loses_update = add_stale_read(teller, &words);
-    } else if (fault != NULL && finding->kind != EXPLORE_HANG) {
+    } else if (fault != NULL && fault->kind != SQL_PLAY_WAITS) {
         sql_why_add_failure(play, fault->statement, &words);
     }
     if (words.length + story->why.length == 0 && fault != NULL) {

@@ -1,5 +1,6 @@
 #include "sim/explore/sql/explore_rehearsal.h"
 
+#include "sim/explore/sql/explore_blind_spots.h"
 #include "sim/sql/show/sql_words.h"
 
 struct explore_rehearsal {
@@ -120,6 +121,7 @@ void explore_rehearse(struct explore_participants *participants, const struct sq
         note_missing_commit(&play, &subject->note);
         note_false_invariants(&play, &subject->note);
         sql_notes_add_omission(&play, &subject->omission);
+        explore_blind_spots_add(&play, &subject->omission);
     }
     sql_play_free(&play);
 }

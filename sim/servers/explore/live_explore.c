@@ -6,10 +6,12 @@
 #include <sys/param.h>
 
 #include "sim/core/base/text/terminal.h"
+#include "sim/explore/sql/explore_ddl.h"
 #include "sim/explore/sql/explore_range.h"
 #include "sim/servers/explore/live_backup.h"
 #include "sim/servers/explore/live_facts.h"
 #include "sim/servers/explore/live_orders.h"
+#include "sim/servers/explore/live_rounds.h"
 #include "sim/servers/explore/live_values.h"
 #include "sim/sql/show/sql_show.h"
 
@@ -41,32 +43,78 @@ static void close_script(struct live_explorer *explorer, struct live_script *liv
 
 /* ---- One example ---- */
 
+static void add_steps(const struct sql_play *play, struct text *out) {
+    /* Suppresses the line that explains a missing prediction. */
+    struct sql_remarks remarks = {.has_prediction = true};
+    struct sql_show_view view = {.play = play, .remarks = &remarks, .width = terminal_width(stdout)};
+    sql_show_start(&view, out);
+    for (size_t i = 0; i < play->events.count; i++) {
+        sql_show_event(&view, i, out);
+    }
+}
+
+static bool shows(struct sql_play *play, const struct explore_input *input, const struct explore_finding *finding) {
+    if (finding->kind == EXPLORE_UNSERIAL) {
+        return live_facts_are_predicted(play, input, &finding->example);
+    }
+    struct live_facts facts = live_facts_of(play);
+    return live_facts_have(&facts, finding->kind, finding->name);
+}
+
+struct live_sought {
+    const struct explore_finding *finding;
+    bool is_shown;
+};
+
+static bool seek_in_round(const struct live_rounds *rounds, struct sql_play *play) {
+    struct live_sought *sought = rounds->context;
+    sought->is_shown = shows(play, rounds->input, sought->finding);
+    return sought->is_shown;
+}
+
 /* A real server cannot pause inside a statement, as the example may demand. The whole statements may still show the
- * finding. */
-enum live_proof live_explore_example(struct live_explorer *explorer, const struct explore_input *input,
-                                     const struct explore_finding *finding, struct text *steps) {
+ * finding, or a round may meet the right moment. */
+struct live_replay live_explore_example(struct live_explorer *explorer, const struct explore_input *input,
+                                        const struct explore_finding *finding, uint64_t most_rounds) {
+    struct live_replay replay = {.proof = LIVE_NOT_PLAYED};
+    if (finding->round > 0) { /* a round cannot be repeated */
+        replay = (struct live_replay){.proof = LIVE_CONFIRMED, .rounds = finding->round};
+        text_add(&replay.steps, "%s", text_string(&finding->steps));
+        return replay;
+    }
+
     struct live_script live;
-    struct live_play play = {.is_explored = true, .skips_tables = finding->kind != EXPLORE_UNSERIAL};
-    enum live_proof proof = LIVE_NOT_PLAYED;
+    struct live_play play = {
+        .is_explored = true, .skips_tables = finding->kind != EXPLORE_UNSERIAL, .is_ddl = explore_ddl_is_migration};
     if (open_script(explorer, input, text_string(&finding->example), finding->example.length, &live) &&
         live_play_run(&play, &live, input->algorithm)) {
-        /* Suppresses the line that explains a missing prediction. */
-        struct sql_remarks remarks = {.has_prediction = true};
-        struct sql_show_view view = {.play = &play.record, .remarks = &remarks, .width = terminal_width(stdout)};
-        sql_show_start(&view, steps);
-        for (size_t i = 0; i < play.record.events.count; i++) {
-            sql_show_event(&view, i, steps);
-        }
-        struct live_facts facts = live_facts_of(&play.record);
-        bool is_shown = finding->kind == EXPLORE_UNSERIAL
-                            ? live_facts_are_predicted(&play.record, input, &finding->example)
-                            : live_facts_have(&facts, finding->kind, finding->name);
+        add_steps(&play.record, &replay.steps);
+        struct live_sought sought = {.finding = finding, .is_shown = shows(&play.record, input, finding)};
         bool is_paced = live.script.paces.count > 0 || live.script.purges;
-        proof = is_shown ? LIVE_CONFIRMED : is_paced ? LIVE_NOT_TESTABLE : LIVE_NOT_REPRODUCED;
+
+        /* A round holds the purge back, and does not see a short wait. */
+        bool suits_rounds = finding->rules.variant != EXPLORE_LATE_PURGE && finding->kind != EXPLORE_QUEUE;
+        if (!sought.is_shown && is_paced && suits_rounds) {
+            struct live_rounds rounds = {.live = &live,
+                                         .input = input,
+                                         .progress = explorer->progress,
+                                         .most = most_rounds,
+                                         .reads_tables = !play.skips_tables,
+                                         .judge = seek_in_round,
+                                         .context = &sought};
+            live_rounds_play(&rounds);
+            replay.rounds = rounds.count;
+        }
+
+        if (sought.is_shown) {
+            replay.proof = LIVE_CONFIRMED;
+        } else {
+            replay.proof = is_paced ? LIVE_NOT_TESTABLE : LIVE_NOT_REPRODUCED;
+        }
     }
     sql_play_free(&play.record);
     close_script(explorer, &live);
-    return proof;
+    return replay;
 }
 
 /* ---- The orders ---- */
@@ -74,6 +122,7 @@ enum live_proof live_explore_example(struct live_explorer *explorer, const struc
 struct live_search {
     const struct explore_input *input;
     bool compares;
+    int64_t reserved_ns; /* the end of the time limit that is kept for the rounds */
     struct live_survey *survey;
     struct live_script live;
     struct live_orders orders;
@@ -119,7 +168,7 @@ static void count_play(struct live_search *search, struct sql_play *play, uint32
         finding->orders++;
         answer->orders_with[fact->kind] += !has_kind[fact->kind];
         has_kind[fact->kind] = true;
-        if (fact->kind <= EXPLORE_RETRY && switches < finding->switches) {
+        if (explore_kind_is_listed(fact->kind) && switches < finding->switches) {
             finding->switches = switches;
             finding->is_serial = switches == 0;
             text_clear(&finding->example);
@@ -127,7 +176,9 @@ static void count_play(struct live_search *search, struct sql_play *play, uint32
         }
     }
     answer->orders++;
-    if (search->compares) {
+
+    /* The model refuses a statement that needs the column of DDL which has timed out. */
+    if (search->compares && !has_kind[EXPLORE_DDL_TIMEOUT]) {
         struct text example = {0};
         play->was_patient = false; /* this example must keep the order of the record */
         live_facts_add_example(play, &example);
@@ -138,8 +189,11 @@ static void count_play(struct live_search *search, struct sql_play *play, uint32
 
 static bool play_order(struct live_search *search, struct live_interleaving *order) {
     struct sql_script *script = &search->live.script, written = *script;
-    struct live_play play = {
-        .is_explored = true, .skips_tables = !search->compares, .draws = live_values_draw, .host = &search->values};
+    struct live_play play = {.is_explored = true,
+                             .skips_tables = !search->compares,
+                             .is_ddl = explore_ddl_is_migration,
+                             .draws = live_values_draw,
+                             .host = &search->values};
     search->values.digits = order->seed + order->plays * STRIDE;
     search->values.combinations = 1;
     live_orders_arrange(&search->orders, order, &search->arena);
@@ -169,7 +223,8 @@ static void play_orders(struct live_search *search, size_t most, struct progress
             fprintf(stderr, "%s: order %" PRIu64 " of at most %zu", text_string(&live->target->version),
                     answer->orders + 1, most);
         }
-        good = live_script_goes_on(live) &&
+        bool leaves_time = explore_is_unsafe(answer) || live_now_ns() < live->until_ns - search->reserved_ns;
+        good = leaves_time && live_script_goes_on(live) &&
                (answer->orders == 0 || live_backup_restore(&backup) ||
                 live_script_load(live, search->input->algorithm, search->input->options)) &&
                play_order(search, order);
@@ -178,6 +233,43 @@ static void play_orders(struct live_search *search, size_t most, struct progress
     search->survey->is_stopped = !good;
     progress_clear(progress);
     live_backup_free(&backup);
+}
+
+/* Adds the findings that no order has shown. The first fault ends the rounds. */
+static bool count_round(const struct live_rounds *rounds, struct sql_play *play) {
+    struct explore_answer *answer = rounds->context;
+    struct live_facts facts = live_facts_of(play);
+    for (size_t i = 0; i < facts.count; i++) {
+        struct explore_finding *finding = finding_of(&answer->findings, &facts.items[i]);
+        if (explore_kind_is_listed(finding->kind) && finding->example.length == 0) {
+            finding->round = rounds->count;
+            add_steps(play, &finding->steps);
+            text_add(&finding->example,
+                     "-- These statements must overlap, so use `ccsim explore --on`, not `ccsim play`.\n");
+            live_facts_add_example(play, &finding->example);
+        }
+    }
+    return explore_is_unsafe(answer);
+}
+
+static void play_rounds(struct live_search *search, uint64_t most, struct progress *progress) {
+    struct live_survey *survey = search->survey;
+    bool has_rivals = search->live.script.sessions.count > 1 || search->orders.types.count > 0;
+    if (!has_rivals || survey->answer.orders == 0 || explore_is_unsafe(&survey->answer)) {
+        return;
+    }
+
+    struct live_rounds rounds = {.live = &search->live,
+                                 .input = search->input,
+                                 .orders = &search->orders,
+                                 .values = &search->values,
+                                 .progress = progress,
+                                 .most = most,
+                                 .judge = count_round,
+                                 .context = &survey->answer};
+    live_rounds_play(&rounds);
+    survey->rounds = rounds.count;
+    survey->is_stopped |= rounds.count < most && !live_script_goes_on(&search->live);
 }
 
 static void print_notes(const struct live_script *live) {
@@ -190,9 +282,12 @@ static void print_notes(const struct live_script *live) {
     }
 }
 
-void live_explore_orders(struct live_explorer *explorer, const struct explore_input *input, size_t most, bool compares,
+void live_explore_orders(struct live_explorer *explorer, const struct explore_input *input, struct live_effort most,
                          struct live_survey *survey) {
-    struct live_search search = {.input = input, .compares = compares, .survey = survey};
+    struct live_search search = {.input = input, .compares = most.compares, .survey = survey};
+    if (most.rounds > 0) {
+        search.reserved_ns = explorer->limit_ns / 4;
+    }
     search.values.count = input->values > 0 ? input->values : EXPLORE_VALUES_DEFAULT;
     *survey = (struct live_survey){.is_stopped = true};
     if (open_script(explorer, input, input->bytes, input->length, &search.live)) {
@@ -200,9 +295,10 @@ void live_explore_orders(struct live_explorer *explorer, const struct explore_in
             explorer->level = level_sql_names[search.live.level];
             print_notes(&search.live);
         }
-        live_orders_init(&search.orders, &search.live.script, most);
+        live_orders_init(&search.orders, &search.live.script, most.orders);
         live_values_read_keys(&search.values, &search.live);
-        play_orders(&search, most, explorer->progress);
+        play_orders(&search, most.orders, explorer->progress);
+        play_rounds(&search, most.rounds, explorer->progress);
     }
     if (search.orders.types.count > 0) {
         text_add(&survey->bounds, "Transaction types run in pairs%s.",

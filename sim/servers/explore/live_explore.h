@@ -1,4 +1,4 @@
-/* live_explore.h - plays the example of a finding, or the orders of a file, on a real server.
+/* live_explore.h - plays the example of a finding, or the orders and rounds of a file, on a real server.
  *
  * A server does not pause inside a statement, and has no certifier. So its answer is never complete, and never has
  * EXPLORE_UNSERIAL. */
@@ -21,17 +21,30 @@ struct live_explorer {
 struct live_survey {
     struct explore_answer answer;
     uint64_t differences; /* the orders whose results the model does not predict */
+    uint64_t rounds;      /* the rounds with all sessions at the same time (live_rounds.h) */
     bool is_stopped;      /* the time limit, an interruption or a mistake has ended the search */
     struct text bounds;   /* sentences that say which transaction types and random values were tried */
 };
 
 enum live_proof { LIVE_NOT_PLAYED, LIVE_CONFIRMED, LIVE_NOT_REPRODUCED, LIVE_NOT_TESTABLE };
 
-/* Plays up to `most` orders. With `compares`, the model plays each of them too. */
-void live_explore_orders(struct live_explorer *explorer, const struct explore_input *input, size_t most, bool compares,
+struct live_effort {
+    size_t orders;
+    uint64_t rounds; /* they follow if the orders show no fault */
+    bool compares;   /* the model plays each order too */
+};
+
+/* What the server has made of an example. */
+struct live_replay {
+    enum live_proof proof;
+    uint64_t rounds;
+    struct text steps; /* the table of the steps */
+};
+
+void live_explore_orders(struct live_explorer *explorer, const struct explore_input *input, struct live_effort most,
                          struct live_survey *survey);
-/* Plays the example of a finding in `input`, and adds the table of its steps to `steps`. */
-enum live_proof live_explore_example(struct live_explorer *explorer, const struct explore_input *input,
-                                     const struct explore_finding *finding, struct text *steps);
+/* Plays the example of a finding in `input`. If the finding depends on timing, up to `most_rounds` rounds follow. */
+struct live_replay live_explore_example(struct live_explorer *explorer, const struct explore_input *input,
+                                        const struct explore_finding *finding, uint64_t most_rounds);
 
 #endif

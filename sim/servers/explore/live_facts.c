@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/explore/sql/explore_ddl.h"
 #include "sim/explore/sql/explore_example.h"
 #include "sim/explore/sql/explore_facts.h"
 #include "sim/servers/driver/live_error.h"
@@ -19,15 +20,20 @@ static bool is_syntax_error(const struct sql_play_statement *step) {
            (is_among(step->code, " SQLITE_ERROR ") && strstr(step->message, "syntax error") != NULL);
 }
 
+static enum reason reason_of(const struct sql_play_statement *step) {
+    enum reason reason;
+    (void)live_error_judge(step->code, step->message, &reason);
+    return reason;
+}
+
 /* Classifies a failed step. After an earlier error, a variable may have no value, so a syntax error is then no finding
  * of its own. */
 static enum explore_kind kind_of(const struct sql_play_statement *step, bool has_failed) {
-    if (has_failed && (is_among(step->code, " 25P02 psql ") || is_syntax_error(step))) {
+    bool lacks_variable = is_among(step->code, " SQLITE_ERROR ") && step->statement->splices.count > 0;
+    if (has_failed && (is_among(step->code, " 25P02 psql ") || lacks_variable || is_syntax_error(step))) {
         return EXPLORE_CODE;
     }
-    enum reason reason;
-    (void)live_error_judge(step->code, step->message, &reason);
-    switch (reason) {
+    switch (reason_of(step)) {
     case REASON_DEADLOCK: return EXPLORE_DEADLOCK;
     case REASON_SSI_PIVOT:
     case REASON_WRITE_CONFLICT:
@@ -45,6 +51,15 @@ bool live_facts_have(const struct live_facts *facts, enum explore_kind kind, con
     return false;
 }
 
+bool live_facts_have_fault(const struct live_facts *facts) {
+    for (size_t i = 0; i < facts->count; i++) {
+        if (explore_kind_is_unsafe(facts->items[i].kind)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void add(struct sql_play *play, struct live_facts *facts, enum explore_kind kind, const char *name,
                 size_t step) {
     if (!live_facts_have(facts, kind, name)) {
@@ -55,10 +70,15 @@ static void add(struct sql_play *play, struct live_facts *facts, enum explore_ki
 struct live_facts live_facts_of(struct sql_play *play) {
     struct live_facts facts = {0};
     bool has_failed[SQL_SESSIONS_MAX] = {0};
+    bool has_stopped[SQL_SESSIONS_MAX] = {0}; /* the session's DDL has given up. Its later errors follow from that */
     for (size_t i = 0; i < play->events.count; i++) {
         const struct sql_play_event *event = &play->events.items[i];
         if (event->kind == SQL_PLAY_BROKEN) {
             add(play, &facts, EXPLORE_BROKEN, play->script->invariants.items[event->first].name, event->statement);
+        }
+        const struct sql_play_wait *ddl = explore_ddl_ahead(play, event);
+        if (ddl != NULL) {
+            add(play, &facts, EXPLORE_QUEUE, play->script->sessions.items[ddl->session].name, event->statement);
         }
     }
     for (size_t i = 0; i < play->statements.count; i++) {
@@ -70,6 +90,13 @@ struct live_facts live_facts_of(struct sql_play *play) {
         } else if (step->outcome == SQL_PLAY_FAILED) {
             enum explore_kind kind = kind_of(step, has_failed[step->statement->session]);
             kind = kind == EXPLORE_ERROR && explore_facts_is_handled(play, step) ? EXPLORE_CODE : kind;
+            if (kind == EXPLORE_ERROR && has_stopped[step->statement->session]) {
+                kind = EXPLORE_CODE;
+            } else if (kind == EXPLORE_ERROR && explore_ddl_gives_up(play, step, reason_of(step))) {
+                kind = EXPLORE_RETRY;
+                has_stopped[step->statement->session] = true;
+                add(play, &facts, EXPLORE_DDL_TIMEOUT, step->code, i);
+            }
             add(play, &facts, EXPLORE_CODE, step->code, i);
             add(play, &facts, kind, kind == EXPLORE_DEADLOCK ? "" : step->code, i);
             has_failed[step->statement->session] = true;

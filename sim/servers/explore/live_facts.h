@@ -17,6 +17,7 @@ struct live_facts {
 /* Returns each fact of the play once. The list is allocated in the play's arena. */
 struct live_facts live_facts_of(struct sql_play *play);
 bool live_facts_have(const struct live_facts *facts, enum explore_kind kind, const char *name);
+bool live_facts_have_fault(const struct live_facts *facts);
 /* Whether the fact is a syntax error. With `counts_names`, an unknown table, column or function counts too. */
 bool live_facts_is_typo(const struct live_fact *fact, bool counts_names);
 /* Adds a file with which `play --on` repeats the play. */

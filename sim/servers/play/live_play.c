@@ -1,8 +1,9 @@
 /* live_play.c - issues the steps of a play on a real server, and notes their events (live_play.h).
  *
- * Invariant: between two steps, the sessions are quiet (live_seats.h), and each complete answer is in the record. */
+ * Invariant: between two steps that do not overlap, the sessions are quiet (live_seats.h), and each complete answer is in the record. */
 #include "sim/servers/play/live_play.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/core/cc/cc.h"
@@ -10,11 +11,13 @@
 #include "sim/servers/play/live_plan.h"
 #include "sim/servers/play/live_record.h"
 #include "sim/servers/play/live_seats.h"
+#include "sim/servers/play/live_waits.h"
 #include "sim/sql/play/sql_truth.h"
 #include "sim/sql/read/sql_token.h"
 #include "sim/sql/session/sql_stage.h"
 
 #define TIMEOUT_PATIENCE_NS INT64_C(60000000000)
+#define OVERLAP_PATIENCE_NS INT64_C(50000000) /* after this time without an answer, the sessions may be blocked */
 
 enum { SHORT_SHIFT = 8, LOCAL_SHIFT = 16, SHORT_BITS = 0xff << SHORT_SHIFT };
 
@@ -33,6 +36,7 @@ struct live_player {
     struct sql_play *play;
     const char **sent;
     bool is_explored;
+    bool (*is_ddl)(const struct sql_script *script, const struct sql_statement *statement);
     struct live_seats seats;
     struct live_participant clients[SQL_SESSIONS_MAX];
     uint32_t now;       /* the latest step issued */
@@ -164,6 +168,16 @@ static void note_conflict(struct live_player *player, const struct sql_play_stat
 
 /* ---- Events ---- */
 
+static void note_doubtful_blockers(void) {
+    static bool has_noted;
+    if (!has_noted) {
+        has_noted = true;
+        fputs(
+            "ccsim: note: a wait may name too many blockers, because MariaDB does not tell apart the transactions that have not written yet\n",
+            stderr);
+    }
+}
+
 static void note_wait(struct live_player *player, int session) {
     struct sql_play *play = player->play;
     struct live_participant *client = &player->clients[session];
@@ -174,6 +188,12 @@ static void note_wait(struct live_player *player, int session) {
             sql_push(&play->arena, &wait.blockers, (struct sql_play_blocker){.session = (int)i});
         }
     }
+    const struct live_link *link = player->seats.items[session].link;
+    if (link->driver == &live_mariadb && wait.blockers.count > 1 && !player->is_explored) {
+        note_doubtful_blockers();
+    }
+    wait.hidden_table = live_waits_hidden_table(player->live, link, player->sent[client->current], &play->arena);
+
     play->statements.items[client->current].waited = true;
     note(player, SQL_PLAY_WAITS, client->current)->first = (uint32_t)play->waits.count;
     sql_push(&play->arena, &play->waits, wait);
@@ -241,11 +261,13 @@ static void start(struct live_player *player, uint32_t number) {
                        sql_play_drops(play, step, play->is_open[session], &client->has_given_up);
     enum live_yield yield =
         step->is_dropped ? LIVE_SKIPPED : live_client_start(&client->session, step->statement, seat->link, &sql);
-    step->ran_after = number < player->now ? player->now : step->ran_after;
     if (yield == LIVE_SENDS) {
         player->sent[number] = sql_arena_string(&play->arena, text_string(&sql), sql.length);
         step->outcome = SQL_PLAY_HANGS;
         client->current = number;
+        if (player->is_ddl != NULL && player->is_ddl(play->script, step->statement)) {
+            step->table_timeout_ns = live_waits_table_timeout_ns(seat->link, player->sent[number]);
+        }
         live_plan_follow_hint(player->live, seat->link, player->sent[number], true);
         seat->link->copy_data = step->statement->setting;
         seat->is_running = !live_send(seat->link, player->sent[number]);
@@ -263,20 +285,28 @@ static void start(struct live_player *player, uint32_t number) {
         (void)live_seats_pause(&player->seats, yield == LIVE_SLEEPS ? client->session.sleep_ns : 0, false);
     }
     text_free(&sql);
-    settle(player, session);
+}
+
+static bool can_start(const struct live_player *player, const struct sql_play_statement *step) {
+    return step->outcome == SQL_PLAY_NOT_RUN && player->clients[step->statement->session].current == SQL_PLAY_NONE;
 }
 
 /* Starts the steps that are issued and whose sessions are free, the earliest first. */
 static void run_issued(struct live_player *player) {
     const struct sql_play *play = player->play;
     for (uint32_t i = 0; i < play->statements.count && goes_on(player);) {
-        const struct sql_play_statement *step = &play->statements.items[i];
-        if (step->outcome == SQL_PLAY_NOT_RUN && player->clients[step->statement->session].current == SQL_PLAY_NONE) {
-            start(player, i);
-            i = 0;
-        } else {
+        struct sql_play_statement *step = &play->statements.items[i];
+        if (!can_start(player, step)) {
             i++;
+            continue;
         }
+
+        if (i < player->now) {
+            step->ran_after = player->now;
+        }
+        start(player, i);
+        settle(player, step->statement->session);
+        i = 0;
     }
 }
 
@@ -291,6 +321,18 @@ static void let_time_pass(struct live_player *player, struct live_participant *c
     }
 }
 
+static void add_step(struct live_player *player, const struct sql_statement *statement) {
+    struct sql_play *play = player->play;
+    player->now = (uint32_t)play->step_count++;
+    struct sql_play_statement step = {.statement = statement,
+                                      .step = player->now,
+                                      .resumed_after = SQL_PLAY_NONE,
+                                      .ran_after = SQL_PLAY_NONE,
+                                      .wait = SQL_PLAY_NONE,
+                                      .cause = SQL_PLAY_NONE};
+    sql_push(&play->arena, &play->statements, step);
+}
+
 static void issue(struct live_player *player, const struct sql_statement *statement) {
     struct sql_play *play = player->play;
     struct live_participant *client = &player->clients[statement->session];
@@ -301,14 +343,7 @@ static void issue(struct live_player *player, const struct sql_statement *statem
         let_time_pass(player, client);
     }
     play->was_patient |= player->is_explored && may_time_out(client);
-    player->now = (uint32_t)play->step_count++;
-    struct sql_play_statement step = {.statement = statement,
-                                      .step = player->now,
-                                      .resumed_after = SQL_PLAY_NONE,
-                                      .ran_after = SQL_PLAY_NONE,
-                                      .wait = SQL_PLAY_NONE,
-                                      .cause = SQL_PLAY_NONE};
-    sql_push(&play->arena, &play->statements, step);
+    add_step(player, statement);
     if (client->current != SQL_PLAY_NONE) {
         note(player, SQL_PLAY_POSTPONED, player->now);
     }
@@ -322,6 +357,53 @@ static struct live_participant *first_to_time_out(struct live_player *player) {
         }
     }
     return NULL;
+}
+
+/* ---- Overlapping steps ---- */
+
+/* Records the complete answers, and lets each free session send its next statement. Returns whether a step began. */
+static bool feed_sessions(struct live_player *player) {
+    for (size_t i = 0; i < player->seats.count && goes_on(player); i++) {
+        if (player->clients[i].current != SQL_PLAY_NONE && !player->seats.items[i].is_running) {
+            (void)note_answer(player, (int)i);
+        }
+    }
+
+    bool has_started = false;
+    for (uint32_t i = 0; i < player->play->statements.count; i++) {
+        if (can_start(player, &player->play->statements.items[i]) && goes_on(player)) {
+            start(player, i);
+            has_started = true;
+        }
+    }
+    return has_started;
+}
+
+static bool has_running_session(const struct live_player *player) {
+    for (size_t i = 0; i < player->seats.count; i++) {
+        if (player->seats.items[i].is_running) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Runs the issued steps until each session has finished or is blocked. The invariants are tested only while the sessions
+ * are quiet, because an invariant that calls a function may read from several snapshots. */
+static void run_overlapping(struct live_player *player) {
+    while (goes_on(player)) {
+        if (feed_sessions(player)) {
+            continue;
+        }
+        if (has_running_session(player) && live_seats_pause(&player->seats, OVERLAP_PATIENCE_NS, true)) {
+            continue;
+        }
+
+        settle(player, 0);
+        if (!feed_sessions(player)) {
+            return;
+        }
+    }
 }
 
 /* ---- The whole play ---- */
@@ -351,6 +433,7 @@ bool live_play_run(struct live_play *play, struct live_script *live, const struc
     begin_record(play, live, algorithm);
     struct live_player player = {.live = live, .play = &play->record, .sent = play->sent, .committer = SQL_PLAY_NONE};
     player.is_explored = play->is_explored;
+    player.is_ddl = play->is_ddl;
     sql_truth_begin(&play->record, live->starts_false);
     unsigned timeouts = inherited_timeouts(&player);
     for (size_t i = 0; i < script->sessions.count; i++) {
@@ -361,7 +444,14 @@ bool live_play_run(struct live_play *play, struct live_script *live, const struc
     }
     live_seats_open(&player.seats, live);
     for (size_t i = 0; i < script->steps.count && goes_on(&player); i++) {
-        issue(&player, script->steps.items[i]);
+        if (i + play->overlapping_steps < script->steps.count) {
+            issue(&player, script->steps.items[i]);
+        } else {
+            add_step(&player, script->steps.items[i]);
+        }
+    }
+    if (play->overlapping_steps > 0) {
+        run_overlapping(&player);
     }
     for (struct live_participant *client; (client = first_to_time_out(&player)) != NULL && goes_on(&player);) {
         let_time_pass(&player, client);

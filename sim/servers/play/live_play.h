@@ -11,9 +11,13 @@
 #include "sim/sql/play/sql_play.h"
 
 struct live_play {
-    /* The caller may set the next four fields. */
+    /* The caller may set the fields up to `host`. */
     bool is_explored;  /* sessions give up as with `gives_up` in sql_play.h, and a timeout of a second counts as long */
     bool skips_tables; /* the record gets no final rows */
+    /* This many steps at the end of the script are not played in their order: all sessions send them at the same time. */
+    size_t overlapping_steps;
+    /* Selects the steps whose records get `table_timeout_ns`. May be NULL. */
+    bool (*is_ddl)(const struct sql_script *script, const struct sql_statement *statement);
     /* Replaces the random functions, as in struct sql_session. */
     int64_t (*draws)(struct sql_session *session, int64_t low, int64_t high);
     void *host;

@@ -142,12 +142,27 @@ static struct live_seat *last_waiter(struct live_seats *seats) {
     return last;
 }
 
+/* A server releases the locks of a closed connection a little later. By then, the next play may have tried to take them. */
+static void release_locks(struct live_link *link) {
+    if (link == NULL || link->answer.is_lost || link->driver == &live_sqlite) {
+        return;
+    }
+
+    if (link->answer.in_block) {
+        (void)live_run(link, "ROLLBACK");
+    }
+    (void)live_run(link, link->driver == &live_postgres ? "DISCARD ALL" : "DO release_all_locks()");
+}
+
 /* A waiter must end before its blocker. Otherwise it could go on, and commit. */
 void live_seats_close(struct live_seats *seats) {
     for (struct live_seat *seat; (seat = last_waiter(seats)) != NULL; seat->is_running = false) {
         live_end(seats->live->target, &seat->link, 1);
     }
     for (size_t i = 0; i < seats->count; i++) {
+        if (goes_on(seats)) {
+            release_locks(seats->items[i].link);
+        }
         live_disconnect(seats->items[i].link);
     }
     live_disconnect(seats->keeper);

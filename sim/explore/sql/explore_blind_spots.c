@@ -1,0 +1,140 @@
+#include "sim/explore/sql/explore_blind_spots.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/core/base/memory.h"
+#include "sim/explore/sql/explore_ddl.h"
+#include "sim/explore/sql/explore_unit.h"
+#include "sim/sql/compile/sql_plan.h"
+
+static void begin_clause(struct text *out) {
+    if (out->length > 0) {
+        text_add(out, "; ");
+    }
+}
+
+/* ---- Statements without BEGIN ---- */
+
+/* The table that the statement changes, or NULL. */
+static const struct sql_relation *target_of(const struct sql_play_statement *record) {
+    if (record->program == NULL || !sql_query_changes(record->program->query)) {
+        return NULL;
+    }
+    return record->program->query->target->relation;
+}
+
+static bool changes_table_of(const struct sql_play_statement *write, const struct sql_play_statement *other) {
+    const struct sql_relation *target = target_of(write);
+    if (target == NULL || other->program == NULL) {
+        return false;
+    }
+
+    for (size_t i = 0; i < other->program->loops.count; i++) {
+        if (other->program->loops.items[i]->source->relation == target) {
+            return true;
+        }
+    }
+    return target_of(other) == target;
+}
+
+static bool has_rival(const struct sql_play *play, const struct sql_play_statement *record) {
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_play_statement *other = &play->statements.items[i];
+        bool conflicts = changes_table_of(record, other) || changes_table_of(other, record);
+        if (conflicts && other->statement->session != record->statement->session) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The session's next write, or NULL. */
+static const struct sql_play_statement *next_write(const struct sql_play *play, size_t after) {
+    for (size_t i = after + 1; i < play->statements.count; i++) {
+        const struct sql_play_statement *record = &play->statements.items[i];
+        if (record->statement->session == play->statements.items[after].statement->session &&
+            target_of(record) != NULL) {
+            return record;
+        }
+    }
+    return NULL;
+}
+
+/* Names the first statement that commits by itself, and forms no unit with its session's next write. */
+static void add_separate_statements(const struct sql_play *play, struct text *out) {
+    struct explore_tie *ties = explore_unit_ties(play);
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_play_statement *first = &play->statements.items[i];
+        if (first->stays_open || ties[i].write > 0 || first->program == NULL) {
+            continue;
+        }
+        const struct sql_play_statement *write = next_write(play, i);
+        if (write == NULL) {
+            continue;
+        }
+
+        uint32_t line = first->statement->place.line;
+        if (target_of(first) != NULL && (has_rival(play, first) || has_rival(play, write))) {
+            begin_clause(out);
+            text_add(out,
+                     "only an invariant shows whether another session can do harm between the write in line %" PRIu32
+                     " and the next write",
+                     line);
+            break;
+        }
+        if (first->statement->stores.count == 0 && has_rival(play, first)) {
+            begin_clause(out);
+            text_add(out,
+                     "if the application acts on the result of line %" PRIu32
+                     ", write that with \\gset and \\if, or add an invariant",
+                     line);
+            break;
+        }
+    }
+    mem_free(ties);
+}
+
+/* ---- Timeouts ---- */
+
+static bool runs_ddl(const struct sql_script *script, int session) {
+    for (size_t i = 0; i < script->steps.count; i++) {
+        if (script->steps.items[i]->session == session && explore_ddl_is_migration(script, script->steps.items[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The timeout of a migration does not count, because it only causes a retry. */
+static bool sets_timeout(const struct sql_script *script, const struct sql_statements *statements) {
+    static const char *const names[] = {"lock_timeout", "statement_timeout", "innodb_lock_wait_timeout",
+                                        "lock_wait_timeout", "busy_timeout"};
+    for (size_t i = 0; i < statements->count; i++) {
+        const struct sql_statement *statement = statements->items[i];
+        if (statement->command != SQL_SETTING || statement->setting == NULL ||
+            strpbrk(statement->setting, "123456789") == NULL) {
+            continue;
+        }
+
+        for (size_t k = 0; k < sizeof names / sizeof *names; k++) {
+            if (sql_same_name(statement->name, names[k]) && !runs_ddl(script, statement->session)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void explore_blind_spots_add(const struct sql_play *play, struct text *out) {
+    const struct sql_script *script = play->script;
+    if (script->invariants.count == 0) {
+        add_separate_statements(play, out);
+    }
+
+    if (sets_timeout(script, &script->setup) || sets_timeout(script, &script->steps)) {
+        begin_clause(out);
+        text_add(out,
+                 "statements take no time in the search, so add a \\sleep where a transaction may outlast a timeout");
+    }
+}
