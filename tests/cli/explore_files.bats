@@ -50,3 +50,8 @@ note_of() { printf '%s\n' "$@" >app.sql && ccsim explore schema.sql app.sql --js
     [[ $(note_of 'SELECT n FROM t WHERE id = 1 \gset' 'UPDATE t SET n = :n + 1 WHERE id = 1 AND n = :n;') == *'row count'* ]]
     [[ $(note_of "SET lock_timeout = '2s'; BEGIN; UPDATE t SET n = 1; COMMIT;") == *'outlast a timeout'* ]]
 }
+
+@test "the bounds say that a copied session needs an invariant" {
+    { echo '-- session ann' && cat add.sql && printf '%s\n' '-- session ben' 'SELECT 1;'; } >app.sql
+    ccsim explore schema.sql app.sql | grep 'With a copy, only an invariant'
+}
