@@ -157,18 +157,29 @@ static int write_files(const struct explore_arguments *arguments, const struct e
     return LAB_DONE;
 }
 
+static void list_examples(const struct explore_arguments *arguments, const struct explore_result *result,
+                          bool lists_queues, struct text *commands, struct explore_saves *files) {
+    for (size_t i = 0; i < explore_show_count(&result->answer); i++) {
+        const struct explore_finding *finding = explore_show_at(&result->answer, i);
+        if ((finding->kind == EXPLORE_QUEUE) != lists_queues) {
+            continue;
+        }
+
+        struct explore_saved file = {
+            .content = &finding->example, .verb = finding->round > 0 ? "explore" : "play", .commands = commands};
+        name_file(arguments, i, explore_show_kind(finding->kind), &file.path);
+        vector_push(files, file);
+    }
+}
+
 int explore_examples_save(const struct explore_arguments *arguments, const struct explore_result *result,
                           const struct explore_cures *cures, struct text *example_commands,
                           struct text *cure_commands) {
     struct explore_saves files = {0};
-    for (size_t i = 0; i < explore_show_count(&result->answer); i++) {
-        const struct explore_finding *finding = explore_show_at(&result->answer, i);
-        struct explore_saved file = {.content = &finding->example,
-                                     .verb = finding->round > 0 ? "explore" : "play",
-                                     .commands = example_commands};
-        name_file(arguments, i, explore_show_kind(finding->kind), &file.path);
-        vector_push(&files, file);
-    }
+
+    /* Scripts pair the commands with `findings` and `warnings` of the JSON, so the queues come last. */
+    list_examples(arguments, result, false, example_commands, &files);
+    list_examples(arguments, result, true, example_commands, &files);
     for (size_t i = 0; i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
         const struct explore_cure *cure = &cures->list.items[i];
         struct explore_saved file = {

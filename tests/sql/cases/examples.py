@@ -64,7 +64,8 @@ def main() -> int:
             if "error" in answer:
                 seen["refused"] += 1
                 continue
-            for finding, command in zip(answer["findings"] + answer["warnings"], answer["saved"], strict=True):
+            commands = answer["saved"][: len(answer["saved"]) - len(answer["queues"])]
+            for finding, command in zip(answer["findings"] + answer["warnings"], commands, strict=True):
                 play = ask(options.program, shlex.split(command)[1:])
                 is_shown = shows(play, finding)
                 seen[finding["kind"] if is_shown else "wrong"] += 1
