@@ -90,13 +90,18 @@ table() { printf '%s\n' 'T1 | T2' "$@" >table.txt; }
     answers .printed '[]' table.txt -a wound-wait
 }
 
-@test "a value that no row can hold is refused at its line" {
+noted() { "$ccsim" play --json "${@:2}" | jq -r '.caveats[] | select(.kind == "unspecified_value").message' | grep -F "$1"; }
+
+@test "a value that no row can hold gets a note" {
     table 'R(A) |' 'A := 10 / A |' 'W(A) |' '| R(B)'
-    refused 'table.txt:4:1: the value of w1(A) is 10/3' table.txt --init A=3
-    refused 'divides by zero' table.txt
+    noted 'the value of w1(A) is 10/3' table.txt --init A=3
+    noted 'divides by zero' table.txt
+    answers .verdict.serializable true table.txt
     table 'R(A) |' 'A := A * A |' 'W(A) |' '| R(B)'
-    refused 'at most 10^12' table.txt --init A=10000000
-    refused 'has too many digits' table.txt --init A=100000000000
+    noted 'at most 10^12' table.txt --init A=10000000
+    noted 'has too many digits' table.txt --init A=100000000000
+    table 'R(A) |' 'print(1 / A) |' '| R(B)'
+    noted 'prints nothing' table.txt
 }
 
 @test "explore computes the values of each order" {

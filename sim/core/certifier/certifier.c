@@ -246,16 +246,33 @@ static void note_reread(struct node *txn, const struct read *access) {
 }
 
 /* The read keeps its place, because a scan may contain it. As READ_OWN, it adds no edge. */
+static void discount(const struct node *txn, struct read *access) {
+    access->kind = READ_OWN;
+    access->writer = txn->id;
+    access->dirty = access->dead = false;
+}
+
+void certifier_drop_source(struct certifier *certifier, struct node *txn, uint32_t statement) {
+    size_t first = read_list_since(&txn->accesses, statement);
+    if (first < txn->accesses.count) {
+        discount(txn, &txn->accesses.items[first]);
+    }
+    if (certifier->record != NULL) {
+        recording_line(certifier, "unused %s %" PRIu32, recording_name(certifier, txn), statement);
+    }
+}
+
 void certifier_withdraw(struct certifier *certifier, struct node *txn, uint32_t from, uint32_t to, uint16_t table,
                         int64_t key) {
-    (void)certifier;
+    if (certifier->record != NULL) {
+        recording_line(certifier, "withdrawn %s %" PRIu32 " %" PRIu32 " %u %" PRId64, recording_name(certifier, txn),
+                       from, to, (unsigned)table, key);
+    }
     for (size_t i = txn->accesses.count; i > 0 && txn->accesses.items[i - 1].statement >= from; i--) {
         struct read *access = &txn->accesses.items[i - 1];
         if (access->statement < to && access->table == table && access->key == key) {
             note_reread(txn, access);
-            access->kind = READ_OWN;
-            access->writer = txn->id;
-            access->dirty = access->dead = false;
+            discount(txn, access);
             return;
         }
     }
@@ -264,6 +281,10 @@ void certifier_withdraw(struct certifier *certifier, struct node *txn, uint32_t 
 void certifier_pass(struct certifier *certifier, struct node *txn, uint32_t statement, uint16_t table, int64_t key) {
     *vector_add(&txn->accesses) = (struct read){
         .key = key, .writer = txn->id, .seq = certifier->seq, .statement = statement, .table = table, .kind = READ_OWN};
+    if (certifier->record != NULL) {
+        struct certifier_read read = {.key = key, .writer = txn->id, .table = table, .sight = SIGHT_OWN_VERSION};
+        recording_read(certifier, txn, statement, &read);
+    }
 }
 
 void certifier_skip(struct certifier *certifier, struct node *txn, int table, int64_t key) {
@@ -274,10 +295,7 @@ void certifier_skip(struct certifier *certifier, struct node *txn, int table, in
 
 /* Discards the reads and scans of `statement` and of later statements. With `keeps`, reads marked `kept` remain. */
 static void take_back(struct node *txn, uint32_t statement, bool keeps) {
-    size_t from = txn->accesses.count;
-    while (from > 0 && txn->accesses.items[from - 1].statement >= statement) {
-        from--;
-    }
+    size_t from = read_list_since(&txn->accesses, statement);
     size_t left = from;
     for (size_t i = from; i < txn->accesses.count; i++) {
         if (keeps && txn->accesses.items[i].kept) {
@@ -306,8 +324,16 @@ static void take_back(struct node *txn, uint32_t statement, bool keeps) {
     }
 }
 
+static void undo_assignments(struct node *txn, uint32_t mark) {
+    struct node *whole = node_whole(txn);
+    while (whole->assignments.count > 0 && whole->assignments.items[whole->assignments.count - 1].statement >= mark) {
+        whole->assignments.count--;
+    }
+}
+
 void certifier_fail(struct certifier *certifier, struct node *txn, uint32_t statement) {
     take_back(txn, statement, true);
+    undo_assignments(txn, statement);
     txn->installs.count = 0; /* the attempt goes on without the change that was refused (certifier_would_install) */
     if (certifier->record != NULL) {
         recording_line(certifier, "f %s %" PRIu32, recording_name(certifier, txn), statement);
@@ -315,7 +341,9 @@ void certifier_fail(struct certifier *certifier, struct node *txn, uint32_t stat
 }
 
 void certifier_rollback(struct certifier *certifier, struct node *txn, uint32_t mark) {
+    undo_assignments(txn, mark);
     if (txn->level < CERTIFIER_SI) {
+        certifier->counts.undone_reads += txn->accesses.count - read_list_since(&txn->accesses, mark);
         take_back(txn, mark, false);
     }
     if (certifier->record != NULL) {
@@ -324,6 +352,7 @@ void certifier_rollback(struct certifier *certifier, struct node *txn, uint32_t 
 }
 
 void certifier_back(struct certifier *certifier, struct node *txn, uint32_t mark) {
+    undo_assignments(txn, mark);
     take_back(txn, mark, false);
     if (certifier->record != NULL) {
         recording_line(certifier, "g %s %" PRIu32, recording_name(certifier, txn), mark);

@@ -93,10 +93,24 @@ struct certifier_install {
     bool before_absent, after_absent;
 };
 
+/* A write other than an increment of the row's only value. The columns are bit sets. */
+struct certifier_assignment {
+    int64_t key;
+    uint32_t changed;  /* the columns that it writes */
+    uint32_t replaced; /* those of them whose new value is not computed from the old one */
+    uint32_t statement;
+    uint32_t informed_before; /* the program may have computed the new value from its reads before this statement */
+    uint16_t table;
+};
+
 struct certifier_counts {
     uint64_t commits;
     uint64_t anomalies; /* commits with at least one anomaly */
     uint64_t by_name[FLAW_COUNT];
+    uint64_t named;           /* commits that count in by_name. The other anomalies only depart from a snapshot */
+    uint64_t stale_updates;   /* commits with the cycle of a lost update, in which no update was lost */
+    uint64_t undone_reads;    /* the reads that certifier_rollback has discarded */
+    bool is_incomplete;       /* some dependencies are unknown, so the counts may be too low */
     uint64_t broken;          /* commits that violated the algorithm's promised isolation level */
     uint64_t broken_levels;   /* commits that broke a requested level; exceeds `broken` only with mixed levels */
     uint64_t false_positives; /* refused attempts that would have closed no cycle (needless.c) */
@@ -156,10 +170,17 @@ void certifier_read_row(struct certifier *certifier, struct node *txn, uint32_t 
  * it. */
 void certifier_unread(struct certifier *certifier, struct node *txn);
 /* Discards the latest read of the row by the statements from .. to - 1, for the same reason. If a search has found the
- * row for that read, the row's entries no longer match any scan of that search. A history file cannot hold this event,
- * nor the next one. */
+ * row for that read, the row's entries no longer match any scan of that search. */
 void certifier_withdraw(struct certifier *certifier, struct node *txn, uint32_t from, uint32_t to, uint16_t table,
                         int64_t key);
+/* Discards the statement's first read. It gave the new value of a write that has then found no row. */
+void certifier_drop_source(struct certifier *certifier, struct node *txn, uint32_t statement);
+/* Reports that the scan of the current statement began in statement `from` or later, and includes those reads of `table`. */
+void certifier_resume_scan(struct certifier *certifier, struct node *txn, uint32_t from, uint32_t statement,
+                           uint16_t table);
+/* Announces that all assignments are reported. Without this call, every write counts as replacing its whole row. */
+void certifier_expect_assignments(struct certifier *certifier);
+void certifier_assign(struct certifier *certifier, struct node *txn, const struct certifier_assignment *assignment);
 /* Reports that the statement has visited a row, and that what it saw does not count. */
 void certifier_pass(struct certifier *certifier, struct node *txn, uint32_t statement, uint16_t table, int64_t key);
 /* Reports the end of a scan that skipped no rows. Its reads must have been reported since certifier_statement, in

@@ -20,6 +20,9 @@
 /* Counts an anomaly, at most once per commit. `owed` is true if the level that a transaction requested forbids the
  * anomaly. `breaks` is true if the algorithm's promised level forbids it too. */
 static void count(struct certifier *certifier, struct node *node, enum flaw flaw, bool owed, bool breaks) {
+    if (flaw != FLAW_COUNT && node->named == 0) {
+        certifier->counts.named++;
+    }
     if (flaw != FLAW_COUNT && (node->named & 1u << flaw) == 0) {
         node->named |= 1u << flaw;
         certifier->counts.by_name[flaw]++;
@@ -73,18 +76,34 @@ static bool breaks_level(struct certifier *certifier, struct node *start, bool *
     return *promised = cycle_find(graph, start, CYCLE_OWED, cycle);
 }
 
+/* Whether the latest search reached a commit that may have had an edge to a dropped commit (graph.h). */
+static bool has_reached_dropped(const struct graph *graph) {
+    for (size_t i = 0; graph->dropped > 0 && i < graph->visits.count; i++) {
+        const struct node *node = graph->visits.items[i].by.to;
+        if (node->leads_back && node->first_target < graph->committed.first->seq) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool search_from(struct certifier *certifier, struct node *closer, struct node *start) {
     struct graph *graph = &certifier->graph;
     /* One search rules out all cycles. Where cycles are frequent, the narrower searches find one much sooner. */
     if (!certifier->last_search_found && !cycle_find(graph, start, CYCLE_ANY, &certifier->cycle)) {
+        certifier->counts.is_incomplete |= has_reached_dropped(graph);
         return false;
     }
     enum flaw flaw = cycle_classify(graph, start, &certifier->cycle);
     certifier->last_search_found = flaw != FLAW_COUNT;
     if (flaw == FLAW_COUNT) {
+        certifier->counts.is_incomplete |= has_reached_dropped(graph);
         return false;
     }
-    enum flaw nickname = cycle_nickname(&certifier->cycle);
+    enum flaw nickname = certifier_nickname(certifier);
+    if (nickname == FLAW_COUNT && cycle_nickname(&certifier->cycle) == FLAW_LOST_UPDATE) {
+        certifier->counts.stale_updates++;
+    }
     bool breaks = false, owed = true;
     if (!certifier->mixed) {
         owed = breaks = breaks_promise(certifier, start, flaw);
@@ -345,6 +364,9 @@ void certifier_finish(struct certifier *certifier) {
     for (struct node *node = certifier->active.first; node != NULL; node = node->next) {
         settle_overwrites(certifier, node);
     }
+
+    bool has_unsearched_paths = certifier->distributed && certifier->counts.unrecoverable > 0; /* real_time.c */
+    certifier->counts.is_incomplete |= has_unsearched_paths || certifier->graph.has_fleeting_rows;
     if (certifier->record != NULL) {
         fputs("eof\n", certifier->record);
     }

@@ -16,6 +16,7 @@ struct certifier {
     bool mixed;                 /* a transaction requested a level other than `promise` */
     enum certifier_level holds; /* the promise that applies if levels are mixed */
     bool excuses_aborted;       /* reading a version that is rolled back does not break the promise */
+    bool knows_assignments;     /* certifier_expect_assignments */
     const int64_t *now_ns;
     certifier_newest_writer *newest_writer; /* may be NULL */
     void *newest_context;
@@ -61,6 +62,10 @@ static inline struct node *find_in(const struct node_list *list, uint64_t id) {
 bool shortcut_applies(const struct certifier *certifier, const struct node *node);
 /* Whether the committing node respects its snapshot, and no node that can join a cycle will ever have an edge to it. */
 bool shortcut_is_unreachable(const struct certifier *certifier, const struct node *node);
+
+/* ---- lost_update.c ---- */
+/* cycle_nickname of certifier->cycle, but the assignments decide whether it is a lost update. */
+enum flaw certifier_nickname(const struct certifier *certifier);
 
 /* ---- witness.c: describes the first broken promise, or else the first anomaly ---- */
 bool witness_is_wanted(const struct witness *witness, bool breaks);

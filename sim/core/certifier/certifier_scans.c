@@ -1,4 +1,5 @@
 /* certifier_scans.c - receives the end of a scan: sorts its reads, and stores its range. */
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "sim/core/certifier/certifier_private.h"
@@ -83,6 +84,27 @@ static bool extend_covered(struct node *txn, uint32_t statement, const struct ce
     previous->last = scan->last > previous->last ? scan->last : previous->last;
     previous->statement = statement;
     return true;
+}
+
+/* The reads of a scan must be adjacent, so the earlier reads are copied. The scan began with the first of them. */
+void certifier_resume_scan(struct certifier *certifier, struct node *txn, uint32_t from, uint32_t statement,
+                           uint16_t table) {
+    size_t end = read_list_since(&txn->accesses, statement);
+    for (size_t i = read_list_since(&txn->accesses, from); i < end; i++) {
+        struct read copy = txn->accesses.items[i];
+        if (copy.table != table) {
+            continue;
+        }
+        copy.statement = statement;
+        vector_push(&txn->accesses, copy);
+        if (copy.seq < txn->statement_seq) {
+            txn->statement_seq = copy.seq;
+        }
+    }
+    if (certifier->record != NULL) {
+        recording_line(certifier, "resumed %s %" PRIu32 " %" PRIu32 " %u", recording_name(certifier, txn), statement,
+                       from, (unsigned)table);
+    }
 }
 
 void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t statement,

@@ -18,6 +18,7 @@ static void free_vectors(struct node *node) {
     vector_free(&node->accesses.updates);
     vector_free(&node->installs);
     vector_free(&node->scans);
+    vector_free(&node->assignments);
     vector_free(&node->spans);
     vector_free(&node->traversals);
     vector_free(&node->notes);
@@ -71,6 +72,7 @@ struct node *graph_node(struct graph *graph) {
     node->counted = node->owed = node->broke = false;
     node->has_snapshot = node->asks_chains = false;
     node->named = 0;
+    node->assignments.count = 0;
     node->statement_from = 0;
     node->statement_seq = 0;
     node->accesses.updates.count = 0;

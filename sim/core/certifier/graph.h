@@ -45,6 +45,7 @@
 #include "sim/core/base/condition.h"
 #include "sim/core/base/inline.h"
 #include "sim/core/base/memory.h"
+#include "sim/core/certifier/certifier.h"
 #include "sim/core/certifier/chains.h"
 #include "sim/core/certifier/recent.h"
 
@@ -155,6 +156,7 @@ struct node {
 
     int64_t begin_ns, end_ns;
     VECTOR(struct graph_scan) scans;
+    VECTOR(struct certifier_assignment) assignments;
     VECTOR(struct waiting_reader) waiting;
     VECTOR(struct overwrite) overwrites;        /* of this node's versions; empty after it has ended */
     struct node *scan_previous, *scan_next;     /* links in graph->scanners */
@@ -224,14 +226,15 @@ struct graph {
     struct chains chains;
     struct recent recent; /* of all nodes that have joined `committed` */
     struct node_list committed;
-    struct node_list scanners;    /* the committed nodes that have scans */
-    size_t kept;                  /* the number of nodes in `committed` */
-    bool has_conditions;          /* a committed scan had a condition, so an update can take a row out of a predicate */
-    bool has_index_scans;         /* a committed scan had `uses_index` */
-    bool has_spans;               /* a committed scan left keys unvisited */
-    bool keeps_sources;           /* a sweep keeps the nodes at which a path against real time can start */
-    bool has_late_edges;          /* an uncommitted version was read or overwritten, so old nodes can gain edges */
-    bool has_ranks;               /* rank.c */
+    struct node_list scanners; /* the committed nodes that have scans */
+    size_t kept;               /* the number of nodes in `committed` */
+    bool has_conditions;       /* a committed scan had a condition, so an update can take a row out of a predicate */
+    bool has_index_scans;      /* a committed scan had `uses_index` */
+    bool has_spans;            /* a committed scan left keys unvisited */
+    bool keeps_sources;        /* a sweep keeps the nodes at which a path against real time can start */
+    bool has_late_edges;       /* an uncommitted version was read or overwritten, so old nodes can gain edges */
+    bool has_fleeting_rows; /* a row came and went during a distributed scan without a snapshot, which gives no edge */
+    bool has_ranks;         /* rank.c */
     uint64_t latest_backward_seq; /* the commit number of the latest node with `leads_back` */
     uint64_t span_most;           /* the most commits between the begin and the commit of any node */
     size_t sweep_at;

@@ -199,12 +199,22 @@ static void list_in_span(struct graph *graph, const struct node *node, const str
     }
 }
 
+/* Whether this version deleted a row that had entered the range during the scan, and that the scan did not visit. */
+static bool is_fleeting(const struct node *node, const struct graph_scan *scan, const struct install *install) {
+    uint64_t passed;
+    return install->after_absent && in_range(scan, install) && passed_at(node, scan, install->key, &passed) &&
+           install->writer->seq <= passed && entered_during(scan, install);
+}
+
 /* Visits the rw edges for rows that the scan did not visit. It can have missed only versions published since it
  * began. */
 static void edges_of_missed(struct graph *graph, struct node *node, const struct graph_scan *scan, edge_visitor *visit,
                             void *context) {
     for (size_t i = 0; i < graph->in_span.count; i++) {
         const struct install *install = graph->in_span.items[i];
+        if (scan->distributed && node->level < CERTIFIER_SI && is_fleeting(node, scan, install)) {
+            graph->has_fleeting_rows = true;
+        }
         if (in_range(scan, install) && install->writer->seq > scan->published_seq &&
             ((predicate_changes(scan, install) && was_missed(node, scan, install)) ||
              moved_behind(node, scan, install))) {

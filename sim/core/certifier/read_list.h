@@ -96,4 +96,13 @@ static inline size_t read_list_find(const struct read_list *list, size_t from, u
     return from;
 }
 
+/* Returns the index of the first read of `statement` or a later statement, or list->count. */
+static inline size_t read_list_since(const struct read_list *list, uint32_t statement) {
+    size_t first = list->count;
+    while (first > 0 && list->items[first - 1].statement >= statement) {
+        first--;
+    }
+    return first;
+}
+
 #endif

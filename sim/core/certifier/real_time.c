@@ -5,7 +5,8 @@
  *
  * A new path leads through the node that commits. One search finds the earliest answer that this node reaches. A second
  * search starts at the nodes that began after that answer, and looks for the committing node. A path can also grow
- * elsewhere when the writer of a dirty read commits after its reader. Such a path is not searched. */
+ * elsewhere when the writer of a dirty read commits after its reader. Such a path is not searched, and the counts
+ * are marked as incomplete. */
 #include "sim/core/certifier/certifier_private.h"
 
 static bool precedes(const struct node *earlier, const struct node *later) {

@@ -97,6 +97,12 @@ void recording_skip_locked(struct certifier *certifier, const struct node *txn) 
     }
 }
 
+void recording_waive(struct certifier *certifier) {
+    if (certifier->record != NULL) {
+        fputs("waived\n", certifier->record);
+    }
+}
+
 static void add_image(FILE *file, int64_t value, bool absent) {
     if (absent) {
         fputs(" -", file);

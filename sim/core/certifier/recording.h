@@ -21,6 +21,7 @@ struct recording_verdict {
     struct text witness;
     uint64_t attempts, aborts, unfinished;
     uint64_t partly_judged; /* committed transactions that passed over rows because of SKIP LOCKED or a limit */
+    bool is_waived;         /* the engine broke its level as the real database does */
     bool distributed;
     enum certifier_real_time real_time; /* the promise of a distributed run */
     struct text real_time_witness;
@@ -28,6 +29,9 @@ struct recording_verdict {
 
 /* Records that the transaction skipped a locked row, if the certifier writes a history file. */
 void recording_skip_locked(struct certifier *certifier, const struct node *txn);
+
+/* Records that the engine's promise is waived, if the certifier writes a history file. */
+void recording_waive(struct certifier *certifier);
 
 /* Reads the next non-empty line into `line`, removes its comment and collapses its blanks. Advances the line counter
  * *number. Returns the line's length, 0 at the end of the file, or RECORDING_LINE_BYTES if the line is too long. */

@@ -64,7 +64,7 @@ void witness_cycle(struct certifier *certifier, const struct node *closer, enum 
     }
     struct text *text = &certifier->witness.text;
     const struct cycle *cycle = &certifier->cycle;
-    enum flaw nickname = cycle_nickname(cycle);
+    enum flaw nickname = certifier_nickname(certifier);
     if (nickname != FLAW_COUNT) {
         text_add(text, "%s: ", flaw_texts[nickname].title);
     }

@@ -114,6 +114,10 @@ struct run_result {
     uint64_t unrecoverable;    /* commits that had read from a transaction that was still running */
     uint64_t stale_reads;      /* commits that missed a write which was answered before they began */
     uint64_t causal_reverses;  /* commits that completed any other contradiction of real time */
+    uint64_t stale_updates;    /* commits with the cycle of a lost update, in which no update was lost */
+    unsigned waivers;          /* bit set of enum waiver, if an anomaly violated a waived promise; otherwise 0 */
+    bool has_separate_columns; /* as in struct workload_audit */
+    bool may_miss_anomalies;   /* certifier_counts.is_incomplete */
     bool promise_waived;       /* the run used a rule by which the real engine breaks its promise */
     bool promise_broken;       /* the algorithm broke its isolation level at some time, warm-up included */
     bool only_real_time;       /* the witness shows a stale read or a causal reverse, and the level holds */

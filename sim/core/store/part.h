@@ -44,6 +44,8 @@ struct part {
     /* With `located`: tests whether the row has changed in a column by which the statement has joined or sorted it. If
  * so, the first read counts too. The test's constant is the other value of the row. May be NULL. */
     const struct row_test *displaces;
+    /* For an update or its search: the columns of struct certifier_assignment. A write without them replaces the whole row. */
+    uint32_t changed, replaced;
 
     /* ---- For PostgreSQL: rows ---- */
     const void *scan;    /* with `physical`: identifies a scan that later parts may continue; or NULL */

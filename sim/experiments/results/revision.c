@@ -195,6 +195,35 @@ static bool begins_sql_immediately(const struct run_spec *spec) {
     return strcmp(spec->workload->name, "sql") == 0 && algorithm_has(spec, "begin", "immediate");
 }
 
+/* The user or chance writes the statements of these workloads. */
+static bool has_free_statements(const struct run_spec *spec) {
+    static const char *const workloads[] = {"mix", "sql", "wild", NULL};
+    return is_among(spec->workload->name, workloads);
+}
+
+static bool may_write_missing_rows(const struct run_spec *spec) {
+    return spec->algorithm->engine == NULL &&
+           (has_free_statements(spec) || may_find_no_row(spec) || scans_inserts(spec));
+}
+
+static bool certifies_free_statements(const struct run_spec *spec) {
+    return spec->certify && has_free_statements(spec);
+}
+
+static bool certifies_duplicates(const struct run_spec *spec) {
+    return spec->certify && spec->algorithm->engine != NULL && may_find_no_row(spec);
+}
+
+static bool certifies_lost_updates(const struct run_spec *spec) {
+    const struct cc_ops *algorithm = spec->algorithm;
+    return spec->certify && (algorithm->level <= LEVEL_RC || (algorithm->flags & CC_NO_CERTIFICATE) != 0);
+}
+
+static bool has_references_in_oracle(const struct run_spec *spec) {
+    return product_dialect(spec->algorithm, NULL) == SQL_ORACLE &&
+           strcasestr(sweep_sql_facts(spec).text, "references") != NULL;
+}
+
 /* Each correction names the runs that it can change. Its comment gives the rule that a stored run without it may break. */
 static const struct correction corrections[] = {
     /* A scan that marks the table also conflicts with earlier writes outside its range. */
@@ -257,6 +286,16 @@ static const struct correction corrections[] = {
     {"deleted_rows", 1, may_lock_deleted_rows},
     /* SQLite's option `begin` applies at a plain BEGIN of SQL, and to no other transaction. */
     {"sql_begin", 1, begins_sql_immediately},
+    /* A blind write reads its row if the row is missing or a savepoint is set. Thomas's write rule skips no delete. */
+    {"missing_row", 1, may_write_missing_rows},
+    /* The certifier counts a replaced row and a scan in several parts as reads, but not an unused subquery. */
+    {"counted_reads", 1, certifies_free_statements},
+    /* A duplicate key counts as a read. An engine's departure from its snapshot is an anomaly only with a cycle. */
+    {"duplicates", 1, certifies_duplicates},
+    /* An update after a stale read is no lost update. InnoDB's update to the same value can be one. */
+    {"lost_update", 1, certifies_lost_updates},
+    /* Oracle's check of a foreign key locks only the parent's key. */
+    {"oracle_keys", 1, has_references_in_oracle},
     {0},
 };
 

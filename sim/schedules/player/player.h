@@ -78,6 +78,7 @@ struct play_step {
     bool in_savepoint;     /* for PLAY_ABORT: the statement ran after a savepoint */
     bool by_index;         /* the engine chose the index on the value */
     bool has_released;     /* an unlock or a downgrade found its lock */
+    bool is_obsolete;      /* Thomas's write rule skipped the write */
     bool has_operand;
     int64_t operand;   /* the constant of a write that was issued, including its $y */
     int64_t any_value; /* the value chosen for a write without a value */
@@ -229,7 +230,7 @@ struct play {
     VECTOR(uint32_t) cycles;
     struct text lost_wake;             /* describes the first wake-up that the algorithm lost; empty if it lost none */
     VECTOR(struct play_print) printed; /* the results of print(...), in order of time */
-    struct play_refusal bad_value;     /* the first formula without a usable result. Its write stores 0 */
+    struct text bad_value;             /* describes the first formula without a usable result; empty if there is none */
     VECTOR(struct play_lock) locks;
     struct play_moment *moments;          /* the lock table after each step, if has_locks is set */
     bool has_locks;                       /* lock tables were requested, and the algorithm uses the lock table */
@@ -251,7 +252,8 @@ struct play {
     /* The results of the certifier (sim/core/certifier/certifier.h): */
     bool mixed; /* a transaction requested a level other than the algorithm's default */
     bool promise_broken, levels_broken;
-    unsigned flaws; /* bit set of enum flaw */
+    bool promise_waived; /* the engine has used a rule by which the real database breaks its level */
+    unsigned flaws;      /* bit set of enum flaw */
     uint64_t false_positives;
     struct text witness;
     /* With PLAY_RECORD_CHANCES: if the outcome depends on a chance, its name in words and both outcomes; else empty. */

@@ -124,6 +124,7 @@ static void open_steps(struct player *player) {
     play->steps = mem_new(most, sizeof *play->steps);
     play->step_txns = mem_new(most, sizeof *play->step_txns);
     player->links = mem_new(most, sizeof *player->links);
+    player->reliances = mem_new(most, sizeof *player->reliances);
     play->moments = mem_new(most, sizeof *play->moments);
     play->written_count = play->step_count = schedule->step_count;
     for (size_t i = 0; i < most; i++) {
@@ -229,6 +230,7 @@ void player_close(struct player *player, struct spec *spec) {
     player_future_close(player);
     player_index_close(player);
     mem_free(player->links);
+    mem_free(player->reliances);
     mem_free(player->txns);
     mem_free(player->fragments);
     mem_free(player->extras);
@@ -278,7 +280,7 @@ void play_free(struct play *play) {
     vector_free(&play->cycles);
     text_free(&play->lost_wake);
     vector_free(&play->printed);
-    text_free(&play->bad_value.sentence);
+    text_free(&play->bad_value);
     vector_free(&play->locks);
     vector_free(&play->timestamps);
     vector_free(&play->stamps);

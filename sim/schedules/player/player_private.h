@@ -76,6 +76,12 @@ struct player_txn {
     uint8_t site; /* the site of its client */
 };
 
+/* Without concurrency control, a write can rely on another attempt's uncommitted insert or delete of its row. */
+struct player_reliance {
+    bool exists;
+    uint32_t row, life, step; /* of that insert or delete */
+};
+
 /* The steps of the same transaction before and after a step, or PLAY_NONE. */
 struct player_link {
     uint32_t previous, next;
@@ -121,6 +127,7 @@ struct player {
     VECTOR(struct history_event) history;
     struct history_index *history_index;
     VECTOR(struct history_life) lives; /* the attempts, indexed by serial number - 1 */
+    struct player_reliance *reliances; /* for each step */
     bool read_below_write;             /* the order of the steps would suggest a dirty read that did not happen */
     /* storage for the steps that the programs return */
     struct step_extra *extras; /* indexed by transaction */
@@ -152,6 +159,9 @@ uint32_t player_find_row(const struct player *player, const struct table *table,
 void player_locks_adapt(struct cc_ops *ops);
 bool player_lock_phase(struct world *world, struct actor *actor);
 
+/* player_verdict.c: whether a rollback to a savepoint undid the step `write` before the step `until`. */
+bool player_is_undone(const struct player *player, uint32_t write, uint32_t until);
+
 /* player_validation.c */
 /* Returns the step to run for step `index`: the next write that a validation must make first, or else `index`. */
 uint32_t player_advance_validation(struct player *player, uint32_t index);
@@ -160,7 +170,8 @@ bool player_prepare_phase(struct world *world, struct actor *actor);
 
 /* player_values.c: for a schedule whose values are computed. */
 void player_note_read(struct player *player, uint32_t index);
-int64_t player_compute_write(struct player *player, const struct schedule_step *step);
+/* Returns false if the formula gives no value that a row can hold. */
+bool player_compute_write(struct player *player, const struct schedule_step *step, int64_t *value);
 void player_list_prints(struct player *player);
 
 /* player_sites.c. With one site, a transaction is its own only branch. */

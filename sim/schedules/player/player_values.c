@@ -30,29 +30,32 @@ void play_add_fraction(struct fraction value, struct text *out) {
     }
 }
 
-int64_t player_compute_write(struct player *player, const struct schedule_step *step) {
-    struct fraction value = {0, 1};
-    struct play_refusal *refusal = &player->play->bad_value;
+static void describe_bad_write(const struct schedule_step *step, const char *problem, struct fraction value,
+                               struct text *out) {
+    text_add(out, "the value of %.*s ", (int)step->length, step->text);
+    if (problem != NULL) {
+        text_add(out, "%s", problem);
+    } else {
+        text_add(out, "is ");
+        play_add_fraction(value, out);
+        text_add(out, ", but a row holds %s", value.denominator > 1 ? "no fraction" : "at most 10^12");
+    }
+    text_add(out, ". The step writes an arbitrary value instead, so all values that follow from it are arbitrary too");
+}
+
+bool player_compute_write(struct player *player, const struct schedule_step *step, int64_t *value) {
+    struct fraction result = {0, 1};
     const char *problem =
-        formula_compute(player->schedule->values.formulas.items, step->value.formula, player->reads, &value);
-    if (problem == NULL && value.denominator == 1 && imaxabs(value.numerator) <= SCHEDULE_CONSTANT_MAX) {
-        return value.numerator;
+        formula_compute(player->schedule->values.formulas.items, step->value.formula, player->reads, &result);
+    if (problem == NULL && result.denominator == 1 && imaxabs(result.numerator) <= SCHEDULE_CONSTANT_MAX) {
+        *value = result.numerator;
+        return true;
     }
-    if (refusal->sentence.length == 0) {
-        *refusal = (struct play_refusal){.line = step->line, .column = step->column};
-        text_add(&refusal->sentence, "the value of %.*s %s", (int)step->length, step->text,
-                 problem != NULL ? problem : "is ");
-        if (problem == NULL) {
-            play_add_fraction(value, &refusal->sentence);
-            text_add(&refusal->sentence, value.denominator > 1
-                                             ? ", but a row holds no fraction. Use a smaller unit, such as cents"
-                                             : ", but a row holds at most 10^12");
-        }
-        text_add(&refusal->sentence, player->schedule->with_init
-                                         ? ""
-                                         : ". All rows start at 0, unless an `init' line or --init gives their values");
+
+    if (player->play->bad_value.length == 0) {
+        describe_bad_write(step, problem, result, &player->play->bad_value);
     }
-    return 0;
+    return false;
 }
 
 static bool precedes(const struct play *play, uint32_t step, const struct schedule_print *print) {
@@ -100,9 +103,8 @@ void player_list_prints(struct player *player) {
         const char *problem = formula_compute(values->formulas.items, written->formula, player->reads, &print.value);
         if (print.event != PLAY_NONE && problem == NULL) {
             vector_push(&play->printed, print);
-        } else if (print.event != PLAY_NONE && play->bad_value.sentence.length == 0) {
-            play->bad_value = (struct play_refusal){.line = written->line, .column = written->column};
-            text_add(&play->bad_value.sentence, "%s %s", written->text, problem);
+        } else if (print.event != PLAY_NONE && play->bad_value.length == 0) {
+            text_add(&play->bad_value, "%s %s, so it prints nothing", written->text, problem);
         }
     }
     if (play->printed.count > 1) {

@@ -48,8 +48,7 @@ static bool is_source(const struct schedule *schedule, const struct history_even
     return form != SCHEDULE_ANY && read->step == writer && read->source == (form == SCHEDULE_INSIDE);
 }
 
-/* Whether a rollback to a savepoint undid the step `write` before the step `until`. */
-static bool is_undone(const struct player *player, uint32_t write, uint32_t until) {
+bool player_is_undone(const struct player *player, uint32_t write, uint32_t until) {
     const struct play *play = player->play;
     const struct schedule_step *steps = play->schedule->steps;
     for (uint32_t i = player->links[write].next; i < until; i = player->links[i].next) {
@@ -70,7 +69,7 @@ static bool builds_on_predecessor(const struct player *player, size_t index) {
             return false;
         }
         if (writer == PLAY_NONE) {
-            bool is_kept = event->kind == HISTORY_WRITE && !is_undone(player, event->step, install->step);
+            bool is_kept = event->kind == HISTORY_WRITE && !player_is_undone(player, event->step, install->step);
             writer = is_kept ? event->step : PLAY_NONE;
         } else if (event->kind <= HISTORY_OWN && event->step <= writer && is_source(player->schedule, event, writer)) {
             if (event->kind == HISTORY_READ) {
@@ -287,6 +286,13 @@ static void note_caveats(struct player *player) {
             note_unfinished(player, i);
         }
     }
+    if (play->bad_value.length > 0) {
+        struct text *sentence = caveats_note(&play->verdict.caveats, CAVEAT_UNSPECIFIED_VALUE, 0);
+        text_add(sentence, "%s", text_string(&play->bad_value));
+        if (!play->schedule->with_init) {
+            text_add(sentence, ". All rows start at 0, unless an `init' line or --init gives their values");
+        }
+    }
 }
 
 /* ---- The certificate ---- */
@@ -312,6 +318,11 @@ static void take_certificate(struct player *player) {
             step->level != 0 && player->driver.world.promises[step->level - 1] != player->driver.world.level;
     }
     player->play->promise_broken = player->driver.result.promise_broken;
+    player->play->promise_waived = player->driver.result.promise_waived;
+    if (player->driver.result.waivers != 0) {
+        waivers_describe(player->driver.result.waivers,
+                         caveats_note(&player->play->verdict.caveats, CAVEAT_WAIVED_LEVEL, 0));
+    }
     player->play->levels_broken = player->driver.result.levels_broken > 0;
     player->play->false_positives = player->driver.result.false_positives;
     for (unsigned flaw = 0; flaw < FLAW_COUNT; flaw++) {
@@ -322,6 +333,17 @@ static void take_certificate(struct player *player) {
 
 /* ---- The whole verdict ---- */
 
+/* An obsolete write leaves no version, and so no dependency. The order of the timestamps puts it before the write that
+ * hides it. */
+static void order_by_timestamps(const struct player *player, struct verdict *verdict) {
+    size_t count = 0;
+    for (size_t i = 0; i < player->lives.count && count < verdict->order_count; i++) {
+        if (player->lives.items[i].committed) {
+            verdict->order[count++] = player->schedule->txns[player->lives.items[i].txn];
+        }
+    }
+}
+
 static bool judge_play(const struct player *player, bool is_brief) {
     struct play *play = player->play;
     if ((player->ops.flags & CC_NO_CERTIFICATE) != 0) {
@@ -329,6 +351,10 @@ static bool judge_play(const struct player *player, bool is_brief) {
     }
     bool has_order = !play->is_multiversion && !player->read_below_write && !has_overtaken_step(player);
     judge_history(player, has_order, &play->verdict);
+    bool is_serializable = play->verdict.properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
+    if (is_serializable && (player->ops.flags & CC_SKIPS_OBSOLETE) != 0) {
+        order_by_timestamps(player, &play->verdict);
+    }
     return !has_order || is_brief || take_from_order(play);
 }
 

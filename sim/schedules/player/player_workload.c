@@ -65,14 +65,15 @@ static void set_value(struct player *player, uint32_t number, uint32_t index, st
     step->value = value->form == SCHEDULE_ADD ? VALUE_ADD : VALUE_SET;
     step->operand = value->constant;
     switch (value->form) {
-    case SCHEDULE_ANY:
-        if (value->formula != FORMULA_UNKNOWN) {
-            played->any_value = player_compute_write(player, &player->schedule->steps[index]);
-        } else if (played->any_value == 0) { /* a repeated step keeps its value */
+    case SCHEDULE_ANY: {
+        bool is_computed = value->formula != FORMULA_UNKNOWN &&
+                           player_compute_write(player, &player->schedule->steps[index], &played->any_value);
+        if (!is_computed && played->any_value == 0) { /* a repeated step keeps its value */
             played->any_value = 100 * player->schedule->txns[number] + ++txn->any_writes;
         }
         step->operand = played->any_value;
         break;
+    }
     case SCHEDULE_LAST_READ: step->operand += last_read(txn, value->row); break;
     case SCHEDULE_INSIDE:
         player->extras[number].reads_source = true;

@@ -61,6 +61,9 @@ static void lock_existing(const struct upsert *upsert, struct sql_index *index, 
 /* Updates the locked row, or deletes it if `after` is 0. */
 static void replace_existing(const struct upsert *upsert, int after) {
     struct sql_heap_write write = {.relation = upsert->relation, .before = upsert->existing, .after = after};
+    if (after != 0) {
+        write.update = upsert->query;
+    }
     sql_heap_write_begin(upsert->unit, &write, 0, upsert->again);
     sql_heap_write_end(upsert->unit, &write);
 }

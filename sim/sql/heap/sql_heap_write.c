@@ -8,6 +8,7 @@
  * entries are removed before the new ones are added, so a row never conflicts with its own unique key. The indexes
  * are visited in the product's order, which decides where two inserts wait and which duplicate is reported. */
 #include "sim/core/base/assertion.h"
+#include "sim/sql/compile/sql_assigned.h"
 #include "sim/sql/heap/sql_heap_shared.h"
 
 /* ---- Which columns matter ---- */
@@ -178,6 +179,7 @@ static struct sql_access *row_write(struct sql_unit *unit, const struct sql_heap
     struct sql_access *access = sql_heap_row_access(unit, kind, write->relation, row, SQL_TO_CHANGE);
     access->unchanged = access->part.located = true;
     access->part.displaces = write->displaces;
+    sql_assigned_describe(write->update, &access->part);
     access->answer = write->answer;
     return access;
 }
@@ -191,6 +193,7 @@ static void renew_place(struct sql_unit *unit, const struct sql_heap_write *writ
     draw_place(unit, relation, write->after);
     struct sql_access *access = sql_heap_row_access(unit, STEP_UPDATE, relation, write->after, SQL_TO_CHANGE);
     access->part.latest = true;
+    sql_assigned_describe(write->update, &access->part);
     sql_step(unit, access, placed);
     sql_place(unit, placed);
 }

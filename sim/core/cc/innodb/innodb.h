@@ -21,6 +21,13 @@ struct innodb_table {
     uint64_t changed_entries;   /* uncommitted versions, if the table is an index or has_value_index */
 };
 
+/* A key that an upsert of MariaDB has found free, and on which it has kept no lock. */
+struct innodb_free_key {
+    uint64_t reader; /* the id of the upsert's attempt */
+    struct table *table;
+    int64_t key;
+};
+
 struct innodb {
     struct innodb_locks locks;
     enum innodb_level level; /* the level of all transactions, or INNODB_ASKED if each chooses its own */
@@ -29,6 +36,7 @@ struct innodb {
     struct innodb_garbage *garbage_first, *garbage_last; /* in commit order */
     uint64_t purged;                                     /* purge has handled the commits up to this stamp */
     VECTOR(struct innodb_place) undone;                  /* scratch list of a rollback */
+    VECTOR(struct innodb_free_key) free_keys;            /* of running attempts */
     VECTOR(struct innodb_release) releases;              /* scratch list of a commit */
     struct innodb_table *tables[STORE_TABLES_MAX];       /* NULL until the first use */
 };
@@ -65,6 +73,7 @@ struct innodb_txn {
     struct innodb_scan scan;
     struct innodb_cursor cursor; /* the search of the current part of an SQL statement */
     bool has_parts;
+    bool is_upserting;                  /* the latest part was an insert of an upsert or a REPLACE */
     struct innodb_head *counter;        /* the auto-increment lock that the statement has requested, or NULL */
     struct innodb_resize *resizes;      /* newest first */
     struct current_statement statement; /* not valid while txn.current.plain is set */

@@ -89,7 +89,7 @@ static enum cc_status check_snapshot(struct cc *cc, struct txn *txn, const struc
     }
     if (place->table->owner != NULL) {
         /* InnoDB does not check index entries, so the search can see changes after its snapshot. */
-        cc->promise_waived = true;
+        cc->waivers |= WAIVER_INDEX_ENTRY;
         return CC_OK;
     }
     return innodb_refuse_changed(cc, txn, place);
@@ -230,6 +230,22 @@ static bool advance(struct cc *cc, struct txn *txn, struct innodb_place *place, 
     return true;
 }
 
+/* MySQL waits for the entry of a unique value without locking the gap before it. Meanwhile, the value can get a new entry
+ * in that gap, which the search has passed. */
+static bool has_missed_entry(struct cc *cc, const struct txn *txn) {
+    const struct innodb_cursor *cursor = cursor_of(txn);
+    if (!cursor->has_waited || !cursor->unique || !innodb_is_mysql(cc)) {
+        return false;
+    }
+    struct innodb_place entry = innodb_row_from(cc, txn->current.table, innodb_txn(txn)->statement.first);
+    for (; entry.key < cursor->from; entry = innodb_row_from(cc, entry.table, entry.key + 1)) {
+        if (!innodb_newest(cc, &entry)->absent) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void start_search(struct cc *cc, struct txn *txn) {
     struct innodb_cursor *cursor = cursor_of(txn);
     struct part *part = txn->current.part;
@@ -255,6 +271,9 @@ enum cc_status innodb_cursor_next(struct cc *cc, struct txn *txn, int64_t *key) 
     struct innodb_place place;
     bool is_beyond = false;
     start_search(cc, txn);
+    if (txn->level > LEVEL_RC && !cursor->is_over && has_missed_entry(cc, txn)) {
+        cc->waivers |= WAIVER_MOVED_ENTRY;
+    }
     while (!cursor->is_over && advance(cc, txn, &place, &is_beyond)) {
         cursor->is_old = false;
         enum cc_status status = visit(cc, txn, &place, is_beyond);
@@ -273,7 +292,9 @@ enum cc_status innodb_cursor_next(struct cc *cc, struct txn *txn, int64_t *key) 
             return CC_OK;
         }
         /* If SKIP LOCKED skips this record, the last gap of the range stays open for phantoms. */
-        cc->promise_waived |= status == CC_SKIP && txn->level > LEVEL_RC;
+        if (status == CC_SKIP && txn->level > LEVEL_RC) {
+            cc->waivers |= WAIVER_SKIPPED_GAP;
+        }
     }
     return CC_SKIP;
 }

@@ -95,7 +95,9 @@ static enum cc_status lock_beyond(struct cc *cc, struct txn *txn, int64_t key) {
             return status;
         }
         /* If SKIP LOCKED skips this row, the last gap of the range stays open for phantoms. */
-        cc->promise_waived |= status == CC_SKIP && txn->level > LEVEL_RC;
+        if (status == CC_SKIP && txn->level > LEVEL_RC) {
+            cc->waivers |= WAIVER_SKIPPED_GAP;
+        }
         own->scan.is_over |= status == CC_OK && !seen->absent;
         key = row.key + 1;
     }

@@ -8,6 +8,9 @@
  * the row is free, but its waiters stay blocked. Each waiter searches for a deadlock periodically. If it finds itself in
  * a cycle, its statement fails, and its transaction keeps the earlier locks.
  *
+ * The check of a foreign key takes a *key lock* on the row that it finds. A key lock conflicts only with a delete of the
+ * row or a change of its key.
+ *
  * Invariant: a waiter has at most one blocker, so a deadlock search follows a single path.
  * Sources: Oracle Database Concepts, "Data Concurrency and Consistency"; Kyte, Expert Oracle Database Architecture,
  * "Write consistency"; Kleppmann, Hermitage.
@@ -24,7 +27,15 @@ struct oracle_options {
     int level;
 };
 
+struct key_lock {
+    struct txn *owner;
+    struct oracle_record *record;
+    struct key_lock *next_on_row, *next_of_owner;
+    uint32_t statement;
+};
+
 struct oracle_state {
+    struct pool key_locks;
     uint64_t lock_commits; /* the number of commits with a locking read */
 };
 
@@ -32,11 +43,14 @@ struct oracle_record {
     struct lock_head head;
     uint64_t locked; /* lock_commits after the latest commit that locked the row; 0 if that commit wrote it */
     uint64_t locker; /* the id of the attempt that last committed a lock on the row */
+    struct key_lock *key_locks;
+    uint64_t key_locked; /* lock_commits after the latest commit with a key lock on the row */
 };
 
 struct session {
-    uint64_t lock_commits; /* the run's lock_commits when the transaction took its snapshot */
-    /* The former holder of the row: it has unlocked the row, but this transaction still waits for its end. */
+    struct key_lock *key_locks; /* the newest first */
+    uint64_t lock_commits;      /* the run's lock_commits when the transaction took its snapshot */
+    /* The transaction for whose end this one waits without a request: a former holder of the row, or a rival for its key. */
     struct txn *parked_on;
     int64_t wait_left_ns; /* what remains of for_update_wait when the running timer expires */
     uint32_t restarted;   /* number of the latest statement that is a restart */
@@ -73,6 +87,16 @@ static struct session *session_of(const struct txn *txn) { return txn->tail; }
 
 static struct oracle_state *state_of(const struct cc *cc) { return cc->state; }
 static struct oracle_record *record_of(const struct row *row) { return record_tail(row->record); }
+
+static void oracle_start(struct cc *cc) {
+    lock_table_start(cc);
+    pool_init(&state_of(cc)->key_locks, sizeof(struct key_lock));
+}
+
+static void oracle_stop(struct cc *cc) {
+    pool_free(&state_of(cc)->key_locks);
+    lock_table_stop(cc);
+}
 
 /* ---- Waiting ---- */
 
@@ -133,16 +157,23 @@ static void oracle_timer(struct cc *cc, struct txn *txn, int tag) {
 
 static void count_request(struct txn *txn) { txn->work.locks += session_of(txn)->restarted == txn->statement ? 2 : 1; }
 
-static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *row, enum patience patience) {
-    const struct oracle_options *chosen = cc->options;
+/* Returns CC_OK unless an earlier wait goes on or has failed. */
+static enum cc_status resume_wait(struct txn *txn) {
     struct session *session = session_of(txn);
     enum reason failure = (enum reason)session->failure;
     if (failure != REASON_NONE) {
         session->failure = REASON_NONE;
         return txn_fail(txn, failure);
     }
-    if (blocker_of(txn) != NULL) {
-        return CC_WAIT;
+    return blocker_of(txn) != NULL ? CC_WAIT : CC_OK;
+}
+
+static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *row, enum patience patience) {
+    const struct oracle_options *chosen = cc->options;
+    struct session *session = session_of(txn);
+    enum cc_status status = resume_wait(txn);
+    if (status != CC_OK) {
+        return status;
     }
     count_request(txn);
     if (lock_acquire_free(cc, txn, row, MODE_X) || lock_acquire(cc, txn, row, MODE_X)) {
@@ -161,6 +192,88 @@ static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *r
         set_timer(cc, txn);
     }
     return CC_WAIT;
+}
+
+/* ---- Foreign keys ---- */
+
+static enum cc_status await_end(struct cc *cc, struct txn *txn, struct txn *rival) {
+    session_of(txn)->parked_on = rival;
+    session_of(rival)->has_parked = true;
+    if (txn->state != TXN_WAITING) {
+        session_of(txn)->wait_left_ns = OPTION_UNLIMITED;
+        set_timer(cc, txn);
+    }
+    return CC_WAIT;
+}
+
+static void add_key_lock(struct cc *cc, struct txn *txn, struct oracle_record *record) {
+    struct key_lock *lock = pool_get(&state_of(cc)->key_locks);
+    *lock = (struct key_lock){.owner = txn,
+                              .record = record,
+                              .next_on_row = record->key_locks,
+                              .next_of_owner = session_of(txn)->key_locks,
+                              .statement = txn->statement};
+    record->key_locks = lock;
+    session_of(txn)->key_locks = lock;
+    count_request(txn);
+}
+
+static void release_key_locks(struct cc *cc, struct txn *txn, uint32_t mark) {
+    struct session *session = session_of(txn);
+    while (session->key_locks != NULL && session->key_locks->statement >= mark) {
+        struct key_lock *lock = session->key_locks;
+        struct key_lock **link = &lock->record->key_locks;
+        while (*link != lock) {
+            link = &(*link)->next_on_row;
+        }
+        *link = lock->next_on_row;
+        session->key_locks = lock->next_of_owner;
+        pool_put(&state_of(cc)->key_locks, lock);
+    }
+}
+
+static enum cc_status lock_key(struct cc *cc, struct txn *txn, struct row *row, struct version **base) {
+    enum cc_status status = resume_wait(txn);
+    if (status != CC_OK) {
+        return status;
+    }
+
+    struct current_statement check = current_statement(cc, txn);
+    struct version *version = store_newest(cc->store, row->table, row->key, row->record);
+    for (; version->stamp == 0 && version->writer != txn->id; version = version->older) {
+        if (!current_statement_accepts(&check, row->key, version)) {
+            return await_end(cc, txn, txn_find(cc, version->writer));
+        }
+    }
+
+    if (current_statement_accepts(&check, row->key, version)) {
+        add_key_lock(cc, txn, record_of(row));
+        *base = version;
+        return CC_OK;
+    }
+    if (txn->level == LEVEL_SI) {
+        return txn_fail(txn, REASON_WRITE_CONFLICT);
+    }
+    session_of(txn)->restarted = txn->statement + 1;
+    return CC_AGAIN;
+}
+
+/* Called before a row loses its key. At SERIALIZABLE, the search for children would miss those added since the snapshot. */
+static enum cc_status await_key_locks(struct cc *cc, struct txn *txn, const struct row *row) {
+    enum cc_status status = resume_wait(txn);
+    if (status != CC_OK) {
+        return status;
+    }
+
+    for (const struct key_lock *lock = record_of(row)->key_locks; lock != NULL; lock = lock->next_on_row) {
+        if (lock->owner != txn) {
+            return await_end(cc, txn, lock->owner);
+        }
+    }
+    if (txn->level == LEVEL_SI && record_of(row)->key_locked > session_of(txn)->lock_commits) {
+        return txn_fail(txn, REASON_WRITE_CONFLICT);
+    }
+    return CC_OK;
 }
 
 /* ---- Statements ---- */
@@ -230,7 +343,11 @@ static enum cc_status recheck(struct cc *cc, struct txn *txn, struct row *row, c
 
 static enum cc_status oracle_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                    enum patience patience, struct version **base) {
-    (void)change;
+    const struct part *part = txn->current.part;
+    if (part != NULL && part->checks && change == LOCK_SHARE) {
+        return lock_key(cc, txn, row, base);
+    }
+
     if (txn->level == LEVEL_SI && (rowlock_changed_since(cc, txn, row) || is_locked_since_snapshot(txn, row))) {
         if (!rowlock_changed_since(cc, txn, row)) {
             txn_explain(cc, txn, record_of(row)->locker, CAUSE_LOCKED, row);
@@ -239,6 +356,9 @@ static enum cc_status oracle_claim(struct cc *cc, struct txn *txn, struct row *r
         return txn_fail(txn, REASON_WRITE_CONFLICT);
     }
     enum cc_status status = row->lock != NULL ? CC_OK : lock_or_wait(cc, txn, row, patience);
+    if (status == CC_OK && part != NULL && (change == PUT_DELETE || part->sets_key)) {
+        status = await_key_locks(cc, txn, row);
+    }
     if (status != CC_OK) {
         return status;
     }
@@ -264,6 +384,7 @@ static void add_waiter(void *list, const struct lock *lock) {
 /* Unlocks the rows that were locked from statement `mark` on. Their waiters are parked until the transaction ends. */
 static void oracle_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     struct txn_list *waiters = &cc->search;
+    release_key_locks(cc, txn, mark);
     while (txn->locks.held != NULL && txn->locks.held->since[MODE_X] >= mark) {
         waiters->count = 0;
         lock_each(cc, lock_row(txn->locks.held)->record, add_waiter, waiters);
@@ -279,8 +400,14 @@ static void oracle_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
 /* Records on each row that a commit has locked it. A written row needs no such record, because its new version shows
  * the change. So the store can free a deleted row. */
 static void note_locks(struct cc *cc, const struct txn *txn) {
+    for (const struct key_lock *lock = session_of(txn)->key_locks; lock != NULL; lock = lock->next_of_owner) {
+        lock->record->key_locked = state_of(cc)->lock_commits;
+    }
     for (uint32_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
+        if (row->own != NULL) {
+            record_of(row)->key_locked = 0;
+        }
         if (row->lock != NULL) {
             record_of(row)->locked = row->own == NULL ? state_of(cc)->lock_commits : 0;
             record_of(row)->locker = row->own == NULL ? txn->id : 0;
@@ -299,6 +426,7 @@ static void oracle_commit(struct cc *cc, struct txn *txn) {
 
 static void oracle_release(struct cc *cc, struct txn *txn) {
     lock_release_all(cc, txn);
+    release_key_locks(cc, txn, 0);
     if (!session_of(txn)->has_parked) {
         return;
     }
@@ -318,12 +446,12 @@ static void oracle_abort(struct cc *cc, struct txn *txn) {
 
 static const struct engine engine = {.name = "Oracle", .dialect = SQL_ORACLE, .read_only_locks = READ_ONLY_NO_LOCKS};
 
-#define ORACLE_OPS                                                                                                \
-    .paper = "Oracle Database Concepts", .flags = CC_KEEPS_VERSIONS | CC_KEEPS_TOMBSTONES, .engine = &engine,     \
-    .txn_size = sizeof(struct session), .record_size = sizeof(struct oracle_record),                              \
-    .state_size = sizeof(struct oracle_state), .revision = 1, .start = lock_table_start, .stop = lock_table_stop, \
-    .statement = oracle_statement, .read = oracle_read, .claim = oracle_claim, .rollback = oracle_rollback,       \
-    .commit = oracle_commit, .release = oracle_release, .abort = oracle_abort, .timer = oracle_timer,             \
+#define ORACLE_OPS                                                                                            \
+    .paper = "Oracle Database Concepts", .flags = CC_KEEPS_VERSIONS | CC_KEEPS_TOMBSTONES, .engine = &engine, \
+    .txn_size = sizeof(struct session), .record_size = sizeof(struct oracle_record),                          \
+    .state_size = sizeof(struct oracle_state), .revision = 1, .start = oracle_start, .stop = oracle_stop,     \
+    .statement = oracle_statement, .read = oracle_read, .claim = oracle_claim, .rollback = oracle_rollback,   \
+    .commit = oracle_commit, .release = oracle_release, .abort = oracle_abort, .timer = oracle_timer,         \
     .blockers = oracle_blockers, .bounds_gap = lock_bounds_gap, .leap = oracle_leap
 
 static enum level promise(const void *values, enum level asked) {

@@ -174,7 +174,9 @@ static enum cc_status check_unique(struct cc *cc, struct txn *txn, struct row *r
     }
     *seen = status == CC_OK ? newest : NULL;
     /* The check leaves no mark, so SERIALIZABLE misses a later removal of the key that it has found. */
-    cc->promise_waived |= status == CC_OK && txn->level == LEVEL_SER && !newest->absent;
+    if (status == CC_OK && txn->level == LEVEL_SER && !newest->absent) {
+        cc->waivers |= WAIVER_DUPLICATE;
+    }
     return status;
 }
 

@@ -305,9 +305,9 @@ static enum cc_status claim_row(struct cc *cc, struct txn *txn, struct row *row,
         return status;
     }
     *base = newest_of(cc, row);
-    bool returns_duplicate = inserts && !(*base)->absent && txn->current.part != NULL;
+    bool returns_duplicate = inserts && !(*base)->absent;
     if (txn->level == LEVEL_SI && (*base)->stamp > txn->snapshot.stamp && !returns_duplicate) {
-        return inserts && !(*base)->absent ? txn_fail(txn, REASON_DUPLICATE) : txn_refuse(txn, REASON_WRITE_CONFLICT);
+        return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
     escalate_if_due(cc, txn, row->table);
     return CC_OK;

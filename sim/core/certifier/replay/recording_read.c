@@ -340,6 +340,77 @@ static bool event_excused(struct reader_state *state) {
     return reader_take_end(state);
 }
 
+static bool event_waived(struct reader_state *state) {
+    state->verdict->is_waived = true;
+    return reader_take_end(state);
+}
+
+static bool event_assignments(struct reader_state *state) {
+    certifier_expect_assignments(state->certifier);
+    return reader_take_end(state);
+}
+
+static bool event_set(struct reader_state *state) {
+    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct certifier_assignment set = {0};
+    if (attempt == NULL || !reader_take_statement(state, attempt, &set.statement) ||
+        !reader_take_table(state, &set.table) || !reader_take_integer(state, &set.key) ||
+        !reader_take_small(state, &set.changed) || !reader_take_small(state, &set.replaced) ||
+        !reader_take_small(state, &set.informed_before)) {
+        return false;
+    }
+    certifier_assign(state->certifier, attempt->node, &set);
+    return reader_take_end(state);
+}
+
+static bool event_unused(struct reader_state *state) {
+    struct recorded_attempt *attempt = reader_take_member(state, false);
+    uint32_t statement = 0;
+    if (attempt == NULL || !reader_take_statement(state, attempt, &statement)) {
+        return false;
+    }
+    certifier_drop_source(state->certifier, attempt->node, statement);
+    return reader_take_end(state);
+}
+
+static bool event_withdrawn(struct reader_state *state) {
+    struct recorded_attempt *attempt = reader_take_member(state, false);
+    uint32_t from = 0, to = 0;
+    uint16_t table = 0;
+    int64_t key = 0;
+    if (attempt == NULL || !reader_take_small(state, &from) || !reader_take_small(state, &to) ||
+        !reader_take_table(state, &table) || !reader_take_integer(state, &key)) {
+        return false;
+    }
+    certifier_withdraw(state->certifier, attempt->node, from, to, table, key);
+    return reader_take_end(state);
+}
+
+static bool event_resumed(struct reader_state *state) {
+    struct recorded_attempt *attempt = reader_take_member(state, false);
+    uint32_t statement = 0, from = 0;
+    uint16_t table = 0;
+    if (attempt == NULL || !reader_take_statement(state, attempt, &statement) || !reader_take_small(state, &from) ||
+        !reader_take_table(state, &table)) {
+        return false;
+    }
+    if (from <= attempt->resumed_in || from >= statement) {
+        return reader_fail(state, "the scan must begin before this statement, and after the previous `resumed' line");
+    }
+    attempt->resumed_in = statement;
+    certifier_resume_scan(state->certifier, attempt->node, from, statement, table);
+    return reader_take_end(state);
+}
+
+static const struct {
+    const char *word;
+    bool (*take)(struct reader_state *state);
+} named_events[] = {
+    {"set", event_set},         {"table", event_table},         {"over", event_overwrite},
+    {"excused", event_excused}, {"waived", event_waived},       {"assignments", event_assignments},
+    {"unused", event_unused},   {"withdrawn", event_withdrawn}, {"resumed", event_resumed},
+};
+
 static bool take_event(struct reader_state *state, const char *word) {
     if (state->ended) {
         return reader_fail(state, "a line follows `eof'. Keep each history in its own file");
@@ -349,9 +420,6 @@ static bool take_event(struct reader_state *state, const char *word) {
         state->ended = word[0] == 'e';
         return reader_take_end(state);
     }
-    if (strcmp(word, "table") == 0) {
-        return event_table(state);
-    }
     if (strcmp(word, "delayed") == 0) {
         return event_of_attempt(state, certifier_delay_snapshot);
     }
@@ -360,12 +428,6 @@ static bool take_event(struct reader_state *state, const char *word) {
     }
     if (strcmp(word, "aside") == 0) {
         return event_of_attempt(state, certifier_set_aside);
-    }
-    if (strcmp(word, "over") == 0) {
-        return event_overwrite(state);
-    }
-    if (strcmp(word, "excused") == 0) {
-        return event_excused(state);
     }
     const char *sight = word[0] != '\0' ? strchr(recording_sights, word[0]) : NULL;
     if (word[0] != '\0' && word[1] == '\0') {
@@ -388,6 +450,11 @@ static bool take_event(struct reader_state *state, const char *word) {
         }
         if (sight != NULL) {
             return event_read(state, (enum certifier_sight)(sight - recording_sights));
+        }
+    }
+    for (size_t i = 0; i < sizeof named_events / sizeof named_events[0]; i++) {
+        if (strcmp(word, named_events[i].word) == 0) {
+            return named_events[i].take(state);
         }
     }
     return reader_take_distributed_event(state, word);
@@ -471,6 +538,9 @@ bool certifier_judge_history(FILE *file, const char *source, enum certifier_leve
     good = good && take_events(&state, file, line);
     certifier_finish(state.certifier);
     verdict->counts = *certifier_counts(state.certifier);
+    if (verdict->is_waived) {
+        verdict->counts.anomalies = verdict->counts.named;
+    }
     text_add(&verdict->witness, "%s", certifier_witness(state.certifier));
     text_add(&verdict->real_time_witness, "%s", certifier_real_time_witness(state.certifier));
     free_attempts(&state);

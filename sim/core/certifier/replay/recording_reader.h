@@ -29,7 +29,8 @@ struct recorded_attempt {
     uint32_t site;
     bool committed, answered;
     uint32_t statement;
-    int64_t last_key; /* the key of the current statement's latest read */
+    uint32_t resumed_in; /* the statement of its latest `resumed` line */
+    int64_t last_key;    /* the key of the current statement's latest read */
     bool read_any, descends, undone;
     bool passed_rows; /* the statement passed over rows, and its scan has no `q` line yet */
     bool left_out;    /* the attempt passed over rows that cannot be judged */

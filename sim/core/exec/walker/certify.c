@@ -2,6 +2,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/certifier/recording.h"
+#include "sim/core/exec/walker/statement.h"
 #include "sim/core/exec/walker/walker_part.h"
 
 _Static_assert((int)LEVEL_RU == (int)CERTIFIER_RU && (int)LEVEL_RC == (int)CERTIFIER_RC &&
@@ -170,6 +171,7 @@ void certify_open(struct world *world) {
     if (world->spec->history != NULL) {
         certifier_record(world->certifier, world->spec->history);
     }
+    certifier_expect_assignments(world->certifier);
     certifier_consult(world->certifier, newest_writer, &world->store);
     certifier_share_paths(world->certifier, &world->store.fast);
     world->reported_stamp = world->store.stamp;
@@ -184,18 +186,29 @@ void certify_measure(struct world *world) {
 
 void certify_close(struct world *world) {
     struct run_result *result = world->result;
-    result->promise_waived = world->cc.promise_waived;
+    result->promise_waived = world->cc.waivers != 0;
     if (world->certifier == NULL) {
         return;
+    }
+    if (result->promise_waived) {
+        recording_waive(world->certifier);
     }
     certifier_finish(world->certifier);
     const struct certifier_counts *counts = certifier_counts(world->certifier), *before = &world->before_window;
     result->certified = true;
-    result->promise_broken = counts->broken + counts->broken_real_time > 0 && !world->cc.promise_waived;
+    result->promise_broken = counts->broken + counts->broken_real_time > 0 && !result->promise_waived;
     result->unrecoverable = counts->unrecoverable - before->unrecoverable;
     result->stale_reads = counts->stale_reads - before->stale_reads;
     result->causal_reverses = counts->causal_reverses - before->causal_reverses;
     result->anomalies = counts->anomalies - before->anomalies;
+    if (result->promise_waived) { /* an engine may depart from its snapshot without a cycle */
+        result->anomalies = counts->named - before->named;
+    }
+    if (result->anomalies > 0 && counts->broken_levels > 0) {
+        result->waivers = world->cc.waivers;
+    }
+    result->stale_updates = counts->stale_updates - before->stale_updates;
+    result->may_miss_anomalies = counts->is_incomplete;
     result->levels_broken = counts->broken_levels - before->broken_levels;
     result->false_positives = counts->false_positives - before->false_positives;
     for (int i = 0; i < FLAW_COUNT; i++) {
@@ -233,7 +246,7 @@ static void report_late_snapshot(struct world *world, struct actor *actor) {
 }
 
 void certify_statement_now(struct world *world, struct actor *actor) {
-    actor->scan_incomplete = actor->has_peeked = false;
+    actor->scan_incomplete = actor->has_peeked = actor->has_source_read = false;
     certifier_statement(world->certifier, actor->reported, actor->txn.statement);
     report_late_snapshot(world, actor);
 }
@@ -302,6 +315,17 @@ static bool is_beyond_snapshot(const struct world *world, const struct txn *txn,
            (seen->stamp == 0 || seen->stamp > txn->snapshot.stamp);
 }
 
+/* Unlike other checks, a duplicate key tells the program about a row. So this read counts even beyond the snapshot. */
+static bool is_duplicate(const struct step *step, const struct version *seen) {
+    return step->kind == STEP_INSERT && !seen->absent && seen->stamp != 0;
+}
+
+static void note_late_duplicate(const struct world *world, struct actor *actor, const struct version *seen) {
+    if (is_duplicate(&actor->step, seen) && is_beyond_snapshot(world, &actor->txn, seen)) {
+        actor->late_duplicate_of = actor->txn.id;
+    }
+}
+
 /* The number of the search that the step belongs to (certifier_scan.search). */
 static uint32_t search_of(const struct actor *actor) {
     const struct part *part = step_part(&actor->step);
@@ -314,10 +338,13 @@ static uint32_t search_of(const struct actor *actor) {
 /* Returns true if it has reported the read. A check learns only whether a row exists, and a search learns only which
  * row an entry leads to. So both read a predicate. */
 static __attribute__((noinline)) bool read_in_part(struct world *world, struct actor *actor, const struct row *row,
-                                                   const struct version *seen) {
+                                                   const struct version *seen, bool wanted) {
     const struct step *step = &actor->step;
     const struct part *part = step_part(step);
     actor->has_peeked = false;
+    if (wanted && step->kind == STEP_SELECT && part->changed != 0) {
+        certify_write_now(world, actor, row, seen);
+    }
     if (seen->writer == actor->txn.id) {
         return false;
     }
@@ -325,7 +352,7 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
         withdraw_finding(world, actor, row);
     }
     bool is_check = step->kind == STEP_INSERT || (step->kind == STEP_SELECT && (part->probes || part->checks));
-    if ((is_check || part->latest) && is_beyond_snapshot(world, &actor->txn, seen)) {
+    if ((is_check || part->latest) && is_beyond_snapshot(world, &actor->txn, seen) && !is_duplicate(step, seen)) {
         certifier_pass(world->certifier, actor->reported, actor->txn.statement, (uint16_t)row->table->index, row->key);
         return true;
     }
@@ -351,8 +378,11 @@ void certify_peek_now(struct world *world, struct actor *actor) {
 /* The usual case has a shorter report: the row is wanted, and `seen` is its newest version and committed. */
 void certify_read_now(struct world *world, struct actor *actor, const struct row *row, const struct version *seen,
                       bool wanted) {
+    if (!wanted && !actor->plain) {
+        note_late_duplicate(world, actor, seen);
+    }
     if (!actor->plain && step_is_part(&actor->step) && step_part(&actor->step) != NULL &&
-        read_in_part(world, actor, row, seen)) {
+        read_in_part(world, actor, row, seen, wanted)) {
         return;
     }
     if (row->record->newest != seen || seen->stamp == 0 || seen->absent || !wanted) {
@@ -377,7 +407,9 @@ void certify_refused_change_now(struct world *world, struct actor *actor, const 
 }
 
 void certify_source_now(struct world *world, struct actor *actor, const struct row *row, const struct version *seen) {
+    actor->source_writer = seen->writer;
     if (seen->writer != actor->txn.id) {
+        actor->has_source_read = actor->changing == 0;
         report_version(world, actor, row, seen, seen->absent ? SIGHT_NO_ROW : SIGHT_ROW);
     }
     if (actor->step.scan && actor->changing == 0) {
@@ -387,7 +419,61 @@ void certify_source_now(struct world *world, struct actor *actor, const struct r
     }
 }
 
+/* Whether the step adds to the value of `base`, as w(x,+=1) and w(x,@x+1) do. */
+static bool is_increment(const struct actor *actor, const struct row *row, const struct version *base) {
+    const struct step *step = &actor->step;
+    if (step->kind != STEP_UPDATE) {
+        return false;
+    }
+    bool is_own_source = step->extra != NULL && step->extra->reads_source && step->extra->source == row->key &&
+                         statement_source_table(step) == row->table;
+    return step->value == VALUE_ADD || (is_own_source && actor->source_writer == base->writer);
+}
+
+void certify_write_now(struct world *world, struct actor *actor, const struct row *row, const struct version *base) {
+    if (is_increment(actor, row, base)) {
+        return;
+    }
+
+    struct certifier_assignment assignment = {.key = row->key,
+                                              .changed = UINT32_MAX,
+                                              .replaced = UINT32_MAX,
+                                              .statement = actor->txn.statement,
+                                              .table = (uint16_t)row->table->index};
+    const struct part *part = step_part(&actor->step);
+    if (part != NULL && part->changed != 0) {
+        assignment.changed = part->changed;
+        assignment.replaced = part->replaced;
+    }
+    if (row->own == NULL) { /* an earlier write has read the row too, but not for the program */
+        assignment.informed_before = part != NULL ? actor->parts.first : actor->txn.statement;
+    }
+    certifier_assign(world->certifier, actor->reported, &assignment);
+}
+
+/* InnoDB skips the insert of an entry that has a live twin (sim/core/store/part.h). The insert has read that twin. */
+static void report_twin(struct world *world, struct actor *actor, const struct part *part) {
+    struct row twin = {.table = actor->step.table};
+    for (int64_t from = part->first_twin;; from = twin.key + 1) {
+        twin.record = store_next(&world->store, twin.table, from, NULL, &twin.key);
+        if (twin.key > part->last_twin || twin.key == INT64_MAX) {
+            return;
+        }
+        const struct version *seen = store_newest(&world->store, twin.table, twin.key, twin.record);
+        if (!seen->absent) {
+            note_late_duplicate(world, actor, seen);
+            report_version(world, actor, &twin, seen, SIGHT_ROW);
+            return;
+        }
+    }
+}
+
 void certify_skip_now(struct world *world, struct actor *actor, const struct row *row) {
+    const struct part *part = actor->plain ? NULL : step_part(&actor->step);
+    if (part != NULL && part->has_twins) {
+        report_twin(world, actor, part);
+        return;
+    }
     if (!actor->plain && actor->step.patience == PATIENCE_SKIP_LOCKED) {
         actor->has_peeked = false;
         withdraw_finding(world, actor, row);
@@ -403,6 +489,28 @@ void certify_skip_now(struct world *world, struct actor *actor, const struct row
     }
 }
 
+/* A physical scan can take several parts. Returns true if this part completes such a scan. */
+static bool resume_scan(struct world *world, struct actor *actor) {
+    const struct step *step = &actor->step;
+    const struct part *part = step_part(step);
+    if (part == NULL || part->scan == NULL) {
+        return false;
+    }
+
+    bool is_at_limit = actor->reply.count >= step->limit;
+    if (!part->continues && is_at_limit) {
+        actor->parts.paused_id = part->scan;
+        actor->parts.paused_scan = actor->txn.statement;
+    }
+    if (!part->continues || is_at_limit || actor->parts.paused_id != part->scan) {
+        return false;
+    }
+    certifier_resume_scan(world->certifier, actor->reported, actor->parts.paused_scan, actor->txn.statement,
+                          (uint16_t)step->table->index);
+    actor->parts.paused_id = NULL;
+    return true;
+}
+
 void certify_scan_now(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
     struct certifier_scan scan = {.first = step->first,
@@ -412,7 +520,8 @@ void certify_scan_now(struct world *world, struct actor *actor) {
                                   .has_late_reads = actor->leaps.count > 0,
                                   .table = (uint16_t)step->table->index,
                                   .search = search_of(actor)};
-    if (part_scanned(actor, &scan.first, &scan.last) && !actor->scan_incomplete) {
+    bool covers_range = resume_scan(world, actor) || part_scanned(actor, &scan.first, &scan.last);
+    if (covers_range && !actor->scan_incomplete) {
         scan.snapshot = world->engine.scans_snapshot;
         scan.unordered = scan.snapshot || certify_has_index(world, actor);
         scan.stepwise = scan.unordered && step->kind == STEP_DELETE && world->engine.deletes_stepwise;
@@ -430,6 +539,25 @@ void certify_fail_now(struct world *world, struct actor *actor) {
 void certify_rollback_now(struct world *world, struct actor *actor, uint32_t mark) {
     certifier_rollback(world->certifier, actor->reported, mark);
     report_late_snapshot(world, actor); /* InnoDB may have dropped the snapshot */
+}
+
+/* An undone insert has found its key free. That matters only to an upsert, which would otherwise change another row. The
+ * read that caused the undo counts, except at RR, where its lock is released. */
+void certify_undo_marked_now(struct world *world, struct actor *actor) {
+    const struct txn *txn = &actor->txn;
+    uint32_t mark = actor->parts.mark;
+    if (txn->level == LEVEL_RR) {
+        certify_rollback_now(world, actor, mark);
+        return;
+    }
+    if (actor->parts.mark_replaces) {
+        return;
+    }
+    for (size_t i = txn->writes.count; i > 0 && txn->writes.items[i - 1].statement >= mark; i--) {
+        const struct row *row = &txn->rows.items[txn->writes.items[i - 1].row];
+        certifier_withdraw(world->certifier, actor->reported, mark, txn->statement + 1, (uint16_t)row->table->index,
+                           row->key);
+    }
 }
 
 void certify_back_now(struct world *world, struct actor *actor, uint32_t mark) {
@@ -460,6 +588,9 @@ static __attribute__((noinline)) void renew_starved(struct world *world, uint64_
 void certify_commit_now(struct world *world, struct actor *actor) {
     if (world->cc.sites > 1) {
         return;
+    }
+    if (world->ops->engine != NULL && actor->late_duplicate_of == actor->txn.id) {
+        world->cc.waivers |= WAIVER_DUPLICATE;
     }
     world->reported_stamp += actor->txn.writes.count > 0;
     if (world->reported_stamp != world->store.stamp) {

@@ -43,6 +43,9 @@ void certify_refused_read_now(struct world *world, struct actor *actor, const st
                               const struct version *seen);
 void certify_refused_change_now(struct world *world, struct actor *actor, const struct row *row,
                                 const struct version *base, int64_t value, bool absent);
+void certify_write_now(struct world *world, struct actor *actor, const struct row *row, const struct version *base);
+/* Reports that a statement undoes its parts since STEP_MARK, and goes on. */
+void certify_undo_marked_now(struct world *world, struct actor *actor);
 void certify_skip_now(struct world *world, struct actor *actor, const struct row *row);
 void certify_scan_now(struct world *world, struct actor *actor);
 void certify_peek_now(struct world *world, struct actor *actor); /* ends a part with actor->has_peeked */
@@ -123,6 +126,21 @@ static inline void certify_source(struct world *world, struct actor *actor, cons
                                   const struct version *seen) {
     if (world->certifier != NULL) {
         certify_source_now(world, actor, row, seen);
+    }
+}
+
+/* Call it at the end of a statement. If the statement has found no row, its source row had no effect. */
+static inline void certify_unused_source(struct world *world, struct actor *actor) {
+    if (world->certifier != NULL && actor->has_source_read && actor->reply.count == 0) {
+        certifier_drop_source(world->certifier, actor->reported, actor->txn.statement);
+    }
+}
+
+/* Call it before a write over `base`. A plain access needs no call. */
+static inline void certify_write(struct world *world, struct actor *actor, const struct row *row,
+                                 const struct version *base) {
+    if (world->certifier != NULL && actor->step.kind != STEP_INSERT) {
+        certify_write_now(world, actor, row, base);
     }
 }
 

@@ -17,6 +17,7 @@ void part_open(const struct world *world, struct actor *actor) {
     }
     if ((actor->step.flags & STEP_MARK) != 0) {
         actor->parts.mark = number;
+        actor->parts.mark_replaces = step_part(&actor->step) != NULL && step_part(&actor->step)->replaces;
     }
 }
 
@@ -73,8 +74,8 @@ bool part_undo(struct world *world, struct actor *actor) {
         uint32_t mark = actor->step.operand != 0 ? actor->parts.mark : actor->parts.first;
         txn->in_statement = true;
         cc_rollback(world->ops, &world->cc, txn, mark);
-        if (actor->step.operand != 0) {
-            certify_rollback(world, actor, mark);
+        if (world->certifier != NULL && actor->step.operand != 0) {
+            certify_undo_marked_now(world, actor);
         } else if (world->certifier != NULL) {
             certifier_fail(world->certifier, actor->reported, mark);
         }

@@ -1,0 +1,83 @@
+/* lost_update.c - decides whether a cycle has really lost an update.
+ *
+ * In the cycle of a lost update, a transaction reads a row, other transactions update the row, and the reader then writes
+ * it. The updates survive if that write starts from their result, as SET n = n + 1 does, or if it sets other columns.
+ *
+ * InnoDB makes no version for a write of the value that the row has already. Such a write can lose an update too, but its
+ * cycle has a wr edge in place of the last ww edge. */
+#include <inttypes.h>
+
+#include "sim/core/certifier/certifier_private.h"
+
+void certifier_expect_assignments(struct certifier *certifier) {
+    certifier->knows_assignments = true;
+    if (certifier->record != NULL) {
+        fputs("assignments\n", certifier->record);
+    }
+}
+
+void certifier_assign(struct certifier *certifier, struct node *txn, const struct certifier_assignment *assignment) {
+    vector_push(&node_whole(txn)->assignments, *assignment);
+    if (certifier->record != NULL) {
+        recording_line(certifier, "set %s %" PRIu32 " %u %" PRId64 " %" PRIu32 " %" PRIu32 " %" PRIu32,
+                       recording_name(certifier, txn), assignment->statement, (unsigned)assignment->table,
+                       assignment->key, assignment->changed, assignment->replaced, assignment->informed_before);
+    }
+}
+
+/* The columns of the edge's row that its source has written. */
+static uint32_t changed_columns(const struct edge *edge) {
+    uint32_t columns = 0;
+    for (size_t i = 0; i < edge->from->assignments.count; i++) {
+        const struct certifier_assignment *assignment = &edge->from->assignments.items[i];
+        if (assignment->table == edge->table && assignment->key == edge->key) {
+            columns |= assignment->changed;
+        }
+    }
+    return columns != 0 ? columns : UINT32_MAX;
+}
+
+/* Whether the edge's target has discarded one of these columns of the source's version. */
+static bool discards(const struct edge *edge, uint32_t columns) {
+    const struct node *writer = edge->to;
+    size_t read = read_list_find(&writer->accesses, 0, edge->table, edge->key, edge->from->id);
+    if (read == writer->accesses.count) {
+        return edge->kind == EDGE_WW;
+    }
+
+    for (size_t i = 0; i < writer->assignments.count; i++) {
+        const struct certifier_assignment *assignment = &writer->assignments.items[i];
+        bool is_of_row = assignment->table == edge->table && assignment->key == edge->key;
+        bool is_informed = writer->accesses.items[read].statement < assignment->informed_before;
+        if (is_of_row && !is_informed && (assignment->replaced & columns) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool loses_update(const struct cycle *cycle) {
+    const struct edge *edges = cycle->edges.items;
+    size_t count = cycle->edges.count;
+    const struct edge *into_reader = NULL;
+    uint32_t updated = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (edges[i].table != edges[0].table || edges[i].key != edges[0].key) {
+            return false;
+        }
+        if (edges[i].kind == EDGE_RW) {
+            into_reader = &edges[(i + count - 1) % count];
+        } else {
+            updated |= changed_columns(&edges[i]);
+        }
+    }
+    return into_reader != NULL && discards(into_reader, updated);
+}
+
+enum flaw certifier_nickname(const struct certifier *certifier) {
+    enum flaw nickname = cycle_nickname(&certifier->cycle);
+    if (!certifier->knows_assignments || nickname == FLAW_PHANTOM || cycle_flaw(&certifier->cycle) != FLAW_G_SINGLE) {
+        return nickname;
+    }
+    return loses_update(&certifier->cycle) ? FLAW_LOST_UPDATE : FLAW_COUNT;
+}
