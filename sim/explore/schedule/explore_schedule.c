@@ -121,16 +121,17 @@ static void note_outcome(const struct play *play, struct explore_playout *playou
     if (play->lost_wake.length > 0) {
         explore_note(playout, EXPLORE_BUG, text_string(&play->lost_wake));
     }
-    if ((play->promise_broken || play->levels_broken) && (play->algorithm->flags & CC_NO_CERTIFICATE) == 0) {
+    bool is_broken = play->promise_broken || (play->levels_broken && !play->promise_waived);
+    if (is_broken && (play->algorithm->flags & CC_NO_CERTIFICATE) == 0) {
         text_add(&words, "%s breaks the isolation level that it promises.", play->algorithm->name);
         explore_note(playout, EXPLORE_BUG, text_string(&words));
         text_clear(&words);
     }
-    if (play->bad_value.sentence.length > 0) {
-        explore_note(playout, EXPLORE_ERROR, "bad_value");
-    } else {
+    if (play->bad_value.length == 0) {
         add_final(play, &words);
         explore_note(playout, EXPLORE_FINAL, text_string(&words));
+    } else if (play->schedule->with_init) { /* otherwise the default zeros are to blame */
+        explore_note(playout, EXPLORE_ERROR, "bad_value");
     }
     text_free(&words);
 }

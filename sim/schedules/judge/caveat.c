@@ -5,11 +5,11 @@
 
 #include "sim/core/base/memory.h"
 
-const char *const caveat_kind_names[CAVEAT_KINDS] = {"skipped_rows", "limited_scan", "undone_reads", "assumed_commits",
-                                                     "unfinished"};
+const char *const caveat_kind_names[CAVEAT_KINDS] = {"skipped_rows",    "limited_scan", "undone_reads",
+                                                     "assumed_commits", "unfinished",   "unspecified_value",
+                                                     "waived_level"};
 
-/* Appends a caveat and returns its empty sentence. */
-static struct text *note(struct caveats *caveats, enum caveat_kind kind, int64_t txn) {
+struct text *caveats_note(struct caveats *caveats, enum caveat_kind kind, int64_t txn) {
     vector_push(caveats, ((struct caveat){.kind = kind, .txn = txn}));
     return &caveats->items[caveats->count - 1].sentence;
 }
@@ -20,17 +20,17 @@ void caveats_note_step(struct caveats *caveats, enum caveat_kind kind, const str
         [CAVEAT_LIMITED_SCAN] = "stopped at its limit: the rows that it passed over are not judged",
         [CAVEAT_UNDONE_READS] = "rolled back to a savepoint: at this level, the reads since then are not judged"};
     const struct schedule_step *written = &schedule->steps[step];
-    text_add(note(caveats, kind, schedule->txns[written->txn]), "%.*s %s", (int)written->length, written->text,
+    text_add(caveats_note(caveats, kind, schedule->txns[written->txn]), "%.*s %s", (int)written->length, written->text,
              endings[kind]);
 }
 
 void caveats_note_assumed_commits(struct caveats *caveats) {
-    text_add(note(caveats, CAVEAT_ASSUMED_COMMITS, 0),
+    text_add(caveats_note(caveats, CAVEAT_ASSUMED_COMMITS, 0),
              "the schedule has no commit: a commit was added for each transaction, in the order of their last steps");
 }
 
 void caveats_note_unfinished(struct caveats *caveats, int64_t txn, const char *waits_for) {
-    struct text *sentence = note(caveats, CAVEAT_UNFINISHED, txn);
+    struct text *sentence = caveats_note(caveats, CAVEAT_UNFINISHED, txn);
     if (waits_for != NULL) {
         text_add(sentence, "T%" PRId64 " never ended: it waits for %s", txn, waits_for);
     } else {

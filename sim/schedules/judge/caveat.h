@@ -10,20 +10,27 @@
 #include "sim/schedules/notation/schedule.h"
 
 enum caveat_kind {
-    CAVEAT_SKIPPED_ROWS,    /* a step of a committed transaction skipped locked rows */
-    CAVEAT_LIMITED_SCAN,    /* a committed scan passed rows that did not match, then stopped at its limit */
-    CAVEAT_UNDONE_READS,    /* a rollback to a savepoint discarded reads of a committed transaction below SI */
-    CAVEAT_ASSUMED_COMMITS, /* the schedule has no commit and no rollback */
-    CAVEAT_UNFINISHED,      /* a transaction never ended */
+    CAVEAT_SKIPPED_ROWS,      /* a step of a committed transaction skipped locked rows */
+    CAVEAT_LIMITED_SCAN,      /* a committed scan passed rows that did not match, then stopped at its limit */
+    CAVEAT_UNDONE_READS,      /* a rollback to a savepoint discarded reads of a committed transaction below SI */
+    CAVEAT_ASSUMED_COMMITS,   /* the schedule has no commit and no rollback */
+    CAVEAT_UNFINISHED,        /* a transaction never ended */
+    CAVEAT_UNSPECIFIED_VALUE, /* a formula had no usable result */
+    CAVEAT_WAIVED_LEVEL,      /* the real database breaks its isolation level in the same way */
     CAVEAT_KINDS
 };
 extern const char *const caveat_kind_names[CAVEAT_KINDS]; /* for JSON: "skipped_rows", ... */
 
 struct caveat {
     enum caveat_kind kind;
-    int64_t txn;          /* the transaction's number; unused for CAVEAT_ASSUMED_COMMITS */
+    int64_t txn;          /* the transaction's number; see caveat_has_txn */
     struct text sentence; /* without a full stop */
 };
+
+static inline bool caveat_has_txn(const struct caveat *caveat) {
+    return caveat->kind != CAVEAT_ASSUMED_COMMITS && caveat->kind != CAVEAT_UNSPECIFIED_VALUE &&
+           caveat->kind != CAVEAT_WAIVED_LEVEL;
+}
 
 /* {0} is the empty list. */
 struct caveats {
@@ -31,6 +38,8 @@ struct caveats {
     size_t count, capacity;
 };
 
+/* Appends a caveat and returns its empty sentence. */
+struct text *caveats_note(struct caveats *caveats, enum caveat_kind kind, int64_t txn);
 /* `kind` is CAVEAT_SKIPPED_ROWS, CAVEAT_LIMITED_SCAN or CAVEAT_UNDONE_READS. */
 void caveats_note_step(struct caveats *caveats, enum caveat_kind kind, const struct schedule *schedule, uint32_t step);
 void caveats_note_assumed_commits(struct caveats *caveats);

@@ -207,7 +207,7 @@ json_t *play_json_caveats(const struct caveats *caveats) {
     for (size_t i = 0; i < caveats->count; i++) {
         const struct caveat *caveat = &caveats->items[i];
         json_t *object = json_pack("{s:s}", "kind", caveat_kind_names[caveat->kind]);
-        if (caveat->kind != CAVEAT_ASSUMED_COMMITS) {
+        if (caveat_has_txn(caveat)) {
             json_object_set_new(object, "transaction", json_integer(caveat->txn));
         }
         json_object_set_new(object, "message", json_string(text_string(&caveat->sentence)));

@@ -39,17 +39,6 @@ static void add_obstacle(const struct schedule *schedule, const struct schedule_
     }
 }
 
-/* The values depend on what the reads return, so only a play can find one that is unusable. */
-static struct play_refusal try_values(const struct schedule *schedule, const struct cc_ops *algorithm,
-                                      const void *options) {
-    struct play play;
-    play_record(&play, schedule, algorithm, options, PLAY_RECORD_FEW_BLOCKERS);
-    struct play_refusal refusal = play.bad_value;
-    play.bad_value.sentence = (struct text){0};
-    play_free(&play);
-    return refusal;
-}
-
 struct play_refusal play_refusal_of(const struct schedule *schedule, const struct cc_ops *algorithm,
                                     const void *options) {
     struct play_refusal refusal = {.line = schedule->line, .column = 1};
@@ -67,5 +56,5 @@ struct play_refusal play_refusal_of(const struct schedule *schedule, const struc
             return refusal;
         }
     }
-    return schedule->values.are_computed ? try_values(schedule, algorithm, options) : refusal;
+    return refusal;
 }
