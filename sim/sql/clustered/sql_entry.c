@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "sim/core/base/assertion.h"
+#include "sim/sql/compile/sql_assigned.h"
 #include "sim/sql/compile/sql_row.h"
 #include "sim/sql/key/sql_key.h"
 
@@ -20,6 +21,7 @@ struct row_change {
     int before, after;                 /* `after` is 0 for a deletion */
     const bool *may_differ;            /* for each column */
     const struct sql_reference *cause; /* the foreign key whose cascade this is, or NULL */
+    const struct sql_query *update;    /* the statement whose SET makes the change, or NULL */
 };
 
 static void change_row(struct sql_unit *unit, const struct row_change *change);
@@ -243,6 +245,7 @@ static void update_in_place(struct sql_unit *unit, const struct row_change *chan
     struct sql_access *access = sql_access_new(unit, STEP_UPDATE, sql_rows_of(relation),
                                                sql_row_key(relation, change->before), change->after, SQL_TO_CHANGE);
     access->part.resizes = size_test_new(unit, relation);
+    sql_assigned_describe(change->update, &access->part);
     write_record(unit, change, access);
 }
 
@@ -298,7 +301,8 @@ void sql_entry_update_row(struct sql_unit *unit, struct sql_relation *relation, 
     sql_row_validate(unit, relation, after, false);
     sql_unless(unit, sql_rows_differ(unit, columns.items, columns.count, before, after), same);
     change_row(unit,
-               &(struct row_change){.relation = relation, .before = before, .after = after, .may_differ = may_differ});
+               &(struct row_change){
+                   .relation = relation, .before = before, .after = after, .may_differ = may_differ, .update = query});
     int serial = sql_serial_of(relation), done = sql_label(unit);
     if (serial >= 0 && may_differ[serial]) {
         sql_unless(unit, sql_differ(unit, before + serial, after + serial), done);

@@ -10,6 +10,7 @@
 #include "sim/sql/clustered/sql_search.h"
 
 #include "sim/core/base/assertion.h"
+#include "sim/sql/compile/sql_assigned.h"
 #include "sim/sql/compile/sql_row.h"
 
 /* One interval of a loop while it is emitted. */
@@ -154,6 +155,14 @@ static bool takes_old(const struct searcher *searcher) {
            sql_holds_rows(searcher->search->index) && !is_whole_key(searcher->search->index, searcher->width);
 }
 
+/* An UPDATE that leaves its row as it is sends no write. So its search names the columns. */
+static void name_assigned(const struct searcher *searcher, struct sql_access *access) {
+    const struct sql_query *query = searcher->plan->query;
+    if (query->target == searcher->loop->source && sql_holds_rows(access->index)) {
+        sql_assigned_describe(query, &access->part);
+    }
+}
+
 static struct sql_access *next_record(const struct searcher *searcher) {
     const struct sql_search *search = searcher->search;
     const struct sql_loop *loop = searcher->loop;
@@ -175,6 +184,7 @@ static struct sql_access *next_record(const struct searcher *searcher) {
     access->covers = uses_entry_alone(searcher);
     access->filter = sql_holds_rows(search->index) ? filter_of(searcher) : entry_filter_of(searcher);
     access->loop = loop;
+    name_assigned(searcher, access);
     return access;
 }
 
@@ -202,6 +212,7 @@ static void fetch_row(const struct searcher *searcher, int unmatched, int moved)
     access->part.consistent = locking == LOCKING_NONE;
     access->filter = filter_of(searcher);
     access->loop = searcher->loop;
+    name_assigned(searcher, access);
     sql_step(unit, access, unmatched);
     if (reads_dirty(searcher)) {
         unless_same(unit, sql_row_key_in(unit, search->index, source->row), search->key, moved);

@@ -254,9 +254,11 @@ struct sql_play {
     /* The certifier's results on the committed transactions. */
     bool judged; /* false: nothing committed */
     bool serializable;
-    bool promise_broken; /* a transaction did not get the level that it asked for */
-    unsigned flaws;      /* bit set of enum flaw (sim/core/certifier/flaw.h) */
-    struct text witness; /* the certifier's lines, with the names of the sessions */
+    bool promise_broken;   /* a transaction did not get the level that it asked for */
+    unsigned flaws;        /* bit set of enum flaw (sim/core/certifier/flaw.h) */
+    bool has_undone_reads; /* the verdict leaves out reads that a ROLLBACK TO has undone */
+    unsigned waivers;      /* bit set of enum waiver: the rules by which the real database allows the anomaly too */
+    struct text witness;   /* the certifier's lines, with the names of the sessions */
     struct {
         SQL_LIST(int);
     } cycle; /* the sessions in the witness, in its order, each once */

@@ -187,14 +187,18 @@ static void take_verdict(struct sql_player *player) {
     struct sql_play *play = player->play;
     const struct run_result *result = &player->driver.result;
     play->judged = certifier_counts(player->driver.world.certifier)->commits > 0;
+    play->has_undone_reads = certifier_counts(player->driver.world.certifier)->undone_reads > 0;
     certify_close(&player->driver.world);
     play->promise_broken = (result->promise_broken || (result->levels_broken > 0 && !result->promise_waived)) &&
                            (play->algorithm->flags & CC_NO_CERTIFICATE) == 0;
     for (unsigned flaw = 0; flaw < FLAW_COUNT; flaw++) {
         play->flaws |= result->anomalies_by_name[flaw] > 0 ? 1u << flaw : 0;
     }
-    /* An engine may depart from its snapshot without a cycle, as PostgreSQL's insert of a deleted key does. */
-    play->serializable = result->anomalies == 0 || (play->flaws == 0 && result->promise_waived);
+    if (result->stale_updates > 0) { /* sql_anomaly.c tells the two apart by the statements */
+        play->flaws |= 1u << FLAW_LOST_UPDATE;
+    }
+    play->serializable = result->anomalies == 0;
+    play->waivers = result->waivers;
     take_witness(player, play->serializable ? "" : text_string(&result->witness));
 }
 

@@ -17,4 +17,8 @@ bool sql_audit_next(struct store *store, struct table *table, int64_t *key, int6
  * any entry. */
 bool sql_audit_indexes(struct sql_schema *schema, const struct sql_relation *relation, struct text *out);
 
+struct sql_server;
+/* sql_query.c: whether sql_assigned_is_separate holds for two statements that have run. */
+bool sql_audit_has_separate_columns(const struct sql_server *server);
+
 #endif

@@ -10,7 +10,9 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/store/key_order.h"
 #include "sim/sql/clustered/sql_clustered.h"
+#include "sim/sql/compile/sql_assigned.h"
 #include "sim/sql/heap/sql_heap.h"
+#include "sim/sql/session/sql_audit.h"
 #include "sim/sql/session/sql_mysql_locks.h"
 
 static const struct sql_executor *executor_of(enum sql_dialect dialect) {
@@ -58,6 +60,28 @@ struct sql_prepared {
     struct sql_uses uses;
     struct sql_form *forms;
 };
+
+/* A program of the node's statement, or NULL. */
+static const struct sql_program *program_at(struct key_node *node) {
+    const struct sql_prepared *prepared = *(struct sql_prepared **)key_node_record(node);
+    return prepared->forms != NULL ? prepared->forms->program : NULL;
+}
+
+bool sql_audit_has_separate_columns(const struct sql_server *server) {
+    struct key_node *first = key_order_from(server->programs, INT64_MIN);
+    for (struct key_node *node = first; node != NULL; node = node->links.next) {
+        const struct sql_program *update = program_at(node);
+        if (update == NULL || update->query->assignments.count == 0) {
+            continue;
+        }
+        for (struct key_node *other = first; other != NULL; other = other->links.next) {
+            if (program_at(other) != NULL && sql_assigned_is_separate(program_at(other), update->query)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
 
 static void prepare(struct sql_session *session) {
     struct sql_server *server = session->server;

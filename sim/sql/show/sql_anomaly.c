@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "sim/core/certifier/flaw.h"
+#include "sim/core/store/waiver.h"
+#include "sim/sql/compile/sql_assigned.h"
 #include "sim/sql/show/sql_words.h"
 
 /* The statement that the event ends, if it is a query of a session in the cycle and has succeeded. Otherwise NULL. */
@@ -79,6 +81,14 @@ static bool rereads(const struct sql_play *play) {
     return false;
 }
 
+unsigned sql_anomaly_flaws(const struct sql_play *play) {
+    unsigned lost_update = 1u << FLAW_LOST_UPDATE;
+    if ((play->flaws & lost_update) != 0 && !loses_update(play)) {
+        return play->flaws & ~lost_update;
+    }
+    return play->flaws;
+}
+
 const char *sql_anomaly_name(const struct sql_play *play) {
     static const enum flaw best_known[] = {FLAW_LOST_UPDATE, FLAW_PHANTOM, FLAW_WRITE_SKEW, FLAW_G0,      FLAW_G1A,
                                            FLAW_G1B,         FLAW_G1C,     FLAW_G_SINGLE,   FLAW_G2_ITEM, FLAW_G2};
@@ -91,4 +101,74 @@ const char *sql_anomaly_name(const struct sql_play *play) {
         }
     }
     return NULL;
+}
+
+/* ---- Notes on the verdict ---- */
+
+static bool has_separate_columns(const struct sql_play *play) {
+    for (size_t i = 0; i < play->events.count; i++) {
+        const struct sql_play_statement *update = ended_by(play, i);
+        for (size_t k = 0; update != NULL && k < play->events.count; k++) {
+            const struct sql_play_statement *other = ended_by(play, k);
+            if (other != NULL && other->statement->session != update->statement->session &&
+                sql_assigned_is_separate(other->program, update->program->query)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* The table in which the statement has changed rows, or NULL. */
+static const struct sql_relation *changed_table(const struct sql_play_statement *statement) {
+    bool has_changed = statement->outcome == SQL_PLAY_OK && statement->has_count && statement->count > 0;
+    if (!has_changed || statement->program == NULL || statement->program->query->target == NULL) {
+        return NULL;
+    }
+    return statement->program->query->target->relation;
+}
+
+/* Whether a change at SERIALIZABLE has succeeded in a table that another session has changed too. */
+static bool may_share_block(const struct sql_play *play) {
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_play_statement *own = &play->statements.items[i];
+        for (size_t k = 0; own->level == LEVEL_SER && changed_table(own) != NULL && k < i; k++) {
+            const struct sql_play_statement *other = &play->statements.items[k];
+            if (other->statement->session != own->statement->session && changed_table(other) == changed_table(own)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void begin_note(size_t start, struct text *out) {
+    if (out->length > start) {
+        text_add(out, "; ");
+    }
+}
+
+void sql_anomaly_add_notes(const struct sql_play *play, size_t start, struct text *out) {
+    if (play->script->values.dialect == SQL_ORACLE && may_share_block(play)) {
+        begin_note(start, out);
+        text_add(out, "the server can also raise ORA-08177 because another row of the same block has changed");
+    }
+    if (play->is_rehearsal) {
+        return;
+    }
+
+    if (play->waivers != 0) {
+        begin_note(start, out);
+        waivers_describe(play->waivers, out);
+    }
+    if (has_separate_columns(play)) {
+        begin_note(start, out);
+        text_add(
+            out,
+            "the verdict counts conflicts by row, but some statements use different columns. A serial order may give the same results");
+    }
+    if (play->judged && play->serializable && play->has_undone_reads) {
+        begin_note(start, out);
+        text_add(out, "at this level, the verdict leaves out the reads between a savepoint and its ROLLBACK TO");
+    }
 }

@@ -153,8 +153,9 @@ json_t *sql_show_json(const struct sql_play *play) {
             json_array_append_new(broken, sql_show_string(play->script->invariants.items[i].name));
         }
     }
+    unsigned flaws = sql_anomaly_flaws(play);
     for (size_t i = 0; i < FLAW_COUNT; i++) {
-        if ((play->flaws >> i & 1) != 0) {
+        if ((flaws >> i & 1) != 0) {
             json_array_append_new(anomalies, json_string(flaw_texts[i].name));
         }
     }

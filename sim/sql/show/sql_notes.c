@@ -247,6 +247,7 @@ static void add_caveats(const struct sql_play *play, struct text *out) {
 void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
     size_t start = out->length;
     add_constructs(play, out);
+    sql_anomaly_add_notes(play, start, out);
     add_caveats(play, out);
     add_start(play, out->length > start ? "; " : "", out);
     const char *unset = find_unset_variable(play);

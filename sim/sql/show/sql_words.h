@@ -69,6 +69,10 @@ uint32_t sql_words_before(const struct sql_play *play, uint32_t number);
 
 /* sql_anomaly.c: the best-known name of the anomaly of a play that is not serializable, or NULL. */
 const char *sql_anomaly_name(const struct sql_play *play);
+/* play->flaws, without FLAW_LOST_UPDATE if no update was lost. */
+unsigned sql_anomaly_flaws(const struct sql_play *play);
+/* Adds the notes that qualify the verdict to a list of notes that begins at the offset `start`. */
+void sql_anomaly_add_notes(const struct sql_play *play, size_t start, struct text *out);
 
 /* Whether the lock is on a table, a name or the database, and not on a key or a page. */
 static inline bool sql_target_is_whole(const struct sql_play_target *target) {
