@@ -44,6 +44,9 @@ static void add_answer(const struct recording_verdict *verdict, struct text *out
     }
     uint64_t broken = verdict->counts.broken;
     text_add(out, "%s %s: %" PRIu64 " commits broke it\n", level, broken == 0 ? "holds" : "does not hold", broken);
+    if (broken > 0 && verdict->is_waived) {
+        text_add(out, "  the run used a rule by which the real database breaks its level too\n");
+    }
     if (broken == 0 && verdict->unfinished > 0) {
         text_add(out, "  assuming that no unfinished transaction commits\n");
     }
@@ -75,6 +78,9 @@ static void print_text(const struct recording_verdict *verdict) {
              counts->commits, verdict->aborts, verdict->unfinished);
     add_answer(verdict, &out);
     text_add(&out, "%" PRIu64 " commits with anomalies\n", counts->anomalies);
+    if (counts->is_incomplete) {
+        text_add(&out, "  not all dependencies could be followed, so the counts may be too low\n");
+    }
     for (int i = 0; i < FLAW_COUNT; i++) {
         if (counts->by_name[i] > 0) {
             text_add(&out, "%8" PRIu64 "  %s\n", counts->by_name[i], flaw_texts[i].title);
@@ -112,6 +118,8 @@ static void print_json(const char *source, const struct recording_verdict *verdi
     json_object_set_new(root, "names", names);
     json_object_set_new(root, "witness", json_string(text_string(&verdict->witness)));
     json_object_set_new(root, "partly_judged", json_integer((json_int_t)verdict->partly_judged));
+    json_object_set_new(root, "waived", json_boolean(verdict->is_waived));
+    json_object_set_new(root, "incomplete", json_boolean(verdict->counts.is_incomplete));
     if (verdict->distributed) {
         json_object_set_new(root, "real_time", real_time_json(verdict));
     }
@@ -135,8 +143,9 @@ int check_history(const char *source, const struct text *text, int required, boo
     } else {
         print_text(&verdict);
     }
-    bool failed =
-        verdict.counts.broken > 0 || verdict.counts.broken_real_time > 0 || (required >= 0 && is_open(&verdict));
+    bool is_excused = verdict.is_waived && required < 0;
+    bool failed = (verdict.counts.broken > 0 && !is_excused) || verdict.counts.broken_real_time > 0 ||
+                  (required >= 0 && is_open(&verdict));
     int end = !good ? LAB_USAGE : failed ? LAB_BROKEN : LAB_DONE;
     recording_verdict_free(&verdict);
     text_free(&error);

@@ -14,8 +14,37 @@ static bool add_broken(const struct point *point, const struct run_result *resul
                  result->only_real_time ? "to respect real time"
                                         : level_names[cc_level(point->spec.algorithm, point->spec.algorithm_options)],
                  text_string(&result->witness));
+        if (result->may_miss_anomalies) {
+            text_add(out, "\n  The counts of anomalies may be too low.");
+        }
     }
     return audit || result->promise_broken;
+}
+
+static void begin_note(struct text *out) { text_add(out, "%s", out->length == 0 ? "note: " : " Also, "); }
+
+static void add_notes(const struct run_result *result, struct text *out) {
+    if (result->restarts_stalled) {
+        begin_note(out);
+        text_add(out,
+                 "transactions aborted again and again at one instant, so their restarts waited for the next event. "
+                 "The number of aborts depends on this rule. To model the pause of a client, set restart.delay.");
+    }
+    if (result->waivers != 0) {
+        begin_note(out);
+        waivers_describe(result->waivers, out);
+        text_add(out, ".");
+    }
+    if (result->has_separate_columns && result->anomalies > 0) {
+        begin_note(out);
+        text_add(
+            out,
+            "anomalies are counted by row, but some statements use different columns. So the count may be too high.");
+    }
+    if (result->may_miss_anomalies) {
+        begin_note(out);
+        text_add(out, "the certifier could not follow all dependencies, so the counts of anomalies may be too low.");
+    }
 }
 
 static struct outcome_section section_of(const struct text *text) {
@@ -36,11 +65,8 @@ void lab_add_outcome(const struct point *point, const struct run_result *result,
             rows_histograms_cells(result, &tables[OUTCOME_HISTOGRAMS]);
         }
         outcome.broken = add_broken(point, result, &sentence);
-        if (!outcome.broken && result->restarts_stalled) {
-            text_add(
-                &sentence,
-                "note: transactions aborted again and again at one instant, so their restarts waited for the next event. "
-                "The number of aborts depends on this rule. To model the pause of a client, set restart.delay.");
+        if (!outcome.broken) {
+            add_notes(result, &sentence);
         }
         outcome.sentence = section_of(&sentence);
     }
