@@ -92,3 +92,8 @@ T1: SELECT date_trunc('second', now());
 END
     grep -q '2026-03-01 09:50:00' out.json
 }
+
+@test "a note names a sleep that a play shortens" {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY);' 'T1: SELECT pg_sleep(7200);' | play postgres
+    grep -q 'shortens a sleep to one hour' out.json
+}

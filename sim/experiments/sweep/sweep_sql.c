@@ -231,12 +231,12 @@ void sweep_sql_replace_last(struct experiment *sweep, struct variant *variant, c
 
     const char *rest = is_embedded(sweep) ? "" : sweep_find(sweep, "workload", "file")->value;
     for (rest = take_path(rest, &word); *rest != '\0'; rest = take_path(rest, &word)) {
-        add_file(sweep, variant->sql, word.bytes, sweep_whole(), &paths);
+        add_file(sweep, variant->sql, text_string(&word), sweep_whole(), &paths);
         text_clear(&word);
     }
 
     /* The new script keeps the weight of the old one, unless it has its own. */
-    const char *weight = is_embedded(sweep) ? "" : word.bytes + strlen(sweep_sql_last_path(sweep));
+    const char *weight = is_embedded(sweep) ? "" : text_string(&word) + strlen(sweep_sql_last_path(sweep));
     struct text last = {0};
     text_add(&last, "%s%s", path, strchr(path, '@') == NULL ? weight : "");
     add_file(sweep, variant->sql, last.bytes, sweep_whole(), &paths);

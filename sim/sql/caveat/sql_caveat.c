@@ -153,6 +153,10 @@ static void add_guesses(const struct sql_script *script, struct text *out) {
             add_sentence(notes[i].words, out);
         }
     }
+
+    for (size_t i = 0; sql_values_note_at(&script->values, i) != NULL; i++) {
+        add_sentence(sql_values_note_at(&script->values, i), out);
+    }
 }
 
 void sql_caveat_add(struct sql_evidence *evidence, struct text *out) {

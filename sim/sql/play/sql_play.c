@@ -122,6 +122,9 @@ static void proceed(struct sql_player *player, struct sql_client *client) {
     }
     client->sleeps = client->yield == SQL_YIELD_SLEEP;
     int64_t duration_ns = client->sleeps ? client->session.sleep_ns : client->session.mysql_locks.timeout_ns;
+    if (client->sleeps && duration_ns > DRIVER_PATIENCE_NS) {
+        sql_values_note(&player->server.script->values, "ccsim shortens a sleep to one hour");
+    }
     client->wakes_ns =
         player->driver.world.agenda.now_ns + (duration_ns < DRIVER_PATIENCE_NS ? duration_ns : DRIVER_PATIENCE_NS);
 }

@@ -185,7 +185,8 @@ static void commands_of_pgbench_become_statements(void **state) {
     assert_string_equal(script.variables.items[steps[1]->stores.items[1]], "x_b");
     static const int64_t units_us[] = {1000, 1, 1000000};
     for (size_t i = 0; i < COUNT(units_us); i++) {
-        assert_int_equal(steps[2 + i]->query->items.items[0].expr->args.items[1]->value, units_us[i]);
+        const struct sql_expr *wide_unit = steps[2 + i]->query->items.items[0].expr->args.items[1];
+        assert_int_equal(wide_unit->args.items[0]->value, units_us[i]);
     }
     sql_script_free(&script);
 }
