@@ -45,8 +45,8 @@ static void savepoints_take_back_what_was_seen(void **state) {
     expect_both("p1(1) w1(x,1) r2(x) f1(1) c1 c2", "w1(x,1)=0 r2(x)=1 k2:cascade c1");
     /* what was written before it stands */
     script_expect("to", "strict=no", "w1(x,1) r2(x) p1(1) w1(y,1) f1(1) c1 c2", "w1(x,1)=0 r2(x)=1 w1(y,1)=0 c1 c2");
-    /* who took back what it put over another's does not depend on that one any more, who read it does */
-    script_expect("to", "strict=no", "w1(x,1) p2(1) w2(x,5) f2(1) a1 c2", "w1(x,1)=0 w2(x,5)=1 a1 c2");
+    /* an undone write has read its row, so it still depends on the earlier writer */
+    script_expect("to", "strict=no", "w1(x,1) p2(1) w2(x,5) f2(1) a1 c2", "w1(x,1)=0 w2(x,5)=1 a1 k2:cascade");
     script_expect("to", "strict=no", "w1(x,1) p2(1) w2(x,+=5) f2(1) a1 c2", "w1(x,1)=0 w2(x,+=5)=1 a1 k2:cascade");
 }
 

@@ -115,9 +115,9 @@ static void savepoints_keep_what_protects_reads(void **state) {
                   "w1(x,+=5)=0 r2(y)=0 w2(x,7)?1 w1(y,5)?2 k2:deadlock w1(y,5)!=0 c1");
     script_expect("occ", NULL, "p1(1) w1(x,+=5) f1(1) r2(y) w2(x,7) c2 w1(y,5) c1",
                   "w1(x,+=5)=0 r2(y)=0 w2(x,7)=0 c2 w1(y,5)=0 k1:validation");
-    /* the right to write goes: what was read becomes S, what was not goes, an upgrade returns to what it was */
+    /* An undone write keeps S, because it has found its row. An upgrade returns to its earlier mode. */
     script_expect("2pl", NULL, "p1(1) w1(x,+=5) f1(1) r2(x) c2 c1", "w1(x,+=5)=0 r2(x)=0 c2 c1");
-    script_expect("2pl", NULL, "p1(1) w1(x,5) f1(1) w2(x,7) c2 c1", "w1(x,5)=0 w2(x,7)=0 c2 c1");
+    script_expect("2pl", NULL, "p1(1) w1(x,5) f1(1) w2(x,7) c2 c1", "w1(x,5)=0 w2(x,7)?1 c1 w2(x,7)!=0 c2");
     script_expect("2pl", NULL, "r1(x) p1(1) w1(x,5) f1(1) r2(x) w3(x,1) c1 c2 c3",
                   "r1(x)=0 w1(x,5)=0 r2(x)=0 w3(x,1)?1,2 c1 c2 w3(x,1)!=0 c3");
     script_expect("2pl", NULL, "u1(x) p1(1) w1(x,5) f1(1) r2(x) u3(x) c1 c2 c3",

@@ -106,8 +106,8 @@ static void rollbacks_leave_what_protects_reads(void **state) {
     static const char *const all[] = {"granularity=row", "granularity=page", "granularity=table",
                                       "granularity=database"};
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
-        /* nothing was read: nothing is left, at no level */
-        EXPECT(all[i], "p1(1) w1(1,5) f1(1) w2(1,7) c2 c1", "w1(1,5)=0 w2(1,7)=0 c2 c1");
+        /* an undone write has still found its row */
+        EXPECT(all[i], "p1(1) w1(1,5) f1(1) w2(1,7) c2 c1", "w1(1,5)=0 w2(1,7)?1 c1 w2(1,7)!=0 c2");
         /* what was read stays readable to others, and no more */
         EXPECT(all[i], "p1(1) w1(1,+=5) f1(1) r2(1) w3(1,7) c2 c1 c3",
                "w1(1,+=5)=0 r2(1)=0 w3(1,7)?1,2 c2 c1 w3(1,7)!=0 c3");
@@ -145,15 +145,16 @@ static void rollbacks_see_through_escalation(void **state) {
     EXPECT("escalation=2", "w1(1,5) p1(1) w1(2,6) f1(1) r2(6) c1 c2", "w1(1,5)=0 w1(2,6)=0 r2(6)?1 c1 r2(6)!=0 c2");
     EXPECT("escalation=2", "r1(1) p1(1) w1(2,6) f1(1) r2(6) w3(6,1) c2 c1 c3",
            "r1(1)=0 w1(2,6)=0 r2(6)=0 w3(6,1)?1 c2 c1 w3(6,1)!=0 c3");
-    EXPECT("escalation=2", "p1(1) w1(1,5) w1(2,6) f1(1) w2(1,7) c2 c1", "w1(1,5)=0 w1(2,6)=0 w2(1,7)=0 c2 c1");
+    EXPECT("escalation=2", "p1(1) w1(1,5) w1(2,6) f1(1) w2(1,7) c2 c1",
+           "w1(1,5)=0 w1(2,6)=0 w2(1,7)?1 c1 w2(1,7)!=0 c2");
     EXPECT("escalation=2", "r1(5..9) p1(1) w1(1,6) f1(1) i2(8,1) c1 c2",
            "r1(5..9)=5:0,6:0 w1(1,6)=0 i2(8,1)?1 c1 i2(8,1)!=0 c2");
 }
 
-static void rollbacks_leave_fewer_to_count(void **state) {
+static void undone_writes_count_towards_escalation(void **state) {
     (void)state;
     EXPECT("escalation=3", "p1(1) w1(1,1) w1(2,1) f1(1) w1(3,1) w1(4,1) r2(6) c1 c2",
-           "w1(1,1)=0 w1(2,1)=0 w1(3,1)=0 w1(4,1)=0 r2(6)=0 c1 c2");
+           "w1(1,1)=0 w1(2,1)=0 w1(3,1)=0 w1(4,1)=0 r2(6)?1 c1 r2(6)!=0 c2");
     EXPECT("escalation=3", "w1(1,1) w1(2,1) w1(3,1) r2(6) c1 c2",
            "w1(1,1)=0 w1(2,1)=0 w1(3,1)=0 r2(6)?1 c1 r2(6)!=0 c2");
 }
@@ -327,6 +328,6 @@ TEST_GROUP(mgl, cmocka_unit_test(rows_pages_tables_and_all),
            cmocka_unit_test(deadlocks_across_levels_are_found), cmocka_unit_test(rollbacks_leave_what_protects_reads),
            cmocka_unit_test(rollbacks_give_the_announcements_back),
            cmocka_unit_test(rollbacks_leave_the_ranges_of_pages), cmocka_unit_test(rollbacks_see_through_escalation),
-           cmocka_unit_test(rollbacks_leave_fewer_to_count), cmocka_unit_test(update_locks_escalate_to_update),
+           cmocka_unit_test(undone_writes_count_towards_escalation), cmocka_unit_test(update_locks_escalate_to_update),
            cmocka_unit_test(at_5000_locks_the_table), cmocka_unit_test(asks_again_every_1250_locks),
            cmocka_unit_test(without_coarse_locks_it_is_2pl), cmocka_unit_test(every_level_is_charged))

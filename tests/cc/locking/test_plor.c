@@ -44,7 +44,7 @@ static void scans_are_validated(void **state) {
 
 static void a_savepoint_releases_writes_but_keeps_reads(void **state) {
     (void)state;
-    EXPECT("p1(1) w1(x,1) w2(x,2) f1(1) c2 c1", "w1(x,1)=0 w2(x,2)?1 w2(x,2)!=0 c2 c1");
+    EXPECT("p1(1) w1(x,1) w2(x,2) f1(1) c2 c1", "w1(x,1)=0 w2(x,2)?1 w2(x,2)!=0 c2?1 c1 c2");
     EXPECT("p1(1) w1(x,+=1) w2(x,2) f1(1) c2 c1", "w1(x,+=1)=0 w2(x,2)?1 w2(x,2)!=0 c2?1 c1 c2");
 }
 

@@ -21,9 +21,9 @@ static void what_is_undone_counts_as_read(void **state) {
     (void)state;
     script_expect("silo", NULL, "p1(1) r1(x) f1(1) r2(y) w2(x,7) c2 w1(y,5) c1",
                   "r1(x)=0 r2(y)=0 w2(x,7)=0 c2 w1(y,5)=0 k1:validation");
-    /* an own version is not a version of the others: the first of those that was read is the one that counts */
+    /* a write after a savepoint reads its row, and that first read is validated */
     script_expect("silo", NULL, "p1(1) w1(x,5) r1(x) f1(1) w2(x,7) c2 r1(x) c1",
-                  "w1(x,5)=0 r1(x)=5 w2(x,7)=0 c2 r1(x)=7 c1");
+                  "w1(x,5)=0 r1(x)=5 w2(x,7)=0 c2 r1(x)=7 k1:validation");
     script_expect("silo", NULL, "i1(x,5) d2(x) c2 c1", "i1(x,5)#duplicate d2(x)=0 c2 k1:validation");
 }
 

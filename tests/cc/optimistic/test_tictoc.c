@@ -29,8 +29,7 @@ static void no_moment_suits_everything(void **state) {
                   X_LASTS_SO "r1(x)=0 w2(x,5)=0 c2 w1(x,1)=5 k1:validation");
     /* a blind write depends on the row's being there, and its finding nothing on its not being there */
     script_expect("tictoc", NULL, "w1(x,5) d2(x) c2 c1", "w1(x,5)=0 d2(x)=0 c2 k1:validation");
-    script_expect("tictoc", NULL, X_LASTS "r1(x) d2(x) c2 w1(x,5) c1",
-                  X_LASTS_SO "r1(x)=0 d2(x)=0 c2 w1(x,5)=- k1:validation");
+    script_expect("tictoc", NULL, X_LASTS "r1(x) d2(x) c2 w1(x,5) c1", X_LASTS_SO "r1(x)=0 d2(x)=0 c2 k1:validation");
 }
 
 static void what_is_undone_counts_as_read(void **state) {
@@ -38,7 +37,7 @@ static void what_is_undone_counts_as_read(void **state) {
     script_expect("tictoc", NULL, "p1(1) r1(x) f1(1) r2(y) w2(x,7) c2 w1(y,5) c1",
                   "r1(x)=0 r2(y)=0 w2(x,7)=0 c2 w1(y,5)=0 k1:validation");
     script_expect("tictoc", NULL, "p1(1) w1(x,5) r1(x) f1(1) w2(x,7) c2 r1(x) c1",
-                  "w1(x,5)=0 r1(x)=5 w2(x,7)=0 c2 r1(x)=7 c1");
+                  "w1(x,5)=0 r1(x)=5 w2(x,7)=0 c2 k1:validation");
     script_expect("tictoc", NULL, "i1(x,5) d2(x) c2 w1(y,1) c1",
                   "i1(x,5)#duplicate d2(x)=0 c2 w1(y,1)=0 k1:validation");
 }

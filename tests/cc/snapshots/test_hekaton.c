@@ -22,7 +22,7 @@ static void the_first_writer_wins(void **state) {
     EXPECT("r1(y) w2(x,2) c2 w1(x,+=1) c1", "r1(y)=0 w2(x,2)=0 c2 k1:write_conflict");
     EXPECT("i1(8,1) i2(8,2) c1 c2", "i1(8,1)=0 k2:write_conflict c1");
     EXPECT("r2(y) w1(x,1) a1 w2(x,2) c2", "r2(y)=0 w1(x,1)=0 a1 w2(x,2)=0 c2");
-    EXPECT("p1(1) w1(x,1) f1(1) w2(x,2) c2 c1", "w1(x,1)=0 w2(x,2)=0 c2 c1");
+    EXPECT("p1(1) w1(x,1) f1(1) w2(x,2) c2 c1", "w1(x,1)=0 w2(x,2)=0 c2 k1:validation");
 }
 
 static void reads_are_validated(void **state) {
