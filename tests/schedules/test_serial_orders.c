@@ -305,6 +305,7 @@ static void rare_schedules_get_the_verdict_of_their_serial_orders(void **state) 
         "init x=0 y=0\np1(s) w1(x,1) r1(x) f1(s) d2(x) w2(y,1) c2 r1(y) c1",
         "init x=0 y=0\nr2(y) w1(x,1) w2(x,2) c1 c2",
         "init x=1 z=7\nr1(z) r3(x) w2(z,4) w3(z,1) c2 c3 c1",
+        "init x=0\npred P: v>=5\nw1(x,7) p1(s) d1(x) q2(P) c2 f1(s) c1",
     };
     for (size_t i = 0; i < sizeof schedules / sizeof schedules[0]; i++) {
         assert_int_equal(count_faults(schedules[i]), 0);

@@ -69,6 +69,17 @@ static void write_row(struct run *run, int life, const struct brute_step *step, 
     run->ops[op].before = brute_image(run, row, run->ops[op].seen);
 }
 
+/* Whether the writer has set a savepoint since this write. */
+static bool is_saved(const struct run *run, int write) {
+    for (int i = run->step_of[write]; i < run->step; i++) {
+        const struct brute_step *step = &run->schedule->steps[i];
+        if (step->kind == 'p' && step->txn == run->life_txn[run->ops[write].life]) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void run_scan(struct run *run, int life, const struct brute_step *step) {
     add(run, 'q', life, -1);
     for (int row = 0; row < run->schedule->row_count; row++) {
@@ -89,6 +100,9 @@ static void run_scan(struct run *run, int life, const struct brute_step *step) {
             below = op->kind == 'w' && op->row == row && op->gone == NEVER ? i : below;
         }
         while (below != START && run->ops[below].life == run->ops[above].life) {
+            if (is_saved(run, below) && brute_match(run, run->ops[below].after) != 0) {
+                break;
+            }
             int under = START;
             for (int i = 0; i < below; i++) {
                 const struct op *op = &run->ops[i];

@@ -23,7 +23,8 @@ struct builder {
     struct row_state *rows;
     uint32_t *lives_now; /* for each transaction: its current attempt, or OPERATIONS_NONE */
     unsigned *attempts;
-    uint32_t *slots; /* hash table over history->touches; a slot holds an index + 1 */
+    uint32_t *savepoints; /* for each transaction: the step of its latest savepoint, or 0 */
+    uint32_t *slots;      /* hash table over history->touches; a slot holds an index + 1 */
     size_t slot_count;
     size_t visits;
     uint32_t step;
@@ -304,7 +305,15 @@ static bool visit(struct builder *builder, uint32_t life, const struct schedule_
     return true;
 }
 
-/* Whether the row would match the predicate if the uncommitted changes of its last writer were undone. */
+/* Whether a rollback to a savepoint could make this write the newest again, and the row would then match. */
+static bool may_match_again(const struct builder *builder, uint32_t predicate, uint32_t write) {
+    const struct operations *history = builder->history;
+    const struct operation *op = &history->ops[write];
+    return op->gone == OPERATIONS_NONE && op->step < builder->savepoints[history->lives[op->life].txn] &&
+           operations_match(history, predicate, op->row, op->after) != OPERATIONS_NO;
+}
+
+/* Whether the row would match the predicate if uncommitted changes of its last writer were undone. */
 static bool is_missed(struct builder *builder, uint32_t life, uint32_t predicate, uint32_t row) {
     const struct operations *history = builder->history;
     uint32_t top = top_of(builder, row), below = top;
@@ -314,6 +323,9 @@ static bool is_missed(struct builder *builder, uint32_t life, uint32_t predicate
     }
     while (below != OPERATIONS_NONE &&
            (history->ops[below].gone != OPERATIONS_NONE || history->ops[below].life == writer)) {
+        if (may_match_again(builder, predicate, below)) {
+            return true;
+        }
         below = history->ops[below].seen;
         builder->visits++;
     }
@@ -406,8 +418,8 @@ static void build_step(struct builder *builder, const struct schedule_step *step
     switch (step->kind) {
     case SCHEDULE_BEGIN:
     case SCHEDULE_LOCK_TABLE:
-    case SCHEDULE_VALIDATE:
-    case SCHEDULE_SAVEPOINT: return;
+    case SCHEDULE_VALIDATE: return;
+    case SCHEDULE_SAVEPOINT: builder->savepoints[step->txn] = builder->step; return;
     case SCHEDULE_COMMIT: end_life(builder, life, OPERATIONS_COMMITTED); return;
     case SCHEDULE_ROLLBACK: end_life(builder, life, OPERATIONS_ABORTED); return;
     case SCHEDULE_ROLLBACK_TO: {
@@ -483,6 +495,7 @@ static void free_builder(struct builder *builder) {
     mem_free(builder->rows);
     mem_free(builder->lives_now);
     mem_free(builder->attempts);
+    mem_free(builder->savepoints);
     mem_free(builder->slots);
 }
 
@@ -496,6 +509,7 @@ bool operations_build(struct operations *history, const struct schedule *schedul
     builder.rows = mem_new(schedule->row_count, sizeof *builder.rows);
     builder.lives_now = mem_new(schedule->txn_count, sizeof *builder.lives_now);
     builder.attempts = mem_new(schedule->txn_count, sizeof *builder.attempts);
+    builder.savepoints = mem_new(schedule->txn_count, sizeof *builder.savepoints);
     for (size_t i = 0; i < schedule->row_count; i++) {
         builder.rows[i].top = OPERATIONS_NONE;
     }
