@@ -107,7 +107,9 @@ static void corrections_concern_only_runs_that_they_can_change(void **state) {
     expect_corrections("occ", "ycsb", "cost.cpu_validate=1us workload.scan_fraction=10%", "");
     expect_corrections("occ", "ycsb", "cost.cpu_validate=1us workload.scan_fraction=10% workload.insert_fraction=10%",
                        "cpu_validate");
-    expect_corrections("mvcc-rc", "job_queue", "certify=no", "no_row");
+    expect_corrections("mvcc-rc", "job_queue", "certify=no",
+                       "no_row"
+                       "missing_row");
     expect_corrections("2pl", "ycsb", "workload.scan_fraction=10% workload.insert_fraction=10%", "deleted_rows");
     expect_corrections("2pl", "ycsb", "workload.scan_fraction=10%", "");
 }

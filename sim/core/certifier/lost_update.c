@@ -37,18 +37,29 @@ static uint32_t changed_columns(const struct edge *edge) {
     return columns != 0 ? columns : UINT32_MAX;
 }
 
+/* The target's first read that returned the source's version, or NULL. */
+static const struct read *first_read(const struct edge *edge) {
+    for (size_t i = 0; i < edge->to->accesses.count; i++) {
+        const struct read *read = &edge->to->accesses.items[i];
+        if (read->kind <= READ_ABSENT && read_is_of(read, edge->table, edge->key, edge->from->id)) {
+            return read;
+        }
+    }
+    return NULL;
+}
+
 /* Whether the edge's target has discarded one of these columns of the source's version. */
 static bool discards(const struct edge *edge, uint32_t columns) {
     const struct node *writer = edge->to;
-    size_t read = read_list_find(&writer->accesses, 0, edge->table, edge->key, edge->from->id);
-    if (read == writer->accesses.count) {
+    const struct read *read = first_read(edge);
+    if (read == NULL) {
         return edge->kind == EDGE_WW;
     }
 
     for (size_t i = 0; i < writer->assignments.count; i++) {
         const struct certifier_assignment *assignment = &writer->assignments.items[i];
         bool is_of_row = assignment->table == edge->table && assignment->key == edge->key;
-        bool is_informed = writer->accesses.items[read].statement < assignment->informed_before;
+        bool is_informed = read->statement < assignment->informed_before;
         if (is_of_row && !is_informed && (assignment->replaced & columns) != 0) {
             return true;
         }

@@ -202,8 +202,8 @@ static bool has_free_statements(const struct run_spec *spec) {
 }
 
 static bool may_write_missing_rows(const struct run_spec *spec) {
-    return spec->algorithm->engine == NULL &&
-           (has_free_statements(spec) || may_find_no_row(spec) || scans_inserts(spec));
+    bool is_blind_ycsb = strcmp(spec->workload->name, "ycsb") == 0 && workload_has(spec, "update", "blind");
+    return spec->algorithm->engine == NULL && (has_free_statements(spec) || may_find_no_row(spec) || is_blind_ycsb);
 }
 
 static bool certifies_free_statements(const struct run_spec *spec) {
