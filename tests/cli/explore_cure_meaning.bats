@@ -150,3 +150,9 @@ COMMIT;'
     "$ccsim" explore gap_deadlock.sql --level repeatable_read --fix --json >answer.json
     jq -e '.speed.throughput > 0' answer.json
 }
+
+@test "the arithmetic does not replace a read that has a further condition" {
+    sessions "$pair" $'BEGIN;\nSELECT a FROM t WHERE id = 1 AND b = 0 \\gset\nUPDATE t SET a = :a + 1 WHERE id = 1;\nCOMMIT;'
+    cures postgres
+    never arithmetic
+}

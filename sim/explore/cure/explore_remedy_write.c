@@ -85,6 +85,20 @@ static bool compute_in_update(struct explore_draft *draft, const struct explore_
     return is_done;
 }
 
+/* Whether the read has a further condition, such as `n >= 10`, that stops the UPDATE only through its missing value. */
+static bool guards_by_value(struct explore_draft *draft, const struct explore_passage *read,
+                            const struct explore_passage *write) {
+    if (explore_tokens_depend(draft, write, write->outline->where, write->outline->end, read)) {
+        return false;
+    }
+    for (size_t i = 0; i < read->outline->tests.count; i++) {
+        if (!explore_terms_have(draft, &write->outline->tests, &read->outline->tests.items[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The UPDATE must not test a value that it replaces, because that is optimistic locking. */
 static void add_arithmetic(struct explore_draft *draft, const struct explore_passage *read,
                            const struct explore_passage *write, struct explore_remedy *remedy) {
@@ -95,7 +109,10 @@ static void add_arithmetic(struct explore_draft *draft, const struct explore_pas
             return;
         }
     }
-    (void)compute_in_update(draft, read, write, &remedy->edits);
+
+    if (!guards_by_value(draft, read, write)) {
+        (void)compute_in_update(draft, read, write, &remedy->edits);
+    }
 }
 
 /* Any other write would still run when the new condition keeps the UPDATE from changing a row. */
