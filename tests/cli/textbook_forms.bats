@@ -13,6 +13,7 @@ final() { "$ccsim" play - -a none --init K=10 --json | jq -c .final; }
 @test "READ(K,t) and WRITE(K,t) use the variable t" {
     printf '%s\n' 'T1 | T2' 'READ(K,t) |' 't := t+100 |' 'WRITE(K,t) |' '| READ(K, s)' '| s := s*2' '| WRITE(K, s)' >table
     [ "$(final <table)" = '{"K":220}' ]
+    [ "$(printf '%s\n' 'T1: READ(K,t)' 'T1: WRITE(K,t)' | final)" = '{"K":10}' ]
 }
 
 @test "short spellings mean the same as the standard ones" {

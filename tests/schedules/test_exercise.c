@@ -473,6 +473,8 @@ static const struct {
     {ABORT, "1. no aborts", MARK_WRONG},
     {ABORT, "1. no aborts\nT2", MARK_UNCLEAR},
     {COMMIT, "1. No aborts", MARK_RIGHT},
+    {COMMIT, "1. No rollback", MARK_RIGHT},
+    {COMMIT, "1. All commit, no waits", MARK_RIGHT},
     {COMMIT, "1. There are no rollbacks.", MARK_RIGHT},
     {DIES, "1. T1 waits, T3 dies", MARK_RIGHT},
     {DIES, "1. T1 waits for T2, T3 dies", MARK_RIGHT},

@@ -83,9 +83,10 @@ static bool take_word(struct answer_reader *reader, const char *word, size_t len
         answer->says_no_cycle |= was_negation && word[0] == 'c' && !answer->says_no;
     } else if (exercise_is_among(word, length, " isn non ")) {
         reader->denies = true;
-    } else if (was_negation && exercise_is_among(word, length,
-                                                 " abort aborts conflict conflicts one rule step steps "
-                                                 "transaction transactions violation violations ")) {
+    } else if (was_negation &&
+               exercise_is_among(word, length,
+                                 " abort aborts conflict conflicts rollback rollbacks wait waits one rule step steps "
+                                 "transaction transactions violation violations ")) {
         answer->denies_fault = true;
     } else if (reader->in_list && reader->wants_aborted &&
                exercise_is_among(word, length, " commit commits committed ")) {

@@ -26,8 +26,9 @@ static enum fate fate_of(enum exercise_kind kind, const char *word, size_t lengt
     const char *passes =
         is_about_steps ? " accepted granted " : " commit commits committed succeed succeeds survive survives ";
     const char *fails = kind == ASK_INTENTION ? " wait waits blocked "
-                        : is_about_steps      ? " rejected "
-                                         : " abort aborts aborted die dies died fail fails wounded rolled rollbacks ";
+                        : is_about_steps
+                            ? " rejected "
+                            : " abort aborts aborted die dies died fail fails wounded rolled rollback rollbacks ";
     return exercise_is_among(word, length, passes)  ? FATE_PASSES
            : exercise_is_among(word, length, fails) ? FATE_FAILS
                                                     : FATE_UNKNOWN;
@@ -59,9 +60,9 @@ static bool take_word(struct fates *fates, const char *word, size_t length) {
     if (length == 2 && word[0] == 't' && isdigit((unsigned char)word[1])) {
         fates->subject |= 1U << (word[1] - '0');
     } else if (exercise_is_among(word, length, " none nobody nothing neither ") ||
-               (is_no &&
-                exercise_is_among(next, strcspn(next, " .,!\""),
-                                  " one transaction transactions step request abort aborts rollbacks waits "))) {
+               (is_no && exercise_is_among(
+                             next, strcspn(next, " .,!\""),
+                             " one transaction transactions step request abort aborts rollback rollbacks waits "))) {
         fates->subject = fates->all;
         fates->is_negated = true;
         return strpbrk(next, "123456789") == NULL; /* "no transaction T2 aborts" lacks a comma */
@@ -96,10 +97,11 @@ static bool begins_with_txn(const char *at) { return at[0] == 't' && isdigit((un
 /* A wait does not say how a transaction ends. Takes "waits" or "waits for T2", and returns its length. Returns 0 if
  * the clause does not clearly end there. */
 static size_t take_wait(struct fates *fates, const char *word, size_t length) {
-    if (fates->subject == 0 || fates->label != FATE_UNKNOWN || fates->is_negated || fates->is_only) {
+    if (fates->subject == 0 || fates->label != FATE_UNKNOWN || fates->is_only) {
         return 0;
     }
     fates->subject = 0;
+    fates->is_negated = false;
 
     const char *rest = word + length;
     if (strncmp(rest, " for ", strlen(" for ")) != 0 || !begins_with_txn(rest + strlen(" for "))) {

@@ -239,6 +239,7 @@ void schedule_follow_variables(struct schedule_parser *parser, struct schedule_s
             *variable = add_formula(parser, (struct formula){.operation = FORMULA_READ, .left = entry});
         } else if (writes && step->value.form == SCHEDULE_ANY) {
             step->value.formula = *variable;
+            parser->values.are_computed |= parser->step_variable != NULL && *variable != FORMULA_UNKNOWN;
         }
     }
 }
