@@ -134,3 +134,8 @@ notes() {
     notes 'SELECT DISTINCT' postgres 'SELECT DISTINCT n FROM t ORDER BY id'
     notes 'as texts' mysql "SELECT greatest('10', 9)"
 }
+
+@test "a list has a common type, and PostgreSQL's timestamp keeps its range under MySQL" {
+    expect 1 postgres "$table; INSERT INTO t VALUES (1, 7)" "SELECT id FROM t WHERE n IN ('1.5', 7.0)"
+    expect 1 mysql "CREATE TABLE t (id int PRIMARY KEY, born timestamp); INSERT INTO t VALUES (1, '1965-03-01')" 'SELECT id::int FROM t'
+}

@@ -282,6 +282,31 @@ static void print_block(struct text *out) {
     text_free(out);
 }
 
+/* Prints the notes of the table's rows on stderr, except what `shown` or an earlier row has said. `shown` may be NULL. */
+static void print_further_notes(const struct explore_command *command, const struct explore_result *shown) {
+    struct text said = {0};
+    if (shown != NULL) {
+        explore_show_note(shown, &said);
+    }
+
+    fflush(stdout);
+    for (size_t i = 0; i < command->results.count; i++) {
+        const struct explore_result *result = &command->results.items[i];
+        struct text note = {0}, line = {0};
+        if (!explore_show_is_refused(result)) {
+            explore_show_note(result, &note);
+        }
+
+        if (strstr(text_string(&said), text_string(&note)) == NULL) {
+            text_add(&said, "%s", note.bytes);
+            text_add(&line, "note on %s: %s", result->label, note.bytes);
+            play_sessions_print_line(stderr, &line, "");
+        }
+        text_free(&note);
+    }
+    text_free(&said);
+}
+
 static void print_text(struct explore_command *command, const struct explore_result *focus) {
     const struct explore_arguments *arguments = &command->arguments;
     const struct explore_answer *answer = &focus->answer;
@@ -315,6 +340,7 @@ static void print_text(struct explore_command *command, const struct explore_res
         }
         print_hint(command, focus);
     }
+    print_further_notes(command, arguments->quiet ? NULL : focus);
 }
 
 static void print_answer(struct explore_command *command, const struct explore_result *focus, const char *saved) {

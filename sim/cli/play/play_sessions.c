@@ -10,6 +10,7 @@
 #include "sim/core/cc/cc.h"
 #include "sim/experiments/run/lab.h"
 #include "sim/sql/show/sql_tester.h"
+#include "sim/sql/show/sql_words.h"
 #include "sim/system/jsonout.h"
 
 /* The result of playing the file under one algorithm. */
@@ -135,6 +136,18 @@ static void print_steps(struct play_show *show, const struct sql_play *play, con
     text_free(&out);
 }
 
+/* For the formats that have no place for a note. */
+static void print_note_on_stderr(const struct sql_play *play) {
+    struct text note = {0};
+    if (play->server == NULL) {
+        sql_notes_add_unmeasured(play, &note);
+    }
+    if (note.length > 0) {
+        play_sessions_print_line(stderr, &note, "note: ");
+    }
+    text_free(&note);
+}
+
 void play_sessions_print(struct play_request *request, const struct sql_play *play, const char *permutation,
                          const struct sql_remarks *remarks) {
     struct play_show *show = &request->show;
@@ -149,6 +162,7 @@ void play_sessions_print(struct play_request *request, const struct sql_play *pl
         print_json(request, fields);
     } else if (show->dot) {
         struct text out = {0};
+        print_note_on_stderr(play);
         sql_show_dot(play, &out);
         fputs(text_string(&out), stdout);
         text_free(&out);
@@ -198,6 +212,10 @@ static void play_spec(struct played_file *file, const struct sql_play_request *w
             } else {
                 print_permutation(file, &run, i == 0);
             }
+            if (request->as_tester && i == 0) {
+                print_note_on_stderr(&run.play);
+            }
+
             bool is_summary = !request->as_tester && play_show_is_text(&request->show) && !request->show.locks;
             if (is_summary && out.length == 0) {
                 sql_tester_add_note(&run, &out);

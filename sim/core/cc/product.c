@@ -1,5 +1,6 @@
 #include "sim/core/cc/product.h"
 
+#include <string.h>
 #include <strings.h>
 
 #include "sim/core/base/assertion.h"
@@ -33,6 +34,27 @@ const char *product_name(const struct cc_ops *ops, const void *options) {
         return ops->distributed != NULL ? ops->distributed->product : NULL;
     }
     return dialect_table[product_dialect(ops, options)].name;
+}
+
+bool product_add_caveat(const char *name, struct text *out) {
+    static const struct {
+        const char *name, *difference;
+    } unmeasured[] = {
+        {"SQL Server", "accepts READPAST at all levels, and locks no pages or ghost records"},
+        {"Oracle", "raises ORA-08177 only if the row itself has changed, and not its block"},
+        {"Spanner", "lets no blind writes share a lock"},
+        {"CockroachDB", "repeats a statement without a pause, and by default only 10 times"},
+        {"TiDB", "treats FOR SHARE as FOR UPDATE, locks a missing key only to insert it, and wakes the first waiter"}};
+
+    for (size_t i = 0; name != NULL && i < sizeof unmeasured / sizeof *unmeasured; i++) {
+        if (strcmp(name, unmeasured[i].name) == 0) {
+            text_add(out,
+                     "the model of %s follows its manual, and was not measured on a server. Unlike the server, it %s",
+                     name, unmeasured[i].difference);
+            return true;
+        }
+    }
+    return false;
 }
 
 const char *product_mode(const struct cc_ops *ops, const void *options) {

@@ -47,6 +47,8 @@ enum level product_promise(const struct cc_ops *ops, const void *options, enum l
 enum sql_dialect product_dialect(const struct cc_ops *ops, const void *options);
 /* The product that the algorithm models, such as "PostgreSQL", or NULL. */
 const char *product_name(const struct cc_ops *ops, const void *options);
+/* For a product_name whose model was never measured, adds a note with its main differences, and returns true. */
+bool product_add_caveat(const char *name, struct text *out);
 /* The result of product.mode, or NULL. */
 const char *product_mode(const struct cc_ops *ops, const void *options);
 /* Adds what runs: "SQLite at SERIALIZABLE with WAL", or only the product if the algorithm's name fixes the level. */

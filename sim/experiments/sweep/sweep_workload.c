@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/core/base/memory.h"
+#include "sim/core/cc/product.h"
 #include "sim/core/exec/spec/spec.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/sweep/sweep_sql.h"
@@ -171,7 +172,19 @@ static void check_one_by_one(struct experiment *sweep, size_t *positions) {
     }
 }
 
+static void note_unmeasured_products(struct experiment *sweep) {
+    for (size_t i = 0; i < sweep->candidates.count && !sweep->is_live; i++) {
+        struct text note = {0};
+        if (product_add_caveat(product_name(sweep->candidates.items[i].spec.algorithm, NULL), &note)) {
+            mistakes_add(&sweep->notes, sweep_whole(), "note: %s", note.bytes);
+        }
+        text_free(&note);
+    }
+}
+
 void sweep_check_workload(struct experiment *sweep) {
+    note_unmeasured_products(sweep);
+
     size_t combinations = 1;
     bool sweeps_sites = false;
     for (size_t i = 0; i < sweep->axes.count; i++) {

@@ -4,6 +4,7 @@
 
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/cc/cc.h"
+#include "sim/core/cc/product.h"
 #include "sim/schedules/judge/findings.h"
 #include "sim/schedules/show/play.h"
 
@@ -199,6 +200,14 @@ static void add_verdict(const struct play *play, struct text *out) {
     add_findings(verdict, out);
 }
 
+static void add_product_note(const struct play *play, struct text *out) {
+    struct text note = {0};
+    if (product_add_caveat(play->product, &note)) {
+        text_add(out, "%-*s%s\n", LABEL_WIDTH, "model:", note.bytes);
+    }
+    text_free(&note);
+}
+
 void play_add_summary(const struct play *play, size_t width, struct text *out) {
     struct text lines = {0};
     add_ends(play, &lines);
@@ -211,6 +220,8 @@ void play_add_summary(const struct play *play, size_t width, struct text *out) {
     if (play->schedule->has_lock_steps) {
         add_deadlock_advice(play, &lines);
     }
+    add_product_note(play, &lines);
+
     terminal_add_wrapped(out, text_string(&lines), LABEL_WIDTH, width);
     text_free(&lines);
 }

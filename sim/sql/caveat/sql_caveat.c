@@ -103,6 +103,7 @@ static void compile_skipped(struct sql_evidence *evidence, struct sql_arena *are
 /* `mode` is the text of a statement from the word sql_mode on. */
 static bool changes_rules(const char *mode) {
     static const char *const unmodelled[] = {"ansi",
+                                             "no_auto_value_on_zero",
                                              "pipes_as_concat",
                                              "no_backslash_escapes",
                                              "no_unsigned_subtraction",
@@ -137,6 +138,43 @@ static bool sets_other_mode(const struct sql_statements *statements) {
     return false;
 }
 
+static bool has_setting(const struct sql_statements *statements, const char *name) {
+    for (size_t i = 0; i < statements->count; i++) {
+        if (sql_same_name(statements->items[i]->name, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether two schemas or databases have a table of the same name. */
+static bool has_namesakes(const struct sql_schema *schema) {
+    for (size_t i = 0; i < schema->relations.count; i++) {
+        const struct sql_relation *relation = schema->relations.items[i];
+        if (sql_relation_find(schema, NULL, relation->name) != relation) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_settings(const struct sql_evidence *evidence, struct text *out) {
+    const struct sql_script *script = evidence->server->script;
+    if (sets_other_mode(&script->steps) || sets_other_mode(&script->setup)) {
+        add_sentence("ccsim ignores sql_mode, and stays in strict mode", out);
+    }
+
+    bool may_deadlock = evidence->has_deadlock || evidence->coverage != SQL_COVERS_ONE_ORDER;
+    if (may_deadlock && has_setting(&script->setup, "deadlock_timeout")) {
+        add_sentence("ccsim ignores deadlock_timeout. The server may choose another victim", out);
+    }
+
+    bool has_path = has_setting(&script->setup, "search_path") || has_setting(&script->steps, "search_path");
+    if ((has_path || sql_is_innodb(script->values.dialect)) && has_namesakes(evidence->server->schema)) {
+        add_sentence("two tables have the same name, and ccsim ignores search_path and USE. Write their schemas", out);
+    }
+}
+
 static void add_guesses(const struct sql_script *script, struct text *out) {
     static const struct {
         unsigned guess;
@@ -167,9 +205,7 @@ void sql_caveat_add(struct sql_evidence *evidence, struct text *out) {
     }
 
     add_statements(evidence, out);
-    if (sets_other_mode(&script->steps) || sets_other_mode(&script->setup)) {
-        add_sentence("ccsim ignores sql_mode, and stays in strict mode", out);
-    }
+    add_settings(evidence, out);
     add_guesses(script, out);
 
     sql_arena_free(&arena);

@@ -330,7 +330,13 @@ void sql_ignored_add(const struct sql_evidence *evidence, const struct sql_sampl
     const struct sql_statement *statement = sample->statement;
     enum sql_dialect dialect = dialect_of(evidence);
     bool defines = statement->command == SQL_DEFINE && statement->rejected == NULL;
-    if (statement->command == SQL_NOTHING) {
+    bool is_timed = evidence->coverage == SQL_COVERS_LOAD;
+    if (is_timed && statement->rejected != NULL) {
+        text_add(out, "the server reports a syntax error at `%s', but a timed run accepts the statement",
+                 statement->rejected);
+    } else if (is_timed && statement->command == SQL_ROLLBACK_TO) {
+        text_add(out, "a timed run does not reach ROLLBACK TO after an error, but gives up the whole attempt");
+    } else if (statement->command == SQL_NOTHING) {
         add_idle_command(lexer_of(statement, dialect), out);
     } else if (defines && statement->definition->kind == SQL_CREATE_TABLE) {
         add_new_table(evidence, sample, out);
@@ -338,6 +344,8 @@ void sql_ignored_add(const struct sql_evidence *evidence, const struct sql_sampl
         add_innodb_change(statement->definition, lexer_of(statement, dialect), out);
     } else if (defines && dialect == SQL_POSTGRES) {
         add_postgres_change(evidence, statement, out);
+    } else if (sql_is_innodb(dialect) && has_words(lexer_of(statement, dialect), "with", "recursive")) {
+        text_add(out, "ccsim ignores the server's limit on the rounds of WITH RECURSIVE, which is 1000 by default");
     } else if (sample->program != NULL && dialect == SQL_MYSQL) {
         add_loose_groups(sample->program, out);
     } else if (evidence->has_deadlock) {

@@ -277,6 +277,10 @@ static void bind_clauses(struct sql_scope *scope, const struct sql_query *writte
     struct sql_query *query = scope->query;
     query->where = sql_scope_bind(scope, written->where);
     sql_expr_split(arena, query->where, &query->conditions);
+    if (query->verb == SQL_INSERT && scope->unit->dialect == SQL_POSTGRES) {
+        scope->sources.count = 1; /* RETURNING does not see the row `excluded` */
+    }
+
     scope->has_aggregates = query->verb == SQL_SELECT;
     bind_items(scope, written);
     scope->has_aliases = query->verb == SQL_SELECT;

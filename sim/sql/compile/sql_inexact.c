@@ -69,6 +69,9 @@ static void check_postgres(const struct sql_unit *unit, const struct sql_expr *e
 
 void sql_inexact_check_expr(const struct sql_scope *scope, const struct sql_expr *expr) {
     const struct sql_unit *unit = scope->unit;
+    if (calls(expr, "permute")) {
+        sql_values_note(unit->values, "permute() gives other numbers than in pgbench");
+    }
     if (calls(expr, "hashtext") && !scope->is_lock_key) {
         sql_values_note(unit->values, "hashtext() gives other numbers than on the server");
     }

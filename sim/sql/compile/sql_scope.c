@@ -85,6 +85,13 @@ static struct sql_source *owner_of(const struct sql_scope *scope, const struct s
         }
         found = source;
     }
+
+    bool sees_excluded = scope->query != NULL && scope->query->verb == SQL_INSERT && scope->sources.count > 1;
+    if (found != NULL && expr->table == NULL && sees_excluded && scope->unit->dialect == SQL_POSTGRES) {
+        sql_values_note(
+            scope->unit->values,
+            "in DO UPDATE, PostgreSQL rejects a column without its table (error 42702). Write SET n = table.n + 1");
+    }
     return found;
 }
 
@@ -269,8 +276,10 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
     struct sql_scope inner = *scope;
     struct sql_expr probe = *written;
     inner.has_aggregates &= written->op != SQL_FUNCTION || !sql_group_knows(unit->dialect, &probe);
-    if (written->op != SQL_CAST) {
-        inner.is_lock_key = written->op == SQL_FUNCTION && strstr(written->name, "_advisory_") != NULL;
+    if (written->op == SQL_FUNCTION && strcmp(written->name, "abs") != 0) {
+        inner.is_lock_key = strstr(written->name, "_advisory_") != NULL;
+    } else if (written->op != SQL_FUNCTION && written->op != SQL_CAST) {
+        inner.is_lock_key = false;
     }
     expr->args = (struct sql_exprs){0};
     for (size_t i = 0; i < written->args.count; i++) {
@@ -298,9 +307,14 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
     }
     if (sql_operator_compares(expr->op) || expr->op == SQL_IN) {
         for (size_t i = 1; i < expr->args.count; i++) {
+            struct sql_type type = expr->args.items[0]->type;
+            if (expr->args.count > 2 && unit->dialect == SQL_POSTGRES && type.form != SQL_FORM_BIT) {
+                type.bits = 0; /* the common type of a list may be wider */
+            }
+
             refuse_number(unit, expr->args.items[0], expr->args.items[i]);
             refuse_number(unit, expr->args.items[i], expr->args.items[0]);
-            sql_typing_adapt(unit, expr->args.items[i], expr->args.items[0]->type);
+            sql_typing_adapt(unit, expr->args.items[i], type);
             sql_typing_adapt(unit, expr->args.items[0], expr->args.items[i]->type);
         }
     }

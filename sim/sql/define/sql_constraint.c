@@ -191,6 +191,7 @@ static void forget_check(struct sql_schema *schema, const struct sql_expr *expr)
     for (size_t i = 0; i < schema->revelations.count; i++) {
         if (schema->revelations.items[i].check.expr == expr) {
             schema->revelations.items[i].statement = NULL;
+            sql_values_note(schema->values, "ccsim does not test a CHECK that the set-up adds and then drops");
         }
     }
 }

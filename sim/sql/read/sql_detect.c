@@ -237,8 +237,11 @@ static bool begins_element(const struct sql_token *before) {
 /* KEY name (column, or KEY (column. A column named `key` has a number in the brackets of its type. */
 static bool ends_inline_index(const struct sql_token *last) {
     bool is_name = last->kind == SQL_TOKEN_WORD || last->kind == SQL_TOKEN_NAME;
-    if (!is_name || !sql_token_is(&last[1], "(") || sql_token_is(last, "select") || sql_token_is(&last[2], "in")) {
+    if (!is_name || !sql_token_is(&last[1], "(") || sql_token_is(last, "select")) {
         return false;
+    }
+    if (sql_phrase_at(&last[2], "in|like|ilike|between|and|or|from|where|having") > 0) {
+        return false; /* `key` is a column in a query */
     }
     for (size_t i = 2; i <= 3; i++) {
         bool is_index = sql_token_is(&last[i], "key") || sql_token_is(&last[i], "index");

@@ -119,7 +119,40 @@ static bool is_utc(const char *zone) {
            is_among(zone, "utc|gmt|default|local|system");
 }
 
-/* Whether a setting changes no lock and no result that ccsim models. */
+/* Adds a note if ccsim ignores a value of the setting that can change a result. */
+static void note_ignored_value(struct sql_parser *parser) {
+    static const struct {
+        const char *names, *harmless;
+    } settings[] = {
+        {"standard_conforming_strings|ansi_nulls|ansi_padding|concat_null_yields_null|quoted_identifier", "on|true|1"},
+        {"sql_auto_is_null", "off|false|0"},
+        {"role|authorization", "none"},
+        {"datestyle", "iso"},
+        {"intervalstyle", "postgres"},
+        {"wait_timeout", "28800|2147483"},
+        {"collation_connection", "utf8mb4_0900_ai_ci|utf8mb4_general_ci"}};
+    const struct sql_statement *statement = parser->statement;
+    bool restores = strstr(statement->setting, "old_") != NULL || strstr(statement->setting, "saved_") != NULL;
+    if (restores || strcmp(statement->setting, "default") == 0) {
+        return;
+    }
+
+    bool matters = strcmp(statement->name, "names") == 0 && sql_sees(parser, "collate");
+    for (size_t i = 0; i < sizeof settings / sizeof *settings; i++) {
+        if (is_among(statement->name, settings[i].names)) {
+            matters = !is_among(statement->setting, settings[i].harmless);
+        }
+    }
+
+    if (matters) {
+        struct text note = {0};
+        text_add(&note, "ccsim ignores the setting %s, which can change a result on the server", statement->name);
+        sql_values_note(parser->file->values, sql_arena_string(parser->arena, note.bytes, note.length));
+        text_free(&note);
+    }
+}
+
+/* Whether ccsim ignores the setting. */
 static bool is_idle(const char *name, const char *setting) {
     return is_among(name, "client_encoding|standard_conforming_strings|check_function_bodies|xmloption|search_path|"
                           "client_min_messages|row_security|default_tablespace|default_table_access_method|names|"
@@ -184,6 +217,8 @@ void sql_read_setting(struct sql_parser *parser) {
     if (is_among(statement->name, "timezone|time_zone") && !is_utc(statement->setting)) {
         sql_values_guess(parser->file->values, SQL_GUESSES_ZONE);
     }
+    note_ignored_value(parser);
+
     if (is_idle(statement->name, statement->setting)) {
         statement->command = SQL_NOTHING;
         while (parser->at != parser->last && !sees_next_setting(parser)) {

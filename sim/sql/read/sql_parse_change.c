@@ -35,6 +35,11 @@ static void read_assignments(struct sql_parser *parser, struct sql_query *query)
             assignment.table = assignment.name;
             assignment.name = sql_read_label(parser);
         }
+        bool forbids_table = parser->running == SQL_POSTGRES || parser->running == SQL_SQLITE;
+        if (assignment.table != NULL && forbids_table && parser->written == parser->running) {
+            sql_values_note(parser->file->values, "the server rejects SET table.column. Write only the column");
+        }
+
         if (sql_sees(parser, "+=|-=")) {
             enum sql_operator op = sql_token_is(sql_take(parser), "+=") ? SQL_ADD : SQL_SUBTRACT;
             struct sql_expr *column = sql_expr_new(parser->arena, SQL_COLUMN, assignment.place);

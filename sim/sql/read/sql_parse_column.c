@@ -198,7 +198,9 @@ static void adapt_type(const struct sql_parser *parser, const struct sql_token *
         type->has_scale |=
             type->kind == SQL_TIMESTAMP || type->form == SQL_FORM_TIME || sql_phrase_at(name, "decimal|numeric|dec");
         type->bits = sql_token_is(name, "serial") ? 64 : type->bits;
-        set_mysql_range(parser, name, type);
+        if (sql_is_innodb(parser->written)) {
+            set_mysql_range(parser, name, type);
+        }
     } else if (parser->running == SQL_POSTGRES && sql_phrase_at(name, "real|float4")) {
         type->storage = SQL_STORES_SHORT_FLOAT;
     } else if (parser->written == SQL_POSTGRES && type->is_fixed && type->length == 0 &&
@@ -253,6 +255,10 @@ void sql_read_type(struct sql_parser *parser, struct sql_column_definition *colu
     }
     while (sql_accept(parser, "unsigned|zerofill")) {
         column->type.is_unsigned = true;
+        if (sql_token_is(parser->at - 1, "zerofill")) {
+            sql_values_note(parser->file->values,
+                            "ccsim ignores ZEROFILL, so a number gets no leading zeros as a text");
+        }
     }
     adapt_type(parser, name, &column->type);
     if (column->type.kind == SQL_TEXT && !column->type.keeps_case) {

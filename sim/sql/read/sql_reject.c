@@ -91,8 +91,12 @@ void sql_reject_note_call(const struct sql_parser *parser, const struct sql_toke
 
 const char *sql_reject_find(const struct sql_parser *parser) {
     bool has_rows = sql_phrase_at(parser->tokens, "insert") > 0 && parser->last - parser->tokens > 1000; /* a dump */
-    for (size_t i = 0; i < sizeof rejections / sizeof *rejections && !has_rows; i++) {
+    for (size_t i = 0; i < sizeof rejections / sizeof *rejections; i++) {
         const struct rejection *rejection = &rejections[i];
+        if (has_rows && rejection->start == NULL) {
+            continue; /* this search would read every value */
+        }
+
         bool applies =
             (rejection->products >> parser->running & 1) != 0 && (rejection->is_lock || is_in_own_dialect(parser));
         const struct sql_token *token = applies ? find(parser, rejection) : NULL;

@@ -119,24 +119,15 @@ static bool has_separate_columns(const struct sql_play *play) {
     return false;
 }
 
-/* The table in which the statement has changed rows, or NULL. */
-static const struct sql_relation *changed_table(const struct sql_play_statement *statement) {
-    bool has_changed = statement->outcome == SQL_PLAY_OK && statement->has_count && statement->count > 0;
-    if (!has_changed || statement->program == NULL || statement->program->query->target == NULL) {
-        return NULL;
-    }
-    return statement->program->query->target->relation;
-}
-
-/* Whether a change at SERIALIZABLE has succeeded in a table that another session has changed too. */
-static bool may_share_block(const struct sql_play *play) {
-    for (size_t i = 0; i < play->statements.count; i++) {
-        const struct sql_play_statement *own = &play->statements.items[i];
-        for (size_t k = 0; own->level == LEVEL_SER && changed_table(own) != NULL && k < i; k++) {
-            const struct sql_play_statement *other = &play->statements.items[k];
-            if (other->statement->session != own->statement->session && changed_table(other) == changed_table(own)) {
-                return true;
-            }
+/* Whether a sorted or joined search of PostgreSQL has waited. It then counts as a read of two versions of the row. */
+static bool has_double_read(const struct sql_play *play) {
+    for (size_t i = 0; i < play->statements.count && play->script->values.dialect == SQL_POSTGRES; i++) {
+        const struct sql_play_statement *record = &play->statements.items[i];
+        if (!record->waited || record->program == NULL || record->level > LEVEL_RC) {
+            continue;
+        }
+        if (record->program->query->order.count > 0 || record->program->loops.count > 1) {
+            return true;
         }
     }
     return false;
@@ -149,10 +140,6 @@ static void begin_note(size_t start, struct text *out) {
 }
 
 void sql_anomaly_add_notes(const struct sql_play *play, size_t start, struct text *out) {
-    if (play->script->values.dialect == SQL_ORACLE && may_share_block(play)) {
-        begin_note(start, out);
-        text_add(out, "the server can also raise ORA-08177 because another row of the same block has changed");
-    }
     if (play->is_rehearsal) {
         return;
     }
@@ -166,6 +153,12 @@ void sql_anomaly_add_notes(const struct sql_play *play, size_t start, struct tex
         text_add(
             out,
             "the verdict counts conflicts by row, but some statements use different columns. A serial order may give the same results");
+    }
+    if (!play->serializable && has_double_read(play)) {
+        begin_note(start, out);
+        text_add(
+            out,
+            "after a wait, a sort or a join may count as reading a row twice. `ccsim explore` compares the results with serial orders");
     }
     if (play->judged && play->serializable && play->has_undone_reads) {
         begin_note(start, out);

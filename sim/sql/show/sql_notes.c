@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/core/cc/product.h"
 #include "sim/core/store/level.h"
 #include "sim/sql/caveat/sql_caveat.h"
 #include "sim/sql/compile/sql_plan.h"
@@ -157,12 +158,11 @@ static void add_constructs(const struct sql_play *play, struct text *out) {
     if (play->product == NULL) {
         return;
     }
-    enum sql_dialect dialect = play->script->values.dialect;
-    bool was_measured = dialect == SQL_POSTGRES || sql_is_innodb(dialect) || dialect == SQL_SQLITE;
+
+    bool was_measured = !product_add_caveat(play->product, out);
     unsigned found = constructs_of(play) & (was_measured ? ~0u << GROUPS : ~0u);
-    if (!was_measured) {
-        text_add(out, "the model of %s follows its manual, and was not measured on a server%s", play->product,
-                 found != 0 ? ". It uses general rules for " : "");
+    if (!was_measured && found != 0) {
+        text_add(out, ". It uses general rules for ");
     } else if (found != 0) {
         text_add(out, "the model of %s was not measured for ", play->product);
     }

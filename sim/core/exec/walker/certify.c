@@ -186,7 +186,7 @@ void certify_measure(struct world *world) {
 
 void certify_close(struct world *world) {
     struct run_result *result = world->result;
-    result->promise_waived = world->cc.waivers != 0;
+    result->promise_waived = world->cc.waivers != 0 || world->cc.promise_waived;
     if (world->certifier == NULL) {
         return;
     }
