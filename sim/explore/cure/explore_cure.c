@@ -191,7 +191,7 @@ static bool examine(const struct explore_trials *trials, const struct explore_re
 
     /* Most remedies fail the search, so the many serial orders come last. */
     if (is_valid && is_edited && !explore_is_unsafe(&cure->answer)) {
-        is_valid = explore_meaning_holds_in_series(trials->before, &after, remedy->kinds);
+        is_valid = explore_meaning_holds_in_series(trials->before, &after, remedy->kinds, &cure->advice);
     }
 
     explore_draft_close(&after);

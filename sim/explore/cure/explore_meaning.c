@@ -288,7 +288,8 @@ static bool keeps_orders(struct explore_series *series, size_t count, uint64_t u
     return true;
 }
 
-bool explore_meaning_holds_in_series(struct explore_draft *before, struct explore_draft *after, unsigned kinds) {
+bool explore_meaning_holds_in_series(struct explore_draft *before, struct explore_draft *after, unsigned kinds,
+                                     struct text *advice) {
     struct explore_series series = {.before = {before, sql_fixture_new()},
                                     .after = {after, sql_fixture_new()},
                                     .kinds = kinds,
@@ -298,6 +299,11 @@ bool explore_meaning_holds_in_series(struct explore_draft *before, struct explor
     bool holds = true;
     for (series.length = 1; holds && series.length <= LENGTH_MOST; series.length++) {
         holds = keeps_orders(&series, 0, 0);
+    }
+
+    if (series.work >= WORK_MOST || before->script.sessions.count > LENGTH_MOST) {
+        text_add(advice, "%sOnly the shorter serial orders were compared with those of your file.",
+                 advice->length > 0 ? " " : "");
     }
 
     explore_ranges_free(&series.ranges);

@@ -12,7 +12,8 @@
 bool explore_meaning_holds_alone(const struct explore_draft *before, const struct explore_draft *after,
                                  const struct explore_edits *edits);
 /* Whether each serial order that has no error in `before` has none in `after`, and leaves the same rows. `kinds` are
- * those of the cure. Both drafts must have the same sessions. */
-bool explore_meaning_holds_in_series(struct explore_draft *before, struct explore_draft *after, unsigned kinds);
+ * those of the cure. Both drafts must have the same sessions. If there are too many orders, `advice` says so. */
+bool explore_meaning_holds_in_series(struct explore_draft *before, struct explore_draft *after, unsigned kinds,
+                                     struct text *advice);
 
 #endif
