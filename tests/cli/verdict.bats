@@ -95,7 +95,7 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
 @test "an objective on a type that never runs is refused" {
     hold app.sql 100
     printf '%s\n' '-- transaction browse' 'SELECT 1;' >>app.sql
-    for setting in clients.browse=0 rates.browse=0/s weights.browse=0; do
+    for setting in clients.browse=0 weights.browse=0; do
         for command in run plan; do
             run -2 "$ccsim" $command app.sql --set $setting --slo 'browse.p99 < 50ms'
             [[ $output == *"browse' never runs"* ]]

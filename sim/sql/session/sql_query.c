@@ -61,21 +61,27 @@ struct sql_prepared {
     struct sql_form *forms;
 };
 
-/* A program of the node's statement, or NULL. */
-static const struct sql_program *program_at(struct key_node *node) {
+/* A program of the script's step, or NULL if it is no query or has not run. */
+static const struct sql_program *program_of_step(const struct sql_server *server, size_t step) {
+    struct key_node *node = key_order_find(server->programs, (intptr_t)server->script->steps.items[step]->query);
+    if (node == NULL) {
+        return NULL;
+    }
     const struct sql_prepared *prepared = *(struct sql_prepared **)key_node_record(node);
     return prepared->forms != NULL ? prepared->forms->program : NULL;
 }
 
 bool sql_audit_has_separate_columns(const struct sql_server *server) {
-    struct key_node *first = key_order_from(server->programs, INT64_MIN);
-    for (struct key_node *node = first; node != NULL; node = node->links.next) {
-        const struct sql_program *update = program_at(node);
+    size_t steps = server->script->steps.count;
+    for (size_t i = 0; i < steps; i++) {
+        const struct sql_program *update = program_of_step(server, i);
         if (update == NULL || update->query->assignments.count == 0) {
             continue;
         }
-        for (struct key_node *other = first; other != NULL; other = other->links.next) {
-            if (program_at(other) != NULL && sql_assigned_is_separate(program_at(other), update->query)) {
+
+        for (size_t k = 0; k < steps; k++) {
+            const struct sql_program *other = program_of_step(server, k);
+            if (other != NULL && sql_assigned_is_separate(other, update->query)) {
                 return true;
             }
         }
