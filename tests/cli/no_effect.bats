@@ -139,8 +139,9 @@ END
     [ -z "$(notes restart.max_attempts=1 restart.delay=1ms transaction.signup.max_attempts=3)" ]
 }
 
-@test "no shipped config gets a note" {
+@test "no shipped config gets a note on its settings" {
     find "$configs" -name '*.ini' | while read -r config; do "$ccsim" run "$config" --dry-run 2>&1 || true; done >said
+    sed -i '/was not measured on a server/d' said
     run grep 'note:' said
     [ "$status" -eq 1 ]
 }

@@ -45,10 +45,15 @@ CREATE TABLE t (id int PRIMARY KEY, a bit(8), b bit(8), c bit(1)); INSERT INTO t
 T1: SELECT b, coalesce(a, b), ifnull(a, b), coalesce(c, c), CASE WHEN id = 1 THEN b ELSE a END FROM t;
 T1: SELECT max(b), min(a) FROM t;
 T1: SELECT (SELECT b FROM t WHERE id = 1), (SELECT a FROM t WHERE id = 2);
-T1: SELECT DISTINCT coalesce(a, b) FROM t;
 T1: SELECT a FROM t UNION SELECT b FROM t;
 T1: SELECT c, max(b) FROM t GROUP BY c;
 SQL
+
+    # With DISTINCT, the byte 49 cannot be told from the digit 1.
+    sed -i '2,$d' app.sql
+    echo 'T1: SELECT DISTINCT coalesce(a, b) FROM t;' >>app.sql
+    run "$ccsim" play app.sql --on "$url"
+    [[ $output == *'may misread an expression of the type BIT'* ]]
 }
 
 @test "the scratch replaces the file's own database, but never a database of the user" {

@@ -292,9 +292,16 @@ static void print_further_notes(const struct explore_command *command, const str
     fflush(stdout);
     for (size_t i = 0; i < command->results.count; i++) {
         const struct explore_result *result = &command->results.items[i];
+        if (explore_show_is_refused(result)) {
+            continue;
+        }
+
+        /* The further levels are only a hint, so they get only the differences from a server. */
         struct text note = {0}, line = {0};
-        if (!explore_show_is_refused(result)) {
+        if (i < command->main_count) {
             explore_show_note(result, &note);
+        } else {
+            text_add(&note, "%s", text_string(&result->subject->note));
         }
 
         if (strstr(text_string(&said), text_string(&note)) == NULL) {
@@ -338,9 +345,11 @@ static void print_text(struct explore_command *command, const struct explore_res
         if (out.length > 0) {
             play_sessions_print_line(stdout, &out, "");
         }
+        print_further_notes(command, focus);
         print_hint(command, focus);
+    } else {
+        print_further_notes(command, NULL);
     }
-    print_further_notes(command, arguments->quiet ? NULL : focus);
 }
 
 static void print_answer(struct explore_command *command, const struct explore_result *focus, const char *saved) {

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/sql/read/sql_grammar.h"
 #include "sim/sql/read/sql_plain.h"
 #include "sim/sql/read/sql_reader.h"
 
