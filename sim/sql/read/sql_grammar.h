@@ -110,7 +110,9 @@ void sql_read_order_and_limit(struct sql_parser *parser, struct sql_query *query
 /* sql_parse_change.c */
 struct sql_query *sql_read_change(struct sql_parser *parser);
 
-/* sql_parse_column.c */
+/* sql_parse_type.c and sql_parse_column.c */
+int64_t sql_read_size(struct sql_parser *parser, int64_t most);
+void sql_set_collation(const struct sql_parser *parser, const char *name, struct sql_type *type);
 void sql_read_type(struct sql_parser *parser, struct sql_column_definition *column);
 /* Both read a name, and give the type its collation. */
 void sql_read_collation(struct sql_parser *parser, struct sql_type *type);
