@@ -531,7 +531,6 @@ const struct workload_ops workload_sql = {
     .state_size = sizeof(struct sql_load *),
     .arguments_size = sizeof(struct sql_load_arguments),
     .registers_size = 1,
-    .revision = 1,
     .load = open_load,
     .draw = draw,
     .next = next,

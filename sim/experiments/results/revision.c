@@ -195,10 +195,44 @@ static bool begins_sql_immediately(const struct run_spec *spec) {
     return strcmp(spec->workload->name, "sql") == 0 && algorithm_has(spec, "begin", "immediate");
 }
 
-/* The user or chance writes the statements of these workloads. */
+/* Whether a transaction type has the word FROM behind its BEGIN. `opening` is that first word. */
+static bool may_read_in_block(const char *sql, const char *opening) {
+    for (const char *at = strcasestr(sql, opening); at != NULL; at = strcasestr(at + 1, opening)) {
+        const char *read = strcasestr(at, "from");
+        const char *next_type = strstr(at, "\n-- transaction ");
+        if (read != NULL && (next_type == NULL || read < next_type)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Simple SQL changes no key, computes only sums and products, and reads only outside of blocks. The test reads the
+ * text, so a name or a comment can make simple SQL count as general. That only repeats its runs. */
+static bool has_general_sql(const struct run_spec *spec) {
+    static const char *const signs[] = {
+        "references", "serial",  "increment", "savepoint", "autocommit", "join", "limit",    "min",  "max",
+        "greatest",   "least",   "coalesce",  "ifnull",    "case",       "cast", "interval", "time", "year",
+        "dec",        "numeric", "float",     "double",    "'",          "/",    "%"};
+    if (strcmp(spec->workload->name, "sql") != 0) {
+        return false;
+    }
+
+    struct source_facts sql = sweep_sql_facts(spec);
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
+        if (strcasestr(sql.text, signs[i]) != NULL) {
+            return true;
+        }
+    }
+    return sql.changes_keys || may_read_in_block(sql.text, "begin") || may_read_in_block(sql.text, "start");
+}
+
+/* Whether the workload can have any kind of statement. */
 static bool has_free_statements(const struct run_spec *spec) {
-    static const char *const workloads[] = {"mix", "sql", "wild", NULL};
-    return is_among(spec->workload->name, workloads);
+    if (strcmp(spec->workload->name, "mix") == 0) {
+        return !mix_only_increments(spec->workload_options);
+    }
+    return strcmp(spec->workload->name, "wild") == 0 || has_general_sql(spec);
 }
 
 static bool may_write_missing_rows(const struct run_spec *spec) {
@@ -215,6 +249,10 @@ static bool certifies_duplicates(const struct run_spec *spec) {
 }
 
 static bool certifies_lost_updates(const struct run_spec *spec) {
+    if (strcmp(spec->workload->name, "sql") == 0 && spec->algorithm->engine != NULL && !has_general_sql(spec)) {
+        return false;
+    }
+
     const struct cc_ops *algorithm = spec->algorithm;
     return spec->certify && (algorithm->level <= LEVEL_RC || (algorithm->flags & CC_NO_CERTIFICATE) != 0);
 }
@@ -296,6 +334,8 @@ static const struct correction corrections[] = {
     {"lost_update", 1, certifies_lost_updates},
     /* Oracle's check of a foreign key locks only the parent's key. */
     {"oracle_keys", 1, has_references_in_oracle},
+    /* Foreign keys act in the product's order. MIN, MAX, AUTOINCREMENT, intervals and ranges of types follow the server. */
+    {"sql_values", 1, has_general_sql},
     {0},
 };
 
