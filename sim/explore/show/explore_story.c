@@ -180,9 +180,9 @@ static void add_row_name(const struct sql_play *play, const struct sql_play_tabl
     text_add(out, " of %s", table->relation->name);
 }
 
-/* The row of `others` with the same key, or NULL. */
-static const int64_t *find_namesake(const struct sql_play_table *table, const int64_t *row,
-                                    const struct sql_play_rows *others) {
+/* The number of the row of `others` with the same key, or others->count. */
+static size_t find_namesake(const struct sql_play_table *table, const int64_t *row,
+                            const struct sql_play_rows *others) {
     size_t width = others->columns.count;
     for (size_t i = 0; i < others->count; i++) {
         const int64_t *other = &others->values[i * width];
@@ -191,10 +191,10 @@ static const int64_t *find_namesake(const struct sql_play_table *table, const in
             column++;
         }
         if (column == width) {
-            return other;
+            return i;
         }
     }
-    return NULL;
+    return others->count;
 }
 
 /* Names the first value of a row that the example has left differently. */
@@ -202,8 +202,10 @@ static void add_row_difference(const struct sql_play *serial, const struct sql_p
                                const struct sql_play_rows *wrong, struct text *out) {
     size_t width = table->rows.columns.count;
     const int64_t *row = &table->rows.values[number * width];
-    const int64_t *namesake = find_namesake(table, row, wrong);
-    const int64_t *other = namesake != NULL ? namesake : &wrong->values[number * width];
+    size_t namesake = find_namesake(table, row, wrong);
+    bool has_namesake = namesake < wrong->count;
+    const int64_t *other = &wrong->values[(has_namesake ? namesake : number) * width];
+
     for (size_t i = 0; i < width; i++) {
         const struct sql_play_column *column = &table->rows.columns.items[i];
         if (row[i] == other[i] || column->type.kind == SQL_TIMESTAMP) {
@@ -214,7 +216,7 @@ static void add_row_difference(const struct sql_play *serial, const struct sql_p
         sql_literal_add(&serial->script->values, row[i], column->type.kind, out);
         text_add(out, ", not ");
         sql_literal_add(&serial->script->values, other[i], column->type.kind, out);
-        if (namesake != NULL && wrong->count > 1) {
+        if (has_namesake && wrong->count > 1) {
             add_row_name(serial, table, row, out);
         }
         return;
