@@ -139,6 +139,7 @@ static void take_table(struct sql_player *player, const struct sql_relation *rel
     }
     if (shelf != NULL && player->request->is_brief && shelf->table.committed_rows > LISTED_ROWS_MAX) {
         final.is_cut = true;
+        final.size = (size_t)shelf->table.committed_rows;
         final.digest = add_differences(player, shelf, &values);
     } else if (shelf != NULL) {
         struct store *store = player->server.store;
@@ -150,9 +151,8 @@ static void take_table(struct sql_player *player, const struct sql_relation *rel
         }
     }
     take_values(play, &final.rows, &values);
-    final.size = final.rows.count;
-    if (final.is_cut) {
-        final.size = (size_t)shelf->table.committed_rows;
+    if (!final.is_cut) {
+        final.size = final.rows.count;
     }
     sql_push(&play->arena, &play->tables, final);
     vector_free(&values);
