@@ -201,10 +201,10 @@ static size_t find_namesake(const struct sql_play_table *table, const int64_t *r
 static void add_row_difference(const struct sql_play *serial, const struct sql_play_table *table, size_t number,
                                const struct sql_play_rows *wrong, struct text *out) {
     size_t width = table->rows.columns.count;
-    const int64_t *row = &table->rows.values[number * width];
+    const int64_t *row = table->rows.values + number * width;
     size_t namesake = find_namesake(table, row, wrong);
     bool has_namesake = namesake < wrong->count;
-    const int64_t *other = &wrong->values[(has_namesake ? namesake : number) * width];
+    const int64_t *other = wrong->values + (has_namesake ? namesake : number) * width;
 
     for (size_t i = 0; i < width; i++) {
         const struct sql_play_column *column = &table->rows.columns.items[i];
