@@ -71,7 +71,7 @@ static void add_rival(const struct sql_doubt *doubt, struct text *out) {
     }
 }
 
-/* Whether so many rows are at least a quarter of the table. */
+/* Whether `rows` is at least a quarter of the table's size. */
 static bool is_much(const struct sql_doubt *doubt, size_t rows) { return 4 * rows >= sql_doubt_table_rows(doubt); }
 
 static void add_wide_range(const struct sql_doubt *doubt, struct text *out) {

@@ -64,7 +64,7 @@ static void add_skip_scan(const struct sql_doubt *doubt, struct text *out) {
     }
 }
 
-/* Whether the search of a secondary index may reach so many rows that a scan of the table is cheaper. */
+/* Whether a scan of the table may be cheaper than the search of the secondary index. */
 static bool may_read_much(const struct sql_doubt *doubt) {
     /* A scan wins at about an eighth of the rows. Against an index that only gives the order, it wins much earlier. */
     enum { RANGE_SHARE = 8, ORDER_SHARE = 200, FEW_ROWS = 4, TINY_TABLE_ROWS = 20 };

@@ -147,7 +147,9 @@ static int scale_of(const struct sql_unit *unit, const struct sql_expr *expr) {
     bool inherits = sql_operator_is_arithmetic(expr->op) || is_choice(expr) || expr->op == SQL_CASE;
     for (size_t i = 0; inherits && i < expr->args.count; i++) {
         int scale = scale_of(unit, expr->args.items[i]);
-        widest = scale > widest ? scale : widest;
+        if (scale > widest) {
+            widest = scale;
+        }
     }
     return widest;
 }
@@ -162,7 +164,9 @@ static void align_scales(struct sql_unit *unit, struct sql_expr *choice) {
             return;
         }
         int scale = scale_of(unit, argument);
-        widest = scale > widest ? scale : widest;
+        if (scale > widest) {
+            widest = scale;
+        }
     }
 
     for (size_t i = 0; widest <= SCALE_MAX && i < choice->args.count; i++) {
