@@ -20,11 +20,18 @@ static struct certifier *play(uint64_t seed, struct graph_thresholds least) {
     return certifier;
 }
 
+/* The struct has padding after its flag, so the counts before and after the flag are compared separately. */
+static bool are_equal(const struct certifier_counts *one, const struct certifier_counts *other) {
+    size_t flag = offsetof(struct certifier_counts, is_incomplete);
+    size_t rest = offsetof(struct certifier_counts, broken);
+    return one->is_incomplete == other->is_incomplete && memcmp(one, other, flag) == 0 &&
+           memcmp((const char *)one + rest, (const char *)other + rest, sizeof *one - rest) == 0;
+}
+
 static void expect_no_change(struct graph_thresholds least) {
     for (uint64_t seed = 1; seed <= (test_long() ? HISTORIES_LONG : HISTORIES); seed++) {
         struct certifier *slow = play(seed, never), *fast = play(seed, least);
-        if (memcmp(&slow->counts, &fast->counts, sizeof slow->counts) != 0 ||
-            strcmp(certifier_witness(slow), certifier_witness(fast)) != 0) {
+        if (!are_equal(&slow->counts, &fast->counts) || strcmp(certifier_witness(slow), certifier_witness(fast)) != 0) {
             fail_msg("seed %d:\n%s\n%s", (int)seed, certifier_witness(slow), certifier_witness(fast));
         }
         certifier_free(slow);
