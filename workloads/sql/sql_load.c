@@ -496,6 +496,7 @@ static void audit(const void *state, const struct store *store, struct workload_
     struct sql_load *load = load_of(state);
     result->level = LEVEL_SER;
     result->has_separate_columns = sql_audit_has_separate_columns(&load->server);
+    result->has_distant_columns = sql_audit_has_distant_columns(&load->server);
     for (size_t i = 0; i < load->schema.relations.count && !load->mistake.found && !load->options->is_trial; i++) {
         if (!sql_audit_indexes(&load->schema, load->schema.relations.items[i], &result->message)) {
             result->verdict = AUDIT_BROKEN;

@@ -40,11 +40,15 @@ bool product_add_caveat(const char *name, struct text *out) {
     static const struct {
         const char *name, *difference;
     } unmeasured[] = {
-        {"SQL Server", "accepts READPAST at all levels, and locks no pages or ghost records"},
-        {"Oracle", "raises ORA-08177 only if the row itself has changed, and not its block"},
+        {"SQL Server", "accepts READPAST at all levels, locks no pages or ghost records, locks secondary indexes "
+                       "only in SQL, and lets inserts and range locks overtake each other"},
+        {"Oracle", "fails an INSERT without waiting for an uncommitted DELETE of its key, and raises ORA-08177 "
+                   "only if the row itself has changed, and not its block"},
         {"Spanner", "lets no blind writes share a lock"},
-        {"CockroachDB", "repeats a statement without a pause, and by default only 10 times"},
-        {"TiDB", "treats FOR SHARE as FOR UPDATE, locks a missing key only to insert it, and wakes the first waiter"}};
+        {"CockroachDB", "repeats a statement without a pause, and by default only 10 times. Its scans and "
+                        "uncertain reads can cause more restarts"},
+        {"TiDB", "treats FOR SHARE as FOR UPDATE, locks a missing key only to insert it, wakes the first waiter, "
+                 "aborts at a lock timeout, and never defers the test for a duplicate"}};
 
     for (size_t i = 0; name != NULL && i < sizeof unmeasured / sizeof *unmeasured; i++) {
         if (strcmp(name, unmeasured[i].name) == 0) {

@@ -23,6 +23,19 @@ static bool add_broken(const struct point *point, const struct run_result *resul
 
 static void begin_note(struct text *out) { text_add(out, "%s", out->length == 0 ? "note: " : " Also, "); }
 
+static void add_differences(const struct run_result *result, struct text *out) {
+    unsigned differences = result->differences;
+    if (result->anomalies_by_name[FLAW_LOST_UPDATE] == 0) {
+        differences &= ~(unsigned)DIFFERENCE_DISTANT_COLUMNS;
+    }
+
+    if (differences != 0) {
+        begin_note(out);
+        differences_describe(differences, out);
+        text_add(out, ".");
+    }
+}
+
 static void add_notes(const struct run_result *result, struct text *out) {
     if (result->restarts_stalled) {
         begin_note(out);
@@ -41,6 +54,7 @@ static void add_notes(const struct run_result *result, struct text *out) {
             out,
             "anomalies are counted by row, but some statements use different columns. So the count may be too high.");
     }
+    add_differences(result, out);
     if (result->may_miss_anomalies) {
         begin_note(out);
         text_add(out, "the certifier could not follow all dependencies, so the counts of anomalies may be too low.");

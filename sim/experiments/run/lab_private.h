@@ -74,6 +74,7 @@ struct lab {
     struct progress progress;
     size_t jobs, known, computed; /* numbers of jobs: possible, found in a journal, run by this process */
     size_t messages;
+    size_t notes;      /* counted apart from the messages, so that notes never hide an error */
     size_t refused;    /* runs that the simulator stopped, such as for an endless backlog */
     bool broken, lost; /* an algorithm broke its promise; a worker died, or a server failed */
     struct text error; /* a file error, which ends the experiment */

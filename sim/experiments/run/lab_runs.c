@@ -90,19 +90,32 @@ static void run_job(void *context, size_t number, struct text *out) {
 
 /* --- in the parent process --- */
 
-/* Starts a message with `ccsim: algorithm=occ replication=2: `. Returns false after MESSAGES_MOST messages. */
-static bool message_begin(struct lab *lab, size_t job) {
-    lab->messages++;
-    if (lab->messages > MESSAGES_MOST) {
-        return false;
-    }
+/* Starts a line with `ccsim: algorithm=occ replication=2: `. */
+static void print_run(struct lab *lab, size_t job) {
     struct text words = {0};
     experiment_tell(lab->experiment, lab_point_of(lab, job), &words);
     progress_clear(&lab->progress);
     fprintf(stderr, "ccsim:%s", text_string(&words));
     fprintf(stderr, " replication=%" PRIu64 ": ", replication_of(lab, job));
     text_free(&words);
+}
+
+/* Starts a message. Returns false after MESSAGES_MOST messages. */
+static bool message_begin(struct lab *lab, size_t job) {
+    lab->messages++;
+    if (lab->messages > MESSAGES_MOST) {
+        return false;
+    }
+    print_run(lab, job);
     return true;
+}
+
+static void print_note(struct lab *lab, size_t job, const struct outcome_section *note) {
+    lab->notes++;
+    if (lab->notes <= MESSAGES_MOST) {
+        print_run(lab, job);
+        fprintf(stderr, "%.*s\n", (int)note->length, note->bytes);
+    }
 }
 
 static void message_replay(const struct lab *lab, size_t job) {
@@ -118,7 +131,11 @@ static bool is_open(const struct results *results) { return results->slots != NU
 static bool settle(struct lab *lab, size_t job, const struct outcome *outcome) {
     struct lab_point *point = &lab->points[lab_point_of(lab, job)];
     bool has_note = outcome->sentence.length > 0 && !point->is_noted;
-    if ((outcome->broken || outcome->refused || has_note) && message_begin(lab, job)) {
+    bool has_failed = outcome->broken || outcome->refused;
+    if (has_note && !has_failed) {
+        point->is_noted = true;
+        print_note(lab, job, &outcome->sentence);
+    } else if (has_failed && message_begin(lab, job)) {
         point->is_noted = true;
         fprintf(stderr, "%.*s\n", (int)outcome->sentence.length, outcome->sentence.bytes);
         if (outcome->broken) {
@@ -275,6 +292,9 @@ enum workers_end lab_work(struct lab *lab, void (*run)(void *context, size_t num
     enum workers_end end = workers_run(&order);
     int failure = errno;
     progress_clear(&lab->progress);
+    if (lab->notes > MESSAGES_MOST) {
+        fprintf(stderr, "ccsim: ... and %zu notes more\n", lab->notes - MESSAGES_MOST);
+    }
     errno = failure;
     return end;
 }

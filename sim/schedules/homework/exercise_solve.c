@@ -126,16 +126,38 @@ static bool has_property(const struct exercise *exercise, int count, struct text
     return holds;
 }
 
-/* The judge explains the first read whose transaction commits too early, but the answer is the first such commit. So
- * the reason comes from the steps up to that commit, in which the writer has not ended. */
+/* The transaction that has last written the item of step `read` before that step, or 0. */
+static int writer_before(const struct exercise *exercise, int read) {
+    for (int i = read - 1; i >= 0; i--) {
+        if (exercise->steps[i].action == ACT_WRITE && exercise->steps[i].item == exercise->steps[read].item) {
+            return exercise->steps[i].txn;
+        }
+    }
+    return 0;
+}
+
+static bool has_committed_by(const struct exercise *exercise, int txn, int step) {
+    int commit = exercise_find_step(exercise, (struct exercise_step){.action = ACT_COMMIT, .txn = (uint8_t)txn});
+    return commit >= 0 && commit <= step;
+}
+
+/* The judge explains the first read whose transaction commits too early, but the answer is the first such commit. */
 static void explain_early_commit(const struct exercise *exercise, struct exercise_solution *solution) {
-    struct text reason = {0};
-    has_property(exercise, solution->step + 1, &reason);
-    const char *end = strstr(text_string(&reason), " and committed");
-    CHECK(end != NULL);
-    text_clear(&solution->reason);
-    text_add(&solution->reason, "%.*s and committed before T%c did", (int)(end - reason.bytes), reason.bytes, end[-1]);
-    text_free(&reason);
+    int reader = exercise->steps[solution->step].txn;
+    for (int i = 0; i < solution->step; i++) {
+        struct exercise_step step = exercise->steps[i];
+        if (step.action != ACT_READ || step.txn != reader) {
+            continue;
+        }
+
+        int writer = writer_before(exercise, i);
+        if (writer != 0 && !has_committed_by(exercise, writer, solution->step)) {
+            text_clear(&solution->reason);
+            text_add(&solution->reason, "T%d read %c from T%d and committed before T%d did", reader, step.item, writer,
+                     writer);
+            return;
+        }
+    }
 }
 
 static void solve_recovery(const struct exercise *exercise, struct exercise_solution *solution) {
@@ -195,15 +217,17 @@ static void take_aborts(const struct exercise *exercise, const struct play *play
             continue;
         }
         solution->step = (int)event->step - added;
-        push(&solution->txns, exercise->steps[solution->step].txn);
-        const char *cause = text_string(&event->cause);
-        if (exercise->kind == ASK_TIMESTAMPS) { /* the rest of the cause speaks of the added begin steps */
-            text_add(&solution->reason, "%.*s with a larger timestamp", (int)strcspn(cause, ";"), cause);
+        struct exercise_step step = exercise->steps[solution->step];
+        push(&solution->txns, step.txn);
+
+        const struct play_grounds *grounds = &event->grounds;
+        if (event->reason == REASON_TS_LATE) { /* the player's cause speaks of the added begin steps */
+            text_add(&solution->reason, "T%d wants to %s %c, which T%d %s with a larger timestamp", step.txn,
+                     step.action == ACT_WRITE ? "write" : "read", step.item, (int)grounds->rival,
+                     grounds->rival_wrote ? "wrote" : "read");
         } else {
-            const char *end = strstr(cause, " is refused"); /* the sheet speaks of aborts */
-            CHECK(end != NULL);
-            text_add(&solution->reason, "%s%.*s aborts.", solution->reason.length > 0 ? " " : "", (int)(end - cause),
-                     cause);
+            text_add(&solution->reason, "%s%.*sT%d aborts.", solution->reason.length > 0 ? " " : "",
+                     (int)grounds->length, text_string(&event->cause), step.txn);
         }
     }
     answer(exercise, solution->txns.count == 0, solution);

@@ -17,6 +17,7 @@ enum caveat_kind {
     CAVEAT_UNFINISHED,        /* a transaction never ended */
     CAVEAT_UNSPECIFIED_VALUE, /* a formula had no usable result */
     CAVEAT_WAIVED_LEVEL,      /* the real database breaks its isolation level in the same way */
+    CAVEAT_MODEL_DIFFERENCE,  /* the real database may behave differently */
     CAVEAT_KINDS
 };
 extern const char *const caveat_kind_names[CAVEAT_KINDS]; /* for JSON: "skipped_rows", ... */
@@ -29,7 +30,7 @@ struct caveat {
 
 static inline bool caveat_has_txn(const struct caveat *caveat) {
     return caveat->kind != CAVEAT_ASSUMED_COMMITS && caveat->kind != CAVEAT_UNSPECIFIED_VALUE &&
-           caveat->kind != CAVEAT_WAIVED_LEVEL;
+           caveat->kind != CAVEAT_WAIVED_LEVEL && caveat->kind != CAVEAT_MODEL_DIFFERENCE;
 }
 
 /* {0} is the empty list. */

@@ -56,7 +56,7 @@ static struct play_step *close_step(struct player *player, uint32_t number, enum
 /* Records an abort or a failed statement, with its cause. */
 static void note_refusal(struct player *player, uint32_t number, enum play_outcome outcome, enum reason reason) {
     struct text cause = {0};
-    player_cause_add(player, number, reason, outcome == PLAY_ABORT, &cause);
+    struct play_grounds grounds = player_cause_add(player, number, reason, outcome == PLAY_ABORT, &cause);
     text_add(&cause, ".");
     if (player->txns[number].current != PLAY_NONE) {
         close_step(player, number, outcome)->reason = (uint8_t)reason;
@@ -69,6 +69,7 @@ static void note_refusal(struct player *player, uint32_t number, enum play_outco
     event->outcome = outcome;
     event->reason = (uint32_t)reason;
     event->cause = cause;
+    event->grounds = grounds;
 }
 
 size_t player_last_read_at(const struct player_txn *txn, uint32_t row) {
@@ -169,6 +170,7 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
         take_count(player, number, &player->play->steps[player->txns[number].early_write], reply);
         return;
     }
+    player_sift_sources(player, player->txns[number].actor);
     if (reply->status == REPLY_ERROR) {
         note_refusal(player, number, PLAY_ERROR, (enum reason)reply->reason);
         return;

@@ -110,6 +110,15 @@ enum play_event_kind {
     PLAY_DEADLOCK, /* a cycle of waiting transactions was found */
     PLAY_TIMER     /* a timer fired because no further step could run */
 };
+
+/* What led to a refusal, for a caller that words the refusal itself. */
+struct play_grounds {
+    size_t length; /* of the part of the cause before its conclusion, such as "T1 is refused" */
+    int64_t
+        rival; /* for REASON_TS_LATE: the number of the transaction that has accessed the row first, if it is known */
+    bool rival_wrote;
+};
+
 struct play_event {
     enum play_event_kind kind;
     uint32_t during;       /* the most recently issued step */
@@ -125,6 +134,7 @@ struct play_event {
     struct play_numbers waits_for;
     struct play_numbers wounds; /* the blockers that the request has wounded; they are not in its waits_for */
     struct text cause;          /* the sentences that explain `reason` */
+    struct play_grounds grounds;
     /* The next fields are set only with PLAY_RECORD_DISPLAY. */
     struct text remarks;               /* each is a sentence that ends in a line break */
     uint32_t first_stamp, stamp_count; /* the range in play->stamps that holds after the event */

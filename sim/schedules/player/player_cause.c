@@ -160,7 +160,8 @@ static void add_locks(const struct text *facts, enum reason reason, const char *
     }
 }
 
-void player_cause_add(struct player *player, uint32_t number, enum reason reason, bool aborted, struct text *out) {
+struct play_grounds player_cause_add(struct player *player, uint32_t number, enum reason reason, bool aborted,
+                                     struct text *out) {
     struct cause_txn *notes = &player->causes->txns[number];
     uint32_t life = player_life_of(player->txns[number].actor->txn.id);
     struct cause_name name = cause_name(player, life);
@@ -180,11 +181,19 @@ void player_cause_add(struct player *player, uint32_t number, enum reason reason
     if (out->length == start) {
         cause_add_access(player, life, reason, out);
     }
+
+    struct play_grounds grounds = {.length = out->length};
+    if (reason == REASON_TS_LATE && notes->has_diagnosis && notes->diagnosis.other < player->lives.count) {
+        grounds.rival = player->schedule->txns[player->lives.items[notes->diagnosis.other].txn];
+        grounds.rival_wrote = notes->diagnosis.kind == CAUSE_WROTE;
+    }
+
     text_add(out, aborted ? "%s is refused" : "the statement of %s fails", name.text);
     notes->has_diagnosis = is_pivot && !aborted;
     text_clear(&notes->locks);
     text_clear(&notes->cycle);
     text_clear(&notes->wait);
+    return grounds;
 }
 
 /* ---- Opening and closing ---- */

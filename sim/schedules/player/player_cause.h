@@ -16,6 +16,7 @@ void player_cause_listen(struct player *player);
 void player_cause_close(struct player *player);
 
 /* Adds the sentence, without a full stop. Call it once for each refusal, before the current step is closed. */
-void player_cause_add(struct player *player, uint32_t number, enum reason reason, bool aborted, struct text *out);
+struct play_grounds player_cause_add(struct player *player, uint32_t number, enum reason reason, bool aborted,
+                                     struct text *out);
 
 #endif

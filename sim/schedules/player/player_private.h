@@ -29,8 +29,9 @@ struct history_event {
     uint32_t statement;
     uint32_t written_in; /* the statement that wrote the version; 0 for a read of a committed version */
     enum caveat_kind caveat;
-    bool source;   /* the read of y in w1(x,@y) */
-    bool narrowed; /* the if= of the scan's step is a part of its predicate */
+    bool source;         /* the read of y in w1(x,@y) */
+    bool distant_source; /* that read, if it is a statement of its own at another site */
+    bool narrowed;       /* the if= of the scan's step is a part of its predicate */
     bool scan, matched, dropped, absent, committed;
     int64_t value;
     /* The indices of the attempt's previous event, and of its previous event on this row. SIZE_MAX: there is none. */
@@ -273,6 +274,8 @@ bool player_drop_steps(struct player *player, const struct txn *txn, uint32_t fi
 void player_undo_reads(struct player *player, const struct txn *txn, uint32_t step);
 /* With several sites: notes whether the merged reply of a scan has reached its limit. */
 void player_note_limit(struct player *player, const struct actor *coordinator);
+/* With several sites: drops the reads of y that the finished step w1(x,@y) has not used. */
+void player_sift_sources(struct player *player, const struct actor *coordinator);
 /* Converts an attempt's id to its index in player->lives. Id 0, the initial load, becomes PLAY_NONE. */
 static inline uint32_t player_life_of(uint64_t id) { return id == 0 ? PLAY_NONE : (uint32_t)attempt_serial(id) - 1; }
 

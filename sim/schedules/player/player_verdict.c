@@ -323,6 +323,10 @@ static void take_certificate(struct player *player) {
         waivers_describe(player->driver.result.waivers,
                          caveats_note(&player->play->verdict.caveats, CAVEAT_WAIVED_LEVEL, 0));
     }
+    if (player->driver.result.differences != 0) {
+        differences_describe(player->driver.result.differences,
+                             caveats_note(&player->play->verdict.caveats, CAVEAT_MODEL_DIFFERENCE, 0));
+    }
     player->play->levels_broken = player->driver.result.levels_broken > 0;
     player->play->false_positives = player->driver.result.false_positives;
     for (unsigned flaw = 0; flaw < FLAW_COUNT; flaw++) {

@@ -216,6 +216,17 @@ json_t *play_json_caveats(const struct caveats *caveats) {
     return list;
 }
 
+static json_t *json_caveats(const struct play *play) {
+    json_t *list = play_json_caveats(&play->verdict.caveats);
+    struct text note = {0};
+    if (product_add_caveat(play->product, &note)) {
+        const char *kind = caveat_kind_names[CAVEAT_MODEL_DIFFERENCE];
+        json_array_append_new(list, json_pack("{s:s, s:s}", "kind", kind, "message", note.bytes));
+    }
+    text_free(&note);
+    return list;
+}
+
 static json_t *json_chances(const struct play *play) {
     json_t *list = json_array();
     for (enum play_chance chance = 0; chance < PLAY_CHANCES; chance++) {
@@ -400,7 +411,7 @@ json_t *play_json(const struct play *play, bool locks) {
     json_object_set_new(object, "printed", json_printed(play));
     json_object_set_new(object, "ran", json_string(text_string(&play->ran)));
     json_object_set_new(object, "verdict", json_verdict(play));
-    json_object_set_new(object, "caveats", play_json_caveats(&play->verdict.caveats));
+    json_object_set_new(object, "caveats", json_caveats(play));
     json_object_set_new(object, "depends_on", json_chances(play));
     if (play->has_sites) {
         json_object_set_new(object, "sites", json_sites(play->schedule));

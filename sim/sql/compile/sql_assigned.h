@@ -11,5 +11,7 @@ void sql_assigned_describe(const struct sql_query *update, struct part *part);
 struct sql_program;
 /* Whether the program uses the table of an update, but none of the columns that it sets. */
 bool sql_assigned_is_separate(const struct sql_program *program, const struct sql_query *update);
+/* Whether the program and the update set different columns that have the same bit in part.changed. */
+bool sql_assigned_shares_bit(const struct sql_program *program, const struct sql_query *update);
 
 #endif

@@ -258,6 +258,7 @@ struct sql_play {
     unsigned flaws;        /* bit set of enum flaw (sim/core/certifier/flaw.h) */
     bool has_undone_reads; /* the verdict leaves out reads that a ROLLBACK TO has undone */
     unsigned waivers;      /* bit set of enum waiver: the rules by which the real database allows the anomaly too */
+    unsigned differences;  /* bit set of enum difference */
     struct text witness;   /* the certifier's lines, with the names of the sessions */
     struct {
         SQL_LIST(int);

@@ -199,6 +199,7 @@ static void take_verdict(struct sql_player *player) {
     }
     play->serializable = result->anomalies == 0;
     play->waivers = result->waivers;
+    play->differences = result->differences;
     take_witness(player, play->serializable ? "" : text_string(&result->witness));
 }
 

@@ -20,5 +20,7 @@ bool sql_audit_indexes(struct sql_schema *schema, const struct sql_relation *rel
 struct sql_server;
 /* sql_query.c: whether sql_assigned_is_separate holds for two statements that have run. */
 bool sql_audit_has_separate_columns(const struct sql_server *server);
+/* sql_query.c: the same for sql_assigned_shares_bit. */
+bool sql_audit_has_distant_columns(const struct sql_server *server);
 
 #endif

@@ -71,7 +71,8 @@ static const struct sql_program *program_of_step(const struct sql_server *server
     return prepared->forms != NULL ? prepared->forms->program : NULL;
 }
 
-bool sql_audit_has_separate_columns(const struct sql_server *server) {
+static bool has_pair(const struct sql_server *server,
+                     bool (*holds)(const struct sql_program *, const struct sql_query *)) {
     size_t steps = server->script->steps.count;
     for (size_t i = 0; i < steps; i++) {
         const struct sql_program *update = program_of_step(server, i);
@@ -81,12 +82,20 @@ bool sql_audit_has_separate_columns(const struct sql_server *server) {
 
         for (size_t k = 0; k < steps; k++) {
             const struct sql_program *other = program_of_step(server, k);
-            if (other != NULL && sql_assigned_is_separate(other, update->query)) {
+            if (other != NULL && holds(other, update->query)) {
                 return true;
             }
         }
     }
     return false;
+}
+
+bool sql_audit_has_separate_columns(const struct sql_server *server) {
+    return has_pair(server, sql_assigned_is_separate);
+}
+
+bool sql_audit_has_distant_columns(const struct sql_server *server) {
+    return has_pair(server, sql_assigned_shares_bit);
 }
 
 static void prepare(struct sql_session *session) {

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/core/certifier/flaw.h"
+#include "sim/core/store/difference.h"
 #include "sim/core/store/waiver.h"
 #include "sim/sql/compile/sql_assigned.h"
 #include "sim/sql/show/sql_words.h"
@@ -147,6 +148,11 @@ void sql_anomaly_add_notes(const struct sql_play *play, size_t start, struct tex
     if (play->waivers != 0) {
         begin_note(start, out);
         waivers_describe(play->waivers, out);
+    }
+    unsigned differences = play->differences & ~(unsigned)DIFFERENCE_DOUBLE_READ; /* it has a longer note below */
+    if (differences != 0) {
+        begin_note(start, out);
+        differences_describe(differences, out);
     }
     if (has_separate_columns(play)) {
         begin_note(start, out);

@@ -354,6 +354,8 @@ void innodb_lock_enqueue(struct cc *cc, struct txn *txn, const struct innodb_pla
     init_request(cc, request, txn, place, type, held_types(txn, place->head));
     list_add(list_of_request(request), request);
     innodb_owner(txn)->request = request;
+    innodb_owner(txn)->wait_number = locks->waits++;
+    locks->waiting++;
     innodb_owner(txn)->struct_count++;
     place->head->waiters->shared += (type & INNODB_X) == 0;
     if (innodb_is_mysql(cc)) {
@@ -371,6 +373,7 @@ static void dequeue(struct cc *cc, struct innodb_lock *request) {
     list_remove(list_of_request(request), request);
     request->place.head->waiters->shared -= (request->type & INNODB_X) == 0;
     owner->request = NULL;
+    locks_of(cc)->waiting--;
 }
 
 static void end_wait(struct cc *cc, struct innodb_lock *request) {

@@ -98,11 +98,13 @@ struct innodb_owner {
     uint32_t deferred; /* how many of the transaction's newest locks have no lock struct yet; 0 while it waits */
     struct innodb_edge edge;
     struct innodb_group *blocked; /* MySQL: the waiters whose edges point to this transaction */
+    uint64_t wait_number;         /* innodb_locks.waits before its latest wait */
     uint32_t duplicate_test;      /* the last statement that tested for a duplicate key, or 0 */
     enum innodb_level level;
     bool timed_out;
-    bool checks;  /* a part of the statement has locked for a duplicate key or a foreign key */
-    bool upserts; /* the statement is REPLACE or an upsert */
+    bool has_subquery_scan; /* an UPDATE has scanned the table of its own subquery */
+    bool checks;            /* a part of the statement has locked for a duplicate key or a foreign key */
+    bool upserts;           /* the statement is REPLACE or an upsert */
 };
 
 /* The start of cc->state. */
@@ -110,6 +112,7 @@ struct innodb_locks {
     struct pool locks, structs, waiters, groups;
     int flavour;
     uint64_t order;
+    uint64_t waits, waiting;                    /* the numbers of all waits so far, and of the current ones */
     VECTOR(struct innodb_lock *) stack;         /* scratch */
     VECTOR(struct innodb_candidate) candidates; /* scratch */
     struct txn_list postponed;                  /* scratch */

@@ -50,6 +50,10 @@ static bool is_semi_consistent(const struct cc *cc, const struct txn *txn) {
 static enum cc_status lock_in_scan(struct cc *cc, struct txn *txn, const struct innodb_place *row,
                                    struct version **seen) {
     struct innodb_txn *own = innodb_txn(txn);
+    if (own->statement.kind == STATEMENT_UPDATE && own->statement.source_table == row->table) {
+        innodb_owner(txn)->has_subquery_scan = true;
+    }
+
     const struct current_statement *statement = &own->statement;
     if ((*seen)->absent && (*seen)->stamp != 0 && innodb_ignores_deleted(cc, txn)) {
         return CC_OK;

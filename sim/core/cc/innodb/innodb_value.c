@@ -24,9 +24,17 @@ void innodb_values_stop(struct innodb *innodb) { pool_free(&innodb->matches); }
 
 static int64_t key_span(const struct table *table) { return INT64_C(1) << table->key_bits; }
 
+static int exact_bits(const struct table *table) { return 61 - table->key_bits; }
+
+static bool sorts_exactly(const struct table *table, int64_t value, int64_t key) {
+    int64_t value_limit = INT64_C(1) << exact_bits(table);
+    int64_t key_limit = key_span(table) / 2;
+    return value >= -value_limit && value < value_limit && key >= -key_limit && key < key_limit;
+}
+
 /* The lowest key of an entry with this value. A value that is too large keeps only its length and its leading bits. */
 static int64_t first_entry(const struct table *table, int64_t value) {
-    int exact = 61 - table->key_bits, leading = exact - 6;
+    int exact = exact_bits(table), leading = exact - 6;
     int64_t code = value < 0 ? ~value : value;
     if (code >> exact != 0) {
         int length = 64 - __builtin_clzll((uint64_t)code);
@@ -52,6 +60,10 @@ struct innodb_place innodb_shown_place(const struct innodb_place *place) {
 
 /* The key of a row's live entry, or of the entry that it gets. */
 static int64_t entry_of(struct cc *cc, struct table *index, int64_t value, int64_t key, bool is_live) {
+    if (!sorts_exactly(index->owner, value, key)) {
+        cc->differences |= DIFFERENCE_INDEX_ORDER;
+    }
+
     for (int64_t at = home_entry(index->owner, value, key);; at++) {
         struct innodb_place entry = innodb_row_from(cc, index, at);
         if (!is_live && entry.key != at) {

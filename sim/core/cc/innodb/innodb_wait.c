@@ -60,6 +60,24 @@ static struct txn *mysql_victim(struct txn *member) {
     return victim;
 }
 
+/* Notes whether the server may count other lock structs for a member of a cycle. */
+static void note_uncertain_weight(struct cc *cc, const struct txn *txn) {
+    const struct innodb_owner *owner = innodb_owner(txn);
+    if (owner->has_subquery_scan && !innodb_is_mysql(cc)) {
+        cc->differences |= DIFFERENCE_SUBQUERY_VICTIM;
+    }
+
+    /* Only a play names its victims. */
+    if (!cc->timeless) {
+        return;
+    }
+    for (const struct innodb_lock *lock = owner->held; lock != NULL; lock = lock->held_next) {
+        if (owner->held->held_next != NULL && (int64_t)lock->place.table->committed_rows > cc->rows_per_page) {
+            cc->differences |= DIFFERENCE_PAGES_VICTIM;
+        }
+    }
+}
+
 /* Returns the lightest member of the cycle that `requester` leads to, or NULL. The requester loses a tie. */
 static struct txn *find_victim(struct cc *cc, struct txn *requester) {
     struct txn *member = find_cycle(requester);
@@ -67,7 +85,9 @@ static struct txn *find_victim(struct cc *cc, struct txn *requester) {
         return NULL;
     }
     struct txn *victim = member, *first_reported = member;
+    note_uncertain_weight(cc, member);
     for (struct txn *txn = innodb_first_blocker(member); txn != member; txn = innodb_first_blocker(txn)) {
+        note_uncertain_weight(cc, txn);
         if (weight_of(txn) < weight_of(victim) + (txn == requester)) {
             victim = txn;
         }

@@ -138,12 +138,23 @@ static __attribute__((noinline)) bool add_readers(struct serial_graph *graph, st
     return true;
 }
 
+/* A mark on the single page of a small table has no bounds, and is exact. */
+static void note_page_conflicts(struct serial_graph *graph) {
+    for (size_t i = 0; i < graph->marks.found.count; i++) {
+        const struct mark_target *target = &graph->marks.found.items[i]->target;
+        if (target->size != MARK_ROW && target->first != INT64_MIN) {
+            graph->cc->differences |= DIFFERENCE_SIREAD_PAGES;
+        }
+    }
+}
+
 bool serial_write(struct serial_graph *graph, struct serial_txn *writer, const struct mark_target *target) {
     if (serial_is_doomed(writer)) {
         return false;
     }
     writer->wrote = true;
     marks_find(&graph->marks, target, &writer->owner, writer->begun);
+    note_page_conflicts(graph);
     return graph->marks.found.count == 0 || add_readers(graph, writer);
 }
 
@@ -320,7 +331,18 @@ static void forget(struct serial_graph *graph) {
     }
 }
 
+/* A server with the default 100 connections has room for at least 10 transactions and 64 marks for each of them. */
+enum { SERVER_TRANSACTIONS = 1000, SERVER_MARKS = 6400 };
+
+static void note_memory(struct serial_graph *graph) {
+    size_t kept = graph->committed.count - graph->forgotten;
+    if (kept > SERVER_TRANSACTIONS || graph->marks.hashed > SERVER_MARKS) {
+        graph->cc->differences |= DIFFERENCE_SIREAD_MEMORY;
+    }
+}
+
 void serial_end(struct serial_graph *graph, struct serial_txn *serial, bool committed) {
+    note_memory(graph);
     if (serial->state == SERIAL_SAFE) {
         pool_put(&graph->serials, serial);
         return;

@@ -34,6 +34,8 @@ struct database {
     bool pending;       /* the writer holds PENDING or EXCLUSIVE */
     bool dirty;         /* the writer has changed a row, even if it has undone that change */
     uint64_t commits;   /* the number of commits of writers that had changed a row */
+    uint64_t changer;   /* the latest attempt with a write that the real SQLite would not skip */
+    uint64_t changed;   /* `commits` after the latest commit of such an attempt */
 };
 
 struct connection {
@@ -107,7 +109,9 @@ static void grant(struct cc *cc, struct txn *txn, enum request request) {
 static void sqlite_release(struct cc *cc, struct txn *txn) {
     struct database *database = cc->state;
     if (database->writer == txn) {
-        *database = (struct database){.commits = database->commits, .committer = database->committer};
+        database->writer = NULL;
+        database->pending = false;
+        database->dirty = false;
     }
     if (holds_shared(txn)) {
         snapshot_close(cc, txn);
@@ -200,6 +204,9 @@ static __attribute__((noinline)) enum cc_status acquire(struct cc *cc, struct tx
         return may_wait ? handle_busy(cc, txn, request) : fail_busy(cc, txn);
     }
     if (holds_shared(txn) && connection->commits != database->commits) {
+        if (txn->current.part == NULL && database->changed <= connection->commits) {
+            cc->differences |= DIFFERENCE_SAME_VALUE;
+        }
         txn_explain(cc, txn, database->committer, CAUSE_OUTDATED, NULL);
         return txn_fail(txn, REASON_BUSY_SNAPSHOT);
     }
@@ -257,11 +264,22 @@ static enum cc_status sqlite_claim(struct cc *cc, struct txn *txn, struct row *r
     return sqlite_read(cc, txn, row, (enum intent)txn->intent, patience, base);
 }
 
+static void note_changer(struct database *database, const struct txn *txn) {
+    for (size_t i = 0; i < txn->writes.count; i++) {
+        const struct version *version = txn->writes.items[i].version;
+        if (version->absent || version->older->absent || version->value != version->older->value) {
+            database->changer = txn->id;
+            return;
+        }
+    }
+}
+
 /* A rollback to a savepoint keeps the locks. The pages also stay marked as changed, so the commit writes them. */
 static void sqlite_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     (void)mark;
     struct database *database = cc->state;
     database->dirty |= txn->writes.count > 0;
+    note_changer(database, txn);
 }
 
 static void sqlite_commit(struct cc *cc, struct txn *txn) {
@@ -269,6 +287,10 @@ static void sqlite_commit(struct cc *cc, struct txn *txn) {
     if (database->writer == txn && (database->dirty || txn->writes.count > 0)) {
         database->commits++;
         database->committer = txn->id;
+        note_changer(database, txn);
+        if (database->changer == txn->id) {
+            database->changed = database->commits;
+        }
     }
     txn_publish(txn, cc->store, false);
 }

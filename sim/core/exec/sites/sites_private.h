@@ -39,6 +39,7 @@ struct attempt {
     /* the statement */
     struct step step;                   /* what the branches execute */
     uint32_t fragments, fragments_sent; /* the sites that it may visit, and those that have got it */
+    uint32_t source_statement;          /* with source_is_read: the number of that statement */
     bool source_is_read;                /* its source row was read by a statement of its own */
     bool autocommit;                    /* a statement may carry the COMMIT */
     bool carries_commit;                /* the messages up to the prepare are a part of the statement's message */

@@ -260,6 +260,20 @@ static bool has_failed(const struct actor *branch) {
     return must_repeat(branch) || branch->reply.status == REPLY_ERROR;
 }
 
+/* The statement has changed no row, so the read of its distant source had no effect. */
+static void withdraw_source(struct world *world, struct actor *actor) {
+    const struct attempt *attempt = attempt_of(actor);
+    if (world->certifier == NULL || !attempt->source_is_read) {
+        return;
+    }
+
+    const struct table *table = statement_source_table(&actor->step);
+    int64_t key = actor->step.extra->source;
+    const struct actor *reader = sites_find_branch(actor, place_site(table, key));
+    certifier_withdraw(world->certifier, reader->reported, attempt->source_statement, attempt->source_statement + 1,
+                       (uint16_t)table->index, key);
+}
+
 /* Undoes the fragments that succeeded. Then the program gets the error of `failed`, or the statement starts again. */
 static bool undo_fragments(struct world *world, struct actor *actor, const struct actor *failed) {
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
@@ -267,6 +281,7 @@ static bool undo_fragments(struct world *world, struct actor *actor, const struc
             sites_request(world, branch, branch->member->route, undo_fragment);
         }
     }
+    withdraw_source(world, actor);
     actor->reply = (struct reply){.status = REPLY_ERROR, .reason = failed->reply.reason};
     actor->phase = must_repeat(failed) ? PHASE_STATEMENT : PHASE_NEXT;
     return attempt_of(actor)->pending == 0;
@@ -311,6 +326,7 @@ static bool finish_statement(struct world *world, struct actor *actor) {
     actor->reply.rows = actor->reply_rows.items;
     if (!attempt->source_is_read && has_distant_source(&actor->step)) {
         attempt->source_is_read = true;
+        attempt->source_statement = actor->txn.statement;
         attempt->step = actor->step;
         attempt->step.operand = wrap_add(actor->step.operand, actor->reply.count > 0 ? actor->reply.rows[0].value : 0);
         actor->txn.statement++;
@@ -318,6 +334,9 @@ static bool finish_statement(struct world *world, struct actor *actor) {
     }
     if (attempt->step.kind != actor->step.kind && actor->reply.count > 0) {
         return change_found_rows(world, actor);
+    }
+    if (actor->reply.count == 0) {
+        withdraw_source(world, actor);
     }
     actor->phase = PHASE_NEXT;
     return !attempt->carries_commit || look_for_commit(world, actor);

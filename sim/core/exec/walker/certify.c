@@ -186,6 +186,7 @@ void certify_measure(struct world *world) {
 
 void certify_close(struct world *world) {
     struct run_result *result = world->result;
+    result->differences |= world->cc.differences;
     result->promise_waived = world->cc.waivers != 0 || world->cc.promise_waived;
     if (world->certifier == NULL) {
         return;
@@ -206,6 +207,9 @@ void certify_close(struct world *world) {
     }
     if (result->anomalies > 0 && counts->broken_levels > 0) {
         result->waivers = world->cc.waivers;
+    }
+    if (result->anomalies == 0) {
+        result->differences &= ~(unsigned)(DIFFERENCE_EARLY_ENTRY | DIFFERENCE_DOUBLE_READ);
     }
     result->stale_updates = counts->stale_updates - before->stale_updates;
     result->may_miss_anomalies = counts->is_incomplete;
@@ -296,6 +300,15 @@ static void withdraw_finding(struct world *world, struct actor *actor, const str
     }
 }
 
+/* The row has changed during the statement. Except in PostgreSQL and InnoDB, the read of its entry counts separately. */
+static void note_early_entry(struct world *world, const struct actor *actor, const struct row *row) {
+    bool follows_entry = actor->parts.entry_read != 0 && row->table->owner == NULL;
+    bool joins_reads = world->engine.dialect == SQL_POSTGRES || sql_is_innodb(world->engine.dialect);
+    if (follows_entry && !joins_reads) {
+        world->cc.differences |= DIFFERENCE_EARLY_ENTRY;
+    }
+}
+
 /* Whether `seen` differs from the version that the search found, in a way that a recheck does not notice. */
 static bool is_displaced(const struct actor *actor, const struct row *row, const struct version *seen) {
     const struct row_test *test = step_part(&actor->step)->displaces;
@@ -348,9 +361,19 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
     if (seen->writer == actor->txn.id) {
         return false;
     }
-    if ((seen->stamp == 0 || seen->stamp > actor->parts.stamp) && !is_displaced(actor, row, seen)) {
-        withdraw_finding(world, actor, row);
+
+    if (row->table->owner != NULL && step->kind == STEP_SELECT) {
+        actor->parts.entry_read = actor->txn.statement;
     }
+    if (seen->stamp == 0 || seen->stamp > actor->parts.stamp) {
+        note_early_entry(world, actor, row);
+        if (is_displaced(actor, row, seen)) {
+            world->cc.differences |= DIFFERENCE_DOUBLE_READ;
+        } else {
+            withdraw_finding(world, actor, row);
+        }
+    }
+
     bool is_check = step->kind == STEP_INSERT || (step->kind == STEP_SELECT && (part->probes || part->checks));
     if ((is_check || part->latest) && is_beyond_snapshot(world, &actor->txn, seen) && !is_duplicate(step, seen)) {
         certifier_pass(world->certifier, actor->reported, actor->txn.statement, (uint16_t)row->table->index, row->key);

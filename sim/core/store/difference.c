@@ -1,0 +1,30 @@
+#include "sim/core/store/difference.h"
+
+static const struct {
+    enum difference difference;
+    const char *words;
+} cases[] = {
+    {DIFFERENCE_LONG_WAITER, "the real MySQL gives priority to long waiters, so it may grant locks in another order"},
+    {DIFFERENCE_SUBQUERY_VICTIM, "after an UPDATE with a subquery on its table, the server may choose another victim"},
+    {DIFFERENCE_PAGES_VICTIM, "the server has other pages in a large table, and may choose another victim"},
+    {DIFFERENCE_INDEX_ORDER, "the index sorts very large numbers inexactly, so the server may lock other gaps"},
+    {DIFFERENCE_SIREAD_PAGES,
+     "SIREAD locks cover fixed pages of keys. The server's pages differ, and so may its aborts"},
+    {DIFFERENCE_SIREAD_MEMORY, "the server may run out of memory for so many SIREAD locks, and abort more"},
+    {DIFFERENCE_TWO_ROWS,
+     "a key was deleted after a snapshot and inserted again. The server shows both rows, ccsim one"},
+    {DIFFERENCE_SAME_VALUE, "a write of the same value caused busy_snapshot, but the real SQLite skips such a write"},
+    {DIFFERENCE_EARLY_ENTRY, "a row changed after its index entry was read, which can give a false anomaly"},
+    {DIFFERENCE_DOUBLE_READ, "a sort or a join counted as reading a changed row twice, which can give a false anomaly"},
+    {DIFFERENCE_DISTANT_COLUMNS, "lost updates may be too many, because columns 32 places apart count as one"},
+};
+
+void differences_describe(unsigned differences, struct text *out) {
+    const char *separator = "";
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        if ((differences & cases[i].difference) != 0) {
+            text_add(out, "%s%s", separator, cases[i].words);
+            separator = "; ";
+        }
+    }
+}

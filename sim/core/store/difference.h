@@ -1,0 +1,29 @@
+/* difference.h - the known cases in which ccsim's answer may differ from the true one.
+ *
+ * The code that meets such a case sets its bit, and the output then names it. A bit never changes a result. */
+#ifndef CCSIM_CORE_STORE_DIFFERENCE_H
+#define CCSIM_CORE_STORE_DIFFERENCE_H
+
+#include "sim/core/base/text/text.h"
+
+enum difference {
+    /* A real server may behave differently. */
+    DIFFERENCE_LONG_WAITER = 1 << 0,
+    DIFFERENCE_SUBQUERY_VICTIM = 1 << 1,
+    DIFFERENCE_PAGES_VICTIM = 1 << 2,
+    DIFFERENCE_INDEX_ORDER = 1 << 3,
+    DIFFERENCE_SIREAD_PAGES = 1 << 4,
+    DIFFERENCE_SIREAD_MEMORY = 1 << 5,
+    DIFFERENCE_TWO_ROWS = 1 << 6,
+    DIFFERENCE_SAME_VALUE = 1 << 7,
+
+    /* The certifier may count too many anomalies. */
+    DIFFERENCE_EARLY_ENTRY = 1 << 8,
+    DIFFERENCE_DOUBLE_READ = 1 << 9,
+    DIFFERENCE_DISTANT_COLUMNS = 1 << 10
+};
+
+/* Describes each case in the bit set, without a final full stop. */
+void differences_describe(unsigned differences, struct text *out);
+
+#endif
