@@ -252,7 +252,7 @@ const struct argp cli_play_parser = {
            "A file of SQL has a schema, then statements marked with their sessions: `T1: BEGIN;'. ccsim says which "
            "statement waits for which lock, which fails and why, and which rows come back. Several such files can be "
            "given. `ccsim list sql' shows the examples. With --on, a real server plays the file, and a difference "
-           "from the prediction gives the exit code 1.\n\n"
+           "from the prediction gives the exit code 1. Only --on checks in full that the SQL is valid.\n\n"
            "While a transaction waits, its later steps are put off. An aborted transaction skips its steps until it "
            "begins again with a step such as b1. Writes without a value, such as w1(x), write 101, 102, ... in T1 "
            "and 201, 202, ... in T2. Steps take no time. Timeouts fire only when no step can run."};

@@ -7,7 +7,7 @@
 #include "sim/sql/caveat/sql_doubt.h"
 #include "sim/sql/session/sql_stage.h"
 
-static void add_sentence(const char *words, struct text *out) {
+void sql_caveat_add_sentence(const char *words, struct text *out) {
     text_add(out, "%s%s", out->length > 0 ? "; " : "", words);
 }
 
@@ -60,11 +60,14 @@ static void add_statements(const struct sql_evidence *evidence, struct text *out
         text_clear(&words);
         sql_ignored_add(evidence, sample, &words);
         file_note(notes, sample, &words);
+        text_clear(&words);
+        sql_invalid_add(evidence, sample, &words);
+        file_note(notes, sample, &words);
         text_free(&words);
     }
 
     for (size_t i = 0; i <= NOTES_MAX && notes[i].count > 0; i++) {
-        add_sentence(evidence->coverage == SQL_COVERS_ONE_ORDER ? "in step" : "in line", out);
+        sql_caveat_add_sentence(evidence->coverage == SQL_COVERS_ONE_ORDER ? "in step" : "in line", out);
         text_add(out, "%s %s, %s", notes[i].count > 1 ? "s" : "", notes[i].places.bytes, notes[i].words.bytes);
         text_free(&notes[i].words);
         text_free(&notes[i].places);
@@ -161,17 +164,18 @@ static bool has_namesakes(const struct sql_schema *schema) {
 static void add_settings(const struct sql_evidence *evidence, struct text *out) {
     const struct sql_script *script = evidence->server->script;
     if (sets_other_mode(&script->steps) || sets_other_mode(&script->setup)) {
-        add_sentence("ccsim ignores sql_mode, and stays in strict mode", out);
+        sql_caveat_add_sentence("ccsim ignores sql_mode, and stays in strict mode", out);
     }
 
     bool may_deadlock = evidence->has_deadlock || evidence->coverage != SQL_COVERS_ONE_ORDER;
     if (may_deadlock && has_setting(&script->setup, "deadlock_timeout")) {
-        add_sentence("ccsim ignores deadlock_timeout. The server may choose another victim", out);
+        sql_caveat_add_sentence("ccsim ignores deadlock_timeout. The server may choose another victim", out);
     }
 
     bool has_path = has_setting(&script->setup, "search_path") || has_setting(&script->steps, "search_path");
     if ((has_path || sql_is_innodb(script->values.dialect)) && has_namesakes(evidence->server->schema)) {
-        add_sentence("two tables have the same name, and ccsim ignores search_path and USE. Write their schemas", out);
+        sql_caveat_add_sentence(
+            "two tables have the same name, and ccsim ignores search_path and USE. Write their schemas", out);
     }
 }
 
@@ -188,12 +192,12 @@ static void add_guesses(const struct sql_script *script, struct text *out) {
         {SQL_GUESSES_FLOATS, "ccsim computes floats as exact decimals, but the server rounds them in binary"}};
     for (size_t i = 0; i < sizeof notes / sizeof *notes; i++) {
         if ((sql_values_guesses(&script->values) & notes[i].guess) != 0) {
-            add_sentence(notes[i].words, out);
+            sql_caveat_add_sentence(notes[i].words, out);
         }
     }
 
     for (size_t i = 0; sql_values_note_at(&script->values, i) != NULL; i++) {
-        add_sentence(sql_values_note_at(&script->values, i), out);
+        sql_caveat_add_sentence(sql_values_note_at(&script->values, i), out);
     }
 }
 
@@ -206,7 +210,9 @@ void sql_caveat_add(struct sql_evidence *evidence, struct text *out) {
 
     add_statements(evidence, out);
     add_settings(evidence, out);
+    sql_disk_add(evidence, out);
     add_guesses(script, out);
+    sql_contents_add(evidence, out);
 
     sql_arena_free(&arena);
     vector_free(&evidence->samples);

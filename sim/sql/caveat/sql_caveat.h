@@ -38,5 +38,7 @@ struct sql_evidence {
 
 /* Adds the notes, each behind a semicolon unless `out` is empty. Frees the lists of the evidence. */
 void sql_caveat_add(struct sql_evidence *evidence, struct text *out);
+/* Adds one note in the same way. */
+void sql_caveat_add_sentence(const char *words, struct text *out);
 
 #endif

@@ -234,7 +234,13 @@ static struct sql_expr *bind_key(const struct sql_scope *scope, const struct sql
     }
     bool is_name = prefers_item && query->verb == SQL_SELECT && key->op == SQL_COLUMN && key->table == NULL;
     struct sql_expr *item = is_name ? sql_scope_item(query, key->name) : NULL;
-    return item != NULL ? item : sql_scope_bind(scope, key);
+    if (item != NULL) {
+        return item;
+    }
+
+    struct sql_scope of_key = *scope;
+    of_key.is_bare_key = key->op == SQL_COLUMN;
+    return sql_scope_bind(&of_key, key);
 }
 
 static struct sql_expr *bind_count(const struct sql_scope *scope, const struct sql_expr *written) {
@@ -512,6 +518,7 @@ static void bind_union(const struct sql_scope *scope, const struct sql_query *wr
         for (size_t k = 0; k < arm->items.count; k++) {
             struct sql_type *type = &query->items.items[k].expr->type;
             struct sql_type own = arm->items.items[k].expr->type;
+            sql_inexact_check_pair(scope->unit, *type, own);
             if (type->kind == SQL_INTEGER && own.kind == SQL_DECIMAL) {
                 *type = (struct sql_type){.kind = SQL_DECIMAL};
             } else if (type->kind == SQL_TEXT && own.kind == SQL_TEXT && type->keeps_case != own.keeps_case &&

@@ -67,6 +67,14 @@ static void check_postgres(const struct sql_unit *unit, const struct sql_expr *e
     }
 }
 
+void sql_inexact_check_pair(const struct sql_unit *unit, struct sql_type a, struct sql_type b) {
+    bool has_text = a.kind == SQL_TEXT || b.kind == SQL_TEXT;
+    bool has_number = sql_kind_is_number(a.kind) || sql_kind_is_number(b.kind);
+    if (has_text && has_number && unit->dialect == SQL_SQLITE) {
+        sql_values_note(unit->values, "in UNION and nullif(), SQLite tells '1' from 1, and ccsim does not");
+    }
+}
+
 void sql_inexact_check_expr(const struct sql_scope *scope, const struct sql_expr *expr) {
     const struct sql_unit *unit = scope->unit;
     if (calls(expr, "permute")) {
@@ -75,6 +83,15 @@ void sql_inexact_check_expr(const struct sql_scope *scope, const struct sql_expr
     if (calls(expr, "hashtext") && !scope->is_lock_key) {
         sql_values_note(unit->values, "hashtext() gives other numbers than on the server");
     }
+    bool computes = calls(expr, "sum") || calls(expr, "avg") || calls(expr, "abs");
+    if (computes && unit->dialect != SQL_POSTGRES && expr->args.count == 1 &&
+        expr->args.items[0]->type.kind == SQL_TEXT) {
+        sql_values_guess(unit->values, SQL_GUESSES_FLOATS); /* a text counts as a float */
+    }
+    if (calls(expr, "nullif") && expr->args.count == 2) {
+        sql_inexact_check_pair(unit, expr->args.items[0]->type, expr->args.items[1]->type);
+    }
+
     if (sql_is_innodb(unit->dialect)) {
         check_mysql(unit, expr);
     } else if (unit->dialect == SQL_POSTGRES) {

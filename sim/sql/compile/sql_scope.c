@@ -152,6 +152,10 @@ static struct sql_expr *bind_column(const struct sql_scope *scope, const struct 
         }
         struct sql_expr *item = at == scope && at->has_aliases ? sql_scope_item(at->query, expr->name) : NULL;
         if (item != NULL && expr->table == NULL) {
+            if (scope->unit->dialect == SQL_POSTGRES && !scope->is_bare_key) {
+                sql_values_note(scope->unit->values,
+                                "PostgreSQL rejects a column's alias in HAVING or inside an expression (error 42703)");
+            }
             return item;
         }
     }

@@ -23,6 +23,7 @@ struct sql_scope {
     /* An alias wins over a column of the same name that is not in GROUP BY, as in MySQL's HAVING. */
     bool prefers_aliases;
     bool is_of_in;    /* the scope encloses the subquery of a row IN, which cannot see the outer query */
+    bool is_bare_key; /* the expression is a key of GROUP BY or ORDER BY that is only a name */
     bool is_lock_key; /* the expression is an argument of an advisory lock */
     /* A scope may instead declare one query of WITH. */
     const struct sql_with *with;
@@ -44,5 +45,7 @@ bool sql_strict_alike(const struct sql_expr *a, const struct sql_expr *b);
 /* sql_inexact.c. The expression's arguments and the query are bound. */
 void sql_inexact_check_expr(const struct sql_scope *scope, const struct sql_expr *expr);
 void sql_inexact_check_query(const struct sql_unit *unit, const struct sql_query *query);
+/* For two values that meet in a UNION or in nullif(). */
+void sql_inexact_check_pair(const struct sql_unit *unit, struct sql_type a, struct sql_type b);
 
 #endif

@@ -613,6 +613,11 @@ bool sql_function_takes_numbers(const struct sql_expr *call) {
     return number >= 0 && *functions[number].takes == 'n';
 }
 
+bool sql_function_takes_text(const struct sql_expr *call) {
+    int number = sql_function_find(call->name, call->args.count);
+    return number >= 0 && *functions[number].takes == 't';
+}
+
 struct sql_type sql_function_type(enum sql_dialect dialect, int number, const struct sql_expr *call) {
     const struct sql_function *function = &functions[number];
     CHECK(function->least <= call->args.count && call->args.count <= function->most);

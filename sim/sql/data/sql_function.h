@@ -18,6 +18,7 @@ int64_t sql_function_call(struct sql_values *values, const struct sql_expr *call
 struct sql_type sql_function_type(enum sql_dialect dialect, int number, const struct sql_expr *call);
 bool sql_function_takes_bits(const struct sql_expr *call);
 bool sql_function_takes_numbers(const struct sql_expr *call);
+bool sql_function_takes_text(const struct sql_expr *call); /* as its first argument */
 /* The width of an integer expression in PostgreSQL and SQL Server. */
 uint8_t sql_integer_bits(const struct sql_expr *expr);
 /* The type that holds each of the expressions `first`, `first` + `step` and so on, and the last one. */

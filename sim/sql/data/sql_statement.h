@@ -123,6 +123,7 @@ struct sql_statement {
     bool notifies;                     /* NOTIFY, which is SQL_NOTHING until the commit */
     bool analyzes;                     /* ANALYZE, which is SQL_NOTHING, but gets a note */
     const char *rejected;              /* the word at which the product reports a syntax error, or NULL */
+    const char *foreign_form;          /* names a form that the product lacks, for a note; or NULL */
     struct sql_definition *definition; /* sql_definition.h */
     struct sql_skips skips;            /* the parts of its DDL that ccsim does not model */
     /* CREATE INDEX of a kind that no plan uses. In a session, it becomes the `definition`, because it takes locks. */

@@ -159,7 +159,7 @@ static int64_t to_text(struct sql_values *values, int64_t value, struct sql_type
         text = sql_object_of(values, value);
     }
     if (type.keeps_case && values->dialect == SQL_POSTGRES && text->size > 0 && !sql_bits_is_hex(text->bytes)) {
-        sql_values_note(values, "ccsim keeps a bytea as it is written, so 'a' does not equal '\\x61'");
+        sql_values_guess(values, SQL_GUESSES_BYTEA);
     }
     size_t size = text->size;
     if (type.kind == SQL_TEXT && type.length > 0 && size > type.length && values->dialect != SQL_SQLITE) {

@@ -114,6 +114,7 @@ struct sql_values {
     struct sql_clock clock;         /* of the running statement */
     /* The date and time at which the clock starts, counted from the year 1. It is 0 if the file does not set it. */
     int64_t start_us;
+    int64_t lowest_maxvalue; /* among the file's sequences, or 0. It only decides on a note */
     struct sql_failure failure;
     struct sql_objects *objects;
     /* Interning raises the liveness of an object to at least this. Trees and programs need SQL_PERMANENT, the
@@ -137,6 +138,7 @@ void sql_values_sweep(struct sql_values *values);
 enum {
     SQL_GUESSES_LETTERS = 1,
     SQL_GUESSES_FLOATS = 2,
+    SQL_GUESSES_BYTEA = 4,
     SQL_GUESSES_CACHE = 32,
     SQL_GUESSES_ZONE = 64,
     SQL_GUESSES_START = 128

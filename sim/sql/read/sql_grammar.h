@@ -145,6 +145,9 @@ void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with); /*
 
 /* sql_reject.c: the word of the statement at which the product reports a syntax error, or NULL. */
 const char *sql_reject_find(const struct sql_parser *parser);
+/* Both set the statement's `foreign_form` if the product lacks one of its forms, or a cast to the next type. */
+void sql_reject_note_forms(const struct sql_parser *parser);
+void sql_reject_note_cast(const struct sql_parser *parser);
 /* Adds a note if the product lacks the function. */
 void sql_reject_note_call(const struct sql_parser *parser, const struct sql_token *name);
 

@@ -532,6 +532,7 @@ struct sql_statement *sql_parse_statement(struct sql_parse *parse, struct sql_le
     read_statement(&parser);
     sql_skip_statement(&parser);
     parser.statement->rejected = sql_reject_find(&parser);
+    sql_reject_note_forms(&parser);
     return sql_parser_close(&parser) ? parser.statement : NULL;
 }
 

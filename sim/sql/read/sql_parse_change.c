@@ -62,6 +62,12 @@ static void read_returning(struct sql_parser *parser, struct sql_query *query) {
     }
 }
 
+static void note_mysql_form(struct sql_parser *parser, const char *form) {
+    if (parser->running == SQL_POSTGRES || parser->running == SQL_SQLITE) {
+        parser->statement->foreign_form = form;
+    }
+}
+
 /* ---- INSERT ---- */
 
 /* MySQL's INSERT INTO t SET a = 1 */
@@ -88,6 +94,7 @@ static void read_input(struct sql_parser *parser, struct sql_query *query) {
         query->input = sql_query_begin(parser, SQL_ROWS);
         sql_push(parser->arena, &query->input->rows, (struct sql_exprs){0});
     } else if (query->columns.count == 0 && sql_accept(parser, "set")) {
+        note_mysql_form(parser, "INSERT with SET");
         read_set_row(parser, query);
     } else {
         if (!sql_sees(parser, "values|value|select|with|(")) {
@@ -200,6 +207,9 @@ static void read_update(struct sql_parser *parser, struct sql_query *query) {
     read_modifiers(parser, query);
     sql_read_sources(parser, &query->sources);
     query->target = query->sources.count == 1 ? query->sources.items[0] : NULL;
+    if (query->target == NULL) {
+        note_mysql_form(parser, "a join before SET");
+    }
     sql_expect(parser, "set");
     read_assignments(parser, query);
     forbid_output(parser);
@@ -212,6 +222,9 @@ static void read_update(struct sql_parser *parser, struct sql_query *query) {
 static void read_delete(struct sql_parser *parser, struct sql_query *query) {
     read_modifiers(parser, query);
     bool from = sql_accept(parser, "from");
+    if (!from) {
+        note_mysql_form(parser, "a table right behind DELETE");
+    }
     parser->alias = from ? parser->alias : parser->at;
     struct sql_source *target = sql_read_table(parser);
     sql_accept(parser, ". *");

@@ -242,8 +242,9 @@ void sql_read_sequence_options(struct sql_parser *parser, struct sql_column_defi
             sql_values_guess(parser->file->values, is_private ? SQL_GUESSES_CACHE : 0);
         } else if (sql_accept(parser, "maxvalue")) {
             int64_t most = 0;
-            if (text_parse_integer(sql_read_word(parser), &most) && most < INT32_MAX) {
-                sql_values_note(parser->file->values, "ccsim ignores the MAXVALUE of a sequence");
+            int64_t *lowest = &parser->file->values->lowest_maxvalue;
+            if (text_parse_integer(sql_read_word(parser), &most) && (*lowest == 0 || most < *lowest)) {
+                *lowest = most;
             }
         } else if (sql_accept(parser, "as|engine =")) {
             sql_read_word(parser);

@@ -130,6 +130,10 @@ static struct sql_source *read_source(struct sql_parser *parser) {
         }
     }
     const char *alias = sql_read_alias(parser);
+    if (alias == NULL && source->query != NULL && sql_is_innodb(parser->running)) {
+        parser->statement->foreign_form = "a subquery in FROM without an alias";
+    }
+
     source->alias = alias != NULL ? alias : source->alias;
     if (source->query == NULL) {
         sql_read_table_hints(parser, source);
@@ -158,6 +162,7 @@ static void read_joins(struct sql_parser *parser, struct sql_sources *sources) {
         sql_forbid(parser, "full", "FULL JOIN");
         sql_forbid(parser, "natural", "NATURAL JOIN; write USING");
         sql_forbid(parser, "cross apply|outer apply", "APPLY");
+        bool is_cross = sql_sees(parser, "cross");
         bool left = sql_accept(parser, "left join|left outer join");
         if (!left && !sql_accept(parser, "join|inner join|cross join|straight_join")) {
             return;
@@ -170,6 +175,8 @@ static void read_joins(struct sql_parser *parser, struct sql_sources *sources) {
             source->on = sql_read_expression(parser);
         } else if (left) {
             sql_expected(parser, "ON or USING");
+        } else if (!is_cross && parser->running == SQL_POSTGRES) {
+            parser->statement->foreign_form = "JOIN without ON";
         }
         sql_push(parser->arena, sources, source);
     }
@@ -202,6 +209,9 @@ void sql_read_top(struct sql_parser *parser, struct sql_query *query) {
     if (sql_sees(parser, "top") && (parser->at[1].kind == SQL_TOKEN_NUMBER || sql_sees(parser, "top ("))) {
         sql_take(parser);
         query->limit = sql_read_term(parser);
+        if (parser->running != SQL_SQLSERVER && parser->running != SQL_STANDARD) {
+            parser->statement->foreign_form = "TOP";
+        }
         sql_forbid(parser, "percent|with ties", "TOP with PERCENT or WITH TIES");
     }
 }
@@ -236,12 +246,23 @@ void sql_read_order_and_limit(struct sql_parser *parser, struct sql_query *query
     for (;;) {
         if (query->limit == NULL && sql_accept(parser, "limit")) {
             query->limit = sql_accept(parser, "all") ? NULL : sql_read_operand(parser);
+            if (sql_is_innodb(parser->running) && (query->limit == NULL || !sql_operator_is_leaf(query->limit->op))) {
+                parser->statement->foreign_form = "a LIMIT that is no plain number";
+            }
             if (query->limit != NULL && sql_accept(parser, ",")) {
+                if (parser->running == SQL_POSTGRES) {
+                    parser->statement->foreign_form = "LIMIT with a comma";
+                }
                 query->offset = query->limit;
                 query->limit = sql_read_operand(parser);
             }
         } else if (query->offset == NULL && sql_accept(parser, "offset")) {
             query->offset = sql_read_operand(parser);
+            bool needs_limit = parser->running == SQL_MYSQL || parser->running == SQL_SQLITE ||
+                               (parser->running == SQL_MARIADB && !sql_sees(parser, "row|rows"));
+            if (needs_limit && query->limit == NULL) {
+                parser->statement->foreign_form = "OFFSET without LIMIT";
+            }
             sql_accept(parser, "row|rows");
         } else if (query->limit == NULL && sql_accept(parser, "fetch first|fetch next")) {
             query->limit = sql_sees(parser, "row|rows") ? sql_node_value(parser, parser->at->place, 1, SQL_INTEGER)

@@ -147,12 +147,19 @@ static struct sql_expr *count_of_units(struct sql_parser *parser, struct sql_exp
 
 /* INTERVAL '3 days', INTERVAL '3' DAY or INTERVAL n DAY. */
 static struct sql_expr *read_interval(struct sql_parser *parser) {
+    if (parser->running == SQL_SQLITE) {
+        parser->statement->foreign_form = "INTERVAL";
+    }
+
     struct sql_type interval = {.kind = SQL_INTERVAL};
     bool quoted = parser->at->kind == SQL_TOKEN_STRING;
     struct sql_expr *amount = quoted ? read_string(parser) : sql_read_operand(parser);
     if (!sql_sees(parser, units)) {
         if (!quoted) {
             sql_expected(parser, "a unit such as SECOND or DAY");
+        }
+        if (sql_is_innodb(parser->running)) {
+            parser->statement->foreign_form = "an INTERVAL with its unit in quotes";
         }
         return sql_node_cast(parser, amount, interval);
     }
@@ -298,6 +305,7 @@ static struct sql_expr *read_cast(struct sql_parser *parser) {
         sql_read_word(parser);
     } else if (!type_first) {
         sql_expect(parser, "as|,");
+        sql_reject_note_cast(parser);
         if (!sql_accept(parser, "char )")) {
             sql_read_type(parser, &cast);
         } else {

@@ -89,8 +89,64 @@ void sql_reject_note_call(const struct sql_parser *parser, const struct sql_toke
     }
 }
 
+static bool is_dumped_insert(const struct sql_parser *parser) {
+    return sql_phrase_at(parser->tokens, "insert") > 0 && parser->last - parser->tokens > 1000;
+}
+
+/* These words may also be names, or depend on the server's version, so they get only a note. */
+static const struct {
+    struct rejection where;
+    const char *name;
+} foreign_forms[] = {
+    {{INNODB | SQLITE, false, NULL, "::"}, "a cast with ::"},
+    {{INNODB | SQLITE, false, NULL, "any ( array|all ( array"}, "ARRAY"},
+    {{INNODB | SQLITE, false, NULL, "generate_series ("}, "generate_series"},
+    {{INNODB, false, NULL, "filter ( where"}, "FILTER"},
+    {{INNODB, false, NULL, "nulls first|nulls last"}, "NULLS FIRST and NULLS LAST"},
+    {{INNODB, false, "update", "set ("}, "a list of columns in SET"},
+    {{MYSQL, false, NULL, "from ( values (|join ( values ("}, "VALUES without ROW"},
+    {{MYSQL | SQLITE, false, NULL, "fetch first|fetch next"}, "FETCH"},
+    {{POSTGRES | SQLITE, false, NULL, "from dual"}, "FROM dual"},
+    {{POSTGRES | SQLITE, false, NULL, "convert ("}, "CONVERT"},
+    {{SQLITE, false, NULL, "ilike"}, "ILIKE"},
+    {{SQLITE, false, "delete", "using"}, "DELETE with USING"},
+};
+
+void sql_reject_note_forms(const struct sql_parser *parser) {
+    if (parser->statement->query == NULL || is_dumped_insert(parser)) {
+        return;
+    }
+    for (size_t i = 0; i < sizeof foreign_forms / sizeof *foreign_forms; i++) {
+        const struct rejection *where = &foreign_forms[i].where;
+        if ((where->products >> parser->running & 1) != 0 && find(parser, where) != NULL) {
+            parser->statement->foreign_form = foreign_forms[i].name;
+        }
+    }
+}
+
+static bool knows_cast(const struct sql_parser *parser) {
+    bool is_common =
+        sql_sees(parser, "signed|unsigned|char|character|nchar|binary|date|datetime|time|decimal|dec|double|float");
+    switch (parser->running) {
+    case SQL_MYSQL: return is_common || sql_sees(parser, "json|real|year|point|polygon");
+    case SQL_MARIADB: return is_common || sql_sees(parser, "int|integer|varchar|uuid|inet6");
+    case SQL_POSTGRES: return !sql_sees(parser, "signed|unsigned|datetime|tinyint|binary|blob|double )");
+    default: return true;
+    }
+}
+
+void sql_reject_note_cast(const struct sql_parser *parser) {
+    if (!knows_cast(parser)) {
+        parser->statement->foreign_form = "a cast to this type";
+    }
+    if (parser->running == SQL_SQLITE && is_in_own_dialect(parser) &&
+        sql_sees(parser, "date|datetime|timestamp|time|uuid|json")) {
+        sql_values_note(parser->file->values, "in SQLite, a cast to a type such as date gives a number");
+    }
+}
+
 const char *sql_reject_find(const struct sql_parser *parser) {
-    bool has_rows = sql_phrase_at(parser->tokens, "insert") > 0 && parser->last - parser->tokens > 1000; /* a dump */
+    bool has_rows = is_dumped_insert(parser);
     for (size_t i = 0; i < sizeof rejections / sizeof *rejections; i++) {
         const struct rejection *rejection = &rejections[i];
         if (has_rows && rejection->start == NULL) {

@@ -249,6 +249,7 @@ void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
     add_constructs(play, out);
     sql_anomaly_add_notes(play, start, out);
     add_caveats(play, out);
+    sql_race_add_note(play, out);
     add_start(play, out->length > start ? "; " : "", out);
     const char *unset = find_unset_variable(play);
     if (unset != NULL) {

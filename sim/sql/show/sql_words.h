@@ -61,6 +61,8 @@ bool sql_notes_plan_matters(const struct sql_play *play, const struct sql_play_s
 void sql_notes_add_plan(const struct sql_play *play, const struct sql_play_statement *statement, struct text *out);
 /* Says what was not compared with a server. Adds nothing if all was, or if the algorithm models no product. */
 void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out);
+/* sql_race.c: adds a note if a server may resume the waiters in another order. */
+void sql_race_add_note(const struct sql_play *play, struct text *out);
 /* Names a second session, a row or a BEGIN that the file may lack, because the lack hides conflicts. In `play`, the
  * sessions have run one after the other. */
 void sql_notes_add_omission(const struct sql_play *play, struct text *out);

@@ -1,0 +1,167 @@
+/* sql_disk.c - the notes on a server's logs and page cache, whose settings the model ignores (sql_doubt.h). */
+#include <math.h>
+#include <string.h>
+
+#include "sim/sql/caveat/sql_doubt.h"
+#include "sim/sql/data/sql_definition.h"
+
+static const char *last_value(const struct sql_statements *statements, const char *name, const char *value) {
+    for (size_t i = 0; i < statements->count; i++) {
+        const struct sql_statement *statement = statements->items[i];
+        if (statement->setting != NULL && sql_same_name(statement->name, name)) {
+            value = statement->setting;
+        }
+    }
+    return value;
+}
+
+/* Whether the set-up leaves the setting at this value, or a session chooses it. */
+static bool sets(const struct sql_script *script, const char *name, const char *value) {
+    for (size_t i = 0; i < script->steps.count; i++) {
+        const struct sql_statement *step = script->steps.items[i];
+        if (sql_same_name(step->name, name) && sql_same_name(step->setting, value)) {
+            return true;
+        }
+    }
+    return sql_same_name(last_value(&script->setup, name, ""), value);
+}
+
+static bool switches_off(const struct sql_script *script, const char *name) {
+    return sets(script, name, "off") || sets(script, name, "0") || sets(script, name, "false") ||
+           sets(script, name, "no");
+}
+
+/* The table that the statement changes, or NULL. */
+static const struct sql_relation *target_of(const struct sql_sample *sample) {
+    if (sample->program == NULL) {
+        return NULL;
+    }
+
+    const struct sql_query *query = sample->program->query;
+    if (query->target == NULL && query->changes.count > 0) {
+        query = query->changes.items[0];
+    }
+    return query->target != NULL ? query->target->relation : NULL;
+}
+
+/* ---- Logs ---- */
+
+static bool is_unlogged(const struct sql_script *script, const struct sql_relation *relation) {
+    for (size_t i = 0; i < script->setup.count; i++) {
+        const struct sql_statement *statement = script->setup.items[i];
+        bool defines = statement->definition != NULL && sql_same_name(statement->definition->name, relation->name);
+        if (defines && strcasestr(statement->text, "unlogged") != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool changes_unlogged(const struct sql_evidence *evidence) {
+    for (size_t i = 0; i < evidence->samples.count; i++) {
+        const struct sql_relation *relation = target_of(&evidence->samples.items[i]);
+        if (relation != NULL && is_unlogged(evidence->server->script, relation)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_flush(const struct sql_evidence *evidence, struct text *out) {
+    const struct sql_script *script = evidence->server->script;
+    bool is_normal = sets(script, "synchronous", "normal") || sets(script, "synchronous", "1");
+    if (switches_off(script, "synchronous") || is_normal) {
+        sql_caveat_add_sentence("ccsim ignores PRAGMA synchronous, so each commit of a change pays cost.log_force",
+                                out);
+    } else if (switches_off(script, "synchronous_commit")) {
+        sql_caveat_add_sentence("ccsim ignores synchronous_commit, so each commit of a change pays cost.log_force",
+                                out);
+    } else if (changes_unlogged(evidence)) {
+        sql_caveat_add_sentence("ccsim ignores UNLOGGED, so each commit of a change pays cost.log_force", out);
+    }
+}
+
+/* ---- SQLite's page cache ---- */
+
+static double number_of(const struct sql_script *script, const char *name, int64_t usual) {
+    int64_t number = 0;
+    if (!text_parse_integer(last_value(&script->steps, name, last_value(&script->setup, name, "")), &number)) {
+        return (double)usual;
+    }
+    return (double)number;
+}
+
+/* A generous estimate: each changed row may lie on another page of each index. */
+static double dirty_pages(const struct sql_evidence *evidence, const struct sql_sample *sample, double page_bytes) {
+    enum { NUMBER_BYTES = 10, OTHER_BYTES = 200 };
+    const struct sql_relation *relation = target_of(sample);
+    if (relation == NULL) {
+        return 0;
+    }
+
+    double row_bytes = 0;
+    for (size_t i = 0; i < relation->columns.count; i++) {
+        row_bytes += sql_kind_is_number(relation->columns.items[i].type.kind) ? NUMBER_BYTES : OTHER_BYTES;
+    }
+    double rows = (double)sample->rows;
+    for (size_t i = 0; i < evidence->sizes.count; i++) {
+        if (evidence->sizes.items[i].relation == relation) {
+            rows = fmax(rows, (double)evidence->sizes.items[i].rows);
+        }
+    }
+
+    double pages = fmin((double)sample->rows, 1 + rows * row_bytes / page_bytes);
+    return pages * (double)relation->indexes.count + (double)strlen(sample->statement->text) / page_bytes;
+}
+
+static bool may_spill(const struct sql_evidence *evidence) {
+    const struct sql_script *script = evidence->server->script;
+    double page_bytes = fmax(512, number_of(script, "page_size", 4096));
+    double cache_pages = number_of(script, "cache_size", -2000);
+    if (cache_pages < 0) { /* the size is in KiB */
+        cache_pages *= -1024 / page_bytes;
+    }
+
+    bool in_block[SQL_SESSIONS_MAX] = {false};
+    double pages[SQL_SESSIONS_MAX] = {0};
+    for (size_t i = 0; i < evidence->samples.count; i++) {
+        const struct sql_sample *sample = &evidence->samples.items[i];
+        enum sql_command command = sample->statement->command;
+        int session = sample->statement->session;
+        if (command == SQL_BEGIN || command == SQL_SAVEPOINT) {
+            in_block[session] = true;
+        } else if (command == SQL_COMMIT || command == SQL_ROLLBACK) {
+            in_block[session] = false;
+            pages[session] = 0;
+        } else if (in_block[session]) {
+            pages[session] += dirty_pages(evidence, sample, page_bytes);
+        }
+        if (pages[session] > cache_pages) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void sql_disk_add(const struct sql_evidence *evidence, struct text *out) {
+    const struct sql_script *script = evidence->server->script;
+    bool changes = false;
+    bool updates = false;
+    for (size_t i = 0; i < evidence->samples.count; i++) {
+        const struct sql_sample *sample = &evidence->samples.items[i];
+        changes |= target_of(sample) != NULL;
+        updates |= sample->program != NULL && sample->program->query->assignments.count > 0;
+    }
+
+    if (changes && evidence->coverage == SQL_COVERS_LOAD) {
+        add_flush(evidence, out);
+    }
+    if (updates && script->values.dialect == SQL_MYSQL && switches_off(script, "sql_log_bin")) {
+        sql_caveat_add_sentence(
+            "ccsim ignores sql_log_bin. Without that log, an UPDATE may also write an unchanged row", out);
+    }
+    if (script->values.dialect == SQL_SQLITE && !sets(script, "journal_mode", "wal") && may_spill(evidence)) {
+        sql_caveat_add_sentence(
+            "a transaction may outgrow SQLite's cache. Without WAL, it then blocks readers before its COMMIT", out);
+    }
+}

@@ -1,0 +1,159 @@
+/* sql_race.c - the note on waiters whose order a server does not fix (sql_words.h).
+ *
+ * The player runs woken statements one after another, but a server runs them at the same time. This file replays the
+ * events, and looks for two statements that one step has woken and that need the same rows. */
+#include <inttypes.h>
+
+#include "sim/sql/caveat/sql_caveat.h"
+#include "sim/sql/compile/sql_plan.h"
+#include "sim/sql/show/sql_words.h"
+
+/* A wait for each session, or NULL. */
+struct sql_waiters {
+    const struct sql_play_wait *of[SQL_SESSIONS_MAX];
+};
+
+static uint64_t blockers_of(const struct sql_play_wait *wait) {
+    uint64_t sessions = 0;
+    for (size_t i = 0; i < wait->blockers.count; i++) {
+        if (wait->blockers.items[i].session >= 0) {
+            sessions |= UINT64_C(1) << wait->blockers.items[i].session;
+        }
+    }
+    return sessions;
+}
+
+static bool is_behind(const struct sql_play_wait *wait, const struct sql_play_wait *other) {
+    return (blockers_of(wait) >> other->session & 1) != 0;
+}
+
+static bool is_same_key(const struct sql_play_wait *a, const struct sql_play_wait *b) {
+    return a->lock.target.index == b->lock.target.index && a->lock.target.key == b->lock.target.key;
+}
+
+static bool changes(const struct sql_program *program, const struct sql_relation *relation) {
+    return program->query->target != NULL && program->query->target->relation == relation;
+}
+
+static bool locks_exclusively(const struct sql_program *program, const struct sql_relation *relation) {
+    for (size_t i = 0; i < program->loops.count; i++) {
+        const struct sql_source *source = program->loops.items[i]->source;
+        if (source->relation == relation && sql_strength_is_exclusive(source->strength)) {
+            return true;
+        }
+    }
+    return changes(program, relation);
+}
+
+/* In PostgreSQL, a committed update dissolves the row's queue behind its first waiter. */
+static bool loses_place(const struct sql_play *play, const struct sql_waiters *woken,
+                        const struct sql_play_wait *wait) {
+    for (size_t i = 0; i < play->script->sessions.count; i++) {
+        const struct sql_play_wait *first = woken->of[i];
+        if (first != NULL && is_behind(wait, first) && first->blockers.count > 0 && first->blockers.items[0].wrote) {
+            return !first->blockers.items[0].deleted;
+        }
+    }
+    return false;
+}
+
+static bool compete(const struct sql_play *play, const struct sql_waiters *woken, const struct sql_play_wait *a,
+                    const struct sql_play_wait *b) {
+    const struct sql_play_statement *one = &play->statements.items[a->statement];
+    const struct sql_play_statement *other = &play->statements.items[b->statement];
+    enum sql_dialect dialect = play->script->values.dialect;
+    bool both_fail = one->outcome == SQL_PLAY_FAILED && other->outcome == SQL_PLAY_FAILED;
+    if (both_fail || (blockers_of(a) & blockers_of(b)) == 0) {
+        return false;
+    }
+    if (dialect == SQL_SQLITE) { /* it has no queue */
+        return one->rows.columns.count == 0 || other->rows.columns.count == 0;
+    }
+    if (one->program == NULL || other->program == NULL || a->lock.target.index == NULL ||
+        b->lock.target.index == NULL) {
+        return false;
+    }
+
+    const struct sql_relation *relation = a->lock.target.index->relation;
+    if (!locks_exclusively(one->program, relation) && !locks_exclusively(other->program, relation)) {
+        return false;
+    }
+    bool is_on_key = a->lock.target.scope == SQL_PLAY_ON_KEY;
+    if (is_behind(a, b) || is_behind(b, a)) {
+        bool has_change = changes(one->program, relation) || changes(other->program, relation);
+        return dialect == SQL_POSTGRES && is_on_key && has_change && loses_place(play, woken, a) &&
+               loses_place(play, woken, b);
+    }
+    if (!is_on_key) {
+        return b->lock.target.index->relation == relation;
+    }
+    if (!is_same_key(a, b)) { /* they may meet at a further row */
+        return b->lock.target.index->relation == relation && one->count > 1 && other->count > 1;
+    }
+
+    bool both_insert = one->program->query->verb == SQL_INSERT && other->program->query->verb == SQL_INSERT;
+    return dialect == SQL_POSTGRES || (both_insert && one->outcome != other->outcome);
+}
+
+static bool add_pair(const struct sql_play *play, const struct sql_waiters *woken, struct text *out) {
+    for (size_t i = 0; i < play->script->sessions.count; i++) {
+        const struct sql_play_wait *a = woken->of[i];
+        for (size_t k = i + 1; a != NULL && k < play->script->sessions.count; k++) {
+            const struct sql_play_wait *b = woken->of[k];
+            if (b != NULL && compete(play, woken, a, b)) {
+                sql_caveat_add_sentence("steps", out);
+                text_add(out, " %" PRIu32 " and %" PRIu32 " race after their wait. On the server, either may go first",
+                         a->statement + 1, b->statement + 1);
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* `ended` may be NULL. In PostgreSQL, the queue behind it wakes too, but has no events if it must wait again. */
+static void mark_woken(const struct sql_play *play, const struct sql_waiters *waiting,
+                       const struct sql_play_wait *ended, struct sql_waiters *woken) {
+    if (ended == NULL) {
+        return;
+    }
+
+    bool wakes_queue = play->script->values.dialect == SQL_POSTGRES && ended->lock.target.scope == SQL_PLAY_ON_KEY;
+    for (size_t i = 0; i < play->script->sessions.count; i++) {
+        const struct sql_play_wait *wait = waiting->of[i];
+        if (wait == NULL || woken->of[i] != NULL) {
+            continue;
+        }
+        if (wait == ended || (wakes_queue && is_behind(wait, ended) && is_same_key(wait, ended))) {
+            woken->of[i] = wait;
+        }
+    }
+}
+
+void sql_race_add_note(const struct sql_play *play, struct text *out) {
+    if (play->product == NULL || play->is_rehearsal || play->paces.count > 0) {
+        return;
+    }
+
+    struct sql_waiters waiting = {0}, woken = {0};
+    for (size_t i = 0; i < play->events.count; i++) {
+        const struct sql_play_event *event = &play->events.items[i];
+        if (i > 0 && event->during != play->events.items[i - 1].during) {
+            woken = (struct sql_waiters){0};
+        }
+        if (event->kind != SQL_PLAY_WAITS && event->kind != SQL_PLAY_RESUMED) {
+            continue;
+        }
+
+        mark_woken(play, &waiting, waiting.of[event->session], &woken);
+        if (add_pair(play, &woken, out)) {
+            return;
+        }
+
+        if (event->kind == SQL_PLAY_RESUMED) {
+            waiting.of[event->session] = NULL;
+        } else {
+            waiting.of[event->session] = &play->waits.items[event->first];
+        }
+    }
+}
