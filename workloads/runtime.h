@@ -33,6 +33,7 @@ struct runtime {
     bool (*runs_since)(struct runtime *run, int64_t time_ns);
     /* Whether the certifier still keeps a transaction that ended at or before this time. */
     bool (*remembers)(struct runtime *run, int64_t time_ns);
+    bool *statement_failed; /* see struct run_result */
 };
 
 /* What a transaction waits for. AWAITS_RUN and AWAITS_COMMIT are no locks: the algorithm delays the transaction. */

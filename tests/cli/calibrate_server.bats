@@ -74,3 +74,11 @@ SQL
     [ "$status" -eq 2 ]
     [[ $output == *'view.sql:1: the database has no table pg_tables'* ]]
 }
+
+@test "a cascade into a table outside the scripts gets a note" {
+    "$bin/psql" -qX -h "$folder" -U ccsim postgres -c 'CREATE TABLE cart (id int PRIMARY KEY); INSERT INTO cart VALUES (1);
+        CREATE TABLE line (cart int REFERENCES cart ON DELETE CASCADE)'
+    printf '%s\n' 'BEGIN;' 'DELETE FROM cart WHERE id = 1;' 'SELECT pg_sleep(0.02);' 'ROLLBACK;' >drop.sql
+    run "$ccsim" calibrate drop.sql --seconds 1 -- "$bin/pgbench" -h "$folder" -U ccsim postgres
+    [[ $output == *'A DELETE may cascade'* ]]
+}

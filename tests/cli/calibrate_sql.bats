@@ -2,6 +2,7 @@
 # The SQL of a calibrated config: schema, rows and variables. The reports are made up: each statement takes 0.1 ms.
 
 load common
+bats_require_minimum_version 1.5.0
 
 setup() {
     cd "$BATS_TEST_TMPDIR" || return 1
@@ -181,4 +182,13 @@ thousand='1000\tpublic\tt\tt\n\nCREATE TABLE t (id integer, n integer DEFAULT 0,
     [ "$(grep -o '^a.sql:[0-9]*: this statement changes no row' said | cut -d: -f2)" = 4 ]
     grep '^; a.sql:4: ' out.ini
     grep -x 'y = response_p95_ms' out.ini
+}
+
+@test "only a failed statement blames the generated rows" {
+    script 'UPDATE t SET n = 1 / (n - n) WHERE id = 1;'
+    refuses 'generated rows' a.sql --one one.txt --rows t=5
+    echo 'CREATE TABLE t (id int PRIMARY KEY, n int);' >schema.sql
+    script 'UPDATE t SET fails = 1 WHERE id = 1;'
+    run -2 calibrate --schema schema.sql --rows t=5
+    [[ $output == *fails* && $output != *'generated rows'* ]]
 }

@@ -62,3 +62,29 @@ SQL
     sed -i "s/deploy:/deploy: SET lock_timeout = '90ms';/" app.sql
     answers '[.findings[].kind] == ["retry"] and .queues == []' --switch statements
 }
+
+# migration BODY STEP
+migration() {
+    cat >app.sql <<SQL
+CREATE TABLE t (id int); CREATE TABLE job (id int);
+CREATE PROCEDURE widen() LANGUAGE plpgsql AS \$\$ BEGIN $1; END \$\$;
+CREATE FUNCTION fire() RETURNS trigger LANGUAGE plpgsql AS \$\$ BEGIN CALL widen(); RETURN NEW; END \$\$;
+CREATE TRIGGER fire AFTER INSERT ON job FOR EACH ROW EXECUTE FUNCTION fire();
+report: BEGIN; SELECT * FROM t; COMMIT;
+deploy: $2;
+visitor: SELECT * FROM t;
+SQL
+}
+
+@test "DDL inside a routine, a trigger or a block gets the warning about its queue" {
+    local alter='ALTER TABLE t ADD COLUMN n int' step
+    for step in 'CALL widen()' 'INSERT INTO job VALUES (1)' "DO 'BEGIN $alter; END'"; do
+        migration "EXECUTE '$alter'" "$step"
+        answers '.findings == [] and .queues[0].name == "deploy"' --switch statements
+    done
+    migration "SET LOCAL lock_timeout = '20s'; $alter" 'CALL widen()'
+    answers '.findings == [] and .queues == []' --switch statements
+    migration "EXECUTE (SELECT lower('$alter'))" 'CALL widen()'
+    run -0 "$ccsim" explore app.sql --on "$url" --switch statements --yes
+    [[ $output == *'line 6 runs SQL that ccsim cannot read'* ]]
+}

@@ -209,28 +209,33 @@ bool sql_bundle_is_lock_timeout(const struct sql_statement *statement) {
 
 /* Timeouts and synchronous_commit change the throughput, so a timed run must not silently ignore them. Two cases are
  * harmless: pg_dump switches the timeouts off, and a set-up may switch the log flush off to load faster. */
+static void add_advice(struct sql_mistake *mistake, const char *advice) {
+    size_t start = mistake->message.length;
+    text_add(&mistake->message, ". %s", advice);
+    mistake->advice_length = mistake->message.length - start;
+}
+
 void sql_bundle_check_setting(const struct sql_script *script, const struct sql_statement *statement,
                               struct sql_mistake *mistake) {
-    if (statement->command != SQL_SETTING || sql_bundle_is_lock_timeout(statement)) {
+    if (mistake->found || statement->command != SQL_SETTING || sql_bundle_is_lock_timeout(statement)) {
         return;
     }
     const char *value = statement->setting != NULL ? statement->setting : "";
     bool is_off = strcmp(value, "0") == 0 && !sql_is_innodb(script->values.dialect);
     bool is_for_clients = statement->session >= 0 || strncasecmp(statement->text, "alter", 5) == 0;
     if (strstr(statement->name, "timeout") != NULL && !is_off) {
-        sql_refuse_unmodelled(
-            mistake, statement->place, "a timed run does not model the setting %s. %s", statement->name,
-            statement->name[0] == 'd' ? "Set postgres.detect in the config" : "It models timeouts of row locks");
+        sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model the setting %s", statement->name);
+        add_advice(mistake,
+                   statement->name[0] == 'd' ? "Set postgres.detect in the config" : "It models timeouts of row locks");
     } else if (strcmp(statement->name, "synchronous_commit") == 0 && is_for_clients && strcmp(value, "on") != 0) {
-        sql_refuse_unmodelled(
-            mistake, statement->place,
-            "a timed run does not model the setting synchronous_commit. Set cost.log_force in the config");
+        sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model the setting synchronous_commit");
+        add_advice(mistake, "Set cost.log_force in the config");
     }
 }
 
 const char *sql_bundle_unmodelled(const struct sql_script *script, const struct sql_statement *statement) {
     switch (statement->command) {
-    case SQL_DEFINE: return "DDL in a transaction type. The set-up belongs in the first file";
+    case SQL_DEFINE: return "DDL in a transaction type";
     case SQL_TRUNCATE: return "TRUNCATE in a transaction type";
     case SQL_LOCK_TABLES:
     case SQL_UNLOCK_TABLES: return sql_is_innodb(script->values.dialect) ? "LOCK TABLES and its metadata locks" : NULL;
@@ -264,9 +269,12 @@ static void check_steps(const struct sql_bundle *bundle, const struct sql_script
                        session->name);
         } else if (file->is_script && is_same_file != (statement->session == before->session)) {
             sql_refuse(mistake, statement->place, "a pgbench script is one type, and its file needs a name of its own");
-        } else if (sql_bundle_unmodelled(script, statement) != NULL) {
+        } else if (!mistake->found && sql_bundle_unmodelled(script, statement) != NULL) {
             sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model %s",
                                   sql_bundle_unmodelled(script, statement));
+            if (statement->command == SQL_DEFINE) {
+                add_advice(mistake, "The set-up belongs in the first file");
+            }
         }
         sql_bundle_check_setting(script, statement, mistake);
     }

@@ -260,6 +260,7 @@ static struct sql_load *load_of(const void *state) { return *(struct sql_load *c
 static void stop(struct sql_load *load) {
     struct text sentence = {0};
     sql_bundle_tell(load->options->bundle, &load->mistake, &sentence);
+    *load->run->statement_failed = load->mistake.kind == SQL_MISTAKE_FAILED;
     load->run->stop(load->run, text_string(&sentence));
     text_free(&sentence);
 }

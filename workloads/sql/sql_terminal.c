@@ -231,8 +231,8 @@ static void give_up(struct sql_terminal *terminal, struct step *step) {
         return;
     }
     if (result->failure.kind != SQL_FAILS_IN_ENGINE && !sql_failure_is_constraint(result->failure.kind)) {
-        sql_refuse(terminal->session.server->mistake, latest(terminal)->place, "this statement fails: %s",
-                   text_string(&result->message));
+        sql_refuse_as(terminal->session.server->mistake, SQL_MISTAKE_FAILED, latest(terminal)->place,
+                      "this statement fails: %s", text_string(&result->message));
     }
     bool retries = result->failure.kind == SQL_FAILS_IN_ENGINE && reason != REASON_DUPLICATE && reason < REASON_COUNT;
     bool sends =

@@ -15,6 +15,7 @@
 
 #define CALIBRATION_CONFIG   "the config" /* what messages call the generated config */
 #define CALIBRATION_TRIGGERS "ccsim does not model the triggers of"
+#define CALIBRATION_CASCADES "ccsim does not model the cascades into other tables"
 
 struct server_table {
     const char *schema, *name, *sql_name;
@@ -98,7 +99,8 @@ const char *calibration_line(const char *text, size_t number);
 /* Adds [workload] and [sql] with a range of the scripts. Measured scripts get their costs. */
 void calibration_write_sql(struct calibration *calibration, size_t first, size_t count, struct text *out);
 /* Reports an error of the latest config at its place in the user's files. */
-void calibration_report_error(struct calibration *calibration, const char *config, const char *error);
+void calibration_report_error(struct calibration *calibration, const char *config, const char *error,
+                              bool statement_failed);
 
 /* --- calibration_server.c and calibration_measure.c --- */
 

@@ -13,11 +13,13 @@ static const double waiter_typical_ms = .025, waiter_most_ms = 1;
 
 static struct experiment *load(struct calibration *calibration, const char *config) {
     const char *name = CALIBRATION_CONFIG;
-    struct experiment_request request = {.files = &name, .file_count = 1, .text = config};
+    bool statement_failed = false;
+    struct experiment_request request = {
+        .files = &name, .file_count = 1, .text = config, .statement_failed = &statement_failed};
     struct text errors = {0};
     struct experiment *experiment = experiment_load(&request, &errors);
     if (experiment == NULL) {
-        calibration_report_error(calibration, config, text_string(&errors));
+        calibration_report_error(calibration, config, text_string(&errors), statement_failed);
     }
     text_free(&errors);
     return experiment;
@@ -92,7 +94,7 @@ static double mean_throughput(struct calibration *calibration, const char *confi
         struct run_result result;
         preload_simulate(spec, &result);
         if (result.status != RUN_OK) {
-            calibration_report_error(calibration, config, text_string(&result.message));
+            calibration_report_error(calibration, config, text_string(&result.message), result.statement_failed);
         } else if (result.rollbacks > result.commits / 20 && !rolls_back(calibration)) {
             text_add(&calibration->errors,
                      "ccsim: many simulated transactions violate a constraint; give tables and rows with --schema\n");

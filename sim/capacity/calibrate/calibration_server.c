@@ -43,6 +43,8 @@ static const char body[] =
     "   WHERE attrelid = ANY (every)) GROUP BY y.oid, typname ORDER BY 1), '') || ddl || array_to_string(ARRAY(\n"
     "  SELECT format('ALTER TABLE %s ADD %s;', CAST(conrelid AS regclass), pg_get_constraintdef(oid)) || line_end\n"
     "  FROM pg_constraint WHERE conrelid = ANY (own) AND contype = 'f' AND conparentid = 0 ORDER BY 1) || ARRAY(\n"
+    "  SELECT DISTINCT '-- " CALIBRATION_CASCADES "' || line_end FROM pg_constraint\n"
+    "  WHERE confrelid = ANY (own) AND conrelid <> ALL (own) AND conparentid = 0 AND confdeltype IN ('c', 'n', 'd')) || ARRAY(\n"
     "  SELECT DISTINCT '-- " CALIBRATION_TRIGGERS
     " ' || translate(CAST(CAST(tgrelid AS regclass) AS text), chr(10) || chr(13), '') || line_end\n"
     "  FROM pg_trigger WHERE tgrelid = ANY (own) AND NOT tgisinternal ORDER BY 1), '');\n";

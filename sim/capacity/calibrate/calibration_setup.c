@@ -193,6 +193,19 @@ static void add_rows(struct calibration *calibration) {
     }
 }
 
+static bool deletes_rows(const struct calibration *calibration) {
+    for (size_t s = 0; s < calibration->sources.count; s++) {
+        const struct pgbench_script *script = &calibration->sources.items[s];
+        for (size_t i = 0; i < script->commands.count; i++) {
+            const struct pgbench_command *command = &script->commands.items[i];
+            if (strcasestr(command->statement->text, "delete from") != NULL) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 bool calibration_set_up(struct calibration *calibration, int64_t scale) {
     struct script_uses *uses = &calibration->uses;
     scale = define_scale(calibration, scale);
@@ -204,6 +217,10 @@ bool calibration_set_up(struct calibration *calibration, int64_t scale) {
         text_add(&calibration->notes,
                  "The tables have triggers. The costs include the time of the triggers, but their locks are not "
                  "simulated.\n");
+    }
+    if (strstr(text_string(&calibration->ddl), CALIBRATION_CASCADES) != NULL && deletes_rows(calibration)) {
+        text_add(&calibration->notes,
+                 "A DELETE may cascade into tables that no script names. Its locks there are not simulated.\n");
     }
     if (!define(calibration)) {
         return false;

@@ -105,7 +105,8 @@ void calibration_write_sql(struct calibration *calibration, size_t first, size_t
     }
 }
 
-void calibration_report_error(struct calibration *calibration, const char *config, const char *error) {
+void calibration_report_error(struct calibration *calibration, const char *config, const char *error,
+                              bool statement_failed) {
     char *rest;
     bool has_place = strncmp(error, CALIBRATION_CONFIG ":", strlen(CALIBRATION_CONFIG ":")) == 0;
     size_t line = has_place ? strtoul(error + strlen(CALIBRATION_CONFIG ":"), &rest, 10) : 0;
@@ -125,7 +126,7 @@ void calibration_report_error(struct calibration *calibration, const char *confi
     }
     if (path != NULL) {
         text_add(&calibration->errors, "%s:%zu: %s\n", path, own_line, message);
-        if (strstr(message, "fails") != NULL) {
+        if (statement_failed) {
             text_add(
                 &calibration->errors,
                 "If the generated rows are the cause, add --rows TABLE=NUMBER, or give tables and rows with --schema.\n");

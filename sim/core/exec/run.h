@@ -70,6 +70,7 @@ struct run_result {
     enum run_status status;
     struct text message;   /* a sentence for the user if status is not RUN_OK */
     bool is_measured;      /* the result comes from a real server, which shows only what a client can count */
+    bool statement_failed; /* RUN_WORKLOAD_MISTAKE: a statement has failed, perhaps because of the rows */
     bool restarts_stalled; /* restarts had to wait for the next event (traffic.h), warm-up included */
     /* system.burst is set; all transactions of the burst have ended, which ends the window */
     bool is_burst, burst_ended;

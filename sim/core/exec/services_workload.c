@@ -120,6 +120,7 @@ void services_join_workload(struct world *world) {
                                           .work = &world->result->program_work,
                                           .blames = &world->result->blames,
                                           .rolls_back_partially = world->cc.keeps_programs,
+                                          .statement_failed = &world->result->statement_failed,
                                           .stop = stop,
                                           .resume = resume,
                                           .set_blocked = set_blocked,

@@ -117,6 +117,7 @@ static bool check_workload_at(struct experiment *sweep, const size_t *positions)
     sound = sound && declares_accesses(sweep, &point, &error) && honours_timeouts(&point, &error);
     if (sound && sweep_sql_is_used(sweep)) {
         struct run_result trial = sweep_sql_try(&point.spec, 1, NULL, NULL);
+        sweep->statement_failed |= trial.statement_failed;
         sound = trial.status != RUN_WORKLOAD_MISTAKE && trial.status != RUN_NO_SUCH_LEVEL;
         text_add(&error, "%s", sound ? "" : text_string(&trial.message));
         if (sound && trial.audit_message.length > 0) {

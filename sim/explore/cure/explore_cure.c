@@ -81,7 +81,8 @@ static bool only_reads_differ(const struct explore_answer *answer) {
     bool is_harmless = explore_is_unsafe(answer) && answer->warnings.count == 0;
     for (size_t i = 0; i < answer->findings.count; i++) {
         enum explore_kind kind = answer->findings.items[i].kind;
-        is_harmless &= kind == EXPLORE_UNSERIAL || kind == EXPLORE_CODE || kind == EXPLORE_FINAL;
+        is_harmless &=
+            kind == EXPLORE_UNSERIAL || kind == EXPLORE_CODE || kind == EXPLORE_FINAL || kind == EXPLORE_NO_FINAL;
     }
     return is_harmless;
 }

@@ -1,6 +1,8 @@
 /* explore_remedy_write.c - moves the client's arithmetic or its test into the UPDATE, which sees the latest row. */
 #include "sim/explore/cure/explore_remedy.h"
 
+#include "sim/sql/read/sql_grammar.h"
+
 /* Whether the UPDATE assigns a column on which the result of the read can depend. */
 static bool sets_read_column(struct explore_draft *draft, const struct explore_outline *update,
                              const struct explore_passage *read) {
@@ -49,6 +51,12 @@ static bool may_outdate(struct explore_draft *draft, const struct explore_passag
     return own->verb != SQL_UPDATE || sets_read_column(draft, own, read);
 }
 
+/* Whether the write stands in the \else of the statement's branch. */
+static bool is_alternative(const struct explore_passage *passage, const struct explore_passage *write) {
+    return write->branch != NULL && write->branch->statement->command == SQL_ELSE &&
+           passage->branch == write->branch->branch;
+}
+
 /* Whether the read always runs before the UPDATE, and its own session leaves the row as it was read. */
 static bool leads_to(struct explore_draft *draft, const struct explore_passage *read,
                      const struct explore_passage *write) {
@@ -58,13 +66,99 @@ static bool leads_to(struct explore_draft *draft, const struct explore_passage *
             return false;
         }
 
-        bool is_alternative = write->branch != NULL && write->branch->statement->command == SQL_ELSE &&
-                              passage->branch == write->branch->branch;
-        if (!is_alternative && (command == SQL_ROLLBACK_TO || may_outdate(draft, passage, read))) {
+        if (!is_alternative(passage, write) && (command == SQL_ROLLBACK_TO || may_outdate(draft, passage, read))) {
             return false;
         }
     }
     return true;
+}
+
+/* Whether the variable can have a value before the read. */
+static bool has_earlier_value(struct explore_draft *draft, const struct explore_passage *read,
+                              const struct sql_token *variable) {
+    const char *name = sql_token_text(&draft->arena, variable, draft->dialect);
+    for (size_t i = 0; i < draft->script.setup.count; i++) {
+        const struct sql_statement *statement = draft->script.setup.items[i];
+        for (size_t k = 0; k < statement->stores.count; k++) {
+            if (sql_same_name(draft->script.variables.items[statement->stores.items[k]], name)) {
+                return true;
+            }
+        }
+    }
+    return explore_token_origin(draft, read, variable) != NULL;
+}
+
+/* Whether this condition of `passage` cannot hold after the read has found no row, because it then compares NULL. */
+static bool needs_row(struct explore_draft *draft, const struct explore_passage *passage, const struct sql_token *from,
+                      const struct sql_token *to, const struct explore_passage *read) {
+    bool has_null = false;
+    for (const struct sql_token *token = from; token < to; token++) {
+        if (sql_phrase_at(token, "is not null") > 0) {
+            token += 2;
+            continue;
+        }
+
+        bool is_call = token->kind == SQL_TOKEN_WORD && sql_token_is(token + 1, "(");
+        if (is_call || sql_token_is(token, "||") || sql_phrase_at(token, "is|not|or|case|<=>") > 0) {
+            return false;
+        }
+        if (explore_token_origin(draft, passage, token) == read && !has_earlier_value(draft, read, token)) {
+            has_null = true;
+        }
+    }
+    return has_null;
+}
+
+static bool write_needs_row(struct explore_draft *draft, const struct explore_passage *read,
+                            const struct explore_passage *write) {
+    for (size_t i = 0; i < write->outline->tests.count; i++) {
+        const struct explore_term *test = &write->outline->tests.items[i];
+        if (needs_row(draft, write, test->from, test->to, read)) {
+            return true;
+        }
+    }
+    const struct explore_passage *test = explore_passage_condition(write);
+    return test != NULL && test == write->branch && needs_row(draft, test, test->tokens + 1, test->stop, read);
+}
+
+/* Whether a statement between the two can create the row that the read has searched for. */
+static bool may_create_row(struct explore_draft *draft, const struct explore_passage *read,
+                           const struct explore_passage *write) {
+    for (const struct explore_passage *passage = read + 1; passage < write; passage++) {
+        if (passage->outline->relation != read->outline->relation || is_alternative(passage, write)) {
+            continue;
+        }
+        for (size_t i = 0; i < read->outline->tests.count; i++) {
+            if (passage->outline->verb == SQL_INSERT ||
+                explore_outline_sets(draft, passage->outline, &read->outline->tests.items[i])) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Without a row, \gset fails, but INTO and \aset keep the variables' old values. Returns whether the UPDATE can then
+ * still change a row. With `rechecks`, the UPDATE gets the read's tests of the columns that it sets. */
+static bool may_use_old_values(struct explore_draft *draft, const struct explore_passage *read,
+                               const struct explore_passage *write, bool rechecks) {
+    const struct sql_statement *statement = read->statement;
+    bool keeps_values = statement->stores.count > 0 && (statement->gset == NULL || statement->is_aset);
+    if (!keeps_values || write_needs_row(draft, read, write)) {
+        return false;
+    }
+
+    for (size_t i = 0; i < read->outline->tests.count; i++) {
+        const struct explore_term *test = &read->outline->tests.items[i];
+        bool is_rechecked = rechecks && explore_outline_sets(draft, write->outline, test);
+        if (!is_rechecked && !explore_terms_have(draft, &write->outline->tests, test)) {
+            return true;
+        }
+    }
+
+    bool skips_rows =
+        statement->query->offset != NULL || explore_token_find(read->tokens, "having|skip locked") < read->stop;
+    return skips_rows || may_create_row(draft, read, write);
 }
 
 /* Replaces the values that come from the read. Returns false if one of them stays. */
@@ -110,7 +204,7 @@ static void add_arithmetic(struct explore_draft *draft, const struct explore_pas
         }
     }
 
-    if (!guards_by_value(draft, read, write)) {
+    if (!guards_by_value(draft, read, write) && !may_use_old_values(draft, read, write, false)) {
         (void)compute_in_update(draft, read, write, &remedy->edits);
     }
 }
@@ -163,7 +257,7 @@ static void add_recheck(struct explore_draft *draft, const struct explore_passag
     const char *recheck = is_only_write(draft, read, write) ? recheck_of(draft, read, write) : NULL;
     struct explore_edits values = {0};
     if (recheck == NULL || explore_token_find(outline->where, "or") < outline->end ||
-        !compute_in_update(draft, read, write, &values)) {
+        may_use_old_values(draft, read, write, true) || !compute_in_update(draft, read, write, &values)) {
         return;
     }
     remedy->kinds |= values.count > 0 ? EXPLORE_CURE_ARITHMETIC : 0;

@@ -279,8 +279,7 @@ void explore_speed_measure(const struct explore_input *input, const struct explo
         measure(rounds, input, costs, speed);
     }
     /* the advice applies only to `ccsim run` */
-    const char *reason = text_string(&mistake->message), *advice = strstr(reason, ". ");
-    text_add_bytes(&speed->missing, reason, advice != NULL ? (size_t)(advice - reason) : strlen(reason));
+    text_add_bytes(&speed->missing, text_string(&mistake->message), mistake->message.length - mistake->advice_length);
     sql_fixture_free(rounds->fixture);
     sql_script_free(&rounds->script);
     text_free(&mistake->message);

@@ -130,8 +130,10 @@ static void note_outcome(const struct play *play, struct explore_playout *playou
     if (play->bad_value.length == 0) {
         add_final(play, &words);
         explore_note(playout, EXPLORE_FINAL, text_string(&words));
-    } else if (play->schedule->with_init) { /* otherwise the default zeros are to blame */
+    } else if (play->schedule->with_init) {
         explore_note(playout, EXPLORE_ERROR, "bad_value");
+    } else {
+        explore_note(playout, EXPLORE_NO_FINAL, "");
     }
     text_free(&words);
 }

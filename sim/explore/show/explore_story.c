@@ -121,12 +121,8 @@ static void add_steps(const struct explore_teller *teller, size_t width, struct 
 
 /* ---- The reason ---- */
 
-/* Adds the words as a sentence, and clears them. The story does not number its steps. */
+/* Adds the words as a sentence, and clears them. */
 static void add_sentence(struct text *words, const char *separator, struct text *out) {
-    for (char *at = words->bytes; at != NULL && (at = strstr(at, " (step ")) != NULL;) {
-        const char *end = at + strlen(" (step ") + strspn(at + strlen(" (step "), "0123456789");
-        at = *end == ')' ? memmove(at, end + 1, strlen(end + 1) + 1) : at + 1;
-    }
     if (words->length > 0) {
         text_add(out, "%s", out->length > 0 ? separator : "");
         encoding_add_plain(words->bytes, out);
@@ -375,6 +371,7 @@ void explore_story_tell(struct explore_story *story, const struct explore_input 
                                    product_dialect(input->algorithm, input->options), &mistake);
     teller.written = mem_new(teller.script.steps.count + 1, sizeof *teller.written);
     if (is_read && sql_play_run(&teller.play, &teller.request, &mistake)) {
+        teller.play.hides_step_numbers = true;
         find_reason(&teller, finding, story);
         add_steps(&teller, width, &story->steps);
     }

@@ -19,7 +19,8 @@ static bool begins_with(const struct sql_script *script, const struct sql_statem
 }
 
 static bool is_ddl(const struct sql_script *script, const struct sql_statement *statement) {
-    return begins_with(script, statement, "create|alter|drop|rename|truncate|reindex|cluster|vacuum|refresh|optimize");
+    return statement->inner.has_ddl ||
+           begins_with(script, statement, "create|alter|drop|rename|truncate|reindex|cluster|vacuum|refresh|optimize");
 }
 
 bool explore_ddl_is_migration(const struct sql_script *script, const struct sql_statement *statement) {

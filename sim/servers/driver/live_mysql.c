@@ -335,16 +335,15 @@ const struct live_driver live_mysql = {
     .is_watched = "SELECT 1 FROM performance_schema.threads WHERE processlist_id = @",
     SHARED};
 
-/* The query for blockers sleeps first, so that InnoDB refreshes its lock tables. It cannot identify transactions by
+/* The query for blockers needs fresh lock tables (live_innodb.h). It cannot identify transactions by
  * trx_id alone, because all that have not written share the id 0. */
 const struct live_driver live_mariadb = {
     .dialect = SQL_MARIADB,
-    .blockers = "BEGIN NOT ATOMIC DO sleep(0.105); "
-                "SELECT b.trx_mysql_thread_id FROM information_schema.innodb_lock_waits "
+    .blockers = "SELECT b.trx_mysql_thread_id FROM information_schema.innodb_lock_waits "
                 "JOIN information_schema.innodb_trx r ON r.trx_requested_lock_id = requested_lock_id "
                 "JOIN information_schema.innodb_trx b ON b.trx_id = blocking_trx_id AND b.trx_lock_structs > 0 "
                 "WHERE r.trx_mysql_thread_id = @ AND b.trx_mysql_thread_id <> @ "
-                "UNION SELECT 0 " SERVER_WAITS " AND id = @; END",
+                "UNION SELECT 0 " SERVER_WAITS " AND id = @",
     .awaited_table = "SELECT substring_index(substring_index(lock_table, '`', 4), '`', -1) "
                      "FROM information_schema.innodb_locks JOIN information_schema.innodb_trx "
                      "ON trx_requested_lock_id = lock_id WHERE trx_mysql_thread_id = @",

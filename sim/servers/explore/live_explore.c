@@ -12,6 +12,7 @@
 #include "sim/servers/explore/live_facts.h"
 #include "sim/servers/explore/live_orders.h"
 #include "sim/servers/explore/live_rounds.h"
+#include "sim/servers/explore/live_routines.h"
 #include "sim/servers/explore/live_values.h"
 #include "sim/sql/show/sql_show.h"
 
@@ -29,6 +30,9 @@ static bool open_script(const struct live_explorer *explorer, const struct explo
     bool good = sql_script_read_verbatim(&live->script, bytes, length, dialect, NULL, &live->mistake) &&
                 !explorer->mistake.found && !live_interrupted() &&
                 live_script_load(live, input->algorithm, input->options);
+    if (good) {
+        live_routines_mark_steps(live);
+    }
     live->until_ns = live_now_ns() + explorer->limit_ns;
     return good;
 }

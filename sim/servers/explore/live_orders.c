@@ -32,6 +32,7 @@ static void add_role(struct live_orders *orders, size_t number) {
         struct sql_statement *statement = script->steps.items[i];
         if (statement->session == (int)number) {
             has_ddl |= begins_with(statement, "create|alter|drop|rename");
+            orders->has_ddl |= statement->inner.has_ddl;
             sql_push(&script->arena, &role->statements, statement);
             if (ends_turn(statement)) {
                 sql_push(&script->arena, &role->ends, role->statements.count);

@@ -8,7 +8,10 @@
  * all drivers in shared memory. */
 #include "sim/servers/measure/live_bench.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+
+#include "sim/servers/driver/live_innodb.h"
 
 void live_sampler_open(struct live_bench *bench) {
     struct live_sampler *sampler = &bench->sampler;
@@ -20,13 +23,6 @@ void live_sampler_open(struct live_bench *bench) {
     }
 
     if (bench->driver > 0) {
-        sampler->due_ns = LIVE_NEVER;
-        return;
-    }
-    if (bench->live.target->has_stale_waits) {
-        text_add(&bench->tally.report.counts.message,
-                 "the wait time was not measured, because " LIVE_STALE_WAITS ".\n");
-        sampler->works = false;
         sampler->due_ns = LIVE_NEVER;
         return;
     }
@@ -48,6 +44,7 @@ void live_sampler_open(struct live_bench *bench) {
     if (driver->fallback_waiters != NULL && !live_run(sampler->link, driver->waiters)) {
         sampler->query = driver->fallback_waiters;
     }
+    sampler->probes = sql_is_innodb(driver->dialect) && live_innodb_begin(sampler->link);
 }
 
 static bool has_ended_since_question(const struct live_bench *bench, const struct live_execution *execution) {
@@ -106,6 +103,11 @@ static void give_up(struct live_bench *bench) {
     }
 }
 
+static void give_up_on_stale_list(struct live_bench *bench) {
+    bench->sampler.works = false;
+    text_add(&bench->tally.report.counts.message, "the wait time was not measured, because " LIVE_STALE_WAITS ".\n");
+}
+
 /* Sends the query, or reads more of its answer. Returns whether the answer is complete. */
 static bool ask(struct live_bench *bench) {
     struct live_sampler *sampler = &bench->sampler;
@@ -114,7 +116,15 @@ static bool ask(struct live_bench *bench) {
     }
 
     bench->drivers.shared->asked_ns = live_bench_now_ns(bench);
-    return sampler->link == NULL || live_send(sampler->link, sampler->query);
+    if (!sampler->probes) {
+        return sampler->link == NULL || live_send(sampler->link, sampler->query);
+    }
+
+    struct text probe = {0};
+    live_innodb_add_probe(&probe);
+    snprintf(sampler->probing_query, sizeof sampler->probing_query, "%s UNION %s", probe.bytes, sampler->query);
+    text_free(&probe);
+    return live_send(sampler->link, sampler->probing_query);
 }
 
 static int by_id(const void *left, const void *right) {
@@ -157,6 +167,17 @@ void live_sampler_advance(struct live_bench *bench) {
         return;
     }
 
+    sampler->samples++;
+    if (sampler->probes && !live_answer_lists(&sampler->link->answer, LIVE_FRESH_MARK)) {
+        sampler->stale_samples++;
+    } else {
+        sampler->stale_samples = 0;
+    }
+    if (sampler->stale_samples == LIVE_STALE_PROBES) {
+        give_up_on_stale_list(bench);
+        return;
+    }
+
     if (sampler->link != NULL) {
         publish_waiters(bench);
     }
@@ -169,6 +190,12 @@ void live_sampler_advance(struct live_bench *bench) {
 
 void live_sampler_finish(struct live_bench *bench) {
     struct live_sampler *sampler = &bench->sampler;
+
+    /* One stale sample proves nothing, because the previous run may just have read the list. */
+    bool is_mostly_stale = sampler->stale_samples > 1 && 2 * sampler->stale_samples >= sampler->samples;
+    if (sampler->works && is_mostly_stale) {
+        give_up_on_stale_list(bench);
+    }
     if (bench->driver == 0 && sampler->works && sampler->previous_ns <= bench->start_ns) {
         sampler->works = false;
         text_add(&bench->tally.report.counts.message,

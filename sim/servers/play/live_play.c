@@ -265,7 +265,9 @@ static void start(struct live_player *player, uint32_t number) {
         player->sent[number] = sql_arena_string(&play->arena, text_string(&sql), sql.length);
         step->outcome = SQL_PLAY_HANGS;
         client->current = number;
-        if (player->is_ddl != NULL && player->is_ddl(play->script, step->statement)) {
+        if (step->statement->inner.timeout_ns > 0) {
+            step->table_timeout_ns = step->statement->inner.timeout_ns;
+        } else if (player->is_ddl != NULL && player->is_ddl(play->script, step->statement)) {
             step->table_timeout_ns = live_waits_table_timeout_ns(seat->link, player->sent[number]);
         }
         live_plan_follow_hint(player->live, seat->link, player->sent[number], true);

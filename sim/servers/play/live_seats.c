@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/servers/driver/live_innodb.h"
+
 #define MILLISECOND_NS INT64_C(1000000)
 
 enum { LOOK_MS = 4, WAKE_MS = 25, CYCLE_MS = 500, SLICE_MS = 50 };
@@ -23,7 +25,8 @@ static const char *needed_privilege(enum sql_dialect dialect) {
 /* Runs a query about the waits of a session. The answer is left in live->link. */
 static bool ask_server(struct live_script *live, const char *query, const struct live_link *waiter) {
     const struct live_answer *answer = &live->link->answer;
-    if (live->target->has_stale_waits && strstr(query, "innodb_trx") != NULL) {
+    bool reads_innodb_trx = waiter->driver == &live_mariadb || query == live_mysql.waiters;
+    if (reads_innodb_trx && !live_innodb_refresh(live->link)) {
         live->is_lost = true;
         sql_refuse(&live->mistake, (struct sql_place){0}, "cannot see which session waits: " LIVE_STALE_WAITS);
         return false;
@@ -197,7 +200,6 @@ static void ask_blockers(struct live_seats *seats, struct live_seat *seat) {
     }
 
     if (seats->hides_blockers) {
-        (void)live_pause((int)(link->driver->sample_ns / MILLISECOND_NS), link->patience);
         seat->is_blocked = ask_server(seats->live, link->driver->waiters, seat->link) &&
                            live_answer_lists(&link->answer, seat->link->id);
         return;

@@ -214,20 +214,6 @@ static bool create_scratch(struct live_target *target, struct text *error) {
     return false;
 }
 
-/* InnoDB refreshes its list of transactions only if nobody has read it for 100 ms. A stale list lacks a new one. */
-static bool has_stale_waits(struct live_link *link) {
-    enum { LOOKS = 5, PAUSE_MS = 130 };
-    static const char query[] =
-        "SELECT 1 FROM information_schema.innodb_trx WHERE trx_mysql_thread_id = connection_id()";
-
-    bool is_stale = live_run(link, "START TRANSACTION WITH CONSISTENT SNAPSHOT");
-    for (int i = 0; i < LOOKS && is_stale; i++) {
-        is_stale = live_run(link, query) && live_rows(&link->answer) == 0 && live_pause(PAUSE_MS, link->patience);
-    }
-    live_run(link, "ROLLBACK");
-    return is_stale;
-}
-
 bool live_open(struct live_target *target, const struct live_order *order, struct text *error) {
     *target = (struct live_target){.order = *order, .claim = -1};
     live_hold_signals();
@@ -254,7 +240,6 @@ bool live_open(struct live_target *target, const struct live_order *order, struc
         return true;
     }
 
-    target->has_stale_waits = sql_is_innodb(target->driver->dialect) && has_stale_waits(target->control);
     return has_room(target, error);
 }
 

@@ -11,8 +11,6 @@
 #define LIVE_TARGETS \
     "postgres, mysql or mariadb for a temporary server, sqlite, postgresql://..., mysql://... or env:NAME"
 
-#define LIVE_STALE_WAITS "another program reads innodb_trx so often that the server never refreshes it"
-
 /* What the command line says. */
 struct live_order {
     const char *word;     /* the value of --on */
@@ -45,7 +43,6 @@ struct live_target {
     char scratch[48];
     bool is_schema; /* the scratch is only a schema, because the user may not create a database */
     bool is_created;
-    bool has_stale_waits;      /* see LIVE_STALE_WAITS */
     bool is_admitted;          /* live_consent_obtain has accepted the user's SQL */
     int claim;                 /* the socket of live_claim.h, or -1 */
     int64_t room;              /* the most clients that the limits on connections admit; 0 for SQLite */

@@ -28,7 +28,7 @@ void sql_refuse_as(struct sql_mistake *mistake, enum sql_mistake_kind kind, stru
 
 void sql_mistake_add_offer(const struct sql_mistake *mistake, const char *command, const char *files,
                            struct text *out) {
-    if (mistake->server == NULL || mistake->kind == SQL_MISTAKE_WRONG) {
+    if (mistake->server == NULL || mistake->kind == SQL_MISTAKE_WRONG || mistake->kind == SQL_MISTAKE_FAILED) {
         return;
     }
 

@@ -18,6 +18,7 @@ struct sql_place {
 
 enum sql_mistake_kind {
     SQL_MISTAKE_WRONG,     /* a real server would not help */
+    SQL_MISTAKE_FAILED,    /* a statement of a timed run fails, perhaps because of the rows */
     SQL_MISTAKE_UNREAD,    /* a syntax error, or syntax that ccsim does not know */
     SQL_MISTAKE_UNMODELLED /* a real server can run it */
 };

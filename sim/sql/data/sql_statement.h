@@ -100,6 +100,11 @@ struct sql_statement {
         bool row_count;    /* the variable ROW_COUNT */
         bool session_lock; /* a call that takes a lock which outlasts the transaction, such as GET_LOCK */
     } contains;
+    /* What its routines and triggers do. Only `explore --on` fills this in. */
+    struct {
+        bool has_ddl;
+        int64_t timeout_ns; /* the lock timeout that they set before the DDL, or 0 */
+    } inner;
     bool is_meta; /* a meta-command of psql or pgbench, which begins with a backslash */
     bool is_copy; /* COPY .. FROM stdin. Its rows follow it in the file, and are not part of `text` */
     /* \gset, \set or INTO: the number of a variable for each column of the only row. */

@@ -378,7 +378,7 @@ static void add_unfinished(const struct sql_play *play, struct text *out) {
         if (play->statements.items[i].outcome == SQL_PLAY_HANGS) {
             text_add(out, "%s%s still waits", out->length > 0 ? "; " : "",
                      sql_words_session(play, play->statements.items[i].statement->session));
-            sql_words_add_step((uint32_t)i, out);
+            sql_words_add_step(play, (uint32_t)i, out);
         }
     }
     for (size_t i = 0; i < play->script->sessions.count; i++) {
@@ -441,7 +441,7 @@ static void add_comparison_row(const struct sql_play *play, struct text cells[5]
             failures++ < FAILURES_SHOWN) {
             text_add(&words, "%s%s %s", failures > 1 ? ", " : "",
                      sql_words_session(play, statement->statement->session), statement->code);
-            sql_words_add_step((uint32_t)i, &words);
+            sql_words_add_step(play, (uint32_t)i, &words);
         }
     }
     for (size_t i = 0; i < play->script->invariants.count; i++) {

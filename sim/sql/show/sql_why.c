@@ -137,7 +137,7 @@ static void add_blocker(const struct sql_play *play, const struct sql_play_wait 
         } else {
             text_add(out, "that row");
         }
-        sql_words_add_step(blocker->writer, out);
+        sql_words_add_step(play, blocker->writer, out);
         text_add(out, " is not committed");
     } else if (lock->mode != NULL) {
         text_add(out, "%s %s ", NAME(blocker->session), lock->waits ? "is ahead in the queue for" : "holds");
@@ -151,10 +151,10 @@ static void add_blocker(const struct sql_play *play, const struct sql_play_wait 
         if (lock->statement != SQL_PLAY_NONE && lock->target.scope == SQL_PLAY_ON_KEY && lock->target.index != NULL) {
             add_foreign_key(play, lock->statement, lock->target.index->relation, out);
         }
-        sql_words_add_step(lock->statement, out);
+        sql_words_add_step(play, lock->statement, out);
     } else if (lock->statement != SQL_PLAY_NONE) {
         text_add(out, "%s has used it", NAME(blocker->session));
-        sql_words_add_step(lock->statement, out);
+        sql_words_add_step(play, lock->statement, out);
     } else {
         text_add(out, "%s has not ended", NAME(blocker->session));
     }
@@ -184,7 +184,7 @@ uint32_t sql_why_add_edge(const struct sql_play *play, const struct sql_play_eve
     const struct sql_play_wait *wait = &play->waits.items[deadlock->first + edge];
     const struct sql_play_wait *next = &play->waits.items[deadlock->first + (edge + 1) % deadlock->count];
     text_add(out, "%s", NAME(wait->session));
-    sql_words_add_step(wait->statement, out);
+    sql_words_add_step(play, wait->statement, out);
     text_add(out, " waits for %s: ", NAME(next->session));
     /* PostgreSQL refuses a request before it is queued, if the waiter for the same table already holds a lock on it. */
     if (!wait->has_target && deadlock->count == 2 && sql_target_is_whole(&next->lock.target)) {
@@ -251,11 +251,11 @@ static bool add_missed_write(const struct sql_play *play, uint32_t before, int r
             if (check != SQL_PLAY_NONE) {
                 text_add(out, " of %s", edge->target.index->relation->name);
                 add_foreign_key(play, check, edge->target.index->relation, out);
-                sql_words_add_step(check, out);
+                sql_words_add_step(play, check, out);
             }
             text_add(out, ", and did not see %s's write of ", NAME(edge->other));
             add_subject(play, edge, out);
-            sql_words_add_step(edge->other_statement, out);
+            sql_words_add_step(play, edge->other_statement, out);
             text_add(out, "; ");
             return true;
         }
@@ -308,9 +308,9 @@ static void add_outdated(const struct sql_play *play, const struct sql_play_wait
     sql_words_add_blockers(play, wait, out);
     text_add(out, " changed it");
     if (blocker != NULL && blocker->wrote) {
-        sql_words_add_step(blocker->writer, out);
+        sql_words_add_step(play, blocker->writer, out);
     } else if (blocker != NULL && cause != NULL && cause->other == blocker->session) { /* it had only locked the row */
-        sql_words_add_step(cause->other_statement, out);
+        sql_words_add_step(play, cause->other_statement, out);
     }
     text_add(out, " and committed");
 }
@@ -328,7 +328,7 @@ static void add_earlier_read(const struct sql_play *play, const struct sql_play_
     }
     if (read != SQL_PLAY_NONE && sql_words_statement(play, wait->statement)->statement->command != SQL_COMMIT) {
         text_add(out, ". %s has already read in this transaction", NAME(wait->session));
-        sql_words_add_step(read, out);
+        sql_words_add_step(play, read, out);
         text_add(out, ", so SQLite skips any busy_timeout");
     }
 }
@@ -341,7 +341,7 @@ static void add_early_snapshot(const struct sql_play *play, uint32_t failed, str
     }
     if (first != failed && sql_words_statement(play, first)->waited) {
         text_add(out, ". The snapshot began with the first query");
-        sql_words_add_step(first, out);
+        sql_words_add_step(play, first, out);
         text_add(out, ", before that query waited for its lock");
     }
 }
@@ -370,7 +370,7 @@ static void add_refusal(const struct sql_play *play, const struct sql_play_state
         text_add(out, "%s relies on ", name);
         add_subject(play, cause, out);
         text_add(out, ", which %s %s", NAME(cause->other), deed_of(cause->kind));
-        sql_words_add_step(cause->other_statement, out);
+        sql_words_add_step(play, cause->other_statement, out);
     } else if (reason == REASON_WRITE_CONFLICT) {
         text_add(out, "%s met a row that a concurrent transaction has written", name);
     } else {
@@ -399,7 +399,7 @@ static void add_earlier_error(const struct sql_play *play, uint32_t number, stru
         const struct sql_play_statement *earlier = sql_words_statement(play, number);
         if (earlier->statement->session == session && earlier->outcome == SQL_PLAY_FAILED &&
             earlier->failure.reason != REASON_EARLIER_ERROR) {
-            sql_words_add_step(number, out);
+            sql_words_add_step(play, number, out);
             break;
         }
     }

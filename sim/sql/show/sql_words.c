@@ -27,8 +27,8 @@ json_t *sql_show_string(const char *words) {
 
 /* ---- Rows and keys ---- */
 
-void sql_words_add_step(uint32_t statement, struct text *out) {
-    if (statement != SQL_PLAY_NONE) {
+void sql_words_add_step(const struct sql_play *play, uint32_t statement, struct text *out) {
+    if (statement != SQL_PLAY_NONE && !play->hides_step_numbers) {
         text_add(out, " (step %" PRIu32 ")", statement + 1);
     }
 }
@@ -177,7 +177,7 @@ void sql_words_add_invariant(const struct sql_play *play, size_t invariant, stru
         text_add(out, "is broken from the start, by the set-up");
     } else if (breaker != SQL_PLAY_NONE) {
         text_add(out, "is broken");
-        sql_words_add_step(play->events.items[breaker].statement, out);
+        sql_words_add_step(play, play->events.items[breaker].statement, out);
     } else if (play->truths[invariant].starts_false) {
         text_add(out, "holds at the end, but is false after the set-up");
     } else {

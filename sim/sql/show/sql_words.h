@@ -17,7 +17,7 @@ static inline const char *sql_words_plural(size_t count) { return count == 1 ? "
 /* ---- sql_words.c: things ---- */
 
 /* " (step 3)", or nothing for SQL_PLAY_NONE. */
-void sql_words_add_step(uint32_t statement, struct text *out);
+void sql_words_add_step(const struct sql_play *play, uint32_t statement, struct text *out);
 /* "id = 1, name = 'ada'" */
 void sql_words_add_row(const struct sql_play *play, const struct sql_play_rows *rows, size_t row, struct text *out);
 /* "num = 40": the columns with these numbers, from a tuple with all columns. Without a tuple, it adds "a row". */
