@@ -109,3 +109,13 @@ mix() {
     sed -i 's/c33 = c33/c32 = c32/' in.sql
     omits '32 places' simulate in.sql -a postgres
 }
+
+@test "explore, plan and trace have the notes too" {
+    says 'uncommitted DELETE' "$ccsim" explore -a oracle 'd1(x) c1 r2(x) c2'
+    says 'same value' "$ccsim" explore -a sqlite-wal 'r1(x) w1(y,1) c1 w2(x,0) c2'
+    omits 'same value' "$ccsim" explore -a sqlite-wal 'r1(x) w1(y,1) c1 w2(x,1) c2'
+
+    mix sqlite-wal 2 'r(t k) think(exp(5ms)) w(t k, 0)' '[system]' 'terminals = 4'
+    says 'same value' "$ccsim" trace in.ini --for 500ms -o out
+    says 'same value' "$ccsim" plan in.ini --p99 1s --set experiment.duration=2s -o planned
+}

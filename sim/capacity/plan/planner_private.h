@@ -46,9 +46,10 @@ struct slow_type {
 /* The result of a probe. A worker is a fork of this process, so it sends the struct as raw bytes. */
 struct probe_outcome {
     enum probe_end end;
-    bool broken;      /* the run violated a promised isolation level or invariant */
-    bool fails_audit; /* the run violated an invariant, whether the algorithm promises it or not */
-    bool keeps_up;    /* the backlog did not grow, and few transactions gave up */
+    bool broken;          /* the run violated a promised isolation level or invariant */
+    bool fails_audit;     /* the run violated an invariant, whether the algorithm promises it or not */
+    bool keeps_up;        /* the backlog did not grow, and few transactions gave up */
+    unsigned differences; /* bit set of enum difference */
     /* The metrics of metrics_all, followed by the metrics of single transaction types. */
     double metrics[PLANNER_METRICS_MAX];
     struct hotspots hotspots;

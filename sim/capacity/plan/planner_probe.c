@@ -285,6 +285,7 @@ void planner_summarize(const struct planner *planner, const struct run_spec *spe
         outcome->fails_audit = result->audit == RUN_AUDIT_BROKEN;
         outcome->broken = (outcome->fails_audit && result->audit_promised) || result->promise_broken;
     }
+    outcome->differences = result->differences;
     outcome->keeps_up = keeps_up(planner, spec, result);
     judge_types(planner, spec, result, outcome);
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/capacity/plan/planner_private.h"
+#include "sim/core/store/difference.h"
 #include "sim/experiments/results/advice.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/statistics.h"
@@ -387,6 +388,19 @@ static void add_unmeasured(const struct planner *planner, struct text *out) {
     }
 }
 
+static void add_differences(const struct planner *planner, struct text *out) {
+    unsigned differences = 0;
+    for (size_t i = 0; i < planner->probes.count; i++) {
+        differences |= planner->probes.items[i].outcome.differences & DIFFERENCES_OF_SERVERS;
+    }
+
+    if (differences != 0) {
+        text_add(out, " Note: ");
+        differences_describe(differences, out);
+        text_add(out, ".");
+    }
+}
+
 void planner_add_limit(const struct answer *answer, struct text *out) {
     if (answer_ends_in_deadlocks(answer)) {
         text_add(out, "the limit is an overload with deadlocks, at a slightly higher rate");
@@ -498,6 +512,7 @@ struct planner_words planner_words_new(const struct planner *planner) {
     add_collapses(planner, &words.notes);
     planner_add_mix(planner, &words.notes);
     add_starvation(planner, &words.notes);
+    add_differences(planner, &words.notes);
     return words;
 }
 

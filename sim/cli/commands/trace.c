@@ -10,6 +10,7 @@
 #include "sim/cli/style_flags.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/option/option_value.h"
+#include "sim/core/store/difference.h"
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/figure/caption.h"
 #include "sim/experiments/figure/timeline.h"
@@ -88,6 +89,15 @@ const struct argp cli_trace_parser = {
 
 /* --- The run --- */
 
+static void print_differences(const struct run_result *result) {
+    struct text words = {0};
+    differences_describe(result->differences & DIFFERENCES_OF_SERVERS, &words);
+    if (words.length > 0) {
+        fprintf(stderr, "ccsim: note: %s.\n", words.bytes);
+    }
+    text_free(&words);
+}
+
 /* Simulates the run and records its trace. Without --at, a first run finds the instant with the most waiters, and an
  * identical second run records the graph at that instant. */
 static bool record_trace(struct run_spec *spec, struct trace *trace, int64_t at_ns, struct text *error) {
@@ -98,6 +108,9 @@ static bool record_trace(struct run_spec *spec, struct trace *trace, int64_t at_
         preload_simulate(spec, &result);
         bool good = result.status == RUN_OK;
         text_add(error, "%s", good ? "" : text_string(&result.message));
+        if (times == 1) {
+            print_differences(&result);
+        }
         run_result_free(&result);
         if (!good) {
             return false;

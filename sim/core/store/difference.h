@@ -16,6 +16,7 @@ enum difference {
     DIFFERENCE_SIREAD_MEMORY = 1 << 5,
     DIFFERENCE_TWO_ROWS = 1 << 6,
     DIFFERENCE_SAME_VALUE = 1 << 7,
+    DIFFERENCES_OF_SERVERS = (1 << 8) - 1,
 
     /* The certifier may count too many anomalies. */
     DIFFERENCE_EARLY_ENTRY = 1 << 8,

@@ -82,7 +82,7 @@ static bool only_reads_differ(const struct explore_answer *answer) {
     for (size_t i = 0; i < answer->findings.count; i++) {
         enum explore_kind kind = answer->findings.items[i].kind;
         is_harmless &=
-            kind == EXPLORE_UNSERIAL || kind == EXPLORE_CODE || kind == EXPLORE_FINAL || kind == EXPLORE_NO_FINAL;
+            kind == EXPLORE_UNSERIAL || kind == EXPLORE_CODE || kind == EXPLORE_FINAL || kind == EXPLORE_CAVEAT;
     }
     return is_harmless;
 }

@@ -10,6 +10,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/digest.h"
 #include "sim/core/cc/cc.h"
+#include "sim/core/cc/product.h"
 #include "sim/explore/schedule/explore_history.h"
 #include "sim/explore/schedule/explore_notation.h"
 #include "sim/explore/search/explore_subject.h"
@@ -133,7 +134,16 @@ static void note_outcome(const struct play *play, struct explore_playout *playou
     } else if (play->schedule->with_init) {
         explore_note(playout, EXPLORE_ERROR, "bad_value");
     } else {
-        explore_note(playout, EXPLORE_NO_FINAL, "");
+        explore_note(playout, EXPLORE_CAVEAT,
+                     "the final states omit the orders in which a formula has no usable result. "
+                     "The rows start at 0, so add an `init' line");
+    }
+
+    for (size_t i = 0; i < play->verdict.caveats.count; i++) {
+        const struct caveat *caveat = &play->verdict.caveats.items[i];
+        if (caveat->kind == CAVEAT_MODEL_DIFFERENCE) {
+            explore_note(playout, EXPLORE_CAVEAT, text_string(&caveat->sentence));
+        }
     }
     text_free(&words);
 }
@@ -269,6 +279,7 @@ static void free_subject(struct explore_subject *subject) {
     mem_free(self->options);
     mem_free(self->states);
     text_free(&subject->heading);
+    product_add_caveat(product_name(cc_variant(self->algorithm, self->options), self->options), &subject->note);
     text_free(&subject->bounds);
     text_free(&subject->mistake);
     mem_free(self);
