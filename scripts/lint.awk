@@ -12,7 +12,7 @@ function ban(names, kept, why,    list, count, i) {
 }
 
 BEGIN {
-    # Blank lines do not count, so dividing code into paragraphs never breaks a limit.
+    # Blank lines, comments and lone braces do not count, so paragraphs and reasons never break a limit.
     function_lines_max = 70
     file_lines_max = 600
     ban("malloc calloc realloc reallocarray free strdup strndup aligned_alloc posix_memalign", "^(sim/core/base/memory\\.c|tests/)",
@@ -207,10 +207,6 @@ FNR == 1 {
     }
 }
 
-NF > 0 {
-    file_lines++
-}
-
 {
     if (match($0, /^#[ ]*include[ ]*"/)) {
         path = substr($0, RSTART + RLENGTH)
@@ -220,6 +216,9 @@ NF > 0 {
         check_include("")
     }
     code = code_of($0)
+    if (code !~ /^[ ]*([{}][;,]?)?[ ]*$/) {
+        file_lines++
+    }
     check_calls(code)
     check_length(code)
     if (is_product) {

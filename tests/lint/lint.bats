@@ -130,7 +130,7 @@ END
 }
 
 @test "a function of 71 lines is too long, one of 70 is not" {
-    { printf 'int long_one(int x);\nint long_one(int x) {\n'; yes '    x++;' | head -n 67; printf '    return x;\n}\n'; } \
+    { printf 'int long_one(int x);\nint long_one(int x) {\n'; yes '    x++;' | head -n 68; printf '    return x;\n}\n'; } \
         >>"$tree/sim/core/base/thing.c"
     lint
     [ "$status" -eq 0 ]
@@ -138,15 +138,15 @@ END
     finds sim/core/base/thing.c:5 "a function of 71 lines"
 }
 
-@test "blank lines count for neither a function nor a file" {
-    { printf 'int airy(int x);\nint airy(int x) {\n'; yes '' | head -n 600; printf '    return x;\n}\n'; } \
+@test "blank lines, comments and lone braces count for neither a function nor a file" {
+    { printf 'int airy(int x);\nint airy(int x) {\n'; yes $'\n    /* . */\n    {\n    }' | head -n 2400; printf '    return x;\n}\n'; } \
         >>"$tree/sim/core/base/thing.c"
     lint
     [ "$status" -eq 0 ]
 }
 
 @test "a file of 601 lines is too long" {
-    yes '/* . */' | head -n 599 >>"$tree/sim/core/base/thing.c"
+    yes 'extern int many;' | head -n 599 >>"$tree/sim/core/base/thing.c"
     finds sim/core/base/thing.c:601 "a file of 601 lines"
 }
 
