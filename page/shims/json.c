@@ -79,10 +79,9 @@ json_t *json_string(const char *value) {
 }
 
 json_t *json_stringn(const char *value, size_t len) {
-    struct text copy = {0};
+    SCOPED_TEXT(copy);
     text_add_bytes(&copy, value, len);
     json_t *json = json_string(text_string(&copy));
-    text_free(&copy);
     return json;
 }
 

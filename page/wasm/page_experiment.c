@@ -118,7 +118,7 @@ char *page_select(char *summary, uint32_t width, const char *only, const char *f
     }
     struct cells all = {.cells = cells.items, .width = width, .rows = cells.count / width};
     struct selection selection = {0};
-    struct text reason = {0};
+    SCOPED_TEXT(reason);
     json_t *rows = json_array();
     selection_add(&selection, &all, only, &reason);
     for (size_t row = 0; row < all.rows; row++) {
@@ -134,7 +134,6 @@ char *page_select(char *summary, uint32_t width, const char *only, const char *f
     char *sentence = *finding != '\0' && drawn.rows > 1 ? finding_fill(finding, &drawn, &reason) : NULL;
     json_t *answer = json_pack("{s:o, s:s?}", "rows", rows, "finding", sentence);
     mem_free(sentence);
-    text_free(&reason);
     vector_free(&selection.terms);
     vector_free(&kept);
     vector_free(&cells);
@@ -150,14 +149,13 @@ static void add_place(const struct point *point, uint32_t replication, struct te
 
 static json_t *rows_of(const struct point *point, uint32_t replication, const struct outcome *outcome) {
     json_t *tables = json_object();
-    struct text place = {0};
+    SCOPED_TEXT(place);
     add_place(point, replication, &place);
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         struct text rows = {0};
         rows_add_lines(&place, outcome->tables[i].bytes, outcome->tables[i].length, &rows);
         json_object_set_new(tables, results_table_names[i], page_string(&rows));
     }
-    text_free(&place);
     return tables;
 }
 
@@ -167,7 +165,9 @@ char *page_run(const char *config, uint32_t number, uint32_t replication, int64_
     struct point point;
     struct run_result result;
     struct outcome outcome;
-    struct text encoded = {0}, warmup = {0}, problem = {0};
+    SCOPED_TEXT(encoded);
+    struct text warmup = {0};
+    struct text problem = {0};
     experiment_point(experiment, number, &point);
     point.spec.replication = replication;
     point.spec.warmup_ns = warmup_ns >= 0 ? warmup_ns : pilot_warmup_ns(&point.spec);
@@ -183,7 +183,6 @@ char *page_run(const char *config, uint32_t number, uint32_t replication, int64_
     text_add(&warmup, "%" PRId64, point.spec.warmup_ns);
     json_t *answer = json_pack("{s:o, s:o, s:o}", "rows", rows_of(&point, replication, &outcome), "warmup",
                                page_string(&warmup), "problem", page_string(&problem));
-    text_free(&encoded);
     run_result_free(&result);
     point_free(&point);
     return page_answer(answer);
@@ -192,7 +191,8 @@ char *page_run(const char *config, uint32_t number, uint32_t replication, int64_
 /* Reads the rows of batches.csv of the point's only replication. */
 static struct rows_batches read_batches(const struct experiment *experiment, uint32_t number, char *rows) {
     struct point point;
-    struct text place = {0}, lines = {0};
+    SCOPED_TEXT(place);
+    SCOPED_TEXT(lines);
     struct rows_batches batches = {0};
     experiment_point(experiment, number, &point);
     add_place(&point, 1, &place);
@@ -200,8 +200,6 @@ static struct rows_batches read_batches(const struct experiment *experiment, uin
         text_add(&lines, "%s\n", strsep(&rows, "\n") + place.length + 1);
     }
     rows_batches_read(lines.bytes, lines.length, &batches);
-    text_free(&lines);
-    text_free(&place);
     point_free(&point);
     return batches;
 }

@@ -14,14 +14,13 @@ enum { FIRST_ROWS = 6, ROWS_MAX = 400 };
 /* ---- Versions ---- */
 
 json_t *page_ledger_value(const struct sql_values *values, int64_t value, enum sql_kind kind) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     if (value == SQL_NULL || kind == SQL_BOOLEAN) {
         sql_literal_add(values, value, kind, &words);
     } else {
         sql_value_add(values, value, kind, &words);
     }
     json_t *string = sql_show_string(text_string(&words));
-    text_free(&words);
     return string;
 }
 

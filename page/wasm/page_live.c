@@ -104,7 +104,9 @@ static int64_t try_trace(const char *config, char *sets, struct text *out, struc
 
 /* A run with too many spans is repeated for a shorter time, because a full trace lacks the spans that are still open. */
 char *page_trace(const char *config, char *sets) {
-    struct text problem = {0}, out = {0}, shorter = {0};
+    struct text problem = {0};
+    struct text out = {0};
+    SCOPED_TEXT(shorter);
     text_add(&shorter, "%s", sets);
     int64_t fitting_ns = try_trace(config, sets, &out, &problem);
     if (fitting_ns > 0) {
@@ -112,7 +114,6 @@ char *page_trace(const char *config, char *sets) {
         text_add(&shorter, "\nexperiment.duration=%" PRId64 "ns", fitting_ns);
         (void)try_trace(config, shorter.bytes, &out, &problem);
     }
-    text_free(&shorter);
     if (out.bytes != NULL) {
         text_free(&problem);
     }

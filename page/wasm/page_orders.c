@@ -96,12 +96,11 @@ static json_t *why_json(const struct explore_result *result) {
         const struct explore_finding *finding = explore_show_at(&result->answer, i);
         if (finding->kind != EXPLORE_RETRY && json_object_get(object, explore_show_kind(finding->kind)) == NULL) {
             struct explore_story story;
-            struct text why = {0};
+            SCOPED_TEXT(why);
             explore_story_tell(&story, &result->input, finding, SIZE_MAX);
             explore_show_why(finding, &story, &why);
             json_object_set_new(object, explore_show_kind(finding->kind), sql_show_string(text_string(&why)));
             explore_story_free(&story);
-            text_free(&why);
         }
     }
     return object;

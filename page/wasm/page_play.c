@@ -68,7 +68,7 @@ static void choose_algorithm(struct page_request *request, char *name) {
 
 /* Applies `KEY=VALUE` to every algorithm that has the option, or `ALGORITHM.KEY=VALUE` to one. */
 static void set_option(struct page_request *request, char *setting) {
-    struct text problem = {0};
+    SCOPED_TEXT(problem);
     bool known = false;
     for (size_t i = 0; i < request->choices.count && problem.length == 0; i++) {
         const struct cc_ops *algorithm = request->choices.items[i].algorithm;
@@ -83,7 +83,6 @@ static void set_option(struct page_request *request, char *setting) {
     } else if (!known) {
         text_add(&request->error, "the option `%s` applies to none of the chosen algorithms", key);
     }
-    text_free(&problem);
 }
 
 static void take_lines(struct page_request *request, char *lines, void (*take)(struct page_request *, char *)) {

@@ -205,12 +205,11 @@ static void refuse_y_of_plot(const struct command_line *line, const char *word) 
 
     const char *next = *line->next;
     struct metric_name metric;
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     bool is_config = access(next, F_OK) == 0 || shipped_has_experiment(next);
     if (!is_config && metric_name_parse(next, &metric, &ignored)) {
         cli_bad_usage(line->command, "--y is a flag of ccsim plot. After the run, use: ccsim plot DIR --y %s", next);
     }
-    text_free(&ignored);
 }
 
 static void read_long(struct command_line *line, const char *word) {

@@ -85,7 +85,7 @@ static int write_page(const char *path, json_t *content, const char *text) {
         return LAB_USAGE;
     }
     const char *slot = strstr(page, SLOT_EMPTY);
-    struct text copy = {0};
+    SCOPED_TEXT(copy);
     json_object_set_new(content, "text", json_string(text));
     text_add_bytes(&copy, page, (size_t)(slot - page) + strlen(SLOT_START));
     CHECK(json_dump_callback(content, add_escaped, &copy, JSON_COMPACT) == 0);
@@ -94,7 +94,6 @@ static int write_page(const char *path, json_t *content, const char *text) {
     if (end == LAB_DONE) {
         fprintf(stderr, "ccsim: wrote %s\n", path);
     }
-    text_free(&copy);
     mem_free(page);
     return end;
 }
@@ -116,14 +115,13 @@ int html_write_schedule(const char *path, const struct html_schedule *schedule) 
         }
         json_object_set_new(content, "algorithms", names);
     }
-    struct text text = {0};
+    SCOPED_TEXT(text);
     if (schedule->sql != NULL) {
         text_add(&text, "%s", schedule->sql + encoding_mark_length(schedule->sql, strlen(schedule->sql)));
     } else {
         schedule_override_text(schedule->book, &schedule->header, &text);
     }
     int end = write_page(path, content, text_string(&text));
-    text_free(&text);
     json_decref(content);
     return end;
 }
@@ -149,7 +147,7 @@ int html_write_experiment(const char *path, const struct cli_config *config, con
     const char *first = file != NULL ? file + encoding_mark_length(file, strlen(file)) : "";
     bool is_whole = file != NULL && config->files.count == 1 && config->sets.count == 0 && config->onlys.count == 0 &&
                     !config->has_seed;
-    struct text text = {0};
+    SCOPED_TEXT(text);
     if (is_whole) {
         text_add(&text, "%s", first);
     } else {
@@ -159,7 +157,6 @@ int html_write_experiment(const char *path, const struct cli_config *config, con
     json_t *content = json_pack("{ss}", "kind", "experiment");
     int end = check_utf8(config->files.items[0], first) ? write_page(path, content, text_string(&text)) : LAB_USAGE;
     json_decref(content);
-    text_free(&text);
     mem_free(file);
     return end;
 }

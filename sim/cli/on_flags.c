@@ -59,13 +59,12 @@ void on_flags_check(const struct live_order *order, const char *command) {
 }
 
 int on_flags_open(struct live_target *target, const struct live_order *order) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     int end = LAB_DONE;
     if (!live_open(target, order, &error)) {
         end = live_interrupted() ? LAB_INTERRUPTED : target->is_bad_usage ? LAB_USAGE : LAB_INCOMPLETE;
         fprintf(stderr, "ccsim: %s: %s\n", flag_of(order),
                 end == LAB_INTERRUPTED ? "interrupted" : text_string(&error));
     }
-    text_free(&error);
     return end;
 }

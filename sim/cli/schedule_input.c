@@ -20,11 +20,10 @@ bool schedule_input_read(FILE *stream, struct text *out) {
 }
 
 static void print_message(const struct schedule_mistake *message, const char *kind) {
-    struct text line = {0};
+    SCOPED_TEXT(line);
     text_add(&line, "%s:%" PRIu32 ":%" PRIu32 ": %s%s\n", message->source, message->line, message->column, kind,
              message->sentence);
     terminal_print_wrapped(stderr, text_string(&line), 2);
-    text_free(&line);
 }
 
 void schedule_input_report(const struct schedule_book *book) {
@@ -130,7 +129,7 @@ static void show_tables(const struct schedule *schedule) {
 void schedule_input_show(const struct schedule_book *book) {
     for (size_t i = 0; i < book->count; i++) {
         const struct schedule *schedule = &book->schedules[i];
-        struct text steps = {0};
+        SCOPED_TEXT(steps);
         printf("%s# schedule %zu, from line %" PRIu32 "\n", i > 0 ? "\n" : "", i + 1, schedule->line);
         show_names(schedule);
         show_tables(schedule);
@@ -149,6 +148,5 @@ void schedule_input_show(const struct schedule_book *book) {
         schedule_input_add_steps(schedule, SIZE_MAX, &steps);
         text_add(&steps, "\n");
         terminal_print_wrapped(stdout, text_string(&steps), 2);
-        text_free(&steps);
     }
 }

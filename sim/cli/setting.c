@@ -7,9 +7,8 @@
 #include "sim/experiments/config/short_value.h"
 
 const char *setting_key(const char *word) {
-    struct text fixed = {0};
+    SCOPED_TEXT(fixed);
     char *key = cli_keep("%s", short_key_fixed(word, &fixed) ? fixed.bytes : word);
-    text_free(&fixed);
 
     /* The hyphens in wound-wait.queue and in weights.new-order are parts of names. */
     if (unknown_flag_option(key) != NULL) {

@@ -45,10 +45,9 @@ char *shipped_locate(const char *variable, const char *first, const char *second
     }
     bool found = false;
     for (size_t i = 0; !found && i < sizeof places / sizeof places[0]; i++) {
-        struct text path = {0};
+        SCOPED_TEXT(path);
         text_add(&path, "%.*s/%s", (int)(strrchr(program, '/') - program), program, places[i]);
         found = realpath(path.bytes, resolved) != NULL;
-        text_free(&path);
     }
     return found ? mem_string(resolved) : NULL;
 }
@@ -104,7 +103,7 @@ static void add_folder(struct shipped_list *list, unsigned kinds, const char *fo
         return;
     }
     for (const struct dirent *entry = readdir(entries); entry != NULL; entry = readdir(entries)) {
-        struct text path = {0};
+        SCOPED_TEXT(path);
         struct stat status;
         text_add(&path, "%s/%s", folder, entry->d_name);
         bool is_visible = entry->d_name[0] != '.' && stat(path.bytes, &status) == 0;
@@ -113,7 +112,6 @@ static void add_folder(struct shipped_list *list, unsigned kinds, const char *fo
         } else if (is_visible && depth > 0) {
             add_folder(list, kinds, path.bytes, root_length, depth - 1);
         }
-        text_free(&path);
     }
     closedir(entries);
 }
@@ -198,11 +196,10 @@ static void explain_unknown(const char *command, enum shipped_kind kind, const c
     bool is_installed = known.count > 0;
     add_folder(&known, kind, ".", 1, 0);
     sort_files(&known);
-    struct text as_sql = {0};
+    SCOPED_TEXT(as_sql);
     text_add(&as_sql, "%s%s", word, kind_words[SHIPPED_SQL].extension);
     const struct shipped_file *other = shipped_find(&others, word);
     other = other != NULL ? other : shipped_find(&others, as_sql.bytes);
-    text_free(&as_sql);
     const char *nearest = shipped_nearest(&known, word), *noun = kind_words[kind].noun;
     if (other != NULL) {
         bool explores = other->kind == SHIPPED_SQL && strcmp(command, "ccsim explore") == 0;
@@ -224,10 +221,9 @@ static void explain_unknown(const char *command, enum shipped_kind kind, const c
 }
 
 static const char *find_by_name(enum shipped_kind kind, const char *word) {
-    struct text own = {0};
+    SCOPED_TEXT(own);
     text_add(&own, "%s%s", word, kind_words[kind].extension);
     const char *path = is_own_file(own.bytes) ? cli_keep("%s", own.bytes) : NULL;
-    text_free(&own);
     if (path != NULL) {
         return path;
     }

@@ -24,7 +24,7 @@ static const char *metric_named(const char *command, const char *name) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
     struct metric_name parsed;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool has_type = strchr(name, '.') != NULL;
     if (metric_name_parse(name, &parsed, &error)) {
         return has_type ? name : metrics[parsed.metric].name;
@@ -32,7 +32,6 @@ static const char *metric_named(const char *command, const char *name) {
     if (has_type) {
         cli_bad_usage(command, "--metrics: %s", text_string(&error));
     }
-    text_free(&error);
     const char **names = mem_new(count, sizeof *names);
     for (size_t i = 0; i < count; i++) {
         names[i] = metrics[i].name;

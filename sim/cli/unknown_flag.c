@@ -94,11 +94,10 @@ static void visit_option(const struct manual_option *entry, void *user) {
 
 const struct option *unknown_flag_option(const char *key) {
     const char *aliased = short_key_alias(key);
-    struct text name = {0};
+    SCOPED_TEXT(name);
     short_key_add_name(aliased != NULL ? aliased : key, &name);
     struct option_search search = {.name = text_string(&name)};
     manual_each_option(visit_option, &search);
-    text_free(&name);
     return search.found;
 }
 

@@ -62,9 +62,8 @@ const char *unknown_word_as_workload(const char *word) {
 }
 
 const char *unknown_word_in_manual(const char *word) {
-    struct text entry = {0};
+    SCOPED_TEXT(entry);
     bool has_entry = manual_entry(word, &entry);
-    text_free(&entry);
     if (!has_entry) {
         return NULL;
     }

@@ -163,7 +163,8 @@ static void add_sql_violations(const struct storm *storm, size_t job, struct tex
 static void run_job(void *context, size_t job, struct text *answer) {
     struct storm *storm = context;
     struct found found = {.late = seconds_since_start(storm) >= storm->request->seconds};
-    struct text wrong = {0}, replay = {0};
+    SCOPED_TEXT(wrong);
+    SCOPED_TEXT(replay);
     alarm(WORLD_SECONDS_MOST); /* kills a hung worker; take_loss reports it */
     if (!found.late && storm->request->sql) {
         found = play_sql(storm, job, &wrong);
@@ -193,8 +194,6 @@ static void run_job(void *context, size_t job, struct text *answer) {
     alarm(0);
     text_add_bytes(answer, (const char *)&found, sizeof found);
     text_add(answer, "%s", text_string(&wrong));
-    text_free(&wrong);
-    text_free(&replay);
 }
 
 /* ---- In the caller: what was found ---- */
@@ -217,7 +216,7 @@ static void show_progress(void *context) {
 }
 
 static void report(struct storm *storm, size_t job, const char *wrong) {
-    struct text replay = {0};
+    SCOPED_TEXT(replay);
     storm->violations++;
     storm->scores[job % storm->request->algorithm_count].violations++;
     clear_progress(storm);
@@ -228,14 +227,13 @@ static void report(struct storm *storm, size_t job, const char *wrong) {
                           json_pack("{sI ss so so}", "world", (json_int_t)world_of(storm, job), "algorithm",
                                     algorithm_of(storm, job)->name, "messages", jsonout_lines(wrong), "replay",
                                     jsonout_string(text_string(&replay))));
-    text_free(&replay);
 }
 
 static bool take_answer(void *context, size_t job, const char *answer, size_t length) {
     struct storm *storm = context;
     struct score *score = &storm->scores[job % storm->request->algorithm_count];
     struct found found;
-    struct text wrong = {0};
+    SCOPED_TEXT(wrong);
     memcpy(&found, answer, sizeof found);
     text_add_bytes(&wrong, answer + sizeof found, length - sizeof found);
     if (!found.late) {
@@ -254,13 +252,12 @@ static bool take_answer(void *context, size_t job, const char *answer, size_t le
             report(storm, job, text_string(&wrong));
         }
     }
-    text_free(&wrong);
     return !found.late && storm->violations < VIOLATIONS_MOST;
 }
 
 static void take_loss(void *context, size_t job, int wait_status) {
     struct storm *storm = context;
-    struct text wrong = {0};
+    SCOPED_TEXT(wrong);
     int signal_number = WIFSIGNALED(wait_status) ? WTERMSIG(wait_status) : 0;
     struct score *score = &storm->scores[job % storm->request->algorithm_count];
     score->worlds++;
@@ -277,13 +274,12 @@ static void take_loss(void *context, size_t job, int wait_status) {
         text_add(&wrong, "ended its process with code %d\n", WEXITSTATUS(wait_status));
     }
     report(storm, job, text_string(&wrong));
-    text_free(&wrong);
 }
 
 /* ---- The summary ---- */
 
 static void show_sql_world(const struct storm *storm) {
-    struct text text = {0};
+    SCOPED_TEXT(text);
     for (size_t i = 0; i < storm->request->algorithm_count; i++) {
         struct storm_subject subject = subject_of(storm, i);
         storm_sql_tell(&subject, &text);
@@ -291,13 +287,12 @@ static void show_sql_world(const struct storm *storm) {
     }
     fputs(text_string(&text), stdout);
     fflush(stdout);
-    text_free(&text);
 }
 
 static void show_world(const struct storm *storm) {
     for (size_t i = 0; i < storm->request->algorithm_count; i++) {
         struct storm_world world;
-        struct text text = {0};
+        SCOPED_TEXT(text);
         draw_world(storm, i, &world);
         storm_world_tell(&world, &text);
         if (world.point != NULL) {
@@ -307,7 +302,6 @@ static void show_world(const struct storm *storm) {
         text_add(&text, "\n");
         terminal_print_wrapped(stdout, text_string(&text), 2);
         storm_world_free(&world);
-        text_free(&text);
     }
     printf("\n");
     fflush(stdout);
@@ -317,7 +311,7 @@ static void show_table(const struct storm *storm) {
     static const char *const headings[] = {"algorithm", "promises",  "worlds",    "transactions",
                                            "aborts",    "anomalies", "violations"};
     struct grid_rows table = {.columns = sizeof headings / sizeof headings[0], .text_column = 1};
-    struct text text = {0};
+    SCOPED_TEXT(text);
     for (size_t i = 0; i < table.columns; i++) {
         grid_rows_add(&table, headings[i]);
     }
@@ -335,7 +329,6 @@ static void show_table(const struct storm *storm) {
     }
     grid_rows_end(&table, terminal_width(stdout), &text);
     fputs(text_string(&text), stdout);
-    text_free(&text);
 }
 
 static void add_totals(const struct storm *storm, struct text *out) {
@@ -447,7 +440,7 @@ enum lab_exit storm_run(const struct storm_request *request) {
     if (end == WORKERS_NO_PROCESS) {
         fprintf(stderr, "ccsim storm: cannot start a process\n");
     }
-    struct text summary = {0};
+    SCOPED_TEXT(summary);
     add_totals(&storm, &summary);
     enum lab_exit code = exit_code(end, add_canaries(&storm, &summary) && storm.violations == 0);
     if (request->json) {
@@ -456,7 +449,6 @@ enum lab_exit storm_run(const struct storm_request *request) {
         show_table(&storm);
         terminal_print_wrapped(stdout, text_string(&summary), 2);
     }
-    text_free(&summary);
     json_decref(storm.reports);
     mem_free(storm.scores);
     return code;

@@ -199,7 +199,8 @@ void storm_option_tell(const struct option_table *table, const void *values, con
         return;
     }
     void *usual = mem_new(1, table->size);
-    struct text was = {0}, is = {0};
+    SCOPED_TEXT(was);
+    SCOPED_TEXT(is);
     options_default(table, usual);
     for (size_t i = 0; i < table->count; i++) {
         const struct option *option = &table->options[i];
@@ -211,7 +212,5 @@ void storm_option_tell(const struct option_table *table, const void *values, con
             text_add(out, " %s.%s=%s", prefix, option->name, text_string(&is));
         }
     }
-    text_free(&was);
-    text_free(&is);
     mem_free(usual);
 }

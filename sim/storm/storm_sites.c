@@ -81,11 +81,10 @@ static void draw_readers(struct storm_world *world, struct stream *stream) {
 /* Resets the drawn options that need a single site. Returns false if the user asked for one of them. */
 static bool adapt_algorithm(struct storm_world *world, const char *settings) {
     const struct option_table *table = world->spec.algorithm->options;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool admitted = storm_set(table, "rollback=whole read_only=locks", world->algorithm_options, NULL, &error) &&
                     storm_set(table, settings, world->algorithm_options, NULL, &error) &&
                     spec_fits_sites(&world->spec, &error);
-    text_free(&error);
     return admitted;
 }
 
@@ -104,13 +103,13 @@ void storm_sites_draw(struct storm_world *world, const struct storm_subject *sub
     } else if (world->point != NULL) {
         *sites = world->point->spec.sites; /* the workload may name sites, so they cannot be random */
     } else {
-        struct text settings = {0}, error = {0};
+        SCOPED_TEXT(settings);
+        struct text error = {0};
         add_network(&stream, sites->count, &settings);
         add_places(&stream, sites->count, &settings);
         add_clocks(&stream, &settings);
         bool valid = storm_set(&sites_options, text_string(&settings), sites, NULL, &error);
         CHECK_MSG(valid, "%s", text_string(&error));
-        text_free(&settings);
     }
     if (sites->count > 0 || subject->algorithm->distributed != NULL) {
         draw_readers(world, &stream);

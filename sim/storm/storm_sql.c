@@ -145,10 +145,9 @@ static void draw_options(const struct storm_subject *subject, struct storm_world
     at_one_site.workload = workload_find("wild");
     storm_world_draw(world, &at_one_site);
     const struct option_table *table = subject->algorithm->options;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     size_t unknown;
     storm_set(table, "rollback=whole", world->algorithm_options, &unknown, &error);
-    text_free(&error);
 }
 
 void storm_sql_tell(const struct storm_subject *subject, struct text *out) {
@@ -202,7 +201,7 @@ struct storm_sql_outcome storm_sql_play(const struct storm_subject *subject, str
     struct storm_world world;
     draw_options(subject, &world);
     enum sql_dialect dialect = product_dialect(subject->algorithm, world.algorithm_options);
-    struct text file = {0};
+    SCOPED_TEXT(file);
     add_file(subject, dialect, &file);
     struct sql_script script;
     struct sql_mistake mistake = {0};
@@ -224,7 +223,6 @@ struct storm_sql_outcome storm_sql_play(const struct storm_subject *subject, str
     }
     text_free(&mistake.message);
     sql_script_free(&script);
-    text_free(&file);
     storm_world_free(&world);
     return outcome;
 }

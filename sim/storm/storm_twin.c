@@ -109,15 +109,14 @@ static void describe(const struct run_spec *spec, int sites, struct text *out) {
 }
 
 static void compare(const struct run_spec *spec, const char *manner, struct text *wrong) {
-    struct text one = {0}, two = {0};
+    SCOPED_TEXT(one);
+    SCOPED_TEXT(two);
     describe(spec, 1, &one);
     describe(spec, 2, &two);
     if (strcmp(text_string(&one), text_string(&two)) != 0) {
         text_add(wrong, "with constant costs and %s, has %s, but with an unused second site %s\n", manner,
                  text_string(&one), text_string(&two));
     }
-    text_free(&one);
-    text_free(&two);
 }
 
 /* Compares the two runs with one transaction at a time. Commits keep their costs here. Stale reads are switched off,

@@ -180,14 +180,13 @@ bool outfile_finish(struct outfile *file) {
 
 static void sync_folder_of(const char *path) {
     const char *slash = strrchr(path, '/');
-    struct text folder = {0};
+    SCOPED_TEXT(folder);
     text_add_bytes(&folder, path, (size_t)(slash - path));
     int descriptor = open(text_string(&folder), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (descriptor >= 0) {
         fsync(descriptor); /* errors are ignored: some file systems cannot sync a folder */
         close(descriptor);
     }
-    text_free(&folder);
 }
 
 bool outfile_commit(struct outfile *file) {
@@ -312,10 +311,9 @@ bool outfile_load_bytes(const char *path, struct text *content) {
 }
 
 bool outfile_exists(const char *folder, const char *name) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s", folder, name);
     bool exists = access(text_string(&path), F_OK) == 0;
-    text_free(&path);
     return exists;
 }
 

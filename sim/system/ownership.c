@@ -95,14 +95,13 @@ bool ownership_allows(const char *path, enum ownership_kind kind, struct text *e
 }
 
 bool ownership_check(const char *folder, const char *name, enum ownership_kind kind) {
-    struct text path = {0}, error = {0};
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(error);
     text_add(&path, "%s/%s", folder, name);
     bool allowed = ownership_allows(text_string(&path), kind, &error);
     if (!allowed) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     }
-    text_free(&path);
-    text_free(&error);
     return allowed;
 }
 

@@ -36,7 +36,7 @@ static void add_png_comment(const struct text *words, struct text *out) {
 }
 
 static void add_tail(const char *format, const char *body, size_t length, struct text *out) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     text_add(&words, "ccsim checksum %016" PRIx64, outfile_digest_bytes(0, body, length));
     if (strcmp(format, "png") == 0) {
         add_png_comment(&words, out);
@@ -52,7 +52,6 @@ static void add_tail(const char *format, const char *body, size_t length, struct
                                                            : "\n;";
         text_add(out, "%s %s\n", comment, words.bytes);
     }
-    text_free(&words);
 }
 
 /* Returns the position of the last `end` in the content, or the content's length. */
@@ -77,7 +76,7 @@ void seal_add(struct text *content, const char *format) {
 }
 
 static bool has_tail(const struct text *content, const char *format) {
-    struct text tail = {0};
+    SCOPED_TEXT(tail);
     add_tail(format, "", 0, &tail); /* only to learn the length of the tail */
     bool found = content->length > tail.length;
     if (found) {
@@ -86,18 +85,16 @@ static bool has_tail(const struct text *content, const char *format) {
         add_tail(format, content->bytes, length, &tail);
         found = memcmp(content->bytes + length, tail.bytes, tail.length) == 0;
     }
-    text_free(&tail);
     return found;
 }
 
 bool seal_is_intact(const char *path) {
     struct stat facts;
-    struct text content = {0};
+    SCOPED_TEXT(content);
     bool intact = stat(path, &facts) == 0 && S_ISREG(facts.st_mode) && facts.st_size <= SEALED_BYTES_MOST &&
                   outfile_load_bytes(path, &content) &&
                   (has_tail(&content, "svg") || has_tail(&content, "png") || has_tail(&content, "pdf") ||
                    has_tail(&content, "ini") || has_tail(&content, "sql") || has_tail(&content, "txt") ||
                    has_tail(&content, "html"));
-    text_free(&content);
     return intact;
 }

@@ -192,14 +192,13 @@ static void read_options(struct mix_reading *reading, size_t header, const char 
     options_default(table, values);
     for (size_t i = header + 1; i < section_end(reading, header); i++) {
         const struct option *option = mix_section_option(word, reading->entries[i].key);
-        struct text error = {0};
+        SCOPED_TEXT(error);
         if (option == NULL) {
             unknown_key(reading, i, table);
         } else if (option->type != OPTION_TEXT && !option_parse(option, reading->entries[i].value, values, &error)) {
             struct mix_reader *reader = open_entry(reading, i);
             mix_fail(reader, reader->text, "%s: %s", option->name, text_string(&error));
         }
-        text_free(&error);
     }
 }
 
@@ -404,10 +403,9 @@ static bool read_invariant(struct mix_reader *reader, struct mix_invariant *inva
         }
         sign = mix_sees(reader, "-") ? -1 : 1;
     } while (mix_take(reader, "+") || mix_take(reader, "-"));
-    struct text text = {0};
+    SCOPED_TEXT(text);
     text_add_bytes(&text, reader->text, (size_t)(reader->at - reader->text));
     invariant->text = mem_string(text_trim(text.bytes));
-    text_free(&text);
     return read_relation(reader, invariant) && mix_at_end(reader);
 }
 

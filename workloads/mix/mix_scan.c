@@ -109,12 +109,11 @@ bool mix_integer(struct mix_reader *reader, const char *what, int64_t *value) {
     if (*end == '.' || mix_name_length(end) > 0) {
         return mix_fail(reader, reader->at, "expected %s", what);
     }
-    struct text typed = {0};
+    SCOPED_TEXT(typed);
     text_add(&typed, "%.*s", (int)(end - reader->at), reader->at);
     char *standard = spelling_standard(text_string(&typed));
     bool is_integer = text_parse_integer(standard, value);
     mem_free(standard);
-    text_free(&typed);
     if (!is_integer || *value > INT64_C(1000000000000000) || *value < -INT64_C(1000000000000000)) {
         return mix_fail(reader, reader->at, "numbers must be within -10^15 .. 10^15");
     }
@@ -123,9 +122,8 @@ bool mix_integer(struct mix_reader *reader, const char *what, int64_t *value) {
 }
 
 bool mix_value(struct mix_reader *reader, const char *at, const struct option *option, const char *text, void *value) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool good = option_parse(option, text, value, &error) || mix_fail(reader, at, "%s", text_string(&error));
-    text_free(&error);
     return good;
 }
 

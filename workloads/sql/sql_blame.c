@@ -43,11 +43,10 @@ void sql_blame_name(const struct sql_bundle *bundle, const struct sql_statement 
     if (statement != NULL && words[BLAME_PLACE] == NULL) {
         uint32_t line = statement->place.line;
         const char *name = sql_bundle_locate(bundle, &line);
-        struct text place = {0};
+        SCOPED_TEXT(place);
         text_add(&place, "%s%s:%u", strchr("=+-@", name[0]) != NULL ? "./" : "", name, line);
         words[BLAME_PLACE] = short_copy(text_string(&place));
         words[BLAME_TEXT] = short_copy(statement->text);
-        text_free(&place);
     }
 }
 

@@ -91,7 +91,9 @@ static void add_mark(struct sql_bundle *bundle, const char *path, const char *we
 bool sql_bundle_add(struct workload_source *source, const char *word, struct text *error) {
     struct sql_bundle *bundle = (struct sql_bundle *)source;
     CHECK(!source->is_embedded && bundle->outlines == NULL); /* an outline would miss the new file */
-    struct text path = {0}, bytes = {0}, plain = {0};
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(bytes);
+    SCOPED_TEXT(plain);
     text_add_bytes(&path, word, path_length(word));
     bool good = read_bytes(text_string(&path), &bytes, error);
     sql_plain_add(text_string(&bytes), bytes.length, &plain);
@@ -120,9 +122,6 @@ bool sql_bundle_add(struct workload_source *source, const char *word, struct tex
     text_add_bytes(&bundle->source.text, text, plain.length);
     text_add(&bundle->source.text, "\n");
     bundle->lines++;
-    text_free(&path);
-    text_free(&bytes);
-    text_free(&plain);
     return good;
 }
 

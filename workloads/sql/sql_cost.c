@@ -14,7 +14,7 @@ static void read_cost(struct sql_script *script, const struct sql_token *comment
     struct sql_cost *cost = statement != NULL ? &costs[statement->place.line] : NULL;
     const char *rest = sql_plain_after_key(comment->start, "cost:");
     char *value = sql_arena_string(&script->arena, rest, (size_t)(comment->start + comment->length - rest));
-    struct text error = {0};
+    SCOPED_TEXT(error);
     struct distribution time;
     bool is_time = option_parse(&cost_option, text_trim(value), &time, &error);
     if (is_time && (cost == NULL || cost->statement != NULL)) {
@@ -25,7 +25,6 @@ static void read_cost(struct sql_script *script, const struct sql_token *comment
     } else if (cost != NULL) { /* a comment that follows no statement may be ordinary text */
         sql_refuse(mistake, comment->place, "%s", text_string(&error));
     }
-    text_free(&error);
 }
 
 struct sql_cost *sql_cost_read(struct sql_script *script, const struct text *text, struct sql_mistake *mistake) {

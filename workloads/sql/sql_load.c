@@ -69,7 +69,7 @@ static bool compile(void *values, const struct workload_entry *entries, size_t c
     bool good = true;
     for (size_t i = 0; i < count; i++) {
         const struct option *option = section_option(entries[i].section, entries[i].key);
-        struct text error = {0};
+        SCOPED_TEXT(error);
         union option_any value;
         bool fits = entries[i].key != NULL && option_parse(option, entries[i].value, &value, &error);
         if (fits && option == rate_rows && value.profile.count > 1) {
@@ -88,7 +88,6 @@ static bool compile(void *values, const struct workload_entry *entries, size_t c
             faults->add(faults->context, i, WORKLOAD_WHOLE, text_string(&error));
             good = false;
         }
-        text_free(&error);
     }
     if (!good) {
         discard(options);
@@ -106,7 +105,7 @@ static void give(struct sql_load_options *options, const char *section, const st
         while (type < end && !sql_same_name(type->name, given->name)) {
             type++;
         }
-        struct text unused = {0};
+        SCOPED_TEXT(unused);
         if (type == end) {
             sql_refuse(mistake, (struct sql_place){0}, "%s.%s: the SQL has no such type", section, given->name);
         } else if (type->load.is_own) {
@@ -121,7 +120,6 @@ static void give(struct sql_load_options *options, const char *section, const st
             type->load.is_own = true;
             type->weight = 0;
         }
-        text_free(&unused);
     }
 }
 
@@ -258,11 +256,10 @@ struct sql_load_arguments {
 static struct sql_load *load_of(const void *state) { return *(struct sql_load *const *)state; }
 
 static void stop(struct sql_load *load) {
-    struct text sentence = {0};
+    SCOPED_TEXT(sentence);
     sql_bundle_tell(load->options->bundle, &load->mistake, &sentence);
     *load->run->statement_failed = load->mistake.kind == SQL_MISTAKE_FAILED;
     load->run->stop(load->run, text_string(&sentence));
-    text_free(&sentence);
 }
 
 static void check_run(struct sql_load *load) {

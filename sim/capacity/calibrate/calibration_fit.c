@@ -16,12 +16,11 @@ static struct experiment *load(struct calibration *calibration, const char *conf
     bool statement_failed = false;
     struct experiment_request request = {
         .files = &name, .file_count = 1, .text = config, .statement_failed = &statement_failed};
-    struct text errors = {0};
+    SCOPED_TEXT(errors);
     struct experiment *experiment = experiment_load(&request, &errors);
     if (experiment == NULL) {
         calibration_report_error(calibration, config, text_string(&errors), statement_failed);
     }
-    text_free(&errors);
     return experiment;
 }
 
@@ -44,11 +43,10 @@ static void note_miss(void *context, size_t line) {
 
 /* Loads all scripts with the default costs. */
 static struct experiment *load_scripts(struct calibration *calibration) {
-    struct text config = {0};
+    SCOPED_TEXT(config);
     text_add(&config, "[experiment]\nalgorithm = %s\n[system]\nterminals = 1\n", calibration_algorithm(calibration));
     calibration_write_sql(calibration, 0, calibration->sources.count, &config);
     struct experiment *experiment = load(calibration, config.bytes);
-    text_free(&config);
     return experiment;
 }
 
@@ -115,7 +113,7 @@ static double simulate(struct calibration *calibration, const struct calibration
     if (calibration->errors.length > 0) {
         return NAN;
     }
-    struct text config = {0};
+    SCOPED_TEXT(config);
     calibration_write(calibration, group, &config);
     struct experiment *experiment = load(calibration, config.bytes);
     double tps = NAN;
@@ -129,7 +127,6 @@ static double simulate(struct calibration *calibration, const struct calibration
         point_free(&point);
         experiment_free(experiment);
     }
-    text_free(&config);
     return tps;
 }
 

@@ -87,14 +87,13 @@ static bool measure_costs(struct calibration *calibration, struct pgbench_proces
     bool valid = true, is_repeat = calibration->ones.count > 0;
     for (size_t i = 0; valid && i < calibration->sources.count; i++) {
         const struct pgbench_script *script = &calibration->sources.items[i];
-        struct text title = {0};
+        SCOPED_TEXT(title);
         text_add(&title, "the costs of %s%s", script->name, is_repeat ? ", again" : "");
         struct pgbench_job job = {
             .title = title.bytes, .clients = 1, .seconds = seconds, .scripts = script, .script_count = 1};
         struct pgbench_report report;
         valid = measure(calibration, process, &job, &report) && calibration_check_one(calibration, &report) &&
                 pgbench_report_matches(&report, 0, script, &calibration->errors);
-        text_free(&title);
         if (!is_repeat) {
             vector_push(&calibration->ones, report);
             continue;
@@ -155,7 +154,8 @@ static void measure_group_commit(struct calibration *calibration, struct pgbench
     for (size_t i = 1; i < calibration->uses.tables.count; i++) {
         largest = tables[i].rows > largest->rows ? &tables[i] : largest;
     }
-    struct text sql = {0}, errors = {0};
+    SCOPED_TEXT(sql);
+    SCOPED_TEXT(errors);
     text_add(&sql, "SELECT 1 FROM %s LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;\n",
              largest->server_name != NULL ? largest->server_name : largest->name);
     struct pgbench_job job = {.title = "group commit", .clients = 1, .seconds = (seconds + 5) / 6, .sql = sql.bytes};
@@ -168,8 +168,6 @@ static void measure_group_commit(struct calibration *calibration, struct pgbench
         fputs(text_string(&errors), stderr);
         text_add(&calibration->notes, "Group commit could not be measured. The config assumes that it works.\n");
     }
-    text_free(&sql);
-    text_free(&errors);
 }
 
 static enum lab_exit measure_all(struct calibration *calibration, struct pgbench_process *process, int seconds) {
@@ -198,12 +196,11 @@ enum lab_exit calibration_measure(struct calibration *calibration, struct pgbenc
     if (calibration->cpus > 0 && calibration_has_nowait(calibration, "Omit --cpus.", &calibration->errors)) {
         return LAB_USAGE;
     }
-    struct text warning = {0};
+    SCOPED_TEXT(warning);
     size_t halves = (calibration->cpus > 0 ? 5 : 4) * calibration->sources.count + 2;
     halves -= calibration_has_nowait(calibration, "Only one client is measured.", &warning) ? 2 : 0;
     fprintf(stderr, "%sRunning pgbench for about %zu s. The scripts' changes stay in the database.\n",
             text_string(&warning), halves * (size_t)seconds / 2);
-    text_free(&warning);
     enum lab_exit end = measure_all(calibration, process, seconds);
     if (pgbench_process_interrupted()) {
         text_clear(&calibration->errors);

@@ -51,7 +51,7 @@ static const char body[] =
 
 /* Writes the name in hexadecimal digits, so that it needs no quoting for pgbench or for the server. */
 static void add_name(const struct table_use *table, struct text *out) {
-    struct text name = {0};
+    SCOPED_TEXT(name);
     text_add(&name, "%s%s%s", table->schema != NULL ? table->schema : "", table->schema != NULL ? "." : "",
              table->name);
     text_add(out, "lower(convert_from(decode('");
@@ -59,11 +59,11 @@ static void add_name(const struct table_use *table, struct text *out) {
         text_add(out, "%02x", (unsigned char)name.bytes[i]);
     }
     text_add(out, "', 'hex'), 'UTF8'))");
-    text_free(&name);
 }
 
 static bool ask_tables(struct calibration *calibration, struct pgbench_process *process) {
-    struct text block = {0}, answer = {0};
+    SCOPED_TEXT(block);
+    SCOPED_TEXT(answer);
     text_add(&block, "%sARRAY[", declarations);
     for (size_t i = 0; i < calibration->uses.tables.count; i++) {
         text_add(&block, "%s", i > 0 ? ", " : "");
@@ -85,8 +85,6 @@ static bool ask_tables(struct calibration *calibration, struct pgbench_process *
         text_add(&calibration->ddl, "%s", at);
         calibration->has_server_schema = true;
     }
-    text_free(&block);
-    text_free(&answer);
     return ran;
 }
 

@@ -51,11 +51,10 @@ static int64_t define_scale(struct calibration *calibration, int64_t scale) {
     if (given != NULL) {
         return text_parse_integer(given, &scale) && scale > 0 ? scale : 1;
     }
-    struct text define = {0};
+    SCOPED_TEXT(define);
     text_add(&define, "scale=%" PRId64, scale);
     const char *copy = sql_arena_string(&calibration->arena, define.bytes, define.length);
     sql_push(&calibration->arena, &calibration->defines, copy);
-    text_free(&define);
     return scale;
 }
 
@@ -114,7 +113,7 @@ static void set_rows(struct calibration *calibration, const char *setting) {
     size_t length = strcspn(setting, "=");
     char *name = text_trim(sql_arena_string(&calibration->arena, setting, length));
     char *number = spelling_standard(setting + length + (setting[length] == '='));
-    struct text known = {0};
+    SCOPED_TEXT(known);
     int64_t rows;
     bool valid = text_parse_integer(number, &rows) && rows >= 0, found = false;
     for (size_t i = 0; i < calibration->uses.tables.count; i++) {
@@ -132,7 +131,6 @@ static void set_rows(struct calibration *calibration, const char *setting) {
         text_add(&calibration->errors, "--rows %s: expected TABLE=NUMBER with one of the tables%s\n", setting,
                  text_string(&known));
     }
-    text_free(&known);
     mem_free(number);
 }
 

@@ -26,7 +26,7 @@ void script_value_include(struct script_value *all, const struct script_value *m
 static struct script_value constant(struct sql_script *script, const struct sql_expr *expr) {
     enum sql_kind kind = expr->type.kind == SQL_BOOLEAN ? SQL_BOOLEAN : sql_kind_of(&script->values, expr->value);
     struct script_value value = {0};
-    struct text literal = {0};
+    SCOPED_TEXT(literal);
     double number;
     sql_literal_add(&script->values, expr->value, kind, &literal);
     if ((kind == SQL_INTEGER || kind == SQL_DECIMAL) && text_parse_number(literal.bytes, &number)) {
@@ -34,7 +34,6 @@ static struct script_value constant(struct sql_script *script, const struct sql_
     }
     value.kind = kind;
     value.literal = sql_arena_string(&script->arena, literal.bytes, literal.length);
-    text_free(&literal);
     return value;
 }
 

@@ -123,7 +123,9 @@ void table_assume(const struct table_use *table, struct text *out) {
         inserts |= uses[i].kind == USE_INSERT;
         inserts_key |= uses[i].kind == USE_INSERT && is_key(table, key, uses[i].column);
     }
-    struct text columns = {0}, keys = {0}, indexes = {0};
+    SCOPED_TEXT(columns);
+    SCOPED_TEXT(keys);
+    SCOPED_TEXT(indexes);
     add_unnamed(table, &columns);
     for (size_t i = 0; i < table->uses.count; i++) {
         if (is_first(table, &uses[i])) {
@@ -153,7 +155,4 @@ void table_assume(const struct table_use *table, struct text *out) {
     text_add(out, "CREATE TABLE ");
     table_add_name(table->schema, table->name, out);
     text_add(out, " (%s\n);\n%s", columns.length > 0 ? columns.bytes + 1 : "\n    id bigint", text_string(&indexes));
-    text_free(&columns);
-    text_free(&keys);
-    text_free(&indexes);
 }

@@ -219,10 +219,9 @@ static void add_tested(const struct table_use *table, const struct sql_column *c
         }
     }
     if (first != NULL && ((first->op == SQL_EQ && first->value.literal == NULL) || (has_lower && has_upper))) {
-        struct text number = {0};
+        SCOPED_TEXT(number);
         add_number(ceil(limits.low), 1, count_of(&limits), &number);
         add_distinct(table, column, number.bytes, out);
-        text_free(&number);
     } else if (first != NULL) {
         add_passing(column, first, out);
     }
@@ -261,7 +260,7 @@ static int64_t count_parents(const struct script_uses *uses, const struct sql_re
 static void add_value(const struct script_uses *uses, const struct table_use *table, size_t number, struct text *out) {
     const struct sql_column *column = &table->relation->columns.items[number];
     const struct sql_index *key = key_of(table);
-    struct text digits = {0};
+    SCOPED_TEXT(digits);
     for (size_t i = 0; key != NULL && i < key->declared; i++) {
         if (column_of(key, i) == column) {
             add_key_number(table, key, i, &digits);
@@ -280,7 +279,6 @@ static void add_value(const struct script_uses *uses, const struct table_use *ta
     } else if (out->length == 0 && column->sequence == NULL && column->fallback == NULL) {
         text_add(out, "%s", plain_value(column));
     }
-    text_free(&digits);
 }
 
 bool table_size(struct table_use *table, int64_t scale) {
@@ -298,7 +296,9 @@ bool table_size(struct table_use *table, int64_t scale) {
 
 void table_fill(const struct script_uses *uses, const struct table_use *table, struct text *out) {
     const struct sql_relation *relation = table->relation;
-    struct text names = {0}, values = {0}, value = {0};
+    SCOPED_TEXT(names);
+    SCOPED_TEXT(values);
+    SCOPED_TEXT(value);
     for (size_t i = 0; i < relation->columns.count && table->rows > 0; i++) {
         const struct sql_column *column = &relation->columns.items[i];
         text_clear(&value);
@@ -331,7 +331,4 @@ void table_fill(const struct script_uses *uses, const struct table_use *table, s
         text_add(out, " (%s)\n    SELECT %s FROM generate_series(1, %s) AS n;\n", names.bytes + 2, values.bytes + 2,
                  table->size.bytes);
     }
-    text_free(&names);
-    text_free(&values);
-    text_free(&value);
 }

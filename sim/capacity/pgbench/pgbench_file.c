@@ -127,14 +127,13 @@ bool pgbench_file_load(const char *path, struct text *out, struct text *errors) 
 /* Whether the name works in `-- transaction NAME`. The SQL reader takes `-- transaction commits`, for example, for
  * an ordinary comment. */
 static bool can_name_type(const char *name) {
-    struct text text = {0};
+    SCOPED_TEXT(text);
     struct sql_script script;
     struct sql_mistake mistake = {0};
     text_add(&text, "-- transaction %s, weight 1\nSELECT 1;", name);
     bool can = sql_script_read(&script, text.bytes, text.length, SQL_POSTGRES, &mistake) && script.steps.count > 0;
     sql_script_free(&script);
     text_free(&mistake.message);
-    text_free(&text);
     return can;
 }
 
@@ -175,7 +174,7 @@ static void parse(struct pgbench_script *script, const struct text *text, const 
 void pgbench_file_add(struct pgbench_scripts *scripts, const char *argument, const struct sql_names *defines,
                       struct text *errors) {
     struct pgbench_script script = {.path = mem_string(argument), .weight = 1};
-    struct text text = {0};
+    SCOPED_TEXT(text);
     char *mark = strrchr(script.path, '@');
     bool good = true;
     if (mark != NULL && strchr(mark, '/') == NULL) {
@@ -195,7 +194,6 @@ void pgbench_file_add(struct pgbench_scripts *scripts, const char *argument, con
     }
     script.name = make_name(scripts, script.path);
     vector_push(scripts, script);
-    text_free(&text);
 }
 
 void pgbench_file_free(struct pgbench_scripts *scripts) {

@@ -133,13 +133,12 @@ static bool collect_files(const struct pgbench_process *process, struct pgbench_
     }
     bool valid = true;
     for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
-        struct text path = {0};
+        SCOPED_TEXT(path);
         text_add(&path, "%s/%s", process->folder.bytes, entry->d_name);
         if (valid && report != NULL && strncmp(entry->d_name, "log.", 4) == 0) {
             valid = pgbench_report_add_log(report, path.bytes, errors);
         }
         unlink(path.bytes);
-        text_free(&path);
     }
     closedir(folder);
     return valid;
@@ -322,10 +321,9 @@ bool pgbench_process_measure(struct pgbench_process *process, const struct pgben
 /* pgbench's function debug() prints the answer, so no other client program is needed. */
 bool pgbench_process_ask(struct pgbench_process *process, const char *query, int64_t *answer, struct text *errors) {
     static const char label[] = "): int ";
-    struct text sql = {0};
+    SCOPED_TEXT(sql);
     text_add(&sql, "SELECT (%s) AS answer \\gset\n\\set answer debug(:answer)\n", query);
     bool ran = run(process, &(struct pgbench_job){.title = "a first query", .clients = 1, .sql = sql.bytes}, errors);
-    text_free(&sql);
     if (!ran) {
         return false;
     }
@@ -345,7 +343,7 @@ bool pgbench_process_ask(struct pgbench_process *process, const char *query, int
 bool pgbench_process_ask_text(struct pgbench_process *process, const char *declarations, const char *body,
                               struct text *answer, struct text *errors) {
     static const char start[] = "<ccsim>", end[] = "</ccsim>";
-    struct text sql = {0};
+    SCOPED_TEXT(sql);
     text_add(&sql, "DO $ccsim$ DECLARE answer text = ''; %sBEGIN\n%sRAISE INFO '%s%%%s', answer; END $ccsim$;\n",
              declarations, body, start, end);
     bool ran =
@@ -356,6 +354,5 @@ bool pgbench_process_ask_text(struct pgbench_process *process, const char *decla
         text_add_bytes(answer, from + strlen(start), (size_t)(to - from) - strlen(start));
     }
     mem_free(messages);
-    text_free(&sql);
     return ran;
 }

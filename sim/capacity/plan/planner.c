@@ -154,13 +154,12 @@ static bool sets_agree(const struct planner *planner) {
 
 /* Prints the mistakes. The planner made the setting `set` from --vary, so the messages name --vary instead of --set. */
 static void print_mistakes(const struct planner *planner, const char *set, const char *lines) {
-    struct text own = {0};
+    SCOPED_TEXT(own);
     text_add(&own, "--set %s:", set != NULL ? set : "");
     for (const char *at; set != NULL && (at = strstr(lines, own.bytes)) != NULL; lines = at + own.length) {
         fprintf(stderr, "%.*s--vary %s:", (int)(at - lines), lines, planner->key);
     }
     fputs(lines, stderr);
-    text_free(&own);
 }
 
 /* Loads the configs. `set` is NULL or a KEY=VALUE of the varied key, which then replaces any --only of that key.
@@ -184,10 +183,9 @@ static struct experiment *load(const struct planner *planner, const char *set, s
     request.only_count = onlys.count;
     request.is_live = planner->is_live;
     request.has_server = planner->request->experiment->is_live;
-    struct text printed = {0};
+    SCOPED_TEXT(printed);
     struct experiment *experiment = experiment_load(&request, errors != NULL ? errors : &printed);
     print_mistakes(planner, set, text_string(&printed));
-    text_free(&printed);
     vector_free(&sets);
     vector_free(&onlys);
     return experiment;
@@ -232,7 +230,7 @@ static double current_value(const struct experiment *experiment, enum planner_va
 /* Sets the answer's place and label. */
 static void name_answer(const struct planner *planner, struct answer *answer) {
     static const char only[] = " --only ", algorithm[] = "algorithm=";
-    struct text selection = {0};
+    SCOPED_TEXT(selection);
     planner_add_selection(planner, answer->point, &selection);
     const char *rest = text_string(&selection);
     while (*rest != '\0') {
@@ -244,14 +242,12 @@ static void name_answer(const struct planner *planner, struct answer *answer) {
         const char *blank = answer->place.length > 0 ? " " : "";
         text_add(&answer->place, "%s%.*s", blank, (int)length, rest);
 
-        struct text key = {0};
+        SCOPED_TEXT(key);
         text_add_bytes(&key, rest, strcspn(rest, "= "));
         text_add(&answer->label, "%s%s%.*s", blank, short_key_shown(text_string(&key)), (int)(length - key.length),
                  rest + key.length);
-        text_free(&key);
         rest += length;
     }
-    text_free(&selection);
 }
 
 /* Compares two values as they are printed. The search passes its first value to the config as text, which rounds a
@@ -396,14 +392,13 @@ static enum lab_exit exit_code(const struct planner *planner) {
 }
 
 static enum lab_exit tell(const struct planner *planner) {
-    struct text out = {0};
+    SCOPED_TEXT(out);
     if (planner->request->json) {
         planner_add_json(planner, &out);
     } else {
         planner_add_report(planner, terminal_width(stdout), &out);
     }
     fputs(text_string(&out), stdout);
-    text_free(&out);
     if (fflush(stdout) != 0 && errno != EPIPE) {
         fprintf(stderr, "ccsim: standard output: %s\n", strerror(errno));
         return LAB_INCOMPLETE;
@@ -491,7 +486,7 @@ static bool open_system_key(struct planner *planner, const struct experiment *pl
 static bool types_run(const struct planner *planner, const struct experiment *experiment) {
     const struct planner_request *request = planner->request;
     struct point point;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool all = true;
     experiment_point(experiment, 0, &point);
     for (size_t i = 0; i < request->objective_count && all; i++) {
@@ -508,7 +503,6 @@ static bool types_run(const struct planner *planner, const struct experiment *ex
     if (!all) {
         fprintf(stderr, "ccsim: --slo: %s\n", error.bytes);
     }
-    text_free(&error);
     point_free(&point);
     return all;
 }
@@ -523,14 +517,13 @@ static struct experiment *load_for_model(struct planner *planner, const char *se
         text_add(&planner->no_prediction, "--skip-simulation was given");
         return NULL;
     }
-    struct text errors = {0};
+    SCOPED_TEXT(errors);
     planner->is_live = false;
     struct experiment *experiment = load(planner, set, &errors);
     if (experiment == NULL) {
         text_add(&planner->no_prediction, "the model refuses the SQL (%.*s)", (int)strcspn(text_string(&errors), "\n"),
                  text_string(&errors));
     }
-    text_free(&errors);
     return experiment;
 }
 
@@ -538,22 +531,20 @@ static struct experiment *load_for_model(struct planner *planner, const char *se
 static struct experiment *prepare(struct planner *planner) {
     enum planner_variable vary = planner->request->vary;
     bool sets_load = replaced_key(planner) != NULL || planner->varies_type;
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     struct experiment *plain = load(planner, NULL, sets_load ? &ignored : NULL);
-    text_free(&ignored);
     bool lacks_load = plain == NULL && sets_load;
     if (lacks_load) {
-        struct text any = {0};
+        SCOPED_TEXT(any);
         text_add(&any, "%s=1%s", planner->key,
                  vary == PLANNER_ARRIVAL_RATE || strncasecmp(planner->key, "rates.", strlen("rates.")) == 0 ? "/s"
                                                                                                             : "");
         plain = load(planner, any.bytes, NULL);
-        text_free(&any);
     }
     if (plain == NULL) {
         return NULL;
     }
-    struct text set = {0};
+    SCOPED_TEXT(set);
     planner->facts = experiment_facts(plain);
     bool sound = vary == PLANNER_OTHER ? planner_open_key(planner, plain, &set) : open_system_key(planner, plain, &set);
     planner->current = lacks_load ? 0 : planner->current;
@@ -563,7 +554,6 @@ static struct experiment *prepare(struct planner *planner) {
     struct experiment *experiment = sound && bounds_are_sound(planner) ? load(planner, set.bytes, NULL) : NULL;
     planner->modelled =
         experiment != NULL && planner->request->server != NULL ? load_for_model(planner, set.bytes) : NULL;
-    text_free(&set);
     return experiment;
 }
 
@@ -581,11 +571,10 @@ struct experiment *planner_preview(const struct planner_request *request) {
     struct experiment *first = sets_agree(&planner) ? prepare(&planner) : NULL, *last = NULL;
     planner.experiment = first;
     if (first != NULL && planner_suits_server(&planner) && planner_open_folder(request->folder)) {
-        struct text set = {0};
+        SCOPED_TEXT(set);
         text_add(&set, "%s=", planner.key);
         planner_add_setting(&planner, 0, planner.most, &set);
         last = load(&planner, set.bytes, NULL);
-        text_free(&set);
     }
     experiment_free(first);
     mem_free(planner.key);

@@ -89,7 +89,7 @@ static void add_header(const struct planner *planner, const char *own_columns, s
 
 static void begin_row(const struct planner *planner, size_t number, double value, struct text *out) {
     struct point point;
-    struct text line = {0};
+    SCOPED_TEXT(line);
     struct csv axes = {0};
     experiment_point(planner->experiment, number, &point);
     text_add(&line, "%s,\n", text_string(&point.columns));
@@ -107,7 +107,6 @@ static void begin_row(const struct planner *planner, size_t number, double value
     rows_cell_number(out, (double)replications);
 
     csv_free(&axes);
-    text_free(&line);
     point_free(&point);
 }
 
@@ -135,13 +134,12 @@ static void end_row(const struct planner *planner, size_t point, double value, s
     }
 
     struct starvation starvation = planner_starvation(planner, point, value);
-    struct text sentence = {0};
+    SCOPED_TEXT(sentence);
     if (starvation.kind != STARVATION_NONE) {
         starvation_add_sentence(&starvation, &sentence);
     }
     rows_cell(out, text_string(&sentence));
     text_add(out, "\n");
-    text_free(&sentence);
 }
 
 static void add_truth(bool holds, struct text *out) { rows_cell(out, holds ? "yes" : "no"); }

@@ -32,13 +32,12 @@ static void announce(const struct planner *planner, const char *name) {
 
 static enum lab_exit save(const struct planner *planner, const char *name, enum ownership_kind kind,
                           const struct text *content) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s", planner->request->folder, name);
     enum lab_exit end = ownership_save(path.bytes, kind, content);
     if (end == LAB_DONE) {
         announce(planner, name);
     }
-    text_free(&path);
     return end;
 }
 
@@ -53,43 +52,38 @@ static void draw_slide(const struct planner *planner, const char *curve_csv) {
                               .name = PLANNER_NAME,
                               .format = "svg",
                               .again = "repeat the command"};
-    struct text script = {0};
+    SCOPED_TEXT(script);
     planner_add_slide(planner, curve_csv, &script);
     if (picture_write_script(folder, PLANNER_NAME ".gp", &script) && picture_draw(&job)) {
         announce(planner, PLANNER_NAME ".svg");
     }
-    text_free(&script);
 }
 
 static bool write_simulation(const struct planner *planner) {
-    struct text answers = {0};
+    SCOPED_TEXT(answers);
     planner_add_answers_csv(planner, &answers);
     enum lab_exit answers_end = save(planner, PLANNER_NAME ".csv", OWNERSHIP_PLAN_TABLE, &answers);
-    text_free(&answers);
 
-    struct text curve = {0};
+    SCOPED_TEXT(curve);
     planner_add_curve_csv(planner, &curve);
     enum lab_exit curve_end = save(planner, PLANNER_CURVE ".csv", OWNERSHIP_PLAN_TABLE, &curve);
     if (curve_end == LAB_DONE) {
         draw_slide(planner, curve.bytes);
     }
-    text_free(&curve);
     return answers_end != LAB_INCOMPLETE && curve_end != LAB_INCOMPLETE;
 }
 
 static bool write_measurements(const struct planner *planner) {
-    struct text runs = {0};
+    SCOPED_TEXT(runs);
     planner_add_server_csv(planner, &runs);
     enum lab_exit end = save(planner, PLANNER_SERVER ".csv", OWNERSHIP_PLAN_TABLE, &runs);
-    text_free(&runs);
     return end != LAB_INCOMPLETE;
 }
 
 bool planner_write_folder(const struct planner *planner) {
-    struct text page = {0};
+    SCOPED_TEXT(page);
     planner_add_page(planner, &page);
     enum lab_exit end = save(planner, PLANNER_NAME ".html", OWNERSHIP_PAGE, &page);
-    text_free(&page);
     if (end != LAB_DONE) {
         return false;
     }

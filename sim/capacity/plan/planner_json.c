@@ -92,10 +92,9 @@ static json_t *starvation_of(const struct answer *answer) {
     if (answer->starvation.kind == STARVATION_NONE) {
         return json_null();
     }
-    struct text sentence = {0};
+    SCOPED_TEXT(sentence);
     starvation_add_sentence(&answer->starvation, &sentence);
     json_t *value = string(&sentence);
-    text_free(&sentence);
     return value;
 }
 
@@ -137,7 +136,7 @@ static json_t *answer_of(const struct planner *planner, const struct answer *ans
 }
 
 static void add_basis(const struct planner *planner, const struct answer *best, json_t *object) {
-    struct text assumed = {0};
+    SCOPED_TEXT(assumed);
     json_t *list = json_array();
     for (size_t i = 0; best != NULL && i < planner->effects.count; i++) {
         const struct effect *effect = &planner->effects.items[i];
@@ -152,7 +151,6 @@ static void add_basis(const struct planner *planner, const struct answer *best, 
     json_object_set_new(object, "price_error", number(planner->facts->price_error));
     json_object_set_new(object, "assumed", best != NULL ? string(&assumed) : json_null());
     json_object_set_new(object, "sensitivity", list);
-    text_free(&assumed);
 }
 
 static json_t *positive(double value) { return value > 0 ? number(value) : json_null(); }
@@ -190,7 +188,7 @@ static json_t *server_of(const struct planner *planner) {
 }
 
 void planner_add_json(const struct planner *planner, struct text *out) {
-    struct text sentence = {0};
+    SCOPED_TEXT(sentence);
     struct planner_words words = planner_words_new(planner);
     text_add(&sentence, "%s %s %s%s", words.number.bytes, words.limit.bytes, words.certainty.bytes,
              text_string(&words.notes));
@@ -225,5 +223,4 @@ void planner_add_json(const struct planner *planner, struct text *out) {
     CHECK(jsonout_add(object, JSON_REAL_PRECISION(JSON_DIGITS), out));
     text_add(out, "\n");
     json_decref(object);
-    text_free(&sentence);
 }

@@ -101,9 +101,8 @@ static double read_site(const struct site *site, const struct axis *key, struct 
     if (swept == NULL && setting == NULL && planner_is_type_key(key->key)) {
         return 0;
     }
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     double value = read_text(option, text, shape, &ignored);
-    text_free(&ignored);
     return value;
 }
 
@@ -128,17 +127,16 @@ static bool resolve(const struct site *site, struct axis *key, struct text *erro
 /* Parses --from or --to. Returns 0 if the flag was not given. */
 static double bound_of(const struct option *option, const char *flag, const char *text, struct text *error) {
     struct distribution shape;
-    struct text reason = {0}, typed = {0};
+    SCOPED_TEXT(reason);
+    SCOPED_TEXT(typed);
     double number;
     const char *unit = unit_of(option) == UNIT_MS ? "s" : unit_of(option) == UNIT_RATE ? "/s" : "";
     bool is_bare = text != NULL && text_parse_number(text, &number);
     text_add(&typed, "%s%s", text != NULL ? text : "", is_bare ? unit : "");
     double value = text != NULL ? read_text(option, text_string(&typed), &shape, &reason) : 0;
-    text_free(&typed);
     if (text != NULL && value <= 0 && error->length == 0) {
         text_add(error, "%s: %s", flag, reason.length > 0 ? reason.bytes : "the search needs a number above 0");
     }
-    text_free(&reason);
     return value;
 }
 
@@ -162,7 +160,7 @@ static void set_range(struct planner *planner, const struct option *option, doub
 
 bool planner_open_key(struct planner *planner, const struct experiment *experiment, struct text *set) {
     struct axis key = {.key = planner->key};
-    struct text error = {0};
+    SCOPED_TEXT(error);
     struct distribution shape;
     double highest = 0;
     sweep_fold_key(experiment, "", planner->key, "1");
@@ -188,7 +186,6 @@ bool planner_open_key(struct planner *planner, const struct experiment *experime
     if (!good) {
         fprintf(stderr, "ccsim: --vary %s: %s\n", planner->key, error.bytes);
     }
-    text_free(&error);
     return good;
 }
 
@@ -247,7 +244,8 @@ bool planner_point(const struct planner *planner, size_t number, double value, s
         planner_put(planner->request->vary, value, &point->spec);
         return true;
     }
-    struct text text = {0}, error = {0};
+    SCOPED_TEXT(text);
+    SCOPED_TEXT(error);
     planner_add_setting(planner, number, value, &text);
     struct site site = site_of(planner->experiment, number);
     struct axis key = {.key = planner->key, .text = text.bytes, .values = {.items = &text.bytes, .count = 1}};
@@ -255,8 +253,6 @@ bool planner_point(const struct planner *planner, size_t number, double value, s
     bool sound = resolve(&site, &key, &error) && sweep_value_fits(key.target.option, text.bytes, &error) &&
                  point_with(&site, &key, point, &error);
     mem_free(site.positions);
-    text_free(&text);
-    text_free(&error);
     return sound;
 }
 

@@ -155,7 +155,7 @@ static void add_figure(const struct planner *planner, const struct objective *ob
 
 void planner_add_page(const struct planner *planner, struct text *out) {
     struct planner_words words = planner_words_new(planner);
-    struct text details = {0};
+    SCOPED_TEXT(details);
     text_add(out,
              "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
              "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<style>\n%s</style>\n",
@@ -180,6 +180,5 @@ void planner_add_page(const struct planner *planner, struct text *out) {
         markup_add_html("<h2>The server's settings</h2>\n<pre>", planner->readings.items[0].settings, "</pre>\n", out);
     }
     text_add(out, "</main>\n</body>\n</html>\n");
-    text_free(&details);
     planner_words_free(&words);
 }

@@ -178,7 +178,8 @@ static void judge_types(const struct planner *planner, const struct run_spec *sp
 }
 
 void planner_add_selection(const struct planner *planner, size_t point, struct text *out) {
-    struct text all = {0}, varied = {0};
+    SCOPED_TEXT(all);
+    SCOPED_TEXT(varied);
     experiment_select(planner->experiment, point, &all);
     text_add(&varied, " --only '%s=", planner->key);
     if (strstr(text_string(&all), varied.bytes) == NULL) {
@@ -189,8 +190,6 @@ void planner_add_selection(const struct planner *planner, size_t point, struct t
     const char *behind = own != NULL ? strstr(own + 1, " --only ") : NULL;
     text_add(out, "%.*s%s", (int)(own != NULL ? own - bytes : (ptrdiff_t)all.length), bytes,
              behind != NULL ? behind : "");
-    text_free(&all);
-    text_free(&varied);
 }
 
 static const char *raised_by(const struct planner *planner, const struct probe *probe) {
@@ -198,12 +197,11 @@ static const char *raised_by(const struct planner *planner, const struct probe *
 }
 
 static void add_replay(const struct planner *planner, const struct probe *probe, struct text *out) {
-    struct text set = {0};
+    SCOPED_TEXT(set);
     text_add(&set, "%s=", planner->key);
     planner_add_setting(planner, probe->point, probe->value, &set);
     text_add(out, "%s --set ", planner->request->command);
     text_add_shell_word(out, set.bytes);
-    text_free(&set);
     planner_add_selection(planner, probe->point, out);
     text_add(out, " --only replication=%" PRIu64, probe->replication);
     if (planner->facts->ignores_longer_above) {
@@ -254,7 +252,7 @@ static struct slow_type find_slow_type(const struct planner *planner, const stru
 }
 
 static void describe_mix(const struct run_spec *spec, const struct run_result *result, struct probe_outcome *outcome) {
-    struct text mix = {0};
+    SCOPED_TEXT(mix);
     for (size_t t = 0; t < result->type_count; t++) {
         uint64_t commits = result->types[t].commits;
         if (commits > 0 && commits < result->commits) {
@@ -264,7 +262,6 @@ static void describe_mix(const struct run_spec *spec, const struct run_result *r
         }
     }
     planner_copy_name(outcome->mix, sizeof outcome->mix, text_string(&mix));
-    text_free(&mix);
 }
 
 static enum probe_end end_of(const struct run_result *result) {
@@ -347,7 +344,7 @@ static void shorten(struct run_spec *spec) {
 static void simulate(void *context, size_t job, struct text *out) {
     const struct planner *planner = context;
     const struct probe *probe = &planner->probes.items[planner->first_new + job];
-    struct text replay = {0};
+    SCOPED_TEXT(replay);
     struct point point;
     struct probe_outcome outcome = {.end = PROBE_INVALID};
     if (!planner_point(planner, probe->point, probe->value, &point)) {
@@ -388,7 +385,6 @@ static void simulate(void *context, size_t job, struct text *out) {
 
     run_result_free(&result);
     point_free(&point);
-    text_free(&replay);
 }
 
 /* --- in the parent process --- */
@@ -397,11 +393,10 @@ static void tell(struct planner *planner, const struct probe *probe, const char 
     if (++planner->messages > MESSAGES_MOST) {
         return;
     }
-    struct text replay = {0};
+    SCOPED_TEXT(replay);
     add_replay(planner, probe, &replay);
     progress_clear(&planner->progress);
     fprintf(stderr, "ccsim: %.*s\n  replay: %s\n", (int)length, sentence, text_string(&replay));
-    text_free(&replay);
 }
 
 static bool done(void *context, size_t job, const char *answer, size_t length) {

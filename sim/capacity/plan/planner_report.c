@@ -34,10 +34,9 @@ static void add_cell(struct grid_rows *table, const struct text *content) {
 }
 
 static void add_figure(double value, struct grid_rows *table) {
-    struct text number = {0};
+    SCOPED_TEXT(number);
     planner_add_number(value, &number);
     add_cell(table, &number);
-    text_free(&number);
 }
 
 /* Moves `prose` to `out`, wrapped. */
@@ -63,11 +62,10 @@ static bool shows_other_end(const struct planner *planner) {
 }
 
 static void add_metric_heading(const struct objective *objective, struct grid_rows *table) {
-    struct text heading = {0};
+    SCOPED_TEXT(heading);
     bool is_time = strcmp(metric_at(objective->of.metric)->unit, "ms") == 0;
     text_add(&heading, "%s%s", objective->label, is_time ? " ms" : "");
     add_cell(table, &heading);
-    text_free(&heading);
 }
 
 static void add_heading(const struct planner *planner, struct grid_rows *table) {
@@ -154,7 +152,7 @@ static const char *limit_of(const struct answer *answer) {
 }
 
 static void add_row(const struct planner *planner, const struct answer *answer, struct grid_rows *table) {
-    struct text scratch = {0};
+    SCOPED_TEXT(scratch);
     add_cell(table, &answer->label);
     add_edge(planner, answer, table, &scratch);
     add_figure(answer_metric(answer, "throughput_tps"), table);
@@ -169,7 +167,6 @@ static void add_row(const struct planner *planner, const struct answer *answer, 
         add_cell(table, &scratch);
     }
     grid_rows_add(table, limit_of(answer));
-    text_free(&scratch);
 }
 
 /* Warns about the first answer whose confidence interval is too wide. */
@@ -258,7 +255,8 @@ static void add_law(const struct planner *planner, const struct answer *answer, 
 
 static void add_sweep(const struct planner *planner, size_t width, struct text *out) {
     struct grid_rows table = {.columns = planner->answers.count + 1};
-    struct text scratch = {0}, prose = {0};
+    SCOPED_TEXT(scratch);
+    struct text prose = {0};
     bool has_law = planner->request->vary != PLANNER_OTHER;
     const struct objective *first = planner->request->objectives;
     /* In an open system, all pools that keep up have the same throughput. */
@@ -286,7 +284,6 @@ static void add_sweep(const struct planner *planner, size_t width, struct text *
         add_law(planner, &planner->answers.items[i], &prose);
     }
     flush_prose(&prose, LIST_INDENT, width, out);
-    text_free(&scratch);
 }
 
 static void add_basis(const struct planner *planner, struct text *out) {

@@ -346,7 +346,7 @@ static void add_hidden_delays(const struct planner *planner, const struct answer
 }
 
 static void add_near_overload(const struct planner *planner, struct text *out) {
-    struct text points = {0};
+    SCOPED_TEXT(points);
     for (size_t i = 0; i < planner->answers.count; i++) {
         const struct answer *answer = &planner->answers.items[i];
         if (answer->found && answer->is_near_overload) {
@@ -360,7 +360,6 @@ static void add_near_overload(const struct planner *planner, struct text *out) {
                  "planned rate too. Plan again with a small --pool or a longer -T.",
                  points.bytes);
     }
-    text_free(&points);
 }
 
 static void add_collapses(const struct planner *planner, struct text *out) {

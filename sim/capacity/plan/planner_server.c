@@ -48,12 +48,11 @@ static void name_statement(const struct run_result *result, struct planner_readi
     const struct blame_entry *blame = blames_next_of(&result->blames, NULL, BLAME_STATEMENT);
     reading->blocked_share = result->blocked_area_ns / result->active_area_ns;
     if (blame != NULL) {
-        struct text name = {0};
+        SCOPED_TEXT(name);
         text_add(&name, "%s, `", blame->words[BLAME_PLACE]);
         encoding_add_short(blame->words[BLAME_TEXT], STATEMENT_BYTES, &name);
         text_add(&name, "`");
         planner_copy_name(reading->statement, sizeof reading->statement, name.bytes);
-        text_free(&name);
     }
 }
 

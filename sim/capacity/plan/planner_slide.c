@@ -78,8 +78,8 @@ void planner_add_slide(const struct planner *planner, const char *curve_csv, str
     data.changes = planner->facts->title;
 
     struct figure figure = {.name = name, .x = planner->key, .y = throughput, .log_x = needs_log_x(planner)};
-    struct text caption = {0};
-    struct text y_label = {0};
+    SCOPED_TEXT(caption);
+    SCOPED_TEXT(y_label);
     const char *metric = throughput;
     const struct objective *objective = deciding_objective(planner);
     text_add(&caption, "Simulated.");
@@ -96,8 +96,8 @@ void planner_add_slide(const struct planner *planner, const char *curve_csv, str
     data.misleading = marks;
     planner_add_mix(planner, &caption);
 
-    struct text title = {0};
-    struct text x_label = {0};
+    SCOPED_TEXT(title);
+    SCOPED_TEXT(x_label);
     planner_add_finding(planner, &title);
     label_add(planner->key, cells_named(&data, 1, "workload"), &x_label);
     label_add(metric, NULL, &y_label);
@@ -108,10 +108,6 @@ void planner_add_slide(const struct planner *planner, const char *curve_csv, str
 
     struct text error = {0};
     CHECK_MSG(drawing_script(&figure, &data, script, &error), "%s", error.bytes);
-    text_free(&title);
-    text_free(&x_label);
-    text_free(&y_label);
-    text_free(&caption);
     mem_free(marks);
     csv_free(&csv);
 }

@@ -439,7 +439,7 @@ static void print_json(const struct calibration *calibration, const char *config
 
 static enum lab_exit deliver(struct calibration *calibration, const struct text *config, const char *output,
                              bool as_json) {
-    struct text sentence = {0};
+    SCOPED_TEXT(sentence);
     bool saved = output != NULL && save(output, config, &calibration->errors);
     if (!saved && !as_json) {
         fputs(config->bytes, stdout); /* also after a failure, so that the measurement is not lost */
@@ -452,7 +452,6 @@ static enum lab_exit deliver(struct calibration *calibration, const struct text 
         text_add(&sentence, "\n");
         terminal_print_wrapped(saved ? stdout : stderr, sentence.bytes, 0);
     }
-    text_free(&sentence);
     return saved || output == NULL ? LAB_DONE : LAB_INCOMPLETE;
 }
 
@@ -479,7 +478,7 @@ static enum lab_exit make_config(struct calibrate_arguments *arguments, struct t
 int cli_calibrate(int argc, char **argv) {
     struct calibrate_arguments arguments = {.command = argv[0], .calibration.level = LEVEL_OWN};
     parse_arguments(&arguments, argc, argv);
-    struct text config = {0};
+    SCOPED_TEXT(config);
     const char *first = arguments.calibration.arguments.count > 0 ? arguments.calibration.arguments.items[0] : NULL;
     enum lab_exit end = arguments.stored != NULL ? rate_score(arguments.stored, first, arguments.calibration.cpus)
                                                  : make_config(&arguments, &config);
@@ -487,7 +486,6 @@ int cli_calibrate(int argc, char **argv) {
         seal_add(&config, arguments.order.word != NULL ? "ini" : "sql");
         end = deliver(&arguments.calibration, &config, arguments.output, arguments.json);
     }
-    text_free(&config);
     vector_free(&arguments.process.defines);
 
     for (int i = 1; i < argc; i++) {

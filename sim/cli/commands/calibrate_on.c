@@ -18,7 +18,7 @@ static void add_workload(const struct calibration *calibration, const char *serv
                          struct text *out) {
     text_add(out, "\n[workload]\nname = sql\nfile =");
     for (size_t i = 0; i < calibration->arguments.count; i++) {
-        struct text path = {0};
+        SCOPED_TEXT(path);
         if (output != NULL && strchr(output, '/') == NULL) {
             text_add(&path, "%s", calibration->arguments.items[i]);
         } else {
@@ -26,7 +26,6 @@ static void add_workload(const struct calibration *calibration, const char *serv
         }
         text_add(out, " ");
         sweep_sql_add_path(path.bytes, out);
-        text_free(&path);
     }
     text_add(out, "\n");
     for (size_t i = 0; i < calibration->defines.count; i++) {
@@ -61,7 +60,8 @@ static enum lab_exit take_result(struct calibration *calibration, const struct l
 
 enum lab_exit calibrate_on(struct calibration *calibration, struct live_order order, int seconds, const char *output,
                            struct text *config) {
-    struct text lines = {0}, folder = {0};
+    SCOPED_TEXT(lines);
+    SCOPED_TEXT(folder);
     VECTOR(const char *) sets = {0};
     for (size_t i = 0; i < calibration->defines.count; i++) {
         text_add(&lines, "variables.%s%c", calibration->defines.items[i], '\0');
@@ -107,7 +107,5 @@ enum lab_exit calibrate_on(struct calibration *calibration, struct live_order or
     }
     experiment_free(experiment);
     vector_free(&sets);
-    text_free(&lines);
-    text_free(&folder);
     return live_interrupted() ? LAB_INTERRUPTED : end;
 }

@@ -208,7 +208,8 @@ static bool read_argument(const char *argument, const char **source, struct text
 static int judge_one(const struct check *check, const struct schedule_book *book, size_t number, const char *source) {
     const struct schedule *schedule = &book->schedules[number];
     struct verdict verdict;
-    struct text written = {0}, out = {0};
+    SCOPED_TEXT(written);
+    SCOPED_TEXT(out);
     if (!judge(&verdict, schedule)) {
         fprintf(stderr, "%s:%" PRIu32 ":1: too much to judge: its steps touch more than %d rows\n", source,
                 schedule->line, OPERATIONS_MAX);
@@ -235,8 +236,6 @@ static int judge_one(const struct check *check, const struct schedule_book *book
         fputs(text_string(&out), stdout);
     }
     bool broken = !satisfied(check, &verdict);
-    text_free(&written);
-    text_free(&out);
     verdict_free(&verdict);
     return broken ? LAB_BROKEN : LAB_DONE;
 }
@@ -364,7 +363,7 @@ const struct argp cli_check_parser = {
 
 int cli_check(int argc, char **argv) {
     struct check check = {.command = argv[0], .required = -1};
-    struct text text = {0};
+    SCOPED_TEXT(text);
     const char *source = NULL;
     cli_parse(&cli_check_parser, argc, argv, &check);
     if (check.argument == NULL) {
@@ -384,7 +383,6 @@ int cli_check(int argc, char **argv) {
     }
     const char *input = shipped_resolve(check.command, SHIPPED_SCHEDULE, check.argument);
     int result = read_argument(input, &source, &text) ? judge_all(&check, source, &text) : LAB_USAGE;
-    text_free(&text);
     vector_free(&check.inits);
     vector_free(&check.predicates);
     return result;

@@ -73,7 +73,7 @@ static void add_real_time(const struct recording_verdict *verdict, struct text *
 
 static void print_text(const struct recording_verdict *verdict) {
     const struct certifier_counts *counts = &verdict->counts;
-    struct text out = {0};
+    SCOPED_TEXT(out);
     text_add(&out, "%" PRIu64 " transactions committed, %" PRIu64 " attempts rolled back, %" PRIu64 " unfinished\n",
              counts->commits, verdict->aborts, verdict->unfinished);
     add_answer(verdict, &out);
@@ -91,7 +91,6 @@ static void print_text(const struct recording_verdict *verdict) {
         add_real_time(verdict, &out);
     }
     terminal_print_wrapped(stdout, text_string(&out), 2);
-    text_free(&out);
 }
 
 static json_t *real_time_json(const struct recording_verdict *verdict) {
@@ -132,7 +131,7 @@ int check_history(const char *source, const struct text *text, int required, boo
     FILE *file = fmemopen(text->bytes, text->length, "r");
     CHECK(file != NULL);
     struct recording_verdict verdict;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     enum certifier_level level = required >= 0 ? (enum certifier_level)required : CERTIFIER_LEVELS;
     bool good = certifier_judge_history(file, source, level, &verdict, &error);
     fclose(file);
@@ -148,6 +147,5 @@ int check_history(const char *source, const struct text *text, int required, boo
                   (required >= 0 && is_open(&verdict));
     int end = !good ? LAB_USAGE : failed ? LAB_BROKEN : LAB_DONE;
     recording_verdict_free(&verdict);
-    text_free(&error);
     return end;
 }

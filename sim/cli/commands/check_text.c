@@ -55,7 +55,7 @@ static void add_order(struct text *out, const struct verdict *verdict) {
 }
 
 static void add_cycle(const struct verdict *verdict, struct text *out) {
-    struct text name = {0};
+    SCOPED_TEXT(name);
     text_add(out, "the cycle ");
     add_order(out, verdict);
     if (findings_name_cycle(verdict, &name)) {
@@ -63,7 +63,6 @@ static void add_cycle(const struct verdict *verdict, struct text *out) {
     } else {
         text_add(out, ". %s", check_reason(verdict, JUDGE_CONFLICT_SERIALIZABLE));
     }
-    text_free(&name);
 }
 
 static void add_reason(const struct verdict *verdict, enum judge_property property, struct text *out) {
@@ -100,11 +99,10 @@ static void add_properties(struct text *out, const struct verdict *verdict, enum
                            enum judge_property to) {
     static const char *const answers[] = {"no", "yes", "not judged: "};
     for (enum judge_property p = from; p <= to; p++) {
-        struct text words = {0};
+        SCOPED_TEXT(words);
         add_reason(verdict, p, &words);
         text_add(out, "  %-21s  %-6s", property_texts[p].name, answers[verdict_answer(verdict, p)]);
         add_wrapped(out, 31, 31, text_string(&words));
-        text_free(&words);
     }
 }
 
@@ -154,7 +152,7 @@ static int count_rules(const struct schedule *schedule) {
 
 static void add_locking(struct text *out, const struct schedule *schedule) {
     struct lock_verdict locks;
-    struct text words = {0};
+    SCOPED_TEXT(words);
     lock_steps_judge(&locks, schedule);
     text_add(out, "\nDo the lock steps follow the rules of locking?\n");
     bool is_legal = locks.broken_at[LOCK_RULE_LEGAL] == 0;
@@ -170,7 +168,6 @@ static void add_locking(struct text *out, const struct schedule *schedule) {
         text_add(out, "  %-21s  %-6s", lock_rule_names[rule], locks.broken_at[rule] == 0 ? "yes" : "no");
         add_wrapped(out, 31, 31, text_string(&words));
     }
-    text_free(&words);
     lock_verdict_free(&locks);
 }
 
@@ -184,11 +181,10 @@ struct edges {
 static void add_edge(int64_t from, int64_t to, const char *steps, void *user) {
     struct edges *edges = user;
     if (edges->count++ < EDGES_SHOWN) {
-        struct text arrow = {0};
+        SCOPED_TEXT(arrow);
         text_add(&arrow, "  T%" PRId64 " -> T%" PRId64, from, to);
         text_add(edges->out, "%s", text_string(&arrow));
         add_wrapped(edges->out, arrow.length, arrow.length < 13 ? 14 : arrow.length + 1, steps);
-        text_free(&arrow);
     }
 }
 
@@ -227,7 +223,8 @@ static size_t list_levels(struct text *out, const struct verdict *verdict, check
 }
 
 static void add_definition(struct text *out, const struct verdict *verdict, const char *name, check_level_test *test) {
-    struct text assumption = {0}, open = {0};
+    SCOPED_TEXT(assumption);
+    SCOPED_TEXT(open);
     text_add(out, "%s: ", name);
     if (list_levels(out, verdict, test, JUDGE_YES) == 0) {
         text_add(out, "none");
@@ -238,13 +235,11 @@ static void add_definition(struct text *out, const struct verdict *verdict, cons
     if (list_levels(&open, verdict, test, JUDGE_OPEN) > 0) {
         text_add(out, " Levels not judged: %s.", text_string(&open));
     }
-    text_free(&assumption);
-    text_free(&open);
 }
 
 /* Names the weakest level whose locks would have stopped the schedule, and the levels that earlier commits would add. */
 static void add_lock_reason(struct text *out, const struct verdict *verdict) {
-    struct text early = {0};
+    SCOPED_TEXT(early);
     bool is_explained = false;
     for (enum judge_level level = 0; level < JUDGE_LEVELS; level++) {
         enum anomaly_name breach = level == JUDGE_SI ? ANOMALY_COUNT : verdict_lock_breach(verdict, level, false);
@@ -265,7 +260,6 @@ static void add_lock_reason(struct text *out, const struct verdict *verdict) {
                  "these allow it: %s.",
                  text_string(&early));
     }
-    text_free(&early);
 }
 
 static void add_levels(struct text *out, const struct verdict *verdict, int required) {
@@ -338,7 +332,7 @@ static void add_brief_order(struct text *out, const struct verdict *verdict) {
     enum { BRIEF_ORDERS = 4 };
     enum judge_answer answer = verdict_answer(verdict, JUDGE_CONFLICT_SERIALIZABLE);
     struct judge_orders orders;
-    struct text assumption = {0};
+    SCOPED_TEXT(assumption);
     if (answer == JUDGE_OPEN) {
         text_add(out, "not judged: %s", check_reason(verdict, JUDGE_CONFLICT_SERIALIZABLE));
         return;
@@ -357,7 +351,6 @@ static void add_brief_order(struct text *out, const struct verdict *verdict) {
                caveats_add_assumption(&verdict->caveats, &assumption)) {
         text_add(out, " (%s)", text_string(&assumption));
     }
-    text_free(&assumption);
     vector_free(&orders.numbers);
 }
 
@@ -381,7 +374,7 @@ static void add_brief_locks(struct text *out, const struct schedule *schedule, c
                                                   [LOCK_RULE_RIGOROUS] = "rigorous 2PL",
                                                   [LOCK_RULE_HIERARCHY] = "following the hierarchy"};
     struct lock_verdict locks;
-    struct text reasons = {0};
+    SCOPED_TEXT(reasons);
     lock_steps_judge(&locks, schedule);
     for (int rule = LOCK_RULE_LEGAL; rule < count_rules(schedule); rule++) {
         bool is_about_end = rule == LOCK_RULE_STRICT || rule == LOCK_RULE_RIGOROUS;
@@ -404,18 +397,16 @@ static void add_brief_locks(struct text *out, const struct schedule *schedule, c
         }
     }
     text_add(out, "%s", text_string(&reasons));
-    text_free(&reasons);
     lock_verdict_free(&locks);
 }
 
 static void add_brief_anomalies(struct text *out, const struct verdict *verdict) {
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     findings_add_anomalies(verdict, &lines);
     text_add(out, lines.length == 0 ? "none" : "");
     for (const char *line = text_string(&lines); *line != '\0'; line += strcspn(line, "\n") + 1) {
         text_add(out, "%s%.*s", line > lines.bytes ? "; " : "", (int)strcspn(line, ":\n"), line);
     }
-    text_free(&lines);
 }
 
 void check_brief(const struct schedule *schedule, const struct verdict *verdict, struct text *out) {

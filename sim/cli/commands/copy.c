@@ -119,11 +119,10 @@ static int copy_file(const struct shipped_file *file, const struct preset *prese
     }
 
     if (preset->title != NULL) {
-        struct text own = {0};
+        SCOPED_TEXT(own);
         preset_add_config(preset, content, &own);
         mem_free(content);
         content = mem_string(text_string(&own));
-        text_free(&own);
     }
 
     int error = write_new(target, content);
@@ -172,10 +171,9 @@ int cli_copy(int argc, char **argv) {
         unknown_name(&arguments, &list);
         return LAB_USAGE;
     }
-    struct text target = {0};
+    SCOPED_TEXT(target);
     add_target(&arguments, &list, file, &target);
     int end = copy_file(file, &preset, target.bytes, arguments.json);
-    text_free(&target);
     shipped_list_free(&list);
     return end;
 }

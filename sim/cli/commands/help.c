@@ -68,22 +68,20 @@ const struct argp cli_help_parser = {
 
 /* Runs the command with --help. */
 static int describe_command(const struct cli_command *command) {
-    struct text name = {0};
+    SCOPED_TEXT(name);
     char help[] = "--help";
     text_add(&name, "ccsim %s", command->name);
     char *arguments[] = {name.bytes, help, NULL};
     int code = command->run(2, arguments);
-    text_free(&name);
     return code;
 }
 
 static void print_overview_line(const char *name, const char *summary) {
-    struct text line = {0};
+    SCOPED_TEXT(line);
     text_add(&line, "  %-12s ", name);
     size_t indent = line.length;
     text_add(&line, "%s\n", summary);
     terminal_print_wrapped(stdout, line.bytes, indent);
-    text_free(&line);
 }
 
 static void print_overview(void) {
@@ -224,10 +222,9 @@ int cli_help(int argc, char **argv) {
     } else if (help.as_man) {
         print_man(text_string(&help.words));
     } else if (help.page != NULL) {
-        struct text page = {0};
+        SCOPED_TEXT(page);
         help.page(&page);
         fputs(text_string(&page), stdout);
-        text_free(&page);
     } else if (help.words.length > 0) {
         code = print_entry(help.words.bytes, help.as_json);
     } else if (help.as_json) {

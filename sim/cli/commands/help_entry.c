@@ -141,13 +141,12 @@ bool help_entry_add(const char *word, struct text *out) {
         return true;
     }
 
-    struct text entry = {0};
+    SCOPED_TEXT(entry);
     if (manual_entry(word, &entry)) {
         begin_entry(out);
         text_add(out, "%s", entry.bytes);
         add_key_usage(word, out);
     }
-    text_free(&entry);
 
     if (!is_flag) {
         add_experiment(word, out);

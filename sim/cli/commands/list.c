@@ -81,7 +81,8 @@ static void list_metrics(json_t *list) {
 }
 
 static void list_option(const struct manual_option *entry, void *user) {
-    struct text key = {0}, type = {0};
+    SCOPED_TEXT(key);
+    SCOPED_TEXT(type);
     bool has_default = (entry->option->flags & (OPTION_REQUIRED | OPTION_OPTIONAL)) == 0;
     manual_key(entry, &key);
     option_type_name(entry->option, &type);
@@ -91,8 +92,6 @@ static void list_option(const struct manual_option *entry, void *user) {
     json_object_set_new(object, "example", json_string(entry->option->fallback));
     json_object_set_new(object, "workload", entry->owner != NULL ? json_string(entry->owner) : json_null());
     json_array_append_new(user, object);
-    text_free(&key);
-    text_free(&type);
 }
 
 static void list_options(json_t *list) { manual_each_option(list_option, list); }
@@ -171,10 +170,9 @@ static void add_name(const json_t *object, struct text *out) {
 static int name_width(const json_t *list) {
     int width = 0;
     for (size_t i = 0; i < json_array_size(list); i++) {
-        struct text name = {0};
+        SCOPED_TEXT(name);
         add_name(json_array_get(list, i), &name);
         width = (int)name.length > width ? (int)name.length : width;
-        text_free(&name);
     }
     return width < WIDTH_MAX ? width : WIDTH_MAX;
 }
@@ -207,7 +205,8 @@ static void print_lines(const json_t *list, const char *indent) {
         if (has_headings && strcmp(family, i > 0 ? field(json_array_get(list, i - 1), "family") : "") != 0) {
             printf("%s%s%s:\n", i > 0 ? "\n" : "", indent, family);
         }
-        struct text name = {0}, line = {0};
+        SCOPED_TEXT(name);
+        SCOPED_TEXT(line);
         add_name(object, &name);
         text_add(&line, "%s%-*s", indent, below ? 0 : width, text_string(&name));
         if (promise[0] != '\0') {
@@ -221,8 +220,6 @@ static void print_lines(const json_t *list, const char *indent) {
         }
         terminal_print_wrapped(stdout, line.bytes, column);
         putchar('\n');
-        text_free(&name);
-        text_free(&line);
     }
 }
 

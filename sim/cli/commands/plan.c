@@ -94,10 +94,9 @@ static void take_abort_rate(struct plan_arguments *arguments, const char *share)
     if (!text_parse_share(share, &value)) {
         cli_bad_usage(arguments->command, "--max-abort-rate: `%s' is not a share such as 5%%", share);
     }
-    struct text words = {0};
+    SCOPED_TEXT(words);
     text_add(&words, "abort_rate <= %s", share);
     take_objective(arguments, "--max-abort-rate", text_string(&words));
-    text_free(&words);
 }
 
 static void take_percentile(struct plan_arguments *arguments, int percent, const char *time) {
@@ -110,14 +109,13 @@ static void resolve_variable(struct plan_arguments *arguments) {
     arguments->key = setting_key(word);
     if (strchr(arguments->key, '.') == NULL) {
         struct experiment_request request = cli_request(&arguments->config);
-        struct text key = {0};
+        SCOPED_TEXT(key);
         struct text error = {0};
         request.is_live = arguments->config.is_live;
         if (!experiment_full_key(&request, word, &key, &error)) {
             cli_bad_usage(arguments->command, "--vary %s: %s", word, error.bytes);
         }
         arguments->key = cli_keep("%s", key.bytes);
-        text_free(&key);
     }
 
     arguments->vary = PLANNER_OTHER;
@@ -237,7 +235,7 @@ static bool choose_algorithm(const struct experiment *preview, const struct live
 static enum lab_exit calibrate_and_plan(struct planner_request request, const struct experiment_facts *facts,
                                         const struct live_target *target, bool recalibrates) {
     struct live_calibration calibration = {.experiment = *request.experiment};
-    struct text folder = {0};
+    SCOPED_TEXT(folder);
     enum lab_exit end = LAB_DONE;
     text_add(&folder, "results/%s", facts->stem);
     bool simulates = !request.skips_simulation && !planner_watches(&request);
@@ -258,14 +256,13 @@ static enum lab_exit calibrate_and_plan(struct planner_request request, const st
     request.calibration = text_string(&calibration.sentence);
     end = end == LAB_DONE ? planner_run(&request) : end;
     live_calibration_free(&calibration);
-    text_free(&folder);
     return end;
 }
 
 static enum lab_exit plan_with_model(struct planner_request request, const struct experiment *preview,
                                      const struct live_target *target, bool recalibrates) {
     struct experiment_request experiment = *request.experiment;
-    struct text choice = {0};
+    SCOPED_TEXT(choice);
     VECTOR(const char *) sets = {0};
     enum lab_exit end = LAB_USAGE;
     if (choose_algorithm(preview, target, &choice)) {
@@ -278,7 +275,6 @@ static enum lab_exit plan_with_model(struct planner_request request, const struc
         end = calibrate_and_plan(request, experiment_facts(preview), target, recalibrates);
     }
     vector_free(&sets);
-    text_free(&choice);
     return end;
 }
 
@@ -322,7 +318,7 @@ static const char *folder_of(const struct cli_config *config) {
 
 static int plan(const struct plan_arguments *arguments) {
     struct experiment_request experiment = cli_request(&arguments->config);
-    struct text command = {0};
+    SCOPED_TEXT(command);
     cli_add_run(&arguments->config, &command); /* the planner adds the varied value and the point */
     struct planner_request request = {.experiment = &experiment,
                                       .vary = arguments->vary,
@@ -346,7 +342,6 @@ static int plan(const struct plan_arguments *arguments) {
     experiment.default_live_seed = live_measure_default_seed(&arguments->order);
     enum lab_exit end =
         experiment.is_live ? plan_on(&request, &arguments->order, arguments->recalibrates) : planner_run(&request);
-    text_free(&command);
     return (int)end;
 }
 

@@ -49,7 +49,8 @@ const struct argp cli_report_parser = {
            "the experiment. The file has no scripts and needs no other file. DIR/measured gets a report of its own."};
 
 static int page_write(const struct report_command *arguments, const char *folder) {
-    struct text page = {0}, path = {0};
+    SCOPED_TEXT(page);
+    SCOPED_TEXT(path);
     text_add(&path, "%s/" REPORT_PAGE_NAME, folder);
     const char *target = arguments->output != NULL ? arguments->output : text_string(&path);
     int end = (int)report_page_add(folder, &page);
@@ -59,8 +60,6 @@ static int page_write(const struct report_command *arguments, const char *folder
     if (end == LAB_DONE) {
         puts(target);
     }
-    text_free(&page);
-    text_free(&path);
     return end;
 }
 

@@ -158,7 +158,7 @@ static void check_settings(const struct arguments *arguments) {
 
 /* Removes the algorithms that cannot run at several sites. Exits if none is left. */
 static void keep_admitted(struct arguments *arguments) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     size_t kept = 0;
     for (size_t i = 0; i < arguments->algorithms.count; i++) {
         const struct cc_ops *ops = arguments->algorithms.items[i];
@@ -176,12 +176,12 @@ static void keep_admitted(struct arguments *arguments) {
         cli_bad_usage(arguments->command, "--sites only: %s", text_string(&error));
     }
     arguments->algorithms.count = kept;
-    text_free(&error);
 }
 
 /* Returns the workload with this name, or NULL if `word` may name a config. Exits if it names neither. */
 static const struct workload_ops *find_workload(const char *command, const char *word) {
-    struct text names = {0}, file = {0};
+    SCOPED_TEXT(names);
+    SCOPED_TEXT(file);
     const struct workload_ops *found = NULL;
     for (size_t i = 0; i < workload_standalone_count; i++) {
         found = manual_same_name(word, workload_registry[i]->name) ? workload_registry[i] : found;
@@ -198,8 +198,6 @@ static const struct workload_ops *find_workload(const char *command, const char 
         cli_bad_usage(command, "--workload: a %s is written in a config. Give the config file", found->name);
     }
     shipped_list_free(&shipped);
-    text_free(&names);
-    text_free(&file);
     return found;
 }
 
@@ -209,11 +207,10 @@ static bool load_workload(const char *command, struct storm_workload *workload) 
     if (workload->ops != NULL) {
         return true;
     }
-    struct text errors = {0};
+    SCOPED_TEXT(errors);
     const char *file = shipped_resolve(command, SHIPPED_EXPERIMENT, workload->name);
     workload->config = experiment_load(&(struct experiment_request){.files = &file, .file_count = 1}, &errors);
     fputs(text_string(&errors), stderr);
-    text_free(&errors);
     if (workload->config != NULL && sweep_sql_is_used(workload->config)) {
         cli_bad_usage(command, "--workload: a storm takes no file of SQL. Use --sql for random SQL");
     }

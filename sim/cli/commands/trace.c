@@ -50,12 +50,11 @@ struct trace_arguments {
 };
 
 static int64_t duration(const struct trace_arguments *arguments, const char *option, const char *text) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     int64_t value_ns;
     if (!option_value_duration(text, &value_ns, &error)) {
         cli_bad_usage(arguments->command, "%s: %s", option, text_string(&error));
     }
-    text_free(&error);
     return value_ns;
 }
 
@@ -90,12 +89,11 @@ const struct argp cli_trace_parser = {
 /* --- The run --- */
 
 static void print_differences(const struct run_result *result) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     differences_describe(result->differences & DIFFERENCES_OF_SERVERS, &words);
     if (words.length > 0) {
         fprintf(stderr, "ccsim: note: %s.\n", words.bytes);
     }
-    text_free(&words);
 }
 
 /* Simulates the run and records its trace. Without --at, a first run finds the instant with the most waiters, and an
@@ -150,7 +148,8 @@ static void add_command(const struct trace_arguments *arguments, int argc, char 
 static int trace_point(const struct experiment *experiment, const struct trace_arguments *arguments,
                        const char *again) {
     struct point point;
-    struct text error = {0}, folder = {0};
+    SCOPED_TEXT(error);
+    SCOPED_TEXT(folder);
     struct trace trace = {0};
     lab_folder(experiment, &(struct lab_request){.folder = arguments->config.folder}, &folder);
     experiment_point(experiment, 0, &point);
@@ -189,19 +188,16 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
     }
     trace_free(&trace);
     point_free(&point);
-    text_free(&error);
-    text_free(&folder);
     return end;
 }
 
 /* Reports that the config has several points, and shows the flags that select one. */
 static int too_many(const struct experiment *experiment) {
     const struct experiment_facts *facts = experiment_facts(experiment);
-    struct text select = {0};
+    SCOPED_TEXT(select);
     experiment_select(experiment, 0, &select);
     fprintf(stderr, "ccsim: the config has %zu points, but a trace shows one run. Pick one, for example%s\n",
             facts->points, text_string(&select));
-    text_free(&select);
     return LAB_USAGE;
 }
 
@@ -279,7 +275,8 @@ static void note_folder(const char *folder) {
 int cli_trace(int argc, char **argv) {
     struct trace_arguments arguments = {
         .config.command = argv[0], .command = argv[0], .from_ns = -1, .for_ns = -1, .at_ns = -1};
-    struct text errors = {0}, again = {0};
+    SCOPED_TEXT(errors);
+    SCOPED_TEXT(again);
     cli_parse(&cli_trace_parser, argc, argv, &arguments);
     cli_find_configs(&arguments.config, false);
     note_folder(arguments.config.folder);
@@ -305,8 +302,6 @@ int cli_trace(int argc, char **argv) {
         end = trace_point(experiment, &arguments, text_string(&again));
     }
     experiment_free(experiment);
-    text_free(&errors);
-    text_free(&again);
     text_free(&arguments.changes);
     if (end == LAB_DONE) {
         cli_note_costs(&arguments.config);

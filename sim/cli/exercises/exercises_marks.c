@@ -51,7 +51,8 @@ static bool load(const char *path, const char *name, const char *advice, struct 
 static void report(const struct exercise_sheet *sheet, const struct exercise_solution *solutions, const char *path,
                    const struct exercise_answer *answers, json_t *marks) {
     int totals[MARK_KINDS] = {0};
-    struct text lines = {0}, why = {0};
+    SCOPED_TEXT(lines);
+    SCOPED_TEXT(why);
     json_t *list = json_array();
     for (size_t i = 0; i < sheet->count; i++) {
         text_clear(&why);
@@ -83,13 +84,12 @@ static void report(const struct exercise_sheet *sheet, const struct exercise_sol
         printf("\n%s", text_string(&lines));
     }
     json_decref(file);
-    text_free(&lines);
-    text_free(&why);
 }
 
 static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_solution *solutions, const char *path,
                       json_t *marks) {
-    struct text content = {0}, notes = {0};
+    SCOPED_TEXT(content);
+    SCOPED_TEXT(notes);
     struct exercise_answer *answers = mem_new(sheet->count, sizeof *answers);
     fflush(stdout);
     char *name = printable(path);
@@ -102,13 +102,12 @@ static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_
     }
     mem_free(name);
     mem_free(answers);
-    text_free(&content);
-    text_free(&notes);
     return is_read;
 }
 
 enum lab_exit exercises_mark(const char *sheet_path, const char *const *paths, size_t count, bool as_json) {
-    struct text content = {0}, error = {0};
+    SCOPED_TEXT(content);
+    SCOPED_TEXT(error);
     struct exercise_sheet sheet = {0};
     bool is_read = load(sheet_path, sheet_path, "--mark takes the sheet that ccsim wrote: exercises.html, .tex or .md",
                         &content) &&
@@ -116,8 +115,6 @@ enum lab_exit exercises_mark(const char *sheet_path, const char *const *paths, s
     if (error.length > 0) {
         fprintf(stderr, "%s\n", error.bytes);
     }
-    text_free(&content);
-    text_free(&error);
     if (!is_read) {
         vector_free(&sheet);
         return LAB_USAGE;

@@ -49,12 +49,11 @@ static void raise_status(struct explore_command *command, int status) {
 /* A name without .sql is a schedule, but some SQL examples have the same name. */
 static void note_namesake(const struct play_request *play) {
     struct shipped_list examples = shipped_list(SHIPPED_SQL);
-    struct text name = {0};
+    SCOPED_TEXT(name);
     text_add(&name, "%s.sql", play->argument);
     if (strcmp(play->source, play->argument) != 0 && shipped_find(&examples, name.bytes) != NULL) {
         fprintf(stderr, "ccsim: note: %s is a schedule. For the SQL example, write %s\n", play->argument, name.bytes);
     }
-    text_free(&name);
     shipped_list_free(&examples);
 }
 
@@ -202,7 +201,7 @@ static const struct explore_result *focus_of(const struct explore_command *comma
 
 static void print_json(const struct explore_command *command, const struct explore_result *result, const char *saved) {
     json_t *object = json_pack("{so}", "file", sql_show_string(command->arguments.play.argument));
-    struct text mistake = {0};
+    SCOPED_TEXT(mistake);
     if (explore_show_is_refused(result)) {
         add_mistake(command, result, &mistake);
     }
@@ -222,7 +221,6 @@ static void print_json(const struct explore_command *command, const struct explo
     explore_server_add_json(&command->server, object);
     jsonout_print(object);
     json_decref(fields);
-    text_free(&mistake);
 }
 
 static enum level level_of(const struct explore_result *result) {
@@ -243,10 +241,9 @@ static void print_table(const struct explore_command *command) {
             rows[at] = result;
         }
     }
-    struct text out = {0};
+    SCOPED_TEXT(out);
     explore_show_table(rows, count, terminal_width(stdout), &out);
     fputs(text_string(&out), stdout);
-    text_free(&out);
     mem_free(rows);
 }
 
@@ -257,7 +254,7 @@ static void print_hint(const struct explore_command *command, const struct explo
     if (!answer->is_complete && !explore_runner_is_interrupted() &&
         !(explore_is_unsafe(answer) && answer->has_all_stages)) {
         bool has_steps = focus->subject->has_steps && !arguments->keeps_statements;
-        struct text hint = {0};
+        SCOPED_TEXT(hint);
         text_add(&hint, "\nTo complete the search, %s%s.\n",
                  command->runner.is_full  ? ""
                  : answer->has_all_stages ? "raise --time-limit above 60s or "
@@ -265,7 +262,6 @@ static void print_hint(const struct explore_command *command, const struct explo
                  has_steps && (answer->has_all_orders || answer->has_all_stages) ? "add --switch statements"
                                                                                  : "leave out statements");
         terminal_print_wrapped(stdout, text_string(&hint), 0);
-        text_free(&hint);
     } else if (has_fault && arguments->is_sql && !arguments->fixes) {
         terminal_print_wrapped(stdout, "\nAdd --fix to find a cure, or --example N for all steps of a finding.\n", 0);
     } else if (answer->is_complete && !explore_needs_cure(answer) && explore_find(answer, EXPLORE_QUEUE) == NULL &&
@@ -284,7 +280,7 @@ static void print_block(struct text *out) {
 
 /* Prints the notes of the table's rows on stderr, except what `shown` or an earlier row has said. `shown` may be NULL. */
 static void print_further_notes(const struct explore_command *command, const struct explore_result *shown) {
-    struct text said = {0};
+    SCOPED_TEXT(said);
     if (shown != NULL) {
         explore_show_note(shown, &said);
     }
@@ -297,7 +293,8 @@ static void print_further_notes(const struct explore_command *command, const str
         }
 
         /* The further levels are only a hint, so they get only the differences from a server. */
-        struct text note = {0}, line = {0};
+        SCOPED_TEXT(note);
+        struct text line = {0};
         if (i < command->main_count) {
             explore_show_note(result, &note);
         } else {
@@ -309,9 +306,7 @@ static void print_further_notes(const struct explore_command *command, const str
             text_add(&line, "note on %s: %s", result->label, note.bytes);
             play_sessions_print_line(stderr, &line, "");
         }
-        text_free(&note);
     }
-    text_free(&said);
 }
 
 static void print_text(struct explore_command *command, const struct explore_result *focus) {
@@ -383,10 +378,9 @@ static bool load_costs(const struct explore_arguments *arguments, const struct e
         cli_bad_usage(command, "--costs: `%s' is SQL, not a config", name);
     }
     const char *file = name != NULL ? shipped_resolve(command, SHIPPED_EXPERIMENT, name) : NULL;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool is_good = !arguments->is_sql || explore_config_load(config, input, file, name, &error);
     fputs(text_string(&error), stderr);
-    text_free(&error);
     return is_good;
 }
 
@@ -437,7 +431,7 @@ static void answer(struct explore_command *command) {
         }
         focus = focus_of(command);
     }
-    struct text commands = {0};
+    SCOPED_TEXT(commands);
     const char *saved = NULL;
     if (focus != NULL && arguments->folder != NULL) {
         raise_status(command,
@@ -450,7 +444,6 @@ static void answer(struct explore_command *command) {
     if (focus != NULL && !arguments->json) {
         print_answer(command, focus, saved);
     }
-    text_free(&commands);
     conclude(command);
 }
 

@@ -117,14 +117,13 @@ static void add_command(const struct explore_arguments *arguments, const struct 
 }
 
 static int write_file(const char *path, const struct text *example, const char *format) {
-    struct text content = {0};
+    SCOPED_TEXT(content);
     text_add_bytes(&content, text_string(example), example->length);
     if (content.length > 0 && content.bytes[content.length - 1] != '\n') {
         text_add(&content, "\n");
     }
     seal_add(&content, format);
     int status = (int)ownership_save(path, OWNERSHIP_EXAMPLE, &content);
-    text_free(&content);
     return status;
 }
 

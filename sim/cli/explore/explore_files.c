@@ -40,7 +40,7 @@ static void read_piece(struct play_request *request, size_t number, struct explo
 static void add_heading(const char *path, struct text *input) {
     const char *slash = strrchr(path, '/');
     const char *stem = slash != NULL ? slash + 1 : path;
-    struct text heading = {0};
+    SCOPED_TEXT(heading);
     text_add(&heading, "-- transaction %s", isalpha((unsigned char)stem[0]) ? "" : "script_");
     for (const char *at = stem; *at != '\0' && *at != '.'; at++) {
         text_add(&heading, "%c", isalnum((unsigned char)*at) ? *at : '_');
@@ -52,7 +52,6 @@ static void add_heading(const char *path, struct text *input) {
         text_add(&heading, "_\n");
     }
     text_add(input, "%s", heading.bytes);
-    text_free(&heading);
 }
 
 static void add_piece(const struct text *text, struct live_file *file, struct text *input) {

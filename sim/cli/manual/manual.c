@@ -112,7 +112,8 @@ bool manual_same_name(const char *word, const char *name) {
 }
 
 static void add_option_entry(const struct manual_option *entry, struct text *out) {
-    struct text line = {0}, bounds = {0};
+    SCOPED_TEXT(line);
+    SCOPED_TEXT(bounds);
     manual_key(entry, out);
     if (entry->owner != NULL) {
         text_add(out, " (of the workload %s)", entry->owner);
@@ -124,8 +125,6 @@ static void add_option_entry(const struct manual_option *entry, struct text *out
     manual_default(entry->option, &line);
     manual_add_paragraph(text_string(&line), out);
     manual_add_paragraph(entry->option->help, out);
-    text_free(&line);
-    text_free(&bounds);
 }
 
 struct manual_query {
@@ -135,12 +134,11 @@ struct manual_query {
 
 static void visit_option(const struct manual_option *entry, void *user) {
     const struct manual_query *search = user;
-    struct text key = {0};
+    SCOPED_TEXT(key);
     manual_key(entry, &key);
     if (manual_same_name(search->word, text_string(&key)) || manual_same_name(search->word, entry->option->name)) {
         add_option_entry(entry, search->out);
     }
-    text_free(&key);
 }
 
 static void find_options(const char *word, struct text *out) {
@@ -209,7 +207,7 @@ static void add_promise(const struct cc_ops *ops, struct text *out) {
 }
 
 static void add_algorithm(const struct cc_ops *ops, struct text *out) {
-    struct text promise = {0};
+    SCOPED_TEXT(promise);
     text_add(out, "%s, an algorithm of concurrency control\n", ops->name);
     manual_add_paragraph(ops->summary, out);
     add_promise(ops, &promise);
@@ -218,7 +216,6 @@ static void add_algorithm(const struct cc_ops *ops, struct text *out) {
         manual_add_paragraph(ops->paper, out);
     }
     add_table(ops->name, NULL, ops->options, out);
-    text_free(&promise);
 }
 
 static void find_algorithms(const char *word, struct text *out) {
@@ -313,13 +310,12 @@ static void find_errors(const char *word, struct text *out) {
         for (const struct engine_error *error = searched; error->reason != REASON_NONE; error++) {
             if (manual_same_name(word, error->code) || manual_same_name(word, error->text)) {
                 const struct reason_text *reason = &reason_texts[error->reason];
-                struct text meaning = {0};
+                SCOPED_TEXT(meaning);
                 text_add(out, "%s, an error of %s\n", error->code, engine->name);
                 text_add(&meaning,
                          "\"%s\". The transaction %s. ccsim calls this reason %s. See docs/reference/engines.md.",
                          error->text, reason->sentence, reason->name);
                 manual_add_paragraph(text_string(&meaning), out);
-                text_free(&meaning);
             }
         }
     }
@@ -347,12 +343,11 @@ static bool is_among(const char *word, const char *list, size_t most) {
 }
 
 static void add_term(const struct glossary_term *term, struct text *out) {
-    struct text see = {0};
+    SCOPED_TEXT(see);
     text_add(out, "%s\n", term->names);
     manual_add_paragraph(term->meaning, out);
     text_add(&see, "See also: %s", term->see);
     manual_add_paragraph(text_string(&see), out);
-    text_free(&see);
 }
 
 static void find_terms(const char *word, struct text *out) {
@@ -372,12 +367,11 @@ void manual_glossary(struct text *out) {
 
 /* Adds the entry of an anomaly or a property of schedules, with an example command. */
 static void add_judged(const struct anomaly_text *judged, struct text *out) {
-    struct text example = {0};
+    SCOPED_TEXT(example);
     text_add(out, "%s, %s\n", judged->name, judged->title);
     manual_add_paragraph(judged->paragraph, out);
     text_add(&example, "Example: ccsim check --all '%s'", judged->example);
     manual_add_paragraph(text_string(&example), out);
-    text_free(&example);
 }
 
 static void find_anomalies(const char *word, struct text *out) {
@@ -407,13 +401,12 @@ static void find_all(const char *word, struct text *out) {
     };
     size_t before = out->length;
     for (size_t i = 0; i < sizeof find / sizeof find[0]; i++) {
-        struct text entry = {0};
+        SCOPED_TEXT(entry);
         find[i](word, &entry);
         /* Skip repeated text. For example, the entry of the workload `doctors` includes its option `doctors`. */
         if (out->length == before || strstr(out->bytes + before, text_string(&entry)) == NULL) {
             text_add(out, "%s%s", out->length > before ? "\n" : "", text_string(&entry));
         }
-        text_free(&entry);
     }
 }
 
@@ -436,13 +429,12 @@ bool manual_entry(const char *word, struct text *out) {
         if (length <= ending || strcasecmp(word + length - ending, endings[i].letters) != 0) {
             continue;
         }
-        struct text stem = {0};
+        SCOPED_TEXT(stem);
         text_add_bytes(&stem, word, length - ending);
         (endings[i].meaning != NULL ? find_metrics : find_all)(stem.bytes, out);
         if (out->length > before && endings[i].meaning != NULL) {
             manual_add_paragraph(endings[i].meaning, out);
         }
-        text_free(&stem);
     }
     return out->length > before;
 }

@@ -19,7 +19,7 @@ static void add_cell(const char *cell, struct text *out) {
 }
 
 static void add_option_row(const struct option *option, struct text *out) {
-    struct text cell = {0};
+    SCOPED_TEXT(cell);
     text_add(out, "| `%s` | ", option->name);
     option_type_name(option, &cell);
     add_cell(text_string(&cell), out);
@@ -29,7 +29,6 @@ static void add_option_row(const struct option *option, struct text *out) {
     text_add(out, " | %s`%s` | ", prefix, option->fallback);
     add_cell(option->help, out);
     text_add(out, " |\n");
-    text_free(&cell);
 }
 
 static void add_option_table(const struct option_table *table, struct text *out) {
@@ -129,7 +128,7 @@ void manual_options_markdown(struct text *out) {
 }
 
 static void add_by_type(const struct metric *metrics, size_t count, struct text *out) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     text_add(&words,
              "If a workload has several transaction types, types.csv has one row for each type of each run. It has "
              "the columns of runs.csv up to `sim_seconds`, the name in `type`, and these metrics:");
@@ -143,7 +142,6 @@ static void add_by_type(const struct metric *metrics, size_t count, struct text 
     text_add(&words, ".\n");
     text_add(out, "\n## By type of transaction\n\n");
     terminal_add_wrapped(out, text_string(&words), 0, LINE_WIDTH);
-    text_free(&words);
 }
 
 void manual_metrics_markdown(struct text *out) {
@@ -185,13 +183,12 @@ void manual_metrics_markdown(struct text *out) {
 }
 
 static void add_functions(const char *title, void (*add_names)(struct text *), struct text *out) {
-    struct text section = {0};
+    SCOPED_TEXT(section);
     text_add(&section, "\n## %s\n\n```text\n", title);
     add_names(&section);
     section.bytes[section.length - 1] = '\n'; /* the last blank */
     terminal_add_wrapped(out, text_string(&section), 0, LINE_WIDTH);
     text_add(out, "```\n");
-    text_free(&section);
 }
 
 void manual_functions_markdown(struct text *out) {

@@ -33,7 +33,7 @@ static bool is_listed(const struct catalog_names *names, const char *name) {
 /* Whether the help for `name` contains the query. Only its first paragraph is searched, because the options that
  * follow an algorithm or a section are searched under their own names. */
 static bool mentions(const char *name, const char *query) {
-    struct text entry = {0};
+    SCOPED_TEXT(entry);
     manual_entry(name, &entry);
     char *end = entry.length > 0 ? strstr(entry.bytes, "\n\n") : NULL;
     if (end != NULL) {
@@ -42,7 +42,6 @@ static bool mentions(const char *name, const char *query) {
     struct text words = words_of(text_string(&entry));
     bool found = strstr(text_string(&words), query) != NULL;
     text_free(&words);
-    text_free(&entry);
     return found;
 }
 

@@ -110,10 +110,9 @@ static bool play_one(struct play_request *request, const struct lesson *lesson, 
         mem_free(options);
     }
     if (count > 1 && play_show_is_text(show)) {
-        struct text out = {0};
+        SCOPED_TEXT(out);
         play_comparison(plays, count, &out);
         printf("\n%s", text_string(&out));
-        text_free(&out);
     }
     bool sound = true;
     for (size_t i = 0; i < count; i++) {
@@ -311,7 +310,7 @@ int play_schedules(struct play_request *request, const struct text *input) {
 static int play_arguments(struct play_request *request) {
     int status = LAB_DONE;
     for (size_t i = 0; i < request->arguments.count && !request->show.quit; i++) {
-        struct text input = {0};
+        SCOPED_TEXT(input);
         bool is_alone = request->arguments.count == 1;
         bool is_sql = (is_alone || access(request->arguments.items[i], F_OK) == 0 ||
                        play_request_names_sql(request->arguments.items[i])) &&
@@ -322,7 +321,6 @@ static int play_arguments(struct play_request *request) {
         }
         int end = is_sql ? play_sessions(request, &input) : play_schedules(request, &input);
         status = end > status ? end : status;
-        text_free(&input);
     }
     return status;
 }

@@ -111,10 +111,9 @@ static void predict(const struct play_request *request, const struct play_input 
         sql_refuse(&refusal, (struct sql_place){0}, "the model splits the file into other steps");
     }
     if (refusal.found) {
-        struct text words = {0};
+        SCOPED_TEXT(words);
         play_sessions_add_mistake(request, &refusal, &words);
         remarks->note = sql_arena_string(&play->record.arena, words.bytes, words.length);
-        text_free(&words);
     } else {
         live_compare(&play->record, &predicted, remarks);
         compare_plans(input, &what, live, play, &predicted, remarks);

@@ -117,7 +117,7 @@ void play_request_check_settings(const struct play_request *request) {
 }
 
 void play_request_take_level(struct play_request *request) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     size_t kept = 0;
     for (size_t k = 0; k < request->algorithms.count; k++) {
         const struct cc_ops *algorithm = request->algorithms.items[k];
@@ -128,7 +128,6 @@ void play_request_take_level(struct play_request *request) {
             cli_bad_usage(request->command, "--level: %s", text_string(&error));
         }
     }
-    text_free(&error);
     enum level level;
     if (!level_parse(request->level, &level)) {
         cli_bad_usage(request->command, "--level: `%s' is not an isolation level", request->level);

@@ -57,12 +57,11 @@ static void check_flags(const struct play_request *request) {
 /* ---- Output ---- */
 
 void play_sessions_print_line(FILE *stream, struct text *words, const char *before) {
-    struct text line = {0};
+    SCOPED_TEXT(line);
     text_add(&line, "%s", before);
     encoding_add_plain(text_string(words), &line);
     text_add(&line, "\n");
     terminal_print_wrapped(stream, text_string(&line), strlen(before) + 2);
-    text_free(&line);
     text_free(words);
 }
 
@@ -124,7 +123,7 @@ static void report_bugs(struct played_file *file, const struct sql_play *play) {
 static void print_steps(struct play_show *show, const struct sql_play *play, const struct sql_remarks *remarks) {
     struct sql_show_view view = {
         .play = play, .remarks = remarks, .as_story = show->events, .width = terminal_width(stdout)};
-    struct text out = {0};
+    SCOPED_TEXT(out);
     sql_show_start(&view, &out);
     for (size_t i = 0; play_show_chunk(show, &out) && i < play->events.count; i++) {
         sql_show_event(&view, i, &out);
@@ -133,19 +132,17 @@ static void print_steps(struct play_show *show, const struct sql_play *play, con
         sql_show_end(&view, &out);
     }
     fputs(text_string(&out), stdout);
-    text_free(&out);
 }
 
 /* For the formats that have no place for a note. */
 static void print_note_on_stderr(const struct sql_play *play) {
-    struct text note = {0};
+    SCOPED_TEXT(note);
     if (play->server == NULL) {
         sql_notes_add_unmeasured(play, &note);
     }
     if (note.length > 0) {
         play_sessions_print_line(stderr, &note, "note: ");
     }
-    text_free(&note);
 }
 
 void play_sessions_print(struct play_request *request, const struct sql_play *play, const char *permutation,
@@ -161,11 +158,10 @@ void play_sessions_print(struct play_request *request, const struct sql_play *pl
         }
         print_json(request, fields);
     } else if (show->dot) {
-        struct text out = {0};
+        SCOPED_TEXT(out);
         print_note_on_stderr(play);
         sql_show_dot(play, &out);
         fputs(text_string(&out), stdout);
-        text_free(&out);
     } else {
         print_steps(show, play, remarks);
     }
@@ -176,7 +172,8 @@ void play_sessions_print(struct play_request *request, const struct sql_play *pl
 static void print_permutation(struct played_file *file, const struct sql_tester_run *run, bool is_first) {
     const struct play_show *show = &file->request->show;
     bool is_summary = play_show_is_text(show) && !show->locks && !show->events;
-    struct text names = {0}, line = {0};
+    SCOPED_TEXT(names);
+    struct text line = {0};
     sql_tester_add_names(run, &names);
     if (is_summary && is_first) {
         text_add(&line, "%s", text_string(&run->play.heading));
@@ -193,14 +190,13 @@ static void print_permutation(struct played_file *file, const struct sql_tester_
     } else {
         play_sessions_print(file->request, &run->play, text_string(&names) + (names.length > 0), NULL);
     }
-    text_free(&names);
 }
 
 /* The tester's output is printed only if it is complete. */
 static void play_spec(struct played_file *file, const struct sql_play_request *what) {
     const struct play_request *request = file->request;
     struct sql_mistake *mistake = &file->mistake;
-    struct text out = {0};
+    SCOPED_TEXT(out);
     if (sql_tester_complete(what->script, mistake) && request->as_tester) {
         (void)sql_tester_add_start(what->script, &out, mistake);
     }
@@ -225,7 +221,6 @@ static void play_spec(struct played_file *file, const struct sql_play_request *w
         sql_play_free(&run.play);
     }
     fputs(mistake->found ? "" : text_string(&out), stdout);
-    text_free(&out);
 }
 
 /* ---- Playing ---- */
@@ -261,13 +256,12 @@ static void play_file(struct played_file *file, const struct text *input) {
     if (!sql_play_run(&file->play, &what, &file->mistake)) {
         return;
     }
-    struct text out = {0};
+    SCOPED_TEXT(out);
     if (!request->exports) {
         play_sessions_print(file->request, &file->play, NULL, NULL);
     } else if (sql_show_export(&file->play, &out, &file->mistake)) {
         fputs(text_string(&out), stdout);
     }
-    text_free(&out);
     report_bugs(file, &file->play);
 }
 
@@ -312,10 +306,9 @@ static int play_algorithms(struct play_request *request, const struct text *inpu
         }
     }
     if (plays.count > 1 && prints_text) {
-        struct text out = {0};
+        SCOPED_TEXT(out);
         sql_show_comparison(plays.items, plays.count, &out);
         printf("\n%s", text_string(&out));
-        text_free(&out);
     }
     if (plays.count > 0 && prints_text && is_uneventful(plays.items[0])) {
         terminal_print_wrapped(stdout, "\nThe sessions ran one after the other. `ccsim explore' tries all orders.\n",

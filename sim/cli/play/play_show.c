@@ -89,7 +89,7 @@ static void print_story(struct play_show *show, const struct play *play, struct 
 }
 
 void play_show(struct play_show *show, const struct schedule_book *book, const struct play *play) {
-    struct text out = {0};
+    SCOPED_TEXT(out);
     if (show->json) {
         add_json(show, book, play, &out);
     } else if (show->dot) {
@@ -100,7 +100,6 @@ void play_show(struct play_show *show, const struct schedule_book *book, const s
         play_table(play, show->locks, show->sql, &out);
     }
     fputs(text_string(&out), stdout);
-    text_free(&out);
 }
 
 void play_show_comment(const struct play_show *show, const char *before, const struct text *comment,
@@ -109,16 +108,15 @@ void play_show_comment(const struct play_show *show, const char *before, const s
     if (comment->length == 0 || !play_show_is_text(show)) {
         return;
     }
-    struct text out = {0};
+    SCOPED_TEXT(out);
     size_t width = terminal_width(stdout);
     terminal_add_wrapped(&out, text_string(comment), 0, width < PROSE_WIDTH ? width : PROSE_WIDTH);
     printf("%s%s\n%s", before, text_string(&out), after);
-    text_free(&out);
 }
 
 int play_show_expectations(const struct play_show *show, const struct lesson *lesson, const char *source,
                            bool is_alone) {
-    struct text problems = {0};
+    SCOPED_TEXT(problems);
     struct lesson_score score = lesson_check(lesson, source, &problems);
     if (show->json && is_alone) {
         jsonout_print(json_pack("{sI sI sI so}", "held", (json_int_t)score.held, "failed", (json_int_t)score.failed,
@@ -129,6 +127,5 @@ int play_show_expectations(const struct play_show *show, const struct lesson *le
     }
     fflush(stdout);
     terminal_print_wrapped(stderr, text_string(&problems), 2);
-    text_free(&problems);
     return score.unusable > 0 ? LAB_USAGE : score.failed > 0 ? LAB_BROKEN : LAB_DONE;
 }

@@ -14,12 +14,11 @@ void completion_offer(struct completion *completion, const char *candidate, cons
         strpbrk(candidate, "\t\n'\"`$\\!") != NULL) {
         return;
     }
-    struct text start = {0};
+    SCOPED_TEXT(start);
     text_add(&start, "\n%.*s%s\t", (int)(completion->typed - completion->word), completion->word, candidate);
     if (strstr(completion->lines.bytes, start.bytes) == NULL) {
         text_add(&completion->lines, "%s%.*s\n", start.bytes + 1, (int)strcspn(summary, "\t\n"), summary);
     }
-    text_free(&start);
 }
 
 void completion_skip_items(struct completion *completion) {
@@ -43,10 +42,9 @@ static void offer_flags(struct completion *completion, const struct argp_option 
         if (flag->name == NULL || flag->key == CLI_KEY) {
             continue;
         }
-        struct text name = {0};
+        SCOPED_TEXT(name);
         text_add(&name, "--%s", flag->name);
         completion_offer(completion, name.bytes, flag->doc);
-        text_free(&name);
     }
 }
 

@@ -61,11 +61,10 @@ static void offer_names_like(const struct keys *keys, const char *example) {
 }
 
 static void offer_if_valid(const struct keys *keys, const struct option *option, const char *value) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     if (sweep_value_fits(option, value, &error)) {
         completion_offer(keys->completion, value, "");
     }
-    text_free(&error);
 }
 
 static void offer_values(const struct keys *keys, const struct option *option) {
@@ -98,7 +97,7 @@ static bool is_numeric(const struct option *option) {
 
 /* Offers the key's section, the key or its values, depending on how much has been typed. `header` may be "". */
 static void offer_option(const struct keys *keys, const char *header, const struct option *option) {
-    struct text key = {0};
+    SCOPED_TEXT(key);
     text_add(&key, "%s%s", header, *header != '\0' ? "." : "");
     for (char *blank = strchr(key.bytes, ' '); blank != NULL; blank = strchr(blank, ' ')) {
         *blank = '.';
@@ -114,7 +113,6 @@ static void offer_option(const struct keys *keys, const char *header, const stru
         text_add(&key, "%s%s", option->name, keys->is_varied ? "" : "=");
         completion_offer(keys->completion, key.bytes, option->help);
     }
-    text_free(&key);
 }
 
 static void offer_section(const struct keys *keys, const char *header, const struct option_table *table) {
@@ -156,12 +154,11 @@ static const struct option *option_of(const struct keys *keys, const char *word)
         return option_find(cc_find("postgres")->options, "level");
     }
     struct catalog_names meant = {0};
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     struct target target = {0};
     bool is_known = sweep_resolve(sweep_of(keys), word, NULL, &meant, &ignored) &&
                     sweep_key(sweep_of(keys), meant.items[0], &target, &ignored);
     catalog_names_free(&meant);
-    text_free(&ignored);
     return is_known ? target.option : NULL;
 }
 
@@ -267,9 +264,8 @@ static struct experiment *load_configs(const struct completion *completion) {
         vector_push(&config.files, path);
     }
     struct experiment_request request = cli_request(&config);
-    struct text errors = {0};
+    SCOPED_TEXT(errors);
     struct experiment *sweep = readable ? experiment_load(&request, &errors) : NULL;
-    text_free(&errors);
     cli_config_free(&config);
     return sweep;
 }

@@ -80,7 +80,7 @@ static void add_condition(const struct condition *condition, struct text *out) {
 
 void recording_scan(struct certifier *certifier, const struct node *txn, uint32_t statement,
                     const struct certifier_scan *scan) {
-    struct text conditions = {0};
+    SCOPED_TEXT(conditions);
     add_condition(&scan->condition, &conditions);
     if (scan->unordered) {
         text_add(&conditions, " %s ", scan->snapshot ? "snapshot" : scan->stepwise ? "stepwise" : "unordered");
@@ -88,7 +88,6 @@ void recording_scan(struct certifier *certifier, const struct node *txn, uint32_
     }
     recording_line(certifier, "q %s %" PRIu32 " %u %" PRId64 " %" PRId64 " %s", recording_name(certifier, txn),
                    statement, (unsigned)scan->table, scan->first, scan->last, text_string(&conditions));
-    text_free(&conditions);
 }
 
 void recording_skip_locked(struct certifier *certifier, const struct node *txn) {

@@ -350,12 +350,11 @@ static bool expand_range(char *token, char *dots, char **rest, struct axis_value
         text_add(error, "the range `%s..%s` has no step, such as +1 or *2", token, to);
         return false;
     }
-    struct text shown = {0};
+    SCOPED_TEXT(shown);
     struct axis_range range;
     text_add(&shown, "%s..%s %s", token, to, step);
     bool good = range_make(text_string(&shown), token, to, step, &range, error) &&
                 (range.multiplies ? expand_product : expand_sum)(&range, text_string(&shown), values, error);
-    text_free(&shown);
     return good;
 }
 

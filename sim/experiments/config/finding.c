@@ -46,7 +46,7 @@ static double value_at(struct finding_reader *finding, const char *metric, const
     finding->failed = !selection_add(&selection, summary, point, finding->error);
     size_t column = cells_column(summary, metric), count = 0;
     double value = (double)NAN;
-    struct text spread = {0};
+    SCOPED_TEXT(spread);
     text_add(&spread, "%s_ci95", metric);
     for (size_t row = 1; column < summary->width && row < summary->rows; row++) {
         if (selection_has(&selection, summary, row)) {
@@ -55,7 +55,6 @@ static double value_at(struct finding_reader *finding, const char *metric, const
             count++;
         }
     }
-    text_free(&spread);
     vector_free(&selection.terms);
     return count > 1 ? fail(finding, "several points match", point, strlen(point)) : value;
 }
@@ -66,7 +65,8 @@ static double read_metric(struct finding_reader *finding) {
     if (length == 0) {
         return fail_here(finding, "expected a number or a metric at");
     }
-    struct text metric = {0}, point = {0};
+    SCOPED_TEXT(metric);
+    SCOPED_TEXT(point);
     text_add_bytes(&metric, finding->at, length);
     finding->at += length;
     if (metric_find(text_string(&metric)) == NULL) {
@@ -81,8 +81,6 @@ static double read_metric(struct finding_reader *finding) {
     double value = !take(finding, ")")        ? fail_here(finding, "expected ) at")
                    : finding->summary != NULL ? value_at(finding, metric.bytes, text_string(&point))
                                               : 1;
-    text_free(&metric);
-    text_free(&point);
     return value;
 }
 
@@ -100,12 +98,11 @@ static double read_factor(struct finding_reader *finding) {
     if (length == 0) {
         return read_metric(finding);
     }
-    struct text digits = {0};
+    SCOPED_TEXT(digits);
     double value = 0;
     text_add_bytes(&digits, finding->at, length);
     value = text_parse_number(digits.bytes, &value) ? value : fail_here(finding, "expected a number at");
     finding->at += length;
-    text_free(&digits);
     return take(finding, "%") ? value / 100 : value;
 }
 
@@ -172,7 +169,7 @@ static void read_braces(struct finding_reader *finding, struct text *out) {
 }
 
 static char *read_sentence(struct finding_reader *finding) {
-    struct text out = {0};
+    SCOPED_TEXT(out);
     while (!finding->failed && *finding->at != '\0') {
         if (*finding->at == '{') {
             read_braces(finding, &out);
@@ -182,7 +179,6 @@ static char *read_sentence(struct finding_reader *finding) {
         }
     }
     char *sentence = finding->failed ? NULL : mem_string(out.length > 0 ? text_trim(out.bytes) : "");
-    text_free(&out);
     return sentence;
 }
 

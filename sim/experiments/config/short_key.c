@@ -144,10 +144,9 @@ void short_key_add_name(const char *key, struct text *out) {
 }
 
 bool short_key_is_name(const char *word, const char *key) {
-    struct text name = {0};
+    SCOPED_TEXT(name);
     short_key_add_name(key, &name);
     bool is_name = is_same(word, text_string(&name));
-    text_free(&name);
     return is_name;
 }
 
@@ -159,13 +158,12 @@ bool short_key_names(const char *argument, const char *key) {
     copy[strcspn(copy, "=")] = '\0';
     const char *word = text_trim(copy);
 
-    struct text fixed = {0};
+    SCOPED_TEXT(fixed);
     if (short_key_fixed(word, &fixed)) {
         word = fixed.bytes;
     }
     bool names = is_same(word, key) || short_key_is_name(word, key);
 
-    text_free(&fixed);
     mem_free(copy);
     return names;
 }

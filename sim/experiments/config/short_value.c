@@ -15,7 +15,7 @@ enum { RANGE_PARTS = 3, SINGLE_STEPS_MOST = 10 };
 /* Adds the values of a list or a range, each with the unit. Returns false unless all are bare numbers. */
 static bool add_with_unit(const char *list, const char *unit, struct text *out) {
     struct axis_values values = {0};
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     char *standard = spelling_standard(list);
     bool is_bare = !spelling_has_digit_groups(standard, &ignored) && axis_parse(standard, &values, &ignored) &&
                    values.count == values.total;
@@ -26,7 +26,6 @@ static bool add_with_unit(const char *list, const char *unit, struct text *out) 
     }
 
     mem_free(standard);
-    text_free(&ignored);
     axis_free(&values);
     return is_bare;
 }
@@ -138,7 +137,7 @@ static void add_replaced(const struct short_key_words *table, const char *list, 
 }
 
 static bool add_delays(const char *list, struct text *out, struct text *message) {
-    struct text example = {0};
+    SCOPED_TEXT(example);
     add_replaced(delay_words, list, out);
     add_replaced(delay_examples, list, &example);
     bool is_clear = strcmp(text_string(out), text_string(&example)) == 0;
@@ -146,19 +145,17 @@ static bool add_delays(const char *list, struct text *out, struct text *message)
         text_add(message, "a policy needs its times. Write, for example, --delay '%s' (ccsim help delay)",
                  example.bytes);
     }
-    text_free(&example);
     return is_clear;
 }
 
 /* --- the whole value --- */
 
 static bool lacks_time_unit(const char *value, struct text *message) {
-    struct text example = {0};
+    SCOPED_TEXT(example);
     bool lacks = strpbrk(value, "123456789") != NULL && add_with_unit(value, "ms", &example);
     if (lacks) {
         text_add(message, "`%s` has no unit (ns, us, ms, s, min, h). For milliseconds, write %s", value, example.bytes);
     }
-    text_free(&example);
     return lacks;
 }
 
@@ -198,11 +195,10 @@ char *short_value_expand(const char *key, const struct option *option, const cha
         return mem_string(value);
     }
 
-    struct text expanded = {0};
+    SCOPED_TEXT(expanded);
     char *result = NULL;
     if (add_expanded(key, option, value, &expanded, message)) {
         result = short_value_with_unit(key, text_string(&expanded));
     }
-    text_free(&expanded);
     return result;
 }

@@ -136,7 +136,7 @@ void rows_types_cells(const struct workload_ops *workload, const void *options, 
     size_t count;
     const struct metric *metrics = metrics_all(&count);
     for (size_t type = 0; type < result->type_count; type++) {
-        struct text row = {0};
+        SCOPED_TEXT(row);
         rows_cell_number(&row, result->sim_seconds);
         rows_cell(&row, workload->types.name(options, type));
         for (size_t i = 0; i < count; i++) {
@@ -145,7 +145,6 @@ void rows_types_cells(const struct workload_ops *workload, const void *options, 
             }
         }
         text_add(lines, "%s\n", text_string(&row));
-        text_free(&row);
     }
 }
 
@@ -194,10 +193,9 @@ double rows_runs_metric(const char *cells, size_t length, size_t metric) {
         CHECK(from != NULL);
         from++;
     }
-    struct text cell = {0};
+    SCOPED_TEXT(cell);
     text_add_bytes(&cell, from, strcspn(from, ",\n"));
     double value = rows_value(text_string(&cell));
-    text_free(&cell);
     return value;
 }
 
@@ -268,12 +266,11 @@ void rows_summary_row(const char *const *runs, size_t count, const struct rows_b
 }
 
 void rows_summary_mark(const struct starvation *starvation, struct text *row) {
-    struct text sentence = {0};
+    SCOPED_TEXT(sentence);
     starvation_add_sentence(starvation, &sentence);
     row->length -= strlen("\n");
     rows_quoted(row, text_string(&sentence));
     text_add(row, "\n");
-    text_free(&sentence);
 }
 
 /* Unquotes the cell at `from` in place; returns the separator that ends it (',', '\n' or the terminator). */

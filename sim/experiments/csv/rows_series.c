@@ -96,13 +96,12 @@ void rows_series_cells_from(const struct run_samples *samples, size_t first, str
     }
 
     for (size_t s = first; s < samples->count; s++, piece.from = piece.to) {
-        struct text row = {0};
+        SCOPED_TEXT(row);
         piece.to = samples->items[s];
         for (size_t i = 0; i < COLUMNS; i++) {
             rows_cell_number(&row, columns[i].get(&piece));
         }
         text_add(lines, "%s\n", text_string(&row));
-        text_free(&row);
     }
 }
 
@@ -178,13 +177,12 @@ static void histogram_cells(const char *metric, const struct histogram *histogra
         int64_t edge_ns;
         uint64_t below = histogram_below(histogram, step, &edge_ns);
         if (below > before) {
-            struct text row = {0};
+            SCOPED_TEXT(row);
             rows_cell(&row, metric);
             rows_cell_number(&row, (double)edge_ns / NS_PER_MS);
             rows_cell_number(&row, (double)(below - before));
             rows_cell_number(&row, (double)below / (double)histogram->count);
             text_add(lines, "%s\n", text_string(&row));
-            text_free(&row);
         }
         before = below;
     }

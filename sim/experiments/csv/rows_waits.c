@@ -14,7 +14,7 @@ void rows_waits_header(const char *const *axes, size_t axis_count, struct text *
 
 void rows_waits_cells(const struct blames *blames, struct text *lines) {
     for (const struct blame_entry *blame = NULL; (blame = blames_next(blames, blame)) != NULL;) {
-        struct text row = {0};
+        SCOPED_TEXT(row);
         rows_cell(&row, blame_kind_names[blame->kind]);
         for (int i = 0; i < BLAME_WORDS; i++) {
             rows_cell(&row, blame->words[i] != NULL ? blame->words[i] : "");
@@ -23,6 +23,5 @@ void rows_waits_cells(const struct blames *blames, struct text *lines) {
         rows_cell_number(&row, blame->wait_ns / 1e6);
         rows_cell_number(&row, blames_share(blames, blame));
         text_add(lines, "%s\n", text_string(&row));
-        text_free(&row);
     }
 }

@@ -8,7 +8,7 @@
 #include "sim/experiments/results/manifest.h"
 
 void changes_read(struct changes *changes, const char *command) {
-    struct text word = {0};
+    SCOPED_TEXT(word);
     for (const char *at = command; at != NULL && *at != '\0';) {
         at = manifest_read_word(at, &word);
         if (strcmp(text_string(&word), "--set") == 0) {
@@ -24,7 +24,6 @@ void changes_read(struct changes *changes, const char *command) {
             vector_push(&changes->sets, set.bytes);
         }
     }
-    text_free(&word);
 }
 
 void changes_free(struct changes *changes) {
@@ -51,10 +50,9 @@ static bool is_set_from(const struct changes *changes, size_t first, const char 
 }
 
 bool changes_set_figure_key(const struct changes *changes, const struct figure *figure, const char *key) {
-    struct text full = {0};
+    SCOPED_TEXT(full);
     text_add(&full, "figure.%s.%s", figure->name, key);
     bool found = is_set_from(changes, 0, text_string(&full));
-    text_free(&full);
     return found;
 }
 

@@ -120,7 +120,7 @@ double chart_x_at(const struct chart *chart, const struct chart_curve *curve, co
 static void points_read(const struct chart *chart, struct chart_curve *curve) {
     const struct cells *data = chart->data;
     bool is_histogram = chart->figure->source == FIGURE_HISTOGRAMS, is_stack = chart->form == CHART_STACKS;
-    struct text interval = {0};
+    SCOPED_TEXT(interval);
     text_add(&interval, "%s_ci95", chart->metrics.items[curve->metric]);
     size_t y = cells_column(data, is_histogram ? "count" : chart->metrics.items[curve->metric]);
     size_t half = cells_column(data, text_string(&interval)), measured = cells_column(data, "metric");
@@ -139,7 +139,6 @@ static void points_read(const struct chart *chart, struct chart_curve *curve) {
             vector_push(&curve->points, point);
         }
     }
-    text_free(&interval);
 }
 
 static int by_x(const void *left, const void *right) {

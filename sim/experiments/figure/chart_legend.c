@@ -65,7 +65,7 @@ static void legend_lay_out(const struct chart *chart, struct legend *legend, str
         if (curve->leader != i || curve->name.length == 0) {
             continue;
         }
-        struct text name = {0};
+        SCOPED_TEXT(name);
         double letter = legend->is_bold ? CANVAS_BOLD * font : font;
         double width = indent + chart_wrap_name(curve, letter, legend->room - indent, &name);
         if (legend->is_column || x + width > legend->room) {
@@ -80,7 +80,6 @@ static void legend_lay_out(const struct chart *chart, struct legend *legend, str
             add_name_lines(chart, legend, curve, name.bytes, legend->left + x + indent, y, out);
         }
         x += width + GAP * font;
-        text_free(&name);
     }
 }
 

@@ -13,10 +13,9 @@ static const double SPREAD_MOST = 0.04;
 static const double KEY_FONT = 0.9, KEY_SAMPLE = 1.6, KEY_GAP = 0.5; /* in font sizes */
 
 static double range_end(const struct chart *chart, const struct chart_curve *curve, size_t row, const char *end) {
-    struct text name = {0};
+    SCOPED_TEXT(name);
     text_add(&name, "%s_%s", chart->metrics.items[curve->metric], end);
     double value = rows_value(cells_named(&chart->overlay->ranges.csv.cells, row, text_string(&name)));
-    text_free(&name);
     return value;
 }
 
@@ -65,7 +64,7 @@ double chart_add_key(const struct chart *chart, const char *unit, double top, st
         start += canvas_text_width(unit, font) + font;
     }
     double rest = (KEY_SAMPLE + 3 * KEY_GAP + 1) * font + canvas_text_width("simulated", font);
-    struct text words = {0};
+    SCOPED_TEXT(words);
     text_add(&words, "measured on %s", text_string(&chart->overlay->measured->server));
     const char *measured = start + canvas_text_width(words.bytes, font) + rest <= edge ? words.bytes : "measured";
     double width = canvas_text_width(measured, font) + rest, below = start + width > edge ? CANVAS_LINE * font : 0;
@@ -82,6 +81,5 @@ double chart_add_key(const struct chart *chart, const char *unit, double top, st
     text_add(out, " front nohead linewidth %.1f linecolor rgb '" DRAWING_SOFT "'\n", 0.215 * canvas->font);
     chart_add_label(chart, "simulated", line + (KEY_SAMPLE + KEY_GAP) * font, y, font, out);
     text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
-    text_free(&words);
     return below;
 }

@@ -81,10 +81,9 @@ double chart_wrap_name(const struct chart_curve *curve, double font, double widt
     add_name(curve, font, width, out);
     char *limit = curve->limit != NULL ? mem_string(curve->limit) : NULL;
     for (char *rest = limit; rest != NULL;) {
-        struct text lines = {0};
+        SCOPED_TEXT(lines);
         canvas_wrap(strsep(&rest, "\n"), font, width, &lines);
         text_add(out, "\n%s", text_string(&lines));
-        text_free(&lines);
     }
     mem_free(limit);
     double widest = 0;
@@ -113,14 +112,13 @@ static bool name_insert(const struct chart *chart, const struct chart_curve *cur
         return false;
     }
     const struct chart_point *end = &curve->points.items[curve->points.count - 1];
-    struct text wrapped = {0};
+    SCOPED_TEXT(wrapped);
     double room = names->width_most - INDENT * names->font;
     names->width = fmax(names->width, chart_wrap_name(curve, CANVAS_BOLD * names->font, room, &wrapped));
     struct name name = {.curve = curve,
                         .end_x = chart_x(chart, end->x),
                         .end_y = chart_y(chart, end->y),
                         .height = LINE * names->font * (double)chart_line_count(&wrapped)};
-    text_free(&wrapped);
     size_t i = names->count++;
     for (; i > 0 && last_lead(chart, names->items[i - 1].curve, curve) >= 0; i--) {
         names->items[i] = names->items[i - 1];
@@ -218,7 +216,7 @@ void chart_add_names(const struct chart *chart, struct text *out) {
         }
         add_name_sample(chart, &names, name, out);
 
-        struct text wrapped = {0};
+        SCOPED_TEXT(wrapped);
         add_name(name->curve, CANVAS_BOLD * font, names.width_most - INDENT * font, &wrapped);
         size_t bold_lines = chart_line_count(&wrapped), line = 0;
         text_clear(&wrapped);
@@ -233,6 +231,5 @@ void chart_add_names(const struct chart *chart, struct text *out) {
             text_add(out, " font %s',%.1f' textcolor rgb '%s'\n", line++ < bold_lines ? "bold . " : "", font,
                      look_colours[name->curve->look.hue].text);
         }
-        text_free(&wrapped);
     }
 }

@@ -38,7 +38,7 @@ const struct chart_point *chart_note_point(const struct chart *chart) {
         *last = '\0';
     }
     struct selection selection = {0};
-    struct text unused = {0};
+    SCOPED_TEXT(unused);
     const struct chart_point *found = NULL;
     bool good = selection_add(&selection, chart->data, words, &unused);
     for (size_t c = 0; good && c < chart->curves.count; c++) {
@@ -52,7 +52,6 @@ const struct chart_point *chart_note_point(const struct chart *chart) {
         }
     }
     vector_free(&selection.terms);
-    text_free(&unused);
     mem_free(words);
     return found;
 }
@@ -95,7 +94,7 @@ static void place_try(const struct chart *chart, struct note note, struct note *
 
 /* Sets `wrap` for about `lines` lines of equal length, and gives the box its size. */
 static void shape(const char *words, int lines, struct note *note) {
-    struct text wrapped = {0};
+    SCOPED_TEXT(wrapped);
     note->wrap = fmax(canvas_text_width(words, note->font) / lines, WIDTH_LEAST * note->font);
     while (canvas_wrap(words, note->font, note->wrap, &wrapped) > lines) {
         text_clear(&wrapped);
@@ -105,7 +104,6 @@ static void shape(const char *words, int lines, struct note *note) {
     for (char *rest = wrapped.bytes; rest != NULL;) {
         note->box.right = fmax(note->box.right, canvas_text_width(strsep(&rest, "\n"), note->font));
     }
-    text_free(&wrapped);
 }
 
 /* Finds the best place for the note's text. The cost of the place is infinite if the text fits nowhere in the graph. */
@@ -180,12 +178,11 @@ void chart_add_note(const struct chart *chart, struct text *out) {
     bool is_left = note.x > note.box.right, is_right = note.x < note.box.left + note.font;
     double x = is_left ? note.box.right : is_right ? note.box.left : (note.box.left + note.box.right) / 2;
     double y = note.box.top + LINE * note.font / 2;
-    struct text wrapped = {0};
+    SCOPED_TEXT(wrapped);
     canvas_wrap(chart->figure->note, note.font, note.wrap, &wrapped);
     for (char *rest = wrapped.bytes; rest != NULL;) {
         y -= LINE * note.font;
         chart_add_label(chart, strsep(&rest, "\n"), x, y, note.font, out);
         text_add(out, " %s textcolor rgb '" DRAWING_INK "'\n", is_left ? "right" : is_right ? "left" : "center");
     }
-    text_free(&wrapped);
 }

@@ -231,7 +231,7 @@ static bool takes_crosses(const struct chart *chart, const struct chart_curve *c
 
 /* Crosses out the misleading points of a curve. */
 static void add_crosses(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
-    struct text rows = {0};
+    SCOPED_TEXT(rows);
     for (size_t i = 0; i < curve->points.count; i++) {
         if (drawing_misleads(chart->data, curve->points.items[i].row)) {
             text_add(&rows, "%zu ", curve->points.items[i].row - 1);
@@ -242,14 +242,13 @@ static void add_crosses(const struct chart *chart, const struct chart_curve *cur
         text_add(out, " with points pointtype 2 pointsize %g linewidth 1.5 linecolor rgb '#000000' notitle",
                  chart->is_in_row ? 1.4 : 1.2);
     }
-    text_free(&rows);
 }
 
 void chart_add_plot(const struct chart *chart, struct text *out) {
     const struct chart_curve *curves = chart->curves.items;
     size_t count = chart->curves.count;
     bool is_stack = chart->form == CHART_STACKS, is_summary = chart->figure->source == FIGURE_SUMMARY;
-    struct text plot = {0};
+    SCOPED_TEXT(plot);
     for (size_t i = 0; (chart->form != CHART_DOTS || chart->has_prediction) && i < count; i++) {
         if (is_stack || (curves[i].leader == i && (!chart->has_prediction || curves[i].predicted.count > 0))) {
             add_curve(chart, &curves[is_stack ? count - 1 - i : i], &plot); /* lower layers cover higher ones */
@@ -271,5 +270,4 @@ void chart_add_plot(const struct chart *chart, struct text *out) {
     add_y_functions(chart, out);
     add_x_functions(chart, out);
     text_add(out, "plot %s\n", text_string(&plot));
-    text_free(&plot);
 }

@@ -41,8 +41,8 @@ static void describe_metric(const char *metric, struct text *words, struct text 
 
 /* Adds the heading and the unit at the top of chart->graph, and takes their room from it. */
 static void add_heading(struct chart *chart, bool is_first, struct text *out) {
-    struct text words = {0};
-    struct text unit = {0};
+    SCOPED_TEXT(words);
+    SCOPED_TEXT(unit);
     describe_metric(chart->metrics.items[0], &words, &unit);
     if (is_first && chart->figure->y_label[0] != '\0') {
         text_clear(&unit);
@@ -64,9 +64,6 @@ static void add_heading(struct chart *chart, bool is_first, struct text *out) {
     chart_add_label(chart, text_string(&unit), box->left, box->top - LINE / 2 * UNIT_FONT * font, size, out);
     text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
     box->top -= (LINE * UNIT_FONT + 0.9) * font;
-
-    text_free(&words);
-    text_free(&unit);
 }
 
 /* Adds the label of the x axis at the bottom of chart->graph, and takes its room from it. */
@@ -94,7 +91,7 @@ static void add_bar_values(const struct chart *chart, struct text *out) {
         const struct chart_point *bar = &bars->points.items[i];
         double value = chart->y.is_percent ? 100 * bar->y : bar->y;
         bool would_round_to_all = chart->y.is_percent && value >= 99.5 && value < 100;
-        struct text words = {0};
+        SCOPED_TEXT(words);
         if (would_round_to_all) {
             text_add(&words, "%.1f", fmin(value, 99.9));
         } else if (value >= 10) {
@@ -112,7 +109,6 @@ static void add_bar_values(const struct chart *chart, struct text *out) {
         }
         chart_add_label(chart, words.bytes, chart_x(chart, bar->x), y, size, out);
         text_add(out, " center textcolor rgb '" DRAWING_INK "'\n");
-        text_free(&words);
     }
 }
 

@@ -148,7 +148,7 @@ static void add_x_axes(struct panels *panels, struct drawing_room room, struct t
         bool is_last = i + 1 == panels->count;
         chart->graph.top = top - (double)i * height;
         chart->graph.bottom = is_last ? bottom : chart->graph.top - height;
-        struct text label = {0};
+        SCOPED_TEXT(label);
         add_y_label(chart, i == 0, &label);
         double unit = drawing_add_unit(canvas, text_string(&label), chart->graph.top, &commands[i]);
         if (chart->has_prediction && !has_key) {
@@ -156,7 +156,6 @@ static void add_x_axes(struct panels *panels, struct drawing_room room, struct t
             has_key = true;
         }
         chart->graph.top -= unit;
-        text_free(&label);
         chart_add_x_axis(chart, is_last ? chart->figure->x_label : NULL, &commands[i]);
         chart->graph.bottom = fmin(chart->graph.bottom, chart->graph.top - canvas->font);
     }
@@ -253,7 +252,7 @@ static void panels_draw(struct panels *panels, const struct figure *figure, cons
         }
         has_points |= chart->has_points;
     }
-    struct text explanation = {0};
+    SCOPED_TEXT(explanation);
     if (panels->unmeasured.length > 0) {
         text_add(&explanation, "Not measured: %s. ", text_string(&panels->unmeasured));
     }
@@ -264,7 +263,6 @@ static void panels_draw(struct panels *panels, const struct figure *figure, cons
     } else {
         drawing_add_empty_plot(script);
     }
-    text_free(&explanation);
 }
 
 static bool charts_script(const struct figure *figure, const struct cells *data, struct text *script,

@@ -165,25 +165,23 @@ static const char *tic_text(const struct map *map, size_t row, size_t column, st
 
 /* The width of the widest value of an axis, in font sizes. */
 static double tics_width(const struct map *map, const size_t *rows, size_t count, size_t column) {
-    struct text tic = {0};
+    SCOPED_TEXT(tic);
     double width = 1;
     for (size_t i = 0; i < count; i++) {
         width = fmax(width, canvas_text_width(tic_text(map, rows[i], column, &tic), 1));
     }
-    text_free(&tic);
     return width;
 }
 
 static void add_tics(const struct map *map, const char *axis, const size_t *rows, size_t count, size_t column,
                      struct text *out) {
-    struct text tic = {0};
+    SCOPED_TEXT(tic);
     text_add(out, "set %stics (", axis);
     for (size_t i = 0; i < count; i++) {
         text_add(out, i > 0 ? ", " : "");
         drawing_add_tic(out, tic_text(map, rows[i], column, &tic));
         text_add(out, " %zu", i + 1);
     }
-    text_free(&tic);
     text_add(out, ") scale 0\nset %srange [0.5:%zu.5]\n", axis, count);
 }
 
@@ -244,17 +242,16 @@ static void add_plots(const struct map *map, struct text *out) {
 }
 
 static struct drawing_room add_head(const struct map *map, struct text *out) {
-    struct text caption = {0};
+    SCOPED_TEXT(caption);
     text_add(&caption, "Cells: the %s ", map->figure->lowest ? "lowest" : "highest");
     label_add_words(map->figure->value, cells_at(map->data, 1, 1), &caption);
     text_add(&caption, " and its lead over the second best. \"=\" marks a tie within the 95%% confidence intervals.");
     struct drawing_room room = drawing_head(map->figure, map->data, text_string(&caption), out);
-    text_free(&caption);
     return room;
 }
 
 bool drawing_map(const struct figure *figure, const struct cells *data, struct text *script, struct text *error) {
-    struct text ci = {0};
+    SCOPED_TEXT(ci);
     text_add(&ci, "%s_ci95", figure->value);
     struct map map = {.figure = figure,
                       .data = data,
@@ -263,7 +260,6 @@ bool drawing_map(const struct figure *figure, const struct cells *data, struct t
                       .group = cells_column(data, figure->group),
                       .value = cells_column(data, figure->value),
                       .ci = cells_column(data, text_string(&ci))};
-    text_free(&ci);
     bool good = is_closed(&map, error);
     if (good) {
         values_find(&map);

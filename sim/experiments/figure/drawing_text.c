@@ -22,7 +22,7 @@ void drawing_add_quoted(struct text *out, const char *words) {
 }
 
 void drawing_add_tic(struct text *out, const char *label) {
-    struct text format = {0};
+    SCOPED_TEXT(format);
     for (; *label != '\0'; label++) {
         if (*label == '\n') {
             drawing_add_quoted(out, text_string(&format));
@@ -33,11 +33,10 @@ void drawing_add_tic(struct text *out, const char *label) {
         }
     }
     drawing_add_quoted(out, text_string(&format));
-    text_free(&format);
 }
 
 int drawing_add_lines(const char *words, double font, double width, struct text *out) {
-    struct text wrapped = {0};
+    SCOPED_TEXT(wrapped);
     canvas_wrap(words, font, width, &wrapped);
     int count = 0;
     char *rest = wrapped.bytes;
@@ -46,7 +45,6 @@ int drawing_add_lines(const char *words, double font, double width, struct text 
         drawing_add_quoted(out, strsep(&rest, "\n"));
     }
     text_add(out, count == 0 ? "''" : "");
-    text_free(&wrapped);
     return count;
 }
 
@@ -59,10 +57,9 @@ static double note_font_least(const struct canvas *canvas) {
 }
 
 static double note_height_least(const struct canvas *canvas, const char *words) {
-    struct text unused = {0};
+    SCOPED_TEXT(unused);
     double font = note_font_least(canvas);
     int lines = canvas_wrap(words, font, text_room(canvas), &unused);
-    text_free(&unused);
     return lines * CANVAS_LINE * font;
 }
 
@@ -86,12 +83,11 @@ static double add_block(const struct canvas *canvas, struct block block, double 
     if (one_line < font && one_line >= fmax((block.is_title ? 0.72 : 0.8) * font, least)) {
         font = one_line;
     }
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     while (font > FONT_LEAST && canvas_wrap(block.words, font, width, &lines) * CANVAS_LINE * font > height) {
         text_clear(&lines);
         font--;
     }
-    text_free(&lines);
     text_add(out, "set label ");
     height = fmin(height, drawing_add_lines(block.words, font, width, out) * CANVAS_LINE * font);
     text_add(out, " at screen %g, %.3f left font %s',%g' textcolor rgb '%s'\n", DRAWING_MARGIN,
@@ -188,7 +184,9 @@ static double add_caption(const struct figure *figure, const struct cells *data,
     const struct canvas *canvas = &data->canvas;
     const char *own = figure->caption != NULL ? figure->caption : "",
                *warnings = data->caption != NULL ? data->caption : "";
-    struct text whole = {0}, shown = {0}, origin = {0};
+    SCOPED_TEXT(whole);
+    SCOPED_TEXT(shown);
+    SCOPED_TEXT(origin);
     if (data->overlay != NULL) {
         text_add(&origin, "Measured on %s. %s", text_string(&data->overlay->measured->place), explanation);
         explanation = origin.bytes;
@@ -212,9 +210,6 @@ static double add_caption(const struct figure *figure, const struct cells *data,
         height += add_block(canvas, (struct block){shown.bytes, CAPTION_FONT, 0.2, false}, height, true, out) +
                   0.3 * canvas->font;
     }
-    text_free(&whole);
-    text_free(&shown);
-    text_free(&origin);
     return height;
 }
 

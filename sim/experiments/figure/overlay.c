@@ -12,7 +12,7 @@
 /* The script reads NAME.csv if it has this content, and otherwise a hidden file. */
 static bool table_make(struct overlay_table *table, const char *folder, const struct figure *figure, const char *name,
                        const struct text *content) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s.csv", folder, name);
     char *original = outfile_load(text_string(&path));
     bool is_same = original != NULL && strcmp(original, text_string(content)) == 0;
@@ -22,7 +22,6 @@ static bool table_make(struct overlay_table *table, const char *folder, const st
         text_add(&table->file, PICTURE_TABLE_NAME, figure->name, name);
     }
     mem_free(original);
-    text_free(&path);
     CHECK(csv_parse(&table->csv, text_string(content), name));
     return is_same || picture_write(folder, text_string(&table->file), content);
 }
@@ -89,7 +88,8 @@ bool overlay_make(struct overlay *overlay, const char *folder, const struct figu
         data->rows == 0) {
         return true;
     }
-    struct text predicted = {0}, ranges = {0};
+    SCOPED_TEXT(predicted);
+    SCOPED_TEXT(ranges);
     for (size_t row = 0; row < data->rows; row++) {
         add_predicted(data, row, prediction, &predicted);
         add_ranges(overlay, figure, data, row, runs, &ranges);
@@ -97,8 +97,6 @@ bool overlay_make(struct overlay *overlay, const char *folder, const struct figu
     bool good =
         table_make(&overlay->ranges, folder, figure, PICTURE_RANGES, &ranges) &&
         (prediction->rows == 0 || table_make(&overlay->prediction, folder, figure, PICTURE_PREDICTION, &predicted));
-    text_free(&predicted);
-    text_free(&ranges);
     return good;
 }
 

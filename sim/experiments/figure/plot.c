@@ -190,7 +190,7 @@ static void plot_free(struct plot *plot) {
 
 static enum lab_exit experiment_draw(const struct plot_request *request) {
     struct plot plot = {.request = request};
-    struct text error = {0};
+    SCOPED_TEXT(error);
     enum lab_exit end = LAB_INCOMPLETE;
     if (!manifest_read_figures(request->folder, &plot.manifest, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
@@ -203,7 +203,6 @@ static enum lab_exit experiment_draw(const struct plot_request *request) {
         vector_free(&figures);
     }
     plot_free(&plot);
-    text_free(&error);
     return end;
 }
 
@@ -234,18 +233,17 @@ static enum lab_exit folder_draw(const struct plot_request *request) {
     if (end != LAB_DONE) {
         return end;
     }
-    struct text again = {0};
+    SCOPED_TEXT(again);
     plot_add_command(request, &again);
     bool good = timeline_write_scripts(request->folder, &request->style) &&
                 timeline_draw(request->folder, &request->style, text_string(&again), request->list);
-    text_free(&again);
     return good ? LAB_DONE : LAB_INCOMPLETE;
 }
 
 /* Commands that draw in one folder wait for each other, because they write the same scripts. They cannot use the lock
  * on the folder itself, which belongs to `ccsim run`. */
 enum lab_exit plot_draw(const struct plot_request *request) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s", request->folder,
              outfile_exists(request->folder, "manifest.json") ? "manifest.json" : "trace.csv");
     int lock = open(text_string(&path), O_RDONLY | O_CLOEXEC);
@@ -256,13 +254,12 @@ enum lab_exit plot_draw(const struct plot_request *request) {
     if (lock >= 0) {
         close(lock);
     }
-    text_free(&path);
     return end;
 }
 
 enum lab_exit plot_completeness(const char *folder) {
     struct manifest_figures figures;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool missing =
         manifest_read_figures(folder, &figures, &error) && figures.runs_finished + figures.runs_refused < figures.runs;
     if (missing && manifest_is_measured(&figures)) {
@@ -273,6 +270,5 @@ enum lab_exit plot_completeness(const char *folder) {
                 figures.runs, figures.restore);
     }
     manifest_figures_free(&figures);
-    text_free(&error);
     return missing ? LAB_INCOMPLETE : LAB_DONE;
 }

@@ -39,7 +39,10 @@ static void add_site_cells(const struct trace *trace, const struct trace_span *s
 }
 
 static void add_span(const struct trace *trace, const struct trace_span *span, struct text *out) {
-    struct text line = {0}, name = {0}, row = {0}, others = {0};
+    SCOPED_TEXT(line);
+    SCOPED_TEXT(name);
+    SCOPED_TEXT(row);
+    SCOPED_TEXT(others);
     add_name(&span->who, &name);
     add_row(span->table, span->key, &row);
     for (size_t i = 0; i < span->count; i++) {
@@ -62,10 +65,6 @@ static void add_span(const struct trace *trace, const struct trace_span *span, s
         add_site_cells(trace, span, &line);
     }
     text_add(out, "%s\n", text_string(&line));
-    text_free(&line);
-    text_free(&name);
-    text_free(&row);
-    text_free(&others);
 }
 
 void timeline_csv(const struct trace *trace, struct text *out) {
@@ -131,18 +130,18 @@ static void add_node(const struct trace_name *name, struct text *out) {
 
 /* Adds the name of the box that the edge passes. Waits for the same row and blocker share a box. */
 static void add_box(const struct trace_edge *edge, struct text *out) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     add_row(edge->table, edge->key, &words);
     text_add(&words, " of ");
     add_name(&edge->to, &words);
     text_add(out, "  ");
     encoding_add_label(text_string(&words), out);
-    text_free(&words);
 }
 
 /* The first wait for a box continues to the blocker. Later waits end at the box. */
 static void add_edge(const struct trace_edge *edge, bool is_on_cycle, bool is_queued, struct text *out) {
-    struct text box = {0}, row = {0};
+    SCOPED_TEXT(box);
+    SCOPED_TEXT(row);
     add_box(edge, &box);
     bool is_first = strstr(text_string(out), text_string(&box)) == NULL;
     add_node(&edge->from, out);
@@ -157,8 +156,6 @@ static void add_edge(const struct trace_edge *edge, bool is_on_cycle, bool is_qu
         add_node(&edge->to, out);
         text_add(out, " [%scolor=\"%s\"];\n", is_on_cycle ? "penwidth=4, " : "", colour_of(&edge->from));
     }
-    text_free(&box);
-    text_free(&row);
 }
 
 /* Pins a cycle that follows the edge to a ring. A box is on the left, so that further waiters fill the sides. */

@@ -38,7 +38,9 @@ static json_t *string_of(const char *words) {
 }
 
 bool timeline_store(const struct trace *trace, const struct timeline_words *words, const char *folder) {
-    struct text csv = {0}, graph = {0}, json = {0};
+    SCOPED_TEXT(csv);
+    SCOPED_TEXT(graph);
+    SCOPED_TEXT(json);
     timeline_csv(trace, &csv);
     timeline_graph(trace, &graph);
     json_t *root = json_pack(
@@ -52,9 +54,6 @@ bool timeline_store(const struct trace *trace, const struct timeline_words *word
     bool good = picture_write(folder, "trace.csv", &csv) && picture_write(folder, "trace.json", &json) &&
                 picture_write_data(folder, "timeline", "trace", &csv);
     json_decref(root);
-    text_free(&csv);
-    text_free(&graph);
-    text_free(&json);
     return good;
 }
 
@@ -81,7 +80,9 @@ static bool view_read(json_t *root, struct timeline_view *view, json_error_t *er
 }
 
 bool timeline_write_scripts(const char *folder, const struct picture_style *style) {
-    struct text path = {0}, script = {0}, graph = {0};
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(script);
+    SCOPED_TEXT(graph);
     struct timeline_view view = {.canvas = picture_canvas(style), .has_size = style->size != NULL};
     json_error_t error;
     text_add(&path, "%s/trace.json", folder);
@@ -101,9 +102,6 @@ bool timeline_write_scripts(const char *folder, const struct picture_style *styl
         good = true;
     }
     json_decref(root);
-    text_free(&path);
-    text_free(&script);
-    text_free(&graph);
     return good;
 }
 
@@ -116,7 +114,8 @@ static enum csv_type type_of(const char *name, size_t column, const void *contex
 }
 
 enum lab_exit timeline_reload(const char *folder) {
-    struct text path = {0}, content = {0};
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(content);
     struct csv csv;
     text_add(&path, "%s/trace.csv", folder);
     struct csv_layout layout = {.header = TIMELINE_COLUMNS TIMELINE_SITE_COLUMNS,
@@ -130,8 +129,6 @@ enum lab_exit timeline_reload(const char *folder) {
         end = picture_write_data(folder, "timeline", "trace", &content) ? LAB_DONE : LAB_INCOMPLETE;
     }
     csv_free(&csv);
-    text_free(&path);
-    text_free(&content);
     return end;
 }
 

@@ -114,9 +114,8 @@ static void add_plots(const struct timeline_view *view, struct timeline_legend *
 /* Returns the y of the legend's first row, from a trial layout. */
 static double legend_top(const struct timeline_view *view) {
     struct timeline_legend legend = {0};
-    struct text unused = {0};
+    SCOPED_TEXT(unused);
     add_plots(view, &legend, &unused);
-    text_free(&unused);
     return small_font(view) - legend.y;
 }
 
@@ -133,12 +132,11 @@ static double add_lanes(const struct timeline_view *view, int lanes, double lane
     text_add(out, "set ytics scale 0 font ',%g' (", font);
     for (int i = 0; i < lanes; i++) {
         bool is_branch = strncmp(view->lane_names[i], "at ", 3) == 0; /* trace.json has "at us" */
-        struct text name = {0};
+        SCOPED_TEXT(name);
         text_add(&name, "%s%s", is_branch ? "site " : "", view->lane_names[i] + (is_branch ? 3 : 0));
         drawing_add_quoted(out, text_string(&name));
         text_add(out, " %d%s", i + 1, i + 1 < lanes ? ", " : ")\n");
         width = fmax(width, canvas_text_width(text_string(&name), font));
-        text_free(&name);
     }
     return fmin(width, view->canvas.width / 3);
 }
@@ -185,7 +183,8 @@ static void add_instant(const struct timeline_view *view, int lanes, struct text
 void timeline_script(const struct timeline_view *view, struct text *out) {
     const struct canvas *canvas = &view->canvas;
     int lanes = view->lanes < 1 ? 1 : view->lanes < TIMELINE_LANES ? view->lanes : TIMELINE_LANES;
-    struct text title = {0}, note = {0};
+    SCOPED_TEXT(title);
+    SCOPED_TEXT(note);
     text_add(&title, "%s: ", view->words.title);
     drawing_add_algorithm(view->words.algorithm, &title);
     text_add(&note, "%s", view->words.changes);
@@ -214,8 +213,6 @@ void timeline_script(const struct timeline_view *view, struct text *out) {
     if (out->bytes[before] == '\n') {
         drawing_add_empty_plot(out);
     }
-    text_free(&title);
-    text_free(&note);
 }
 
 /* ---- The wait-for graph ---- */
@@ -224,7 +221,7 @@ enum { GRAPH_FONT = 16, GRAPH_TITLE_FONT = 24, GRAPH_TITLE_WIDTH = 760 };
 
 /* Adds a row to the heading, which is a table in dot's HTML. */
 static void add_heading(const char *words, bool is_title, struct text *out) {
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     int font = is_title ? GRAPH_TITLE_FONT : GRAPH_FONT;
     if (canvas_wrap(words, font, GRAPH_TITLE_WIDTH, &lines) > 0) {
         text_add(out, "<tr><td><font point-size=\"%d\"%s", font, is_title ? "><b>" : " color=\"#565d69\">");
@@ -238,14 +235,13 @@ static void add_heading(const char *words, bool is_title, struct text *out) {
         }
         text_add(out, "%s</font></td></tr>", is_title ? "</b>" : "");
     }
-    text_free(&lines);
 }
 
 void timeline_graph_script(const struct timeline_view *view, struct text *out) {
     const struct canvas *canvas = &view->canvas;
     bool is_empty = view->graph[0] == '\0';
     double scale = view->to_ms - view->from_ms >= 10 ? 10 : 1e6; /* a long trace needs only tenths of a millisecond */
-    struct text instant = {0};
+    SCOPED_TEXT(instant);
     text_add(&instant, "Wait-for graph of %s at %.10g ms%s", view->words.algorithm, round(view->at_ms * scale) / scale,
              is_empty ? ": no transaction waits" : "");
     text_add(&instant, strstr(view->graph, ", penwidth=4]") != NULL ? ". The thick arrows are a deadlock." : "");
@@ -264,5 +260,4 @@ void timeline_graph_script(const struct timeline_view *view, struct text *out) {
              "  node [fontname=Helvetica, fontsize=%d, shape=box, style=rounded, penwidth=2.5, margin=0.14];\n"
              "  edge [fontname=Helvetica, style=dashed, penwidth=2, len=2.1];\n%s}\n",
              GRAPH_FONT, view->graph);
-    text_free(&instant);
 }

@@ -104,9 +104,8 @@ static size_t heading_wrap(const struct grid_column *column, size_t rows, struct
 size_t markup_table_width(const struct grid *grid) {
     size_t width = 0;
     for (size_t c = 0; c < grid->columns.count; c++) {
-        struct text heading = {0};
+        SCOPED_TEXT(heading);
         width += heading_wrap(&grid->columns.items[c], grid->rows, &heading) + (c > 0 ? GUTTER : 0);
-        text_free(&heading);
     }
     return width;
 }
@@ -139,12 +138,11 @@ static void add_tabular(const struct grid *grid, size_t from, size_t end, struct
     }
     text_add(out, "}\n\\toprule\n");
     for (size_t c = 0; c < grid->columns.count; c++) {
-        struct text heading = {0};
+        SCOPED_TEXT(heading);
         heading_wrap(&grid->columns.items[c], grid->rows, &heading);
         text_add(out, "\\begin{tabular}[b]{@{}%c@{}}", grid->columns.items[c].words ? 'l' : 'r');
         markup_add_lines(MARKUP_LATEX, "", text_string(&heading), "\\\\", out);
         text_add(out, "\\end{tabular} %s\n", c + 1 < grid->columns.count ? "&" : "\\\\\n\\midrule");
-        text_free(&heading);
     }
     for (size_t row = from; row < end; row++) {
         text_add(out, "%s", row > from && grid->starts_group[row] ? "\\addlinespace[2pt]\n" : "");

@@ -18,14 +18,13 @@ enum { PAPER_CHARACTERS = 63 }; /* a column of 3.33 inches holds about this many
 
 static bool choose_with_spread(const struct report_folder *folder, const char *metric,
                                struct summary_columns *columns) {
-    struct text spread = {0};
+    SCOPED_TEXT(spread);
     text_add(&spread, "%s" SUMMARY_SPREAD, metric);
     size_t before = columns->count;
     bool found = report_folder_choose(folder, metric, columns);
     if (columns->count > before) {
         report_folder_choose(folder, text_string(&spread), columns);
     }
-    text_free(&spread);
     return found;
 }
 
@@ -139,7 +138,8 @@ static void add_watches_and_verdict(const struct report_folder *folder, struct t
 static void print_table(const struct report_folder *folder, const struct summary_columns *columns,
                         enum export_format format) {
     struct summary_table table = summary_table_new(&folder->table.cells, columns);
-    struct text caption = {0}, out = {0};
+    SCOPED_TEXT(caption);
+    SCOPED_TEXT(out);
     add_caption(folder, &table, &caption);
     if (format == EXPORT_TEXT) {
         terminal_add_wrapped(&out, text_string(&folder->caveats), 0, summary_width());
@@ -164,18 +164,15 @@ static void print_table(const struct report_folder *folder, const struct summary
         markup_add_table(MARKUP_MARKDOWN, &table, text_string(&caption), &out);
     }
     fputs(text_string(&out), stdout);
-    text_free(&caption);
-    text_free(&out);
     summary_table_free(&table);
 }
 
 static void print_warnings(const struct report_folder *folder) {
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     text_add(&lines, "%s%s", text_string(&folder->manifest.measured.notes), text_string(&folder->warnings));
     for (char *rest = lines.bytes; rest != NULL && *rest != '\0';) {
         fprintf(stderr, "ccsim: warning: %s\n", strsep(&rest, "\n"));
     }
-    text_free(&lines);
 }
 
 enum lab_exit report_export(const char *path, const struct export_request *request) {

@@ -69,7 +69,7 @@ static void caveats_make(struct report_folder *folder) {
 }
 
 static void command_read(struct report_folder *folder) {
-    struct text word = {0};
+    SCOPED_TEXT(word);
     for (const char *at = folder->manifest.command; *at != '\0';) {
         bool is_setting = strcmp(text_string(&word), "--set") == 0;
         at = manifest_read_word(at, &word);
@@ -78,12 +78,11 @@ static void command_read(struct report_folder *folder) {
             caption_add_change(text_string(&word), &folder->changes);
         }
     }
-    text_free(&word);
 }
 
 static bool manifest_open(struct report_folder *folder) {
     struct manifest_figures *manifest = &folder->manifest;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool good = manifest_read_figures(folder->path, manifest, &error);
     if (good && (manifest->title == NULL || manifest->command == NULL || manifest->config == NULL ||
                  manifest->config[0] == '\0')) {
@@ -100,7 +99,6 @@ static bool manifest_open(struct report_folder *folder) {
     } else {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     }
-    text_free(&error);
     return good;
 }
 

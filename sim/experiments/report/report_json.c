@@ -50,14 +50,13 @@ static json_t *limits_of(const struct report_folder *folder) {
     for (size_t i = 0; i < ceilings.curves.count; i++) {
         const struct ceiling *curve = &ceilings.curves.items[i];
         json_t *object = row_of(source.summary, curve->row, cells_keys(source.summary));
-        struct text sentence = {0};
+        SCOPED_TEXT(sentence);
         double share = curve->verdict.share;
         ceiling_add_sentence(&curve->verdict, share, &sentence);
         json_object_set_new(object, "limit", json_string(limit_words[curve->verdict.cause].key));
         json_object_set_new(object, "share", isnan(share) ? json_null() : json_real(round(1e4 * share) / 1e4));
         json_object_set_new(object, "sentence", jsonout_string(text_string(&sentence)));
         json_array_append_new(limits, object);
-        text_free(&sentence);
     }
     ceilings_free(&ceilings);
     return limits;
@@ -65,7 +64,7 @@ static json_t *limits_of(const struct report_folder *folder) {
 
 static void print_facts(const struct report_folder *folder) {
     const struct manifest_figures *manifest = &folder->manifest;
-    struct text warnings = {0};
+    SCOPED_TEXT(warnings);
     text_add(&warnings, "%s%s", text_string(&folder->caveats), text_string(&folder->warnings));
     json_t *facts = json_pack("{ss ss so sI sI so}", "title", manifest->title, "command", manifest->command, "folder",
                               jsonout_string(folder->path), "runs", (json_int_t)manifest->runs, "runs_finished",
@@ -79,7 +78,6 @@ static void print_facts(const struct report_folder *folder) {
     }
     json_dumpf(facts, stdout, JSON_EMBED);
     json_decref(facts);
-    text_free(&warnings);
 }
 
 void report_json_print(const struct report_folder *folder) {

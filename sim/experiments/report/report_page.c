@@ -110,13 +110,12 @@ static enum lab_exit draw_missing(const char *folder, const struct manifest_figu
     bool lacks_any = false;
     bool lacks_own = false;
     for (size_t i = 0; i < manifest->count; i++) {
-        struct text name = {0};
+        SCOPED_TEXT(name);
         text_add(&name, "%s.svg", manifest->figures[i].name);
         if (!manifest->figures[i].is_crowded && !outfile_exists(folder, name.bytes)) {
             lacks_any = true;
             lacks_own |= !manifest->figures[i].is_standard;
         }
-        text_free(&name);
     }
     if (!lacks_any) {
         return LAB_DONE;
@@ -238,7 +237,7 @@ static bool is_stream(const char *path) {
 
 /* Adds the stored command, unless it read a config from a pipe. */
 static void add_command(const struct report_folder *folder, struct text *out) {
-    struct text command = {0};
+    SCOPED_TEXT(command);
     bool has_files = true;
     for (size_t i = 0; i < folder->command.count; i++) {
         const char *word = folder->command.items[i];
@@ -254,7 +253,6 @@ static void add_command(const struct report_folder *folder, struct text *out) {
         markup_add_html("<p>With the original config files:</p>\n<pre id=\"command\">", text_string(&command),
                         REPEAT_FLAGS "</pre>\n", out);
     }
-    text_free(&command);
 }
 
 /* Whether the stored config does not reflect this flag. */
@@ -269,7 +267,8 @@ static bool config_lacks(const char *flag, const char *value) {
 }
 
 static void add_script(const struct report_folder *folder, struct text *out) {
-    struct text script = {0}, end = {0};
+    SCOPED_TEXT(script);
+    SCOPED_TEXT(end);
     text_add(&end, "END");
     while (strstr(folder->manifest.config, end.bytes) != NULL) {
         text_add(&end, "_");
@@ -292,8 +291,6 @@ static void add_script(const struct report_folder *folder, struct text *out) {
                                                                     : " and need no other file";
     text_add(out, "<p class=\"caption\">These commands contain all settings%s:</p>\n", needs);
     markup_add_html("<pre id=\"config\">", script.bytes, " " REPEAT_FLAGS "</pre>\n", out);
-    text_free(&script);
-    text_free(&end);
 }
 
 static void add_repetition(const struct report_folder *folder, struct text *out) {
@@ -329,19 +326,17 @@ static void add_section(const char *heading, const char *lines, struct text *out
 }
 
 static void add_watches(const struct report_folder *folder, struct text *out) {
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     report_watches_add_lines(&folder->watches.cells, &lines);
     add_section("Watched values", text_string(&lines), out);
-    text_free(&lines);
 }
 
 static void add_limits(const struct report_folder *folder, struct text *out) {
     struct ceiling_source source = report_folder_source(folder);
     struct ceilings ceilings = ceilings_find(&source, NULL);
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     ceilings_add(&ceilings, &lines);
     add_section("Limits", text_string(&lines), out);
-    text_free(&lines);
     ceilings_free(&ceilings);
 }
 

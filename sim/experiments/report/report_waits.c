@@ -129,7 +129,7 @@ static void add_title(const struct blames *blames, enum blame_kind kind, struct 
 /* ---- The terminal ---- */
 
 static void add_line(const char *start, const char *place, const char *words, size_t width, struct text *out) {
-    struct text line = {0};
+    SCOPED_TEXT(line);
     text_add(&line, "%6s  ", start);
     encoding_add_plain(place, &line);
     text_add(&line, "%s", place[0] != '\0' ? "  " : "");
@@ -139,11 +139,11 @@ static void add_line(const char *start, const char *place, const char *words, si
         length = encoding_prefix_length(line.bytes, line.length, width - strlen("..."));
     }
     text_add(out, "%.*s%s\n", (int)length, line.bytes, length < line.length ? "..." : "");
-    text_free(&line);
 }
 
 static void add_entry(const struct blame_entry *blame, double share, size_t width, struct text *out) {
-    struct text start = {0}, place = {0};
+    SCOPED_TEXT(start);
+    SCOPED_TEXT(place);
     text_add(&start, share < 0.005 ? "<1%%" : "%.0f%%", 100 * share);
     text_add(&place, "%s", word_of(blame, BLAME_PLACE));
     if (blame->kind >= BLAME_FAILURE) {
@@ -155,8 +155,6 @@ static void add_entry(const struct blame_entry *blame, double share, size_t widt
     } else if (blame->kind == BLAME_STATEMENT && blame->words[BLAME_CAUSE] != NULL) {
         add_line("", "", word_of(blame, BLAME_CAUSE), width, out);
     }
-    text_free(&start);
-    text_free(&place);
 }
 
 /* Whether the entry is worth showing. A table is left out if there is a hot row. The victim of a deadlock is left out,
@@ -189,7 +187,7 @@ void report_waits_add_lines(const struct cells *summary, const struct cells *wai
     size_t point = find_worst(summary, NULL);
     struct blames blames = ceiling_blames(summary, point, waits);
     if (blames_next(&blames, NULL) != NULL) {
-        struct text heading = {0};
+        SCOPED_TEXT(heading);
         add_heading(summary, point, &heading);
         text_add(out, "\n");
         terminal_add_wrapped(out, heading.bytes, 0, width);
@@ -197,7 +195,6 @@ void report_waits_add_lines(const struct cells *summary, const struct cells *wai
         for (int i = 0; i < BLAME_KINDS; i++) {
             add_kind(&blames, order_of(summary, point)[i], width, out);
         }
-        text_free(&heading);
     }
     blames_free(&blames);
 }
@@ -221,7 +218,7 @@ static void add_html_row(const struct blames *blames, const struct blame_entry *
 
 static void add_html_point(const struct cells *summary, size_t point, const struct cells *waits, struct text *out) {
     struct blames blames = ceiling_blames(summary, point, waits);
-    struct text heading = {0};
+    SCOPED_TEXT(heading);
     if (blames_next(&blames, NULL) != NULL) {
         add_heading(summary, point, &heading);
     }
@@ -241,7 +238,6 @@ static void add_html_point(const struct cells *summary, size_t point, const stru
             text_add(out, "</tbody></table></div>\n");
         }
     }
-    text_free(&heading);
     blames_free(&blames);
 }
 

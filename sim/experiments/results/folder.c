@@ -124,7 +124,8 @@ bool folder_accepts(const char *name, const char *manifest, struct text *error) 
 }
 
 bool folder_needs(const char *name, const char *manifest, const char *path) {
-    struct text place = {0}, wanted = {0};
+    SCOPED_TEXT(place);
+    SCOPED_TEXT(wanted);
     outfile_resolve(name, &place);
     outfile_resolve(path, &wanted);
     text_add(&place, "/");
@@ -140,8 +141,6 @@ bool folder_needs(const char *name, const char *manifest, const char *path) {
         needed = manifest_lists(next, file) || is_kept_folder || is_working_file;
         json_decref(next);
     }
-    text_free(&place);
-    text_free(&wanted);
     return needed;
 }
 
@@ -192,7 +191,7 @@ static void clear_picture(struct folder *folder, const json_t *figure, const cha
 
 static void clear_figure(struct folder *folder, const json_t *figure, bool keep_all) {
     const char *name = string_of(json_object_get(figure, "name"));
-    struct text file = {0};
+    SCOPED_TEXT(file);
     for (int format = 0; format < PICTURE_FORMATS; format++) {
         text_clear(&file);
         text_add(&file, "%s.%s", name, picture_formats[format]);
@@ -213,7 +212,6 @@ static void clear_figure(struct folder *folder, const json_t *figure, bool keep_
         text_add(&file, PICTURE_TABLE_NAME, name, table == 0 ? PICTURE_PREDICTION : PICTURE_RANGES);
         clear_file(folder, text_string(&file), ACTION_SET_ASIDE);
     }
-    text_free(&file);
 }
 
 static void clear_figures(struct folder *folder, bool keep_all) {
@@ -291,7 +289,8 @@ bool folder_prepare(const char *name, const char *manifest, const char *summary_
     }
     struct folder folder;
     folder_open(&folder, name, manifest, error);
-    struct text previous_config = {0}, next_config = {0};
+    SCOPED_TEXT(previous_config);
+    SCOPED_TEXT(next_config);
     add_config_path(folder.previous, &previous_config);
     add_config_path(folder.next, &next_config);
     bool same_config = json_equal(json_object_get(folder.previous, "config"), json_object_get(folder.next, "config"));
@@ -308,7 +307,5 @@ bool folder_prepare(const char *name, const char *manifest, const char *summary_
         clear_file(&folder, "interrupted", ACTION_SET_ASIDE);
     }
     folder_close(&folder);
-    text_free(&previous_config);
-    text_free(&next_config);
     return !folder.failed;
 }

@@ -92,12 +92,11 @@ static uint64_t digest_of_program(const struct journal *program) {
 uint64_t journal_build(void) {
     static uint64_t build; /* the program does not change while it runs */
     struct journal program;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     if (build == 0) {
         build = map_file(&program, "/proc/self/exe", &error) ? digest_of_program(&program) | 1 : 1;
         journal_close(&program);
     }
-    text_free(&error);
     return build;
 }
 
@@ -269,11 +268,10 @@ static bool is_part(const char *name) {
 }
 
 static bool add_journal(const char *folder, const char *name, struct journals *journals, struct text *error) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     struct journal journal;
     text_add(&path, "%s/%s", folder, name);
     bool good = journal_read(&journal, text_string(&path), error);
-    text_free(&path);
     vector_push(journals, journal);
     return good;
 }
@@ -320,7 +318,7 @@ static const char *description_of(const struct journal_header *header) {
 }
 
 static bool write_header(struct journal *journal, const struct journal_header *header) {
-    struct text line = {0};
+    SCOPED_TEXT(line);
     text_add(&line, "header %016" PRIx64 " %016" PRIx64 " %" PRIu32 "/%" PRIu32 " ", header->build, header->sweep,
              header->shard.number, header->shard.count);
     const char *const words[] = {header->name, header->command, header->config, header->columns,
@@ -330,7 +328,6 @@ static bool write_header(struct journal *journal, const struct journal_header *h
         add_escaped(&line, words[i], strlen(words[i]));
     }
     bool good = write_line(journal->descriptor, &line);
-    text_free(&line);
     return good;
 }
 
@@ -410,14 +407,13 @@ void journal_entry_free(struct journal_entry *entry) {
 
 bool journal_add(struct journal *journal, uint64_t key, const char *revision, const char *outcome, size_t length) {
     CHECK(journal->descriptor >= 0);
-    struct text line = {0};
+    SCOPED_TEXT(line);
     text_add(&line, "run %016" PRIx64 " ", key);
     add_escaped(&line, outcome, length);
     text_add(&line, " ");
     add_escaped(&line, revision, strlen(revision));
     bool good = write_line(journal->descriptor, &line);
     int failure = errno;
-    text_free(&line);
     errno = failure;
     return good;
 }

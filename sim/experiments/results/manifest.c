@@ -36,14 +36,13 @@ static void put_count(json_t *object, const char *key, uint64_t count) {
 }
 
 static json_t *labelled(const char *column, const char *given, const char *workload) {
-    struct text label = {0};
+    SCOPED_TEXT(label);
     if (given != NULL) {
         text_add(&label, "%s", given);
     } else {
         label_add(column, workload, &label);
     }
     json_t *value = jsonout_string(text_string(&label));
-    text_free(&label);
     return value;
 }
 
@@ -66,10 +65,9 @@ static json_t *figures_of(const struct manifest *manifest) {
         const struct figure *figure = &facts->figures[i];
         json_t *object = json_object();
         put_words(object, "name", figure->name);
-        struct text title = {0};
+        SCOPED_TEXT(title);
         figure_add_title(figure, facts->title, &title);
         put_words(object, "title", text_string(&title));
-        text_free(&title);
 
         put_words(object, "source", figure_sources[figure->source]);
         put_words(object, "kind", figure_kinds[figure->kind]);
@@ -112,7 +110,7 @@ static json_t *files_of(const struct manifest *manifest) {
         if (facts->figures[i].is_crowded) {
             continue;
         }
-        struct text name = {0};
+        SCOPED_TEXT(name);
         text_add(&name, "%s.gp", facts->figures[i].name);
         json_array_append_new(files, jsonout_string(text_string(&name)));
         for (unsigned format = 0; format < PICTURE_FORMATS; format++) {
@@ -122,7 +120,6 @@ static json_t *files_of(const struct manifest *manifest) {
                 json_array_append_new(files, jsonout_string(text_string(&name)));
             }
         }
-        text_free(&name);
     }
     return files;
 }
@@ -180,13 +177,12 @@ static json_t *measured_settings(const char *lines) {
         char *value = strsep(&rest, "\n");
         const char *name = strsep(&value, "=");
         const char *earlier = json_string_value(json_object_get(settings, name));
-        struct text values = {0};
+        SCOPED_TEXT(values);
         if (earlier != NULL) {
             text_add(&values, "%s, ", earlier);
         }
         text_add(&values, "%s", value != NULL ? value : "");
         json_object_set_new(settings, name, jsonout_string(text_string(&values)));
-        text_free(&values);
     }
     mem_free(copy);
     return settings;
@@ -225,7 +221,7 @@ bool manifest_sql_has_changed(const struct manifest_figures *manifest, const str
 
 void manifest_add(const struct manifest *manifest, struct text *out) {
     const struct experiment_facts *facts = experiment_facts(manifest->experiment);
-    struct text config = {0};
+    SCOPED_TEXT(config);
     experiment_echo(manifest->experiment, &config);
     char started[64];
     struct tm utc;
@@ -267,11 +263,10 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     CHECK(jsonout_add(root, JSON_INDENT(2) | JSON_REAL_PRECISION(9), out));
     text_add(out, "\n");
     json_decref(root);
-    text_free(&config);
 }
 
 static json_t *manifest_load(const char *folder, struct text *error) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/manifest.json", folder);
     char *content = outfile_load(text_string(&path));
     json_error_t where;
@@ -285,17 +280,15 @@ static json_t *manifest_load(const char *folder, struct text *error) {
         }
     }
     mem_free(content);
-    text_free(&path);
     return root;
 }
 
 static bool folder_has(const char *folder, const char *key, json_type type) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     json_t *root = manifest_load(folder, &error);
     const json_t *value = json_object_get(root, key);
     bool has = value != NULL && json_typeof(value) == type;
     json_decref(root);
-    text_free(&error);
     return has;
 }
 
@@ -363,7 +356,8 @@ static bool figure_read(const json_t *object, struct figure *figure) {
 /* The folder may have been moved or copied. The runs of FOLDER/interrupted are stored in FOLDER. */
 static char *restore_command(const char *command, const char *folder) {
     static const char inner[] = "/interrupted";
-    struct text out = {0}, word = {0};
+    struct text out = {0};
+    SCOPED_TEXT(word);
     for (const char *at = command != NULL ? command : "ccsim run"; *at != '\0';) {
         at = manifest_read_word(at, &word);
         if (strcmp(text_string(&word), "-o") == 0) {
@@ -384,7 +378,6 @@ static char *restore_command(const char *command, const char *folder) {
     text_add_bytes(&word, folder, length);
     text_add(&out, "-o ");
     text_add_shell_word(&out, text_string(&word));
-    text_free(&word);
     return out.bytes;
 }
 

@@ -34,15 +34,14 @@ static const char first_columns[] =
     "blocked_mean,active_mean,versions_mean,versions_dead_mean\n";
 
 void outcome_columns(struct text *out) {
-    struct text place = {0}, header = {0};
+    SCOPED_TEXT(place);
+    SCOPED_TEXT(header);
     rows_place_header(NULL, 0, &place);
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         text_clear(&header);
         results_table_headers[i](NULL, 0, &header);
         text_add(out, "%s", text_string(&header) + place.length + 1);
     }
-    text_free(&place);
-    text_free(&header);
 }
 
 enum { COLUMNS_MOST = 1024 };
@@ -118,7 +117,7 @@ static bool convert_table(struct outcome_section table, const struct line *from,
     if (table.length == 0) {
         return true;
     }
-    struct text copy = {0};
+    SCOPED_TEXT(copy);
     struct line row;
     bool good = true;
     text_add_bytes(&copy, table.bytes, table.length);
@@ -137,7 +136,6 @@ static bool convert_table(struct outcome_section table, const struct line *from,
             next = source + 1;
         }
     }
-    text_free(&copy);
     return good;
 }
 

@@ -69,7 +69,7 @@ static int by_text(const void *left, const void *right) {
 }
 
 static void points_make(struct reload_points *points, const struct experiment *experiment) {
-    struct text rows = {0};
+    SCOPED_TEXT(rows);
     size_t count = experiment_facts(experiment)->points;
     for (size_t i = 0; i < count; i++) {
         struct point point;
@@ -91,7 +91,6 @@ static void points_make(struct reload_points *points, const struct experiment *e
     for (size_t i = 1; i < count; i++) {
         points->has_twins |= by_text(&points->keys[i - 1], &points->keys[i]) == 0;
     }
-    text_free(&rows);
 }
 
 static void points_free(struct reload_points *points) {
@@ -104,23 +103,21 @@ static void points_free(struct reload_points *points) {
 
 /* Returns the number of the row's point, or the number of points. */
 static size_t point_of(const struct reload_points *points, const struct cells *cells, size_t row) {
-    struct text key = {0};
+    SCOPED_TEXT(key);
     key_make(cells, row, points->table.cells.width, &key);
     const struct reload_key *found = bsearch(&(struct reload_key){key.bytes, 0}, points->keys, points->table.cells.rows,
                                              sizeof *points->keys, by_text);
-    text_free(&key);
     return found != NULL ? found->point : points->table.cells.rows;
 }
 
 /* A user may rename an algorithm for the legend. Such a row differs from a point only in its first cell. */
 static bool is_renamed(const struct reload_points *points, const struct cells *cells, size_t row) {
-    struct text key = {0};
+    SCOPED_TEXT(key);
     key_make(cells, row, points->table.cells.width, &key);
     bool found = false;
     for (size_t i = 0; !found && cells_at(cells, row, 0)[0] != '\0' && i < points->table.cells.rows; i++) {
         found = strcmp(strchr(points->keys[i].text, '\n'), strchr(text_string(&key), '\n')) == 0;
     }
-    text_free(&key);
     return found;
 }
 
@@ -226,7 +223,8 @@ enum lab_exit reload_table(struct csv *csv, const struct reload_source *source, 
         CHECK(kind < kinds + sizeof kinds / sizeof kinds[0]);
     }
     const struct manifest_figures *manifest = source->manifest;
-    struct text path = {0}, header = {0};
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(header);
     text_add(&path, "%s/%s.csv", source->folder, name);
     kind->header((const char *const *)manifest->axes.items, manifest->axes.count, &header);
     struct csv_layout layout = {.header = text_string(&header),
@@ -241,21 +239,18 @@ enum lab_exit reload_table(struct csv *csv, const struct reload_source *source, 
     if (end == LAB_DONE && stored_wait_is_derivable(&csv->cells)) {
         end = wait_derive(csv, source, name);
     }
-    text_free(&path);
-    text_free(&header);
     return end;
 }
 
 enum lab_exit reload_optional(struct csv *csv, const struct reload_source *source, const char *name) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s.csv", source->folder, name);
     bool exists = access(text_string(&path), F_OK) == 0;
-    text_free(&path);
     return exists ? reload_table(csv, source, name) : LAB_DONE;
 }
 
 static bool is_point(const struct cells *summary, size_t row, const struct point *point) {
-    struct text axes = {0};
+    SCOPED_TEXT(axes);
     for (size_t column = CELLS_FIRST_AXIS; column < cells_keys(summary); column++) {
         text_add(&axes, "%s", column > CELLS_FIRST_AXIS ? "," : "");
         rows_quoted(&axes, cells_at(summary, row, column));
@@ -264,7 +259,6 @@ static bool is_point(const struct cells *summary, size_t row, const struct point
                    strcmp(cells_at(summary, row, 0), point->algorithm) == 0 &&
                    strcmp(cells_at(summary, row, 1), point->spec.workload->name) == 0 &&
                    strcmp(text_string(&axes), text_string(&point->columns)) == 0;
-    text_free(&axes);
     return is_same;
 }
 

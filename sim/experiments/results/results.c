@@ -79,25 +79,23 @@ void results_add_header(const struct experiment *experiment, results_header *wri
 }
 
 struct csv results_split(const struct experiment *experiment, results_header *writer, char *const *rows, size_t count) {
-    struct text text = {0};
+    SCOPED_TEXT(text);
     struct csv csv;
     results_add_header(experiment, writer, &text);
     for (size_t i = 0; i < count; i++) {
         text_add_bytes(&text, rows[i], strlen(rows[i]));
     }
     CHECK(csv_parse(&csv, text.bytes, "the results"));
-    text_free(&text);
     return csv;
 }
 
 /* Opens a CSV file and writes its header. */
 static bool table_open(struct results *results, int number, results_header *writer) {
     struct outfile *file = file_of(results, number);
-    struct text header = {0};
+    SCOPED_TEXT(header);
     results_add_header(results->experiment, writer, &header);
     bool good =
         outfile_open(file, results->folder, file_name(number)) && outfile_write(file, header.bytes, header.length);
-    text_free(&header);
     return good;
 }
 
@@ -183,7 +181,8 @@ static void place_add(const struct results *results, size_t job, struct text *pl
 bool results_row(struct results *results, size_t job, const struct outcome *outcome, struct text *error) {
     CHECK(results->slots[job].state == SLOT_OPEN);
     struct results_slot slot = {.state = SLOT_HELD};
-    struct text place = {0}, rows = {0};
+    SCOPED_TEXT(place);
+    struct text rows = {0};
     size_t before = 0;
     place_add(results, job, &place);
     for (int i = 0; i < OUTCOME_TABLES; i++, before = rows.length) {
@@ -198,7 +197,6 @@ bool results_row(struct results *results, size_t job, const struct outcome *outc
     slot.at.rows = rows.bytes;
     results->slots[job] = slot;
     results->finished++;
-    text_free(&place);
     write_rows(results, false);
     return results_all_well(results, error);
 }

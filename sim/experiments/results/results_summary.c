@@ -35,7 +35,7 @@ static struct csv compare(struct results *results, size_t point, const struct po
         return comparison;
     }
     struct point_rows base_rows = point_rows_load(results, OUTCOME_RUNS, base);
-    struct text row = {0};
+    SCOPED_TEXT(row);
     if (rows_compare_row((const char *const *)rows->items, rows->count, baseline, (const char *const *)base_rows.items,
                          base_rows.count, &row)) {
         outfile_write(&results->compare, row.bytes, row.length);
@@ -45,7 +45,6 @@ static struct csv compare(struct results *results, size_t point, const struct po
             vector_push(&results->narrower, narrower);
         }
     }
-    text_free(&row);
     point_rows_free(&base_rows);
     return comparison;
 }
@@ -64,7 +63,7 @@ static void point_write(struct results *results, size_t number, const struct poi
                         struct summary_rows *table) {
     const struct rows_batches *batches =
         results->batches != NULL && results->batches[number].count > 0 ? &results->batches[number] : NULL;
-    struct text row = {0};
+    SCOPED_TEXT(row);
     rows_summary_row((const char *const *)rows->items, rows->count, batches, &row);
     struct csv means = results_split(results->experiment, rows_summary_header, &row.bytes, 1);
     struct advice_point point = {.number = number, .means = {&means.cells, 1}, .batches = batches};
@@ -80,7 +79,6 @@ static void point_write(struct results *results, size_t number, const struct poi
     }
     csv_free(&comparison);
     csv_free(&means);
-    text_free(&row);
 }
 
 bool results_summarize(struct results *results, struct text *error) {

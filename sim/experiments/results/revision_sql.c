@@ -103,7 +103,7 @@ static void add_words(const char *sql, enum sql_dialect dialect, struct text *ou
 
 static bool has_one(const struct text *words, const char *list) {
     bool found = list == NULL;
-    struct text word = {0};
+    SCOPED_TEXT(word);
     for (const char *at = list; !found && *at != '\0'; at += *at == ',') {
         size_t length = strcspn(at, ",");
         text_clear(&word);
@@ -111,7 +111,6 @@ static bool has_one(const struct text *words, const char *list) {
         found = strstr(text_string(words), text_string(&word)) != NULL;
         at += length;
     }
-    text_free(&word);
     return found;
 }
 
@@ -121,13 +120,12 @@ bool revision_sql_is_corrected(const struct run_spec *spec) {
         return false;
     }
     enum sql_dialect dialect = product_dialect(spec->algorithm, spec->algorithm_options);
-    struct text words = {0};
+    SCOPED_TEXT(words);
     add_words(sql, dialect, &words);
     bool found = sql_time_is_read(sql);
     for (size_t i = 0; i < sizeof rules / sizeof *rules && !found; i++) {
         found = (rules[i].dialects >> dialect & 1) != 0 && has_one(&words, rules[i].words) &&
                 has_one(&words, rules[i].others);
     }
-    text_free(&words);
     return found;
 }

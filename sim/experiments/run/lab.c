@@ -23,7 +23,7 @@
 #include "workloads/workload.h"
 
 static enum lab_exit cannot_write(const struct lab *lab) {
-    struct text command = {0};
+    SCOPED_TEXT(command);
     if (lab->request->again != NULL) {
         text_add(&command, "%s", lab->request->again);
     } else {
@@ -37,7 +37,6 @@ static enum lab_exit cannot_write(const struct lab *lab) {
         fprintf(stderr, "nothing was written");
     }
     fprintf(stderr, ". When that is solved: %s\n", text_string(&command));
-    text_free(&command);
     return LAB_INCOMPLETE;
 }
 
@@ -81,13 +80,12 @@ static bool csv_write(const struct lab *lab) {
     if (lab->request->csv == NULL || lab->request->summary != NULL) {
         return true;
     }
-    struct text summary = {0};
+    SCOPED_TEXT(summary);
     bool is_read = outfile_load_bytes(lab->results.summary.path, &summary);
     bool is_written = is_read && ownership_save(lab->request->csv, OWNERSHIP_TABLE, &summary) == LAB_DONE;
     if (!is_written) {
         fprintf(stderr, "ccsim: --csv: the summary is only in %s\n", lab->results.summary.path);
     }
-    text_free(&summary);
     return is_written;
 }
 
@@ -101,7 +99,8 @@ bool lab_may_write(const struct lab *lab) {
             {[OUTCOME_RUNS] = true, [OUTCOME_BATCHES] = facts->batches > 0, [OUTCOME_HISTOGRAMS] = facts->histograms},
         .compared = facts->compare != NULL,
         .figure_formats = lab->request->plot ? picture_figure_formats(&lab->request->style) : 0};
-    struct text content = {0}, error = {0};
+    SCOPED_TEXT(content);
+    SCOPED_TEXT(error);
     tables_plan(lab, planned.tables);
     manifest_add(&planned, &content);
     bool good = (lab->request->shard.count > 0 || folder_accepts(lab->folder, text_string(&content), &error)) &&
@@ -110,8 +109,6 @@ bool lab_may_write(const struct lab *lab) {
     if (!good) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     }
-    text_free(&content);
-    text_free(&error);
     return good;
 }
 
@@ -121,7 +118,9 @@ bool lab_commit(struct lab *lab) {
         !results_add_prediction(&lab->results, server->prediction, &lab->error)) {
         return false;
     }
-    struct text command = {0}, content = {0}, notes = {0};
+    SCOPED_TEXT(command);
+    SCOPED_TEXT(content);
+    SCOPED_TEXT(notes);
     struct manifest_measured measured = {0};
     if (server != NULL) {
         measured = lab_measured_facts(lab, &notes);
@@ -152,9 +151,6 @@ bool lab_commit(struct lab *lab) {
         lab_remove_recording(lab);
     }
 
-    text_free(&content);
-    text_free(&command);
-    text_free(&notes);
     return good;
 }
 
@@ -225,14 +221,13 @@ static enum lab_exit keep_finished(struct lab *lab) {
     }
     lab_print_warnings(lab);
 
-    struct text command = {0};
+    SCOPED_TEXT(command);
     lab_add_command(lab, lab->request->shard, &command);
     fprintf(stderr, "ccsim: interrupted; the %zu of %zu runs that had finished%s are in %s. To %s: %s\n",
             lab->known + lab->computed, lab->known + lab->todo.count,
             lab->measured.unfinished > 0 ? " and the intervals so far" : "",
             lab->results.finished > 0 ? lab->results.folder : lab->journal.path,
             lab->request->server != NULL ? "measure all again" : "compute the others", text_string(&command));
-    text_free(&command);
     return LAB_INTERRUPTED;
 }
 
@@ -244,14 +239,13 @@ static enum lab_exit conclude_shard(const struct lab *lab) {
                                 "runs", (json_int_t)lab->known + (json_int_t)lab->todo.count, "journal",
                                 jsonout_string(lab->journal.path)));
     } else if (!lab->request->quiet) {
-        struct text folder = {0};
+        SCOPED_TEXT(folder);
         text_add_shell_word(&folder, lab->folder);
         printf("shard %" PRIu32 " of %" PRIu32 ": its %zu", shard.number, shard.count, lab->known + lab->todo.count);
         if (lab->values == NULL) { /* with a precision, the total is not known yet */
             printf(" of %zu", lab->jobs);
         }
         printf(" runs are in %s\nwhen all shards are done: ccsim merge %s\n", lab->journal.path, text_string(&folder));
-        text_free(&folder);
     }
     return end_of(lab);
 }
@@ -395,7 +389,7 @@ enum lab_exit lab_run(const struct experiment *experiment, const struct lab_requ
     if (!history_is_possible(experiment_facts(experiment), request)) {
         return LAB_USAGE;
     }
-    struct text folder = {0};
+    SCOPED_TEXT(folder);
     lab_folder(experiment, request, &folder);
     struct lab lab;
     lab_begin(&lab, experiment, request);
@@ -414,6 +408,5 @@ enum lab_exit lab_run(const struct experiment *experiment, const struct lab_requ
     sigprocmask(SIG_SETMASK, &before, NULL);
     end = lab_draw(&lab, end);
     lab_end(&lab);
-    text_free(&folder);
     return end;
 }

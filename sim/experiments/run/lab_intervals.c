@@ -12,7 +12,7 @@ enum { SHOWN_GAP_NS = 1000000000 }; /* shorter intervals are handled together */
 
 static void print_heading(const struct lab_intervals *intervals) {
     const struct point *point = intervals->point;
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     text_add(&lines, "ccsim: measuring");
     experiment_tell(intervals->lab->experiment, point->number, &lines);
     text_add(&lines, " replication=%" PRIu64 "\n%9s %10s %8s %9s", point->spec.replication, "time", "commits/s",
@@ -20,13 +20,11 @@ static void print_heading(const struct lab_intervals *intervals) {
 
     struct source_facts source = sweep_sql_facts(&point->spec);
     for (size_t i = 0; i < source.watch_count; i++) {
-        struct text name = {0};
+        SCOPED_TEXT(name);
         encoding_add_plain(source.watches[i], &name);
         text_add(&lines, " %12s", text_string(&name));
-        text_free(&name);
     }
     fprintf(stderr, "%s\n", lines.bytes);
-    text_free(&lines);
 }
 
 /* The line describes the latest interval, and has the latest value of each watch. */
@@ -36,7 +34,7 @@ static void print_line(const struct lab_intervals *intervals, const struct run_r
     double aborts = (double)(to->aborts - from->aborts);
     double aborted_percent = aborts > 0 ? 100 * aborts / (commits + aborts) : 0;
 
-    struct text line = {0};
+    SCOPED_TEXT(line);
     text_add(&line, "%7g s %10.1f %7.1f%%", (double)to->time_ns / 1e9,
              1e9 * commits / (double)(to->time_ns - from->time_ns), aborted_percent);
     if (commits > 0) {
@@ -52,13 +50,14 @@ static void print_line(const struct lab_intervals *intervals, const struct run_r
         text_add(&line, " %12s", value[0] != '\0' ? value : "-");
     }
     fprintf(stderr, "%s\n", line.bytes);
-    text_free(&line);
 }
 
 /* If the journal cannot be written, the parent finds that out at the end of the run. */
 static void record(const struct lab_intervals *intervals, const struct run_result *recent,
                    const struct run_samples *series) {
-    struct text totals = {0}, rows = {0}, whole = {0};
+    SCOPED_TEXT(totals);
+    SCOPED_TEXT(rows);
+    SCOPED_TEXT(whole);
     struct outcome outcome;
     lab_add_outcome(intervals->point, recent, false, &totals);
     outcome_read(totals.bytes, totals.length, &outcome);
@@ -67,10 +66,6 @@ static void record(const struct lab_intervals *intervals, const struct run_resul
     outcome.tables[OUTCOME_SERIES] = (struct outcome_section){text_string(&rows), rows.length};
     outcome_add(&outcome, &whole);
     lab_record_interval(intervals->lab, intervals->job, &whole);
-
-    text_free(&totals);
-    text_free(&rows);
-    text_free(&whole);
 }
 
 void lab_observe_interval(void *context, const struct run_result *result) {

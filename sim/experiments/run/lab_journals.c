@@ -28,7 +28,10 @@ static void report_unread_journals(const struct lab *lab) {
 }
 
 bool lab_open_journals(struct lab *lab) {
-    struct text name = {0}, path = {0}, config = {0}, command = {0};
+    SCOPED_TEXT(name);
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(config);
+    SCOPED_TEXT(command);
     experiment_echo(lab->experiment, &config);
     text_add(&command, "%s%s", lab->request->command, lab->request->selection);
     struct journal_header header = {.build = journal_build(),
@@ -48,10 +51,6 @@ bool lab_open_journals(struct lab *lab) {
     if (good) {
         report_unread_journals(lab);
     }
-    text_free(&name);
-    text_free(&path);
-    text_free(&config);
-    text_free(&command);
     return good;
 }
 
@@ -78,11 +77,10 @@ void lab_close_journals(struct lab *lab) {
 static const char *revision_of(struct lab *lab, size_t number) {
     if (lab->points[number].revision == NULL) {
         struct point point;
-        struct text revision = {0};
+        SCOPED_TEXT(revision);
         experiment_point(lab->experiment, number, &point);
         revisions_add(&revisions_now, &point.spec, &revision);
         lab->points[number].revision = mem_string(text_string(&revision));
-        text_free(&revision);
         point_free(&point);
     }
     return lab->points[number].revision;
@@ -103,10 +101,9 @@ static bool lacks_precision_metric(const struct lab *lab, const struct outcome *
         return false;
     }
     const char *metric = metric_at(lab->facts->precision_metric)->name;
-    struct text cell = {0}, lacking = {0};
+    SCOPED_TEXT(cell);
+    SCOPED_TEXT(lacking);
     bool lacks = !outcome_convert(outcome, columns, metric, &cell, &lacking) || lacking.length > 0;
-    text_free(&cell);
-    text_free(&lacking);
     return lacks;
 }
 

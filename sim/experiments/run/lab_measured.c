@@ -172,10 +172,9 @@ struct manifest_measured lab_measured_facts(const struct lab *lab, struct text *
 }
 
 void lab_print_warnings(const struct lab *lab) {
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     lab_add_warnings(lab, true, &lines);
     terminal_print_wrapped(stderr, text_string(&lines), 2);
-    text_free(&lines);
 }
 
 void lab_free_remarks(struct lab *lab) {

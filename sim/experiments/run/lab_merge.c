@@ -9,14 +9,13 @@
 #include "sim/experiments/run/lab_private.h"
 
 static struct experiment *load(const struct journal_header *header) {
-    struct text errors = {0};
+    SCOPED_TEXT(errors);
     struct experiment_request request = {
         .files = &header->name, .file_count = 1, .text = header->config, .description = header->description};
     struct experiment *experiment = experiment_load(&request, &errors);
     if (experiment == NULL) {
         fprintf(stderr, "ccsim: the config stored in the part files cannot be read:\n%s", text_string(&errors));
     }
-    text_free(&errors);
     return experiment;
 }
 
@@ -27,10 +26,9 @@ static uint64_t sweep_of(const struct journal_header *header) {
     if (experiment == NULL) {
         return 0;
     }
-    struct text config = {0};
+    SCOPED_TEXT(config);
     experiment_echo_runs(experiment, &config);
     uint64_t sweep = text_digest(0, text_string(&config));
-    text_free(&config);
     experiment_free(experiment);
     return sweep;
 }
@@ -80,7 +78,7 @@ static void report_no_parts(const char *folder) {
 /* Reads the part files of all folders. Sets `*bare` to a folder without part files, if there is one. Its shard may
  * have had nothing to do, so such a folder is an error only if runs are missing. */
 static bool read_parts(const struct merge_request *request, struct journals *parts, const char **bare) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool good = true;
     for (size_t i = 0; i < request->folder_count && good; i++) {
         size_t before = parts->count;
@@ -97,7 +95,6 @@ static bool read_parts(const struct merge_request *request, struct journals *par
     } else if (parts->count == 0) {
         report_no_parts(request->folders[0]);
     }
-    text_free(&error);
     return good && parts->count > 0 && are_of_one_plan(parts);
 }
 
@@ -132,7 +129,7 @@ static void add_shard_command(const struct merge_request *request, const struct 
 static void report_shard(const struct lab *lab, const struct merge_request *request, struct shard shard, size_t missing,
                          size_t size) {
     const struct journal *part = part_of_shard(&lab->others, shard);
-    struct text command = {0};
+    SCOPED_TEXT(command);
     add_shard_command(request, part, shard, lab->others.items[0].header.command, &command);
     if (shard.count == 0) {
         fprintf(stderr, "ccsim: %zu of %zu runs are missing: %s\n", missing, size, text_string(&command));
@@ -145,7 +142,6 @@ static void report_shard(const struct lab *lab, const struct merge_request *requ
                 "ccsim: shard %" PRIu32 " of %" PRIu32 " is not complete, %zu of its %zu runs are missing: %s\n",
                 shard.number, shard.count, missing, size, text_string(&command));
     }
-    text_free(&command);
 }
 
 /* Reports each shard that has missing runs. */
@@ -217,7 +213,8 @@ static enum lab_exit merge_parts(const struct merge_request *request, struct jou
                               .table = request->table,
                               .command = header->command,
                               .selection = ""};
-    struct text folder = {0}, again = {0};
+    SCOPED_TEXT(folder);
+    SCOPED_TEXT(again);
     add_merge_command(request, &again);
     run.again = text_string(&again);
     lab_folder(experiment, &run, &folder);
@@ -228,8 +225,6 @@ static enum lab_exit merge_parts(const struct merge_request *request, struct jou
     *parts = (struct journals){0};
     enum lab_exit end = lab_may_write(&lab) ? join(&lab, request, bare) : LAB_USAGE;
     lab_end(&lab);
-    text_free(&folder);
-    text_free(&again);
     experiment_free(experiment);
     return end;
 }

@@ -45,7 +45,8 @@ static bool append(struct lab *lab, uint64_t key, const char *kind, const char *
 }
 
 bool lab_record_facts(struct lab *lab) {
-    struct text notes = {0}, record = {0};
+    SCOPED_TEXT(notes);
+    SCOPED_TEXT(record);
     struct manifest_measured measured = lab_measured_facts(lab, &notes);
     json_t *facts = manifest_measured_json(&measured);
     json_object_set_new(facts, "settings", jsonout_string(measured.settings));
@@ -61,8 +62,6 @@ bool lab_record_facts(struct lab *lab) {
     jsonout_add(facts, JSON_COMPACT, &record);
     bool good = append(lab, KEY_FACTS, RECORD_FACTS, record.bytes, record.length);
     json_decref(facts);
-    text_free(&notes);
-    text_free(&record);
     return good;
 }
 
@@ -80,10 +79,9 @@ bool lab_record_run(struct lab *lab, size_t job, const char *outcome, size_t len
 }
 
 void lab_remove_recording(const struct lab *lab) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     add_path(lab->folder, &path);
     unlink(path.bytes);
-    text_free(&path);
 }
 
 /* ---- Reading ---- */
@@ -157,10 +155,9 @@ bool lab_keep_unfinished(struct lab *lab, size_t job) {
     }
 
     struct journal journal;
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     bool is_kept = journal_read(&journal, lab->journal.path, &ignored) && restore(lab, &journal, job);
     journal_close(&journal);
-    text_free(&ignored);
     return is_kept;
 }
 
@@ -263,7 +260,8 @@ static void recover_with(const char *folder, const struct journal *journal, cons
 }
 
 static void recover_folder(const char *folder) {
-    struct text path = {0}, error = {0};
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(error);
     struct journal journal;
     add_path(folder, &path);
     char *record = journal_read(&journal, path.bytes, &error) ? read_latest(&journal, KEY_FACTS) : NULL;
@@ -280,8 +278,6 @@ static void recover_folder(const char *folder) {
     json_decref(facts);
     mem_free(record);
     journal_close(&journal);
-    text_free(&path);
-    text_free(&error);
 }
 
 void lab_recover(const char *folder) {
@@ -290,8 +286,7 @@ void lab_recover(const char *folder) {
         recover_folder(folder);
     }
 
-    struct text inner = {0};
+    SCOPED_TEXT(inner);
     text_add(&inner, "%s/" MANIFEST_MEASURED_FOLDER, folder);
     recover_folder(inner.bytes);
-    text_free(&inner);
 }

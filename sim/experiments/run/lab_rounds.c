@@ -42,26 +42,24 @@ static bool take_pilot(struct lab *lab, size_t point, const struct outcome *outc
 }
 
 void lab_find_pilots(struct lab *lab) {
-    struct text found = {0};
+    SCOPED_TEXT(found);
     struct outcome outcome;
     for (size_t point = 0; point < lab->facts->points && lab->facts->warmup_ns == OPTION_AUTO; point++) {
         if (lab->points[point].is_mine && lab_find(lab, point, pilot_key(lab, point), &found, &outcome)) {
             take_pilot(lab, point, &outcome);
         }
     }
-    text_free(&found);
 }
 
 static void simulate_pilot(void *context, size_t number, struct text *out) {
     const struct lab *lab = context;
     struct point point;
     struct pilot pilot;
-    struct text words = {0};
+    SCOPED_TEXT(words);
     experiment_point(lab->experiment, lab->round.points[number], &point);
     pilot_run(&point.spec, &pilot);
     pilot_add(&pilot, &words);
     outcome_add(&(struct outcome){.sentence = {text_string(&words), words.length}}, out);
-    text_free(&words);
     point_free(&point);
 }
 

@@ -67,7 +67,7 @@ static void run_job(void *context, size_t number, struct text *out) {
     size_t job = lab->todo.items[lab->round.first + number];
     struct point point;
     struct run_result result = {0};
-    struct text replay = {0};
+    SCOPED_TEXT(replay);
     add_replay(lab, job, &replay);
     experiment_point(lab->experiment, lab_point_of(lab, job), &point);
     point.spec.replication = replication_of(lab, job);
@@ -85,19 +85,17 @@ static void run_job(void *context, size_t number, struct text *out) {
     lab_add_outcome(&point, &result, lab->facts->histograms, out);
     run_result_free(&result);
     point_free(&point);
-    text_free(&replay);
 }
 
 /* --- in the parent process --- */
 
 /* Starts a line with `ccsim: algorithm=occ replication=2: `. */
 static void print_run(struct lab *lab, size_t job) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     experiment_tell(lab->experiment, lab_point_of(lab, job), &words);
     progress_clear(&lab->progress);
     fprintf(stderr, "ccsim:%s", text_string(&words));
     fprintf(stderr, " replication=%" PRIu64 ": ", replication_of(lab, job));
-    text_free(&words);
 }
 
 /* Starts a message. Returns false after MESSAGES_MOST messages. */
@@ -119,10 +117,9 @@ static void print_note(struct lab *lab, size_t job, const struct outcome_section
 }
 
 static void message_replay(const struct lab *lab, size_t job) {
-    struct text replay = {0};
+    SCOPED_TEXT(replay);
     add_replay(lab, job, &replay);
     fprintf(stderr, "  replay: %s\n", text_string(&replay));
-    text_free(&replay);
 }
 
 static bool is_open(const struct results *results) { return results->slots != NULL; }
@@ -224,7 +221,7 @@ static void run_tick(void *context) {
 }
 
 bool lab_want(struct lab *lab, size_t job) {
-    struct text found = {0};
+    SCOPED_TEXT(found);
     struct outcome outcome;
     bool good = true;
     lab->keys[job] = experiment_run_key(lab->experiment, lab_point_of(lab, job), replication_of(lab, job));
@@ -237,7 +234,6 @@ bool lab_want(struct lab *lab, size_t job) {
     } else {
         vector_push(&lab->todo, job);
     }
-    text_free(&found);
     return good;
 }
 

@@ -13,15 +13,15 @@
 #include "sim/experiments/table/summary_table.h"
 
 static void print_beside_table(const char *words, size_t indent) {
-    struct text wrapped = {0};
+    SCOPED_TEXT(wrapped);
     terminal_add_wrapped(&wrapped, words, indent, summary_width());
     fputs(text_string(&wrapped), stdout);
-    text_free(&wrapped);
 }
 
 /* Adds a line such as `postgres: PostgreSQL at READ COMMITTED; innodb-rr: MariaDB`, if the table shows a product. */
 static void add_products(const struct lab *lab, struct text *out) {
-    struct text all = {0}, one = {0};
+    SCOPED_TEXT(all);
+    SCOPED_TEXT(one);
     for (size_t i = 0; i < lab->facts->points && i < RESULTS_REPORT_POINTS; i++) {
         struct point point;
         experiment_point(lab->experiment, i, &point);
@@ -37,8 +37,6 @@ static void add_products(const struct lab *lab, struct text *out) {
     if (all.length > 0) {
         text_add(out, "%.*s\n", (int)all.length - 2, all.bytes + 1);
     }
-    text_free(&all);
-    text_free(&one);
 }
 
 /* Prints the title and a line such as `5 replications of 100 s after 20 s of warm-up, seed 1`. */
@@ -49,7 +47,7 @@ static void print_method(const struct lab *lab) {
         least = lab->points[i].wanted < least ? lab->points[i].wanted : least;
         most = lab->points[i].wanted > most ? lab->points[i].wanted : most;
     }
-    struct text out = {0};
+    SCOPED_TEXT(out);
     text_add(&out, "%s\n%s, ", facts->title, lab->workload);
     summary_add_method(facts, least, most, &out);
     text_add(&out, "%s%s\n", most > 1 || facts->batches > 0 ? "; +- half the 95% confidence interval" : "",
@@ -66,7 +64,6 @@ static void print_method(const struct lab *lab) {
     }
     text_add(&out, "\n");
     print_beside_table(text_string(&out), 0);
-    text_free(&out);
 }
 
 static int by_value(const void *left, const void *right) {
@@ -83,18 +80,18 @@ static void print_narrower(struct lab *lab) {
     if (count > 0 && has_same_transactions && !lab->request->verdict.compares_versions) {
         qsort(factors, count, sizeof *factors, by_value);
         double median = factors[count / 2];
-        struct text out = {0};
+        SCOPED_TEXT(out);
         text_add(&out,
                  "against %s: the difference in throughput, from pairs of runs with the same transactions. Without "
                  "pairing, the intervals would be %.3g times as wide (median of %zu points).\n\n",
                  lab->facts->compare, median, count);
         print_beside_table(text_string(&out), 2);
-        text_free(&out);
     }
 }
 
 static void print_causes(const struct lab *lab) {
-    struct text path = {0}, out = {0};
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(out);
     const struct cells *summary = &lab->results.report.cells;
     struct csv waits = {0};
     text_add(&path, "%s/%s", lab->folder, results_table_names[OUTCOME_WAITS]);
@@ -106,8 +103,6 @@ static void print_causes(const struct lab *lab) {
     fputs(text_string(&out), stdout);
     csv_free(&waits);
     mem_free(content);
-    text_free(&path);
-    text_free(&out);
 }
 
 static void print_files(const struct lab *lab) {
@@ -137,7 +132,7 @@ static void add_types(const struct lab *lab, struct text *out) {
 }
 
 static void print_simulated(const struct lab *lab) {
-    struct text table = {0};
+    SCOPED_TEXT(table);
     if (advice_add_failed_test(lab->facts, &table)) {
         print_beside_table(table.bytes, 0);
         text_clear(&table);
@@ -146,7 +141,6 @@ static void print_simulated(const struct lab *lab) {
     summary_add(&lab->results.report.cells, false, &table);
     add_types(lab, &table);
     fputs(text_string(&table), stdout);
-    text_free(&table);
     if (lab->facts->points > RESULTS_REPORT_POINTS) {
         printf("... and %zu points more\n", lab->facts->points - RESULTS_REPORT_POINTS);
     }

@@ -66,7 +66,7 @@ bool verdict_check(const struct verdict_request *request, const struct experimen
 void verdict_note(struct lab_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
                   const char *reason) {
     const struct experiment *experiment = verdict->results->experiment;
-    struct text words = {0};
+    SCOPED_TEXT(words);
     experiment_tell(experiment, point, &words);
     const char *place = text_trim(words.bytes);
 
@@ -83,7 +83,6 @@ void verdict_note(struct lab_verdict *verdict, size_t point, const char *require
                           json_pack("{so so ss so sb}", "point", jsonout_string(place), "requirement",
                                     jsonout_string(requirement), "result", result_names[result], "reason",
                                     jsonout_string(reason), "counts", counts));
-    text_free(&words);
 }
 
 struct csv verdict_runs_of(const struct lab_verdict *verdict, size_t point) {
@@ -109,10 +108,9 @@ static void judge_invariants(struct lab_verdict *verdict, size_t point) {
     }
 
     if (broken > 0) {
-        struct text reason = {0};
+        SCOPED_TEXT(reason);
         text_add(&reason, "it is broken after %zu of %zu runs", broken, runs.cells.rows - 1);
         verdict_note(verdict, point, "an invariant", VERDICT_MISSED, reason.bytes);
-        text_free(&reason);
     }
     csv_free(&runs);
 }

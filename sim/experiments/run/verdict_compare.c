@@ -98,7 +98,7 @@ static json_t *json_of(double value) { return isfinite(value) ? json_real(statis
 
 static void tell(struct lab_verdict *verdict, const struct point *point, const struct verdict_difference *difference) {
     const struct experiment *experiment = verdict->results->experiment;
-    struct text place = {0};
+    SCOPED_TEXT(place);
     experiment_tell_settings(experiment, point->number, &place);
 
     struct text *out = &verdict->lines;
@@ -120,7 +120,6 @@ static void tell(struct lab_verdict *verdict, const struct point *point, const s
                                     metric_at(metric)->name, "verdict", word_of(difference), "pairs",
                                     (json_int_t)difference->pairs, "change", json_of(difference->change), "half_width",
                                     json_of(difference->half_width)));
-    text_free(&place);
 }
 
 static void judge_loss(struct lab_verdict *verdict, size_t point, const struct verdict_difference *difference) {
@@ -132,15 +131,14 @@ static void judge_loss(struct lab_verdict *verdict, size_t point, const struct v
         result = VERDICT_MISSED;
     }
 
-    struct text requirement = {0}, reason = {0};
+    SCOPED_TEXT(requirement);
+    SCOPED_TEXT(reason);
     text_add(&requirement, "loss < %g%%", 100 * limit);
     add_change(difference, &reason);
     if (result == VERDICT_UNDECIDED) {
         text_add(&reason, ". Use more --replications, or a longer --duration");
     }
     verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
-    text_free(&requirement);
-    text_free(&reason);
 }
 
 static void compare_point(struct lab_verdict *verdict, size_t number, size_t base, size_t comparisons) {

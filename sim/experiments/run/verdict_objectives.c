@@ -202,11 +202,10 @@ void verdict_judge_objectives(struct lab_verdict *verdict, size_t point) {
     size_t count = verdict->request->objective_count;
     for (size_t i = 0; i < count; i++) {
         const struct objective *objective = &verdict->request->objectives[i];
-        struct text requirement = {0}, reason = {0};
+        SCOPED_TEXT(requirement);
+        SCOPED_TEXT(reason);
         objective_add(objective, &requirement);
         enum verdict_result result = judge(objective, &verdict->evidence[point * count + i], &reason);
         verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
-        text_free(&requirement);
-        text_free(&reason);
     }
 }

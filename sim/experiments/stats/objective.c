@@ -92,12 +92,11 @@ static bool parse_terms(char *words, struct objective *objective, struct text *e
 bool objective_parse(const char *words, struct objective *objective, struct text *error) {
     *objective = (struct objective){0};
     char *copy = mem_string(words);
-    struct text reason = {0};
+    SCOPED_TEXT(reason);
     bool good = parse_terms(copy, objective, &reason);
     if (!good) {
         text_add(error, "`%s': %s", words, text_string(&reason));
     }
-    text_free(&reason);
     mem_free(copy);
     return good;
 }

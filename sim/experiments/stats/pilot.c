@@ -89,14 +89,13 @@ void pilot_add(const struct pilot *pilot, struct text *out) {
 }
 
 bool pilot_read(const char *bytes, size_t length, struct pilot *pilot) {
-    struct text copy = {0};
+    SCOPED_TEXT(copy);
     char word[16];
     text_add_bytes(&copy, bytes, length);
     *pilot = (struct pilot){0};
     bool good =
         sscanf(text_string(&copy), "%" SCNd64 " %" SCNd64 " %15s", &pilot->warmup_ns, &pilot->length_ns, word) == 3;
     pilot->settled = good && strcmp(word, "settled") == 0;
-    text_free(&copy);
     return good && (pilot->settled || strcmp(word, "unsettled") == 0) && pilot->warmup_ns >= 0 &&
            pilot->warmup_ns <= pilot->length_ns;
 }

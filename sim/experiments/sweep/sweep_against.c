@@ -66,7 +66,7 @@ static void add_variant(struct experiment *sweep, const char *name, const char *
 }
 
 static void set_method(struct experiment *sweep, const char *base, const char *other) {
-    struct text both = {0};
+    SCOPED_TEXT(both);
     text_add(&both, "%s %s", base, other);
     bool is_swept = sweep_find(sweep, "sweep", "algorithm") != NULL;
     sweep_put(sweep, is_swept ? "sweep" : "experiment", "algorithm", both.bytes, sweep_whole());
@@ -77,7 +77,6 @@ static void set_method(struct experiment *sweep, const char *base, const char *o
         text_add(&both, "%s against %s", other, base);
         sweep_put(sweep, "experiment", "title", both.bytes, sweep_whole());
     }
-    text_free(&both);
 
     /* SQL without a config and a calibration have three replications, and three pairs give a wide interval. */
     const struct setting *replications = sweep_find(sweep, "experiment", "replications");
@@ -90,7 +89,8 @@ static void set_method(struct experiment *sweep, const char *base, const char *o
 }
 
 static void add_variants(struct experiment *sweep, const struct experiment_against *against, const char *algorithm) {
-    struct text base = {0}, other = {0};
+    SCOPED_TEXT(base);
+    SCOPED_TEXT(other);
     choose_names(sweep, against->file, &base, &other);
     if (sweep_variant(sweep, base.bytes) != NULL || sweep_variant(sweep, other.bytes) != NULL) {
         mistakes_add(&sweep->mistakes, sweep_whole(),
@@ -103,8 +103,6 @@ static void add_variants(struct experiment *sweep, const struct experiment_again
         }
         set_method(sweep, base.bytes, other.bytes);
     }
-    text_free(&base);
-    text_free(&other);
 }
 
 void sweep_take_against(struct experiment *sweep, const struct experiment_against *against) {

@@ -116,23 +116,21 @@ static void prefix_key(const struct experiment *sweep, const struct axis *axis, 
 }
 
 static void axis_mistake(struct experiment *sweep, const struct axis *axis, const struct text *error) {
-    struct text prefix = {0};
+    SCOPED_TEXT(prefix);
     prefix_key(sweep, axis, &prefix);
     mistakes_add(&sweep->mistakes, axis->place, "%s%s", text_string(&prefix), text_string(error));
-    text_free(&prefix);
 }
 
 /* Reports every unknown algorithm, but only the first invalid value of other axes. */
 static bool check_values(struct experiment *sweep, const struct axis *axis) {
     bool good = true;
     for (size_t i = 0; i < axis->values.count && (good || is_algorithm(axis)); i++) {
-        struct text error = {0};
+        SCOPED_TEXT(error);
         const char *value = axis->values.items[i];
         if (!value_fits(sweep, axis, value, &error)) {
             axis_mistake(sweep, axis, &error);
             good = false;
         }
-        text_free(&error);
     }
     return good;
 }
@@ -162,10 +160,9 @@ static size_t first_repeated(const struct axis *axis) {
 static void check_repeats(struct experiment *sweep, const struct axis *axis) {
     size_t repeated = first_repeated(axis);
     if (repeated < axis->values.count) {
-        struct text error = {0};
+        SCOPED_TEXT(error);
         text_add(&error, "the value `%s` is listed twice", axis->values.items[repeated]);
         axis_mistake(sweep, axis, &error);
-        text_free(&error);
     }
 }
 
@@ -174,13 +171,12 @@ static void check_repeats(struct experiment *sweep, const struct axis *axis) {
 static void add_axis(struct experiment *sweep, const char *key, const char *text, struct place place,
                      const struct target *target) {
     struct axis axis = {.key = mem_string(key), .target = *target, .text = text, .place = place};
-    struct text error = {0};
+    SCOPED_TEXT(error);
     if (!sweep_commas_fit(target->option, text, &error) || !axis_parse(text, &axis.values, &error)) {
         axis_mistake(sweep, &axis, &error);
     } else if (check_values(sweep, &axis)) {
         check_repeats(sweep, &axis);
     }
-    text_free(&error);
     axis.keeps = mem_new(axis.values.count, sizeof *axis.keeps);
     vector_push(&sweep->axes, axis);
 }
@@ -189,7 +185,7 @@ static bool is_algorithm_key(const char *key) { return strcmp(key, "algorithm") 
 
 static void add_swept_key(struct experiment *sweep, const struct setting *setting) {
     struct target target;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     if (!sweep_key(sweep, setting->key, &target, &error)) {
         mistakes_add(&sweep->mistakes, setting->place, "%s", text_string(&error));
     } else if (!is_algorithm_key(setting->key) && !target_may_differ(&target)) {
@@ -197,7 +193,6 @@ static void add_swept_key(struct experiment *sweep, const struct setting *settin
     } else {
         add_axis(sweep, setting->key, setting->value, setting->place, &target);
     }
-    text_free(&error);
 }
 
 /* [experiment]'s list of algorithms is the outermost axis, unless [sweep] has one. */
@@ -213,12 +208,11 @@ static void add_algorithms(struct experiment *sweep) {
         return;
     }
     struct axis_values values = {0};
-    struct text error = {0};
+    SCOPED_TEXT(error);
     if (axis_parse(listed->value, &values, &error) && values.total > 1) {
         mistakes_add(&sweep->mistakes, swept->place, "`algorithm` is an axis already: [experiment] has a list of them");
     }
     axis_free(&values);
-    text_free(&error);
 }
 
 static void add_axes(struct experiment *sweep) {
@@ -243,13 +237,12 @@ static void unknown_axis(struct experiment *sweep, struct place place, const cha
     char suggestion[SUGGESTION_BYTES];
     add_axis_names(sweep, &names);
     text_suggestion(suggestion, sizeof suggestion, key, names.items, names.count);
-    struct text list = {0};
+    SCOPED_TEXT(list);
     for (size_t i = 0; i < names.count && suggestion[0] == '\0'; i++) {
         text_add(&list, "%s%s", i == 0 ? "; the axes are " : ", ", names.items[i]);
     }
     mistakes_add(&sweep->mistakes, place, "%s`%s` is not an axis of the sweep%s%s", prefix, key, suggestion,
                  text_string(&list));
-    text_free(&list);
     catalog_names_free(&names);
 }
 
@@ -280,7 +273,7 @@ static void zip_axis(struct experiment *sweep, const struct setting *zip, struct
 static void make_zip(struct experiment *sweep, struct dimension *dimension) {
     const struct setting *zip = sweep_find(sweep, "sweep", "zip");
     struct axis_values keys = {0};
-    struct text error = {0};
+    SCOPED_TEXT(error);
     if (zip == NULL) {
         return;
     }
@@ -291,7 +284,6 @@ static void make_zip(struct experiment *sweep, struct dimension *dimension) {
         zip_axis(sweep, zip, dimension, keys.items[i]);
     }
     axis_free(&keys);
-    text_free(&error);
 }
 
 /* Creates the dimensions. The zipped axes form one dimension, at the position of the first of them. */
@@ -322,7 +314,8 @@ static void add_dimensions(struct experiment *sweep) {
 
 /* Marks the axis values that equal `value` in any spelling. Returns false if there is none. */
 static bool keep_value(const struct experiment *sweep, struct axis *axis, const char *value) {
-    struct text wanted = {0}, cell = {0};
+    SCOPED_TEXT(wanted);
+    SCOPED_TEXT(cell);
     bool some = false;
     value_column(axis, value, &wanted);
     for (size_t i = 0; i < axis->values.count; i++) {
@@ -336,8 +329,6 @@ static bool keep_value(const struct experiment *sweep, struct axis *axis, const 
             axis->keeps[i] = some = true;
         }
     }
-    text_free(&wanted);
-    text_free(&cell);
     return some;
 }
 
@@ -389,13 +380,12 @@ static void take_only(struct experiment *sweep, char *only, struct place place) 
     char *key = text_trim(only);
     sweep_fold_key(sweep, "", key, equals + 1);
     const struct axis *found = sweep_find_axis(sweep, key);
-    struct text error = {0};
+    SCOPED_TEXT(error);
     if (found == NULL && sweep->workload_names.count > 1 &&
         (strcmp(key, "workload.name") == 0 || strcmp(key, "workload") == 0)) {
         if (!sweep_keep_workload(sweep, equals + 1, &error)) {
             mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
         }
-        text_free(&error);
         return;
     }
     if (found == NULL) {
@@ -409,7 +399,6 @@ static void take_only(struct experiment *sweep, char *only, struct place place) 
         mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
     }
     mem_free(values);
-    text_free(&error);
 }
 
 static void take_onlys(struct experiment *sweep, const struct experiment_request *request) {

@@ -12,9 +12,8 @@
 
 static int64_t cpus_on_axis(const struct axis *axis, size_t position) {
     struct system_settings system = {0};
-    struct text error = {0};
+    SCOPED_TEXT(error);
     option_parse(axis->target.option, axis->values.items[position], &system, &error);
-    text_free(&error);
     return system.cpus;
 }
 

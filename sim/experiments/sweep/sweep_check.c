@@ -40,7 +40,7 @@ static void unknown_section(struct experiment *sweep, const struct sweep_section
         vector_push(&names.own, word.bytes);
         vector_push(&names, word.bytes);
     }
-    struct text header = {0}; /* the header with NAME in place of the user's name */
+    SCOPED_TEXT(header); /* the header with NAME in place of the user's name */
     text_add(&header, "%.*s%s", (int)strcspn(section->header, " "), section->header,
              strchr(section->header, ' ') != NULL ? " NAME" : "");
     text_suggestion(suggestion, sizeof suggestion, text_string(&header), names.items, names.count);
@@ -55,7 +55,6 @@ static void unknown_section(struct experiment *sweep, const struct sweep_section
     } else {
         mistakes_add(&sweep->mistakes, section->place, "unknown section [%s]%s", section->header, suggestion);
     }
-    text_free(&header);
     catalog_names_free(&names);
 }
 
@@ -75,10 +74,9 @@ static void check_variant(struct experiment *sweep, const struct sweep_section *
         mistakes_add(&sweep->mistakes, section->place, "[%s] needs `type`, the algorithm that it is a variant of",
                      section->header);
     } else if (type != NULL && cc_find(type->value) == NULL) {
-        struct text hint = {0};
+        SCOPED_TEXT(hint);
         sweep_add_algorithm_hint(sweep, type->value, &hint);
         mistakes_add(&sweep->mistakes, type->place, "type: unknown algorithm `%s`%s", type->value, text_string(&hint));
-        text_free(&hint);
     }
 }
 
@@ -134,7 +132,7 @@ static const struct option *find_in(const struct option_table *head, const struc
 static void unknown_in_section(const struct setting *setting, const struct option_table *head,
                                const struct option_table *options, struct text *error) {
     struct catalog_names names = {0};
-    struct text owner = {0};
+    SCOPED_TEXT(owner);
     char suggestion[SUGGESTION_BYTES];
     catalog_owner(setting->key, &owner);
     if (owner.length == 0) {
@@ -143,7 +141,6 @@ static void unknown_in_section(const struct setting *setting, const struct optio
         text_add(&owner, "%s", text_suggestion(suggestion, sizeof suggestion, setting->key, names.items, names.count));
     }
     text_add(error, "unknown key `%s` in [%s]%s", setting->key, setting->section, text_string(&owner));
-    text_free(&owner);
     catalog_names_free(&names);
 }
 
@@ -167,7 +164,7 @@ const struct option *sweep_option_of(const struct experiment *sweep, const struc
     const struct option *option = NULL;
     const struct workload_section *kind;
     struct target target;
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     if (setting->area == AREA_SWEEP) {
         option = sweep_key(sweep, setting->key, &target, &ignored) ? target.option : NULL;
     } else if (setting->area == AREA_PROGRAM) {
@@ -176,7 +173,6 @@ const struct option *sweep_option_of(const struct experiment *sweep, const struc
     } else if (setting->area != AREA_UNKNOWN) {
         setting_option(sweep, setting, &option, &ignored);
     }
-    text_free(&ignored);
     return option;
 }
 
@@ -194,7 +190,7 @@ static void check_served(const struct setting *setting, const struct option *opt
 
 static void check_setting(struct experiment *sweep, const struct setting *setting) {
     const struct option *option;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool is_set = setting->place.source >= sweep->file_count; /* the message's prefix `--set KEY=` names the key */
     if (!setting_option(sweep, setting, &option, &error)) {
         mistakes_add(&sweep->mistakes, setting->place, "%s", text_string(&error));
@@ -207,7 +203,6 @@ static void check_setting(struct experiment *sweep, const struct setting *settin
         mistakes_add(&sweep->mistakes, setting->place, "%s%s%s", is_set ? "" : setting->key, is_set ? "" : ": ",
                      text_string(&error));
     }
-    text_free(&error);
 }
 
 /* --- what is missing --- */
@@ -253,11 +248,10 @@ static void fill_own(struct experiment *sweep) {
     for (size_t i = 0; i < experiment_options.count; i++) {
         const struct option *option = &experiment_options.options[i];
         const struct setting *setting = sweep_find(sweep, "experiment", option->name);
-        struct text error = {0};
+        SCOPED_TEXT(error);
         if (setting != NULL) {
             option_parse(option, setting->value, &sweep->own, &error);
         }
-        text_free(&error);
     }
 }
 

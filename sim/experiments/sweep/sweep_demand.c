@@ -50,7 +50,7 @@ static const struct source_types *types_of(const struct experiment *sweep) {
 
 static void check_name(struct experiment *sweep, const struct source_types *types, const struct setting *setting) {
     const char *name = loaded_type(setting);
-    struct text names = {0};
+    SCOPED_TEXT(names);
     for (size_t i = 0; name != NULL && i < types->count; i++) {
         text_add(&names, "%s%s", i > 0 ? ", " : "", types->items[i].name);
         name = sql_same_name(types->items[i].name, name) ? NULL : name;
@@ -59,7 +59,6 @@ static void check_name(struct experiment *sweep, const struct source_types *type
         mistakes_add(&sweep->mistakes, setting->place, "the SQL has no type `%s`. Its types are %s", name,
                      text_string(&names));
     }
-    text_free(&names);
 }
 
 static bool is_in_file(const struct experiment *sweep, const struct setting *setting) {

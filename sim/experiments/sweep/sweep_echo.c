@@ -102,10 +102,9 @@ static const struct dimension *dimension_of(const struct experiment *sweep, size
 }
 
 static void add_axis(const struct experiment *sweep, size_t axis, struct text *out) {
-    struct text value = {0};
+    SCOPED_TEXT(value);
     axis_value(sweep, &sweep->axes.items[axis], dimension_of(sweep, axis), &value);
     add_line(out, sweep->axes.items[axis].key, text_string(&value));
-    text_free(&value);
 }
 
 static bool algorithm_is_swept(const struct experiment *sweep) {
@@ -239,7 +238,7 @@ static bool has_settings(const struct experiment *sweep, const char *section) {
 static void add_algorithms(const struct experiment *sweep, struct text *out) {
     for (size_t i = 0; i < cc_registry_count; i++) {
         const struct cc_ops *ops = cc_registry[i];
-        struct text section = {0};
+        SCOPED_TEXT(section);
         if (takes_part(sweep, ops)) {
             add_options(sweep, ops->name, ops->options, &section);
             add_own_defaults(sweep, &(struct candidate){.ops = ops, .own_section = ops->name}, &section);
@@ -255,7 +254,6 @@ static void add_algorithms(const struct experiment *sweep, struct text *out) {
             add_header(ops->name, out);
             text_add(out, "%s", text_string(&section));
         }
-        text_free(&section);
     }
 }
 
@@ -281,7 +279,7 @@ static void add_workloads(const struct experiment *sweep, struct text *out) {
         add_options(sweep, "workload", sweep->workload->options, out);
         return;
     }
-    struct text names = {0};
+    SCOPED_TEXT(names);
     for (size_t i = 0; i <= sweep->others.count; i++) {
         const struct experiment *part = i == 0 ? sweep : sweep->others.items[i - 1];
         if (!part->left_out) {
@@ -289,7 +287,6 @@ static void add_workloads(const struct experiment *sweep, struct text *out) {
         }
     }
     add_line(out, "name", text_string(&names));
-    text_free(&names);
     for (size_t i = 0; i <= sweep->others.count; i++) {
         const struct experiment *part = i == 0 ? sweep : sweep->others.items[i - 1];
         if (!part->left_out) {
@@ -313,7 +310,7 @@ static void add_sites(const struct experiment *sweep, struct text *out) {
 
 static void add_config(const struct experiment *experiment, bool with_figures, struct text *out) {
     static const enum area areas[] = {AREA_SYSTEM, AREA_COST, AREA_RESTART};
-    struct text echo = {0};
+    SCOPED_TEXT(echo);
     add_experiment(experiment, &echo);
     for (size_t i = 0; i < sizeof areas / sizeof areas[0]; i++) {
         const struct catalog_section *section = catalog_section_of(areas[i]);
@@ -331,7 +328,6 @@ static void add_config(const struct experiment *experiment, bool with_figures, s
     }
     sweep_sql_echo(experiment, &echo);
     text_add(out, "%s", text_string(&echo));
-    text_free(&echo);
 }
 
 void experiment_echo(const struct experiment *experiment, struct text *out) { add_config(experiment, true, out); }

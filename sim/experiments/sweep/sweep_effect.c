@@ -153,11 +153,10 @@ static bool key_is(const struct scene *scene, enum area area, const char *key, c
         return strcmp(scene->spec->algorithm->name, value) == 0;
     }
     struct target target = {.area = area, .option = option_find(table_in(scene, area), key)};
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     bool is_known = target.option != NULL || (sweep_key(scene->sweep, key, &target, &ignored) && target.option != NULL);
     bool is_equal = is_known && sweep_value_fits(target.option, value, &ignored) &&
                     option_is(table_in(scene, target.area), values_in(scene, target.area), target.option->name, value);
-    text_free(&ignored);
     return is_equal && !program_sets(scene->sweep, last_component(key));
 }
 
@@ -234,7 +233,7 @@ static void look_at_point(const struct experiment *sweep, const size_t *position
         return;
     }
     struct point point;
-    struct text reason = {0};
+    SCOPED_TEXT(reason);
     struct scene scene = {sweep, &point.spec, finding->varied};
     const char *own = sweep_own_default(sweep, candidate, option);
     if (!sweep_point(sweep, positions, &point, &reason) || !is_without_effect(&scene, area, option, &reason)) {
@@ -244,7 +243,6 @@ static void look_at_point(const struct experiment *sweep, const size_t *position
                strstr(text_string(&finding->reasons), reason.bytes) == NULL) {
         text_add(&finding->reasons, "%s%s", finding->reasons.length > 0 ? ", or with " : "", reason.bytes);
     }
-    text_free(&reason);
     point_free(&point);
 }
 
@@ -285,11 +283,10 @@ static void look_at_grid(const struct experiment *sweep, enum area area, const s
 
 static enum area area_of(const struct experiment *sweep, const struct setting *setting) {
     struct target target = {.area = setting->area == AREA_VARIANT ? AREA_ALGORITHM : setting->area};
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     if (setting->area == AREA_SWEEP || strchr(setting->key, '.') != NULL) {
         sweep_key(sweep, setting->key, &target, &ignored);
     }
-    text_free(&ignored);
     return target.area;
 }
 

@@ -77,9 +77,8 @@ static const char *full_name(const struct experiment *sweep, const struct column
     }
 
     struct metric_name parsed;
-    struct text unused = {0};
+    SCOPED_TEXT(unused);
     bool is_metric = metric_name_parse(name, &parsed, &unused) && parsed.type[0] == '\0';
-    text_free(&unused);
     if (is_metric && is_column(sweep, kind, metric_at(parsed.metric)->name)) {
         return metric_at(parsed.metric)->name;
     }
@@ -195,11 +194,10 @@ struct figure_settings *sweep_figure_settings(const struct experiment *sweep, co
     options_default(&figure_options, settings);
     for (size_t i = 0; i < figure_options.count; i++) {
         const struct setting *setting = sweep_find(sweep, section, figure_options.options[i].name);
-        struct text error = {0};
+        SCOPED_TEXT(error);
         if (setting != NULL) {
             option_parse(&figure_options.options[i], setting->value, settings, &error);
         }
-        text_free(&error);
     }
     return settings;
 }
@@ -231,9 +229,8 @@ static const char *value_of(const struct experiment *sweep, const char *key) {
         return axis->text;
     }
     struct target target;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool known = sweep_key(sweep, key, &target, &error) && target.option != NULL;
-    text_free(&error);
     if (!known || (target.scope != NULL && target.area != AREA_ALGORITHM)) {
         return NULL;
     }
@@ -257,7 +254,8 @@ static bool is_of_machine(const char *key) {
 
 /* Replaces each {section.key} by the key's value, or by `instead` unless that is NULL. Other text in braces stays. */
 static char *keys_replace(const struct experiment *sweep, const char *pattern, const char *instead) {
-    struct text title = {0}, key = {0};
+    struct text title = {0};
+    SCOPED_TEXT(key);
     for (const char *at = pattern; *at != '\0'; at++) {
         const char *end = *at == '{' ? strchr(at, '}') : NULL, *value = NULL;
         if (end != NULL) {
@@ -266,11 +264,10 @@ static char *keys_replace(const struct experiment *sweep, const char *pattern, c
             const char *name = text_string(&key);
             bool is_key = strchr(name, '.') != NULL && strpbrk(name, "{( ") == NULL;
             struct target target;
-            struct text unused = {0};
+            SCOPED_TEXT(unused);
             value = instead == NULL                                      ? value_of(sweep, name)
                     : is_key && sweep_key(sweep, name, &target, &unused) ? instead
                                                                          : NULL;
-            text_free(&unused);
         }
         if (value != NULL) {
             bool needs_mark = sweep->is_live && instead == NULL && is_of_machine(key.bytes);
@@ -280,7 +277,6 @@ static char *keys_replace(const struct experiment *sweep, const char *pattern, c
             text_add_bytes(&title, at, 1);
         }
     }
-    text_free(&key);
     return title.bytes != NULL ? title.bytes : mem_string("");
 }
 
@@ -294,14 +290,13 @@ static char *sentence_of(struct experiment *sweep, const char *section, const ch
         return NULL;
     }
     char *sentence = title_of(sweep, pattern);
-    struct text error = {0};
+    SCOPED_TEXT(error);
     /* --set can give a key a value that is not a number, so the check reads each {section.key} as 1. */
     char *neutral = keys_replace(sweep, pattern, "1");
     if (!finding_check(neutral, strcmp(key, "caption") != 0, &error)) {
         mistakes_add(&sweep->mistakes, sweep_find(sweep, section, key)->place, "%s: %s", key, text_string(&error));
     }
     mem_free(neutral);
-    text_free(&error);
     return sentence;
 }
 

@@ -34,13 +34,12 @@ struct figure_x sweep_describe_x(const struct experiment *sweep, const char *key
     }
 
     struct figure_x x = {.key = axis->key};
-    struct text cell = {0};
+    SCOPED_TEXT(cell);
     for (size_t i = 0; i < dimension->kept.count; i++) {
         text_clear(&cell);
         option_column(axis->target.option, axis->values.items[dimension->kept.items[i]], &cell);
         figure_x_add(&x, text_string(&cell));
     }
-    text_free(&cell);
     return x;
 }
 

@@ -10,7 +10,7 @@
 #include "sim/experiments/sweep/sweep.h"
 
 bool sweep_list_fits(const struct option *option, const char *text) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     struct axis_values values = {0};
     char *standard = option_spelling(option, text);
     bool fits = axis_parse(standard, &values, &error);
@@ -19,7 +19,6 @@ bool sweep_list_fits(const struct option *option, const char *text) {
     }
     mem_free(standard);
     axis_free(&values);
-    text_free(&error);
     return fits;
 }
 
@@ -67,7 +66,7 @@ static bool is_tight_list(const char *text) {
 }
 
 void sweep_note_commas(struct experiment *sweep, const struct option *option, const char *text, struct place place) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     char *pointed = spelling_with_points(text);
     if (pointed != NULL && !is_tight_list(text) && sweep_commas_fit(option, text, &error) &&
         sweep_list_fits(option, pointed)) {
@@ -77,7 +76,6 @@ void sweep_note_commas(struct experiment *sweep, const struct option *option, co
                      text, pointed);
     }
     mem_free(pointed);
-    text_free(&error);
 }
 
 /* Returns true if the words form one profile of arrival rates rather than a list. A profile's second word is a
@@ -96,7 +94,7 @@ static bool is_one_value(const struct option *option, const char *text, struct t
 }
 
 bool sweep_is_list(const struct option *option, const char *text) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     struct axis_values values = {0};
     char *standard = option_spelling(option, text);
     bool is_list = !is_one_value(option, standard, &error) &&
@@ -104,6 +102,5 @@ bool sweep_is_list(const struct option *option, const char *text) {
                     (axis_parse(standard, &values, &error) && values.total > 1 && !is_profile(option, &values)));
     mem_free(standard);
     axis_free(&values);
-    text_free(&error);
     return is_list;
 }

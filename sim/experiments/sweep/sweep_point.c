@@ -26,10 +26,9 @@ static const struct setting *section_setting(const struct experiment *sweep, con
     if (section == NULL || area == AREA_ALGORITHM) {
         return section != NULL ? sweep_find(sweep, section, name) : NULL;
     }
-    struct text key = {0};
+    SCOPED_TEXT(key);
     text_add(&key, "%s.%s", catalog_section_of(area)->name, name);
     const struct setting *setting = sweep_find(sweep, section, text_string(&key));
-    text_free(&key);
     return setting;
 }
 
@@ -94,13 +93,12 @@ static void refuse_override(struct experiment *sweep, const struct axis *axis, c
     }
 
     const char *name;
-    struct text advice = {0};
+    SCOPED_TEXT(advice);
     if (catalog_area(section, &name) == AREA_VARIANT && sweep_algorithm(sweep, name) != NULL) {
         text_add(&advice, ". Choose algorithms other than %s: add -a %s", name, sweep_algorithm(sweep, name)->name);
     }
     mistakes_add(&sweep->mistakes, setting->place, "[%s] cannot set `%s`: it is an axis of the sweep%s", section,
                  axis->key, text_string(&advice));
-    text_free(&advice);
 }
 
 static bool is_first_of_section(const struct experiment *sweep, const struct candidate *candidate) {
@@ -150,10 +148,9 @@ static void *area_values(struct run_spec *spec, void *algorithm_options, void *w
 
 /* Parses a value that has already been validated. */
 static void parse_known(const struct option *option, const char *text, void *values) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool fits = option_parse(option, text, values, &error);
     CHECK_MSG(fits, "%s: %s", option->name, text_string(&error));
-    text_free(&error);
 }
 
 static bool has_round_trip(const struct experiment *sweep, const struct candidate *candidate) {
@@ -320,7 +317,7 @@ bool sweep_point(const struct experiment *sweep, const size_t *positions, struct
 }
 
 static void add_columns(const struct experiment *sweep, const size_t *positions, struct text *out) {
-    struct text cell = {0};
+    SCOPED_TEXT(cell);
     bool first = true;
     for (size_t i = 0; i < sweep->axes.count; i++) {
         const struct axis *axis = &sweep->axes.items[i];
@@ -333,7 +330,6 @@ static void add_columns(const struct experiment *sweep, const size_t *positions,
         rows_quoted(out, text_string(&cell));
         first = false;
     }
-    text_free(&cell);
 }
 
 void experiment_point(const struct experiment *experiment, size_t number, struct point *point) {
@@ -341,10 +337,9 @@ void experiment_point(const struct experiment *experiment, size_t number, struct
     experiment = sweep_owner(experiment, &number);
     size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
     sweep_positions(experiment, number, positions);
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool sound = sweep_point(experiment, positions, point, &error);
     CHECK_MSG(sound, "%s", text_string(&error));
-    text_free(&error);
     point->number = of_all;
     add_columns(experiment, positions, &point->columns);
     mem_free(positions);
@@ -362,11 +357,10 @@ void point_free(struct point *point) {
 
 /* Adds `before` and KEY=VALUE, quoted for the shell. */
 static void add_argument(const char *before, const char *key, const char *value, struct text *out) {
-    struct text word = {0};
+    SCOPED_TEXT(word);
     text_add(&word, "%s=%s", key, value);
     text_add(out, "%s", before);
     text_add_shell_word(out, text_string(&word));
-    text_free(&word);
 }
 
 enum point_form { POINT_FLAGS, POINT_WORDS, POINT_WITHOUT_ALGORITHM };

@@ -49,12 +49,11 @@ const char *sweep_program_section(const struct experiment *sweep, const char *na
     const char *found = NULL;
     for (size_t i = 0; i < sweep->sections.count; i++) {
         const struct sweep_section *section = &sweep->sections.items[i];
-        struct text dotted = {0};
+        SCOPED_TEXT(dotted);
         sweep_add_dotted(section->header, &dotted);
         if (section->area == AREA_PROGRAM && strcmp(text_string(&dotted), name) == 0) {
             found = section->header;
         }
-        text_free(&dotted);
     }
     return found;
 }
@@ -63,11 +62,10 @@ const char *sweep_program_section(const struct experiment *sweep, const char *na
 
 static const struct setting *overriding(const struct experiment *sweep, const struct candidate *candidate,
                                         const char *header, const char *key) {
-    struct text full = {0};
+    SCOPED_TEXT(full);
     sweep_add_dotted(header, &full);
     text_add(&full, ".%s", key);
     const struct setting *setting = candidate != NULL ? sweep_override(sweep, candidate, text_string(&full)) : NULL;
-    text_free(&full);
     return setting;
 }
 
@@ -123,7 +121,7 @@ static void add_others(const struct experiment *sweep, const struct candidate *c
             }
         }
     }
-    struct text dotted = {0};
+    SCOPED_TEXT(dotted);
     sweep_add_dotted(header, &dotted);
     text_add(&dotted, ".");
     for (size_t i = 0; i < sweep->settings.count; i++) {
@@ -135,7 +133,6 @@ static void add_others(const struct experiment *sweep, const struct candidate *c
             }
         }
     }
-    text_free(&dotted);
 }
 
 static void write_script(const struct experiment *sweep, const struct candidate *candidate, const size_t *positions,
@@ -224,12 +221,11 @@ bool sweep_check_program_sites(struct experiment *sweep, const size_t *positions
         const struct workload_section *kind;
         catalog_program(entry->section, &kind);
         const struct option *option = entry->key != NULL ? option_find(kind->options, entry->key) : NULL;
-        struct text error = {0};
+        SCOPED_TEXT(error);
         if (option != NULL && option->type == OPTION_NAME && !geography_accepts(spec, option, entry->value, &error)) {
             complain(&(struct complaints){sweep, &script}, i, WORKLOAD_WHOLE, text_string(&error));
             good = false;
         }
-        text_free(&error);
     }
     script_free(&script);
     return good;

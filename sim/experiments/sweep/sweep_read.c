@@ -101,10 +101,9 @@ static struct ini read_file(struct experiment *sweep, const struct experiment_re
     struct ini ini = {0};
     size_t before = sweep->mistakes.count;
     if (request->text == NULL && sweep_sql_is_file(request->files[source])) {
-        struct text config = {0};
+        SCOPED_TEXT(config);
         sweep_sql_config(request, source, &config);
         ini_read_text(&ini, text_string(&config), source, &sweep->mistakes);
-        text_free(&config);
         for (size_t i = 0; i < ini.entries.count; i++) {
             ini.entries.items[i].line = 0; /* these are no lines of the file */
         }
@@ -176,11 +175,10 @@ static void add_all_keys(const struct experiment *sweep, struct catalog_names *n
         const struct workload_section *kind;
         const char *header = sweep->sections.items[i].header;
         if (catalog_program(header, &kind) == sweep->workload && kind != NULL) {
-            struct text name = {0};
+            SCOPED_TEXT(name);
             text_add(&name, "%s%s%s", kind->name, kind->named ? "." : "",
                      kind->named ? header + strlen(kind->name) + strspn(header + strlen(kind->name), " ") : "");
             catalog_add_keys(names, text_string(&name), kind->options);
-            text_free(&name);
         }
     }
     for (size_t i = 0; i < cc_registry_count; i++) {
@@ -202,7 +200,7 @@ static bool names_section(const struct experiment *sweep, const char *key) {
 
 static bool unknown_key(const struct experiment *sweep, const char *key, struct text *error) {
     struct catalog_names names = {0};
-    struct text owner = {0};
+    SCOPED_TEXT(owner);
     char suggestion[SUGGESTION_BYTES];
     const char *dot = strrchr(key, '.');
     if (names_section(sweep, key)) {
@@ -212,7 +210,6 @@ static bool unknown_key(const struct experiment *sweep, const char *key, struct 
     text_suggestion(suggestion, sizeof suggestion, key, names.items, names.count);
     text_add(error, "unknown key `%s`%s%s", key, owner.length > 0 ? text_string(&owner) : suggestion,
              dot == NULL ? " (a key is written section.key)" : "");
-    text_free(&owner);
     catalog_names_free(&names);
     return false;
 }
@@ -235,10 +232,9 @@ bool sweep_algorithm_key(const struct experiment *sweep, const char *scope, cons
         if (target->option != NULL || ops == NULL) {
             return true;
         }
-        struct text full = {0};
+        SCOPED_TEXT(full);
         text_add(&full, "%s.%s", ops->name, key);
         unknown_key(sweep, text_string(&full), error);
-        text_free(&full);
         return false;
     }
     if (!sweep_key(sweep, key, target, error)) {

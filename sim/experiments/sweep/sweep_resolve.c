@@ -26,11 +26,10 @@ static void add_once(struct catalog_names *names, const char *name) {
 }
 
 static void add_key(struct catalog_names *keys, const char *header, const char *name) {
-    struct text key = {0};
+    SCOPED_TEXT(key);
     sweep_add_dotted(header, &key);
     text_add(&key, ".%s", name);
     add_once(keys, key.bytes);
-    text_free(&key);
 }
 
 /* --- the keys of an experiment --- */
@@ -59,14 +58,13 @@ static void add_sql_variables(const char *sql, struct catalog_names *keys) {
             continue;
         }
 
-        struct text name = {0};
+        SCOPED_TEXT(name);
         for (; isalnum((unsigned char)*at) || *at == '_'; at++) {
             text_add_bytes(&name, at, 1);
         }
         if (name.length > 0) {
             add_key(keys, "variables", name.bytes);
         }
-        text_free(&name);
     }
 }
 
@@ -153,10 +151,9 @@ static void add_words(const struct experiment *sweep, key_source *source, struct
     struct catalog_names keys = {0};
     source(sweep, &keys);
     for (size_t i = 0; i < keys.count; i++) {
-        struct text name = {0};
+        SCOPED_TEXT(name);
         short_key_add_name(keys.items[i], &name);
         add_once(words, text_string(&name));
-        text_free(&name);
     }
     catalog_names_free(&keys);
 }
@@ -316,9 +313,8 @@ bool sweep_resolve(const struct experiment *sweep, const char *word, const struc
 
 static bool accepts(const struct experiment *sweep, const char *key, const char *value) {
     struct target target;
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     bool is_known = sweep_key(sweep, key, &target, &ignored) && target.option != NULL;
-    text_free(&ignored);
     return is_known && sweep_list_fits(target.option, value);
 }
 
@@ -333,15 +329,13 @@ void sweep_note_hidden_key(struct experiment *sweep, const struct experiment_fla
     }
 
     if (keys.count > 0 && accepts(sweep, keys.items[0], flag->value)) {
-        struct text set = {0};
-        struct text quoted = {0};
+        SCOPED_TEXT(set);
+        SCOPED_TEXT(quoted);
         text_add(&set, "%s=%s", keys.items[0], flag->value);
         text_add_shell_word(&quoted, set.bytes);
         vector_push(&sweep->sources, mem_string(flag->typed));
         mistakes_add(&sweep->notes, (struct place){.source = sweep->sources.count - 1},
                      "note: this sets %s. For the key of the same name, write --set %s", flag->meaning, quoted.bytes);
-        text_free(&set);
-        text_free(&quoted);
     }
     catalog_names_free(&keys);
 }

@@ -41,7 +41,7 @@ static void drop_alternative(struct experiment *sweep, const char *key) {
 
 /* `rest` is the NAME.key of figure.NAME.key. The key and the value are checked later, like those from a file. */
 static void set_figure_key(struct experiment *sweep, const char *rest, const char *value, struct place place) {
-    struct text figures = {0};
+    SCOPED_TEXT(figures);
     size_t length = strcspn(rest, ".");
     const char *header = NULL, *name;
     for (size_t i = 0; i < sweep->sections.count; i++) {
@@ -60,13 +60,12 @@ static void set_figure_key(struct experiment *sweep, const char *rest, const cha
     } else {
         sweep_spell_names(sweep, sweep_put(sweep, header, rest + length + 1, value, place));
     }
-    text_free(&figures);
 }
 
 static void set_key(struct experiment *sweep, const char *full, const char *value, struct place place) {
     static const char figure[] = "figure.";
     struct target target;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     const char *section, *key;
     bool known = sweep_key(sweep, full, &target, &error);
     bool good = known && sweep_commas_fit(target.option, value, &error);
@@ -75,7 +74,6 @@ static void set_key(struct experiment *sweep, const char *full, const char *valu
     } else if (!good) {
         mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
     }
-    text_free(&error);
     if (!good) {
         return;
     }
@@ -94,7 +92,7 @@ static void set_keys(struct experiment *sweep, const struct catalog_names *keys,
                      struct place place) {
     size_t mistakes = sweep->mistakes.count;
     size_t axes = 0;
-    struct text zip = {0};
+    SCOPED_TEXT(zip);
     for (size_t i = 0; i < keys->count && sweep->mistakes.count == mistakes; i++) {
         set_key(sweep, keys->items[i], value, place);
         if (sweep_find(sweep, "sweep", keys->items[i]) != NULL) {
@@ -106,18 +104,16 @@ static void set_keys(struct experiment *sweep, const struct catalog_names *keys,
     if (axes > 1 && sweep_find(sweep, "sweep", "zip") == NULL) {
         sweep_put(sweep, "sweep", "zip", zip.bytes, place);
     }
-    text_free(&zip);
 }
 
 /* Like set_keys, for a value that may have a short form. */
 static void set_short_value(struct experiment *sweep, const struct catalog_names *keys, const char *value,
                             struct place place) {
     struct target target;
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     bool is_known = sweep_key(sweep, keys->items[0], &target, &ignored);
-    text_free(&ignored);
 
-    struct text message = {0};
+    SCOPED_TEXT(message);
     char *expanded = short_value_expand(keys->items[0], is_known ? target.option : NULL, value, &message);
     if (expanded == NULL) {
         mistakes_add(&sweep->mistakes, place, "%s", message.bytes);
@@ -128,7 +124,6 @@ static void set_short_value(struct experiment *sweep, const struct catalog_names
         }
     }
     mem_free(expanded);
-    text_free(&message);
 }
 
 static bool has_levels(const struct cc_ops *ops, const char *levels, struct text *error) {
@@ -145,7 +140,7 @@ static bool has_levels(const struct cc_ops *ops, const char *levels, struct text
 static void set_level(struct experiment *sweep, const char *value, struct place place) {
     struct catalog_names names = {0};
     struct catalog_names keys = {0};
-    struct text error = {0};
+    SCOPED_TEXT(error);
     char *levels = spelling_plain(value);
     sweep_add_algorithms(sweep, &names);
 
@@ -168,7 +163,6 @@ static void set_level(struct experiment *sweep, const char *value, struct place 
 
     catalog_names_free(&names);
     catalog_names_free(&keys);
-    text_free(&error);
     mem_free(levels);
 }
 
@@ -184,7 +178,7 @@ static bool has_footprints(const struct experiment *sweep) {
 }
 
 static void set_all_algorithms(struct experiment *sweep, struct place place) {
-    struct text names = {0};
+    SCOPED_TEXT(names);
     struct text left_out = {0};
     for (size_t i = 0; i < cc_registry_count; i++) {
         const struct cc_ops *ops = cc_registry[i];
@@ -203,7 +197,6 @@ static void set_all_algorithms(struct experiment *sweep, struct place place) {
         mistakes_add(&sweep->notes, place, "note: this leaves out%s which must know all accesses in advance",
                      left_out.bytes);
     }
-    text_free(&names);
     text_free(&left_out);
 }
 
@@ -216,7 +209,7 @@ static const struct short_key_words algorithm_spellings[] = {
 /* Sets the algorithms. An unknown name may be another spelling, such as `postgresql` or `wait_die`. */
 static void set_algorithms(struct experiment *sweep, const char *list, struct place place) {
     char *copy = mem_string(list);
-    struct text names = {0};
+    SCOPED_TEXT(names);
     for (char *rest = copy; rest != NULL;) {
         const char *name = strsep(&rest, ",");
         if (sweep_algorithm(sweep, name) == NULL) {
@@ -227,7 +220,6 @@ static void set_algorithms(struct experiment *sweep, const char *list, struct pl
     }
 
     set_key(sweep, "algorithm", text_string(&names), place);
-    text_free(&names);
     mem_free(copy);
 }
 
@@ -262,7 +254,7 @@ static enum set_pass pass_of(const char *word) {
 /* Applies one --set WORD=VALUE. `value` is NULL if there is no `=`. */
 static void take_set(struct experiment *sweep, const char *word, const char *value, const struct experiment_flag *flag,
                      struct place place) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     struct catalog_names keys = {0};
     if (word[0] == '\0') {
         mistakes_add(&sweep->mistakes, place, "there is no key: expected KEY=VALUE");
@@ -284,7 +276,6 @@ static void take_set(struct experiment *sweep, const char *word, const char *val
         set_short_value(sweep, &keys, value, place);
     }
     catalog_names_free(&keys);
-    text_free(&error);
 }
 
 void sweep_take_sets(struct experiment *sweep, const struct experiment_request *request, enum set_pass pass) {
@@ -312,9 +303,8 @@ void sweep_take_seed(struct experiment *sweep, const struct experiment_request *
         return;
     }
 
-    struct text value = {0};
+    SCOPED_TEXT(value);
     struct place place = {.source = sweep->sources.count - 1};
     text_add(&value, "%" PRIu64, request->has_seed ? request->seed : request->default_live_seed);
     sweep_put(sweep, "experiment", "seed", text_string(&value), place);
-    text_free(&value);
 }

@@ -82,13 +82,12 @@ static struct sweep_probe probe_point(const struct experiment *sweep, uint64_t n
         positions[i] = (size_t)(number % sweep->axes.items[i].values.count);
     }
     struct point point;
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     struct sweep_probe found = {0};
     if (sweep_point(sweep, positions, &point, &ignored) && sweep_sites_fit(sweep, positions, &point)) {
         found = names_instants(&point.spec) ? (struct sweep_probe){0, INFINITY} : probe(point.spec);
     }
     point_free(&point);
-    text_free(&ignored);
     mem_free(positions);
     return found;
 }
@@ -116,12 +115,11 @@ static int64_t choose_duration(const struct experiment *sweep, struct sweep_prob
 }
 
 static void put_time(struct experiment *sweep, const char *key, int64_t ns) {
-    struct text value = {0};
+    SCOPED_TEXT(value);
     text_add(&value, "%" PRId64 "ms", ns / MS);
     if (is_default(sweep, key)) {
         sweep_put(sweep, "experiment", key, value.bytes, sweep_whole());
     }
-    text_free(&value);
 }
 
 static void take_duration(struct experiment *sweep, int64_t duration_ns) {

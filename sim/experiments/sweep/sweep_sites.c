@@ -24,7 +24,7 @@ static const struct place *origin_of_sites(const struct experiment *sweep, const
 
 bool sweep_check_sites(struct experiment *sweep, const size_t *positions, const struct point *point) {
     struct candidate *candidate = &sweep->candidates.items[positions[sweep->algorithm_axis]];
-    struct text error = {0};
+    SCOPED_TEXT(error);
     const char *wrong = geography_check(&point->spec, &error);
     if (wrong != NULL) {
         struct place place = *origin_of(sweep, candidate, wrong);
@@ -37,17 +37,15 @@ bool sweep_check_sites(struct experiment *sweep, const size_t *positions, const 
     if (point->spec.sites.count == 0 && geography_count(&point->spec) == 1) {
         candidate->has_one_site = true;
     }
-    text_free(&error);
     return wrong == NULL && (!sweep_has_program(sweep) || sweep_check_program_sites(sweep, positions, &point->spec));
 }
 
 bool sweep_sites_fit(const struct experiment *sweep, const size_t *positions, const struct point *point) {
     struct experiment scratch = *sweep;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     scratch.mistakes = (struct mistakes){0};
     bool fits = spec_fits_sites(&point->spec, &error) && sweep_check_sites(&scratch, positions, point);
     mistakes_free(&scratch.mistakes);
-    text_free(&error);
     return fits;
 }
 

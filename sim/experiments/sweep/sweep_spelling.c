@@ -27,15 +27,14 @@ static void fold_word(const struct experiment *sweep, char *text, size_t length)
     if (strcspn(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") >= length) {
         return;
     }
-    struct text word = {0}, owner = {0};
+    SCOPED_TEXT(word);
+    SCOPED_TEXT(owner);
     text_add_bytes(&word, text, length);
     catalog_owner(word.bytes, &owner);
     if (owner.length == 0 && cc_find(word.bytes) == NULL && workload_find(word.bytes) == NULL &&
         (sweep == NULL || !names_variant(sweep, word.bytes))) {
         spelling_lower(text, length);
     }
-    text_free(&word);
-    text_free(&owner);
 }
 
 void sweep_fold_header(char *header) {
@@ -51,11 +50,10 @@ void sweep_fold_header(char *header) {
 
 /* Returns true if a header that starts with `word` includes a name, as [figure NAME] does. */
 static bool takes_name(const char *word, size_t length) {
-    struct text header = {0};
+    SCOPED_TEXT(header);
     const char *name;
     text_add(&header, "%.*s NAME", (int)length, word);
     enum area area = catalog_area(header.bytes, &name);
-    text_free(&header);
     return area == AREA_FIGURE || area == AREA_PROGRAM;
 }
 

@@ -63,7 +63,7 @@ bool sweep_sql_is_used(const struct experiment *sweep) { return sweep->workload 
 void sweep_sql_config(const struct experiment_request *request, size_t source, struct text *out) {
     if (source == 0 && sweep_sql_is_alone(request)) {
         struct workload_source *sql = mem_new(1, files()->source_size);
-        struct text ignored = {0}; /* sweep_sql_read reports it */
+        SCOPED_TEXT(ignored); /* sweep_sql_read reports it */
         for (size_t i = 0; i < request->file_count; i++) {
             files()->add(sql, request->files[i], &ignored);
         }
@@ -71,7 +71,6 @@ void sweep_sql_config(const struct experiment_request *request, size_t source, s
                  sql_host_algorithm(sql_script_dialect(text_string(&sql->text), sql->text.length)));
         files()->discard(sql);
         mem_free(sql);
-        text_free(&ignored);
     }
     text_add(out, "[workload]\nname = sql\n");
 }
@@ -127,13 +126,12 @@ static struct workload_source *source_for_files(struct experiment *sweep) {
 
 static void add_file(struct experiment *sweep, struct workload_source *source, const char *word, struct place place,
                      struct text *value) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     if (!files()->add(source, word, &error)) {
         mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
     }
     text_add(value, "%s", value->length > 0 ? " " : "");
     sweep_sql_add_path(word, value);
-    text_free(&error);
 }
 
 /* A path in a config starts at the config's folder. */
@@ -142,11 +140,10 @@ static void add_named(struct experiment *sweep, struct workload_source *source,
     bool is_in_file = setting->place.source < request->file_count && request->text == NULL;
     const char *config = is_in_file ? request->files[setting->place.source] : "", *slash = strrchr(config, '/');
     for (const char *at = setting->value; *at != '\0';) {
-        struct text path = {0};
+        SCOPED_TEXT(path);
         text_add_bytes(&path, config, slash != NULL && *at != '/' ? (size_t)(slash + 1 - config) : 0);
         at = take_path(at, &path);
         add_file(sweep, source, text_string(&path), setting->place, value);
-        text_free(&path);
     }
 }
 
@@ -157,7 +154,7 @@ bool sweep_sql_needs_files(const struct experiment *sweep) {
 void sweep_sql_read(struct experiment *sweep, const struct experiment_request *request) {
     const struct setting *named = sweep_find(sweep, "workload", "file");
     const struct setting *swept = sweep_find(sweep, "sweep", "workload.file");
-    struct text value = {0};
+    SCOPED_TEXT(value);
     struct place place = named != NULL ? named->place : sweep_whole();
     if (sweep->sql == NULL) {
         clear_source(sweep);
@@ -193,7 +190,6 @@ void sweep_sql_read(struct experiment *sweep, const struct experiment_request *r
         text_add(&sweep->sql->arguments, i > 0 ? " %s" : "%s", request->files[i]);
     }
     sweep->assumes_costs = sweep_sql_is_alone(request);
-    text_free(&value);
 }
 
 /* ---- Variants with their own files ---- */
@@ -226,7 +222,8 @@ void sweep_sql_read_variants(struct experiment *sweep, const struct experiment_r
 }
 
 void sweep_sql_replace_last(struct experiment *sweep, struct variant *variant, const char *path) {
-    struct text paths = {0}, word = {0};
+    struct text paths = {0};
+    SCOPED_TEXT(word);
     add_own_source(sweep, variant);
 
     const char *rest = is_embedded(sweep) ? "" : sweep_find(sweep, "workload", "file")->value;
@@ -237,12 +234,10 @@ void sweep_sql_replace_last(struct experiment *sweep, struct variant *variant, c
 
     /* The new script keeps the weight of the old one, unless it has its own. */
     const char *weight = is_embedded(sweep) ? "" : text_string(&word) + strlen(sweep_sql_last_path(sweep));
-    struct text last = {0};
+    SCOPED_TEXT(last);
     text_add(&last, "%s%s", path, strchr(path, '@') == NULL ? weight : "");
     add_file(sweep, variant->sql, last.bytes, sweep_whole(), &paths);
     set_own_files(sweep, variant, &paths, sweep_whole());
-    text_free(&word);
-    text_free(&last);
 }
 
 const char *sweep_sql_last_path(const struct experiment *sweep) {

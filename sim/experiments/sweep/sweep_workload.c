@@ -87,14 +87,13 @@ static void check_levels(struct experiment *sweep, const size_t *positions, cons
     if (missing == 0 || candidate->levels_reported) {
         return;
     }
-    struct text error = {0};
+    SCOPED_TEXT(error);
     candidate->levels_reported = true;
     text_add(&error, "some transactions ask for ");
     product_add_levels(candidate->ops, missing, &error);
     text_add(&error, ", which %s cannot run; it can run ", candidate->name);
     product_add_levels(candidate->ops, candidate->ops->levels, &error);
     report_mistake(sweep, positions, &error);
-    text_free(&error);
 }
 
 static bool honours_timeouts(const struct point *point, struct text *error) {
@@ -111,7 +110,7 @@ static bool honours_timeouts(const struct point *point, struct text *error) {
 
 static bool check_workload_at(struct experiment *sweep, const size_t *positions) {
     struct point point;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool sound = sweep_point(sweep, positions, &point, &error);
     sound = sound && (sweep->workload->check == NULL || sweep->workload->check(point.workload_options, &error));
     sound = sound && declares_accesses(sweep, &point, &error) && honours_timeouts(&point, &error);
@@ -131,7 +130,6 @@ static bool check_workload_at(struct experiment *sweep, const size_t *positions)
         check_levels(sweep, positions, &point);
     }
     sound = sound && sweep_check_sites(sweep, positions, &point);
-    text_free(&error);
     point_free(&point);
     return sound;
 }
@@ -175,11 +173,10 @@ static void check_one_by_one(struct experiment *sweep, size_t *positions) {
 
 static void note_unmeasured_products(struct experiment *sweep) {
     for (size_t i = 0; i < sweep->candidates.count && !sweep->is_live; i++) {
-        struct text note = {0};
+        SCOPED_TEXT(note);
         if (product_add_caveat(product_name(sweep->candidates.items[i].spec.algorithm, NULL), &note)) {
             mistakes_add(&sweep->notes, sweep_whole(), "note: %s", note.bytes);
         }
-        text_free(&note);
     }
 }
 

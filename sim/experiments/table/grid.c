@@ -138,7 +138,7 @@ static void add_panels(const struct layout *layout, size_t width, struct text *o
 }
 
 static void add_paragraphs(const struct grid *grid, size_t width, struct text *out) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     for (size_t row = 0; row < grid->rows; row++) {
         for (size_t c = 0; c < grid->columns.count; c++) {
             const struct grid_column *column = &grid->columns.items[c];
@@ -149,7 +149,6 @@ static void add_paragraphs(const struct grid *grid, size_t width, struct text *o
             text_add(out, "\n");
         }
     }
-    text_free(&words);
 }
 
 void grid_add(const struct grid *grid, size_t width, struct text *out) {

@@ -37,10 +37,9 @@ bool percentile_lacks_samples(const struct cells *summary, size_t row, size_t co
         return false;
     }
 
-    struct text count_name = {0};
+    SCOPED_TEXT(count_name);
     int prefix_length = (int)(strlen(name) - strlen(percentile->metric));
     text_add(&count_name, "%.*s%s", prefix_length, name, percentile->count);
     double count = rows_value(cells_named(summary, row, count_name.bytes));
-    text_free(&count_name);
     return count < percentile->least;
 }

@@ -137,11 +137,10 @@ static void column_add(struct sheet *sheet, size_t cell, const char *heading, co
 
 /* Adds the prediction of the metric in `cell`, in the format of its measured values. */
 static void simulated_add(struct sheet *sheet, size_t cell) {
-    struct text name = {0};
+    SCOPED_TEXT(name);
     const char *metric = cell_of(sheet, 0, cell);
     text_add(&name, SUMMARY_SIMULATED "%s", metric);
     size_t simulated = cell_named(sheet, text_string(&name));
-    text_free(&name);
     if (any_filled(sheet, simulated)) {
         struct grid_column column = {
             .heading = mem_string("simulated"), .cells = mem_new(sheet->rows, sizeof(char *)), .attached = true};
@@ -176,7 +175,7 @@ static bool any_counted(const struct sheet *sheet, size_t cell) {
 
 static void column_add_in_words(struct sheet *sheet, size_t cell, enum kind kind, enum kind kind_of_share) {
     const char *name = cell_of(sheet, 0, cell);
-    struct text heading = {0};
+    SCOPED_TEXT(heading);
     label_add(name, workload_of(sheet), &heading);
     bool is_taken = false;
     for (size_t c = 0; c < sheet->grid.columns.count; c++) {
@@ -186,7 +185,6 @@ static void column_add_in_words(struct sheet *sheet, size_t cell, enum kind kind
                !any_filled(sheet, cell)                   ? KIND_TEXT
                : label_is_share(name, workload_of(sheet)) ? kind_of_share
                                                           : kind);
-    text_free(&heading);
 }
 
 /* Adds the columns that identify a point: the algorithm, the workload if it varies, and the axes. */
@@ -303,7 +301,8 @@ static void rows_group(struct sheet *sheet) {
 
 /* Adds the notes on starved points, one for each algorithm and reason. */
 static void add_starvation_notes(const struct sheet *sheet, size_t width, struct text *out) {
-    struct text notes = {0}, note = {0};
+    SCOPED_TEXT(notes);
+    SCOPED_TEXT(note);
     bool has_times = false;
     size_t response = cell_named(sheet, "response_p50_ms");
     for (size_t r = 1; r < sheet->rows; r++) {
@@ -318,8 +317,6 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
     }
     text_add(&notes, "\n%s", has_times ? "  The marked times omit the transactions that did not finish.\n" : "");
     terminal_add_wrapped(out, notes.bytes, 2, width);
-    text_free(&notes);
-    text_free(&note);
 }
 
 /* Marks the percentiles from too few transactions, and adds their footnote. Returns whether there are any. */
@@ -360,7 +357,7 @@ void summary_add(const struct cells *summary, bool is_measured, struct text *out
     extras_choose(&sheet);
     rows_group(&sheet);
 
-    struct text note = {0};
+    SCOPED_TEXT(note);
     percentiles_mark(&sheet, &note);
     grid_add(&sheet.grid, width, out);
     if (any_filled(&sheet, sheet.starvation)) {
@@ -368,7 +365,6 @@ void summary_add(const struct cells *summary, bool is_measured, struct text *out
     }
     terminal_add_wrapped(out, text_string(&note), 2, width);
 
-    text_free(&note);
     grid_free(&sheet.grid);
     vector_free(&sheet.sources);
 }

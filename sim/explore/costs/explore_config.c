@@ -66,7 +66,8 @@ static void take_costs(struct explore_config *config, const struct experiment *e
 bool explore_config_load(struct explore_config *config, const struct explore_input *input, const char *file,
                          const char *name, struct text *error) {
     config->options = explore_level_options(input, NULL);
-    struct text defaults = {0}, problem = {0};
+    SCOPED_TEXT(defaults);
+    SCOPED_TEXT(problem);
     if (file != NULL) {
         text_add(&config->sentence, "The costs are those of %s.", name);
     } else {
@@ -84,8 +85,6 @@ bool explore_config_load(struct explore_config *config, const struct explore_inp
     if (problem.length > 0) {
         text_add(error, "ccsim explore: --costs: %s %s\n", file, problem.bytes);
     }
-    text_free(&defaults);
-    text_free(&problem);
     return error->length == 0;
 }
 

@@ -120,7 +120,7 @@ static bool has_only_copy_race(const struct explore_trials *trials, const struct
 
 /* Names the sessions with a warning of this kind, if there are any. */
 static void advise_on_copies(struct explore_cure *cure, enum explore_kind kind, const char *effect) {
-    struct text names = {0};
+    SCOPED_TEXT(names);
     for (size_t i = 0; i < cure->answer.warnings.count; i++) {
         const struct explore_finding *warning = &cure->answer.warnings.items[i];
         if (warning->kind == kind) {
@@ -131,7 +131,6 @@ static void advise_on_copies(struct explore_cure *cure, enum explore_kind kind, 
         text_add(&cure->advice, "%sIf two clients run %s at once with the same values, %s",
                  cure->advice.length > 0 ? " " : "", names.bytes, effect);
     }
-    text_free(&names);
 }
 
 /* Returns false if the file is refused. A search ends at its first fault, so it is repeated if that fault is tolerable. */

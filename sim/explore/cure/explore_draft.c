@@ -417,13 +417,12 @@ const char *explore_draft_join(struct explore_draft *draft, const char *list, co
 }
 
 const char *explore_draft_words(struct explore_draft *draft, const struct sql_token *from, const struct sql_token *to) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     for (const struct sql_token *token = from; token < to; token++) {
         bool is_apart = token > from && token[-1].start + token[-1].length < token->start;
         text_add(&words, "%s%.*s", is_apart ? " " : "", (int)token->length, token->start);
     }
     const char *made = sql_arena_string(&draft->arena, text_string(&words), words.length);
-    text_free(&words);
     return made;
 }
 

@@ -296,7 +296,7 @@ static void write_source(struct explore_draft *draft, const struct explore_edits
         hunk.is_repeated = is_repeated(draft, edits, edits->items[i].passage);
         text_add_bytes(&cure->source, bytes + done, hunk.start - done);
 
-        struct text lines = {0};
+        SCOPED_TEXT(lines);
         for (done = hunk.start; i < edits->count && edits->items[i].from <= hunk.end; i++) {
             const struct explore_edit *edit = &edits->items[i];
             text_add(&lines, "%.*s%s", (int)(edit->from - done), bytes + done, edit->text);
@@ -314,7 +314,6 @@ static void write_source(struct explore_draft *draft, const struct explore_edits
         hunk.old = explore_draft_format(draft, "%.*s\n", (int)(hunk.end - hunk.start), bytes + hunk.start);
         text_add(&cure->source, "%s", hunk.new);
         add_difference(&cure->change, &hunk);
-        text_free(&lines);
     }
     text_add_bytes(&cure->source, bytes + done, draft->bytes.length - done);
 }

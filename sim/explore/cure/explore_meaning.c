@@ -45,7 +45,7 @@ static bool may_differ(const struct sql_relation *relation, size_t position, boo
 static uint64_t digest_rows(const struct sql_play *play, const struct sql_play_rows *rows,
                             const struct sql_relation *relation, bool shifts_keys) {
     uint64_t digest = 0;
-    struct text row = {0};
+    SCOPED_TEXT(row);
     for (size_t i = 0; i < rows->count; i++) {
         text_clear(&row);
         for (size_t k = 0; k < rows->columns.count; k++) {
@@ -58,7 +58,6 @@ static uint64_t digest_rows(const struct sql_play *play, const struct sql_play_r
         }
         digest += digest_add(text_digest(0, text_string(&row)), 0);
     }
-    text_free(&row);
     return digest;
 }
 

@@ -54,7 +54,7 @@ static const struct sql_cost *find_similar(const struct sql_script *config, cons
 
 const struct sql_cost *explore_statement_costs_read(struct sql_script *script, const struct explore_input *input,
                                                     const struct text *config_sql, struct sql_mistake *mistake) {
-    struct text text = {0};
+    SCOPED_TEXT(text);
     struct sql_script config = {0};
     text_add_bytes(&text, input->bytes, input->length);
     const struct sql_cost *own = script->steps.count > 0 ? sql_cost_read(script, &text, mistake) : NULL, *given = NULL;
@@ -80,6 +80,5 @@ const struct sql_cost *explore_statement_costs_read(struct sql_script *script, c
         }
     }
     sql_script_free(&config);
-    text_free(&text);
     return costs;
 }

@@ -109,7 +109,7 @@ static void add_final(const struct play *play, struct text *out) {
 
 /* Calls explore_note for each fact. The play must have a verdict. */
 static void note_outcome(const struct play *play, struct explore_playout *playout) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     note_events(play, playout);
     for (size_t i = 0; i < play->step_count; i++) {
         if (play->steps[i].outcome == PLAY_WAIT) {
@@ -145,7 +145,6 @@ static void note_outcome(const struct play *play, struct explore_playout *playou
             explore_note(playout, EXPLORE_CAVEAT, text_string(&caveat->sentence));
         }
     }
-    text_free(&words);
 }
 
 /* ---- A playout ---- */
@@ -203,11 +202,10 @@ static void note_turns(const struct explore_order *order, struct explore_playout
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
         if (step->kind != SCHEDULE_BEGIN || i + 1 == schedule->step_count || step[1].txn != step->txn) {
-            struct text name = {0};
+            SCOPED_TEXT(name);
             text_add(&name, "T%" PRId64, schedule->txns[step->txn]);
             explore_note_turn(playout, (int)order->steps.items[order->origins[i]].txn, name.bytes, step->text,
                               step->length);
-            text_free(&name);
         }
     }
 }

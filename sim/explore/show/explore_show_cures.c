@@ -203,7 +203,8 @@ static void flush(struct text *words, size_t indent, size_t width, struct text *
 
 static void add_best(const struct explore_cures *cures, size_t width, struct text *out) {
     const struct explore_cure *cure = cures->list.items;
-    struct text words = {0}, proof = {0};
+    struct text words = {0};
+    SCOPED_TEXT(proof);
     text_add(&words, "Cure: ");
     encoding_add_plain(text_string(&cure->title), &words);
     if (cure->level != NULL) {
@@ -222,7 +223,6 @@ static void add_best(const struct explore_cures *cures, size_t width, struct tex
         text_add(&proof, ". No retry is needed");
     }
     add_sentence(proof.bytes, &words);
-    text_free(&proof);
     text_add(&words, ".\n");
     if (explore_speed_is_tried(&cure->speed)) {
         add_speed(&cure->speed, &words);
@@ -345,7 +345,7 @@ static json_t *cure_json(const struct explore_cure *cure) {
                                                 line->is_added, "text", sql_show_string(line->text)));
     }
     const struct explore_answer *answer = &cure->answer;
-    struct text outcome = {0};
+    SCOPED_TEXT(outcome);
     add_outcome(cure, &outcome);
     json_t *object = json_pack(
         "{s:o, s:b, s:b, s:o, s:I, s:I, s:s?, s:o, s:o}", "title", sql_show_string(text_string(&cure->title)), "safe",
@@ -357,7 +357,6 @@ static json_t *cure_json(const struct explore_cure *cure) {
     if (explore_speed_is_tried(&cure->speed)) {
         json_object_set_new(object, "speed", speed_json(&cure->speed));
     }
-    text_free(&outcome);
     return object;
 }
 

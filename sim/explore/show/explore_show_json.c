@@ -19,7 +19,7 @@ static json_t *finding_json(const struct explore_answer *answer, const struct ex
     if (finding->rules.purges || finding->rules.variant != EXPLORE_AS_WRITTEN) {
         json_array_append_new(needs, json_string(variants[finding->rules.variant]));
     }
-    struct text sentence = {0};
+    SCOPED_TEXT(sentence);
     explore_show_finding(answer, finding, &sentence);
     json_t *object =
         json_pack("{ss so sI so so so}", "kind", explore_show_kind(finding->kind), "name",
@@ -28,16 +28,14 @@ static json_t *finding_json(const struct explore_answer *answer, const struct ex
     json_object_set_new(object, "types", string_or_null(finding->types));
     json_object_set_new(object, "hint", string_or_null(finding->hints.bytes));
     json_object_set_new(object, "serial", json_boolean(finding->is_serial));
-    text_free(&sentence);
     return object;
 }
 
 static json_t *queue_json(const struct explore_result *result, const struct explore_finding *finding) {
     json_t *object = finding_json(&result->answer, finding);
-    struct text advice = {0};
+    SCOPED_TEXT(advice);
     explore_show_advice(result, &advice);
     json_object_set_new(object, "advice", string_or_null(advice.bytes));
-    text_free(&advice);
     return object;
 }
 
@@ -61,7 +59,9 @@ json_t *explore_show_json(const struct explore_result *result) {
     for (size_t i = 0; i < answer->warnings.count; i++) {
         json_array_append_new(warnings, finding_json(answer, &answer->warnings.items[i]));
     }
-    struct text sentence = {0}, note = {0}, bounds = {0};
+    SCOPED_TEXT(sentence);
+    SCOPED_TEXT(note);
+    SCOPED_TEXT(bounds);
     explore_show_bounds(result, &bounds);
     explore_show_verdict(result, &sentence);
     explore_show_note(result, &note);
@@ -76,8 +76,5 @@ json_t *explore_show_json(const struct explore_result *result) {
     json_object_set_new(object, "warnings", warnings);
     json_object_set_new(object, "queues", queues);
     json_object_set_new(object, "bound", answer->is_complete ? json_null() : json_integer(answer->bound));
-    text_free(&bounds);
-    text_free(&note);
-    text_free(&sentence);
     return object;
 }

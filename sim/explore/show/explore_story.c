@@ -249,7 +249,7 @@ static void add_serial_result(struct explore_teller *teller, int last, struct te
     struct sql_play_request request = teller->request;
     struct sql_play serial;
     struct sql_mistake mistake = {0};
-    struct text difference = {0};
+    SCOPED_TEXT(difference);
     request.steps = steps.items;
     request.step_count = steps.count;
     request.watcher = NULL;
@@ -261,7 +261,6 @@ static void add_serial_result(struct explore_teller *teller, int last, struct te
         text_add(out, ". One after the other, they leave %s", difference.bytes);
     }
     sql_play_free(&serial);
-    text_free(&difference);
     text_free(&mistake.message);
     vector_free(&steps);
 }

@@ -28,7 +28,7 @@ struct example_file {
 
 /* Whether the reader takes the comment `-- mark` for the session `name`. */
 static bool is_mark_of(const char *mark, const char *name) {
-    struct text line = {0};
+    SCOPED_TEXT(line);
     struct sql_script script;
     struct sql_mistake mistake = {0};
     text_add(&line, "BEGIN; -- %s\n", mark);
@@ -36,7 +36,6 @@ static bool is_mark_of(const char *mark, const char *name) {
                    script.sessions.count == 1 && strcmp(script.sessions.items[0].name, name) == 0;
     sql_script_free(&script);
     text_free(&mistake.message);
-    text_free(&line);
     return is_read;
 }
 

@@ -52,7 +52,7 @@ static bool is_migration(const struct explore_role *role) {
 
 /* NAME_2, or the next such name that no session has. */
 static const char *new_name(struct sql_script *script, int original) {
-    struct text name = {0};
+    SCOPED_TEXT(name);
     for (size_t number = 2, at = 0; at < script->sessions.count; number++) {
         text_clear(&name);
         text_add(&name, "%s_%zu", script->sessions.items[original].name, number);
@@ -60,7 +60,6 @@ static const char *new_name(struct sql_script *script, int original) {
         }
     }
     const char *kept = sql_arena_string(&script->arena, name.bytes, name.length);
-    text_free(&name);
     return kept;
 }
 

@@ -70,7 +70,7 @@ struct sql_statement *explore_plan_other(struct sql_script *script, const struct
     query->sources = (struct sql_sources){0};
     sql_push_all(arena, &query->sources, &statement->query->sources);
     query->sources.items[0] = source;
-    struct text text = {0};
+    SCOPED_TEXT(text);
     if (is_innodb) {
         *hint = "FORCE INDEX (PRIMARY)";
         add_innodb_text(statement, *hint, &text);
@@ -80,7 +80,6 @@ struct sql_statement *explore_plan_other(struct sql_script *script, const struct
         text_add(&text, " %s", statement->text);
     }
     copy->text = sql_arena_string(arena, text.bytes, text.length);
-    text_free(&text);
     return copy;
 }
 

@@ -239,7 +239,8 @@ int explore_ranges_values(const struct explore_ranges *ranges, const struct expl
 }
 
 void explore_ranges_add_bounds(const struct explore_ranges *ranges, struct text *out) {
-    struct text all = {0}, one = {0};
+    SCOPED_TEXT(all);
+    SCOPED_TEXT(one);
     for (size_t i = 0; i < ranges->count; i++, text_clear(&one)) {
         const struct explore_range *range = &ranges->items[i];
         int64_t values[EXPLORE_VALUES_MAX];
@@ -258,6 +259,4 @@ void explore_ranges_add_bounds(const struct explore_ranges *ranges, struct text 
     if (all.length > 0) {
         text_add(out, "%sValues:%.*s.", out->length > 0 ? " " : "", (int)all.length - 1, all.bytes);
     }
-    text_free(&all);
-    text_free(&one);
 }

@@ -187,7 +187,7 @@ enum exercise_mark exercise_mark(const struct exercise *exercise, const struct e
     bool yes = means_yes(&exercise_questions[exercise->kind], answer);
     bool has_verdict = answer->says_yes || answer->says_no;
     const char *doubt = doubt_about(exercise, solution, answer);
-    struct text fault = {0};
+    SCOPED_TEXT(fault);
     enum exercise_mark mark = MARK_WRONG;
     if (doubt == NULL && yes == solution->yes) {
         check_evidence(exercise, solution, answer, &fault);
@@ -202,7 +202,6 @@ enum exercise_mark exercise_mark(const struct exercise *exercise, const struct e
     } else if (fault.length > 0) {
         text_add(why, "%s ", fault.bytes);
     }
-    text_free(&fault);
     if (mark != MARK_RIGHT) {
         text_add(why, "Solution: ");
         exercise_add_answer(exercise, solution, why);

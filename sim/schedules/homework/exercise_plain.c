@@ -55,7 +55,7 @@ static bool opens_set(const char *text, const char *at) {
 
 /* Returns the text in lower-case ASCII as far as possible, without markup, and with \n at the end of each line. */
 static char *simplified(const char *text) {
-    struct text plain = {0};
+    SCOPED_TEXT(plain);
     for (const char *at = text; *at != '\0'; at++) {
         if (strncmp(at, "\xe2\x82", 2) == 0 && (unsigned char)at[2] >= 0x80 && (unsigned char)at[2] <= 0x89) {
             text_add(&plain, "%d", (unsigned char)at[2] - 0x80); /* a subscript */
@@ -76,7 +76,6 @@ static char *simplified(const char *text) {
         }
     }
     char *ascii = spelling_ascii(text_string(&plain));
-    text_free(&plain);
     spelling_lower(ascii, strlen(ascii));
     return ascii;
 }
@@ -110,14 +109,13 @@ static void blank_out(char *from, const char *end) {
 
 /* Removes every copy of the passage `start` + `rest`, which begins with a letter. */
 static void remove_passage(char *text, const char *start, const char *rest) {
-    struct text passage = {0};
+    SCOPED_TEXT(passage);
     text_add(&passage, "%s%s", start, rest);
     spelling_lower(passage.bytes, passage.length);
     for (char *at = text; (at = strchr(at, passage.bytes[0])) != NULL; at++) {
         const char *end = passage_end(at, passage.bytes);
         blank_out(at, end != NULL ? end : at);
     }
-    text_free(&passage);
 }
 
 /* The "If not" of a question and the steps of a schedule would otherwise count as an answer. */
@@ -137,10 +135,9 @@ static void remove_sheet(const struct exercise_sheet *sheet, char *text) {
         remove_passage(text, exercise_questions[kind].words, "");
     }
     for (size_t i = 0; i < sheet->count; i++) {
-        struct text steps = {0};
+        SCOPED_TEXT(steps);
         exercise_add_steps(&sheet->items[i], sheet->items[i].count, &steps);
         remove_passage(text, steps.bytes, "");
-        text_free(&steps);
     }
 }
 
@@ -186,7 +183,7 @@ static void read_header(const char *line, struct answer_table *table) {
 
 /* Adds the number and then the answer's cells. A line without a number in its column stays as it is. */
 static void add_row(const struct answer_table *table, const char *line, struct text *out) {
-    struct text rest = {0};
+    SCOPED_TEXT(rest);
     const char *number = "";
     const char *cell = line;
     for (int column = 0; table->separator != 0 && *cell != '\0'; column++) {
@@ -206,7 +203,6 @@ static void add_row(const struct answer_table *table, const char *line, struct t
     } else {
         text_add(out, "%s", line);
     }
-    text_free(&rest);
 }
 
 char *exercise_plain(const struct exercise_sheet *sheet, const char *text) {

@@ -99,7 +99,7 @@ static const char *check_last(const struct exercise_sheet *sheet) {
 }
 
 bool exercise_sheet_read(struct exercise_sheet *sheet, const char *source, const char *text, struct text *error) {
-    struct text line = {0};
+    SCOPED_TEXT(line);
     const char *problem = NULL;
     int heading_line = 1;
     for (int number = 1; *text != '\0' && problem == NULL; number++) {
@@ -115,7 +115,6 @@ bool exercise_sheet_read(struct exercise_sheet *sheet, const char *source, const
             problem = read_steps(text_string(&line), &sheet->items[sheet->count - 1]);
         }
     }
-    text_free(&line);
     if (sheet->count == 0) {
         text_add(error, "%s:1: found no exercise. --mark takes the sheet, such as exercises.html, and then the answers",
                  source);

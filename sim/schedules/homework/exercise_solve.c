@@ -37,7 +37,7 @@ static const struct exercise_method {
 
 /* Parses the first `count` steps. Returns the number of steps that it puts before them. */
 static int parse(const struct exercise *exercise, int count, bool judges_locks, struct schedule_book *book) {
-    struct text text = {0};
+    SCOPED_TEXT(text);
     int added = 0;
     for (int txn = 1; exercise->kind == ASK_TIMESTAMPS && txn <= EXERCISE_TXNS_MOST; txn++) {
         if (exercise_start_of(exercise, txn) >= 0) {
@@ -56,7 +56,6 @@ static int parse(const struct exercise *exercise, int count, bool judges_locks, 
     }
     struct schedule_header header = {.is_judged = judges_locks};
     schedule_parse(book, "exercise", text.bytes, text.length, &header);
-    text_free(&text);
     return added;
 }
 

@@ -282,14 +282,13 @@ static void visit_pairs(const struct judge_graph *graph, const struct pairs *pai
     const struct operations *history = graph->history;
     for (size_t i = 0, end = 0; i < pairs->count; i = end) {
         const struct pair *pair = &pairs->items[i];
-        struct text label = {0};
+        SCOPED_TEXT(label);
         while (end < pairs->count && pairs->items[end].from == pair->from && pairs->items[end].to == pair->to) {
             end++;
         }
         add_label(history, pair, pairs->items + end, &label);
         visit(history->schedule->txns[history->lives[graph->lives[pair->from]].txn],
               history->schedule->txns[history->lives[graph->lives[pair->to]].txn], text_string(&label), user);
-        text_free(&label);
     }
 }
 

@@ -256,7 +256,7 @@ static void judge_dirty_reads(struct versions *versions) {
             continue;
         }
         const struct versions_life *writer = life_at(versions, op->other), *reader = life_at(versions, op->life);
-        struct text words = {0};
+        SCOPED_TEXT(words);
         if (!writer->committed || writer->end > i) {
             judge_say(&versions->history, &words, "%T saw a version of %R (%S) that was not committed", i, i, i);
             set(versions, JUDGE_CASCADELESS, false, text_string(&words));
@@ -277,7 +277,6 @@ static void judge_dirty_reads(struct versions *versions) {
             judge_found(&versions->history, versions->verdict, versions->places[i] > 0 ? ANOMALY_G1B : ANOMALY_G1A,
                         "%T saw a version of %R (%S) that its writer replaced or undid before committing", i, i, i);
         }
-        text_free(&words);
     }
     const char *one = "defined only for one version of each row, but this history has several";
     text_add(&versions->verdict->reasons[JUDGE_STRICT], "%s", one);

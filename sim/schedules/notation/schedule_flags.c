@@ -37,7 +37,8 @@ static bool takes_limit(const struct schedule_step *step) { return is_among(step
 
 static bool refuse_flag(struct schedule_parser *parser, const struct schedule_step *step) {
     const char *start = parser->at, *names[FLAG_COUNT];
-    struct text word = {0}, list = {0};
+    SCOPED_TEXT(word);
+    SCOPED_TEXT(list);
     size_t count = 0;
     char suggestion[64];
     while (parser->at < parser->end && !schedule_blank(*parser->at) && *parser->at != ':' &&
@@ -53,8 +54,6 @@ static bool refuse_flag(struct schedule_parser *parser, const struct schedule_st
     text_suggestion(suggestion, sizeof suggestion, text_string(&word), names, count);
     schedule_note(parser, start, "`%s' is not a flag of this step. Use %s%s%s", text_string(&word), text_string(&list),
                   takes_limit(step) ? " or a limit" : "", suggestion);
-    text_free(&word);
-    text_free(&list);
     return false;
 }
 

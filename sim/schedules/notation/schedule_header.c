@@ -162,7 +162,7 @@ static bool read_condition(struct schedule_parser *parser, struct condition *con
     static const char *const subjects[] = {"v", "id", "true"};
     const char *start = parser->at;
     size_t length = schedule_name_length(parser);
-    struct text word = {0};
+    SCOPED_TEXT(word);
     text_add_bytes(&word, start, length);
     parser->at += length;
     bool is_true = strcmp(text_string(&word), "true") == 0;
@@ -173,7 +173,6 @@ static bool read_condition(struct schedule_parser *parser, struct condition *con
         text_suggestion(suggestion, sizeof suggestion, text_string(&word), subjects, 3);
         schedule_note(parser, start, "expected v (the value), id or true%s", length > 0 ? suggestion : "");
     }
-    text_free(&word);
     if (!known || is_true) {
         return known;
     }

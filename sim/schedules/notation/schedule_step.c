@@ -412,7 +412,7 @@ static void respell(const struct reading *reading, const struct schedule_head *h
     struct schedule_parser *parser = reading->parser;
     struct schedule_step *step = reading->step;
     const char *number = parser->txns.items[step->txn];
-    struct text text = {0};
+    SCOPED_TEXT(text);
     bool may_lock = parser->has_lock_words && !parser->is_judged && schedule_one_of(reading->letter, "su");
     if (step->lock != SCHEDULE_NO_LOCK || may_lock) { /* lock steps have no standard spelling */
         text_add_bytes(&text, head->word, (size_t)(head->word_end - head->word));
@@ -435,7 +435,6 @@ static void respell(const struct reading *reading, const struct schedule_head *h
         step->text = schedule_keep(parser->book, text.bytes, text.length);
     }
     step->length = (uint32_t)text.length;
-    text_free(&text);
 }
 
 /* Whether the line ends here, or a separator or the next step follows. */

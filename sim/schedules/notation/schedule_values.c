@@ -20,13 +20,12 @@ struct formula_reader {
 
 /* Returns the place of a variable of a transaction. It is valid until the next call. */
 static uint32_t *variable_of(struct schedule_parser *parser, int64_t txn, struct cell name) {
-    struct text key = {0};
+    SCOPED_TEXT(key);
     text_add(&key, "%" PRId64 " %.*s", txn, (int)(name.end - name.at), name.at);
     uint32_t number = names_add(&parser->variable_names, key.bytes, key.length);
     if (number == parser->variables.count) {
         vector_push(&parser->variables, FORMULA_UNKNOWN);
     }
-    text_free(&key);
     return &parser->variables.items[number];
 }
 

@@ -96,14 +96,13 @@ static void on_appeal(void *context, struct txn *sealed, int reason) {
 
 static void on_deadlock(void *context, struct txn *const *cycle, size_t count) {
     struct player *player = context;
-    struct text clauses = {0};
+    SCOPED_TEXT(clauses);
     cause_add_cycle(player, cycle, count, &clauses);
     for (size_t i = 0; i < count; i++) {
         struct text *known = &notes_of(player, cycle[i]->id)->cycle;
         text_clear(known);
         text_add(known, "%s", text_string(&clauses));
     }
-    text_free(&clauses);
     player->causes->harness.deadlock(context, cycle, count);
 }
 

@@ -163,7 +163,7 @@ static bool is_like_detect_wait(const struct replay *replay, const struct play *
         return false;
     }
     void *options = options_new(table, replay->options);
-    struct text error = {0};
+    SCOPED_TEXT(error);
     bool is_like = option_parse(detect, "wait", options, &error);
     if (is_like) {
         struct play play;
@@ -173,7 +173,6 @@ static bool is_like_detect_wait(const struct replay *replay, const struct play *
         contrast_free(&contrast);
         play_free(&play);
     }
-    text_free(&error);
     mem_free(options);
     return is_like;
 }

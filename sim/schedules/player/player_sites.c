@@ -19,7 +19,7 @@ static uint32_t site_of_key(const void *player, const struct table *table, int64
 void player_sites_open(struct player *player, struct spec *spec) {
     const struct schedule *schedule = player->schedule;
     struct play *play = player->play;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     play->has_sites =
         schedule->site_count > 1 && play_admits_sites(schedule, play->algorithm, spec->run.algorithm_options, &error);
     if (play->has_sites) {
@@ -27,7 +27,6 @@ void player_sites_open(struct player *player, struct spec *spec) {
         CHECK(good);
         spec->run.sites.count = (int64_t)schedule->site_count;
     }
-    text_free(&error);
     player->places = (struct place_list){site_of_key, player};
     player->fragments = mem_new(schedule->txn_count * schedule->site_count, sizeof *player->fragments);
 }

@@ -157,11 +157,10 @@ static void equip(const struct schedule *played, struct schedule *schedule) {
  * savepoints, and the parser already builds one. The verdict then also concerns exactly the line that the user reads. */
 static bool judge_order(const struct play *play, struct verdict *verdict, struct judge_conflicts *conflicts) {
     struct schedule_book book = {0};
-    struct text text = {0};
+    SCOPED_TEXT(text);
     add_names(play->schedule, &text);
     text_add_bytes(&text, play->ran.bytes, play->ran.length);
     schedule_parse(&book, "what ran", text.bytes, text.length, &(struct schedule_header){.has_long_names = true});
-    text_free(&text);
     if (book.is_too_large) {
         schedule_book_free(&book);
         return false;
@@ -259,7 +258,7 @@ static bool has_overtaken_step(const struct player *player) {
 
 static void note_unfinished(struct player *player, uint32_t number) {
     const struct txn *txn = &player->txns[number].actor->txn;
-    struct text names = {0};
+    SCOPED_TEXT(names);
     if (player_waits(txn)) {
         struct play_numbers blockers = {0};
         player_list_blockers(player, txn, true, &blockers);
@@ -267,7 +266,6 @@ static void note_unfinished(struct player *player, uint32_t number) {
         vector_free(&blockers);
     }
     caveats_note_unfinished(&player->play->verdict.caveats, player->schedule->txns[number], names.bytes);
-    text_free(&names);
 }
 
 static void note_caveats(struct player *player) {

@@ -71,7 +71,7 @@ static void add_nearest(const struct text *facts, const char *wrong, struct text
 }
 
 static void check_facts(struct checker *checker, const struct play *play, char *list) {
-    struct text facts = {0};
+    SCOPED_TEXT(facts);
     facts_add(play, &facts);
     for (char *fact; (fact = strsep(&list, ";")) != NULL;) {
         fact = squeeze(fact);
@@ -85,7 +85,6 @@ static void check_facts(struct checker *checker, const struct play *play, char *
             text_add(checker->problems, "\n");
         }
     }
-    text_free(&facts);
 }
 
 /* Fills the empty text `error` if the line is unusable. */
@@ -119,7 +118,7 @@ struct lesson_score lesson_check(const struct lesson *lesson, const char *source
     struct checker checker = {.source = source, .problems = problems};
     for (size_t i = 0; i < lesson->expectations.count; i++) {
         const struct lesson_expectation *expectation = &lesson->expectations.items[i];
-        struct text error = {0};
+        SCOPED_TEXT(error);
         char *words = mem_string(expectation->words);
         checker.line = expectation->line;
         check_line(&checker, &lesson->book->schedules[expectation->schedule], words, &error);
@@ -127,7 +126,6 @@ struct lesson_score lesson_check(const struct lesson *lesson, const char *source
             checker.score.unusable++;
             text_add(begin_problem(&checker), "the expectation was not checked: %s\n", text_string(&error));
         }
-        text_free(&error);
         mem_free(words);
     }
     return checker.score;

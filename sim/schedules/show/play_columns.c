@@ -85,13 +85,12 @@ void play_columns_add_row(const struct play_column *columns, const struct text *
 /* One row as a paragraph, for tables with too many columns. */
 static void add_paragraph(const struct text *titles, const struct text *row, size_t columns, size_t width,
                           struct text *out) {
-    struct text line = {0};
+    SCOPED_TEXT(line);
     text_add(&line, "%s:", text_string(&row[0]));
     for (size_t i = 1; i < columns; i++) {
         text_add(&line, " %s: %s%s", text_string(&titles[i]), text_string(&row[i]), i + 1 < columns ? ";" : "\n");
     }
     terminal_add_wrapped(out, text_string(&line), 4, width);
-    text_free(&line);
 }
 
 void play_columns_add_grid(const struct text *cells, size_t rows, size_t count, struct text *out) {

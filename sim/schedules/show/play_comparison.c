@@ -38,20 +38,18 @@ static void add_waits(const struct play *play, struct text *out) {
 /* Names the algorithms whose line is only one of the possible outcomes. The plays above the table give both. */
 static void add_chances(const struct play *plays, size_t count, struct text *out) {
     for (enum play_chance chance = 0; chance < PLAY_CHANCES; chance++) {
-        struct text line = {0};
+        SCOPED_TEXT(line);
         for (size_t i = 0; i < count; i++) {
             if (plays[i].depends_on[chance].length > 0) {
                 text_add(&line, "%s%s", line.length > 0 ? ", " : "", plays[i].algorithm->name);
             }
         }
         if (line.length > 0) {
-            struct text sentence = {0};
+            SCOPED_TEXT(sentence);
             text_add(&sentence, "depends on:      %s, under %s (see above)\n", play_chance_titles[chance],
                      text_string(&line));
             terminal_add_wrapped(out, text_string(&sentence), 4, terminal_width(stdout));
-            text_free(&sentence);
         }
-        text_free(&line);
     }
 }
 

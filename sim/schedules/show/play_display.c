@@ -101,17 +101,16 @@ static void add_padded(struct text *cell, int width, bool is_right, struct text 
 }
 
 static int column_width(const struct stamp_table *table, size_t column) {
-    struct text name = {0};
+    SCOPED_TEXT(name);
     add_name(table->play, &table->columns.items[column], &name);
     int width = (int)terminal_text_width(text_string(&name)), least = 2 * table->number_width + 1;
-    text_free(&name);
     return GAP + (width > least ? width : least);
 }
 
 /* Adds the columns from `first` up to `end`. */
 static void add_panel(const struct stamp_table *table, size_t first, size_t end, struct text *out) {
     const struct play *play = table->play;
-    struct text cell = {0};
+    SCOPED_TEXT(cell);
     text_add(out, "%*s", table->step_width, "");
     for (size_t i = first; i < end; i++) {
         add_name(play, &table->columns.items[i], &cell);
@@ -142,13 +141,12 @@ static void add_panel(const struct stamp_table *table, size_t first, size_t end,
         }
     }
     text_add(out, "\n\n");
-    text_free(&cell);
 }
 
 static void add_stamps(const struct play *play, size_t width, struct text *out) {
     int64_t largest = play->timestamps.items[play->timestamps.count - 1].value;
     struct stamp_table table = {.play = play, .number_width = snprintf(NULL, 0, "%4" PRId64, largest)};
-    struct text cell = {0};
+    SCOPED_TEXT(cell);
     for (size_t i = 0; i < play->stamps.count; i++) {
         add_column(&table, &play->stamps.items[i]);
     }
@@ -165,7 +163,6 @@ static void add_stamps(const struct play *play, size_t width, struct text *out) 
         }
         add_panel(&table, first, end, out);
     }
-    text_free(&cell);
     vector_free(&table.columns);
 }
 
@@ -200,7 +197,7 @@ static void add_wait_advice(const struct play *play, struct text *out) {
 
 void play_display_add_table(const struct play *play, size_t width, struct text *out) {
     const struct display *display = play->algorithm->display;
-    struct text line = {0};
+    SCOPED_TEXT(line);
     if (play->timestamps.count > 0) {
         text_add(&line, "%-*s", LABEL_WIDTH, "timestamps:");
         (void)add_timestamps(play, SIZE_MAX, &line);
@@ -219,5 +216,4 @@ void play_display_add_table(const struct play *play, size_t width, struct text *
     if (play->stamps.count > 0) {
         add_stamps(play, width, out);
     }
-    text_free(&line);
 }

@@ -19,12 +19,11 @@ void play_dot(const struct play *play, struct text *out) {
         text_add(out, "  T%" PRId64 ";\n", txns[i]);
     }
     for (uint32_t i = 0; i < play->step_count; i++) {
-        struct text label = {0};
+        SCOPED_TEXT(label);
         play_add_op(play, i, &label);
         for (size_t k = 0; k < play->steps[i].waits_for.count; k++) {
             add_edge(txns[play->step_txns[i]], play->steps[i].waits_for.items[k], text_string(&label), false, out);
         }
-        text_free(&label);
     }
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];

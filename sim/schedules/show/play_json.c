@@ -33,10 +33,9 @@ static json_t *json_rows(const struct play *play, const struct play_row *rows, s
 static json_t *json_lock(const struct play *play, const struct play_lock *lock) {
     json_t *object = json_object(), *row = json_null();
     if (lock->level > 0) {
-        struct text granule = {0};
+        SCOPED_TEXT(granule);
         play_add_granule(play, lock, &granule);
         json_object_set_new(object, "granule", json_string(text_string(&granule)));
-        text_free(&granule);
     } else if (lock->row != PLAY_NONE) {
         row = json_string(play->schedule->rows[lock->row].name);
     }
@@ -65,10 +64,9 @@ static json_t *json_locks(const struct play *play, const struct play_moment *mom
 static json_t *json_step(const struct play *play, uint32_t index, bool locks) {
     const struct play_step *step = &play->steps[index];
     json_t *object = json_object();
-    struct text op = {0};
+    SCOPED_TEXT(op);
     play_add_op(play, index, &op);
     json_object_set_new(object, "op", json_string(text_string(&op)));
-    text_free(&op);
     json_object_set_new(object, "outcome", json_string(play_outcome_names[step->outcome]));
     if (step->waited) {
         json_t *list = json_array();
@@ -218,12 +216,11 @@ json_t *play_json_caveats(const struct caveats *caveats) {
 
 static json_t *json_caveats(const struct play *play) {
     json_t *list = play_json_caveats(&play->verdict.caveats);
-    struct text note = {0};
+    SCOPED_TEXT(note);
     if (product_add_caveat(play->product, &note)) {
         const char *kind = caveat_kind_names[CAVEAT_MODEL_DIFFERENCE];
         json_array_append_new(list, json_pack("{s:s, s:s}", "kind", kind, "message", note.bytes));
     }
-    text_free(&note);
     return list;
 }
 
@@ -231,11 +228,10 @@ static json_t *json_chances(const struct play *play) {
     json_t *list = json_array();
     for (enum play_chance chance = 0; chance < PLAY_CHANCES; chance++) {
         if (play->depends_on[chance].length > 0) {
-            struct text message = {0};
+            SCOPED_TEXT(message);
             text_add(&message, "The outcome depends on %s.", text_string(&play->depends_on[chance]));
             json_array_append_new(
                 list, json_pack("{s:s, s:s}", "kind", play_chance_names[chance], "message", text_string(&message)));
-            text_free(&message);
         }
     }
     return list;
@@ -377,7 +373,7 @@ static void set_display(const struct play *play, size_t event, json_t *object, s
 }
 
 static void set_story(const struct play *play, json_t *object) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     json_t *events = json_array();
     for (size_t i = 0; i < play->events.count; i++) {
         json_t *event = json_event(play, &play->events.items[i], &words);
@@ -390,7 +386,6 @@ static void set_story(const struct play *play, json_t *object) {
     json_object_set_new(object, "conflicts", json_conflicts(play));
     play_add_conclusion(play, &words);
     move_text(object, "conclusion", &words);
-    text_free(&words);
 }
 
 /* ---- The whole play ---- */
@@ -426,7 +421,7 @@ json_t *play_json(const struct play *play, bool locks) {
 }
 
 void play_json_add_sql(const struct play *play, json_t *object) {
-    struct text sql = {0};
+    SCOPED_TEXT(sql);
     play_sql_add_setup(play, &sql);
     json_object_set_new(object, "sql_setup", json_string(text_string(&sql)));
     for (uint32_t i = 0; i < play->written_count; i++) {
@@ -448,5 +443,4 @@ void play_json_add_sql(const struct play *play, json_t *object) {
         play_sql_add_step(play, i, &sql);
         move_text(json_array_get(json_object_get(object, "program"), i), "sql", &sql);
     }
-    text_free(&sql);
 }

@@ -77,7 +77,7 @@ static void add_state(const struct play *play, int32_t event, size_t width, stru
         void (*add)(const struct play *play, int32_t event, struct text *out);
     } topics[PLAY_TOPICS] = {
         {"waits:", play_add_waits_after}, {"locks:", play_add_locks_after}, {"versions:", add_versions}};
-    struct text words = {0};
+    SCOPED_TEXT(words);
     for (enum play_topic topic = 0; topic < PLAY_TOPICS; topic++) {
         bool changed = false;
         for (size_t i = 0; i < play->spans[topic].count && !changed; i++) {
@@ -88,20 +88,19 @@ static void add_state(const struct play *play, int32_t event, size_t width, stru
             add_detail(topics[topic].label, &words, width, out);
         }
     }
-    text_free(&words);
 }
 
 static void add_lines(const char *label, const struct text *lines, size_t width, struct text *out) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     for (const char *line = text_string(lines); *line != '\0'; line = strchr(line, '\n') + 1, label = "") {
         text_add_bytes(&words, line, strcspn(line, "\n"));
         add_detail(label, &words, width, out);
     }
-    text_free(&words);
 }
 
 static void add_display(const struct play *play, size_t event, size_t width, struct text *out) {
-    struct text before = {0}, after = {0};
+    SCOPED_TEXT(before);
+    SCOPED_TEXT(after);
     add_lines("note:", &play->events.items[event].remarks, width, out);
     if (event > 0) {
         play_display_add_state(play, event - 1, &before);
@@ -110,13 +109,11 @@ static void add_display(const struct play *play, size_t event, size_t width, str
     if (strcmp(text_string(&before), text_string(&after)) != 0) {
         add_lines("state:", &after, width, out);
     }
-    text_free(&before);
-    text_free(&after);
 }
 
 void play_story_event(const struct play *play, int32_t index, bool sql, size_t width, struct text *out) {
     const struct play_event *event = &play->events.items[index];
-    struct text words = {0};
+    SCOPED_TEXT(words);
     if (event->step != PLAY_NONE) {
         text_add(&words, "%" PRIu32, event->step + 1);
     }
@@ -139,11 +136,10 @@ void play_story_event(const struct play *play, int32_t index, bool sql, size_t w
         text_add(&words, "The schedule is too large to show further waits, locks and versions.");
         add_detail("note:", &words, width, out);
     }
-    text_free(&words);
 }
 
 void play_story_end(const struct play *play, size_t width, struct text *out) {
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     text_add(out, "\n");
     play_add_summary(play, width, out);
     for (size_t i = 0; i < play->conflicts.count; i++) {
@@ -155,5 +151,4 @@ void play_story_end(const struct play *play, size_t width, struct text *out) {
     play_add_conclusion(play, &lines);
     terminal_add_wrapped(out, text_string(&lines), SUMMARY_INDENT, width);
     text_add(out, "\n");
-    text_free(&lines);
 }

@@ -133,14 +133,13 @@ static void add_properties(const struct play *play, struct text *out) {
 }
 
 static void add_findings(const struct verdict *verdict, struct text *out) {
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     findings_add_anomalies(verdict, &lines);
     findings_add_phenomena(verdict, &lines);
     const char *label = "found:";
     for (char *rest = lines.bytes, *line; (line = strsep(&rest, "\n")) != NULL && line[0] != '\0'; label = "") {
         text_add(out, "%-*s%s\n", LABEL_WIDTH, label, line);
     }
-    text_free(&lines);
 }
 
 /* The certifier's witness begins with "G2: a cycle ... (nickname); T1 closed it". Adds the words, then the code. Returns
@@ -181,12 +180,11 @@ static void add_verdict(const struct play *play, struct text *out) {
     text_add(out, "as it ran:       %s\nserializable:    ", text_string(&play->ran));
     play_add_serial(play, out);
     text_add(out, "\n");
-    struct text name = {0};
+    SCOPED_TEXT(name);
     if (play->judged && verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO &&
         !findings_name_cycle(verdict, &name)) {
         text_add(out, "                 %s\n", text_string(&verdict->reasons[JUDGE_CONFLICT_SERIALIZABLE]));
     }
-    text_free(&name);
     for (size_t i = 0; i < verdict->caveats.count; i++) {
         text_add(out, "%-*s%s\n", LABEL_WIDTH, i == 0 ? "note:" : "", text_string(&verdict->caveats.items[i].sentence));
     }
@@ -201,15 +199,14 @@ static void add_verdict(const struct play *play, struct text *out) {
 }
 
 static void add_product_note(const struct play *play, struct text *out) {
-    struct text note = {0};
+    SCOPED_TEXT(note);
     if (product_add_caveat(play->product, &note)) {
         text_add(out, "%-*s%s\n", LABEL_WIDTH, "model:", note.bytes);
     }
-    text_free(&note);
 }
 
 void play_add_summary(const struct play *play, size_t width, struct text *out) {
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     add_ends(play, &lines);
     if (play->schedule->has_only_locks) {
         add_waits_and_locks(play, &lines);
@@ -223,5 +220,4 @@ void play_add_summary(const struct play *play, size_t width, struct text *out) {
     add_product_note(play, &lines);
 
     terminal_add_wrapped(out, text_string(&lines), LABEL_WIDTH, width);
-    text_free(&lines);
 }

@@ -258,7 +258,7 @@ static size_t column_of(const struct schedule *schedule, uint32_t txn) {
 static void measure(struct play_chart *chart) {
     const struct play *play = chart->play;
     size_t count = play->schedule->txn_count;
-    struct text cell = {0};
+    SCOPED_TEXT(cell);
     chart->step_width = snprintf(NULL, 0, "%4zu", play->step_count);
     chart->columns[0].least = (size_t)chart->step_width;
     if (chart->sql) {
@@ -277,7 +277,6 @@ static void measure(struct play_chart *chart) {
             play_column_measure(&chart->columns[column_of(play->schedule, event->txn)], text_string(&cell));
         }
     }
-    text_free(&cell);
     chart->is_list = count > TXN_COLUMNS_MAX || !play_columns_fit(chart->columns, 1 + count, chart->width);
 }
 
@@ -331,7 +330,7 @@ static void add_event(struct play_chart *chart, const struct play_event *event) 
     }
     char head[16] = "";
     bool given = event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_PUT_OFF || event->undone;
-    struct text cell = {0};
+    SCOPED_TEXT(cell);
     if (given) {
         snprintf(head, sizeof head, "%" PRIu32, event->step + 1);
     } else if (event->kind == PLAY_BACK && chart->play->step_txns[event->during] == event->txn) {
@@ -346,7 +345,6 @@ static void add_event(struct play_chart *chart, const struct play_event *event) 
     }
     add_cell(chart->play, event, &cell);
     add_line(chart, head, event->txn, text_string(&cell));
-    text_free(&cell);
     if (event->kind == PLAY_WAITS || event->kind == PLAY_LATE_WAITS) {
         chart->waiting[event->txn] = true;
     }
@@ -401,7 +399,7 @@ void play_add_sites(const struct schedule *schedule, const char *prefix, struct 
 }
 
 void play_add_start(const struct play *play, bool sql, size_t width, struct text *out) {
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     if (play->schedule->has_lock_steps) {
         text_add(&lines, "%s: with the locks as written. `ccsim check` tests whether they are two-phase\n",
                  play->algorithm->name);
@@ -419,12 +417,11 @@ void play_add_start(const struct play *play, bool sql, size_t width, struct text
         text_add(&lines, "\n");
     }
     terminal_add_wrapped(out, text_string(&lines), NOTE_INDENT, width);
-    text_free(&lines);
 }
 
 void play_table(const struct play *play, bool locks, bool sql, struct text *out) {
     size_t count = play->schedule->txn_count;
-    struct text lines = {0};
+    SCOPED_TEXT(lines);
     struct play_chart chart = {.play = play,
                                .sql = sql,
                                .width = terminal_width(stdout),
@@ -461,6 +458,5 @@ void play_table(const struct play *play, bool locks, bool sql, struct text *out)
     text_add(out, "\n");
     play_display_add_table(play, chart.width, out);
     play_add_summary(play, chart.width, out);
-    text_free(&lines);
     mem_free(chart.waiting);
 }

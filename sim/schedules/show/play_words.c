@@ -386,11 +386,10 @@ static void add_cycle(const struct verdict *verdict, struct text *out) {
         text_add(out, "T%" PRId64 "%s before T%" PRId64, verdict->order[i], i == 0 ? " would have to run" : "",
                  verdict->order[(i + 1) % verdict->order_count]);
     }
-    struct text name = {0};
+    SCOPED_TEXT(name);
     if (findings_name_cycle(verdict, &name)) {
         text_add(out, ". The anomaly: %s", text_string(&name));
     }
-    text_free(&name);
 }
 
 static void add_waiting_count(const struct play *play, struct text *out) {
@@ -424,11 +423,10 @@ void play_add_conclusion(const struct play *play, struct text *out) {
         for (size_t i = 0; continue_list(i, verdict->order_count, ", then ", out); i++) {
             text_add(out, "T%" PRId64 "%s", verdict->order[i], verdict->order_count == 1 ? " alone" : "");
         }
-        struct text assumption = {0};
+        SCOPED_TEXT(assumption);
         if (caveats_add_assumption(&verdict->caveats, &assumption)) {
             text_add(out, ", %s", text_string(&assumption));
         }
-        text_free(&assumption);
     }
     text_add(out, ".");
 }

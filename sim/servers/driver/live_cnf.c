@@ -90,7 +90,7 @@ static bool is_client_group(char *line) {
 static void read_file(struct live_cnf *cnf, const char *path, int depth);
 
 static void read_folder(struct live_cnf *cnf, const char *folder, int depth) {
-    struct text pattern = {0};
+    SCOPED_TEXT(pattern);
     for (const char *at = folder; *at != '\0'; at++) {
         if (strchr("*?[\\", *at) != NULL) {
             text_add(&pattern, "\\");
@@ -105,7 +105,6 @@ static void read_folder(struct live_cnf *cnf, const char *folder, int depth) {
         read_file(cnf, files.gl_pathv[i], depth);
     }
     globfree(&files);
-    text_free(&pattern);
 }
 
 static void read_file(struct live_cnf *cnf, const char *path, int depth) {
@@ -141,10 +140,9 @@ static void read_file_in(struct live_cnf *cnf, const char *folder, const char *n
     if (folder == NULL) {
         return;
     }
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s", folder, name);
     read_file(cnf, path.bytes, 0);
-    text_free(&path);
 }
 
 void live_cnf_read(struct live_cnf *cnf) {

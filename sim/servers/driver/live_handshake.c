@@ -156,14 +156,13 @@ static bool install_hook(struct live_link *link) {
     struct live_library library = *link->driver->library;
     library.names = FUNCTIONS(LIVE_NAME);
     library.pointers = &my;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     is_installed = live_library_load(&library, &error);
     if (is_installed) {
         my.ma_pvio_register_callback(1, watch_traffic);
     } else {
         live_lose(&link->answer, "ccsim", error.bytes);
     }
-    text_free(&error);
     return is_installed;
 }
 
@@ -227,12 +226,11 @@ static void explain_failure(MYSQL *handle, const struct live_login *login, struc
 
 void live_handshake_end(void) {
     struct live_link *link = current.link;
-    struct text failure = {0};
+    SCOPED_TEXT(failure);
     explain_failure(link->handle, current.login, &failure);
     if (failure.length > 0) {
         live_lose(&link->answer, "2026", failure.bytes);
     }
-    text_free(&failure);
 
     restore_cas();
     my.mysql_optionsv(link->handle, MARIADB_OPT_IO_WAIT, NULL);

@@ -24,11 +24,10 @@ bool live_innodb_refresh(struct live_link *link) {
 
     bool is_stale = true;
     for (int i = 0; i < LIVE_STALE_PROBES && is_stale; i++) {
-        struct text probe = {0};
+        SCOPED_TEXT(probe);
         live_innodb_add_probe(&probe);
         is_stale = live_pause(PAUSE_MS + i * GROWTH_MS, link->patience) && live_run(link, probe.bytes) &&
                    live_rows(&link->answer) == 0;
-        text_free(&probe);
     }
     (void)live_run(link, "ROLLBACK");
     return !is_stale;

@@ -75,13 +75,12 @@ bool live_run(struct live_link *link, const char *sql) {
 }
 
 bool live_ask(struct live_link *link, const char *pattern, const char *word) {
-    struct text sql = {0};
+    SCOPED_TEXT(sql);
     for (const char *at = pattern; *at != '\0'; at++) {
         bool is_mark = *at == '@' && at[1] != '@' && (at == pattern || at[-1] != '@');
         text_add_bytes(&sql, is_mark ? word : at, is_mark ? strlen(word) : 1);
     }
     bool good = live_run(link, text_string(&sql));
-    text_free(&sql);
     return good;
 }
 

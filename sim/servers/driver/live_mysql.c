@@ -126,13 +126,12 @@ static void open_link(struct live_link *link, const struct live_address *address
     }
 
     struct live_login login;
-    struct text error = {0};
+    SCOPED_TEXT(error);
     if (live_login_read(&login, address->url, !address->is_temporary, &error)) {
         connect_to(link, &login, address->database != NULL ? address->database : login.url.database);
     } else {
         live_lose(&link->answer, "ccsim", error.bytes);
     }
-    text_free(&error);
     live_login_free(&login);
     if (link->answer.code[0] != '\0') {
         return;

@@ -183,11 +183,10 @@ static void count_play(struct live_search *search, struct sql_play *play, uint32
 
     /* The model refuses a statement that needs the column of DDL which has timed out. */
     if (search->compares && !has_kind[EXPLORE_DDL_TIMEOUT]) {
-        struct text example = {0};
+        SCOPED_TEXT(example);
         play->was_patient = false; /* this example must keep the order of the record */
         live_facts_add_example(play, &example);
         search->survey->differences += !live_facts_are_predicted(play, search->input, &example);
-        text_free(&example);
     }
 }
 

@@ -46,11 +46,10 @@ static void add_role(struct live_orders *orders, size_t number) {
         vector_push(&orders->types, (uint8_t)number);
     }
     if (role->session.is_type && !has_ddl) {
-        struct text name = {0};
+        SCOPED_TEXT(name);
         text_add(&name, "%s_2", role->session.name);
         *twin = *role;
         twin->session.name = sql_arena_string(&script->arena, name.bytes, name.length);
-        text_free(&name);
     }
 }
 

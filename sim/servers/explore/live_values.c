@@ -50,13 +50,12 @@ static int add_new(int64_t *list, int count, int64_t value) {
 }
 
 static void describe(struct live_values *values, const char *variable, const int64_t *list, int count) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     text_add(&words, "; %s is ", variable);
     for (int i = 0; i < count; i++) {
         text_add(&words, "%s%" PRId64, text_separator((size_t)i, (size_t)count, " or "), list[i]);
     }
     text_add(&values->words, "%s", strstr(text_string(&values->words), words.bytes) == NULL ? words.bytes : "");
-    text_free(&words);
 }
 
 int64_t live_values_draw(struct sql_session *session, int64_t low, int64_t high) {

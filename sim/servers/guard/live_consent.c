@@ -213,7 +213,7 @@ static void check_drop(const struct live_consent *consent, const struct sql_stat
         return;
     }
 
-    struct text role = {0};
+    SCOPED_TEXT(role);
     if (statement->session >= 0 && consent->script->sessions.items[statement->session].is_type) {
         text_add(&role, " It is no part of the set-up, but of the transaction type `%s'.",
                  consent->script->sessions.items[statement->session].name);
@@ -222,7 +222,6 @@ static void check_drop(const struct live_consent *consent, const struct sql_stat
                "this statement %s an existing object, so nothing was run.%s To run it, add --allow-drop",
                change == LIVE_DROPS ? "drops or truncates" : "has code that ccsim cannot read. It may drop",
                text_string(&role));
-    text_free(&role);
 }
 
 static void list_writes(const struct live_consent *consent, struct live_catalog *catalog) {

@@ -126,7 +126,7 @@ static bool divide_dynamic_sql(const struct live_code *code, const struct live_w
         return false;
     }
 
-    struct text sql = {0};
+    SCOPED_TEXT(sql);
     bool is_one_word = expression_end(words, at) == at + 1;
     if (is_one_word && live_words_is_name(words, at)) {
         add_assigned_texts(&code->words, &words->items[at], &sql);
@@ -134,7 +134,6 @@ static bool divide_dynamic_sql(const struct live_code *code, const struct live_w
         add_pieces(words, at, &sql);
     }
     const char *text = sql_arena_string(words->arena, text_string(&sql), sql.length);
-    text_free(&sql);
 
     struct live_words inner = live_words_split(words->arena, text, words->items[0].place, words->dialect);
     if (hides_statement(&inner)) {

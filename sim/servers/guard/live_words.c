@@ -146,7 +146,7 @@ bool live_words_is_among(const struct live_words *words, size_t at, const char *
 }
 
 const char *live_words_opening(const struct live_words *words, size_t at) {
-    struct text text = {0};
+    SCOPED_TEXT(text);
     text_add_bytes(&text, words->items[at].start, words->items[at].length);
     size_t last = LIVE_SKIP(words, at + 1, "or replace", "on");
     for (size_t i = at + 1; i <= last && has_kind(words, i, SQL_TOKEN_WORD); i++) {
@@ -154,7 +154,6 @@ const char *live_words_opening(const struct live_words *words, size_t at) {
     }
 
     const char *opening = sql_arena_string(words->arena, text.bytes, text.length);
-    text_free(&text);
     return opening;
 }
 

@@ -70,13 +70,12 @@ size_t live_experiment_connections(const struct experiment *experiment) {
 /* ---- The algorithms ---- */
 
 static void add_once(struct text *names, const char *name) {
-    struct text word = {0};
+    SCOPED_TEXT(word);
     text_add(&word, " %s ", name);
     text_add(names, "%s", names->length == 0 ? " " : "");
     if (strstr(names->bytes, word.bytes) == NULL) {
         text_add(names, "%s", word.bytes + 1);
     }
-    text_free(&word);
 }
 
 static bool sets_algorithm(const struct experiment_request *request) {
@@ -91,7 +90,8 @@ static bool sets_algorithm(const struct experiment_request *request) {
 /* Keeps the algorithms that model the server. If the config has none, the server's default takes their place. */
 static bool choose_algorithms(struct live_experiment *live, const struct experiment *experiment) {
     const char *server = text_string(&live->target->version), *usual = live_algorithm(live->target);
-    struct text kept = {0}, others = {0};
+    SCOPED_TEXT(kept);
+    SCOPED_TEXT(others);
     for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
         struct point point;
         experiment_point(experiment, i, &point);
@@ -120,8 +120,6 @@ static bool choose_algorithms(struct live_experiment *live, const struct experim
         live->request.sets = live->sets.items;
         live->request.set_count = live->sets.count;
     }
-    text_free(&kept);
-    text_free(&others);
     return good;
 }
 
@@ -153,10 +151,9 @@ static enum lab_exit admit_files(const struct sql_load_options *options, struct 
 
     enum lab_exit end = LAB_DONE;
     if (!live_script_admit(&live, target, files, bundle->files.count)) {
-        struct text message = {0};
+        SCOPED_TEXT(message);
         sql_bundle_tell(bundle, &live.mistake, &message);
         fprintf(stderr, "%s\n", text_string(&message));
-        text_free(&message);
         end = live.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
     }
 
@@ -190,7 +187,8 @@ enum lab_exit live_experiment_admit(const struct experiment *experiment, struct 
 /* Simulates the experiment, and stores its summary or the reason why there is none. Returns the exit code. */
 static enum lab_exit predict(struct live_experiment *live) {
     struct experiment_request request = live->request;
-    struct text errors = {0}, command = {0};
+    SCOPED_TEXT(errors);
+    SCOPED_TEXT(command);
     request.is_live = false;
     request.has_server = true;
     struct experiment *experiment = experiment_load(&request, &errors);
@@ -211,8 +209,6 @@ static enum lab_exit predict(struct live_experiment *live) {
         text_add(&live->no_prediction, "%s", live->prediction.length > 0 ? "" : "the simulation failed");
     }
     experiment_free(experiment);
-    text_free(&errors);
-    text_free(&command);
     return end;
 }
 
@@ -246,7 +242,7 @@ static void add_flags(const struct live_request *request, struct text *command) 
 static enum lab_exit measure(struct live_experiment *live, const struct experiment *experiment, double load) {
     const struct live_order *order = &live->target->order;
     const struct live_target *second = live->asked->second;
-    struct text name = {0};
+    SCOPED_TEXT(name);
     text_add(&name, "%s", text_string(&live->target->version));
     if (second != NULL) {
         text_add(&name, " and %s", text_string(&second->version));
@@ -266,22 +262,20 @@ static enum lab_exit measure(struct live_experiment *live, const struct experime
                   .notes = text_string(&live->notes)},
         .prediction = text_string(&live->prediction)};
     struct lab_request lab = *live->asked->lab;
-    struct text command = {0};
+    SCOPED_TEXT(command);
     text_add(&command, "%s", lab.command);
     add_flags(live->asked, &command);
     lab.command = command.bytes;
     lab.server = &server;
     lab.workers = 1;
     enum lab_exit end = lab_run(experiment, &lab);
-    text_free(&name);
-    text_free(&command);
     return end;
 }
 
 static enum lab_exit run_both(struct live_experiment *live) {
     double load = 0;
     getloadavg(&load, 1);
-    struct text errors = {0};
+    SCOPED_TEXT(errors);
     struct experiment *experiment = experiment_load(&live->request, &errors);
     enum lab_exit end = LAB_USAGE;
     fputs(text_string(&errors), stderr);
@@ -293,7 +287,6 @@ static enum lab_exit run_both(struct live_experiment *live) {
         end = is_interrupted ? LAB_INTERRUPTED : measure(live, experiment, load);
     }
     experiment_free(experiment);
-    text_free(&errors);
     return end;
 }
 

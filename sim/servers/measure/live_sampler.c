@@ -120,10 +120,9 @@ static bool ask(struct live_bench *bench) {
         return sampler->link == NULL || live_send(sampler->link, sampler->query);
     }
 
-    struct text probe = {0};
+    SCOPED_TEXT(probe);
     live_innodb_add_probe(&probe);
     snprintf(sampler->probing_query, sizeof sampler->probing_query, "%s UNION %s", probe.bytes, sampler->query);
-    text_free(&probe);
     return live_send(sampler->link, sampler->probing_query);
 }
 

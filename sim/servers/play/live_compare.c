@@ -105,7 +105,7 @@ static size_t moment_length(const char *text) {
 
 static void add_normal(const struct live_comparison *comparison, const struct sql_values *values, int64_t value,
                        struct text *out) {
-    struct text plain = {0};
+    SCOPED_TEXT(plain);
     sql_value_add(values, value, SQL_UNKNOWN, &plain);
     const char *text = text_string(&plain);
     bool is_moment = fnmatch("[0-9][0-9][0-9][0-9]-[01][0-9]-[0-3][0-9]*", text, 0) == 0 &&
@@ -124,7 +124,6 @@ static void add_normal(const struct live_comparison *comparison, const struct sq
         text_add(out, "'%.*s',", (int)(is_moment ? moment_length(text) : plain.length), text);
     }
     json_decref(document);
-    text_free(&plain);
 }
 
 /* Adds the bytes of a binary string as hexadecimal digits. The model keeps the spelling of the user's literal. */
@@ -212,7 +211,7 @@ static void add_row_difference(const struct live_comparison *comparison, const s
     }
     qsort(seen, real->count, sizeof *seen, by_text);
     qsort(wanted, model->count, sizeof *wanted, by_text);
-    struct text missing = {0};
+    SCOPED_TEXT(missing);
     for (size_t i = 0, k = 0, lacks = 0; i < model->count; i++) {
         while (k < real->count && by_text(&seen[k], &wanted[i]) < 0) {
             k++;
@@ -229,7 +228,6 @@ static void add_row_difference(const struct live_comparison *comparison, const s
     } else if (is_ordered && !has_same_order) {
         text_add(out, "these rows in another order");
     }
-    text_free(&missing);
     free_rows(seen, real->count);
     free_rows(wanted, model->count);
 }

@@ -115,13 +115,12 @@ void live_plan_follow_hint(const struct live_script *live, struct live_link *lin
         return;
     }
 
-    struct text sets = {0};
+    SCOPED_TEXT(sets);
     for (size_t i = 0; i < sizeof switches / sizeof *switches; i++) {
         const char *value = begins ? "off" : live_state_value(&live->inherited, switches[i]);
         text_add(&sets, "SET %s = %s;", switches[i], value != NULL ? value : "DEFAULT");
     }
     (void)live_run(link, sets.bytes); /* after an error, the rollback undoes the SET */
-    text_free(&sets);
 }
 
 void live_plan_compare(struct live_play *play, struct live_script *live, const struct sql_play *predicted,

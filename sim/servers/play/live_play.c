@@ -104,10 +104,9 @@ static unsigned inherited_timeouts(const struct live_player *player) {
     for (size_t i = 0; i < sizeof timeout_names / sizeof timeout_names[0]; i++) {
         const char *value = live_state_value(&live->inherited, timeout_names[i]);
         if (value != NULL) {
-            struct text sql = {0};
+            SCOPED_TEXT(sql);
             text_add(&sql, "SET %s = %s", timeout_names[i], value);
             note_timeouts(player, sql.bytes, &timeouts);
-            text_free(&sql);
         }
     }
     return timeouts;
@@ -256,7 +255,7 @@ static void start(struct live_player *player, uint32_t number) {
     int session = step->statement->session;
     struct live_participant *client = &player->clients[session];
     struct live_seat *seat = &player->seats.items[session];
-    struct text sql = {0};
+    SCOPED_TEXT(sql);
     step->is_dropped = !sql_session_skips(&client->session) &&
                        sql_play_drops(play, step, play->is_open[session], &client->has_given_up);
     enum live_yield yield =
@@ -286,7 +285,6 @@ static void start(struct live_player *player, uint32_t number) {
         note(player, SQL_PLAY_DONE, number);
         (void)live_seats_pause(&player->seats, yield == LIVE_SLEEPS ? client->session.sleep_ns : 0, false);
     }
-    text_free(&sql);
 }
 
 static bool can_start(const struct live_player *player, const struct sql_play_statement *step) {

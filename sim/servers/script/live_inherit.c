@@ -152,7 +152,7 @@ static void note_collation(struct live_script *live, struct live_link *client) {
         return;
     }
 
-    struct text of_scratch = {0};
+    SCOPED_TEXT(of_scratch);
     live_settings_read_collation(client, &of_scratch);
     if (of_scratch.length > 0 && strcmp(of_scratch.bytes, of_url->bytes) != 0) {
         text_add(
@@ -160,7 +160,6 @@ static void note_collation(struct live_script *live, struct live_link *client) {
             "the database of the URL has the collation %s, but the scratch database has %s. Name the collation in CREATE TABLE.\n",
             of_url->bytes, of_scratch.bytes);
     }
-    text_free(&of_scratch);
 }
 
 /* live_error.c tells some errors of PostgreSQL apart by their English words. */

@@ -57,7 +57,7 @@ static void apply(struct live_script *live, const struct live_option *setting, c
     if (option == NULL) {
         return;
     }
-    struct text sql = {0};
+    SCOPED_TEXT(sql);
     const char *problem = NULL;
     if (setting->sql == NULL || (strstr(setting->sql, "GLOBAL") != NULL && live->target->server.process == 0)) {
         problem = "it is a setting of the whole server";
@@ -72,19 +72,17 @@ static void apply(struct live_script *live, const struct live_option *setting, c
         sql_refuse(&live->mistake, (struct sql_place){0}, "cannot set %s.%s on %s: %s", algorithm->name, option->name,
                    text_string(&live->target->version), problem);
     }
-    text_free(&sql);
 }
 
 /* The set-up's connection gets the level too, so that it shows if the set-up returns to the server's default. */
 static void apply_level(struct live_script *live) {
     enum level level = live->server.level == LEVEL_SI ? LEVEL_RR : live->server.level;
     const char *words = live->target->driver == &live_postgres ? "CHARACTERISTICS AS " : "";
-    struct text sql = {0};
+    SCOPED_TEXT(sql);
     text_add(&sql, "SET SESSION %sTRANSACTION ISOLATION LEVEL %s", words, level_sql_names[level]);
     if (!try_option(live, sql.bytes)) {
         live_script_take_error(live, live->link, (struct sql_place){0});
     }
-    text_free(&sql);
 }
 
 void live_options_apply(struct live_script *live, const struct cc_ops *algorithm, const void *options) {

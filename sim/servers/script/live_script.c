@@ -87,9 +87,8 @@ static void set_up(struct live_script *live, struct sql_session *session, const 
         return;
     }
 
-    struct text sql = {0};
+    SCOPED_TEXT(sql);
     if (live_client_start(session, statement, live->link, &sql) != LIVE_SENDS) {
-        text_free(&sql);
         return;
     }
 
@@ -106,7 +105,6 @@ static void set_up(struct live_script *live, struct sql_session *session, const 
         }
         run_own(live, live->link, "ROLLBACK");
     }
-    text_free(&sql);
 }
 
 static void run_setup(struct live_script *live, struct live_memo *memo) {
@@ -202,7 +200,7 @@ static void prepare_audit(struct live_script *live) {
         return;
     }
 
-    struct text defaults = {0};
+    SCOPED_TEXT(defaults);
     live_settings_lift_timeouts(live->link);
     if (!live_settings_read(live->link, &defaults)) {
         live_script_take_error(live, live->link, (struct sql_place){0});
@@ -211,7 +209,6 @@ static void prepare_audit(struct live_script *live) {
     make_client(live, live->link);
     live_settings_lift_timeouts(live->link);
     live_inherit_read_back(live, live->link, &defaults);
-    text_free(&defaults);
 }
 
 bool live_script_admit(struct live_script *live, struct live_target *target, const struct live_file *files,
@@ -326,14 +323,13 @@ void live_script_print_notes(const struct live_script *live) {
 
 bool live_script_holds(struct live_script *live, const struct sql_invariant *invariant) {
     struct sql_session session;
-    struct text sql = {0};
+    SCOPED_TEXT(sql);
     sql_session_init(&session, &live->server, 0);
     bool holds = live_client_start(&session, invariant->statement, live->link, &sql) == LIVE_SENDS;
     if (holds) {
         send_alone(live, &session, invariant->statement, text_string(&sql));
     }
     sql_session_free(&session);
-    text_free(&sql);
     const struct live_answer *answer = &live->link->answer;
     holds &= answer->code[0] == '\0' && live_rows(answer) > 0;
     for (size_t i = answer->columns; i < answer->cells.count; i++) {

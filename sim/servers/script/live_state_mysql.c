@@ -81,15 +81,13 @@ static void read_user_variables(struct live_link *link, const char *text, struct
             continue;
         }
 
-        struct text name = {0};
-        struct text sql = {0};
+        SCOPED_TEXT(name);
+        SCOPED_TEXT(sql);
         text_add_bytes(&name, token.start, variable_length(&token, lexer));
         bool is_new = name.length > 1 && live_state_value(changes, name.bytes) == NULL;
         if (is_new && add_assignment(link, name.bytes, &sql)) {
             live_state_add(changes, name.bytes, "", sql.bytes);
         }
-        text_free(&name);
-        text_free(&sql);
     }
 }
 
@@ -116,14 +114,12 @@ static bool is_running_clock(struct live_link *link, const struct live_setting *
 
 static void add_system_variable(struct live_link *link, const struct live_setting *setting,
                                 struct live_state *changes) {
-    struct text variable = {0};
-    struct text sql = {0};
+    SCOPED_TEXT(variable);
+    SCOPED_TEXT(sql);
     text_add(&variable, "@@session.%s", setting->name);
     if (add_assignment(link, variable.bytes, &sql)) {
         live_state_add(changes, setting->name, setting->value, sql.bytes);
     }
-    text_free(&variable);
-    text_free(&sql);
 }
 
 static bool read_system_changes(struct live_link *link, const struct live_state *start, struct live_state *changes) {

@@ -59,7 +59,7 @@ static void add_dotted_names(const char *text, struct text *names) {
 /* No view lists the custom settings. So the server is asked about each name in a statement that may use one, through
  * SET, set_config, current_setting or SHOW. */
 static bool read_custom(struct live_link *link, const struct sql_script *script, struct live_state *state) {
-    struct text names = {0};
+    SCOPED_TEXT(names);
     const char *text;
     for (size_t i = 0; (text = live_state_script_text(script, i)) != NULL; i++) {
         if (strcasestr(text, "set") != NULL || strcasestr(text, "show") != NULL) {
@@ -68,7 +68,6 @@ static bool read_custom(struct live_link *link, const struct sql_script *script,
     }
 
     bool good = names.length == 0 || read_rows(link, custom_query, names.bytes, state);
-    text_free(&names);
     return good;
 }
 

@@ -21,10 +21,9 @@ static bool read_pragma(struct live_link *link, const char *query, const char *n
     }
 
     const char *value = live_cell(&link->answer, 1, 0);
-    struct text sql = {0};
+    SCOPED_TEXT(sql);
     text_add(&sql, "PRAGMA %s = %s", name, value);
     live_state_add(state, name, value, sql.bytes);
-    text_free(&sql);
     return true;
 }
 

@@ -5,11 +5,10 @@
 enum { RETRY_MS = 200 };
 
 static bool accepts_connection(const struct live_target *target) {
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     struct live_link *link = live_connect_aside(target, false, &ignored);
     bool is_accepted = link != NULL;
     live_disconnect(link);
-    text_free(&ignored);
     return is_accepted;
 }
 

@@ -65,7 +65,8 @@ static void list_folders(const struct live_product *product, struct text *folder
 
 /* Writes the absolute path of the command's program. MariaDB installs a link named mysqld, which does not count. */
 static bool find(const struct live_product *product, const char *command, char path[PATH_MAX], struct text *error) {
-    struct text folders = {0}, file = {0};
+    SCOPED_TEXT(folders);
+    SCOPED_TEXT(file);
     int length = (int)strcspn(command, " ");
     bool found = false, is_mariadb = false;
     list_folders(product, &folders);
@@ -84,8 +85,6 @@ static bool find(const struct live_product *product, const char *command, char p
                  length, command, is_mariadb ? ", except MariaDB's, which is --on mariadb" : "", product->variable,
                  product->install);
     }
-    text_free(&folders);
-    text_free(&file);
     return found;
 }
 
@@ -114,7 +113,7 @@ static _Noreturn void become(const struct live_server *server, pid_t parent, cha
 }
 
 static bool spawn(struct live_server *server, char *program, const char *command, size_t connections) {
-    struct text line = {0};
+    SCOPED_TEXT(line);
     for (const char *at = strchr(command, ' ') + 1; *at != '\0'; at++) {
         if (*at == '#') {
             text_add(&line, "%zu", connections > CONNECTIONS_MIN ? connections : CONNECTIONS_MIN);
@@ -141,7 +140,6 @@ static bool spawn(struct live_server *server, char *program, const char *command
     if (process == 0) {
         become(server, parent, words);
     }
-    text_free(&line);
     server->process = process > 0 ? process : 0;
     return process > 0;
 }
@@ -168,13 +166,12 @@ static void explain(const struct live_server *server, const char *program, struc
 /* PostgreSQL is also ready if it rejects only this client, as with a mistake in PGOPTIONS. The caller's own connection
  * then reports the reason. A server that is still starting speaks of "the database system". */
 static bool is_ready(const struct live_server *server, const char *url) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     struct live_address address = {.url = url, .is_temporary = true};
     struct live_link *link = live_link_open(server->driver, &address, (struct live_patience){0}, &error);
     const char *said = text_string(&error);
     bool ready = link != NULL || (strstr(said, "FATAL") != NULL && strstr(said, "the database system") == NULL);
     live_disconnect(link);
-    text_free(&error);
     return ready;
 }
 

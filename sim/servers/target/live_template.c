@@ -35,11 +35,10 @@ static FILE *open_file(const struct live_target *target) {
         return tmpfile();
     }
 
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/templates", target->folder.work.bytes);
     FILE *file = fopen(path.bytes, "w+e");
     unlink(path.bytes);
-    text_free(&path);
     return file;
 }
 
@@ -135,7 +134,7 @@ void live_template_offer(const struct live_target *target, uint64_t key, const s
         return;
     }
 
-    struct text obstacle = {0};
+    SCOPED_TEXT(obstacle);
     if (templates->file == NULL) {
         text_add(&obstacle, "ccsim copies only a whole database of PostgreSQL or SQLite");
     } else if (templates->count == TEMPLATES_MAX) {
@@ -150,7 +149,6 @@ void live_template_offer(const struct live_target *target, uint64_t key, const s
         "ccsim: the set-up took %.0f s, and each run repeats it: %s. To skip it, load the tables yourself, and add --existing-tables.\n",
         seconds, text_string(&obstacle));
     templates->has_explained = true;
-    text_free(&obstacle);
 }
 
 /* ---- Restoring ---- */

@@ -54,7 +54,7 @@ static void add_statements(const struct sql_evidence *evidence, struct text *out
     struct sql_caveat notes[NOTES_MAX + 1] = {0};
     for (size_t i = 0; i < evidence->samples.count; i++) {
         const struct sql_sample *sample = &evidence->samples.items[i];
-        struct text words = {0};
+        SCOPED_TEXT(words);
         sql_doubt_add(evidence, sample, &words);
         file_note(notes, sample, &words);
         text_clear(&words);
@@ -63,7 +63,6 @@ static void add_statements(const struct sql_evidence *evidence, struct text *out
         text_clear(&words);
         sql_invalid_add(evidence, sample, &words);
         file_note(notes, sample, &words);
-        text_free(&words);
     }
 
     for (size_t i = 0; i <= NOTES_MAX && notes[i].count > 0; i++) {

@@ -43,7 +43,7 @@ static void add_index_merge(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_relation *relation = own->relation;
     for (size_t i = 0; i < relation->indexes.count && out->length == 0; i++) {
         const struct sql_index *other = relation->indexes.items[i];
-        struct text further = {0};
+        SCOPED_TEXT(further);
         for (size_t k = 0; k < other->declared; k++) {
             if (!sql_numbers_have(&own->columns, own->declared, other->columns.items[k])) {
                 text_add(&further, ", %s", relation->columns.items[other->columns.items[k]].name);
@@ -60,7 +60,6 @@ static void add_index_merge(const struct sql_doubt *doubt, struct text *out) {
             }
             text_add(out, "%s)", further.bytes);
         }
-        text_free(&further);
     }
 }
 

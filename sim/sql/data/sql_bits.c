@@ -89,7 +89,7 @@ int64_t sql_bits_to_text(struct sql_values *values, int64_t text) {
     if (!sql_bits_is_hex(at)) {
         return text;
     }
-    struct text plain = {0};
+    SCOPED_TEXT(plain);
     bool is_plain = strlen(at) % 2 == 0;
     for (at += 2; is_plain && *at != '\0'; at += 2) {
         long code = strtol((char[]){at[0], at[1], '\0'}, NULL, 16);
@@ -97,7 +97,6 @@ int64_t sql_bits_to_text(struct sql_values *values, int64_t text) {
         text_add(&plain, "%c", (int)code);
     }
     text = is_plain ? sql_text(values, text_string(&plain), plain.length) : text;
-    text_free(&plain);
     return text;
 }
 

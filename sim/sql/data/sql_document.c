@@ -171,10 +171,9 @@ static bool read_value(struct json_reader reader, const char **at, int depth, st
     if (**at != '"') {
         return pass(at, "true", out) || pass(at, "false", out) || pass(at, "null", out) || read_number(reader, at, out);
     }
-    struct text string = {0};
+    SCOPED_TEXT(string);
     bool is_valid = read_string(at, &string);
     add_string(string.bytes, string.length, out);
-    text_free(&string);
     return is_valid;
 }
 
@@ -186,11 +185,10 @@ static int64_t take_document(struct sql_values *values, struct text *spelling) {
 
 static int64_t normalize(struct sql_values *values, int64_t value, bool has_floats) {
     const char *at = sql_text_of(values, sql_value_spell(values, value));
-    struct text spelling = {0};
+    SCOPED_TEXT(spelling);
     if (read_value((struct json_reader){values, has_floats}, &at, 0, &spelling) && *sql_skip_blanks(at) == 0) {
         return take_document(values, &spelling);
     }
-    text_free(&spelling);
     return sql_value_fail(values, SQL_FAILS_BAD_JSON, value);
 }
 
@@ -216,14 +214,13 @@ static void add_quoted(struct sql_values *values, int64_t value, struct sql_type
         value = sql_object_intern(values, kind, 6 + (kind == SQL_INTERVAL), sql_object_of(values, value)->bytes,
                                   sizeof(struct sql_span));
     }
-    struct text plain = {0};
+    SCOPED_TEXT(plain);
     sql_value_add(values, value, kind, &plain);
     if (kind == SQL_TIMESTAMP && sql_has_postgres_values(values->dialect)) {
         plain.bytes[strlen("2024-05-31")] = 'T';
         text_add(&plain, "%s", type.form == SQL_FORM_ZONELESS ? "" : "+00:00");
     }
     add_string(plain.bytes, plain.length, out);
-    text_free(&plain);
 }
 
 /* In SQLite, only the result of another constructor is nested. A column is a string. */

@@ -191,7 +191,7 @@ static int64_t hash_text(const struct sql_invocation *call) {
 /* An array is kept as its text, such as {1,"a,b"}. Its first element has the number 1. */
 static int64_t slice_array(const struct sql_invocation *call) {
     const char *at = sql_skip_blanks(text_at(call, 0)->bytes);
-    struct text out = {0};
+    SCOPED_TEXT(out);
     bool is_plain = *at == '{';
     text_add(&out, "{");
     for (int64_t number = 1; is_plain && *at != '}'; number++) {
@@ -208,7 +208,6 @@ static int64_t slice_array(const struct sql_invocation *call) {
     }
     text_add(&out, "}");
     int64_t piece = sql_object_intern(call->values, SQL_OPAQUE, 0, out.bytes, out.length);
-    text_free(&out);
     return is_plain ? piece
                     : sql_value_limit(call->values, "ccsim slices only an array of one dimension, such as {1,2,3}");
 }
@@ -249,11 +248,10 @@ static int64_t divide_whole(const struct sql_invocation *call) {
 }
 
 static double float_at(const struct sql_invocation *call, size_t i) {
-    struct text digits = {0};
+    SCOPED_TEXT(digits);
     double number = 0;
     sql_decimal_add(call->values, call->args[i], &digits);
     text_parse_number(text_string(&digits), &number);
-    text_free(&digits);
     return number;
 }
 

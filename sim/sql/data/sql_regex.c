@@ -108,11 +108,10 @@ int64_t sql_regex_match(const struct sql_invocation *call) {
     }
     bool folds = call->variant == 'i' || (call->variant == 'c' && sql_collation_folds(values->dialect, SQL_TEXT,
                                                                                       text->detail | pattern->detail));
-    struct text posix = {0};
+    SCOPED_TEXT(posix);
     regex_t compiled;
     bool is_known = pattern->size > 0 && pattern->size <= PATTERN_BYTES_MAX && translate(pattern->bytes, &posix) &&
                     regcomp(&compiled, text_string(&posix), REG_EXTENDED | REG_NOSUB | (folds ? REG_ICASE : 0)) == 0;
-    text_free(&posix);
     if (!is_known) {
         return sql_value_limit(values, "ccsim does not model this regular expression. It knows the extended syntax of "
                                        "POSIX with \\d, \\s and \\w, but no other escapes, flags or lazy repetitions");

@@ -29,12 +29,11 @@ static int64_t read_number(struct sql_values *values, int64_t text) {
 }
 
 int64_t sql_number(struct sql_values *values, const char *bytes, size_t length) {
-    struct text literal = {0};
+    SCOPED_TEXT(literal);
     text_add_bytes(&literal, bytes, length);
     const char *start = text_string(&literal), *end;
     int64_t number = sql_decimal_read(values, start, &end);
     bool is_valid = end != start && *end == 0;
-    text_free(&literal);
     return is_valid ? number : sql_value_fail(values, SQL_FAILS_BAD_VALUE, sql_text(values, bytes, length));
 }
 
@@ -513,7 +512,7 @@ void sql_literal_add(const struct sql_values *values, int64_t value, enum sql_ki
     } else if (sql_kind_is_number(own) || own == SQL_TUPLE) {
         sql_value_add(values, value, own, out);
     } else {
-        struct text plain = {0};
+        SCOPED_TEXT(plain);
         sql_value_add(values, value, own, &plain);
         text_add(out, "'");
         for (size_t i = 0; i < plain.length; i++) {
@@ -523,6 +522,5 @@ void sql_literal_add(const struct sql_values *values, int64_t value, enum sql_ki
             text_add_bytes(out, &plain.bytes[i], 1);
         }
         text_add(out, "'");
-        text_free(&plain);
     }
 }

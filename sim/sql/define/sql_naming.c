@@ -75,7 +75,7 @@ static const char *postgres_name(struct sql_draft *draft, const struct sql_relat
                                          [SQL_PLAIN_INDEX] = "idx",
                                          [SQL_FOREIGN_KEY] = "fkey",
                                          [SQL_CHECK] = "check"};
-    struct text middle = {0};
+    SCOPED_TEXT(middle);
     if (constraint->kind == SQL_CHECK) {
         text_add(&middle, "%s", only_column(constraint->expr));
     }
@@ -90,13 +90,12 @@ static const char *postgres_name(struct sql_draft *draft, const struct sql_relat
     for (int number = 1; is_taken(relation, name); number++) {
         name = sql_naming_join(draft, relation->name, text_string(&middle), numbered(draft, label, "", number));
     }
-    text_free(&middle);
     return name;
 }
 
 /* The highest N among the foreign keys that are named TABLE_ibfk_N, or 0. */
 static int highest_reference_number(const struct sql_relation *relation) {
-    struct text stem = {0};
+    SCOPED_TEXT(stem);
     text_add(&stem, "%s_ibfk_", relation->name);
     int highest = 0;
     for (size_t i = 0; i < relation->parents.count; i++) {
@@ -108,7 +107,6 @@ static int highest_reference_number(const struct sql_relation *relation) {
             highest = (int)number;
         }
     }
-    text_free(&stem);
     return highest;
 }
 

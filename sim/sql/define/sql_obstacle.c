@@ -396,7 +396,7 @@ void sql_obstacle_check(struct sql_draft *draft, const struct sql_script *script
 
 void sql_define_add_note(const struct sql_schema *schema, const char *separator, struct text *out) {
     size_t count = 0;
-    struct text names = {0};
+    SCOPED_TEXT(names);
     for (size_t i = 0; i < schema->skips.count; i++) {
         const struct sql_skipped *object = &schema->skips.items[i];
         if (object->end.line == 0 && (i == 0 || object->reason != object[-1].reason) &&
@@ -412,5 +412,4 @@ void sql_define_add_note(const struct sql_schema *schema, const char *separator,
     if (count > 3) {
         text_add(out, " and %zu more", count - 3);
     }
-    text_free(&names);
 }

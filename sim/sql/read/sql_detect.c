@@ -89,7 +89,7 @@ bool sql_script_is_sql(const char *name, const char *bytes, size_t length) {
     if (has_suffix(name, ".sql") || has_suffix(name, ".spec") || sql_detect_log(bytes, length, &at) != NULL) {
         return true;
     }
-    struct text plain = {0};
+    SCOPED_TEXT(plain);
     sql_plain_add(bytes, length, &plain);
     bool found = false;
     const char *end = text_string(&plain) + plain.length;
@@ -99,7 +99,6 @@ bool sql_script_is_sql(const char *name, const char *bytes, size_t length) {
                 (*at != '#' && (contains(at, stop, "=# CREATE TABLE") || contains(at, stop, "=# create table")));
         at = stop + (stop < end);
     }
-    text_free(&plain);
     return found;
 }
 

@@ -79,7 +79,7 @@ void sql_expect(struct sql_parser *parser, const char *phrase) {
     if (sql_accept(parser, phrase)) {
         return;
     }
-    struct text what = {0};
+    SCOPED_TEXT(what);
     for (const char *c = phrase; *c != '\0'; c++) {
         if (*c == '|') {
             text_add(&what, " or ");
@@ -90,7 +90,6 @@ void sql_expect(struct sql_parser *parser, const char *phrase) {
         }
     }
     sql_expected(parser, text_string(&what));
-    text_free(&what);
 }
 
 const struct sql_token *sql_behind_brackets(const struct sql_token *token) {
@@ -254,7 +253,7 @@ const char *sql_read_name(struct sql_parser *parser) {
 }
 
 const char *sql_read_path(struct sql_parser *parser, const char **schema) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     const char *name = sql_read_name(parser);
     for (int depth = 1; depth < PATH_NAMES_MAX && !sql_sees(parser, ". *") && sql_accept(parser, "."); depth++) {
         text_add(&path, "%s%s", depth > 1 ? "." : "", name);
@@ -263,7 +262,6 @@ const char *sql_read_path(struct sql_parser *parser, const char **schema) {
     if (schema != NULL) {
         *schema = path.length == 0 ? NULL : sql_arena_string(parser->arena, path.bytes, path.length);
     }
-    text_free(&path);
     return name;
 }
 

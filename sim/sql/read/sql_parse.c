@@ -145,10 +145,9 @@ static void note_ignored_value(struct sql_parser *parser) {
     }
 
     if (matters) {
-        struct text note = {0};
+        SCOPED_TEXT(note);
         text_add(&note, "ccsim ignores the setting %s, which can change a result on the server", statement->name);
         sql_values_note(parser->file->values, sql_arena_string(parser->arena, note.bytes, note.length));
-        text_free(&note);
     }
 }
 
@@ -202,14 +201,13 @@ void sql_read_setting(struct sql_parser *parser) {
     statement->command = SQL_SETTING;
     bool bracket = !sql_accept(parser, "=|:=|to") && sql_accept(parser, "(");
     struct sql_place place = parser->at->place;
-    struct text setting = {0};
+    SCOPED_TEXT(setting);
     text_add(&setting, "%s", sql_accept(parser, "-") ? "-" : "");
     text_add(&setting, "%s", sql_read_word(parser));
     if (sql_sees(parser, "committed")) {
         text_add(&setting, " %s", sql_read_word(parser));
     }
     statement->setting = sql_arena_string(parser->arena, text_string(&setting), setting.length);
-    text_free(&setting);
     if (bracket) {
         sql_expect(parser, ")");
     }

@@ -104,14 +104,13 @@ static struct sql_expr *read_string(struct sql_parser *parser) {
 }
 
 static struct sql_expr *times(struct sql_parser *parser, struct sql_expr *amount, const char *unit) {
-    struct text text = {0};
+    SCOPED_TEXT(text);
     if (strcmp(unit, "quarter") == 0) {
         text_add(&text, "3 months");
     } else {
         text_add(&text, "1 %s", unit);
     }
     struct sql_expr *one = sql_node_text(parser, amount->place, text_string(&text));
-    text_free(&text);
     return sql_expr_of(parser->arena, SQL_MULTIPLY, amount,
                        sql_node_cast(parser, one, (struct sql_type){.kind = SQL_INTERVAL}));
 }

@@ -36,7 +36,7 @@ static const struct {
 
 /* SQLite takes any words as a type, and looks for these substrings in them. */
 static struct sql_type read_affinity(struct sql_parser *parser, const char *name) {
-    struct text words = {0};
+    SCOPED_TEXT(words);
     text_add(&words, "%s", name);
     while (sql_sees_name(parser) && !sql_sees(parser, "collate|generated")) {
         text_add(&words, " %s", sql_read_word(parser));
@@ -45,7 +45,6 @@ static struct sql_type read_affinity(struct sql_parser *parser, const char *name
         sql_skip_brackets(parser);
     }
     const char *all = sql_lower_case(sql_arena_string(parser->arena, text_string(&words), words.length));
-    text_free(&words);
     bool is_text = strstr(all, "char") != NULL || strstr(all, "clob") != NULL || strstr(all, "text") != NULL;
     return (struct sql_type){.kind = strstr(all, "int") != NULL                               ? SQL_INTEGER
                                      : is_text                                                ? SQL_TEXT

@@ -107,7 +107,7 @@ static bool has_sql(const char *at, const char *end) {
 /* Makes comments of the lines outside the fences. A text that has SQL there is no Markdown, and stays as it is. */
 static void comment_prose(struct text *text) {
     const char *at = text_string(text), *end = at + text->length;
-    struct text out = {0};
+    SCOPED_TEXT(out);
     bool is_markdown = strstr(at, "```") != NULL, is_inside = false, has_fence = false;
     for (const char *stop; is_markdown && at < end; at = stop + (stop < end)) {
         stop = sql_line_end(at, end);
@@ -124,13 +124,13 @@ static void comment_prose(struct text *text) {
         text_clear(text);
         text_add_bytes(text, out.bytes, out.length);
     }
-    text_free(&out);
 }
 
 /* ---- The whole text ---- */
 
 void sql_plain_add(const char *bytes, size_t length, struct text *out) {
-    struct text narrow = {0}, lines = {0};
+    SCOPED_TEXT(narrow);
+    SCOPED_TEXT(lines);
     if (encoding_add_utf16(bytes, length, &narrow)) {
         bytes = text_string(&narrow);
         length = narrow.length;
@@ -147,8 +147,6 @@ void sql_plain_add(const char *bytes, size_t length, struct text *out) {
         enum sql_dialect dialect = sql_script_dialect(lines.bytes, lines.length);
         add_tokens((struct sql_lexer){lines.bytes, lines.bytes + lines.length, {1, 1}, dialect}, false, out);
     }
-    text_free(&lines);
-    text_free(&narrow);
 }
 
 const char *sql_plain_problem(const struct sql_token *token) {

@@ -80,11 +80,10 @@ void sql_reject_note_call(const struct sql_parser *parser, const struct sql_toke
     for (size_t i = 0; i < sizeof missing_functions / sizeof *missing_functions; i++) {
         bool applies = (missing_functions[i].products >> parser->running & 1) != 0;
         if (applies && sql_phrase_at(name, missing_functions[i].names) > 0) {
-            struct text note = {0};
+            SCOPED_TEXT(note);
             text_add(&note, "ccsim computes %s(), but this database has no such function",
                      sql_lower_case(sql_token_text(parser->arena, name, parser->written)));
             sql_values_note(parser->file->values, sql_arena_string(parser->arena, note.bytes, note.length));
-            text_free(&note);
         }
     }
 }

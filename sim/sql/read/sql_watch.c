@@ -46,10 +46,9 @@ bool sql_watch_is_prose(const char *name, const char *colon, const char *end) {
         return true;
     }
 
-    struct text query = {0};
+    SCOPED_TEXT(query);
     text_add_bytes(&query, colon + 1, (size_t)(end - colon - 1));
     bool is_query = looks_like_query(text_trim(query.bytes));
-    text_free(&query);
     return !is_query;
 }
 

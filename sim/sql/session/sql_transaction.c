@@ -26,11 +26,10 @@ static bool has_level(const struct sql_server *server, int level) {
 
 void sql_transaction_check(struct sql_server *server, const struct sql_statement *statement) {
     if (server->refuses_levels && !has_level(server, statement->traits.level)) {
-        struct text levels = {0};
+        SCOPED_TEXT(levels);
         level_list_as(server->levels, level_sql_names, &levels);
         sql_refuse(server->mistake, statement->place, "this database has no level %s. Its levels are: %s",
                    level_sql_names[statement->traits.level], text_string(&levels));
-        text_free(&levels);
     }
 }
 

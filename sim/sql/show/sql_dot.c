@@ -7,7 +7,7 @@
 
 static void add_edge(const struct sql_play *play, const struct sql_play_wait *wait, int to, bool is_deadlock,
                      struct text *out) {
-    struct text label = {0};
+    SCOPED_TEXT(label);
     text_add(&label, "%sstep %" PRIu32, is_deadlock ? "deadlock, " : "", wait->statement + 1);
     if (wait->has_target || wait->lock.mode != NULL) {
         text_add(&label, ": ");
@@ -16,7 +16,6 @@ static void add_edge(const struct sql_play *play, const struct sql_play_wait *wa
     text_add(out, "  s%d -> s%d [label=", wait->session, to);
     encoding_add_label(text_string(&label), out);
     text_add(out, "%s];\n", is_deadlock ? ", style=bold" : "");
-    text_free(&label);
 }
 
 void sql_show_dot(const struct sql_play *play, struct text *out) {

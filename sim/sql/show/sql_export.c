@@ -45,10 +45,9 @@ static void add_name(const char *name, uint32_t step, struct text *out) {
 }
 
 static void add_session_name(const struct export *export, int session, uint32_t step) {
-    struct text plain = {0};
+    SCOPED_TEXT(plain);
     encoding_add_plain(sql_words_session(export->play, session), &plain);
     add_name(text_string(&plain), step, export->out);
-    text_free(&plain);
 }
 
 static void add_step_name(const struct export *export, uint32_t number) {
@@ -57,7 +56,7 @@ static void add_step_name(const struct export *export, uint32_t number) {
 
 /* The schema keeps no quotes, so the text of the statements shows whether the name needs them. */
 static void add_table_name(const struct export *export, const char *name) {
-    struct text quoted = {0};
+    SCOPED_TEXT(quoted);
     add_name(name, 0, &quoted);
     bool needs_quotes = strstr(text_string(export->out), text_string(&quoted)) != NULL;
     for (size_t i = 0; i < export->play->script->steps.count; i++) {
@@ -65,7 +64,6 @@ static void add_table_name(const struct export *export, const char *name) {
         needs_quotes |= step->command == SQL_DEFINE && strstr(step->text, text_string(&quoted)) != NULL;
     }
     text_add(export->out, "%s", needs_quotes ? text_string(&quoted) : name);
-    text_free(&quoted);
 }
 
 static void add_setup(const struct export *export) {

@@ -30,13 +30,12 @@ static json_t *value_json(const struct sql_values *values, int64_t value, enum s
     if (sql_is_integer(value)) {
         return kind == SQL_BOOLEAN ? json_boolean(value != 0) : json_integer(value);
     }
-    struct text words = {0};
+    SCOPED_TEXT(words);
     int64_t whole;
     sql_value_add(values, value, kind, &words);
     bool is_whole = sql_kind_of(values, value) == SQL_DECIMAL && strchr(text_string(&words), '.') == NULL &&
                     text_parse_integer(text_string(&words), &whole);
     json_t *json = is_whole ? json_integer(whole) : sql_show_string(text_string(&words));
-    text_free(&words);
     return json;
 }
 
@@ -127,7 +126,7 @@ json_t *sql_show_final(const struct sql_play *play) {
     json_t *final = json_object();
     for (size_t i = 0; i < play->tables.count; i++) {
         const struct sql_relation *relation = play->tables.items[i].relation;
-        struct text name = {0};
+        SCOPED_TEXT(name);
         if (relation->schema != NULL && json_object_get(final, relation->name) != NULL) {
             text_add(&name, "%s.", relation->schema);
         }
@@ -135,7 +134,6 @@ json_t *sql_show_final(const struct sql_play *play) {
         json_t *key = sql_show_string(text_string(&name));
         json_object_set_new(final, json_string_value(key), rows_json(play, &play->tables.items[i].rows));
         json_decref(key);
-        text_free(&name);
     }
     return final;
 }

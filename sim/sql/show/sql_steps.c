@@ -19,12 +19,11 @@ enum { ROWS_SHOWN = 10, STATEMENT_SHOWN = 160, LABEL_WIDTH = 15 };
 /* Adds a wrapped line, and empties `words`. An empty text adds nothing. */
 static void add_line(size_t indent, const char *label, struct text *words, size_t width, struct text *out) {
     if (words->length > 0) {
-        struct text plain = {0};
+        SCOPED_TEXT(plain);
         encoding_add_plain(text_string(words), &plain);
         text_add(out, "%*s%s", (int)indent, "", label);
         terminal_add_wrapped(out, text_string(&plain), indent + MAX(strlen(label), GUTTER), width);
         text_add(out, "\n");
-        text_free(&plain);
     }
     text_free(words);
 }
@@ -82,10 +81,9 @@ static void add_cells(const struct sql_show_view *view, const char *const words[
 }
 
 static size_t plain_width(const char *words) {
-    struct text plain = {0};
+    SCOPED_TEXT(plain);
     encoding_add_plain(words, &plain);
     size_t width = terminal_text_width(text_string(&plain));
-    text_free(&plain);
     return width;
 }
 
@@ -154,7 +152,9 @@ static bool add_result(const struct sql_play *play, const struct sql_play_event 
 static bool add_table_line(const struct sql_show_view *view, const struct sql_play_event *event, int earlier,
                            struct text *out) {
     const struct sql_statement *statement = sql_words_statement(view->play, event->statement)->statement;
-    struct text step = {0}, words = {0}, result = {0};
+    SCOPED_TEXT(step);
+    SCOPED_TEXT(words);
+    SCOPED_TEXT(result);
     if (earlier < 0) {
         text_add(&step, "%" PRIu32, event->statement + 1);
         text_add(&words, "%s", statement->text);
@@ -167,9 +167,6 @@ static bool add_table_line(const struct sql_show_view *view, const struct sql_pl
               (const char *[]){text_string(&step), sql_words_session(view->play, statement->session),
                                text_string(&words), text_string(&result)},
               out);
-    text_free(&step);
-    text_free(&words);
-    text_free(&result);
     return has_rows;
 }
 
@@ -336,10 +333,9 @@ void sql_show_event(const struct sql_show_view *view, size_t number, struct text
 /* ---- The end ---- */
 
 static void add_fact(const struct sql_show_view *view, const char *label, struct text *words, struct text *out) {
-    struct text padded = {0};
+    SCOPED_TEXT(padded);
     text_add(&padded, "%-*s", LABEL_WIDTH, label);
     add_line(0, text_string(&padded), words, view->width, out);
-    text_free(&padded);
 }
 
 static void add_table(const struct sql_play *play, const struct sql_play_table *table, struct text *out) {
@@ -432,7 +428,7 @@ void sql_show_end(const struct sql_show_view *view, struct text *out) {
 
 static void add_comparison_row(const struct sql_play *play, struct text cells[5]) {
     enum { FAILURES_SHOWN = 3 };
-    struct text words = {0};
+    SCOPED_TEXT(words);
     size_t waits = 0, failures = 0, broken = 0;
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *statement = &play->statements.items[i];
@@ -455,7 +451,6 @@ static void add_comparison_row(const struct sql_play *play, struct text cells[5]
     text_clear(&words);
     sql_words_add_verdict(play, &words);
     encoding_add_plain(text_string(&words), &cells[4]);
-    text_free(&words);
 }
 
 void sql_show_comparison(const struct sql_play *const *plays, size_t count, struct text *out) {

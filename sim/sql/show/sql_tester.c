@@ -146,12 +146,11 @@ void sql_tester_add_note(const struct sql_tester_run *run, struct text *out) {
     struct sql_play any_order = run->play;
     any_order.is_rehearsal = true;
 
-    struct text note = {0};
+    SCOPED_TEXT(note);
     sql_notes_add_unmeasured(&any_order, &note);
     if (note.length > 0) {
         text_add(out, "note: ");
         encoding_add_plain(note.bytes, out);
         text_add(out, "\n");
     }
-    text_free(&note);
 }

@@ -40,7 +40,7 @@ static void add_cell(const struct tester *tester, int64_t value, enum sql_kind k
                      struct text *cell) {
     const struct sql_values *values = &tester->play->script->values;
     enum sql_kind actual = sql_kind_of(values, value);
-    struct text usual = {0};
+    SCOPED_TEXT(usual);
     sql_value_add(values, value, kind, &usual);
     const char *words = text_string(&usual), *dash = strchr(words, '-');
     if (actual == SQL_DATE && dash != NULL && dash > words) {
@@ -50,7 +50,6 @@ static void add_cell(const struct tester *tester, int64_t value, enum sql_kind k
     } else {
         text_add(cell, "%s", words);
     }
-    text_free(&usual);
 }
 
 static void add_rows(const struct tester *tester, const struct sql_play_statement *statement) {

@@ -10,7 +10,7 @@
 /* ---- The user's text ---- */
 
 json_t *sql_show_string(const char *words) {
-    struct text valid = {0};
+    SCOPED_TEXT(valid);
     for (const char *at = words; *at != '\0';) {
         size_t length = encoding_character_length((const unsigned char *)at);
         if (length == 0) {
@@ -21,7 +21,6 @@ json_t *sql_show_string(const char *words) {
         }
     }
     json_t *string = json_string(text_string(&valid));
-    text_free(&valid);
     return string;
 }
 

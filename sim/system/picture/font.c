@@ -75,7 +75,7 @@ static bool coverage_read(bool *covered) {
 /* Returns true if the fonts cover the script. Each missing character is reported and then marked in `covered`, so
  * that it is reported only once. */
 static bool covers_script(bool *covered, const char *script, struct text *error) {
-    struct text packages = {0};
+    SCOPED_TEXT(packages);
     size_t missing = 0;
     for (const char *at = script; *at != '\0';) {
         if (*at == '#' && (at == script || at[-1] == '\n')) {
@@ -100,7 +100,6 @@ static bool covers_script(bool *covered, const char *script, struct text *error)
     if (missing > 0) {
         text_add(error, ". Change the text or install a font (Debian: apt-get install%s)", text_string(&packages));
     }
-    text_free(&packages);
     return missing == 0;
 }
 

@@ -100,26 +100,25 @@ bool picture_write(const char *folder, const char *file_name, const struct text 
 }
 
 static char *file_load(const char *folder, const char *name) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s", folder, name);
     char *content = outfile_load(text_string(&path));
-    text_free(&path);
     return content;
 }
 
 /* Whether NAME.gp is edited and reads the copy. */
 static bool is_named(const char *folder, const char *name, const struct text *copy) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s.gp", folder, name);
     char *script = outfile_load(text_string(&path));
     bool found = script != NULL && strstr(script, text_string(copy)) != NULL && picture_is_edited(text_string(&path));
     mem_free(script);
-    text_free(&path);
     return found;
 }
 
 bool picture_write_data(const char *folder, const char *name, const char *source, const struct text *content) {
-    struct text file_name = {0}, path = {0};
+    SCOPED_TEXT(file_name);
+    SCOPED_TEXT(path);
     text_add(&file_name, "%s.csv", source);
     char *original = file_load(folder, text_string(&file_name));
     text_clear(&file_name);
@@ -132,8 +131,6 @@ bool picture_write_data(const char *folder, const char *name, const char *source
         good = picture_write(folder, text_string(&file_name), content);
     }
     mem_free(original);
-    text_free(&file_name);
-    text_free(&path);
     return good;
 }
 
@@ -143,37 +140,35 @@ bool picture_is_unsealed(const char *path) {
 }
 
 static bool folder_holds(const char *folder, const char *name, enum ownership_kind kind) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s", folder, name);
     bool found = ownership_holds(text_string(&path), kind);
-    text_free(&path);
     return found;
 }
 
 /* Whether ccsim may have drawn the picture: the folder holds results, a trace, or ccsim's script of the figure. */
 static bool has_origin(const char *folder, const char *file_name) {
-    struct text script = {0};
+    SCOPED_TEXT(script);
     text_add(&script, "%s/%.*s.gp", folder, (int)(strrchr(file_name, '.') - file_name), file_name);
     bool found = folder_holds(folder, "manifest.json", OWNERSHIP_MANIFEST) ||
                  folder_holds(folder, "trace.csv", OWNERSHIP_TRACE_TABLE) ||
                  (access(text_string(&script), F_OK) == 0 && !picture_is_edited(text_string(&script)));
-    text_free(&script);
     return found;
 }
 
 bool picture_allows(const char *folder, const char *file_name, struct text *error) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s", folder, file_name);
     bool good =
         seal_is_intact(path.bytes) ||
         (ownership_allows(path.bytes, OWNERSHIP_PICTURE, error) &&
          (!picture_is_unsealed(path.bytes) || has_origin(folder, file_name) || ownership_refuse(path.bytes, error)));
-    text_free(&path);
     return good;
 }
 
 bool picture_may_draw(const char *folder, const char *name, unsigned formats) {
-    struct text file_name = {0}, error = {0};
+    SCOPED_TEXT(file_name);
+    SCOPED_TEXT(error);
     bool good = true;
     for (unsigned i = 0; good && i < PICTURE_FORMATS; i++) {
         text_clear(&file_name);
@@ -183,8 +178,6 @@ bool picture_may_draw(const char *folder, const char *name, unsigned formats) {
     if (!good) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     }
-    text_free(&file_name);
-    text_free(&error);
     return good;
 }
 
@@ -197,7 +190,7 @@ static bool is_foreign_script(const char *path) {
 }
 
 bool picture_name_is_free(const char *folder, const char *name, unsigned formats) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s.gp", folder, name);
     bool is_taken = is_foreign_script(path.bytes);
     for (unsigned i = 0; !is_taken && i < PICTURE_FORMATS; i++) {
@@ -210,7 +203,6 @@ bool picture_name_is_free(const char *folder, const char *name, unsigned formats
         fprintf(stderr, "ccsim: note: %s is your own file, and stays as it is. Rename it to get the figure `%s`.\n",
                 path.bytes, name);
     }
-    text_free(&path);
     return !is_taken;
 }
 
@@ -226,44 +218,42 @@ bool picture_is_edited(const char *path) {
         return errno == EACCES;
     }
     char *last = strrchr(content, '#');
-    struct text rest = {0};
+    SCOPED_TEXT(rest);
     if (last != NULL) {
         text_add_bytes(&rest, content, (size_t)(last - content));
         sign(&rest);
     }
     bool edited = strcmp(text_string(&rest), content) != 0;
-    text_free(&rest);
     mem_free(content);
     return edited;
 }
 
 /* Adds the name of the copy that NAME.gp needs. Returns false if it needs none. */
 static bool find_copy(const char *folder, const char *script_name, struct text *out) {
-    struct text name = {0}, path = {0};
+    SCOPED_TEXT(name);
+    SCOPED_TEXT(path);
     text_add(&name, "%.*s", (int)(strrchr(script_name, '.') - script_name), script_name);
     text_add(out, PICTURE_DATA_NAME, text_string(&name));
     text_add(&path, "%s/%s", folder, text_string(out));
     bool exists = access(text_string(&path), F_OK) == 0;
-    text_free(&name);
-    text_free(&path);
     return exists;
 }
 
 /* Makes the script read the copy also when the user runs it. */
 static void name_copy(const char *folder, const char *file_name, struct text *script) {
     const char *note = strstr(text_string(script), data_note);
-    struct text copy = {0}, changed = {0};
+    SCOPED_TEXT(copy);
+    struct text changed = {0};
     if (note != NULL && find_copy(folder, file_name, &copy)) {
         text_add_bytes(&changed, script->bytes, (size_t)(note - script->bytes));
         text_add(&changed, "%s%s'%s", data_note, text_string(&copy), strchr(note, '\n'));
         text_free(script);
         *script = changed;
     }
-    text_free(&copy);
 }
 
 bool picture_write_script(const char *folder, const char *file_name, struct text *script) {
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s", folder, file_name);
     bool edited = picture_is_edited(text_string(&path)), good = true;
     if (edited) {
@@ -274,7 +264,6 @@ bool picture_write_script(const char *folder, const char *file_name, struct text
         sign(script);
         good = picture_write(folder, file_name, script);
     }
-    text_free(&path);
     return good;
 }
 
@@ -345,7 +334,7 @@ static void svg_resize(const char *folder, const char *script_name, struct text 
 
 /* Rewrites the drawn file with its size and its seal. */
 static bool complete(const char *folder, const char *script_name, const char *format, struct outfile *file) {
-    struct text content = {0};
+    SCOPED_TEXT(content);
     if (!outfile_load_bytes(file->temporary, &content) || ftruncate(file->descriptor, 0) != 0) {
         file->error = errno;
     } else {
@@ -355,14 +344,13 @@ static bool complete(const char *folder, const char *script_name, const char *fo
         seal_add(&content, format);
         outfile_write(file, content.bytes, content.length);
     }
-    text_free(&content);
     return outfile_finish(file);
 }
 
 /* Sets an existing picture aside if it has no intact seal, because the user may have edited it. It is no error if
  * another ccsim has just moved the file. */
 static bool make_room(struct outfile *file) {
-    struct text place = {0};
+    SCOPED_TEXT(place);
     if (picture_is_unsealed(file->path)) {
         if (outfile_set_aside(file->path, &place)) {
             fprintf(stderr, "ccsim: %s may have been edited, and was moved to %s\n", file->path, text_string(&place));
@@ -370,7 +358,6 @@ static bool make_room(struct outfile *file) {
             file->error = errno;
         }
     }
-    text_free(&place);
     return file->error == 0;
 }
 
@@ -380,7 +367,8 @@ static bool has_fonts(enum picture_program program, const char *folder, const ch
     if (strcmp(format, "svg") == 0) {
         return true;
     }
-    struct text path = {0}, error = {0};
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(error);
     text_add(&path, "%s/%s.%s", folder, name, programs[program].ending);
     char *script = outfile_load(text_string(&path));
     enum font_coverage coverage = font_check(script != NULL ? script : "", &error);
@@ -394,8 +382,6 @@ static bool has_fonts(enum picture_program program, const char *folder, const ch
                 folder, name, format);
     }
     mem_free(script);
-    text_free(&path);
-    text_free(&error);
     return coverage != FONT_MISSING;
 }
 
@@ -425,7 +411,8 @@ bool picture_draw(const struct picture_job *job) {
     if (!has_fonts(job->program, job->folder, job->name, job->format, job->again)) {
         return false;
     }
-    struct text script = {0}, file_name = {0};
+    SCOPED_TEXT(script);
+    SCOPED_TEXT(file_name);
     struct outfile file;
     text_add(&script, "%s.%s", job->name, programs[job->program].ending);
     text_add(&file_name, "%s.%s", job->name, job->format);
@@ -454,7 +441,5 @@ bool picture_draw(const struct picture_job *job) {
                 text_string(&script), job->again);
     }
     outfile_close(&file);
-    text_free(&script);
-    text_free(&file_name);
     return good;
 }

@@ -267,20 +267,19 @@ static bool has_decimal_comma(const struct option *option, const char *text, str
     union option_any *scratch = mem_new(1, sizeof *scratch);
     struct option unbounded = *option;
     unbounded.min = unbounded.max = 0;
-    struct text ignored = {0};
+    SCOPED_TEXT(ignored);
     char *pointed = spelling_with_points(text);
     bool has_one = pointed != NULL && parse_trimmed(&unbounded, pointed, scratch, &ignored);
     if (has_one) {
         spelling_refuse_comma(text, error);
     }
     mem_free(pointed);
-    text_free(&ignored);
     mem_free(scratch);
     return has_one;
 }
 
 bool option_parse(const struct option *option, const char *text, void *values, struct text *error) {
-    struct text reason = {0};
+    SCOPED_TEXT(reason);
     char *standard = option_spelling(option, text);
     text = text_trim(standard);
     bool ok = parse_trimmed(option, text, (char *)values + option->offset, &reason);
@@ -288,7 +287,6 @@ bool option_parse(const struct option *option, const char *text, void *values, s
                 (!spelling_has_digit_groups(text, error) && !has_decimal_comma(option, text, error)))) {
         text_add(error, "%s", text_string(&reason));
     }
-    text_free(&reason);
     mem_free(standard);
     return ok;
 }
@@ -299,11 +297,10 @@ void options_default(const struct option_table *table, void *values) {
         if ((option->flags & (OPTION_REQUIRED | OPTION_OPTIONAL)) != 0) {
             continue;
         }
-        struct text error = {0};
+        SCOPED_TEXT(error);
         CHECK_MSG(option->fallback != NULL, "%s has no default", option->name);
         bool ok = option_parse(option, option->fallback, values, &error);
         CHECK_MSG(ok, "default of %s: %s", option->name, text_string(&error));
-        text_free(&error);
     }
 }
 

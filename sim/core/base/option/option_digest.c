@@ -65,10 +65,9 @@ static uint64_t field_digest(const struct option *option, const void *values) {
 static bool has_value(const struct option_table *table, const void *values, const struct option *option,
                       const char *text) {
     void *other = mem_new(1, table->size);
-    struct text error = {0};
+    SCOPED_TEXT(error);
     CHECK_MSG(text == NULL || option_parse(option, text, other, &error), "%s: %s", option->name, text_string(&error));
     bool same = field_digest(option, values) == field_digest(option, other);
-    text_free(&error);
     mem_free(other);
     return same;
 }

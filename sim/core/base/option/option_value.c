@@ -274,7 +274,7 @@ static bool read_arguments(const char *text, const char *choice, const struct fo
         text_add(error, "`%s` has %d argument%s, not %d: %s", text, count, count == 1 ? "" : "s", form->count, choice);
         return false;
     }
-    struct text inner = {0};
+    SCOPED_TEXT(inner);
     bool ok = true;
     for (int i = 0; i < count && ok; i++) {
         ok = read_argument(form->words[i], arguments[i], i, call, &inner);
@@ -282,7 +282,6 @@ static bool read_arguments(const char *text, const char *choice, const struct fo
     if (!ok) {
         text_add(error, "`%s`: %s", text, text_string(&inner));
     }
-    text_free(&inner);
     return ok;
 }
 

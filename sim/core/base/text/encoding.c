@@ -167,15 +167,14 @@ void encoding_add_plain(const char *words, struct text *out) {
 }
 
 void encoding_add_short(const char *words, size_t most, struct text *out) {
-    struct text plain = {0};
+    SCOPED_TEXT(plain);
     encoding_add_plain(words, &plain);
     size_t length = encoding_prefix_length(text_string(&plain), plain.length, most);
     text_add(out, "%.*s%s", (int)length, text_string(&plain), length < plain.length ? "..." : "");
-    text_free(&plain);
 }
 
 void encoding_add_label(const char *words, struct text *out) {
-    struct text plain = {0};
+    SCOPED_TEXT(plain);
     encoding_add_plain(words, &plain);
     text_add(out, "\"");
     for (const char *at = text_string(&plain); *at != '\0'; at++) {
@@ -186,5 +185,4 @@ void encoding_add_label(const char *words, struct text *out) {
         }
     }
     text_add(out, "\"");
-    text_free(&plain);
 }

@@ -162,7 +162,7 @@ static size_t take_multiplier(const char **at) {
 }
 
 static const char *add_number(const char *at, struct text *out) {
-    struct text digits = {0};
+    SCOPED_TEXT(digits);
     at = add_digits(at, &digits);
     size_t whole = digits.length, first = 0;
     if (*at == '.' && is_digit(at[1])) {
@@ -177,7 +177,6 @@ static const char *add_number(const char *at, struct text *out) {
         first++;
     }
     text_add(out, "%.*s%s%s", (int)(whole - first), all + first, digits.length > whole ? "." : "", all + whole);
-    text_free(&digits);
     size_t mark = *at != 'e' && *at != 'E' ? 0 : at[1] == '-' || at[1] == '+' ? 2 : 1;
     if (mark > 0 && is_digit(at[mark])) {
         text_add_bytes(out, at, mark);

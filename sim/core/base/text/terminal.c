@@ -91,8 +91,7 @@ void terminal_add_wrapped(struct text *out, const char *words, size_t indent, si
 }
 
 void terminal_print_wrapped(FILE *stream, const char *words, size_t indent) {
-    struct text wrapped = {0};
+    SCOPED_TEXT(wrapped);
     terminal_add_wrapped(&wrapped, words, indent, terminal_width(stream));
     fputs(text_string(&wrapped), stream);
-    text_free(&wrapped);
 }

@@ -21,6 +21,9 @@ void text_clear(struct text *text);
 void text_free(struct text *text);
 const char *text_string(const struct text *text); /* "" if nothing was added */
 
+/* Declares an empty local text. It is freed at the end of its block, so its bytes must not outlive the block. */
+#define SCOPED_TEXT(name) __attribute__((cleanup(text_free))) struct text name = {0}
+
 /* Formats `value` into `buffer` (at least 32 bytes) and returns the buffer. Uses at most 9 significant digits and a
  * decimal point in every locale. Values between 1e-5 and 1e9 have no exponent. Infinity becomes "inf", and NaN
  * becomes "". */

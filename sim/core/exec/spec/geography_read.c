@@ -145,10 +145,9 @@ static const char *check_names(const struct run_spec *spec, struct text *error) 
 /* --- values --- */
 
 static char *standard_value(const char *start, const char *end) {
-    struct text typed = {0};
+    SCOPED_TEXT(typed);
     text_add(&typed, "%.*s", (int)(end - start), start);
     char *standard = option_spelling(&(struct option){.type = OPTION_DISTRIBUTION}, text_string(&typed));
-    text_free(&typed);
     return standard;
 }
 
@@ -213,7 +212,7 @@ static bool read_link(const struct run_spec *spec, struct word pair, const char 
     }
     struct option option = *option_find(&sites_options, "round_trip");
     option.offset = 0;
-    struct text reason = {0};
+    SCOPED_TEXT(reason);
     char *value = next_value(spec, rest);
     bool good = option_parse(&option, value, &link.round_trip, &reason);
     if (!good) {
@@ -221,7 +220,6 @@ static bool read_link(const struct run_spec *spec, struct word pair, const char 
     }
     vector_push(&geography->links, link);
     mem_free(value);
-    text_free(&reason);
     return good;
 }
 
