@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "sim/capacity/calibrate/calibration.h"
-#include "sim/capacity/calibrate_on/rate_score.h"
+#include "sim/capacity/calibration/pgbench/calibration.h"
+#include "sim/capacity/calibration/probes/rate_score.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/commands/calibrate_on.h"
 #include "sim/cli/on_flags.h"

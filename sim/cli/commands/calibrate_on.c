@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/capacity/calibrate_on/live_calibration.h"
+#include "sim/capacity/calibration/probes/live_calibration.h"
 #include "sim/cli/on_flags.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/servers/measure/live_experiment.h"

@@ -2,7 +2,7 @@
 #ifndef CCSIM_CLI_COMMANDS_CALIBRATE_ON_H
 #define CCSIM_CLI_COMMANDS_CALIBRATE_ON_H
 
-#include "sim/capacity/calibrate/calibration.h"
+#include "sim/capacity/calibration/pgbench/calibration.h"
 #include "sim/servers/target/live_target.h"
 
 /* Takes the files, variables and level from `calibration`, and sets its sentence, notes and margin. `config` receives

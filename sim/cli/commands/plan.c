@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "sim/capacity/calibrate_on/live_calibration.h"
+#include "sim/capacity/calibration/probes/live_calibration.h"
 #include "sim/capacity/plan/planner.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/on_flags.h"

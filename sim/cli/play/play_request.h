@@ -1,6 +1,6 @@
 /* play_request.h - the arguments of `ccsim play`, the algorithms' options that follow from them, and the input. */
-#ifndef CCSIM_CLI_COMMANDS_PLAY_REQUEST_H
-#define CCSIM_CLI_COMMANDS_PLAY_REQUEST_H
+#ifndef CCSIM_CLI_PLAY_PLAY_REQUEST_H
+#define CCSIM_CLI_PLAY_PLAY_REQUEST_H
 
 #include "sim/cli/cli.h"
 #include "sim/cli/play/play_show.h"

@@ -1,6 +1,6 @@
 /* play_sessions.h - `ccsim play` for a file of SQL sessions, or a spec of PostgreSQL's isolation tester. */
-#ifndef CCSIM_CLI_COMMANDS_PLAY_SESSIONS_H
-#define CCSIM_CLI_COMMANDS_PLAY_SESSIONS_H
+#ifndef CCSIM_CLI_PLAY_PLAY_SESSIONS_H
+#define CCSIM_CLI_PLAY_PLAY_SESSIONS_H
 
 #include "sim/cli/play/play_request.h"
 #include "sim/sql/show/sql_show.h"

@@ -1,6 +1,6 @@
 /* play_show.h - prints plays and a schedule file's comments in the form that the flags of `ccsim play` select. */
-#ifndef CCSIM_CLI_COMMANDS_PLAY_SHOW_H
-#define CCSIM_CLI_COMMANDS_PLAY_SHOW_H
+#ifndef CCSIM_CLI_PLAY_PLAY_SHOW_H
+#define CCSIM_CLI_PLAY_PLAY_SHOW_H
 
 #include "sim/schedules/player/player.h"
 #include "sim/schedules/show/lesson.h"

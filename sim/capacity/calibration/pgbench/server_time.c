@@ -1,0 +1,73 @@
+#include "sim/capacity/calibration/pgbench/server_time.h"
+
+#include <dirent.h>
+#include <inttypes.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+struct process_times {
+    bool is_postgres;
+    int64_t parent, own_ticks, ended_ticks; /* ended_ticks: the CPU time of the children that have ended */
+};
+
+/* The fields are numbered as in proc_pid_stat(5). A process that does not exist gives zeros. */
+static struct process_times read_process(int64_t id) {
+    enum { FIELD_PARENT = 4, FIELD_USER = 14, FIELD_SYSTEM, FIELD_CHILD_USER, FIELD_CHILD_SYSTEM, FIELDS };
+    char path[64], line[1024] = "";
+    snprintf(path, sizeof path, "/proc/%" PRId64 "/stat", id);
+    FILE *file = fopen(path, "r");
+    if (file == NULL) {
+        return (struct process_times){0};
+    }
+    char *at = fgets(line, sizeof line, file) != NULL ? strrchr(line, ')') : NULL;
+    fclose(file);
+    if (at == NULL || strlen(at) < strlen(") S ")) {
+        return (struct process_times){0};
+    }
+    int64_t fields[FIELDS] = {0};
+    at += strlen(") S ");
+    for (int i = FIELD_PARENT; i < FIELDS; i++) {
+        fields[i] = strtoll(at, &at, 10);
+    }
+    return (struct process_times){.is_postgres =
+                                      strstr(line, "(postgres)") != NULL || strstr(line, "(postmaster)") != NULL,
+                                  .parent = fields[FIELD_PARENT],
+                                  .own_ticks = fields[FIELD_USER] + fields[FIELD_SYSTEM],
+                                  .ended_ticks = fields[FIELD_CHILD_USER] + fields[FIELD_CHILD_SYSTEM]};
+}
+
+int64_t server_time_find(int64_t member) {
+    struct process_times process = read_process(member);
+    return process.is_postgres && read_process(process.parent).is_postgres ? process.parent : 0;
+}
+
+static int64_t ticks_of_children(int64_t server) {
+    int64_t ticks = 0;
+    DIR *folder = opendir("/proc");
+    if (folder == NULL) {
+        return 0;
+    }
+    for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
+        struct process_times process = read_process(strtoll(entry->d_name, NULL, 10));
+        ticks += process.parent == server ? process.own_ticks + process.ended_ticks : 0;
+    }
+    closedir(folder);
+    return ticks;
+}
+
+/* A child that ends during the count would be missed, so the count is then repeated. */
+double server_time_seconds(int64_t server) {
+    enum { TRIES = 100 };
+    int64_t ticks = 0;
+    for (int i = 0; i < TRIES; i++) {
+        struct process_times first = read_process(server);
+        ticks = first.own_ticks + first.ended_ticks + ticks_of_children(server);
+        if (read_process(server).ended_ticks == first.ended_ticks) {
+            break;
+        }
+    }
+    return (double)ticks / (double)sysconf(_SC_CLK_TCK);
+}

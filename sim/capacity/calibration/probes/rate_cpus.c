@@ -1,0 +1,66 @@
+#include "sim/capacity/calibration/probes/rate_cpus.h"
+
+#include <gsl/gsl_statistics_double.h>
+#include <inttypes.h>
+#include <math.h>
+
+#define QUEUED_SHARE 0.75 /* the CPUs are full if the speed-up is below this share of the clients */
+
+enum {
+    CLIENTS_MIN = 8,    /* with fewer clients, noise can look like a full server */
+    EXACT_COUNT_MAX = 8 /* above this count, an error of a few percent is a whole CPU */
+};
+
+struct rate_cpus rate_cpus_count(const struct rate_curve *probes) {
+    /* The measurements of 0.4.0 lack the probe that computes. Updates of many rows come closest to it. */
+    bool has_burn = rate_curve_at(&probes[RATE_BURN], 1) > 0;
+    const struct rate_curve *curve = &probes[has_burn ? RATE_BURN : RATE_COLD];
+    double alone = fmax(1, rate_curve_at(curve, 1));
+
+    /* A network's round trip is no CPU time. */
+    double cpu_seconds = 1 / alone;
+    double pings = rate_curve_at(&probes[RATE_PING], 1);
+    if (has_burn && pings > alone) {
+        cpu_seconds -= 1 / pings;
+    }
+
+    /* A point that leaves CPUs idle gives a lower bound. Each full point gives an estimate. */
+    double count = 1;
+    VECTOR(double) estimates = {0};
+    for (size_t i = 0; i < curve->points.count; i++) {
+        const struct rate_point *point = &curve->points.items[i];
+        if (point->clients < CLIENTS_MIN) {
+            continue;
+        }
+
+        double busy = fmin(point->measured * cpu_seconds, (double)point->clients);
+        if (point->measured / alone >= QUEUED_SHARE * (double)point->clients) {
+            count = fmax(count, busy);
+        } else if (has_burn || estimates.count == 0) { /* updates get slower with more clients */
+            vector_push(&estimates, busy);
+        }
+    }
+
+    enum rate_cpus_origin origin = RATE_CPUS_AT_LEAST;
+    if (estimates.count > 0) {
+        count = fmax(count, gsl_stats_median(estimates.items, 1, estimates.count));
+        origin = RATE_CPUS_COUNTED;
+    }
+    vector_free(&estimates);
+    return (struct rate_cpus){llround(fmin(count, RATE_CPUS_MAX)), has_burn ? origin : RATE_CPUS_GUESSED};
+}
+
+void rate_cpus_describe(struct rate_cpus cpus, struct text *out) {
+    if (cpus.origin == RATE_CPUS_AT_LEAST) {
+        text_add(out, "at least ");
+    } else if (cpus.origin == RATE_CPUS_COUNTED && cpus.count > EXACT_COUNT_MAX) {
+        text_add(out, "about ");
+    }
+
+    text_add(out, "%" PRId64 " %s", cpus.count, cpus.count == 1 ? "CPU" : "CPUs");
+    if (cpus.origin == RATE_CPUS_STATED) {
+        text_add(out, ", as stated");
+    } else if (cpus.origin == RATE_CPUS_GUESSED) {
+        text_add(out, ". That is a guess, because no probe has counted them. State the number with --cpus");
+    }
+}

@@ -1,0 +1,208 @@
+#include "sim/capacity/calibration/probes/rate_curve.h"
+
+#include <gsl/gsl_statistics_double.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/core/base/assertion.h"
+#include "sim/sql/host/sql_host.h"
+#include "sim/system/picture/picture.h"
+#include "workloads/sql/sql_load.h"
+
+#define INCREMENT "UPDATE probe SET n = n + 1 WHERE id = :id;\n"
+#define PAIRS     "SELECT count(*) FROM probe a CROSS JOIN probe b WHERE a.id + b.id < a.n;\n"
+
+static const struct {
+    const char *name, *label, *sql;
+    int rows, clients[5];
+} kinds[RATE_KINDS] = {
+    [RATE_PING] = {"ping", "SELECT 1", "SELECT 1;\n", 1, {1, 8}},
+    [RATE_COLD] = {"cold", "1,000 rows", "BEGIN;\n" INCREMENT "COMMIT;\n", 1000, {1, 2, 8, 128}},
+    [RATE_UNDO] = {"undo", "rollback", "BEGIN;\n" INCREMENT "ROLLBACK;\n", 1000, {1}},
+    [RATE_HOT] = {"hot", "hot row", "BEGIN;\n" INCREMENT "COMMIT;\n", 1, {2, 8, 32, 128}},
+    [RATE_NAP] = {"nap", "pause of 1 ms", "BEGIN;\n" INCREMENT "\\sleep 1 ms\nCOMMIT;\n", 1, {1, 8, 64}},
+    [RATE_CLASH] =
+        {"clash", "deadlocks", "BEGIN;\nSELECT n FROM probe WHERE id = :id;\n" INCREMENT "COMMIT;\n", 1, {8, 64}},
+    [RATE_BURN] = {"burn", "computation", PAIRS, 200, {1, 8, 32, 128}},
+    [RATE_OWN] = {"own", "your SQL", NULL, 0, {1, 8, 32, 128}},
+};
+
+bool rate_curve_is_probe(const char *name) {
+    for (int kind = 0; kind < RATE_KINDS; kind++) {
+        if (strcmp(name, kinds[kind].name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void rate_curve_plan(struct rate_curve *curve, enum rate_kind kind, int64_t most) {
+    curve->name = kinds[kind].name;
+    int64_t last = 0;
+    for (const int *clients = kinds[kind].clients; *clients > 0 && last < most; clients++) {
+        last = *clients < most ? *clients : most;
+        vector_push(&curve->points, ((struct rate_point){.clients = last}));
+    }
+}
+
+void rate_curve_load_probes(struct rate_curve *curves, const char *server, int64_t most, bool is_live) {
+    for (enum rate_kind kind = 0; kind < RATE_OWN; kind++) {
+        SCOPED_TEXT(config);
+        struct text errors = {0};
+        text_add(&config,
+                 "[experiment]\nalgorithm = %s\n" RATE_SYSTEM RATE_LOG "terminals = 1\n[workload]\nname = sql\n[sql]\n"
+                 "CREATE TABLE probe (id int PRIMARY KEY, n bigint NOT NULL);\nINSERT INTO probe VALUES (1, 0)",
+                 server);
+        for (int id = 2; id <= kinds[kind].rows; id++) {
+            text_add(&config, ", (%d, 0)", id);
+        }
+        text_add(&config, ";\n-- transaction probe\n\\set id random(1, %d)\n%s", kinds[kind].rows, kinds[kind].sql);
+        const char *name = "the calibration's probe", *level = "level=serializable";
+        struct experiment_request request = {.files = &name,
+                                             .file_count = 1,
+                                             .text = config.bytes,
+                                             .sets = &level,
+                                             .set_count = kind == RATE_CLASH,
+                                             .is_live = is_live};
+        curves[kind] = (struct rate_curve){.experiment = experiment_load(&request, &errors)};
+        CHECK(curves[kind].experiment != NULL);
+        experiment_point(curves[kind].experiment, 0, &curves[kind].setting);
+        /* Skip the probe for deadlocks on PostgreSQL. Its reads take no locks, so the probe would not deadlock. */
+        rate_curve_plan(&curves[kind], kind, kind == RATE_CLASH && strcmp(server, "postgres") == 0 ? 0 : most);
+    }
+}
+
+static enum sql_dialect dialect_of(const struct point *point) {
+    return product_dialect(point->spec.algorithm, point->algorithm_options);
+}
+
+/* A type with its own clients or rate gets its weight from the file instead, so that all clients run the same mix. */
+static void share_clients(struct sql_load_options *options) {
+    for (size_t i = 0; i < options->types.count; i++) {
+        struct source_type *type = &options->types.items[i];
+        if (type->load.is_own) {
+            bool runs = type->load.clients > 0 || type->load.per_second > 0;
+            *type = options->outline->types.items[i];
+            type->weight = runs ? type->weight + (type->weight == 0) : 0;
+        }
+    }
+}
+
+bool rate_curve_load(struct rate_curve *curve, const struct experiment_request *request, const struct rate_curve *probe,
+                     struct text *errors) {
+    struct experiment *experiment = experiment_load(request, errors);
+    for (size_t i = 0; experiment != NULL && i < experiment_facts(experiment)->points; i++) {
+        experiment_point(experiment, i, &curve->setting);
+        if (curve->setting.spec.workload == &workload_sql &&
+            dialect_of(&curve->setting) == dialect_of(&probe->setting)) {
+            curve->experiment = experiment;
+            share_clients(curve->setting.workload_options);
+            return true;
+        }
+        point_free(&curve->setting);
+    }
+    text_add(errors, "%s", experiment != NULL ? "no algorithm of the experiment models this server\n" : "");
+    experiment_free(experiment);
+    return false;
+}
+
+struct run_spec rate_curve_spec(const struct rate_curve *curve, const struct rate_curve *probe, int64_t clients,
+                                int64_t duration_ns) {
+    struct run_spec spec = curve->setting.spec;
+    spec.system = probe->setting.spec.system;
+    spec.system.terminals = clients;
+    spec.replication = 1;
+    spec.warmup_ns = duration_ns / 3;
+    spec.duration_ns = duration_ns;
+    spec.series_ns = spec.batches = 0;
+    spec.certify = false;
+    return spec;
+}
+
+/* Files of 0.4.0 lack both columns. */
+static void read_drivers(struct rate_curve *curve, const struct cells *runs, size_t row) {
+    curve->is_remote = strcmp(cells_named(runs, row, "remote"), "yes") == 0;
+    int64_t drivers = strtoll(cells_named(runs, row, "drivers"), NULL, 10);
+    if (drivers > 1 && drivers <= SYSTEM_DRIVERS_MAX) {
+        curve->setting.spec.system.drivers = drivers;
+    }
+}
+
+void rate_curve_read(struct rate_curve *curve, const struct cells *runs, const char *server) {
+    const char *column = strcmp(curve->name, kinds[RATE_UNDO].name) == 0 ? "rollbacks_s" : "commits_s";
+    VECTOR(double) rates = {0};
+    curve->points.count = 0;
+    for (int64_t last = 0, next;; last = next) {
+        next = INT64_MAX;
+        for (size_t row = 1; row < runs->rows; row++) {
+            int64_t clients = strtoll(cells_named(runs, row, "clients"), NULL, 10);
+            if (clients > last && clients <= next && strcmp(cells_named(runs, row, "server"), server) == 0 &&
+                strcmp(cells_named(runs, row, "variant"), curve->name) == 0) {
+                rates.count = clients < next ? 0 : rates.count;
+                next = clients;
+                read_drivers(curve, runs, row);
+                vector_push(&rates, strtod(cells_named(runs, row, column), NULL));
+            }
+        }
+        if (next == INT64_MAX) {
+            break;
+        }
+        vector_push(&curve->points, ((struct rate_point){next, gsl_stats_median(rates.items, 1, rates.count), 0}));
+    }
+    vector_free(&rates);
+}
+
+double rate_curve_at(const struct rate_curve *curve, int64_t clients) {
+    for (size_t i = 0; i < curve->points.count; i++) {
+        if (curve->points.items[i].clients == clients) {
+            return curve->points.items[i].measured;
+        }
+    }
+    return 0;
+}
+
+void rate_curve_draw(const struct rate_curve *curves, const char *folder) {
+    SCOPED_TEXT(script);
+    SCOPED_TEXT(data);
+    struct canvas canvas = picture_canvas(&(struct picture_style){0});
+    picture_head(&canvas, "fit", "fit", &script);
+    text_add(&data, "variant,clients,measured,simulated\n");
+    text_add(&script, "set title 'The calibration: points are measured, and lines are fitted to them' font bold\n"
+                      "set logscale x 2\nset logscale y\nset border 3\nset tics nomirror\nset key outside\n"
+                      "set xlabel 'clients'\nset ylabel 'transactions per second'\nplot [0.8:160] ");
+    for (int kind = RATE_OWN; kind >= 0; kind--) {
+        const struct rate_curve *curve = &curves[kind];
+        for (size_t i = 0; i < curve->points.count; i++) {
+            const struct rate_point *point = &curve->points.items[i];
+            text_add(&data, "%s,%" PRId64 ",%.1f,", curve->name, point->clients, point->measured);
+            text_add(&data, point->simulated > 0 ? "%.1f\n" : "\n", point->simulated);
+        }
+        if (curve->points.count > 0) {
+            text_add(&script, "data using 2:(strcol(1) eq '%s' ? $3 : NaN) pointtype 7 linecolor %d title '%s', ",
+                     curve->name, kind + 1, kinds[kind].label);
+        }
+        if (curve->points.count > 0 && curve->points.items[0].simulated > 0) {
+            text_add(&script,
+                     "data using 2:(strcol(1) eq '%s' ? $4 : NaN) with lines linewidth 2 linecolor %d notitle, ",
+                     curve->name, kind + 1);
+        }
+    }
+    text_add(&script, "\n");
+    if (picture_write(folder, "fit.csv", &data) && picture_write_script(folder, "fit.gp", &script)) {
+        picture_draw(&(struct picture_job){.program = PICTURE_GNUPLOT,
+                                           .folder = folder,
+                                           .name = "fit",
+                                           .format = "svg",
+                                           .again = "gnuplot fit.gp, in that folder"});
+    }
+}
+
+void rate_curve_free(struct rate_curve *curve) {
+    if (curve->experiment != NULL) {
+        point_free(&curve->setting);
+    }
+    experiment_free(curve->experiment);
+    vector_free(&curve->points);
+    *curve = (struct rate_curve){0};
+}

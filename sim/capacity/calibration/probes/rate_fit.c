@@ -1,0 +1,324 @@
+#include "sim/capacity/calibration/probes/rate_fit.h"
+
+#include <gsl/gsl_blas.h>
+#include <gsl/gsl_multifit.h>
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "sim/core/base/assertion.h"
+#include "sim/experiments/preload/preload.h"
+#include "sim/system/workers.h"
+
+enum { ITERATIONS = 4, VALUE_BYTES = 64 };
+/* The simulations of a fit are short, because it needs hundreds of them. */
+enum { FIT_COMMITS = 400, FIT_COMMITS_PER_CLIENT = 4, SLOW_COMMITS = 100, RUN_MIN_MS = 30, RUN_MS = 600 };
+enum { PREDICTED_COMMITS = 150, PREDICTED_MAX_MS = 10000 };
+
+static const char *const names[RATE_COSTS] = {"round_trip", "statement", "cpu_client", "cpu_message", "cpu_statement",
+                                              "cpu_abort",  "cpu_wake",  "cpu_resume", "deadlock",    "log_force",
+                                              "wake",       "cpu_move",  "cpu_crowd",  "cpu_waiter",  "cpu_access",
+                                              "cpu_write",  "oversleep"};
+
+static const char *format_cost(char *buffer, const struct rate_fit *fit, enum rate_cost cost) {
+    double us = fmin(fit->us[cost], 1e7);
+    bool is_constant = cost >= RATE_WAKE || us < .001;
+    snprintf(buffer, VALUE_BYTES, is_constant ? "%.3fus" : "lognormal(%.3fus, 0.5)", us);
+    return buffer;
+}
+
+void rate_fit_write(const struct rate_fit *fit, struct text *out) {
+    text_add(out, RATE_SYSTEM "cpus = %" PRId64 "\n", fit->cpus.count);
+    int64_t drivers = fit->probes->setting.spec.system.drivers;
+    if (drivers > 1) {
+        text_add(out, "drivers = %" PRId64 "\n", drivers);
+    }
+    if (fit->us[RATE_LOG_FORCE] > 0) {
+        text_add(out, RATE_LOG);
+    }
+
+    char value[VALUE_BYTES];
+    text_add(out, "\n[cost]\n");
+    for (enum rate_cost cost = 0; cost < RATE_COSTS; cost++) {
+        text_add(out, "%-13s = %s\n", names[cost], format_cost(value, fit, cost));
+    }
+}
+
+/* ---- Simulations ---- */
+
+struct rate_run {
+    const struct rate_curve *curve;
+    struct rate_point *point;
+    double ms;
+};
+
+/* One or two costs that the fit scales by the same factor. */
+struct rate_group {
+    enum rate_cost cost, partner;
+    double freedom; /* a larger value gives the factor longer steps and a weaker pull */
+};
+
+struct rate_problem {
+    struct rate_fit *fit;
+    VECTOR(struct rate_run) runs;
+    VECTOR(struct rate_group) groups;
+    double start_us[RATE_COSTS], pull;
+};
+
+static double ms_for(double commits, double rate) { return 1e3 * commits / fmax(1, rate); }
+
+static void add_curve(struct rate_problem *problem, struct rate_curve *curve) {
+    for (size_t i = 0; i < curve->points.count; i++) {
+        struct rate_point *point = &curve->points.items[i];
+        double commits = fmax(FIT_COMMITS, FIT_COMMITS_PER_CLIENT * (double)point->clients);
+        double ms = fmax(RUN_MIN_MS, ms_for(commits, point->measured));
+
+        /* A slow transaction needs a longer run. */
+        double max_ms = fmax(RUN_MS, ms_for(SLOW_COMMITS, curve->points.items[0].measured));
+        vector_push(&problem->runs, ((struct rate_run){curve, point, fmin(max_ms, ms)}));
+    }
+}
+
+/* Runs in a worker process. It replies with the throughput, followed by a message if the run failed. */
+static void simulate_run(void *context, size_t job, struct text *answer) {
+    const struct rate_problem *problem = context;
+    const struct rate_run *run = &problem->runs.items[job];
+    struct run_spec spec =
+        rate_curve_spec(run->curve, problem->fit->probes, run->point->clients, (int64_t)run->ms * 1000000);
+    char value[VALUE_BYTES];
+    for (enum rate_cost cost = 0; cost < RATE_COSTS; cost++) {
+        bool parses = option_parse(option_find(&cost_options, names[cost]), format_cost(value, problem->fit, cost),
+                                   &spec.cost, answer);
+        CHECK(parses);
+    }
+    spec.system.cpus = problem->fit->cpus.count;
+
+    struct run_result result;
+    preload_simulate(&spec, &result);
+    double rate = 1e9 * (double)result.commits / (double)spec.duration_ns;
+    text_add_bytes(answer, (const char *)&rate, sizeof rate);
+    text_add(answer, "%s", result.status != RUN_OK ? text_string(&result.message) : "");
+    run_result_free(&result);
+}
+
+static bool take_run(void *context, size_t job, const char *answer, size_t length) {
+    struct rate_problem *problem = context;
+    memcpy(&problem->runs.items[job].point->simulated, answer, sizeof(double));
+    if (length > sizeof(double) && problem->fit->end == LAB_DONE) {
+        text_add(problem->fit->errors, "%.*s\n", (int)(length - sizeof(double)), answer + sizeof(double));
+        problem->fit->end = LAB_USAGE;
+    }
+    return problem->fit->end == LAB_DONE;
+}
+
+static void lose_run(void *context, size_t job, int wait_status) {
+    struct rate_problem *problem = context;
+    text_add(problem->fit->errors, "the process that simulates `%s` failed with status %d\n",
+             problem->runs.items[job].curve->name, wait_status);
+    problem->fit->end = LAB_INCOMPLETE;
+}
+
+static void simulate(struct rate_problem *problem) {
+    struct workers_order order = {
+        problem->runs.count, workers_default(), problem, simulate_run, take_run, lose_run, NULL};
+    enum workers_end end = problem->fit->end == LAB_DONE ? workers_run(&order) : WORKERS_STOPPED;
+    if (end == WORKERS_INTERRUPTED) {
+        problem->fit->end = LAB_INTERRUPTED;
+    } else if (end == WORKERS_NO_PROCESS) {
+        lose_run(problem, 0, -1);
+    }
+}
+
+void rate_fit_predict(struct rate_fit *fit, struct rate_curve *curve) {
+    struct rate_problem problem = {.fit = fit};
+    for (size_t i = 0; i < curve->points.count; i++) {
+        vector_push(&problem.runs, ((struct rate_run){curve, &curve->points.items[i], RUN_MS}));
+    }
+    simulate(&problem);
+
+    /* A collapsed point has too few commits, so it runs again for longer. */
+    problem.runs.count = 0;
+    for (size_t i = 0; i < curve->points.count; i++) {
+        struct rate_point *point = &curve->points.items[i];
+        double ms = fmin(PREDICTED_MAX_MS, ms_for(PREDICTED_COMMITS, point->simulated));
+        if (ms > RUN_MS) {
+            vector_push(&problem.runs, ((struct rate_run){curve, point, ms}));
+        }
+    }
+    if (problem.runs.count > 0) {
+        simulate(&problem);
+    }
+    vector_free(&problem.runs);
+}
+
+/* ---- Least squares ---- */
+
+/* Simulates the points and computes their errors. `x` has the logarithm of the factor for each group of costs. */
+static void find_errors(struct rate_problem *problem, const gsl_vector *x, gsl_vector *errors) {
+    for (size_t i = 0; i < problem->groups.count; i++) {
+        const struct rate_group *group = &problem->groups.items[i];
+        double factor = exp(group->freedom * gsl_vector_get(x, i));
+        problem->fit->us[group->cost] = problem->start_us[group->cost] * factor;
+        problem->fit->us[group->partner] = problem->start_us[group->partner] * factor;
+        gsl_vector_set(errors, problem->runs.count + i, problem->pull / group->freedom * gsl_vector_get(x, i));
+    }
+
+    simulate(problem);
+    for (size_t i = 0; i < problem->runs.count; i++) {
+        const struct rate_point *point = problem->runs.items[i].point;
+        gsl_vector_set(errors, i, log(fmax(1, point->simulated) / fmax(1, point->measured)));
+    }
+}
+
+/* One step of Levenberg's method. The noise of simulations needs wide differences and bounded moves, so GSL solves the
+ * linear problem of each step, and does not drive the search. */
+static void improve(struct rate_problem *problem, double difference, gsl_vector *x, gsl_vector *errors) {
+    static const double dampings[] = {.045, .17, .55};
+    gsl_matrix *slopes = gsl_matrix_alloc(errors->size, x->size);
+    gsl_vector *trial = gsl_vector_alloc(x->size), *then = gsl_vector_alloc(errors->size);
+    gsl_multifit_linear_workspace *work = gsl_multifit_linear_alloc(errors->size, x->size);
+    for (size_t i = 0; i < x->size; i++) {
+        gsl_vector_memcpy(trial, x);
+        *gsl_vector_ptr(trial, i) += difference;
+        find_errors(problem, trial, then);
+        gsl_vector_sub(then, errors);
+        gsl_vector_scale(then, 1 / difference);
+        gsl_matrix_set_col(slopes, i, then);
+    }
+    gsl_multifit_linear_svd(slopes, work);
+    for (size_t k = 0; k < sizeof dampings / sizeof *dampings; k++) {
+        double residual, length;
+        gsl_multifit_linear_solve(dampings[k], slopes, errors, trial, &residual, &length, work);
+        for (size_t i = 0; i < x->size; i++) {
+            gsl_vector_set(trial, i, gsl_vector_get(x, i) - fmax(-1, fmin(1, gsl_vector_get(trial, i))));
+        }
+        find_errors(problem, trial, then);
+        if (gsl_blas_dnrm2(then) < gsl_blas_dnrm2(errors)) {
+            gsl_vector_memcpy(x, trial);
+            gsl_vector_memcpy(errors, then);
+            break;
+        }
+    }
+    gsl_multifit_linear_free(work);
+    gsl_vector_free(trial);
+    gsl_vector_free(then);
+    gsl_matrix_free(slopes);
+}
+
+/* Fits the factors, and then frees the problem. */
+static void solve(struct rate_problem *problem) {
+    gsl_vector *x = gsl_vector_calloc(problem->groups.count);
+    gsl_vector *errors = gsl_vector_alloc(problem->runs.count + x->size);
+    memcpy(problem->start_us, problem->fit->us, sizeof problem->start_us);
+    find_errors(problem, x, errors);
+    for (int i = 0; i < ITERATIONS; i++) {
+        improve(problem, i % 2 == 0 ? .3 : -.3, x, errors);
+    }
+    find_errors(problem, x, errors);
+    gsl_vector_free(x);
+    gsl_vector_free(errors);
+    vector_free(&problem->runs);
+    vector_free(&problem->groups);
+}
+
+/* ---- The two steps ---- */
+
+/* The time from one transaction's end to the next. */
+static double gap_us(struct rate_fit *fit, const struct rate_curve *curve, int clients) {
+    double rate = rate_curve_at(curve, clients);
+    if (rate < 1 && fit->end == LAB_DONE) {
+        text_add(fit->errors, "the fit needs at least one transaction a second from the curve `%s` with %d client%s\n",
+                 curve->name, clients, clients == 1 ? "" : "s");
+        fit->end = LAB_BROKEN;
+    }
+    return 1e6 / fmax(1, rate);
+}
+
+enum { PROBE_MESSAGES = 3 }; /* BEGIN, the update, and COMMIT or ROLLBACK */
+
+/* The CPU time of one message is at most its latency, and at most what all CPUs had for it in any run. */
+static double guess_message_us(struct rate_fit *fit) {
+    const struct rate_curve *ping = &fit->probes[RATE_PING], *cold = &fit->probes[RATE_COLD];
+    double cpus = (double)fit->cpus.count;
+    double us = gap_us(fit, ping, 1);
+    us = fmin(us, cpus * gap_us(fit, ping, 8));
+    for (size_t i = 0; i < cold->points.count; i++) {
+        us = fmin(us, cpus * 1e6 / fmax(1, PROBE_MESSAGES * cold->points.items[i].measured));
+    }
+    return us;
+}
+
+/* Makes a first guess of the costs, in proportions that are typical of PostgreSQL and MySQL. */
+static void guess_costs(struct rate_fit *fit) {
+    const struct rate_curve *probes = fit->probes;
+    double ping = gap_us(fit, &probes[RATE_PING], 1);
+    double cold = gap_us(fit, &probes[RATE_COLD], 1);
+    double undo = gap_us(fit, &probes[RATE_UNDO], 1);
+    double unit = guess_message_us(fit);
+
+    double *us = fit->us;
+    if (probes[RATE_PING].is_remote) {
+        us[RATE_ROUND_TRIP] = ping - .7 * unit;
+    } else {
+        us[RATE_CPU_CLIENT] = .3 * unit;
+    }
+    us[RATE_CPU_MESSAGE] = us[RATE_CPU_WAKE] = .55 * unit;
+    us[RATE_WAKE] = .3 * unit;
+    us[RATE_CPU_MOVE] = us[RATE_CPU_RESUME] = unit;
+    us[RATE_CPU_ABORT] = .2 * unit;
+    us[RATE_CPU_CROWD] = .015 * unit;
+    us[RATE_CPU_WAITER] = .03 * unit;
+    us[RATE_CPU_ACCESS] = .01 * unit;
+
+    us[RATE_CPU_STATEMENT] = fmax(unit, undo - PROBE_MESSAGES * ping);
+    us[RATE_DEADLOCK] = probes[RATE_CLASH].points.count > 0 ? 200 : 0;
+    us[RATE_LOG_FORCE] = cold > 1.5 * undo ? cold - undo : 0;
+    us[RATE_OVERSLEEP] = fmin(300, fmax(0, gap_us(fit, &probes[RATE_NAP], 1) - cold - RATE_NAP_US));
+}
+
+/* Adds a group of costs that the fit scales together. Scaling cannot change a cost of 0, so it needs no factor. */
+static void add_group(struct rate_problem *problem, enum rate_cost cost, enum rate_cost partner) {
+    if (problem->fit->us[cost] > 0) {
+        vector_push(&problem->groups, ((struct rate_group){cost, partner, 1}));
+    }
+}
+
+void rate_fit_server(struct rate_fit *fit) {
+    static const enum rate_cost single_costs[] = {RATE_CPU_STATEMENT, RATE_CPU_CROWD, RATE_CPU_WAKE, RATE_CPU_WAITER,
+                                                  RATE_CPU_RESUME,    RATE_CPU_MOVE,  RATE_DEADLOCK, RATE_LOG_FORCE};
+    static const enum rate_kind curves[] = {RATE_PING, RATE_COLD, RATE_HOT, RATE_NAP, RATE_CLASH};
+
+    if (fit->cpus.count == 0) {
+        fit->cpus = rate_cpus_count(fit->probes);
+    }
+    guess_costs(fit);
+
+    struct rate_problem problem = {.fit = fit, .pull = .1};
+    add_group(&problem, RATE_CPU_MESSAGE, RATE_CPU_CLIENT);
+    add_group(&problem, RATE_WAKE, RATE_ROUND_TRIP);
+    for (size_t i = 0; i < sizeof single_costs / sizeof *single_costs; i++) {
+        add_group(&problem, single_costs[i], single_costs[i]);
+    }
+
+    for (size_t i = 0; i < sizeof curves / sizeof *curves; i++) {
+        add_curve(&problem, &fit->probes[curves[i]]);
+    }
+    solve(&problem);
+}
+
+void rate_fit_workload(struct rate_fit *fit, struct rate_curve *curve) {
+    gap_us(fit, curve, 1); /* fails if the SQL never commits */
+
+    struct rate_problem problem = {.fit = fit, .pull = .3};
+    add_group(&problem, RATE_CPU_STATEMENT, RATE_CPU_STATEMENT);
+    add_group(&problem, RATE_CPU_CROWD, RATE_CPU_CROWD);
+    add_group(&problem, RATE_CPU_WAKE, RATE_CPU_WAITER);
+    add_group(&problem, RATE_WAKE, RATE_ROUND_TRIP);
+    add_group(&problem, RATE_LOG_FORCE, RATE_LOG_FORCE);
+
+    /* No probe shows what the user's rows cost. So latency that nothing else explains becomes CPU time for rows. */
+    vector_push(&problem.groups, ((struct rate_group){RATE_CPU_ACCESS, RATE_CPU_ACCESS, 3}));
+
+    add_curve(&problem, curve);
+    solve(&problem);
+}
