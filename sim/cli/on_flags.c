@@ -5,21 +5,21 @@
 
 #include "sim/cli/cli.h"
 #include "sim/experiments/run/lab.h"
-#include "sim/servers/driver/live_url.h"
+#include "sim/servers/driver/server_url.h"
 
 /* The errors of --only quote its value, so a value with a password stays with --on, which refuses it. */
 bool on_flags_means_only(const char *text) {
-    return strchr(text, '=') != NULL && strstr(text, "://") == NULL && !live_url_has_password(text);
+    return strchr(text, '=') != NULL && strstr(text, "://") == NULL && !server_url_has_password(text);
 }
 
-static void take_target(struct live_order *order, const char *word) {
+static void take_target(struct server_order *order, const char *word) {
     if (order->word != NULL && strcmp(order->word, word) != 0) {
         order->has_two_targets = true;
     }
     order->word = word;
 }
 
-bool on_flags_take(struct live_order *order, int key, const char *text) {
+bool on_flags_take(struct server_order *order, int key, const char *text) {
     switch (key) {
     case ON_TARGET: take_target(order, text); return true;
     case ON_EXISTING_TABLES: order->existing_tables = true; return true;
@@ -31,16 +31,16 @@ bool on_flags_take(struct live_order *order, int key, const char *text) {
     }
 }
 
-static const char *flag_of(const struct live_order *order) { return order->is_second ? "--against" : "--on"; }
+static const char *flag_of(const struct server_order *order) { return order->is_second ? "--against" : "--on"; }
 
-void on_flags_check(const struct live_order *order, const char *command) {
+void on_flags_check(const struct server_order *order, const char *command) {
     if (order->has_two_targets) {
         cli_bad_usage(command,
                       "--on is given twice, with different targets. To compare two servers, use ccsim run --against");
     }
 
     struct text error = {0};
-    if (order->word != NULL && !live_order_check(order, &error)) {
+    if (order->word != NULL && !server_order_check(order, &error)) {
         cli_bad_usage(command, "%s: %s", flag_of(order), text_string(&error));
     }
     if (order->allows_drop && !order->existing_tables) {
@@ -52,17 +52,17 @@ void on_flags_check(const struct live_order *order, const char *command) {
     if (order->word == NULL && (order->prepares || order->reloads)) {
         cli_bad_usage(command, "%s needs --on", order->prepares ? "--prepared" : "--reload");
     }
-    if (order->prepares && live_order_dialect(order) != SQL_POSTGRES) {
+    if (order->prepares && server_order_dialect(order) != SQL_POSTGRES) {
         cli_bad_usage(command,
                       "--prepared works only on PostgreSQL. MySQL, MariaDB and SQLite get their statements as text");
     }
 }
 
-int on_flags_open(struct live_target *target, const struct live_order *order) {
+int on_flags_open(struct server_target *target, const struct server_order *order) {
     SCOPED_TEXT(error);
     int end = LAB_DONE;
-    if (!live_open(target, order, &error)) {
-        end = live_interrupted() ? LAB_INTERRUPTED : target->is_bad_usage ? LAB_USAGE : LAB_INCOMPLETE;
+    if (!server_open(target, order, &error)) {
+        end = server_interrupted() ? LAB_INTERRUPTED : target->is_bad_usage ? LAB_USAGE : LAB_INCOMPLETE;
         fprintf(stderr, "ccsim: %s: %s\n", flag_of(order),
                 end == LAB_INTERRUPTED ? "interrupted" : text_string(&error));
     }

@@ -2,7 +2,7 @@
 #ifndef CCSIM_CLI_ON_FLAGS_H
 #define CCSIM_CLI_ON_FLAGS_H
 
-#include "sim/servers/target/live_target.h"
+#include "sim/servers/target/server_target.h"
 
 enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES, ON_ALLOW_DROP, ON_PREPARED, ON_RELOAD };
 
@@ -10,7 +10,7 @@ enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES, ON_ALLOW_DROP, ON_PREPARED,
 /* clang-format off */
 #define ON_YES_FLAG {"yes", ON_YES, NULL, 0, "with --on URL: do not ask before SQL that may change your own data", 0}
 #define ON_FLAGS(purpose)                                                                                     \
-    {"on", ON_TARGET, "TARGET", 0, purpose ": " LIVE_TARGETS, 0},                                             \
+    {"on", ON_TARGET, "TARGET", 0, purpose ": " SERVER_TARGETS, 0},                                             \
     {"existing-tables", ON_EXISTING_TABLES, NULL, 0,                                                          \
      "with --on URL: skip the set-up, and use the tables of the URL's database. The changes stay", 0},        \
     {"allow-drop", ON_ALLOW_DROP, NULL, 0,                                                                    \
@@ -26,10 +26,10 @@ enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES, ON_ALLOW_DROP, ON_PREPARED,
 /* Whether this value of --on is meant for --only, which --on abbreviates in a command that has both. */
 bool on_flags_means_only(const char *text);
 /* Returns false if the key belongs to another flag. */
-bool on_flags_take(struct live_order *order, int key, const char *text);
+bool on_flags_take(struct server_order *order, int key, const char *text);
 /* Call it after all flags. A wrong target or combination is a usage error. */
-void on_flags_check(const struct live_order *order, const char *command);
-/* Calls live_open, and prints its error. Returns LAB_DONE or the exit code. live_close must follow in either case. */
-int on_flags_open(struct live_target *target, const struct live_order *order);
+void on_flags_check(const struct server_order *order, const char *command);
+/* Calls server_open, and prints its error. Returns LAB_DONE or the exit code. server_close must follow in either case. */
+int on_flags_open(struct server_target *target, const struct server_order *order);
 
 #endif

@@ -3,7 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/servers/driver/live_url.h"
+#include "sim/servers/driver/server_url.h"
 
 static bool is_connection_string(const char *text) {
     static const char *const marks[] = {
@@ -56,7 +56,7 @@ static bool is_url_without_scheme(const char *text) {
 }
 
 static bool is_secret(const struct argp_option *flag, const char *text) {
-    if (!live_url_has_password(text) || access(text, F_OK) == 0) {
+    if (!server_url_has_password(text) || access(text, F_OK) == 0) {
         return false;
     }
     if (is_connection_string(text)) {
@@ -76,13 +76,13 @@ void password_refuse(const struct argp *argp, int argc, char **argv) {
             found = is_secret(cli_flag_with_value(argp, command, word), equals + 1);
         }
         if (found) {
-            cli_bad_usage(command, LIVE_URL_PASSWORD_ADVICE);
+            cli_bad_usage(command, SERVER_URL_PASSWORD_ADVICE);
         }
     }
 }
 
 void password_hide(struct text *message, const char *argument) {
-    if (!live_url_has_password(argument)) {
+    if (!server_url_has_password(argument)) {
         return;
     }
 

@@ -5,7 +5,7 @@
 
 #include "sim/cli/cli.h"
 #include "sim/experiments/sweep/sweep_sql.h"
-#include "sim/servers/target/live_target.h"
+#include "sim/servers/target/server_target.h"
 
 /* No message quotes the value, because it may be a mistyped URL. */
 static void take_against(struct verdict_flags *flags, const char *command, const char *text) {
@@ -14,7 +14,7 @@ static void take_against(struct verdict_flags *flags, const char *command, const
     }
     flags->request.compares_versions = true;
 
-    if (live_is_target(text)) {
+    if (server_is_target(text)) {
         flags->server = text;
     } else if (sweep_sql_is_file(text)) {
         flags->file = text;

@@ -6,11 +6,11 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/cc/cc.h"
-#include "sim/servers/guard/live_change.h"
-#include "sim/servers/guard/live_doubt.h"
-#include "sim/servers/guard/live_dump.h"
-#include "sim/servers/guard/live_fence.h"
-#include "sim/servers/script/live_client.h"
+#include "sim/servers/guard/server_change.h"
+#include "sim/servers/guard/server_doubt.h"
+#include "sim/servers/guard/server_dump.h"
+#include "sim/servers/guard/server_fence.h"
+#include "sim/servers/script/server_client.h"
 #include "sim/sql/read/sql_token.h"
 #include "sim/sql/show/sql_show.h"
 
@@ -73,10 +73,10 @@ static size_t tokens_with(struct sql_script *script, const struct sql_statement 
     for (size_t i = 0; i < script->variables.count; i++) {
         session.variables[i] = sql_text(&script->values, value, strlen(value));
     }
-    const struct live_driver driver = {0};
+    const struct server_driver driver = {0};
     struct text sql = {0};
     size_t count = 0;
-    if (live_client_start(&session, statement, &(struct live_link){.driver = &driver}, &sql) == LIVE_SENDS) {
+    if (server_client_start(&session, statement, &(struct server_link){.driver = &driver}, &sql) == SERVER_SENDS) {
         struct sql_lexer lexer = {sql.bytes, sql.bytes + sql.length, {0}, script->values.dialect};
         while (sql_token_next(&lexer).kind != SQL_TOKEN_END) {
             count++;
@@ -108,31 +108,31 @@ static void check_splices(struct sql_script *script, const struct sql_statements
     }
 }
 
-static void guard(const struct live_target *target, struct sql_script *script, struct sql_mistake *mistake) {
-    live_dump_adapt(target, script, mistake);
-    live_fence_check(target, script, mistake);
+static void guard(const struct server_target *target, struct sql_script *script, struct sql_mistake *mistake) {
+    server_dump_adapt(target, script, mistake);
+    server_fence_check(target, script, mistake);
 
-    struct live_catalog catalog = {.has_neighbours = target->is_schema};
-    struct sql_statements sent = live_fence_sent(target, script);
+    struct server_catalog catalog = {.has_neighbours = target->is_schema};
+    struct sql_statements sent = server_fence_sent(target, script);
     for (size_t i = 0; i < sent.count; i++) {
         const struct sql_statement *statement = sent.items[i];
-        struct live_words words =
-            live_words_split(&script->arena, statement->text, statement->place, script->values.dialect);
-        live_doubt_find(target, &catalog, &words);
-        live_change_follow_renames(&catalog, &words);
-        live_change_of(&catalog, &words);
+        struct server_words words =
+            server_words_split(&script->arena, statement->text, statement->place, script->values.dialect);
+        server_doubt_find(target, &catalog, &words);
+        server_change_follow_renames(&catalog, &words);
+        server_change_of(&catalog, &words);
     }
-    live_catalog_free(&catalog);
+    server_catalog_free(&catalog);
 }
 
-static void read_verbatim(const char *bytes, size_t size, const struct live_driver *driver) {
+static void read_verbatim(const char *bytes, size_t size, const struct server_driver *driver) {
     const struct sql_pgbench pgbench = {has_line, defines};
     struct sql_script script;
     struct sql_mistake mistake = {0};
     if (sql_script_read_verbatim(&script, bytes, size, driver->dialect, size % 2 == 0 ? &pgbench : NULL, &mistake)) {
         check_splices(&script, &script.setup);
         check_splices(&script, &script.steps);
-        struct live_target target = {.driver = driver, .is_schema = size % 3 == 0};
+        struct server_target target = {.driver = driver, .is_schema = size % 3 == 0};
         char other[] = "public";
         vector_push(&target.others, other);
         guard(&target, &script, &mistake);
@@ -148,8 +148,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     sql_script_is_sql("fuzz", bytes, size);
     play_under(bytes, size, cc_find(sql_is_innodb(sql_script_dialect(bytes, size)) ? "mysql" : "postgres"));
     play_under(bytes, size, cc_registry[size % cc_registry_count]);
-    read_verbatim(bytes, size, &live_postgres);
-    read_verbatim(bytes, size, &live_mysql);
-    read_verbatim(bytes, size, &live_sqlite);
+    read_verbatim(bytes, size, &server_postgres);
+    read_verbatim(bytes, size, &server_mysql);
+    read_verbatim(bytes, size, &server_sqlite);
     return 0;
 }

@@ -39,7 +39,7 @@ sim/sql/session sim/core/cc/cc.h
 workloads/sql sim/core/exec/world.h
 workloads/sql sim/sql/show/sql_show.h
 sim/experiments/run workloads/sql/sql_load.h
-sim/experiments/run sim/servers/driver/live_link.h
+sim/experiments/run sim/servers/driver/server_link.h
 sim/servers/measure sim/capacity/plan/planner.h
 END
 }

@@ -13,7 +13,7 @@
 #include "sim/cli/password.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/experiments/sweep/sweep_sql.h"
-#include "sim/servers/driver/live_url.h"
+#include "sim/servers/driver/server_url.h"
 #include "sim/system/jsonout.h"
 #include "sim/system/outfile.h"
 #include "sim/system/ownership.h"
@@ -97,7 +97,7 @@ struct report_file {
 
 struct calibrate_arguments {
     const char *command, *output, *stored;
-    struct live_order order;
+    struct server_order order;
     VECTOR(struct report_file) reports;
     VECTOR(struct log_file) logs;
     int seconds; /* 0: the default */
@@ -175,7 +175,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
         arguments->json |= key == KEY_JSON;
         return key == KEY_JSON ? 0 : ARGP_ERR_UNKNOWN;
     }
-    if (key == ON_TARGET && !live_is_target(text) && access(text, F_OK) == 0) {
+    if (key == ON_TARGET && !server_is_target(text) && access(text, F_OK) == 0) {
         key = KEY_ONE; /* --on also abbreviates --one */
     }
     switch (key) {
@@ -242,7 +242,7 @@ static void check_without_pgbench(const struct calibrate_arguments *arguments, b
         return;
     }
     on_flags_check(&arguments->order, command);
-    if (live_order_dialect(&arguments->order) == live_sqlite.dialect) {
+    if (server_order_dialect(&arguments->order) == server_sqlite.dialect) {
         cli_bad_usage(command, "--on: a calibration needs PostgreSQL, MySQL or MariaDB");
     }
     for (size_t i = 0; i < calibration->arguments.count; i++) {
@@ -285,12 +285,12 @@ static void parse_arguments(struct calibrate_arguments *arguments, int argc, cha
     } else if (arguments->reports.count + arguments->logs.count > 0 || calibration->level != LEVEL_OWN) {
         cli_bad_usage(argv[0],
                       "--one, --log, --many, --test and --isolation describe saved runs; omit them or `-- pgbench'");
-    } else if (live_url_has_password(argv[own + 1]) && access(argv[own + 1], F_OK) != 0) {
+    } else if (server_url_has_password(argv[own + 1]) && access(argv[own + 1], F_OK) != 0) {
         cli_bad_usage(argv[0], "write pgbench between `--' and the connection string");
     } else if (!pgbench_process_parse(&arguments->process, argv + own + 1, &calibration->errors)) {
         bool quotes_password = false;
         for (int i = own + 1; i < argc; i++) {
-            quotes_password |= live_url_has_password(argv[i]) && strstr(calibration->errors.bytes, argv[i]) != NULL;
+            quotes_password |= server_url_has_password(argv[i]) && strstr(calibration->errors.bytes, argv[i]) != NULL;
         }
         cli_bad_usage(argv[0], "%s",
                       quotes_password ? "pgbench takes one database; give the connection string in its place"

@@ -4,10 +4,10 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/capacity/calibration/probes/live_calibration.h"
+#include "sim/capacity/calibration/probes/probe_calibration.h"
 #include "sim/cli/on_flags.h"
 #include "sim/experiments/sweep/sweep_sql.h"
-#include "sim/servers/measure/live_experiment.h"
+#include "sim/servers/measure/server_experiment.h"
 #include "sim/system/outfile.h"
 
 static const char *level_name(int level) { return level == LEVEL_RC ? "rc" : level == LEVEL_RR ? "rr" : "ser"; }
@@ -36,7 +36,7 @@ static void add_workload(const struct calibration *calibration, const char *serv
     }
 }
 
-static enum lab_exit take_result(struct calibration *calibration, const struct live_calibration *result,
+static enum lab_exit take_result(struct calibration *calibration, const struct probe_calibration *result,
                                  struct text *config) {
     if (result->path.length == 0) {
         text_add(
@@ -58,7 +58,7 @@ static enum lab_exit take_result(struct calibration *calibration, const struct l
     return good ? LAB_DONE : LAB_INCOMPLETE;
 }
 
-enum lab_exit calibrate_on(struct calibration *calibration, struct live_order order, int seconds, const char *output,
+enum lab_exit calibrate_on(struct calibration *calibration, struct server_order order, int seconds, const char *output,
                            struct text *config) {
     SCOPED_TEXT(lines);
     SCOPED_TEXT(folder);
@@ -86,26 +86,26 @@ enum lab_exit calibrate_on(struct calibration *calibration, struct live_order or
     struct experiment *experiment = experiment_load(&request, &calibration->errors);
     enum lab_exit end = LAB_USAGE;
     if (experiment != NULL) {
-        struct live_target target;
-        struct live_calibration result = {0};
+        struct server_target target;
+        struct probe_calibration result = {0};
         lab_folder(experiment, &(struct lab_request){.selection = ""}, &folder);
-        order.connections = LIVE_CALIBRATION_CLIENTS_LEAST;
+        order.connections = PROBE_CALIBRATION_CLIENTS_LEAST;
         end = (enum lab_exit)on_flags_open(&target, &order);
         if (end == LAB_DONE) {
-            end = live_experiment_admit(experiment, &target);
+            end = server_experiment_admit(experiment, &target);
         }
 
-        struct live_calibration_order wanted = {
+        struct probe_calibration_order wanted = {
             .target = &target, .experiment = request, .folder = folder.bytes, .seconds = seconds, .fresh = true};
-        end = end == LAB_DONE ? live_calibrate(&wanted, &result) : end;
+        end = end == LAB_DONE ? probe_calibrate(&wanted, &result) : end;
         end = end == LAB_DONE ? take_result(calibration, &result, config) : end;
         if (end == LAB_DONE) {
-            add_workload(calibration, live_algorithm(&target), output, config);
+            add_workload(calibration, server_algorithm(&target), output, config);
         }
-        live_close(&target);
-        live_calibration_free(&result);
+        server_close(&target);
+        probe_calibration_free(&result);
     }
     experiment_free(experiment);
     vector_free(&sets);
-    return live_interrupted() ? LAB_INTERRUPTED : end;
+    return server_interrupted() ? LAB_INTERRUPTED : end;
 }

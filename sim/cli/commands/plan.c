@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "sim/capacity/calibration/probes/live_calibration.h"
+#include "sim/capacity/calibration/probes/probe_calibration.h"
 #include "sim/capacity/plan/planner.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/on_flags.h"
@@ -13,9 +13,9 @@
 #include "sim/core/base/text/text.h"
 #include "sim/core/cc/cc.h"
 #include "sim/experiments/sweep/sweep_sql.h"
-#include "sim/servers/measure/live_experiment.h"
-#include "sim/servers/measure/live_measure.h"
-#include "sim/servers/target/live_target.h"
+#include "sim/servers/measure/server_experiment.h"
+#include "sim/servers/measure/server_measure.h"
+#include "sim/servers/target/server_target.h"
 
 enum {
     KEY_SLO = 256,
@@ -75,7 +75,7 @@ struct plan_arguments {
     VECTOR(struct objective) objectives;
     enum planner_variable vary;
     const char *key, *from, *to, *command;
-    struct live_order order;
+    struct server_order order;
     int64_t workers, search_ns;
     bool quiet, json, requires_met, skips_simulation, recalibrates;
 };
@@ -212,7 +212,7 @@ static void check_arguments(const struct plan_arguments *arguments) {
 }
 
 /* Adds algorithm=NAME for the only model of the server among the points, or else for the server's default. */
-static bool choose_algorithm(const struct experiment *preview, const struct live_target *target, struct text *set) {
+static bool choose_algorithm(const struct experiment *preview, const struct server_target *target, struct text *set) {
     size_t count = 0;
     for (size_t i = 0; i < experiment_facts(preview)->points; i++) {
         struct point point;
@@ -223,7 +223,7 @@ static bool choose_algorithm(const struct experiment *preview, const struct live
         point_free(&point);
     }
     if (count == 0) {
-        text_add(set, "algorithm=%s", live_algorithm(target));
+        text_add(set, "algorithm=%s", server_algorithm(target));
         fprintf(stderr, "ccsim: the server is %s, so this plan has %s\n", text_string(&target->version), set->bytes);
     } else if (count > 1) {
         fprintf(stderr, "ccsim: --on confirms one point, but several algorithms model the server. Add --only %s\n",
@@ -233,34 +233,34 @@ static bool choose_algorithm(const struct experiment *preview, const struct live
 }
 
 static enum lab_exit calibrate_and_plan(struct planner_request request, const struct experiment_facts *facts,
-                                        const struct live_target *target, bool recalibrates) {
-    struct live_calibration calibration = {.experiment = *request.experiment};
+                                        const struct server_target *target, bool recalibrates) {
+    struct probe_calibration calibration = {.experiment = *request.experiment};
     SCOPED_TEXT(folder);
     enum lab_exit end = LAB_DONE;
     text_add(&folder, "results/%s", facts->stem);
     bool simulates = !request.skips_simulation && !planner_watches(&request);
     if (simulates && (sweep_sql_is_alone(request.experiment) || facts->calibrates)) {
-        struct live_calibration_order order = {.target = target,
-                                               .experiment = *request.experiment,
-                                               .folder = request.folder != NULL ? request.folder : folder.bytes,
-                                               .fresh = recalibrates,
-                                               .quiet = request.quiet};
-        end = live_calibrate(&order, &calibration);
+        struct probe_calibration_order order = {.target = target,
+                                                .experiment = *request.experiment,
+                                                .folder = request.folder != NULL ? request.folder : folder.bytes,
+                                                .fresh = recalibrates,
+                                                .quiet = request.quiet};
+        end = probe_calibrate(&order, &calibration);
     }
     struct lab_server server = {
         .context = target,
-        .measure = live_measure_with_retry,
+        .measure = server_measure_with_retry,
         .facts = {.server = text_string(&target->version), .has_existing_tables = target->order.existing_tables}};
     request.server = &server;
     request.experiment = &calibration.experiment;
     request.calibration = text_string(&calibration.sentence);
     end = end == LAB_DONE ? planner_run(&request) : end;
-    live_calibration_free(&calibration);
+    probe_calibration_free(&calibration);
     return end;
 }
 
 static enum lab_exit plan_with_model(struct planner_request request, const struct experiment *preview,
-                                     const struct live_target *target, bool recalibrates) {
+                                     const struct server_target *target, bool recalibrates) {
     struct experiment_request experiment = *request.experiment;
     SCOPED_TEXT(choice);
     VECTOR(const char *) sets = {0};
@@ -280,32 +280,32 @@ static enum lab_exit plan_with_model(struct planner_request request, const struc
 
 /* With --on: opens the server, chooses the algorithm that models it, calibrates, and calls the planner. Returns the
  * exit code. */
-static enum lab_exit plan_on(const struct planner_request *asked, const struct live_order *flags, bool recalibrates) {
+static enum lab_exit plan_on(const struct planner_request *asked, const struct server_order *flags, bool recalibrates) {
     struct planner_request request = *asked;
     clock_gettime(CLOCK_MONOTONIC, &request.began);
     struct experiment *preview = planner_preview(&request);
-    size_t connections = preview != NULL ? live_experiment_connections(preview) : 0;
+    size_t connections = preview != NULL ? server_experiment_connections(preview) : 0;
     enum lab_exit end = LAB_USAGE;
     if (connections > 0) {
         /* An existing server limits its connections, so without --to the search ends at that limit. */
         bool adapts = (request.vary == PLANNER_TERMINALS || request.vary == PLANNER_MPL) && request.to == 0 &&
                       strchr(flags->word, ':') != NULL;
-        struct live_order order = *flags;
-        struct live_target target;
+        struct server_order order = *flags;
+        struct server_target target;
         order.connections = adapts ? 1 : connections;
         end = (enum lab_exit)on_flags_open(&target, &order);
         if (end == LAB_DONE) {
-            end = live_experiment_admit(preview, &target);
+            end = server_experiment_admit(preview, &target);
         }
         if (end == LAB_DONE && adapts && target.room > 0 && (size_t)target.room < connections) {
             request.to = (double)target.room;
             fprintf(stderr, "ccsim: the server accepts only %g clients, so the search ends there\n", request.to);
         }
         end = end == LAB_DONE ? plan_with_model(request, preview, &target, recalibrates) : end;
-        live_close(&target);
+        server_close(&target);
     }
     experiment_free(preview);
-    return live_interrupted() ? LAB_INTERRUPTED : end;
+    return server_interrupted() ? LAB_INTERRUPTED : end;
 }
 
 /* Returns NULL if the plan writes no files. */
@@ -339,7 +339,7 @@ static int plan(const struct plan_arguments *arguments) {
                                                                            : (double)SEARCH_SECONDS,
                                       .command = text_string(&command)};
     experiment.is_live = arguments->order.word != NULL;
-    experiment.default_live_seed = live_measure_default_seed(&arguments->order);
+    experiment.default_server_seed = server_measure_default_seed(&arguments->order);
     enum lab_exit end =
         experiment.is_live ? plan_on(&request, &arguments->order, arguments->recalibrates) : planner_run(&request);
     return (int)end;

@@ -2,13 +2,13 @@
 #ifndef CCSIM_CLI_COMMANDS_RUN_ON_H
 #define CCSIM_CLI_COMMANDS_RUN_ON_H
 
-#include "sim/servers/measure/live_experiment.h"
+#include "sim/servers/measure/server_experiment.h"
 
 enum { RUN_ON_CALIBRATE_UNSET = -1 };
 
 struct run_on_request {
-    struct live_request live; /* without its targets */
-    struct live_order order;
+    struct server_request live; /* without its targets */
+    struct server_order order;
     const char *second; /* the server of --against, or NULL */
     int64_t calibrate_seconds;
 };

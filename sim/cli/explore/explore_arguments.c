@@ -48,7 +48,7 @@ static const struct argp_option options[] = {
     {"quiet", 'q', NULL, 0, "print only the line of each level or algorithm, and no progress", 0},
     {.doc = "Real servers:"},
     {"on", ON_TARGET, "TARGET", 0,
-     "test the answer on a real server, which also searches SQL that the model refuses: " LIVE_TARGETS, 0},
+     "test the answer on a real server, which also searches SQL that the model refuses: " SERVER_TARGETS, 0},
     ON_YES_FLAG,
     {"existing-tables", ON_EXISTING_TABLES, NULL, 0, "refused, because each order must start with the same rows", 0},
     {0},

@@ -54,7 +54,7 @@ static void add_heading(const char *path, struct text *input) {
     text_add(input, "%s", heading.bytes);
 }
 
-static void add_piece(const struct text *text, struct live_file *file, struct text *input) {
+static void add_piece(const struct text *text, struct server_file *file, struct text *input) {
     for (size_t i = 0; i < input->length; i++) {
         if (input->bytes[i] == '\n') {
             file->lines_before++;
@@ -72,7 +72,7 @@ static void add_piece(const struct text *text, struct live_file *file, struct te
 }
 
 static void add_current(struct explore_files *files, const struct play_request *request) {
-    vector_push(files, (struct live_file){.path = mem_string(play_request_source(request))});
+    vector_push(files, (struct server_file){.path = mem_string(play_request_source(request))});
     text_add(&files->arguments, "%s%s", files->count > 1 ? " " : "", request->argument);
 }
 
@@ -100,7 +100,7 @@ bool explore_files_read(struct explore_files *files, struct play_request *reques
     }
 
     for (size_t i = 0; i < count; i++) {
-        struct live_file *file = &files->items[i];
+        struct server_file *file = &files->items[i];
         if (i > last_of_setup && pieces[i].has_unmarked) {
             if (pieces[i].has_sessions) {
                 cli_bad_usage(request->command,
@@ -117,7 +117,7 @@ bool explore_files_read(struct explore_files *files, struct play_request *reques
 }
 
 const char *explore_files_locate(const struct explore_files *files, uint32_t *line) {
-    const struct live_file *file = &files->items[files->count - 1];
+    const struct server_file *file = &files->items[files->count - 1];
     while (file > files->items && *line <= file->lines_before) {
         file--;
     }

@@ -3,10 +3,10 @@
 #define CCSIM_CLI_EXPLORE_EXPLORE_FILES_H
 
 #include "sim/cli/play/play_request.h"
-#include "sim/servers/guard/live_consent.h"
+#include "sim/servers/guard/server_consent.h"
 
 struct explore_files {
-    struct live_file *items;
+    struct server_file *items;
     size_t count, capacity;
     struct text arguments; /* all arguments, for a command in a message */
 };

@@ -49,7 +49,7 @@ static int check_input(struct explore_arguments *arguments, const struct text *i
 
 int explore_server_prepare(struct explore_arguments *arguments, const struct text *input) {
     struct play_request *play = &arguments->play;
-    enum sql_dialect dialect = live_order_dialect(&play->on);
+    enum sql_dialect dialect = server_order_dialect(&play->on);
     bool is_chosen = play->algorithms.count > 0;
     if (!arguments->is_sql) {
         cli_bad_usage(play->command, "--on needs a file of SQL, but %s is in the short notation",
@@ -59,33 +59,33 @@ int explore_server_prepare(struct explore_arguments *arguments, const struct tex
     play_on_check_algorithm(play, dialect);
     int status = check_input(arguments, input, dialect);
     if (status == LAB_DONE && !is_chosen && sql_is_innodb(dialect) && strchr(play->on.word, ':') != NULL) {
-        struct live_target target; /* ask the server for its product: a mysql:// URL may lead to MariaDB */
+        struct server_target target; /* ask the server for its product: a mysql:// URL may lead to MariaDB */
         status = on_flags_open(&target, &play->on);
         dialect = status == LAB_DONE ? target.driver->dialect : dialect;
-        live_close(&target);
+        server_close(&target);
     }
     if (!is_chosen) {
         play->algorithms.items[0] = play_on_default_algorithm(play, input, dialect);
     }
-    return live_interrupted() ? LAB_INTERRUPTED : status;
+    return server_interrupted() ? LAB_INTERRUPTED : status;
 }
 
 /* ---- On the server ---- */
 
 /* Plays the orders of the file or a cure. Returns whether the server's answer has replaced `answer`. */
-static bool overrules(struct explore_server *server, struct live_explorer *explorer, const struct explore_input *input,
-                      const char *cure, struct explore_answer *answer) {
+static bool overrules(struct explore_server *server, struct server_explorer *explorer,
+                      const struct explore_input *input, const char *cure, struct explore_answer *answer) {
     bool is_alone = server->refusal.length > 0;
-    struct live_effort most = {.orders = ORDERS_AFTER_MODEL, .rounds = ROUNDS_AFTER_MODEL, .compares = true};
+    struct server_effort most = {.orders = ORDERS_AFTER_MODEL, .rounds = ROUNDS_AFTER_MODEL, .compares = true};
     if (is_alone) {
-        most = (struct live_effort){.orders = ORDERS_ALONE, .rounds = ROUNDS_ALONE};
+        most = (struct server_effort){.orders = ORDERS_ALONE, .rounds = ROUNDS_ALONE};
     } else if (cure[0] != '\0') {
         most.rounds = ROUNDS_OF_CURE;
     }
     most.rounds *= server->round_factor;
 
-    struct live_survey survey;
-    live_explore_orders(explorer, input, most, &survey);
+    struct probe_survey survey;
+    server_explore_orders(explorer, input, most, &survey);
     vector_push(&server->samples, explore_server_describe(&survey, cure));
     bool replaces = is_alone || explore_is_unsafe(&survey.answer);
     explore_answer_free(replaces ? answer : &survey.answer);
@@ -96,11 +96,11 @@ static bool overrules(struct explore_server *server, struct live_explorer *explo
     return replaces;
 }
 
-static void play_file(struct explore_server *server, struct live_explorer *explorer, struct explore_result *result) {
+static void play_file(struct explore_server *server, struct server_explorer *explorer, struct explore_result *result) {
     if (explore_is_unsafe(&result->answer)) {
         /* Play one order first, so that errors are reported with the lines of the user's file. */
-        struct live_survey survey;
-        live_explore_orders(explorer, &result->input, (struct live_effort){.orders = 1}, &survey);
+        struct probe_survey survey;
+        server_explore_orders(explorer, &result->input, (struct server_effort){.orders = 1}, &survey);
         explore_answer_free(&survey.answer);
         text_free(&survey.bounds);
     } else {
@@ -108,20 +108,20 @@ static void play_file(struct explore_server *server, struct live_explorer *explo
     }
 }
 
-static void play_examples(struct explore_server *server, struct live_explorer *explorer,
+static void play_examples(struct explore_server *server, struct server_explorer *explorer,
                           const struct explore_result *result) {
     for (size_t i = 0; i < explore_show_count(&result->answer); i++) {
         const struct explore_finding *finding = explore_show_at(&result->answer, i);
         struct explore_replay replay = {.finding = finding};
         replay.is_warning = finding->kind == EXPLORE_QUEUE || finding->rules.variant == EXPLORE_COPY;
         replay.played =
-            live_explore_example(explorer, &result->input, finding, ROUNDS_AFTER_MODEL * server->round_factor);
+            server_explore_example(explorer, &result->input, finding, ROUNDS_AFTER_MODEL * server->round_factor);
         vector_push(&server->replays, replay);
     }
 }
 
 /* A cure that fails moves to the end of the list, and the next cure is played. */
-static void play_cures(struct explore_server *server, struct live_explorer *explorer,
+static void play_cures(struct explore_server *server, struct server_explorer *explorer,
                        const struct explore_result *result, struct explore_cures *cures) {
     for (bool fails = true; fails && cures->list.count > 0 && explore_is_cured(&cures->list.items[0].answer);) {
         struct explore_cure cure = cures->list.items[0];
@@ -144,7 +144,7 @@ static void play_cures(struct explore_server *server, struct live_explorer *expl
     }
 }
 
-static void play_all(struct explore_server *server, struct live_explorer *explorer, struct explore_result *result,
+static void play_all(struct explore_server *server, struct server_explorer *explorer, struct explore_result *result,
                      struct explore_cures *cures) {
     play_file(server, explorer, result);
     if (explorer->mistake.found) {
@@ -163,23 +163,23 @@ static void play_all(struct explore_server *server, struct live_explorer *explor
 }
 
 static int admit(const struct explore_arguments *arguments, const struct explore_input *input,
-                 struct live_target *target) {
-    struct live_script live = {.target = target};
+                 struct server_target *target) {
+    struct server_script live = {.target = target};
     (void)sql_script_read_verbatim(&live.script, input->bytes, input->length, target->driver->dialect, NULL,
                                    &live.mistake);
 
     int status = LAB_DONE;
-    if (!live_script_admit(&live, target, arguments->files.items, arguments->files.count)) {
+    if (!server_script_admit(&live, target, arguments->files.items, arguments->files.count)) {
         report(arguments, &live.mistake);
         status = live.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
     }
-    live_script_free(&live);
+    server_script_free(&live);
     return status;
 }
 
 /* SQLite runs one writing statement at a time, so its orders have all races. */
-static uint64_t round_factor_of(const struct explore_arguments *arguments, const struct live_target *target) {
-    if (arguments->keeps_statements || target->driver == &live_sqlite) {
+static uint64_t round_factor_of(const struct explore_arguments *arguments, const struct server_target *target) {
+    if (arguments->keeps_statements || target->driver == &server_sqlite) {
         return 0;
     }
     double minutes = MAX(arguments->limit_seconds / 60, 1);
@@ -196,9 +196,9 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
         play_sessions_add_mistake(&request, &refusal, &server->refusal);
         text_clear(&subject->mistake);
     }
-    struct live_target target;
+    struct server_target target;
     struct progress progress;
-    struct live_explorer explorer = {
+    struct server_explorer explorer = {
         .target = &target, .progress = &progress, .limit_ns = (int64_t)(MIN(arguments->limit_seconds, 1e9) * 1e9)};
     progress_start(&progress, 0, arguments->quiet);
 
@@ -212,13 +212,13 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
         play_all(server, &explorer, result, cures);
         server->level = explorer.level;
     }
-    live_close(&target);
+    server_close(&target);
     if (explorer.mistake.found) {
         report(arguments, &explorer.mistake);
         text_free(&explorer.mistake.message);
         return explorer.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
     }
-    return live_interrupted() ? LAB_INTERRUPTED : status;
+    return server_interrupted() ? LAB_INTERRUPTED : status;
 }
 
 void explore_server_free(struct explore_server *server) {

@@ -8,12 +8,12 @@
 #include "sim/cli/explore/explore_arguments.h"
 #include "sim/explore/cure/explore_cure.h"
 #include "sim/explore/show/explore_show.h"
-#include "sim/servers/explore/live_explore.h"
+#include "sim/servers/explore/server_explore.h"
 
 struct explore_replay {
     const struct explore_finding *finding;
     bool is_warning;
-    struct live_replay played;
+    struct server_replay played;
 };
 
 /* What the server found in the orders of the file or of a cure. */
@@ -45,7 +45,7 @@ void explore_server_free(struct explore_server *server);
 
 /* ---- explore_server_show.c ---- */
 
-struct explore_sample explore_server_describe(const struct live_survey *survey, const char *cure);
+struct explore_sample explore_server_describe(const struct probe_survey *survey, const char *cure);
 /* Prints the whole answer, if the server gives it. Returns an exit code. */
 int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments,
                                 const struct explore_result *result);

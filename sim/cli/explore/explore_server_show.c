@@ -9,10 +9,10 @@
 #define NEVER_TRIED \
     "other plans, more sessions, and a comparison with serial orders. So only an invariant shows a lost update."
 
-static const char *const proofs[] = {[LIVE_NOT_PLAYED] = "not played",
-                                     [LIVE_CONFIRMED] = "confirmed",
-                                     [LIVE_NOT_REPRODUCED] = "not reproduced",
-                                     [LIVE_NOT_TESTABLE] = "not testable"};
+static const char *const proofs[] = {[SERVER_NOT_PLAYED] = "not played",
+                                     [SERVER_CONFIRMED] = "confirmed",
+                                     [SERVER_NOT_REPRODUCED] = "not reproduced",
+                                     [SERVER_NOT_TESTABLE] = "not testable"};
 
 static const char *limits_of(const struct explore_sample *sample) {
     if (sample->rounds > 0) {
@@ -25,7 +25,7 @@ static void add_rounds(uint64_t rounds, struct text *out) {
     text_add(out, "%" PRIu64 " round%s with the sessions at the same time", rounds, rounds == 1 ? "" : "s");
 }
 
-static void add_sentence(const struct live_survey *survey, struct text *out) {
+static void add_sentence(const struct probe_survey *survey, struct text *out) {
     const struct explore_answer *answer = &survey->answer;
     if (answer->orders == 0) {
         text_add(out, "no order was played");
@@ -43,7 +43,7 @@ static void add_sentence(const struct live_survey *survey, struct text *out) {
         explore_show_finding(answer, &answer->findings.items[i], out);
     }
     if (survey->is_stopped) {
-        text_add(out, " (%s)", live_interrupted() ? "interrupted" : "stopped by --time-limit");
+        text_add(out, " (%s)", server_interrupted() ? "interrupted" : "stopped by --time-limit");
     } else if (!answer->has_all_orders) {
         text_add(out, " (a sample, few switches first)");
     }
@@ -53,7 +53,7 @@ static void add_sentence(const struct live_survey *survey, struct text *out) {
     }
 }
 
-struct explore_sample explore_server_describe(const struct live_survey *survey, const char *cure) {
+struct explore_sample explore_server_describe(const struct probe_survey *survey, const char *cure) {
     struct explore_sample sample = {.orders = survey->answer.orders,
                                     .rounds = survey->rounds,
                                     .differences = survey->differences,
@@ -121,9 +121,9 @@ int explore_server_print_answer(const struct explore_server *server, const struc
     size_t chosen = arguments->example != 0 ? arguments->example : sample->is_unsafe;
     for (size_t i = 0; i < server->replays.count; i++) {
         const struct explore_replay *replay = &server->replays.items[i];
-        if (replay->played.proof != LIVE_NOT_PLAYED && (chosen == i + 1 || chosen == EXPLORE_ALL_EXAMPLES)) {
+        if (replay->played.proof != SERVER_NOT_PLAYED && (chosen == i + 1 || chosen == EXPLORE_ALL_EXAMPLES)) {
             printf("\nFinding %zu (%s%s), %s", i + 1, explore_show_kind(replay->finding->kind),
-                   replay->played.proof == LIVE_CONFIRMED ? "" : "; not reproduced in this second play",
+                   replay->played.proof == SERVER_CONFIRMED ? "" : "; not reproduced in this second play",
                    replay->played.steps.bytes);
         }
     }
@@ -145,8 +145,8 @@ int explore_server_print_answer(const struct explore_server *server, const struc
 
 static const char *reason_of(const struct explore_replay *replay) {
     const struct explore_rules *rules = &replay->finding->rules;
-    if (replay->played.proof != LIVE_NOT_TESTABLE) {
-        return replay->played.proof == LIVE_NOT_REPRODUCED
+    if (replay->played.proof != SERVER_NOT_TESTABLE) {
+        return replay->played.proof == SERVER_NOT_REPRODUCED
                    ? ". Add --save DIR, and play the example to see the difference"
                    : "";
     }
@@ -165,7 +165,7 @@ void explore_server_print_tests(const struct explore_server *server, bool quiet)
         text_add(&line, "%s %zu (%s): %s%s.", replay->is_warning ? "Warning" : "Finding", i + 1,
                  explore_show_kind(replay->finding->kind), proofs[replay->played.proof], reason_of(replay));
         if (replay->played.rounds > 0) {
-            text_add(&line, replay->played.proof == LIVE_CONFIRMED ? " That took " : " It did not occur in ");
+            text_add(&line, replay->played.proof == SERVER_CONFIRMED ? " That took " : " It did not occur in ");
             add_rounds(replay->played.rounds, &line);
             text_add(&line, ".");
         }

@@ -9,8 +9,8 @@
 #include "sim/cli/play/play_sessions.h"
 #include "sim/core/cc/cc.h"
 #include "sim/experiments/run/lab.h"
-#include "sim/servers/play/live_compare.h"
-#include "sim/servers/play/live_plan.h"
+#include "sim/servers/play/server_compare.h"
+#include "sim/servers/play/server_plan.h"
 #include "sim/sql/host/sql_host.h"
 
 struct play_input {
@@ -67,7 +67,7 @@ const struct cc_ops *play_on_default_algorithm(const struct play_request *reques
     return fits ? named : cc_find(sql_host_algorithm(served));
 }
 
-static bool read_script(struct live_script *live, const struct play_input *input, enum sql_dialect dialect) {
+static bool read_script(struct server_script *live, const struct play_input *input, enum sql_dialect dialect) {
     const struct sql_script *script = &live->script;
     (void)sql_script_read_verbatim(&live->script, text_string(&input->text), input->text.length, dialect, NULL,
                                    &live->mistake);
@@ -84,23 +84,24 @@ static bool read_script(struct live_script *live, const struct play_input *input
 
 /* Compares the server's query plans with the model's. InnoDB's plans depend on the rows, which the play has changed.
  * So the set-up runs again before a difference is explained. */
-static void compare_plans(const struct play_input *input, const struct sql_play_request *what, struct live_script *live,
-                          struct live_play *play, const struct sql_play *predicted, struct sql_remarks *remarks) {
+static void compare_plans(const struct play_input *input, const struct sql_play_request *what,
+                          struct server_script *live, struct server_play *play, const struct sql_play *predicted,
+                          struct sql_remarks *remarks) {
     enum sql_dialect dialect = live->script.values.dialect;
     if (remarks->differences == 0 || !sql_is_innodb(dialect)) {
-        live_plan_compare(play, live, predicted, remarks);
+        server_plan_compare(play, live, predicted, remarks);
         return;
     }
-    struct live_script fresh = {.target = live->target};
-    if (read_script(&fresh, input, dialect) && live_script_load(&fresh, what->algorithm, what->options)) {
-        live_plan_compare(play, &fresh, predicted, remarks);
+    struct server_script fresh = {.target = live->target};
+    if (read_script(&fresh, input, dialect) && server_script_load(&fresh, what->algorithm, what->options)) {
+        server_plan_compare(play, &fresh, predicted, remarks);
     }
-    live_script_free(&fresh);
+    server_script_free(&fresh);
 }
 
 /* Fills the remarks with the differences, or with the reason why there is no prediction. */
 static void predict(const struct play_request *request, const struct play_input *input, struct sql_play_request what,
-                    struct live_script *live, struct live_play *play, struct sql_remarks *remarks) {
+                    struct server_script *live, struct server_play *play, struct sql_remarks *remarks) {
     struct sql_script script;
     struct sql_play predicted = {0};
     struct sql_mistake refusal = {0};
@@ -115,7 +116,7 @@ static void predict(const struct play_request *request, const struct play_input 
         play_sessions_add_mistake(request, &refusal, &words);
         remarks->note = sql_arena_string(&play->record.arena, words.bytes, words.length);
     } else {
-        live_compare(&play->record, &predicted, remarks);
+        server_compare(&play->record, &predicted, remarks);
         compare_plans(input, &what, live, play, &predicted, remarks);
     }
     sql_play_free(&predicted);
@@ -123,22 +124,22 @@ static void predict(const struct play_request *request, const struct play_input 
     text_free(&refusal.message);
 }
 
-static int play_file(struct play_request *request, const struct play_input *input, struct live_target *target,
+static int play_file(struct play_request *request, const struct play_input *input, struct server_target *target,
                      const struct cc_ops *algorithm) {
     void *options = play_request_options(request, algorithm);
     /* With statistics, PostgreSQL scans every small table. Without them, it plans as for a larger one, as the model
      * does. MySQL's plans depend on the moment of its background analysis, unless it gets the statistics first. */
-    struct live_script live = {.target = target, .skips_statistics = !sql_is_innodb(target->driver->dialect)};
-    struct live_play play = {0};
+    struct server_script live = {.target = target, .skips_statistics = !sql_is_innodb(target->driver->dialect)};
+    struct server_play play = {0};
     struct sql_remarks remarks = {.note = "ccsim does not know the rows of existing tables"};
     int status = LAB_INTERRUPTED;
     play_sessions_print_title(request);
 
-    struct live_file file = {.path = input->source};
+    struct server_file file = {.path = input->source};
     bool is_admitted =
-        read_script(&live, input, product_dialect(algorithm, options)) && live_script_admit(&live, target, &file, 1);
-    if (is_admitted && live_script_load(&live, algorithm, options) && live_play_run(&play, &live, algorithm)) {
-        live_script_print_notes(&live);
+        read_script(&live, input, product_dialect(algorithm, options)) && server_script_admit(&live, target, &file, 1);
+    if (is_admitted && server_script_load(&live, algorithm, options) && server_play_run(&play, &live, algorithm)) {
+        server_script_print_notes(&live);
         if (!request->on.existing_tables) {
             remarks.note = NULL;
             predict(request, input, (struct sql_play_request){.algorithm = algorithm, .options = options}, &live, &play,
@@ -147,12 +148,12 @@ static int play_file(struct play_request *request, const struct play_input *inpu
         play_sessions_print(request, &play.record, NULL, &remarks);
         fflush(stdout);
         status = remarks.differences > 0 ? LAB_BROKEN : LAB_DONE;
-    } else if (!live_interrupted()) {
+    } else if (!server_interrupted()) {
         play_sessions_report(request, algorithm, &live.mistake);
         status = live.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
     }
     sql_play_free(&play.record);
-    live_script_free(&live);
+    server_script_free(&live);
     mem_free(options);
     return status;
 }
@@ -166,21 +167,21 @@ static bool take_input(struct play_request *request, size_t number, struct play_
                       play_request_source(request));
     }
     input->source = mem_string(request->source);
-    struct live_script live = {0};
+    struct server_script live = {0};
     bool good = read_script(&live, input, dialect);
     if (!good) {
         play_sessions_report(request, request->algorithms.items[0], &live.mistake);
     }
     request->on.connections = MAX(request->on.connections, live.script.sessions.count + sql_is_innodb(dialect));
-    live_script_free(&live);
+    server_script_free(&live);
     return good;
 }
 
 static int play_inputs(struct play_request *request, const struct play_input *inputs, bool is_chosen) {
-    struct live_target target;
+    struct server_target target;
     int status = on_flags_open(&target, &request->on);
     bool is_open = status == LAB_DONE;
-    for (size_t i = 0; is_open && i < request->arguments.count && !live_interrupted(); i++) {
+    for (size_t i = 0; is_open && i < request->arguments.count && !server_interrupted(); i++) {
         request->argument = request->arguments.items[i];
         request->source = inputs[i].source;
         const struct cc_ops *algorithm =
@@ -189,12 +190,12 @@ static int play_inputs(struct play_request *request, const struct play_input *in
         int end = play_file(request, &inputs[i], &target, algorithm);
         status = MAX(status, end);
     }
-    live_close(&target);
-    return live_interrupted() ? LAB_INTERRUPTED : status;
+    server_close(&target);
+    return server_interrupted() ? LAB_INTERRUPTED : status;
 }
 
 int play_on(struct play_request *request) {
-    enum sql_dialect dialect = live_order_dialect(&request->on);
+    enum sql_dialect dialect = server_order_dialect(&request->on);
     bool is_chosen = request->algorithms.count > 0, good = true;
     check_flags(request);
     play_on_check_algorithm(request, dialect);

@@ -4,11 +4,11 @@
 
 #include "sim/cli/cli.h"
 #include "sim/cli/play/play_show.h"
-#include "sim/servers/target/live_target.h"
+#include "sim/servers/target/server_target.h"
 
 struct play_request {
     const char *command, *html;
-    struct live_order on;
+    struct server_order on;
     VECTOR(const char *) arguments;
     /* The current argument, and what to read for it. For the name of a shipped example, `source` is its path. */
     const char *argument, *source;

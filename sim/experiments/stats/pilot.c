@@ -29,8 +29,8 @@ static void add_run(struct sums *sums, const struct run_samples *samples) {
 
 static size_t pieces_to_cut(const struct sums *sums) {
     size_t cut = statistics_mser(sums->commits, sums->pieces, PILOT_BATCH);
-    size_t live_cut = statistics_mser(sums->live, sums->pieces, PILOT_BATCH);
-    return cut > live_cut ? cut : live_cut;
+    size_t server_cut = statistics_mser(sums->live, sums->pieces, PILOT_BATCH);
+    return cut > server_cut ? cut : server_cut;
 }
 
 /* Simulates the PILOT_RUNS runs and adds up their samples. Returns false if the simulator stops a run. */

@@ -298,13 +298,13 @@ void sweep_take_sets(struct experiment *sweep, const struct experiment_request *
 
 void sweep_take_seed(struct experiment *sweep, const struct experiment_request *request) {
     bool takes_default =
-        request->is_live && request->default_live_seed != 0 && sweep_find(sweep, "experiment", "seed") == NULL;
+        request->is_live && request->default_server_seed != 0 && sweep_find(sweep, "experiment", "seed") == NULL;
     if (!request->has_seed && !takes_default) {
         return;
     }
 
     SCOPED_TEXT(value);
     struct place place = {.source = sweep->sources.count - 1};
-    text_add(&value, "%" PRIu64, request->has_seed ? request->seed : request->default_live_seed);
+    text_add(&value, "%" PRIu64, request->has_seed ? request->seed : request->default_server_seed);
     sweep_put(sweep, "experiment", "seed", text_string(&value), place);
 }

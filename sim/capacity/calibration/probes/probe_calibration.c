@@ -1,0 +1,352 @@
+/* probe_calibration.c - finds or makes the stored config of the costs.
+ *
+ * The config's first line has a digest of the server and the SQL, and the time that was spent on measuring. */
+#include "sim/capacity/calibration/probes/probe_calibration.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/capacity/calibration/probes/probe_survey.h"
+#include "sim/capacity/calibration/probes/rate_fit.h"
+#include "sim/core/base/digest.h"
+#include "sim/core/cc/cc.h"
+#include "sim/experiments/sweep/sweep_sql.h"
+#include "sim/servers/driver/server_url.h"
+#include "sim/system/outfile.h"
+#include "sim/system/workers.h"
+#include "workloads/sql/sql_load.h"
+
+enum { MARGIN_LEAST_PERCENT = 30, MARGIN_FAILED_PERCENT = 50 };
+
+struct probe_fitting {
+    struct probe_calibration_order order;
+    struct probe_calibration *result;
+    const char *server;
+    int64_t clients;
+    struct rate_curve model[RATE_KINDS], live[RATE_KINDS]; /* the same SQL, loaded for the simulator and the server */
+    struct text folder, head;
+};
+
+/* ---- The SQL ---- */
+
+/* If no algorithm of the config models the server, the default algorithm for that server is used instead. */
+static bool load_curves(struct probe_fitting *fitting, struct rate_curve *curves, struct text *errors) {
+    struct experiment_request request = fitting->order.experiment;
+    request.is_live = curves == fitting->live;
+    request.may_shorten = false;
+    request.note = NULL;
+    rate_curve_load_probes(curves, fitting->server, fitting->clients, request.is_live);
+    rate_curve_plan(&curves[RATE_OWN], RATE_OWN, fitting->clients);
+    if (!sweep_sql_is_alone(&request) && rate_curve_load(&curves[RATE_OWN], &request, curves, errors)) {
+        return true;
+    }
+    SCOPED_TEXT(choice);
+    VECTOR(const char *) sets = {0};
+    text_add(&choice, "algorithm=%s", fitting->server);
+    vector_push(&sets, choice.bytes);
+    for (size_t i = 0; i < request.set_count; i++) {
+        vector_push(&sets, request.sets[i]);
+    }
+    request.sets = sets.items;
+    request.set_count = sets.count;
+    text_clear(errors);
+    bool good = rate_curve_load(&curves[RATE_OWN], &request, curves, errors);
+    vector_free(&sets);
+    return good;
+}
+
+/* Whether the URL spells out the value, as `part` or as a parameter. */
+static bool spells_out(const struct server_url *url, const char *part, const char *value) {
+    for (size_t i = 0; i < url->parameters.count; i++) {
+        const char *given = url->parameters.items[i].value;
+        if (given != NULL && strcmp(given, value) == 0) {
+            return true;
+        }
+    }
+    return part != NULL && strcasecmp(part, value) == 0;
+}
+
+/* Hashes the server's address without any part that has a password, because a hash would help to guess the password. */
+static uint64_t digest_address(uint64_t key, const struct server_target *target) {
+    struct server_url url = server_url_split(target->url.bytes);
+    const char *const components[] = {url.host, url.port, url.database};
+    for (size_t i = 0; i < sizeof components / sizeof *components; i++) {
+        key = text_digest(key, components[i] != NULL ? components[i] : "");
+    }
+    for (size_t i = 0; i < url.parameters.count; i++) {
+        const char *written = url.parameters.items[i].written;
+        if (!server_url_has_password(written)) {
+            key = text_digest(key, written);
+        }
+    }
+
+    /* A variable such as PGHOST, a service or an option file can supply what the URL leaves out. */
+    const struct server_link *link = target->control;
+    char port[16];
+    snprintf(port, sizeof port, "%u", link->port);
+    if (!spells_out(&url, url.host, link->host)) {
+        key = text_digest(key, link->host);
+    }
+    if (link->port != 0 && !spells_out(&url, url.port, port)) {
+        key = text_digest(key, port);
+    }
+    server_url_free(&url);
+    return key;
+}
+
+/* Leaves out the server's default level, because the clients set their own. */
+static uint64_t digest_settings(uint64_t key, const char *settings) {
+    const char *level = strstr(settings, "\ntransaction_isolation=");
+    if (level == NULL) {
+        return text_digest(key, settings);
+    }
+
+    SCOPED_TEXT(others);
+    text_add(&others, "%.*s%s", (int)(level - settings), settings, strchrnul(level + 1, '\n'));
+    key = text_digest(key, others.bytes);
+    return key;
+}
+
+static uint64_t digest_givens(uint64_t key, const struct sql_givens *givens) {
+    for (size_t i = 0; i < givens->count; i++) {
+        key = text_digest(text_digest(key, givens->items[i].name), givens->items[i].value);
+    }
+    return key;
+}
+
+static int64_t stated_cpus(const struct probe_fitting *fitting) {
+    return experiment_facts(fitting->model[RATE_OWN].experiment)->stated_cpus;
+}
+
+static uint64_t find_key(const struct probe_fitting *fitting) {
+    const struct server_target *target = fitting->order.target;
+    const struct run_spec *spec = &fitting->model[RATE_OWN].setting.spec;
+    const struct sql_load_options *options = spec->workload_options;
+    char host[256] = "";
+    gethostname(host, sizeof host - 1);
+    uint64_t key = text_digest(sweep_sql_is_alone(&fitting->order.experiment), release_version);
+    key = text_digest(text_digest(key, host), text_string(&target->version));
+    key = digest_add(digest_add(key, (uint64_t)spec->system.drivers), target->order.prepares);
+    key = digest_add(key, (uint64_t)stated_cpus(fitting));
+    key = digest_add(key, (uint64_t)workers_default()); /* taskset limits the driver and a temporary server */
+
+    if (target->server.process == 0) {
+        key = digest_address(digest_settings(key, text_string(&target->settings)), target);
+    } else { /* the parent folder decides whether the log is on a disk */
+        key = outfile_digest_bytes(key, target->folder.path.bytes,
+                                   (size_t)(strrchr(target->folder.path.bytes, '/') - target->folder.path.bytes));
+    }
+
+    key = option_digest(spec->algorithm->options, spec->algorithm_options, text_digest(key, spec->algorithm->name));
+    key = text_digest(key, text_string(&options->bundle->source.text));
+    return digest_givens(digest_givens(key, &options->variables), &options->weights);
+}
+
+/* ---- The config ---- */
+
+/* Returns the error of the worst point, in percent. */
+static double describe_points(const struct probe_fitting *fitting, struct rate_cpus cpus, struct text *out) {
+    const struct rate_curve *own = &fitting->model[RATE_OWN];
+    const struct sql_load_options *options = own->setting.workload_options;
+    double worst = 0;
+    text_add(out, "probes and separate runs of this SQL with ");
+    for (size_t i = 0; i < own->points.count; i++) {
+        const struct rate_point *point = &own->points.items[i];
+        text_add(out, "%s%" PRId64, text_separator(i, own->points.count, " and "), point->clients);
+        worst = fmax(worst, ceil(100 * fabs(fmax(1, point->simulated) / fmax(1, point->measured) - 1)));
+    }
+    text_add(out, " clients (%s", own->setting.algorithm);
+    for (size_t i = 0; i < options->variables.count && out->length < OPTION_TEXT_SIZE / 3; i++) {
+        const struct sql_given *given = &options->variables.items[i];
+        bool is_plain = strlen(given->value) < OPTION_NAME_SIZE && strchr(given->value, ';') == NULL;
+        text_add(out, ", %.50s = %s", given->name, is_plain ? given->value : "...");
+    }
+
+    text_add(out, "). The server has ");
+    rate_cpus_describe(cpus, out);
+    text_add(out, ". The fit misses the runs of this SQL by up to %.0f%%%s", worst,
+             worst > MARGIN_LEAST_PERCENT ? ", so it is too uncertain for planning" : "");
+    return worst;
+}
+
+static bool write_config(const struct probe_fitting *fitting, const struct rate_fit *fit) {
+    SCOPED_TEXT(config);
+    SCOPED_TEXT(points);
+    bool has_failed = describe_points(fitting, fit->cpus, &points) > MARGIN_LEAST_PERCENT;
+    text_add(&config, "%s%" PRId64 " s.\n", fitting->head.bytes, fitting->order.seconds);
+    if (sweep_sql_is_alone(&fitting->order.experiment)) {
+        text_add(&config, "%salgorithm = %s\n", sweep_sql_default_runs(), fitting->server);
+    } else {
+        text_add(&config, "[experiment]\ncalibrate = no\n");
+    }
+
+    text_add(&config, "fitted_sql = %016" PRIx64 "\n", experiment_sql_digest(fitting->model[RATE_OWN].experiment));
+    text_add(&config, "measured_cpus = %" PRId64 "\n", fit->cpus.count);
+    text_add(&config, "price_error = %d%%\nmeasured_clients = %" PRId64 "\nfitted_to = %s%s\n\n",
+             has_failed ? MARGIN_FAILED_PERCENT : MARGIN_LEAST_PERCENT, fitting->clients, points.bytes,
+             fit->us[RATE_LOG_FORCE] > 0 ? ". Commits wait for a disk, which makes predictions unreliable" : "");
+    rate_fit_write(fit, &config);
+    bool written = picture_write(fitting->folder.bytes, "costs.ini", &config);
+    return written;
+}
+
+/* Takes the stored config, if it is for this server and SQL, and was measured for at least `seconds`. */
+static bool adopt_config(const struct probe_fitting *fitting, int64_t seconds) {
+    static const char points_key[] = "\nfitted_to = ";
+    struct probe_calibration *result = fitting->result;
+    text_add(&result->path, "%s/costs.ini", fitting->folder.bytes);
+    char *config = outfile_load(result->path.bytes);
+    const char *points = config != NULL ? strstr(config, points_key) : NULL;
+    bool fits = points != NULL && strncmp(config, fitting->head.bytes, fitting->head.length) == 0 &&
+                strtoll(config + fitting->head.length, NULL, 10) >= seconds;
+    if (fits) {
+        points += strlen(points_key);
+        text_add(&result->sentence, "The costs were fitted to %.*s.", (int)strcspn(points, "\n"), points);
+        for (size_t i = 0; i < result->experiment.file_count; i++) {
+            vector_push(&result->files, result->experiment.files[i]);
+        }
+        vector_push(&result->files, result->path.bytes);
+        result->experiment.files = result->files.items;
+        result->experiment.file_count = result->files.count;
+    } else {
+        text_clear(&result->path);
+    }
+    mem_free(config);
+    return fits;
+}
+
+/* ---- A new calibration ---- */
+
+/* Sets the files of an earlier calibration aside, so that the folder never mixes two calibrations. */
+static bool clear_folder(const char *folder, bool is_quiet) {
+    static const char *const names[] = {"costs.ini", "probes.csv", "curves.csv", "settings.txt",
+                                        "fit.csv",   "fit.gp",     "fit.svg"};
+    SCOPED_TEXT(place);
+    SCOPED_TEXT(path);
+    bool created, good = outfile_make_folder(folder, &created);
+    for (size_t i = 0; good && i < sizeof names / sizeof *names; i++) {
+        text_clear(&path);
+        text_add(&path, "%s/%s", folder, names[i]);
+        good = !outfile_exists(folder, names[i]) || outfile_set_aside(path.bytes, &place);
+    }
+    if (!good) {
+        fprintf(stderr, "ccsim: %s: %s\n", folder, strerror(errno));
+    } else if (place.length > 0 && !is_quiet) {
+        fprintf(stderr, "ccsim: the earlier calibration is now in %s\n", place.bytes);
+    }
+    return good;
+}
+
+static enum lab_exit measure(struct probe_fitting *fitting) {
+    SCOPED_TEXT(probes);
+    SCOPED_TEXT(own);
+    SCOPED_TEXT(settings);
+    const char *folder = fitting->folder.bytes;
+    enum lab_exit end =
+        probe_survey(fitting->order.target, fitting->live, fitting->order.seconds, &probes, &own, &settings);
+    if (!picture_write(folder, "probes.csv", &probes) || !picture_write(folder, "curves.csv", &own) ||
+        !picture_write(folder, "settings.txt", &settings)) {
+        end = LAB_INCOMPLETE;
+    }
+    for (int kind = 0; kind < RATE_KINDS && end == LAB_DONE; kind++) {
+        struct csv runs = {0};
+        csv_parse(&runs, kind == RATE_OWN ? own.bytes : probes.bytes, folder);
+        rate_curve_read(&fitting->model[kind], &runs.cells, fitting->server);
+        csv_free(&runs);
+    }
+    return end;
+}
+
+static enum lab_exit fit_costs(struct probe_fitting *fitting) {
+    SCOPED_TEXT(errors);
+    struct rate_fit fit = {.probes = fitting->model, .errors = &errors, .cpus.count = stated_cpus(fitting)};
+    rate_fit_server(&fit);
+    rate_fit_workload(&fit, &fitting->model[RATE_OWN]);
+    enum lab_exit end = fit.end == LAB_INTERRUPTED ? LAB_INTERRUPTED : LAB_DONE;
+    if (fit.end == LAB_DONE) {
+        end = write_config(fitting, &fit) && adopt_config(fitting, 0) ? LAB_DONE : LAB_INCOMPLETE;
+    } else {
+        text_add(&fitting->result->sentence, "No calibration: %.*s. The measurements are in %s.",
+                 (int)strcspn(text_string(&errors), "\n"), text_string(&errors), fitting->folder.bytes);
+    }
+    if (end == LAB_DONE && !fitting->order.skips_figure) {
+        rate_curve_draw(fitting->model, fitting->folder.bytes);
+    }
+    return end;
+}
+
+static enum lab_exit find_config(struct probe_fitting *fitting) {
+    const struct probe_calibration_order *order = &fitting->order;
+    /* Each measurement replaces the subfolder of measured results, so the calibration stands beside it. */
+    const char *last = strrchr(order->folder, '/');
+    size_t omitted = last != NULL && strcmp(last + 1, MANIFEST_MEASURED_FOLDER) == 0 ? strlen(last) : 0;
+    text_add(&fitting->folder, "%.*s/calibration", (int)(strlen(order->folder) - omitted), order->folder);
+    text_add(&fitting->head, "; Written by ccsim calibrate. Server and SQL %016" PRIx64 ", measured for ",
+             find_key(fitting));
+    if (!order->fresh && adopt_config(fitting, order->seconds)) {
+        if (!order->quiet) {
+            fprintf(stderr, "ccsim: using the calibration in %s. Delete this folder to measure again\n",
+                    fitting->folder.bytes);
+        }
+        return LAB_DONE;
+    }
+    if (!order->quiet) {
+        fprintf(stderr, "ccsim: calibrating for %" PRId64 " s with up to %" PRId64 " clients%s, into %s\n",
+                order->seconds, fitting->clients,
+                fitting->clients < PROBE_CALIBRATION_CLIENTS ? " (the server limits the connections)" : "",
+                fitting->folder.bytes);
+    }
+    enum lab_exit end = clear_folder(fitting->folder.bytes, order->quiet) ? measure(fitting) : LAB_INCOMPLETE;
+    return end == LAB_DONE ? fit_costs(fitting) : end;
+}
+
+static const char *find_obstacle(const struct server_target *target) {
+    return target->driver == &server_sqlite ? "it needs PostgreSQL, MySQL or MariaDB"
+           : target->order.existing_tables  ? "its probes need a scratch database, and --existing-tables has none"
+           : target->room < PROBE_CALIBRATION_CLIENTS_LEAST
+               ? "it needs 16 clients, and the server accepts fewer connections"
+               : NULL;
+}
+
+enum lab_exit probe_calibrate(const struct probe_calibration_order *order, struct probe_calibration *calibration) {
+    *calibration = (struct probe_calibration){.experiment = order->experiment};
+    struct probe_fitting fitting = {.order = *order,
+                                    .result = calibration,
+                                    .server = server_algorithm(order->target),
+                                    .clients = PROBE_CALIBRATION_CLIENTS};
+    fitting.order.seconds = order->seconds > 0 ? order->seconds : PROBE_CALIBRATION_SECONDS;
+    while (fitting.clients > order->target->room) {
+        fitting.clients /= 2;
+    }
+    SCOPED_TEXT(errors);
+    const char *obstacle = find_obstacle(order->target);
+    enum lab_exit end = LAB_DONE;
+    if (obstacle != NULL) {
+        text_add(&calibration->sentence, "No calibration: %s.", obstacle);
+    } else if (!load_curves(&fitting, fitting.live, &errors) || !load_curves(&fitting, fitting.model, &errors)) {
+        calibration->is_refused = true;
+        text_add(&calibration->sentence, "%.*s", (int)strcspn(text_string(&errors), "\n"), text_string(&errors));
+    } else {
+        /* All curves run with the system of the first probe. */
+        int64_t drivers = fitting.model[RATE_OWN].setting.spec.system.drivers;
+        fitting.model[0].setting.spec.system.drivers = fitting.live[0].setting.spec.system.drivers = drivers;
+        end = find_config(&fitting);
+    }
+    for (int kind = 0; kind < RATE_KINDS; kind++) {
+        rate_curve_free(&fitting.model[kind]);
+        rate_curve_free(&fitting.live[kind]);
+    }
+    text_free(&fitting.folder);
+    text_free(&fitting.head);
+    return end;
+}
+
+void probe_calibration_free(struct probe_calibration *calibration) {
+    text_free(&calibration->path);
+    text_free(&calibration->sentence);
+    vector_free(&calibration->files);
+}

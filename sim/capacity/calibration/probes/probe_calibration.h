@@ -1,0 +1,39 @@
+/* probe_calibration.h - measures small standard transactions (probes) and the user's SQL on a real server, and fits
+ * the model's costs to the results. */
+#ifndef CCSIM_CAPACITY_CALIBRATION_PROBES_PROBE_CALIBRATION_H
+#define CCSIM_CAPACITY_CALIBRATION_PROBES_PROBE_CALIBRATION_H
+
+#include "sim/experiments/run/lab.h"
+#include "sim/servers/target/server_target.h"
+
+enum {
+    PROBE_CALIBRATION_CLIENTS = 128, /* the largest number of clients. It is lowered if the server accepts fewer */
+    PROBE_CALIBRATION_CLIENTS_LEAST = 16,
+    PROBE_CALIBRATION_SECONDS = 90 /* the default time for measuring */
+};
+
+struct probe_calibration_order {
+    const struct server_target *target;   /* the server, which the caller has opened */
+    struct experiment_request experiment; /* the user's files and --set. The first point is calibrated */
+    const char *folder; /* the results folder. The calibration is stored in its subfolder `calibration` */
+    int64_t seconds;    /* the time for measuring; 0: the default */
+    bool fresh, quiet;  /* ignore a stored calibration; print no progress */
+    bool skips_figure;
+};
+
+struct probe_calibration {
+    /* The caller's request, with the config of the fitted costs as a further file. It is unchanged if there is no
+     * fit. */
+    struct experiment_request experiment;
+    struct text path;     /* the path of the config with the fitted costs; empty if there is no fit */
+    struct text sentence; /* names the fitted points and the error of the fit, or says why there is no fit */
+    bool is_refused;      /* the model does not accept the SQL, so nothing was measured */
+    VECTOR(const char *) files;
+};
+
+/* Calibrates, or reuses the stored calibration of the same server and SQL. Returns LAB_DONE also if there can be no
+ * fit, as for SQLite or SQL that the model refuses. Any other exit code follows a message. Free the result in each case. */
+enum lab_exit probe_calibrate(const struct probe_calibration_order *order, struct probe_calibration *calibration);
+void probe_calibration_free(struct probe_calibration *calibration);
+
+#endif

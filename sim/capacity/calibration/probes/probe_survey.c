@@ -1,0 +1,179 @@
+#include "sim/capacity/calibration/probes/probe_survey.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "sim/capacity/calibration/probes/rate_cpus.h"
+#include "sim/servers/driver/server_wait.h"
+#include "sim/servers/measure/server_measure.h"
+#include "sim/system/workers.h"
+
+enum {
+    ROUNDS = 6,
+    OWN_ROUNDS = 3,          /* the user's SQL gets half as many rounds, because its runs are twice as long */
+    WINDOWS = 180,           /* the total time for measuring, divided by the length of one run of a probe */
+    WARMUP_TRANSACTIONS = 3, /* for each client */
+    WARMUP_WINDOWS_MAX = 2,
+    WINDOW_LEAST_NS = 50000000
+};
+
+struct probe_surveyor {
+    const struct server_target *target;
+    struct run_spec spec;
+    const char *name;
+    struct text *rows;
+    struct text *settings; /* empty until the first run has ended */
+    bool is_remote;
+    double latest_rate; /* the transactions a second of the latest run */
+    size_t runs, disturbed_runs[DISTURBANCE_KINDS];
+    enum lab_exit end;
+};
+
+/* The start of a worker's answer. An error message or the settings of the clients follow. */
+struct probe_survey_answer {
+    enum lab_exit end;
+    uint64_t commits, rollbacks;
+    struct disturbances disturbances;
+};
+
+static void print_notes(const struct lab_remarks *remarks) {
+    const char *notes = text_string(&remarks->warnings);
+    for (const char *line = notes; line < notes + remarks->notes_length; line = strchr(line, '\n') + 1) {
+        fprintf(stderr, "ccsim: note: %.*s\n", (int)strcspn(line, "\n"), line);
+    }
+}
+
+/* Runs in a worker process. Only the first run reports the settings of its clients. */
+static void measure_run(void *context, size_t job, struct text *answer) {
+    (void)job;
+    const struct probe_surveyor *survey = context;
+    struct run_result result = {0};
+    struct lab_remarks remarks = {0};
+    struct server_target target = *survey->target;
+    target.order.skips_watches = true;
+    server_measure_with_retry(&target, &survey->spec, &result, &remarks);
+
+    struct probe_survey_answer head = {LAB_DONE, result.commits, result.rollbacks, remarks.disturbances};
+    const char *rest = "";
+    if (result.status != RUN_OK) {
+        head.end = remarks.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
+        rest = text_string(&result.message);
+    } else if (survey->settings->length == 0) {
+        rest = remarks.settings;
+        print_notes(&remarks);
+    }
+    text_add_bytes(answer, (const char *)&head, sizeof head);
+    text_add(answer, "%s", rest);
+
+    text_free(&remarks.warnings);
+    run_result_free(&result);
+}
+
+static bool take_run(void *context, size_t job, const char *answer, size_t length) {
+    (void)job;
+    struct probe_surveyor *survey = context;
+    struct probe_survey_answer head;
+    memcpy(&head, answer, sizeof head);
+    survey->end = head.end;
+    if (head.end != LAB_DONE) {
+        fprintf(stderr, "%.*s\n", (int)(length - sizeof head), answer + sizeof head);
+        return true;
+    }
+
+    double seconds = (double)survey->spec.duration_ns / 1e9;
+    text_add(survey->rows, "%s,%s,%" PRId64 ",%.1f,%.1f,%s,%" PRId64 "\n", server_algorithm(survey->target),
+             survey->name, survey->spec.system.terminals, (double)head.commits / seconds,
+             (double)head.rollbacks / seconds, survey->is_remote ? "yes" : "no",
+             survey->spec.system.drivers > 1 ? survey->spec.system.drivers : 1);
+    text_add_bytes(survey->settings, answer + sizeof head, length - sizeof head);
+
+    survey->latest_rate = (double)(head.commits + head.rollbacks) / seconds;
+    survey->runs++;
+    for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
+        if (head.disturbances.has[kind]) {
+            survey->disturbed_runs[kind]++;
+        }
+    }
+    return true;
+}
+
+static void lose_run(void *context, size_t job, int wait_status) {
+    (void)job;
+    struct probe_surveyor *survey = context;
+    fprintf(stderr, "ccsim: the process that measures `%s` failed with status %d\n", survey->name, wait_status);
+    survey->end = LAB_INCOMPLETE;
+}
+
+static void measure(struct probe_surveyor *survey) {
+    enum workers_end end = workers_run(&(struct workers_order){1, 1, survey, measure_run, take_run, lose_run, NULL});
+    if (end == WORKERS_INTERRUPTED) {
+        survey->end = LAB_INTERRUPTED;
+    } else if (end == WORKERS_NO_PROCESS) {
+        lose_run(survey, 0, -1);
+    }
+}
+
+/* The model includes the driver, so the driver does not disturb a calibration. */
+static void print_disturbances(const struct probe_surveyor *survey) {
+    for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
+        if (kind != DISTURBANCE_DRIVER && survey->disturbed_runs[kind] > 0) {
+            fprintf(stderr, "ccsim: warning: in %zu of the calibration's %zu runs, %s\n", survey->disturbed_runs[kind],
+                    survey->runs, disturbance_sentence(kind));
+        }
+    }
+}
+
+/* The first transactions of a new connection are slow, because the server fills its caches for it. The rate of the
+ * curve's previous point shows how long all clients need for them. */
+static void extend_warmup(struct run_spec *spec, double rate) {
+    double needed_ns = 1e9 * WARMUP_TRANSACTIONS * (double)spec->system.terminals / fmax(1, rate);
+    needed_ns = fmin(needed_ns, WARMUP_WINDOWS_MAX * (double)spec->duration_ns);
+    spec->warmup_ns = (int64_t)fmax((double)spec->warmup_ns, needed_ns);
+}
+
+static bool is_due(enum rate_kind kind, uint64_t round, int64_t end_ns) {
+    if (round == 1 || (kind == RATE_BURN && round <= RATE_CPUS_ROUNDS)) {
+        return true;
+    }
+    if (kind == RATE_OWN && round > OWN_ROUNDS) {
+        return false;
+    }
+    return server_now_ns() < end_ns;
+}
+
+enum lab_exit probe_survey(const struct server_target *target, const struct rate_curve *curves, int64_t seconds,
+                           struct text *probes, struct text *own, struct text *settings) {
+    struct probe_surveyor survey = {
+        .target = target, .settings = settings, .is_remote = server_is_remote(target->control)};
+    int64_t end_ns = server_now_ns() + seconds * SERVER_SECOND_NS, window_ns = seconds * SERVER_SECOND_NS / WINDOWS;
+    window_ns = window_ns > WINDOW_LEAST_NS ? window_ns : WINDOW_LEAST_NS;
+    text_add(probes, RATE_HEADER "\n");
+    text_add(own, RATE_HEADER "\n");
+
+    for (uint64_t round = 1; round <= ROUNDS; round++) {
+        /* The user's SQL comes first, so that its mistakes show at once. */
+        for (int kind = RATE_OWN; kind >= 0; kind--) {
+            const struct rate_curve *curve = &curves[kind];
+            int64_t duration_ns = kind == RATE_OWN ? 2 * window_ns : window_ns;
+            survey.name = curve->name;
+            survey.rows = kind == RATE_OWN ? own : probes;
+
+            for (size_t i = 0; i < curve->points.count && is_due((enum rate_kind)kind, round, end_ns); i++) {
+                survey.spec = rate_curve_spec(curve, curves, curve->points.items[i].clients, duration_ns);
+                survey.spec.replication = round;
+                if (i > 0) {
+                    extend_warmup(&survey.spec, survey.latest_rate);
+                }
+
+                measure(&survey);
+                if (survey.end != LAB_DONE) {
+                    return survey.end;
+                }
+            }
+        }
+    }
+
+    print_disturbances(&survey);
+    return LAB_DONE;
+}

@@ -1,0 +1,97 @@
+#include "sim/servers/driver/server_error.h"
+
+#include <string.h>
+
+static const struct server_error {
+    const char *code, *words; /* the message must contain `words` */
+    enum reason reason;       /* REASON_NONE stands for SERVER_REFUSAL */
+} errors[] = {
+    /* PostgreSQL */
+    {"40P01", "", REASON_DEADLOCK},
+    {"40001", "read/write", REASON_SSI_PIVOT},
+    {"40001", "", REASON_WRITE_CONFLICT},
+    {"55P03", "timeout", REASON_TIMEOUT},
+    {"55P03", "", REASON_NOWAIT},
+    {"57014", "timeout", REASON_TIMEOUT},
+    {"44000", "", REASON_NONE},
+    {"P0001", "", REASON_NONE},
+    /* MySQL and MariaDB */
+    {"1213", "", REASON_DEADLOCK},
+    {"1205", "", REASON_TIMEOUT},
+    {"3024", "", REASON_TIMEOUT},
+    {"1969", "", REASON_TIMEOUT},
+    {"3572", "", REASON_NOWAIT},
+    {"1020", "", REASON_WRITE_CONFLICT},
+    {"1048", "", REASON_NONE},
+    {"1062", "", REASON_NONE},
+    {"1216", "", REASON_NONE},
+    {"1217", "", REASON_NONE},
+    {"1364", "", REASON_NONE},
+    {"1369", "", REASON_NONE},
+    {"1451", "", REASON_NONE},
+    {"1452", "", REASON_NONE},
+    {"1643", "", REASON_NONE},
+    {"1644", "", REASON_NONE},
+    {"1761", "", REASON_NONE},
+    {"1762", "", REASON_NONE},
+    {"3819", "", REASON_NONE},
+    {"4025", "", REASON_NONE},
+    /* SQLite */
+    {"SQLITE_BUSY", "", REASON_BUSY},
+    {"SQLITE_BUSY_SNAPSHOT", "", REASON_BUSY_SNAPSHOT},
+};
+
+enum server_verdict server_error_judge(const char *code, const char *message, enum reason *reason) {
+    *reason = REASON_NONE;
+    for (const struct server_error *error = errors; error < errors + sizeof errors / sizeof *errors; error++) {
+        if (strcmp(code, error->code) == 0 && strstr(message, error->words) != NULL) {
+            *reason = error->reason;
+            return error->reason != REASON_NONE ? SERVER_CONFLICT : SERVER_REFUSAL;
+        }
+    }
+    bool is_constraint =
+        (strlen(code) == 5 && strncmp(code, "23", 2) == 0) || strstr(code, "SQLITE_CONSTRAINT") == code;
+    return is_constraint ? SERVER_REFUSAL : SERVER_MISTAKE;
+}
+
+static const struct server_shortage {
+    const char *code;
+    const char *words; /* the message must contain them */
+} shortages[] = {
+    /* PostgreSQL */
+    {"53000", ""}, /* insufficient resources */
+    {"53100", ""}, /* disk full */
+    {"53200", ""}, /* out of memory */
+    {"53300", ""}, /* too many connections */
+    {"53400", "temp_file_limit"},
+    {"58030", ""}, /* I/O error */
+    {"XX000", "Disk quota exceeded"},
+    /* MySQL and MariaDB */
+    {"3", ""},    /* error writing a file */
+    {"1004", ""}, /* cannot create a file */
+    {"1005", "No more room"},
+    {"1005", "No space left"},
+    {"1006", ""}, /* cannot create a database */
+    {"1021", ""}, /* disk full */
+    {"1026", ""}, /* error writing a file */
+    {"1030", ""}, /* the storage engine has failed */
+    {"1037", ""}, /* out of memory */
+    {"1041", ""}, /* out of memory */
+    {"1114", ""}, /* the table is full */
+    {"1180", "No space left"},
+    {"1206", ""}, /* the lock table is full */
+    {"1598", ""}, /* cannot write the binary log */
+    {"3675", ""}, /* no disk space for a new table */
+    /* SQLite */
+    {"SQLITE_FULL", ""},
+    {"SQLITE_IOERR", ""},
+};
+
+bool server_error_is_shortage(const char *code, const char *message) {
+    for (size_t i = 0; i < sizeof shortages / sizeof *shortages; i++) {
+        if (strcmp(code, shortages[i].code) == 0 && strstr(message, shortages[i].words) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,35 @@
+#include "sim/servers/driver/server_library.h"
+
+#include <dlfcn.h>
+#include <stdio.h>
+#include <string.h>
+
+bool server_library_load(const struct server_library *library, struct text *error) {
+    if (library->names == NULL) {
+        text_add(error,
+                 "this ccsim was built without the driver for %s. Run `sudo apt-get install %s', and build again",
+                 library->file, library->header_package);
+        return false;
+    }
+    void *handle = dlopen(library->file, RTLD_NOW | RTLD_LOCAL);
+    if (handle == NULL) {
+        const char *reason = dlerror();
+        text_add(error, "%s", reason);
+        if (strstr(reason, library->file) != NULL) {
+            text_add(error, ". Install it: sudo apt-get install %s", library->package);
+        }
+        return false;
+    }
+    char *slot = library->pointers;
+    for (const char *at = library->names; *at != '\0'; at = strchr(at, ' ') + 1, slot += sizeof(void *)) {
+        char name[64];
+        snprintf(name, sizeof name, "%.*s", (int)strcspn(at, " "), at);
+        void *function = dlsym(handle, name);
+        if (function == NULL) {
+            text_add(error, "%s is too old: it lacks %s", library->file, name);
+            return false;
+        }
+        memcpy(slot, &function, sizeof function);
+    }
+    return true;
+}

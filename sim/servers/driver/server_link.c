@@ -1,0 +1,222 @@
+#include "sim/servers/driver/server_link.h"
+
+#include <arpa/inet.h>
+#include <math.h>
+#include <netinet/in.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "sim/servers/driver/server_error.h"
+
+enum { CONNECT_SECONDS = 20 };
+
+struct server_link *server_link_open(const struct server_driver *driver, const struct server_address *address,
+                                     struct server_patience patience, struct text *error) {
+    struct server_link *link = mem_new(1, sizeof *link);
+    link->driver = driver;
+    link->patience = (struct server_patience){server_now_ns() + CONNECT_SECONDS * SERVER_SECOND_NS, patience.cleans_up};
+    signal(SIGPIPE, SIG_IGN); /* otherwise a broken connection would kill a worker process */
+    driver->open(link, address);
+    link->patience = patience;
+    if (link->answer.code[0] != '\0') {
+        text_add(error, "cannot connect: %s", text_string(&link->answer.message));
+        server_disconnect(link);
+        return NULL;
+    }
+    return link;
+}
+
+void server_disconnect(struct server_link *link) {
+    if (link == NULL) {
+        return;
+    }
+    if (link->handle != NULL) {
+        link->driver->close(link);
+    }
+    server_answer_free(&link->answer);
+    vector_free(&link->prepared);
+    mem_free(link);
+}
+
+bool server_send(struct server_link *link, const char *sql) {
+    if (link->answer.is_lost) {
+        return true;
+    }
+    server_answer_clear(&link->answer);
+    return link->driver->send(link, sql);
+}
+
+bool server_send_call(struct server_link *link, const struct server_call *call) {
+    if (link->answer.is_lost) {
+        return true;
+    }
+    server_answer_clear(&link->answer);
+    return link->driver->call(link, call);
+}
+
+bool server_link_wait(struct server_link *link) {
+    if (server_wait(link->descriptor, link->events, link->patience)) {
+        return true;
+    }
+    bool is_interrupted = !link->patience.cleans_up && server_interrupted();
+    server_lose(&link->answer, "ccsim", is_interrupted ? "interrupted" : "the server does not answer");
+    return false;
+}
+
+bool server_run(struct server_link *link, const char *sql) {
+    bool done = server_send(link, sql);
+    while (!done && server_link_wait(link)) {
+        done = link->driver->resume(link);
+    }
+    return link->answer.code[0] == '\0';
+}
+
+bool server_ask(struct server_link *link, const char *pattern, const char *word) {
+    SCOPED_TEXT(sql);
+    for (const char *at = pattern; *at != '\0'; at++) {
+        bool is_mark = *at == '@' && at[1] != '@' && (at == pattern || at[-1] != '@');
+        text_add_bytes(&sql, is_mark ? word : at, is_mark ? strlen(word) : 1);
+    }
+    bool good = server_run(link, text_string(&sql));
+    return good;
+}
+
+bool server_link_has_shortage(const struct server_link *link) {
+    return server_error_is_shortage(link->answer.code, text_string(&link->answer.message));
+}
+
+bool server_link_blames_system(const struct server_link *link) {
+    return link->answer.is_lost || server_link_has_shortage(link);
+}
+
+void server_add_cell(struct server_answer *answer, const char *value, bool is_number) {
+    vector_push(&answer->cells,
+                ((struct server_cell){.at = value != NULL ? answer->bytes.length : SIZE_MAX, .is_number = is_number}));
+    if (value != NULL) {
+        text_add_bytes(&answer->bytes, value, strlen(value) + 1);
+    }
+}
+
+void server_add_float(struct server_answer *answer, const char *value, double exact, bool is_rounded) {
+    server_add_cell(answer, value, true);
+    struct server_cell *cell = &answer->cells.items[answer->cells.count - 1];
+    cell->exact = exact;
+    cell->is_rounded = is_rounded;
+}
+
+void server_add_binary(struct server_answer *answer, const unsigned char *bytes, size_t length) {
+    static const char digits[] = "0123456789abcdef";
+    vector_push(&answer->cells, ((struct server_cell){.at = answer->bytes.length, .is_binary = true}));
+    text_add_bytes(&answer->bytes, "\\x", 2);
+    for (size_t i = 0; i < length; i++) {
+        text_add_bytes(&answer->bytes, (char[]){digits[bytes[i] / 16], digits[bytes[i] % 16]}, 2);
+    }
+    text_add_bytes(&answer->bytes, "", 1);
+}
+
+void server_fail(struct server_answer *answer, const char *code, const char *message) {
+    if (answer->code[0] == '\0') {
+        snprintf(answer->code, sizeof answer->code, "%s", code);
+        text_add(&answer->message, "%.*s", (int)strcspn(message, "\n"), message);
+    }
+}
+
+size_t server_rows(const struct server_answer *answer) {
+    return answer->columns > 0 ? answer->cells.count / answer->columns - 1 : 0;
+}
+
+const char *server_cell(const struct server_answer *answer, size_t row, size_t column) {
+    size_t at = answer->cells.items[row * answer->columns + column].at;
+    return at == SIZE_MAX ? NULL : answer->bytes.bytes + at;
+}
+
+const char *server_exact_cell(const struct server_answer *answer, size_t row, size_t column,
+                              char digits[SERVER_DIGITS_SIZE]) {
+    const char *text = server_cell(answer, row, column);
+    double exact = answer->cells.items[row * answer->columns + column].exact;
+    if (text == NULL || exact == 0 || !isfinite(exact) || strtod(text, NULL) == exact) {
+        return text;
+    }
+    snprintf(digits, SERVER_DIGITS_SIZE, "%.16e", exact);
+    return digits;
+}
+
+bool server_answer_lists(const struct server_answer *answer, const char *value) {
+    for (size_t row = 1; row <= server_rows(answer); row++) {
+        const char *cell = server_cell(answer, row, 0);
+        if (cell != NULL && strcmp(cell, value) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void server_lose(struct server_answer *answer, const char *code, const char *message) {
+    server_fail(answer, code, message);
+    answer->is_lost = true;
+    answer->in_block = false;
+}
+
+void server_answer_note_losses(const struct server_answer *answer) {
+    static bool has_noted_text;
+    static bool has_noted_results;
+    static bool has_noted_bits;
+    if (answer->has_guessed_bits && !has_noted_bits) {
+        has_noted_bits = true;
+        fputs(
+            "ccsim: note: ccsim may misread an expression of the type BIT, because the server sends 1 and 49 alike. Add `+ 0' to it\n",
+            stderr);
+    }
+    if (answer->has_cut_text && !has_noted_text) {
+        has_noted_text = true;
+        fputs("ccsim: note: a text has a zero byte, and ccsim drops the rest of it. Select it as a binary string\n",
+              stderr);
+    }
+    if (answer->has_more_results && !has_noted_results) {
+        has_noted_results = true;
+        fputs("ccsim: note: a statement returns several results, and ccsim keeps only the last one\n", stderr);
+    }
+}
+
+void server_answer_clear(struct server_answer *answer) {
+    answer->has_cut_text = false;
+    answer->has_guessed_bits = false;
+    answer->has_more_results = false;
+    answer->code[0] = '\0';
+    answer->count = 0;
+    answer->columns = answer->cells.count = 0;
+    answer->rolled_back = answer->is_raised = answer->is_unprepared = false;
+    text_clear(&answer->message);
+    text_clear(&answer->context);
+    text_clear(&answer->bytes);
+}
+
+void server_answer_free(struct server_answer *answer) {
+    text_free(&answer->message);
+    text_free(&answer->context);
+    text_free(&answer->bytes);
+    vector_free(&answer->cells);
+}
+
+bool server_is_remote(const struct server_link *link) {
+    union {
+        struct sockaddr any;
+        struct sockaddr_in v4;
+        struct sockaddr_in6 v6;
+    } own = {.v6 = {0}}, peer = {.v6 = {0}};
+    getsockname(link->descriptor, &own.any, &(socklen_t){sizeof own});
+    getpeername(link->descriptor, &peer.any, &(socklen_t){sizeof peer});
+
+    /* A connection to one of this machine's addresses has that address at both ends. */
+    if (peer.any.sa_family == AF_INET) {
+        bool is_loopback = ntohl(peer.v4.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+        return !is_loopback && peer.v4.sin_addr.s_addr != own.v4.sin_addr.s_addr;
+    }
+    if (peer.any.sa_family == AF_INET6) {
+        return memcmp(&peer.v6.sin6_addr, &own.v6.sin6_addr, sizeof peer.v6.sin6_addr) != 0;
+    }
+    return false;
+}

@@ -1,0 +1,350 @@
+/* server_mysql.c - the driver for MariaDB Connector/C, which also serves MySQL. */
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "sim/servers/driver/server_handshake.h"
+#include "sim/servers/driver/server_link.h"
+
+#ifdef SERVER_HEADER_MYSQL
+/* cppcheck-suppress preprocessorErrorDirective */
+#include SERVER_HEADER_MYSQL
+
+/* clang-format off */
+#define FUNCTIONS(F)                                                                                                   \
+    F(mysql_init) F(mysql_options) F(mysql_real_connect_start) F(mysql_real_connect_cont) F(mysql_get_socket)          \
+    F(mysql_thread_id) F(mysql_errno) F(mysql_error) F(mysql_real_query_start) F(mysql_real_query_cont)                \
+    F(mysql_store_result_start) F(mysql_store_result_cont) F(mysql_next_result_start) F(mysql_next_result_cont)        \
+    F(mysql_more_results) F(mysql_field_count) F(mysql_affected_rows) F(mysql_fetch_field_direct) F(mysql_fetch_row)   \
+    F(mysql_fetch_lengths) F(mysql_free_result) F(mariadb_get_infov) F(mysql_character_set_name) F(mysql_sqlstate) F(mysql_close)
+static struct { FUNCTIONS(SERVER_POINTER) } my;
+/* clang-format on */
+
+enum { IDLE, QUERY, STORE, NEXT }; /* the call of the library that is under way */
+enum { RECORD_CHANGED = 1020, DEADLOCK = 1213 };
+enum { CHARSET_BINARY = 63, DEFAULT_PORT = 3306 };
+enum { FIXED_DECIMALS_MOST = 30 }; /* of FLOAT(M, D), which the server compares with D decimals */
+
+static void expect(struct server_link *link, int waits) {
+    link->events =
+        (short)(((waits & MYSQL_WAIT_READ) != 0 ? POLLIN : 0) | ((waits & MYSQL_WAIT_WRITE) != 0 ? POLLOUT : 0));
+}
+
+static int ready(const struct server_link *link) {
+    return ((link->events & POLLIN) != 0 ? MYSQL_WAIT_READ : 0) |
+           ((link->events & POLLOUT) != 0 ? MYSQL_WAIT_WRITE : 0);
+}
+
+/* Records the statement's error, and whether a transaction is still open. The server does not report the latter after
+ * an error, so it is inferred from the error code. */
+static void take_status(struct server_link *link) {
+    unsigned code = my.mysql_errno(link->handle), status = 0;
+    my.mariadb_get_infov(link->handle, MARIADB_CONNECTION_SERVER_STATUS, &status);
+    link->answer.in_block = code == 0 ? (status & SERVER_STATUS_IN_TRANS) != 0
+                                      : link->answer.in_block && code != DEADLOCK && code != RECORD_CHANGED;
+    link->stage = IDLE;
+    if (code != 0) {
+        /* These errors mean a lost connection: the library's own errors, a shutdown, a packet that is too large, a
+         * killed connection, and an idle timeout. */
+        bool is_lost = (code >= 2000 && code < 3000) || code == 1053 || code == 1153 || code == 1927 || code == 4031;
+        link->answer.is_raised |= strncmp(my.mysql_sqlstate(link->handle), "45", 2) == 0;
+        char digits[16];
+        snprintf(digits, sizeof digits, "%u", code);
+        (is_lost ? server_lose : server_fail)(&link->answer, digits, my.mysql_error(link->handle));
+    }
+}
+
+static bool check_url(const char *url, struct text *error) {
+    struct server_login login;
+    bool good = server_login_read(&login, url, true, error);
+    server_login_free(&login);
+    return good;
+}
+
+/* Chooses between TCP and a socket, and returns the host for the library. */
+static const char *choose_route(MYSQL *handle, const struct server_login *login) {
+    const char *host = login->url.host;
+    if (login->values[SERVER_LOGIN_SOCKET] != NULL) {
+        my.mysql_options(handle, MYSQL_OPT_PROTOCOL, &(unsigned){MYSQL_PROTOCOL_SOCKET});
+        return "localhost";
+    }
+    if (login->port == 0) {
+        return host;
+    }
+
+    /* Otherwise `localhost` means the default socket, whatever the port. */
+    my.mysql_options(handle, MYSQL_OPT_PROTOCOL, &(unsigned){MYSQL_PROTOCOL_TCP});
+    /* The library misreads `protocol=tcp` in an option file, and then uses the socket for the host "localhost".
+     * In capitals, the same host is reached over TCP. */
+    bool is_localhost = host != NULL && strcmp(host, "localhost") == 0;
+    return is_localhost ? "LOCALHOST" : host;
+}
+
+static void connect_to(struct server_link *link, const struct server_login *login, const char *database) {
+    if (!server_handshake_begin(link, login)) {
+        return;
+    }
+
+    const char *host = choose_route(link->handle, login);
+    MYSQL *connected = NULL;
+    link->stage = QUERY;
+    int waits = my.mysql_real_connect_start(&connected, link->handle, host, login->values[SERVER_LOGIN_USER],
+                                            login->values[SERVER_LOGIN_PASSWORD], database, login->port,
+                                            login->values[SERVER_LOGIN_SOCKET], CLIENT_MULTI_RESULTS);
+    while (waits != 0) {
+        link->descriptor = my.mysql_get_socket(link->handle);
+        expect(link, waits);
+        if (!server_link_wait(link)) {
+            break;
+        }
+        waits = my.mysql_real_connect_cont(&connected, link->handle, ready(link));
+    }
+
+    server_handshake_end();
+    if (waits == 0) {
+        take_status(link);
+    }
+}
+
+static void note_server(struct server_link *link) {
+    const MYSQL *handle = link->handle;
+    if (handle->unix_socket != NULL) {
+        link->host = handle->unix_socket;
+        return;
+    }
+    link->host = handle->host;
+    link->port = handle->port == DEFAULT_PORT ? 0 : handle->port;
+}
+
+static void open_link(struct server_link *link, const struct server_address *address) {
+    link->handle = my.mysql_init(NULL);
+    my.mysql_options(link->handle, MYSQL_OPT_NONBLOCK, NULL);
+    if (!address->is_temporary) {
+        my.mysql_options(link->handle, MYSQL_READ_DEFAULT_GROUP, "client");
+    }
+
+    struct server_login login;
+    SCOPED_TEXT(error);
+    if (server_login_read(&login, address->url, !address->is_temporary, &error)) {
+        connect_to(link, &login, address->database != NULL ? address->database : login.url.database);
+    } else {
+        server_lose(&link->answer, "ccsim", error.bytes);
+    }
+    server_login_free(&login);
+    if (link->answer.code[0] != '\0') {
+        return;
+    }
+
+    /* These settings override the option files, which are read by now. */
+    my.mysql_options(link->handle, MYSQL_OPT_RECONNECT, &(my_bool){0});
+    my.mysql_options(link->handle, MYSQL_OPT_LOCAL_INFILE, &(unsigned){0});
+    link->descriptor = my.mysql_get_socket(link->handle);
+    snprintf(link->id, sizeof link->id, "%lu", my.mysql_thread_id(link->handle));
+    note_server(link);
+}
+
+/* The model shows a binary string as a text under the same condition. */
+static bool is_readable(const unsigned char *bytes, size_t length) {
+    for (size_t i = 0; i < length; i++) {
+        if (bytes[i] < ' ' || bytes[i] > '~' || bytes[i] == '\\') {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool is_call_with_digits(const char *name) {
+    static const char *const calls[] = {"coalesce(", "ifnull(", "greatest(", "least(", "any_value("};
+    for (size_t i = 0; i < sizeof calls / sizeof *calls; i++) {
+        if (strncasecmp(name, calls[i], strlen(calls[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A column of the type BIT arrives as bytes. An expression arrives as bytes or as decimal digits, and only some of the
+ * latter have BINARY_FLAG. Most values fit only one of the two forms. */
+static bool has_bits_as_digits(struct server_answer *answer, const MYSQL_FIELD *field, const char *value,
+                               size_t length) {
+    if (strspn(value, "0123456789") < length) {
+        return false;
+    }
+    if ((field->flags & BINARY_FLAG) != 0) {
+        return true;
+    }
+    if (field->org_table_length > 0) {
+        return false;
+    }
+
+    unsigned long bits_of_first_byte = (field->length + 7) % 8 + 1;
+    bool fits_bytes = length == (field->length + 7) / 8 && (unsigned char)value[0] >> bits_of_first_byte == 0;
+    if (!fits_bytes) {
+        return true;
+    }
+    answer->has_guessed_bits = true;
+    return is_call_with_digits(field->name);
+}
+
+static void take_cell(struct server_answer *answer, const MYSQL_FIELD *field, const char *value, size_t length) {
+    const unsigned char *bytes = (const unsigned char *)value;
+    bool is_bit = field->type == MYSQL_TYPE_BIT;
+    bool is_binary = field->type >= MYSQL_TYPE_TINY_BLOB && field->charsetnr == CHARSET_BINARY;
+    if (value != NULL && is_bit && !has_bits_as_digits(answer, field, value, length)) {
+        unsigned long long number = 0;
+        for (size_t i = 0; i < length; i++) {
+            number = number << 8 | bytes[i];
+        }
+        char digits[24];
+        snprintf(digits, sizeof digits, "%llu", number);
+        server_add_cell(answer, digits, true);
+    } else if (value != NULL && field->type == MYSQL_TYPE_FLOAT && field->decimals > FIXED_DECIMALS_MOST) {
+        server_add_float(answer, value, strtof(value, NULL), true);
+    } else if (value != NULL && is_binary && !is_readable(bytes, length)) {
+        server_add_binary(answer, bytes, length);
+    } else {
+        answer->has_cut_text |= value != NULL && strlen(value) < length;
+        server_add_cell(answer, value, is_bit || (IS_NUM(field->type) && field->type != MYSQL_TYPE_TIMESTAMP));
+    }
+}
+
+static void take_rows(struct server_link *link, MYSQL_RES *result) {
+    struct server_answer *answer = &link->answer;
+    unsigned columns = my.mysql_field_count(link->handle);
+    answer->has_more_results = answer->columns > 0;
+    answer->columns = columns;
+    answer->cells.count = 0;
+    for (unsigned i = 0; i < columns; i++) {
+        server_add_cell(answer, my.mysql_fetch_field_direct(result, i)->name, false);
+    }
+    for (MYSQL_ROW row; (row = my.mysql_fetch_row(result)) != NULL;) {
+        const unsigned long *lengths = my.mysql_fetch_lengths(result);
+        for (unsigned i = 0; i < columns; i++) {
+            take_cell(answer, my.mysql_fetch_field_direct(result, i), row[i], lengths[i]);
+        }
+    }
+    answer->count = (int64_t)server_rows(answer);
+    my.mysql_free_result(result);
+}
+
+/* `waits` is the return value of the current stage's call. */
+static bool proceed(struct server_link *link, int waits, MYSQL_RES *result) {
+    int unused;
+    while (waits == 0 && my.mysql_errno(link->handle) == 0) {
+        if (link->stage != STORE && my.mysql_field_count(link->handle) > 0) {
+            link->stage = STORE;
+            waits = my.mysql_store_result_start(&result, link->handle);
+            continue;
+        }
+        if (result != NULL) {
+            take_rows(link, result);
+            result = NULL;
+        } else if (link->answer.columns == 0) {
+            link->answer.count = (int64_t)my.mysql_affected_rows(link->handle);
+        }
+        if (!my.mysql_more_results(link->handle)) { /* CALL has several results */
+            break;
+        }
+        link->stage = NEXT;
+        waits = my.mysql_next_result_start(&unused, link->handle);
+    }
+    expect(link, waits);
+    if (waits == 0) {
+        take_status(link);
+    }
+    return waits == 0;
+}
+
+static bool start(struct server_link *link, const char *sql) {
+    int unused;
+    link->stage = QUERY;
+    return proceed(link, my.mysql_real_query_start(&unused, link->handle, sql, strlen(sql)), NULL);
+}
+
+/* MariaDB reports a deadlock of GET_LOCK like any other, but keeps the transaction open. So an empty statement fetches
+ * the state of the transaction. The answer keeps the error. Returns true if the answer is complete. */
+static bool finish(struct server_link *link) {
+    return link->driver != &server_mariadb || my.mysql_errno(link->handle) != DEADLOCK || start(link, "DO 0");
+}
+
+static bool send_text(struct server_link *link, const char *sql) { return start(link, sql) && finish(link); }
+
+static bool resume(struct server_link *link) {
+    int unused;
+    MYSQL_RES *result = NULL;
+    int waits = link->stage == QUERY   ? my.mysql_real_query_cont(&unused, link->handle, ready(link))
+                : link->stage == STORE ? my.mysql_store_result_cont(&result, link->handle, ready(link))
+                                       : my.mysql_next_result_cont(&unused, link->handle, ready(link));
+    return proceed(link, waits, result) && finish(link);
+}
+
+static void close_link(struct server_link *link) {
+    if (link->stage != IDLE) { /* closing the connection must not block */
+        shutdown(link->descriptor, SHUT_RDWR);
+    }
+    my.mysql_close(link->handle);
+}
+
+static const char *backslash_setting(const struct server_link *link) {
+    unsigned status = 0;
+    my.mariadb_get_infov(link->handle, MARIADB_CONNECTION_SERVER_STATUS, &status);
+    return (status & SERVER_STATUS_NO_BACKSLASH_ESCAPES) != 0                  ? "NO_BACKSLASH_ESCAPES"
+           : strstr(my.mysql_character_set_name(link->handle), "utf8") == NULL ? "an encoding other than UTF-8"
+                                                                               : NULL;
+}
+
+#define CALLS                                                                                            \
+    .check_url = check_url, .open = open_link, .send = send_text, .resume = resume, .close = close_link, \
+    .backslash_setting = backslash_setting,
+#define SYMBOLS .names = FUNCTIONS(SERVER_NAME), .pointers = &my
+#else
+#define CALLS
+#define SYMBOLS
+#endif
+
+static const struct server_library library = {"libmariadb.so.3", "libmariadb3", .header_package = "libmariadb-dev",
+                                              SYMBOLS};
+
+/* The server, not InnoDB, keeps the locks on tables and those of GET_LOCK. */
+#define SERVER_WAITS "FROM information_schema.processlist WHERE (state LIKE 'Waiting for %lock' OR state = 'User lock')"
+
+/* InnoDB refreshes its tables in information_schema only if they were not read for 100 ms. */
+#define SHARED                                                                                                     \
+    .library = &library, .own_id = "SELECT connection_id()",                                                       \
+    .version =                                                                                                     \
+        "SELECT concat(if(version() LIKE '%MariaDB%', 'MariaDB ', 'MySQL '), substring_index(version(), '-', 1))", \
+    .waiters = "SELECT trx_mysql_thread_id FROM information_schema.innodb_trx WHERE trx_state = 'LOCK WAIT' "      \
+               "UNION SELECT id " SERVER_WAITS,                                                                    \
+    .sample_ns = SERVER_SECOND_NS / 9, CALLS
+
+/* The thread of a row lock is the one that created the lock, which may have acted for another transaction. Only a
+ * transaction's table lock names its own thread. */
+const struct server_driver server_mysql = {
+    .dialect = SQL_MYSQL,
+    .blockers = "WITH owner AS (SELECT engine_transaction_id AS trx, processlist_id AS id "
+                "FROM performance_schema.data_locks JOIN performance_schema.threads USING (thread_id) "
+                "WHERE lock_type = 'TABLE' AND lock_status = 'GRANTED') "
+                "SELECT b.id FROM performance_schema.data_lock_waits "
+                "JOIN owner r ON r.trx = requesting_engine_transaction_id "
+                "JOIN owner b ON b.trx = blocking_engine_transaction_id WHERE r.id = @ "
+                "UNION SELECT 0 " SERVER_WAITS " AND id = @",
+    .awaited_table = "SELECT object_name FROM performance_schema.data_locks JOIN performance_schema.threads "
+                     "USING (thread_id) WHERE lock_status = 'WAITING' AND processlist_id = @",
+    .is_watched = "SELECT 1 FROM performance_schema.threads WHERE processlist_id = @",
+    SHARED};
+
+/* The query for blockers needs fresh lock tables (server_innodb.h). It cannot identify transactions by
+ * trx_id alone, because all that have not written share the id 0. */
+const struct server_driver server_mariadb = {
+    .dialect = SQL_MARIADB,
+    .blockers = "SELECT b.trx_mysql_thread_id FROM information_schema.innodb_lock_waits "
+                "JOIN information_schema.innodb_trx r ON r.trx_requested_lock_id = requested_lock_id "
+                "JOIN information_schema.innodb_trx b ON b.trx_id = blocking_trx_id AND b.trx_lock_structs > 0 "
+                "WHERE r.trx_mysql_thread_id = @ AND b.trx_mysql_thread_id <> @ "
+                "UNION SELECT 0 " SERVER_WAITS " AND id = @",
+    .awaited_table = "SELECT substring_index(substring_index(lock_table, '`', 4), '`', -1) "
+                     "FROM information_schema.innodb_locks JOIN information_schema.innodb_trx "
+                     "ON trx_requested_lock_id = lock_id WHERE trx_mysql_thread_id = @",
+    SHARED};

@@ -1,0 +1,343 @@
+/* server_postgres.c - the driver for libpq. */
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/core/base/assertion.h"
+#include "sim/servers/driver/server_link.h"
+#include "sim/servers/driver/server_tls.h"
+#include "sim/servers/driver/server_url.h"
+
+#ifdef SERVER_HEADER_POSTGRES
+/* cppcheck-suppress preprocessorErrorDirective */
+#include SERVER_HEADER_POSTGRES
+
+/* clang-format off */
+#define FUNCTIONS(F)                                                                                                  \
+    F(PQconninfoParse) F(PQconninfoFree) F(PQconnectStartParams) F(PQconnectPoll) F(PQstatus) F(PQsocket) F(PQfinish) \
+    F(PQerrorMessage) F(PQbackendPID) F(PQsetnonblocking) F(PQsetNoticeProcessor) F(PQsendQuery) F(PQflush)           \
+    F(PQconsumeInput) F(PQisBusy) F(PQgetResult) F(PQtransactionStatus) F(PQresultStatus) F(PQresultErrorField)       \
+    F(PQntuples) F(PQnfields) F(PQfname) F(PQftype) F(PQgetvalue) F(PQgetisnull) F(PQcmdTuples) F(PQcmdStatus)        \
+    F(PQputCopyData) F(PQputCopyEnd) F(PQnotifies) F(PQfreemem) F(PQclear) F(PQpass) F(PQparameterStatus)           \
+    F(PQhost) F(PQport) F(PQsendPrepare) F(PQsendQueryPrepared)
+static struct { FUNCTIONS(SERVER_POINTER) } pq;
+/* clang-format on */
+
+enum { BOOLEAN = 16, INT8 = 20, INT2 = 21, INT4 = 23, FLOAT4 = 700, FLOAT8 = 701, NUMERIC = 1700 }; /* pg_type.oid */
+enum { DEFAULT_PORT = 5432 };
+
+static void ignore(void *context, const char *notice) { (void)context, (void)notice; }
+
+static bool lose(struct server_link *link) {
+    server_lose(&link->answer, "08006", pq.PQerrorMessage(link->handle));
+    return true;
+}
+
+/* libpq's own message is never shown, because it quotes the URL. */
+static bool is_valid_url(const char *url) {
+    PQconninfoOption *options = pq.PQconninfoParse(url, NULL);
+    bool is_valid = options != NULL;
+    pq.PQconninfoFree(options);
+    return is_valid;
+}
+
+static bool names_schema(const struct server_parameter *parameter) {
+    const char *name = parameter->name;
+    return server_url_same_name(name, "schema") || server_url_same_name(name, "currentSchema") ||
+           server_url_same_name(name, "search_path") || server_url_same_name(name, "schema_search_path");
+}
+
+/* Adds the parameter to `url`, or raises `strictest`, or skips it. */
+static bool translate_parameter(const struct server_parameter *parameter, struct text *url,
+                                enum server_tls_mode *strictest, struct text *error) {
+    bool is_only_of_libpq = strcmp(parameter->written, "sslmode=allow") == 0;
+    if (server_tls_is_switch(parameter->name) && !is_only_of_libpq) {
+        enum server_tls_mode mode;
+        if (!server_tls_read(parameter->name, parameter->value, &mode)) {
+            text_add(
+                error,
+                "%s in the URL has an unknown value. Write sslmode=disable, prefer, require, verify-ca or verify-full",
+                parameter->name);
+            return false;
+        }
+        if (mode > *strictest) {
+            *strictest = mode;
+        }
+        return true;
+    }
+
+    bool is_public = names_schema(parameter) && parameter->value != NULL && strcmp(parameter->value, "public") == 0;
+    if (is_public || server_url_is_ignored(parameter)) {
+        return true;
+    }
+    if (names_schema(parameter)) {
+        text_add(
+            error,
+            "remove the parameter \"%s\" from the URL. With --existing-tables, write options=-csearch_path%%3DNAME instead",
+            parameter->name);
+        return false;
+    }
+
+    text_add(url, "%s&", parameter->written);
+    if (!is_valid_url(url->bytes)) {
+        server_url_describe(parameter, error);
+        text_add(error, " is unknown or malformed. Remove it, or in its value write = as %%3D and %% as %%25");
+        return false;
+    }
+    return true;
+}
+
+/* Rewrites the URL with only those parameters that libpq knows. */
+static bool translate_url(const char *text, struct text *out, struct text *error) {
+    static const char *const modes[] = {[SERVER_TLS_DISABLED] = "disable",
+                                        [SERVER_TLS_PREFERRED] = "prefer",
+                                        [SERVER_TLS_REQUIRED] = "require",
+                                        [SERVER_TLS_VERIFY_CA] = "verify-ca",
+                                        [SERVER_TLS_VERIFY_IDENTITY] = "verify-full"};
+    text_add(out, "%.*s?", (int)strcspn(text, "?"), text);
+    if (!is_valid_url(out->bytes)) {
+        text_add(
+            error,
+            "the URL is not valid. In a name or a password, write %% as %%25 and a blank as %%20. Only an IPv6 host stands in [ ]");
+        return false;
+    }
+
+    struct server_url url = server_url_split(text);
+    enum server_tls_mode strictest = SERVER_TLS_UNSET;
+    bool good = true;
+    for (size_t i = 0; good && i < url.parameters.count; i++) {
+        good = translate_parameter(&url.parameters.items[i], out, &strictest, error);
+    }
+    if (strictest != SERVER_TLS_UNSET) {
+        text_add(out, "sslmode=%s", modes[strictest]);
+    }
+    server_url_free(&url);
+    return good;
+}
+
+static bool check_url(const char *url, struct text *error) {
+    SCOPED_TEXT(translated);
+    bool good = translate_url(url, &translated, error);
+    return good;
+}
+
+static PGconn *start_connection(const struct server_address *address) {
+    SCOPED_TEXT(url);
+    struct text error = {0};
+    bool has_passed_check = translate_url(address->url, &url, &error);
+    CHECK(has_passed_check);
+
+    /* The first dbname is expanded as a URL, and later keys override it. */
+    const char *keys[] = {"dbname", "application_name", "client_encoding", "dbname", "password", NULL};
+    const char *values[] = {url.bytes, address->name, "UTF8", address->database, address->password, NULL};
+    PGconn *connection = pq.PQconnectStartParams(keys, values, 1);
+    return connection;
+}
+
+static void open_link(struct server_link *link, const struct server_address *address) {
+    PGconn *connection = start_connection(address);
+    link->handle = connection;
+    pq.PQsetNoticeProcessor(connection, ignore, NULL);
+    PostgresPollingStatusType state = PGRES_POLLING_WRITING;
+    for (; state != PGRES_POLLING_OK; state = pq.PQconnectPoll(connection)) {
+        link->descriptor = pq.PQsocket(connection);
+        link->events = state == PGRES_POLLING_READING ? POLLIN : POLLOUT;
+        if (pq.PQstatus(connection) == CONNECTION_BAD || !server_link_wait(link)) {
+            lose(link);
+            return;
+        }
+    }
+    pq.PQsetnonblocking(connection, 1);
+
+    unsigned port = (unsigned)strtoul(pq.PQport(connection), NULL, 10);
+    link->port = port == DEFAULT_PORT ? 0 : port;
+    link->host = pq.PQhost(connection);
+    link->password = pq.PQpass(connection);
+    snprintf(link->id, sizeof link->id, "%d", pq.PQbackendPID(connection));
+}
+
+/* Sends buffered output; a long statement needs several calls. Returns true if the connection is lost. */
+static bool flush(struct server_link *link) {
+    int rest = pq.PQflush(link->handle);
+    link->events = rest > 0 ? POLLIN | POLLOUT : POLLIN;
+    return rest < 0 && lose(link);
+}
+
+static bool send_text(struct server_link *link, const char *sql) {
+    return pq.PQsendQuery(link->handle, sql) ? flush(link) : lose(link);
+}
+
+static bool is_prepared(const struct server_link *link, uint64_t key) {
+    for (size_t i = 0; i < link->prepared.count; i++) {
+        if (link->prepared.items[i] == key) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Preparing can wait for a table lock that another client of this process holds, so it must not block either. */
+static bool send_call(struct server_link *link, const struct server_call *call) {
+    enum { LETTER_BITS = 4, LETTERS = 16 };
+    char name[LETTERS + 1] = "";
+    for (int i = 0; i < LETTERS; i++) {
+        name[i] = (char)('a' + (call->key >> (i * LETTER_BITS)) % (1 << LETTER_BITS));
+    }
+
+    int count = (int)call->types.count;
+    bool is_sent;
+    if (is_prepared(link, call->key)) {
+        is_sent = pq.PQsendQueryPrepared(link->handle, name, count, call->values.items, NULL, NULL, 0);
+    } else {
+        link->preparing = call;
+        is_sent = pq.PQsendPrepare(link->handle, name, call->sql, count, call->types.items);
+    }
+    return is_sent ? flush(link) : lose(link);
+}
+
+static void take_cell(struct server_answer *answer, const PGresult *result, int row, int column) {
+    Oid type = pq.PQftype(result, column);
+    const char *value = NULL;
+    if (!pq.PQgetisnull(result, row, column)) {
+        value = pq.PQgetvalue(result, row, column);
+    }
+    if (value != NULL && type == FLOAT4) { /* the server compares it with a literal in double precision */
+        server_add_float(answer, value, strtof(value, NULL), false);
+        return;
+    }
+
+    bool is_number =
+        type == INT8 || type == INT2 || type == INT4 || type == FLOAT4 || type == FLOAT8 || type == NUMERIC;
+    server_add_cell(answer, value, is_number);
+    answer->cells.items[answer->cells.count - 1].is_boolean = type == BOOLEAN;
+}
+
+static void take_rows(struct server_answer *answer, PGresult *result) {
+    int columns = pq.PQnfields(result);
+    int rows = pq.PQntuples(result);
+    answer->count = strtoll(pq.PQcmdTuples(result), NULL, 10);
+    answer->rolled_back = strcmp(pq.PQcmdStatus(result), "ROLLBACK") == 0;
+    answer->columns = (size_t)columns;
+    answer->cells.count = 0;
+    for (int column = 0; column < columns; column++) {
+        server_add_cell(answer, pq.PQfname(result, column), false);
+    }
+    for (int row = 0; row < rows; row++) {
+        for (int column = 0; column < columns; column++) {
+            take_cell(answer, result, row, column);
+        }
+    }
+}
+
+/* The context has a line for each level of calls. It is kept only if the error arose inside a function. */
+static void take_error(struct server_answer *answer, const PGresult *result) {
+    const char *context = pq.PQresultErrorField(result, PG_DIAG_CONTEXT);
+    const char *source = pq.PQresultErrorField(result, PG_DIAG_SOURCE_FUNCTION);
+    answer->is_raised = source != NULL && strcmp(source, "exec_stmt_raise") == 0;
+    server_fail(answer, pq.PQresultErrorField(result, PG_DIAG_SQLSTATE),
+                pq.PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY));
+    if (context != NULL && strstr(context, " function ") != NULL) {
+        text_add(&answer->context, "Context: %s", context);
+    }
+}
+
+static void take(struct server_link *link, PGresult *result) {
+    ExecStatusType status = pq.PQresultStatus(result);
+    if (status == PGRES_COPY_IN) { /* libpq buffers all of the data */
+        const char *data = link->copy_data != NULL ? link->copy_data : "";
+        if (pq.PQputCopyData(link->handle, data, (int)strlen(data)) < 1 || pq.PQputCopyEnd(link->handle, NULL) < 0) {
+            lose(link);
+        }
+    } else if (status == PGRES_COPY_OUT) { /* libpq would return this result for ever */
+        server_lose(&link->answer, "ccsim", "COPY TO stdout is not supported");
+    } else if (status == PGRES_TUPLES_OK && link->skips_rows) {
+        link->answer.count = pq.PQntuples(result);
+    } else if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK || status == PGRES_EMPTY_QUERY) {
+        take_rows(&link->answer, result);
+    } else if (pq.PQresultErrorField(result, PG_DIAG_SQLSTATE) != NULL) {
+        take_error(&link->answer, result);
+    } else {
+        lose(link);
+    }
+    pq.PQclear(result);
+}
+
+/* Handles the end of the server's results. Returns whether the answer is complete. */
+static bool take_end(struct server_link *link) {
+    for (PGnotify *notification; (notification = pq.PQnotifies(link->handle)) != NULL;) {
+        pq.PQfreemem(notification);
+    }
+    link->answer.in_block = pq.PQtransactionStatus(link->handle) != PQTRANS_IDLE;
+    if (pq.PQstatus(link->handle) != CONNECTION_OK) {
+        return lose(link);
+    }
+
+    const struct server_call *call = link->preparing;
+    link->preparing = NULL;
+    if (call == NULL) {
+        return true;
+    }
+    if (link->answer.code[0] != '\0') {
+        link->answer.is_unprepared = true;
+        return true;
+    }
+    vector_push(&link->prepared, call->key);
+    return send_call(link, call);
+}
+
+static bool resume(struct server_link *link) {
+    if (!pq.PQconsumeInput(link->handle)) {
+        return lose(link);
+    }
+    while (!link->answer.is_lost && !pq.PQisBusy(link->handle)) {
+        PGresult *result = pq.PQgetResult(link->handle);
+        if (result == NULL) {
+            return take_end(link);
+        }
+        take(link, result);
+    }
+    return link->answer.is_lost || flush(link);
+}
+
+static void close_link(struct server_link *link) { pq.PQfinish(link->handle); }
+
+static bool has_setting(const struct server_link *link, const char *name, const char *value) {
+    const char *present = pq.PQparameterStatus(link->handle, name);
+    return present != NULL && strcmp(present, value) == 0;
+}
+
+static const char *backslash_setting(const struct server_link *link) {
+    return !has_setting(link, "standard_conforming_strings", "on") ? "standard_conforming_strings = off"
+           : !has_setting(link, "client_encoding", "UTF8")         ? "an encoding other than UTF-8"
+                                                                   : NULL;
+}
+
+#define CALLS                                                                                          \
+    .check_url = check_url, .open = open_link, .send = send_text, .resume = resume, .call = send_call, \
+    .close = close_link, .backslash_setting = backslash_setting,
+#define SYMBOLS .names = FUNCTIONS(SERVER_NAME), .pointers = &pq
+#else
+#define CALLS
+#define SYMBOLS
+#endif
+
+static const struct server_library library = {"libpq.so.5", "libpq5", .header_package = "libpq-dev", SYMBOLS};
+
+const struct server_driver server_postgres = {
+    .dialect = SQL_POSTGRES,
+    .library = &library,
+    .version = "SELECT 'PostgreSQL ' || split_part(current_setting('server_version'), ' ', 1)",
+    .own_id = "SELECT pg_backend_pid()",
+    .blockers = "SELECT unnest(pg_blocking_pids(@) || pg_safe_snapshot_blocking_pids(@))",
+    /* A statement that waits for the writer of a row holds that row's tuple lock. */
+    .awaited_table = "SELECT relname FROM pg_catalog.pg_locks JOIN pg_catalog.pg_class c ON c.oid = relation "
+                     "WHERE pid = @ AND relkind IN ('r', 'p') AND (locktype = 'tuple' OR NOT granted)",
+    /* Unlike a query of pg_locks, this query does not stop the lock manager. It shows only the connections that logged
+     * in as the current role. */
+    .waiters =
+        "SELECT pid FROM pg_stat_get_activity(NULL) WHERE wait_event_type = 'Lock' OR wait_event = 'SafeSnapshot'",
+    .fallback_waiters = "SELECT pid FROM pg_locks WHERE NOT granted "
+                        "OR locktype = 'virtualxid' AND pg_safe_snapshot_blocking_pids(pid) <> '{}'",
+    .sample_ns = SERVER_SECOND_NS / 50,
+    CALLS};

@@ -1,0 +1,318 @@
+#include "sim/servers/explore/server_explore.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "sim/core/base/text/terminal.h"
+#include "sim/explore/sql/explore_ddl.h"
+#include "sim/explore/sql/explore_range.h"
+#include "sim/servers/explore/server_backup.h"
+#include "sim/servers/explore/server_facts.h"
+#include "sim/servers/explore/server_orders.h"
+#include "sim/servers/explore/server_rounds.h"
+#include "sim/servers/explore/server_routines.h"
+#include "sim/servers/explore/server_values.h"
+#include "sim/sql/show/sql_show.h"
+
+/* A prime. Steps of this size reach each combination of values once, and change all variables from play to play. */
+#define STRIDE UINT64_C(2654435761)
+
+enum { SHORT_SETUP = 20 }; /* a set-up of at most this many statements runs again for each order, without a backup */
+
+/* ---- The script ---- */
+
+static bool open_script(const struct server_explorer *explorer, const struct explore_input *input, const char *bytes,
+                        size_t length, struct server_script *live) {
+    enum sql_dialect dialect = product_dialect(input->algorithm, input->options);
+    *live = (struct server_script){.target = explorer->target, .skips_statistics = !sql_is_innodb(dialect)};
+    bool good = sql_script_read_verbatim(&live->script, bytes, length, dialect, NULL, &live->mistake) &&
+                !explorer->mistake.found && !server_interrupted() &&
+                server_script_load(live, input->algorithm, input->options);
+    if (good) {
+        server_routines_mark_steps(live);
+    }
+    live->until_ns = server_now_ns() + explorer->limit_ns;
+    return good;
+}
+
+static void close_script(struct server_explorer *explorer, struct server_script *live) {
+    if (live->mistake.found && !explorer->mistake.found && !server_interrupted()) {
+        sql_refuse(&explorer->mistake, live->mistake.place, "%s", text_string(&live->mistake.message));
+        explorer->is_lost = live->is_lost;
+    }
+    server_script_free(live);
+}
+
+/* ---- One example ---- */
+
+static void add_steps(const struct sql_play *play, struct text *out) {
+    /* Suppresses the line that explains a missing prediction. */
+    struct sql_remarks remarks = {.has_prediction = true};
+    struct sql_show_view view = {.play = play, .remarks = &remarks, .width = terminal_width(stdout)};
+    sql_show_start(&view, out);
+    for (size_t i = 0; i < play->events.count; i++) {
+        sql_show_event(&view, i, out);
+    }
+}
+
+static bool shows(struct sql_play *play, const struct explore_input *input, const struct explore_finding *finding) {
+    if (finding->kind == EXPLORE_UNSERIAL) {
+        return server_facts_are_predicted(play, input, &finding->example);
+    }
+    struct server_facts facts = server_facts_of(play);
+    return server_facts_have(&facts, finding->kind, finding->name);
+}
+
+struct server_sought {
+    const struct explore_finding *finding;
+    bool is_shown;
+};
+
+static bool seek_in_round(const struct server_rounds *rounds, struct sql_play *play) {
+    struct server_sought *sought = rounds->context;
+    sought->is_shown = shows(play, rounds->input, sought->finding);
+    return sought->is_shown;
+}
+
+/* A real server cannot pause inside a statement, as the example may demand. The whole statements may still show the
+ * finding, or a round may meet the right moment. */
+struct server_replay server_explore_example(struct server_explorer *explorer, const struct explore_input *input,
+                                            const struct explore_finding *finding, uint64_t most_rounds) {
+    struct server_replay replay = {.proof = SERVER_NOT_PLAYED};
+    if (finding->round > 0) { /* a round cannot be repeated */
+        replay = (struct server_replay){.proof = SERVER_CONFIRMED, .rounds = finding->round};
+        text_add(&replay.steps, "%s", text_string(&finding->steps));
+        return replay;
+    }
+
+    struct server_script live;
+    struct server_play play = {
+        .is_explored = true, .skips_tables = finding->kind != EXPLORE_UNSERIAL, .is_ddl = explore_ddl_is_migration};
+    if (open_script(explorer, input, text_string(&finding->example), finding->example.length, &live) &&
+        server_play_run(&play, &live, input->algorithm)) {
+        add_steps(&play.record, &replay.steps);
+        struct server_sought sought = {.finding = finding, .is_shown = shows(&play.record, input, finding)};
+        bool is_paced = live.script.paces.count > 0 || live.script.purges;
+
+        /* A round holds the purge back, and does not see a short wait. */
+        bool suits_rounds = finding->rules.variant != EXPLORE_LATE_PURGE && finding->kind != EXPLORE_QUEUE;
+        if (!sought.is_shown && is_paced && suits_rounds) {
+            struct server_rounds rounds = {.live = &live,
+                                           .input = input,
+                                           .progress = explorer->progress,
+                                           .most = most_rounds,
+                                           .reads_tables = !play.skips_tables,
+                                           .judge = seek_in_round,
+                                           .context = &sought};
+            server_rounds_play(&rounds);
+            replay.rounds = rounds.count;
+        }
+
+        if (sought.is_shown) {
+            replay.proof = SERVER_CONFIRMED;
+        } else {
+            replay.proof = is_paced ? SERVER_NOT_TESTABLE : SERVER_NOT_REPRODUCED;
+        }
+    }
+    sql_play_free(&play.record);
+    close_script(explorer, &live);
+    return replay;
+}
+
+/* ---- The orders ---- */
+
+struct server_search {
+    const struct explore_input *input;
+    bool compares;
+    int64_t reserved_ns; /* the end of the time limit that is kept for the rounds */
+    struct probe_survey *survey;
+    struct server_script live;
+    struct server_orders orders;
+    struct server_values values;
+    struct sql_arena arena; /* has the steps of all plays, because the interpreter knows a statement by its address */
+};
+
+/* Adds the finding if it is new. The findings stay sorted. */
+static struct explore_finding *finding_of(struct explore_findings *findings, const struct server_fact *fact) {
+    size_t at = 0;
+    for (; at < findings->count; at++) {
+        struct explore_finding *known = &findings->items[at];
+        int order = known->kind != fact->kind ? (int)known->kind - (int)fact->kind : strcmp(known->name, fact->name);
+        if (order == 0) {
+            return known;
+        }
+        if (order > 0) {
+            break;
+        }
+    }
+    struct explore_finding finding = {
+        .kind = fact->kind, .name = mem_string(fact->name), .types = mem_string(""), .switches = UINT32_MAX};
+    vector_push(findings, finding);
+    memmove(&findings->items[at + 1], &findings->items[at], (findings->count - 1 - at) * sizeof finding);
+    findings->items[at] = finding;
+    return &findings->items[at];
+}
+
+static void count_play(struct server_search *search, struct sql_play *play, uint32_t switches) {
+    struct explore_answer *answer = &search->survey->answer;
+    struct server_facts facts = server_facts_of(play);
+    bool has_kind[EXPLORE_KINDS] = {0};
+    for (size_t i = 0; i < facts.count; i++) {
+        const struct server_fact *fact = &facts.items[i];
+        /* If a session changes the schema, a name may be unknown in only some orders. That is then a finding, not a
+         * typing mistake. */
+        if (server_facts_is_typo(fact, !search->orders.has_ddl ||
+                                           (answer->orders == 0 && fact->step->statement->session == 0))) {
+            sql_refuse(&search->live.mistake, fact->step->statement->place, "the server says: %s %s", fact->name,
+                       fact->step->message);
+        }
+        struct explore_finding *finding = finding_of(&answer->findings, fact);
+        finding->orders++;
+        answer->orders_with[fact->kind] += !has_kind[fact->kind];
+        has_kind[fact->kind] = true;
+        if (explore_kind_is_listed(fact->kind) && switches < finding->switches) {
+            finding->switches = switches;
+            finding->is_serial = switches == 0;
+            text_clear(&finding->example);
+            server_facts_add_example(play, &finding->example);
+        }
+    }
+    answer->orders++;
+
+    /* The model refuses a statement that needs the column of DDL which has timed out. */
+    if (search->compares && !has_kind[EXPLORE_DDL_TIMEOUT]) {
+        SCOPED_TEXT(example);
+        play->was_patient = false; /* this example must keep the order of the record */
+        server_facts_add_example(play, &example);
+        search->survey->differences += !server_facts_are_predicted(play, search->input, &example);
+    }
+}
+
+static bool play_order(struct server_search *search, struct server_interleaving *order) {
+    struct sql_script *script = &search->live.script, written = *script;
+    struct server_play play = {.is_explored = true,
+                               .skips_tables = !search->compares,
+                               .is_ddl = explore_ddl_is_migration,
+                               .draws = server_values_draw,
+                               .host = &search->values};
+    search->values.digits = order->seed + order->plays * STRIDE;
+    search->values.combinations = 1;
+    server_orders_arrange(&search->orders, order, &search->arena);
+    bool good = server_play_run(&play, &search->live, search->input->algorithm);
+    if (good) {
+        order->plays++;
+        order->combinations = MAX(order->combinations, search->values.combinations);
+        count_play(search, &play.record, order->switches);
+    }
+    sql_play_free(&play.record);
+    script->sessions = written.sessions;
+    script->steps = written.steps;
+    return good;
+}
+
+static void play_orders(struct server_search *search, size_t most, struct progress *progress) {
+    struct explore_answer *answer = &search->survey->answer;
+    struct server_script *live = &search->live;
+    struct server_backup backup = {0};
+    if (live->script.setup.count > SHORT_SETUP && !search->orders.has_ddl && most > 1) {
+        server_backup_take(&backup, live);
+    }
+    struct server_interleaving *order;
+    bool good = true;
+    while ((order = server_orders_next(&search->orders)) != NULL && good && answer->orders < most) {
+        if (progress_begin_line(progress)) {
+            fprintf(stderr, "%s: order %" PRIu64 " of at most %zu", text_string(&live->target->version),
+                    answer->orders + 1, most);
+        }
+        bool leaves_time = explore_is_unsafe(answer) || server_now_ns() < live->until_ns - search->reserved_ns;
+        good = leaves_time && server_script_goes_on(live) &&
+               (answer->orders == 0 || server_backup_restore(&backup) ||
+                server_script_load(live, search->input->algorithm, search->input->options)) &&
+               play_order(search, order);
+    }
+    answer->has_all_orders = order == NULL && !search->orders.is_cut;
+    search->survey->is_stopped = !good;
+    progress_clear(progress);
+    server_backup_free(&backup);
+}
+
+/* Adds the findings that no order has shown. The first fault ends the rounds. */
+static bool count_round(const struct server_rounds *rounds, struct sql_play *play) {
+    struct explore_answer *answer = rounds->context;
+    struct server_facts facts = server_facts_of(play);
+    for (size_t i = 0; i < facts.count; i++) {
+        struct explore_finding *finding = finding_of(&answer->findings, &facts.items[i]);
+        if (explore_kind_is_listed(finding->kind) && finding->example.length == 0) {
+            finding->round = rounds->count;
+            add_steps(play, &finding->steps);
+            text_add(&finding->example,
+                     "-- These statements must overlap, so use `ccsim explore --on`, not `ccsim play`.\n");
+            server_facts_add_example(play, &finding->example);
+        }
+    }
+    return explore_is_unsafe(answer);
+}
+
+static void play_rounds(struct server_search *search, uint64_t most, struct progress *progress) {
+    struct probe_survey *survey = search->survey;
+    bool has_rivals = search->live.script.sessions.count > 1 || search->orders.types.count > 0;
+    if (!has_rivals || survey->answer.orders == 0 || explore_is_unsafe(&survey->answer)) {
+        return;
+    }
+
+    struct server_rounds rounds = {.live = &search->live,
+                                   .input = search->input,
+                                   .orders = &search->orders,
+                                   .values = &search->values,
+                                   .progress = progress,
+                                   .most = most,
+                                   .judge = count_round,
+                                   .context = &survey->answer};
+    server_rounds_play(&rounds);
+    survey->rounds = rounds.count;
+    survey->is_stopped |= rounds.count < most && !server_script_goes_on(&search->live);
+}
+
+static void print_notes(const struct server_script *live) {
+    server_script_print_notes(live);
+    for (size_t i = 0; i < live->script.invariants.count; i++) {
+        if (live->starts_false[i]) {
+            fprintf(stderr, "ccsim: note: on the server, the invariant \"%s\" is already false after the set-up.\n",
+                    live->script.invariants.items[i].name);
+        }
+    }
+}
+
+void server_explore_orders(struct server_explorer *explorer, const struct explore_input *input,
+                           struct server_effort most, struct probe_survey *survey) {
+    struct server_search search = {.input = input, .compares = most.compares, .survey = survey};
+    if (most.rounds > 0) {
+        search.reserved_ns = explorer->limit_ns / 4;
+    }
+    search.values.count = input->values > 0 ? input->values : EXPLORE_VALUES_DEFAULT;
+    *survey = (struct probe_survey){.is_stopped = true};
+    if (open_script(explorer, input, input->bytes, input->length, &search.live)) {
+        if (explorer->level == NULL) {
+            explorer->level = level_sql_names[search.live.level];
+            print_notes(&search.live);
+        }
+        server_orders_init(&search.orders, &search.live.script, most.orders);
+        server_values_read_keys(&search.values, &search.live);
+        play_orders(&search, most.orders, explorer->progress);
+        play_rounds(&search, most.rounds, explorer->progress);
+    }
+    if (search.orders.types.count > 0) {
+        text_add(&survey->bounds, "Transaction types run in pairs%s.",
+                 search.orders.types.count > 2 ? ", and different ones in threes" : "");
+    }
+    if (search.values.words.length > 0) {
+        text_add(&survey->bounds, "%sValues:%s.", survey->bounds.length > 0 ? " " : "", search.values.words.bytes + 1);
+    }
+    close_script(explorer, &search.live);
+    server_orders_free(&search.orders);
+    vector_free(&search.values.keys);
+    text_free(&search.values.words);
+    sql_arena_free(&search.arena);
+}

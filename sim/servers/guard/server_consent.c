@@ -1,0 +1,316 @@
+#include "sim/servers/guard/server_consent.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+
+#include "sim/servers/guard/server_change.h"
+#include "sim/servers/guard/server_doubt.h"
+#include "sim/servers/guard/server_dump.h"
+#include "sim/servers/guard/server_fence.h"
+
+enum { SHOWN_BYTES = 70 };
+
+/* ---- Output and input ---- */
+
+static const struct server_file *file_at(const struct server_consent *consent, struct sql_place place) {
+    size_t i = consent->file_count - 1;
+    while (i > 0 && place.line <= consent->files[i].lines_before) {
+        i--;
+    }
+    return &consent->files[i];
+}
+
+static uint32_t line_in_file(const struct server_consent *consent, struct sql_place place) {
+    const struct server_file *file = file_at(consent, place);
+    return place.line - file->lines_before + file->lines_above;
+}
+
+/* Prints the start of the SQL on one line. Control characters could hide a part of the list, so they become blanks. */
+static void print_sql(const struct server_words *words) {
+    const struct sql_token *last = &words->items[words->count - 1];
+    const char *end = last->start + last->length;
+    size_t shown = 0;
+    bool follows_blank = false;
+
+    for (const char *at = words->items[0].start; at < end; at++) {
+        bool begins_character = ((unsigned char)*at & 0xc0) != 0x80;
+        if (shown >= SHOWN_BYTES && begins_character) {
+            fputs("...", stderr);
+            break;
+        }
+
+        bool is_blank = (unsigned char)*at <= ' ';
+        if (!is_blank || !follows_blank) {
+            fputc(is_blank ? ' ' : *at, stderr);
+            shown++;
+        }
+        follows_blank = is_blank;
+    }
+    fputc('\n', stderr);
+}
+
+static void print_place(const struct server_consent *consent, struct sql_place place) {
+    fprintf(stderr, "  %s:%u: ", file_at(consent, place)->path, line_in_file(consent, place));
+}
+
+static bool user_agrees(const struct server_target *target) {
+    if (target->order.yes) {
+        return true;
+    }
+    if (!isatty(STDIN_FILENO)) {
+        return false;
+    }
+
+    char reply[64] = "";
+    fprintf(stderr, "Continue? [y/N] ");
+    if (!server_wait(STDIN_FILENO, POLLIN, (struct server_patience){0}) ||
+        read(STDIN_FILENO, reply, sizeof reply - 1) <= 0) {
+        return false;
+    }
+    const char *word = text_trim(reply);
+    return strcasecmp(word, "y") == 0 || strcasecmp(word, "yes") == 0;
+}
+
+static struct server_words words_of(const struct server_consent *consent, const struct sql_statement *statement,
+                                    struct sql_arena *arena) {
+    return server_words_split(arena, statement->text, statement->place, consent->target->driver->dialect);
+}
+
+/* ---- In a scratch ---- */
+
+/* Prints one doubt for each statement that has any. Returns the place of the first one, or the line 0. */
+static struct sql_place list_doubts(const struct server_consent *consent, const struct server_catalog *catalog) {
+    struct sql_statements sent = server_fence_sent(consent->target, consent->script);
+    struct sql_place first = {0};
+    for (size_t i = 0; i < sent.count; i++) {
+        struct sql_arena arena = {0};
+        struct server_words words = words_of(consent, sent.items[i], &arena);
+        struct server_doubt doubt = server_doubt_find(consent->target, catalog, &words);
+
+        if (doubt.reason != NULL && first.line == 0) {
+            fprintf(stderr, "ccsim: this SQL may change your own data on the server:\n");
+            first = doubt.place;
+        }
+        if (doubt.reason != NULL) {
+            print_place(consent, doubt.place);
+            fprintf(stderr, "%s: ", doubt.reason);
+            print_sql(&doubt.words);
+        }
+        sql_arena_free(&arena);
+    }
+    return first;
+}
+
+static void print_safer_way(const struct server_target *target, const struct server_catalog *catalog) {
+    if (target->is_schema) {
+        fprintf(stderr, "With the right CREATEDB, ccsim works in a database of its own, and asks only about SQL that "
+                        "can affect the whole server.\n");
+    } else if (catalog->has_neighbours) {
+        fprintf(stderr, "A user with only GRANT ALL ON `ccsim\\_scratch\\_%%`.* cannot reach your databases, and is "
+                        "asked only about SQL that can affect the whole server.\n");
+    } else {
+        fprintf(stderr, "On a temporary server (--on %s), ccsim does not ask.\n", server_algorithm(target));
+    }
+}
+
+static void ask_for_scratch(const struct server_consent *consent, const struct server_catalog *catalog) {
+    const struct server_target *target = consent->target;
+    if (target->is_schema && catalog->has_neighbours && !target->is_admitted) {
+        fprintf(stderr,
+                "ccsim: you lack the right CREATEDB, so ccsim works in a scratch schema inside the database %s, "
+                "which holds your own objects\n",
+                text_string(&catalog->database));
+    }
+
+    struct sql_place first = list_doubts(consent, catalog);
+    if (first.line == 0) {
+        return;
+    }
+
+    print_safer_way(target, catalog);
+    if (!user_agrees(target)) {
+        sql_refuse(consent->mistake, first, "nothing was run. To run this SQL without a question, add --yes");
+    }
+}
+
+/* ---- On existing tables ---- */
+
+/* What --existing-tables leaves out of one file. */
+struct server_skipped {
+    size_t count;
+    struct sql_place first, last;
+    bool defines, loads, draws; /* it has DDL; it has INSERT or COPY; it has a \set with a random number */
+};
+
+static struct server_skipped find_skipped(const struct server_consent *consent, const struct server_file *file) {
+    struct server_skipped skipped = {0};
+    for (size_t i = 0; i < consent->script->setup.count; i++) {
+        const struct sql_statement *statement = consent->script->setup.items[i];
+        if (file_at(consent, statement->place) != file) {
+            continue;
+        }
+        if (!server_fence_skips(consent->target, statement)) {
+            skipped.draws |= statement->is_meta && strcasestr(statement->text, "random") != NULL;
+            continue;
+        }
+
+        if (skipped.count == 0) {
+            skipped.first = statement->place;
+        }
+        skipped.last = statement->place;
+        skipped.count++;
+
+        struct sql_arena arena = {0};
+        struct server_words words = words_of(consent, statement, &arena);
+        skipped.defines |= SERVER_HAS(&words, 0, "create", "alter", "drop", "truncate");
+        skipped.loads |= SERVER_HAS(&words, 0, "insert", "replace", "copy", "load", "do");
+        sql_arena_free(&arena);
+    }
+    return skipped;
+}
+
+static bool has_steps(const struct server_consent *consent, const struct server_file *file) {
+    for (size_t i = 0; i < consent->script->steps.count; i++) {
+        if (file_at(consent, consent->script->steps.items[i]->place) == file) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* pgbench takes only scripts, but the first file of ccsim is the set-up. */
+static void list_skipped(const struct server_consent *consent, const struct server_file *file) {
+    struct server_skipped skipped = find_skipped(consent, file);
+    if (skipped.count == 0) {
+        return;
+    }
+
+    const char *plural = skipped.count == 1 ? "" : "s";
+    if (has_steps(consent, file)) {
+        fprintf(stderr, "It skips the set-up in %s: %zu statement%s up to line %u.\n", file->path, skipped.count,
+                plural, line_in_file(consent, skipped.last));
+        return;
+    }
+
+    bool looks_like_script = !skipped.defines && (skipped.draws || !skipped.loads);
+    if (looks_like_script) {
+        sql_refuse(
+            consent->mistake, skipped.first,
+            "this looks like a script, but the first file is the set-up, which --existing-tables skips. To run it, "
+            "give it a weight: %s@1",
+            file->path);
+        return;
+    }
+    fprintf(stderr, "It skips %s, which is the set-up: %zu statement%s.\n", file->path, skipped.count, plural);
+}
+
+static void check_drop(const struct server_consent *consent, const struct sql_statement *statement,
+                       enum server_change change) {
+    if (change < SERVER_MAY_DROP || consent->target->order.allows_drop) {
+        return;
+    }
+
+    SCOPED_TEXT(role);
+    if (statement->session >= 0 && consent->script->sessions.items[statement->session].is_type) {
+        text_add(&role, " It is no part of the set-up, but of the transaction type `%s'.",
+                 consent->script->sessions.items[statement->session].name);
+    }
+    sql_refuse(consent->mistake, statement->place,
+               "this statement %s an existing object, so nothing was run.%s To run it, add --allow-drop",
+               change == SERVER_DROPS ? "drops or truncates" : "has code that ccsim cannot read. It may drop",
+               text_string(&role));
+}
+
+static void list_writes(const struct server_consent *consent, struct server_catalog *catalog) {
+    struct sql_arena arena = {0};
+    struct sql_statements sent = server_fence_sent(consent->target, consent->script);
+    for (size_t i = 0; i < sent.count; i++) {
+        struct server_words words = words_of(consent, sent.items[i], &arena);
+        server_change_follow_renames(catalog, &words);
+    }
+
+    bool has_writes = false;
+    for (size_t i = 0; i < sent.count; i++) {
+        struct server_words words = words_of(consent, sent.items[i], &arena);
+        enum server_change change = server_change_of(catalog, &words);
+        if (change == SERVER_READS && server_doubt_find(consent->target, catalog, &words).reason == NULL) {
+            continue;
+        }
+
+        if (!has_writes) {
+            fprintf(stderr, "These statements may write:\n");
+            has_writes = true;
+        }
+        print_place(consent, sent.items[i]->place);
+        print_sql(&words);
+        check_drop(consent, sent.items[i], change);
+    }
+
+    if (!has_writes) {
+        fprintf(stderr, "ccsim found no statement that writes.\n");
+    }
+    sql_arena_free(&arena);
+}
+
+static void ask_for_existing_tables(const struct server_consent *consent, struct server_catalog *catalog) {
+    fprintf(stderr, "ccsim: the SQL runs on the existing tables of the database %s. The changes stay.\n",
+            text_string(&catalog->database));
+    for (size_t i = 0; i < consent->file_count; i++) {
+        list_skipped(consent, &consent->files[i]);
+    }
+    if (consent->mistake->found) {
+        return;
+    }
+
+    list_writes(consent, catalog);
+    if (!consent->mistake->found && !user_agrees(consent->target)) {
+        sql_refuse(consent->mistake, (struct sql_place){0}, "nothing was run");
+    }
+}
+
+/* ---- All targets ---- */
+
+static void ask(struct server_consent *consent) {
+    struct server_catalog catalog;
+    if (!server_catalog_read(&catalog, consent->target, &consent->mistake->message)) {
+        consent->mistake->found = true;
+        consent->is_lost = true;
+    } else if (consent->target->order.existing_tables) {
+        ask_for_existing_tables(consent, &catalog);
+    } else {
+        ask_for_scratch(consent, &catalog);
+    }
+    server_catalog_free(&catalog);
+}
+
+bool server_consent_obtain(struct server_consent *consent) {
+    struct server_target *target = consent->target;
+    bool skips_database = server_dump_skip_database(target, consent->script);
+    size_t skipped = server_dump_adapt(target, consent->script, consent->mistake);
+    server_fence_check(target, consent->script, consent->mistake);
+
+    bool is_temporary = target->folder.path.length > 0;
+    if (!consent->mistake->found && !is_temporary) {
+        ask(consent);
+    }
+    if (consent->mistake->found) {
+        return false;
+    }
+
+    if (skips_database) {
+        fputs(
+            "ccsim: skipped the statements that create and use the file's database. The tables go into the scratch database, which has the server's default encoding and collation\n",
+            stderr);
+    }
+    if (skipped > 0) {
+        fprintf(stderr,
+                "ccsim: skipped %zu statement%s of the set-up about rights and owners (GRANT, REVOKE, "
+                "ALTER DEFAULT PRIVILEGES, OWNER TO)\n",
+                skipped, skipped == 1 ? "" : "s");
+    }
+    target->is_admitted = true;
+    return true;
+}

@@ -1,0 +1,243 @@
+#include "sim/servers/guard/server_dump.h"
+
+#include <string.h>
+
+#include "sim/servers/guard/server_fence.h"
+#include "sim/servers/guard/server_part.h"
+
+/* A dump's settings for its own session. They would break the clients, a replica, or an older server. */
+static const char *const dump_settings[] = {
+    "select pg_catalog . set_config ( 'search_path' , ''",
+    "set row_security = off",
+    "set transaction_timeout = 0",
+    "set client_encoding", /* the file is UTF-8, whatever the encoding of the dumped database */
+    "set @@session . sql_log_bin",
+    "set @@global . gtid_purged",
+    NULL,
+};
+
+static void blank_statement(const struct sql_statement *statement) {
+    memset((char *)statement->text, ' ', strlen(statement->text));
+}
+
+static void blank_words(const struct server_words *words, size_t start, size_t end) {
+    for (size_t at = start; at < end; at++) {
+        memset((char *)words->items[at].start, ' ', words->items[at].length);
+    }
+}
+
+/* ---- Rights and owners ---- */
+
+/* A routine without a definer belongs to the user. A dump's definer may not exist, or needs a privilege. */
+static void blank_definer(const struct server_words *words) {
+    if (!SERVER_HAS(words, 0, "create", "alter")) {
+        return;
+    }
+
+    size_t definer = SERVER_FIND(words, 1, "definer =");
+    if (definer < server_words_object_kind(words)) {
+        blank_words(words, definer, server_words_skip_definer(words, definer));
+    }
+}
+
+static bool changes_owner(const struct server_words *words, size_t at) {
+    bool renames = SERVER_HAS(words, at - 1, "rename", "column", "constraint", "attribute", "index", "key");
+    bool ends_action = at + 3 == words->count || SERVER_HAS(words, at + 3, ",");
+    return SERVER_HAS(words, at, "owner to") && ends_action && !renames;
+}
+
+/* Returns whether the statement concerns rights or owners. OWNER TO may be one of several actions. */
+static bool blank_rights(const struct sql_statement *statement, const struct server_words *words) {
+    if (SERVER_HAS(words, 0, "grant", "revoke", "alter default privileges")) {
+        blank_statement(statement);
+        return true;
+    }
+
+    for (size_t at = 2; SERVER_HAS(words, 0, "alter") && at < words->count; at++) {
+        if (!changes_owner(words, at)) {
+            continue;
+        }
+
+        if (SERVER_HAS(words, at - 1, ",")) {
+            blank_words(words, at - 1, at + 3);
+        } else if (SERVER_HAS(words, at + 3, ",")) {
+            blank_words(words, at, at + 4);
+        } else {
+            blank_statement(statement);
+        }
+        return true;
+    }
+    return false;
+}
+
+static bool switches_role(const struct server_words *words) {
+    if (SERVER_HAS(words, 0, "set") &&
+        SERVER_HAS(words, SERVER_SKIP(words, 1, "session", "local"), "role", "authorization")) {
+        return true;
+    }
+    return SERVER_HAS(words, 0, "select", "perform") && SERVER_FIND(words, 1, "set_config ( 'role'") < words->count;
+}
+
+/* Returns the first statement that switches to another role, or NULL. */
+static const struct sql_statement *find_role_switch(const struct server_target *target, struct sql_script *script) {
+    struct sql_statements sent = server_fence_sent(target, script);
+    const struct sql_statement *found = NULL;
+    for (size_t i = 0; i < sent.count && found == NULL; i++) {
+        struct sql_arena arena = {0};
+        const struct sql_statement *statement = sent.items[i];
+        struct server_words words =
+            server_words_split(&arena, statement->text, statement->place, script->values.dialect);
+
+        struct server_parts parts = server_parts_of(&words);
+        for (size_t k = 0; k < parts.count; k++) {
+            const struct server_words *part = &parts.items[k].words;
+            if (switches_role(part) && !SERVER_HAS(part, part->count - 1, "default", "none")) {
+                found = statement;
+            }
+        }
+        sql_arena_free(&arena);
+    }
+    return found;
+}
+
+/* ---- The dumped database ---- */
+
+/* mariadb-dump qualifies a sequence with its database, and the body of a routine may do the same with a table. */
+static void blank_qualifiers(const struct server_words *words, const char *database) {
+    for (size_t at = 0; at < words->count; at++) {
+        bool is_named = SERVER_HAS(words, at + 1, ".") && strcmp(server_words_text(words, at), database) == 0;
+        if (is_named && server_fence_is_qualifier(words, at)) {
+            blank_words(words, at, at + 2);
+        }
+    }
+}
+
+static bool is_only_for_dump(const struct server_words *words, const char *database) {
+    if (words->dialect == SQL_SQLITE && SERVER_HAS(words, 0, "create table")) { /* SQLite creates these itself */
+        return server_words_is_among(words, SERVER_SKIP(words, 2, "if not exists"),
+                                     SERVER_PHRASES("sqlite_sequence", "sqlite_stat1", "sqlite_stat3", "sqlite_stat4"));
+    }
+
+    /* MariaDB cannot insert into a locked table whose default takes a sequence. A set-up runs alone anyway. */
+    if (database != NULL && SERVER_HAS(words, 0, "lock tables")) {
+        return true;
+    }
+
+    /* Around a routine, mysqldump switches to the collation that the database had when the routine was created. */
+    if (database != NULL && SERVER_HAS(words, 0, "alter database") && SERVER_HAS(words, 3, "character set")) {
+        return strcmp(server_words_text(words, 2), database) == 0;
+    }
+    return server_words_match(words, 0, dump_settings) > 0;
+}
+
+/* Returns whether the statement has lost rights or owners. */
+static bool adapt(const struct sql_statement *statement, const struct server_words *words, const char *database,
+                  bool keeps_rights) {
+    if (is_only_for_dump(words, database)) {
+        blank_statement(statement);
+        return false;
+    }
+
+    blank_definer(words);
+    if (database != NULL) {
+        blank_qualifiers(words, database);
+    }
+
+    bool alters_local_object = SERVER_HAS(words, 0, "alter") && !SERVER_HAS(words, 1, "database", "tablespace");
+    if (keeps_rights && (alters_local_object || server_words_is_local_right(words))) {
+        return false;
+    }
+    return blank_rights(statement, words);
+}
+
+size_t server_dump_adapt(const struct server_target *target, struct sql_script *script, struct sql_mistake *mistake) {
+    const struct sql_statement *role_switch = find_role_switch(target, script);
+    bool contains_rights = target->driver == &server_postgres && !target->is_schema;
+    bool keeps_rights = role_switch != NULL && contains_rights;
+
+    size_t skipped = 0;
+    for (size_t i = 0; i < script->setup.count; i++) {
+        struct sql_arena arena = {0};
+        const struct sql_statement *statement = script->setup.items[i];
+        struct server_words words =
+            server_words_split(&arena, statement->text, statement->place, script->values.dialect);
+        if (adapt(statement, &words, script->dumped_database, keeps_rights) && !target->order.existing_tables) {
+            skipped++;
+        }
+        sql_arena_free(&arena);
+    }
+
+    if (skipped > 0 && role_switch != NULL && !contains_rights) {
+        sql_refuse(mistake, role_switch->place, "this role would lack its rights, because ccsim skips GRANT. %s",
+                   target->is_schema ? "With the right CREATEDB, it keeps them" : "Remove this statement");
+    }
+    return skipped;
+}
+
+/* ---- The file's own database ---- */
+
+/* The database that the statement creates or drops, depending on `verb`. Otherwise NULL. */
+static const char *database_after(const struct server_words *words, const char *verb) {
+    bool is_database =
+        SERVER_HAS(words, 1, "database") || (sql_is_innodb(words->dialect) && SERVER_HAS(words, 1, "schema"));
+    size_t name = SERVER_SKIP(words, 2, "if not exists", "if exists");
+    bool is_one_command = SERVER_FIND(words, 0, ";") == words->count;
+    if (!SERVER_HAS(words, 0, verb) || !is_database || !is_one_command || !server_words_is_name(words, name)) {
+        return NULL;
+    }
+    return server_words_text(words, name);
+}
+
+static void blank_database(const struct server_target *target, struct sql_script *script,
+                           const struct sql_statement *creation, const char *database) {
+    struct sql_statements sent = server_fence_sent(target, script);
+    bool is_created = false;
+    for (size_t i = 0; i < sent.count; i++) {
+        struct sql_arena arena = {0};
+        const struct sql_statement *statement = sent.items[i];
+        struct server_words words =
+            server_words_split(&arena, statement->text, statement->place, script->values.dialect);
+        const char *dropped = database_after(&words, "drop");
+        bool makes_room = !is_created && dropped != NULL && strcmp(dropped, database) == 0;
+        bool enters = statement->session < 0 && words.count == 2 && SERVER_HAS(&words, 0, "use") &&
+                      strcmp(server_words_text(&words, 1), database) == 0;
+
+        if (statement == creation || makes_room || enters) {
+            blank_statement(statement);
+        } else if (sql_is_innodb(words.dialect)) {
+            blank_qualifiers(&words, database);
+        }
+        is_created |= statement == creation;
+        sql_arena_free(&arena);
+    }
+}
+
+bool server_dump_skip_database(const struct server_target *target, struct sql_script *script) {
+    if (target->order.existing_tables || target->is_schema || target->driver == &server_sqlite) {
+        return false;
+    }
+
+    const struct sql_statement *creation = NULL;
+    const char *database = NULL;
+    size_t creations = 0;
+    for (size_t i = 0; i < script->setup.count; i++) {
+        struct sql_arena arena = {0};
+        const struct sql_statement *statement = script->setup.items[i];
+        struct server_words words =
+            server_words_split(&arena, statement->text, statement->place, script->values.dialect);
+        const char *name = database_after(&words, "create");
+        if (name != NULL) {
+            creation = statement;
+            database = sql_arena_string(&script->arena, name, strlen(name));
+            creations++;
+        }
+        sql_arena_free(&arena);
+    }
+
+    /* If MySQL has a database of this name, the file is about the user's data. The fence refuses it. */
+    if (creations != 1 || server_names_has(&target->others, database)) {
+        return false;
+    }
+    blank_database(target, script, creation, database);
+    return true;
+}

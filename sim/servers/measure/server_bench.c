@@ -1,0 +1,69 @@
+/* server_bench.c - the life of a driver: it connects, waits for the start, runs its clients, and disconnects. */
+#include "sim/servers/measure/server_bench.h"
+
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <sys/prctl.h>
+
+size_t server_bench_share(const struct server_bench *bench, size_t total) {
+    size_t drivers = server_bench_driver_count(bench);
+    return (total + drivers - 1 - bench->driver) / drivers;
+}
+
+static void connect_all(struct server_bench *bench) {
+    bench->connection_count = server_bench_share(bench, bench->drivers.connection_count);
+    bench->connections = mem_new(bench->connection_count, sizeof *bench->connections);
+
+    for (size_t i = 0; i < bench->connection_count; i++) {
+        struct server_connection *connection = &bench->connections[i];
+        connection->link = server_script_connect(&bench->live);
+        if (connection->link == NULL) {
+            return;
+        }
+
+        connection->shared = &bench->drivers.shared->connections[i * server_bench_driver_count(bench) + bench->driver];
+        connection->shared->id = strtoll(connection->link->id, NULL, 10);
+    }
+}
+
+/* The statements that still run must not commit during the audit. */
+static void disconnect_all(struct server_bench *bench) {
+    VECTOR(struct server_link *) links = {0};
+    for (size_t i = 0; i < bench->connection_count; i++) {
+        vector_push(&links, bench->connections[i].link);
+    }
+    server_end(bench->live.target, links.items, links.count);
+    vector_free(&links);
+    server_disconnect(bench->sampler.link);
+}
+
+void server_bench_await_wake_up(const struct server_bench *bench) {
+    eventfd_t count;
+    eventfd_read(bench->drivers.processes.items[bench->driver].wake_up, &count);
+}
+
+/* The process exits afterwards, which frees its memory and its descriptors. */
+void server_bench_drive(void *context, size_t number) {
+    struct server_bench *bench = context;
+    bench->driver = number;
+    prctl(PR_SET_TIMERSLACK, 1); /* the default of 50 us would lengthen every sleep */
+
+    connect_all(bench);
+    server_sampler_open(bench);
+    server_loop_open(bench);
+    server_tally_open(bench);
+
+    if (!bench->live.mistake.found) {
+        server_users_start(bench);
+        server_tally_report_ready(bench);
+        server_bench_await_wake_up(bench);
+        bench->origin_ns = bench->drivers.shared->origin_ns;
+        server_loop_run(bench);
+    }
+
+    if (bench->live.mistake.found) {
+        server_drivers_stop(&bench->drivers);
+    }
+    server_tally_close(bench);
+    disconnect_all(bench);
+}

@@ -1,0 +1,113 @@
+#include "sim/servers/measure/server_drivers.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/eventfd.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/experiments/preload/result_pipe.h"
+#include "sim/system/shared_memory.h"
+
+enum { PIPE_BYTES = 1 << 20 }; /* a whole report fits, so the driver need not wait for the reader */
+
+static size_t shared_bytes(const struct server_drivers *drivers) {
+    return sizeof *drivers->shared + drivers->connection_count * sizeof drivers->shared->connections[0];
+}
+
+static bool fork_driver(struct server_drivers *drivers, size_t number, void (*drive)(void *, size_t), void *context) {
+    struct server_driver_process *process = &drivers->processes.items[number];
+    int ends[2];
+    if (pipe2(ends, O_CLOEXEC) != 0) {
+        return false;
+    }
+    fcntl(ends[1], F_SETPIPE_SZ, PIPE_BYTES);
+
+    pid_t parent = getpid();
+    process->id = fork();
+    if (process->id == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        process->reports = ends[1];
+        if (getppid() == parent) {
+            drive(context, number);
+        }
+        _exit(0);
+    }
+
+    close(ends[1]);
+    process->reports = ends[0];
+    process->has_ended = process->id < 0;
+    return process->id > 0;
+}
+
+bool server_drivers_start(struct server_drivers *drivers, size_t count, size_t connections,
+                          void (*drive)(void *context, size_t number), void *context) {
+    *drivers = (struct server_drivers){.connection_count = connections};
+    drivers->shared = shared_memory_new(shared_bytes(drivers));
+
+    /* Each driver must be able to wake all others, so these descriptors exist before the first fork. */
+    for (size_t i = 0; i < count; i++) {
+        struct server_driver_process process = {.reports = -1, .wake_up = eventfd(0, EFD_CLOEXEC), .has_ended = true};
+        if (process.wake_up < 0) {
+            return false;
+        }
+        vector_push(&drivers->processes, process);
+    }
+
+    for (size_t i = 0; i < count; i++) {
+        if (!fork_driver(drivers, i, drive, context)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void server_drivers_wake(const struct server_drivers *drivers, size_t first) {
+    for (size_t i = first; i < drivers->processes.count; i++) {
+        eventfd_write(drivers->processes.items[i].wake_up, 1);
+    }
+}
+
+void server_drivers_stop(const struct server_drivers *drivers) {
+    drivers->shared->is_stopped = true;
+    server_drivers_wake(drivers, 0);
+}
+
+/* The head is shorter than PIPE_BUF, so it passes in one piece. */
+void server_drivers_send(const struct server_drivers *drivers, size_t number, struct server_report *report) {
+    int reports = drivers->processes.items[number].reports;
+    if (write(reports, &report->head, sizeof report->head) < 0 || !result_pipe_write(reports, &report->counts)) {
+        _exit(1);
+    }
+}
+
+bool server_drivers_receive(struct server_drivers *drivers, size_t number, struct server_report *report) {
+    struct server_driver_process *process = &drivers->processes.items[number];
+    bool has_head = read(process->reports, &report->head, sizeof report->head) == sizeof report->head;
+    bool is_complete = has_head && result_pipe_read(process->reports, &report->counts);
+    process->has_ended = !is_complete || report->head.is_last;
+    return is_complete;
+}
+
+void server_drivers_end(struct server_drivers *drivers) {
+    server_drivers_stop(drivers);
+    for (size_t i = 0; i < drivers->processes.count; i++) {
+        const struct server_driver_process *process = &drivers->processes.items[i];
+        struct server_report unwanted;
+        while (!process->has_ended && server_drivers_receive(drivers, i, &unwanted)) {
+            run_result_free(&unwanted.counts);
+        }
+
+        if (process->id > 0) {
+            waitpid(process->id, NULL, 0);
+        }
+        if (process->reports >= 0) {
+            close(process->reports);
+        }
+        close(process->wake_up);
+    }
+
+    shared_memory_free(drivers->shared, shared_bytes(drivers));
+    vector_free(&drivers->processes);
+}

@@ -1,0 +1,174 @@
+/* server_loop.c - the driver's event loop, which waits for answers and timers with epoll.
+ *
+ * A link stays registered between its statements, so a statement needs no call of epoll_ctl. The timeout of epoll_wait
+ * counts whole milliseconds, and epoll_pwait2 needs glibc 2.35. So a timerfd ends the wait. */
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/timerfd.h>
+
+#include "sim/servers/measure/server_bench.h"
+
+enum { EVENTS_MAX = 256 };
+
+_Static_assert(POLLIN == EPOLLIN && POLLOUT == EPOLLOUT && POLLPRI == EPOLLPRI, "a link's events suit epoll too");
+
+static void fail(struct server_bench *bench) {
+    bench->live.is_lost = true;
+    bench->live.has_shortage = true;
+    sql_refuse(&bench->live.mistake, (struct sql_place){0}, "the driver cannot wait for its connections: %s",
+               strerror(errno));
+}
+
+/* Makes epoll report these events of the descriptor. With no events, it reports nothing, not even a lost connection. */
+static void subscribe(struct server_bench *bench, struct server_source *source, int descriptor, short events) {
+    if (events == source->events) {
+        return;
+    }
+
+    int operation = EPOLL_CTL_MOD;
+    if (source->events == 0) {
+        operation = EPOLL_CTL_ADD;
+    } else if (events == 0) {
+        operation = EPOLL_CTL_DEL;
+    }
+    source->events = events;
+
+    /* A library closes the descriptor of a lost connection, which also removes it. */
+    struct epoll_event event = {.events = (uint32_t)events, .data.ptr = source};
+    if (epoll_ctl(bench->loop.epoll, operation, descriptor, &event) != 0 && operation != EPOLL_CTL_DEL) {
+        fail(bench);
+    }
+}
+
+void server_loop_await(struct server_bench *bench, struct server_source *source, const struct server_link *link) {
+    subscribe(bench, source, link->descriptor, link->events);
+}
+
+void server_loop_open(struct server_bench *bench) {
+    struct server_loop *loop = &bench->loop;
+    *loop = (struct server_loop){.epoll = epoll_create1(EPOLL_CLOEXEC), .alarm_ns = SERVER_NEVER};
+    loop->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+    if (loop->epoll < 0 || loop->timer < 0) {
+        fail(bench);
+        return;
+    }
+    subscribe(bench, &loop->timer_source, loop->timer, POLLIN);
+    subscribe(bench, &loop->wake_up_source, bench->drivers.processes.items[bench->driver].wake_up, POLLIN);
+}
+
+/* ---- Timers ---- */
+
+static int64_t earlier(int64_t a_ns, int64_t b_ns) { return a_ns < b_ns ? a_ns : b_ns; }
+
+static int64_t next_due_ns(const struct server_bench *bench) {
+    int64_t due_ns = earlier(bench->end_ns, earlier(bench->due_ns, bench->sampler.due_ns));
+    due_ns = earlier(due_ns, bench->tally.interval_end_ns); /* a stalled run has no other event */
+    if (bench->free != NULL) {
+        due_ns = earlier(due_ns, bench->arrival_ns);
+    }
+    return due_ns;
+}
+
+/* Setting a timerfd also clears its last expiry, so the loop never reads it. */
+static void set_alarm(struct server_bench *bench, int64_t due_ns) {
+    if (due_ns == bench->loop.alarm_ns) {
+        return;
+    }
+    bench->loop.alarm_ns = due_ns;
+
+    int64_t clock_ns = bench->origin_ns + due_ns;
+    struct itimerspec alarm = {
+        .it_value = {.tv_sec = (time_t)(clock_ns / SERVER_SECOND_NS), .tv_nsec = (long)(clock_ns % SERVER_SECOND_NS)}};
+    if (timerfd_settime(bench->loop.timer, TFD_TIMER_ABSTIME, &alarm, NULL) != 0) {
+        fail(bench);
+    }
+}
+
+static void fire_timers(struct server_bench *bench, int64_t now_ns) {
+    bench->due_ns = SERVER_NEVER;
+    for (size_t i = 0; i < bench->users.count; i++) {
+        struct server_user *user = bench->users.items[i];
+        if (user->due_ns <= now_ns) {
+            bool has_slept = user->phase == SERVER_RUNNING || user->phase == SERVER_BACKING_OFF;
+            if (has_slept && server_bench_counts(bench, user->due_ns)) {
+                bench->tally.report.head.late_ns += (double)(now_ns - user->due_ns);
+            }
+            server_user_advance(bench, user);
+        }
+        bench->due_ns = earlier(bench->due_ns, user->due_ns);
+    }
+}
+
+/* ---- Answers ---- */
+
+static void serve_connection(struct server_bench *bench, struct server_connection *connection) {
+    struct server_link *link = connection->link;
+    if (!connection->is_busy) {
+        /* The server has sent a notice or has closed the connection. The next statement will find that. */
+        subscribe(bench, &connection->source, link->descriptor, 0);
+        return;
+    }
+    if (!link->driver->resume(link)) {
+        server_loop_await(bench, &connection->source, link);
+        return;
+    }
+
+    connection->is_busy = false;
+    connection->latest.user->due_ns = 0;
+    server_user_advance(bench, connection->latest.user);
+}
+
+static void serve(struct server_bench *bench, const struct epoll_event *events, int count) {
+    struct server_sampler *sampler = &bench->sampler;
+    bool has_sample = false;
+    for (int i = 0; i < count; i++) {
+        struct server_source *source = events[i].data.ptr;
+        if (source == &sampler->source) {
+            has_sample = true;
+        } else if (source == &bench->loop.wake_up_source) {
+            server_bench_await_wake_up(bench);
+            server_sampler_charge(bench);
+        } else if (source != &bench->loop.timer_source) {
+            serve_connection(bench, events[i].data.ptr);
+        }
+    }
+
+    int64_t now_ns = server_bench_now_ns(bench);
+    if (bench->due_ns <= now_ns) {
+        fire_timers(bench, now_ns);
+    }
+    server_users_admit(bench);
+    server_tally_catch_up(bench, now_ns);
+
+    if (has_sample && !sampler->is_busy) {
+        subscribe(bench, &sampler->source, sampler->link->descriptor, 0);
+    } else if (has_sample || sampler->due_ns <= now_ns) {
+        server_sampler_advance(bench);
+    }
+}
+
+void server_loop_run(struct server_bench *bench) {
+    while (!bench->live.mistake.found && !bench->drivers.shared->is_stopped) {
+        int64_t now_ns = server_bench_now_ns(bench);
+        if (now_ns >= bench->end_ns) {
+            return;
+        }
+
+        int timeout_ms = 0;
+        int64_t due_ns = next_due_ns(bench);
+        if (due_ns > now_ns) {
+            set_alarm(bench, due_ns);
+            timeout_ms = bench->live.mistake.found ? 0 : -1;
+        }
+
+        struct epoll_event events[EVENTS_MAX];
+        int count = epoll_wait(bench->loop.epoll, events, EVENTS_MAX, timeout_ms);
+        if (count >= 0) {
+            serve(bench, events, count);
+        } else if (errno != EINTR) {
+            fail(bench);
+        }
+    }
+}

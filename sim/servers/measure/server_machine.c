@@ -1,0 +1,139 @@
+/* server_machine.c - the formats of the files are those of proc_stat(5) and proc_pid_stat(5). */
+#include "sim/servers/measure/server_machine.h"
+
+#include <ctype.h>
+#include <dirent.h>
+#include <limits.h>
+#include <sched.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* The numbers of a line `cpuN`. */
+enum { CPU_NUMBER, CPU_IDLE = 4, CPU_IO_WAIT = 5, CPU_STOLEN = 8, CPU_FIELDS };
+/* The numbers that follow the state of a process. The last four are its own times and those of its ended children. */
+enum { PROCESS_PARENT, PROCESS_FLAGS = 5, PROCESS_TIMES = 10, PROCESS_FIELDS = 14 };
+enum { KERNEL_THREAD_FLAG = 0x200000 };
+enum { TICKS_MIN = 50 }; /* in a shorter run, a few ticks of rounding would look like a disturbance */
+
+static void parse_numbers(const char *text, unsigned long long *numbers, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        char *end;
+        numbers[i] = strtoull(text, &end, 10);
+        text = end;
+    }
+}
+
+static FILE *open_stat(const char *proc, const char *folder) {
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s/%s/stat", proc, folder);
+    return fopen(path, "re");
+}
+
+static void read_cpus(const char *proc, struct server_machine *machine) {
+    cpu_set_t allowed;
+    if (sched_getaffinity(0, sizeof allowed, &allowed) != 0) {
+        return;
+    }
+    FILE *file = open_stat(proc, ".");
+    if (file == NULL) {
+        return;
+    }
+
+    char line[512];
+    while (fgets(line, sizeof line, file) != NULL && strncmp(line, "cpu", 3) == 0) {
+        if (!isdigit((unsigned char)line[3])) {
+            continue; /* the sum of all CPUs */
+        }
+
+        unsigned long long fields[CPU_FIELDS];
+        parse_numbers(line + 3, fields, CPU_FIELDS);
+        double ticks = 0;
+        for (size_t i = CPU_NUMBER + 1; i < CPU_FIELDS; i++) {
+            ticks += (double)fields[i];
+        }
+
+        if (CPU_ISSET((size_t)fields[CPU_NUMBER], &allowed)) {
+            machine->allowed += ticks;
+            machine->idle += (double)(fields[CPU_IDLE] + fields[CPU_IO_WAIT]);
+            machine->stolen += (double)fields[CPU_STOLEN];
+        }
+    }
+    fclose(file);
+}
+
+static bool names_server(const char *line) {
+    static const char *const names[] = {"(postgres)", "(postmaster)", "(mysqld)", "(mariadbd)"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if (strstr(line, names[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The time of a process that ends passes to its parent. So the sum over all processes also covers short programs. */
+static double ticks_if_other_program(const char *proc, const char *process) {
+    FILE *file = open_stat(proc, process);
+    if (file == NULL) {
+        return 0;
+    }
+    char line[1024];
+    bool is_read = fgets(line, sizeof line, file) != NULL;
+    fclose(file);
+
+    const char *name_end = is_read ? strrchr(line, ')') : NULL;
+    if (name_end == NULL || strlen(name_end) < strlen(") R")) {
+        return 0;
+    }
+    unsigned long long fields[PROCESS_FIELDS];
+    parse_numbers(name_end + strlen(") R"), fields, PROCESS_FIELDS);
+
+    bool is_driver = strtol(process, NULL, 10) == getpid() || (pid_t)fields[PROCESS_PARENT] == getpid();
+    bool is_kernel = (fields[PROCESS_FLAGS] & KERNEL_THREAD_FLAG) != 0;
+    if (is_driver || is_kernel || names_server(line)) {
+        return 0;
+    }
+
+    double ticks = 0;
+    for (size_t i = PROCESS_TIMES; i < PROCESS_FIELDS; i++) {
+        ticks += (double)fields[i];
+    }
+    return ticks;
+}
+
+struct server_machine server_machine_read(const char *proc) {
+    struct server_machine machine = {0};
+    DIR *folder = opendir(proc);
+    if (folder == NULL) {
+        return machine;
+    }
+
+    for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
+        if (isdigit((unsigned char)entry->d_name[0])) {
+            machine.other_programs += ticks_if_other_program(proc, entry->d_name);
+        }
+    }
+    closedir(folder);
+
+    read_cpus(proc, &machine);
+    return machine;
+}
+
+struct disturbances server_machine_judge(const struct server_machine *before, const struct server_machine *after,
+                                         bool is_server_local) {
+    struct disturbances found = {0};
+    double allowed = after->allowed - before->allowed;
+    if (allowed < TICKS_MIN) {
+        return found;
+    }
+
+    double stolen_share = (after->stolen - before->stolen) / allowed;
+    double idle_share = (after->idle - before->idle) / allowed;
+    double others_share = (after->other_programs - before->other_programs) / allowed;
+    found.has[DISTURBANCE_HOST] = stolen_share > DISTURBANCE_SHARE;
+    found.has[DISTURBANCE_PROGRAMS] = others_share > DISTURBANCE_SHARE;
+    found.has[DISTURBANCE_DRIVER] = is_server_local && idle_share < DISTURBANCE_SHARE;
+    return found;
+}

@@ -1,0 +1,330 @@
+/* server_measure.c - loads the tables, starts the drivers, collects their counts, and audits the invariants. */
+#include "sim/servers/measure/server_measure.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/core/base/digest.h"
+#include "sim/servers/measure/server_bench.h"
+#include "sim/servers/measure/server_machine.h"
+#include "sim/servers/measure/server_total.h"
+#include "sim/servers/measure/server_watch.h"
+#include "sim/servers/target/server_outage.h"
+#include "sim/sql/host/sql_host.h"
+
+enum { SEED_MOST = 999999999 }; /* short enough to type, and exact in a spreadsheet */
+
+uint64_t server_measure_default_seed(const struct server_order *order) {
+    static uint64_t seed;
+    if (!order->existing_tables) {
+        return 0;
+    }
+
+    if (seed == 0) {
+        seed = 1 + digest_add((uint64_t)server_now_ns(), (uint64_t)getpid()) % SEED_MOST;
+    }
+    return seed;
+}
+
+size_t server_measure_connections(const struct run_spec *spec) {
+    struct demand demand = demand_of(spec);
+    int64_t mpl = spec->system.mpl;
+    if (demand.is_open) {
+        return (size_t)(mpl != OPTION_UNLIMITED ? mpl : demand.clients + SERVER_OPEN_CONNECTIONS);
+    }
+    return (size_t)(mpl < demand.clients ? mpl : demand.clients);
+}
+
+size_t server_measure_drivers(const struct run_spec *spec) {
+    size_t wanted = spec->system.drivers > 1 ? (size_t)spec->system.drivers : 1;
+    size_t connections = server_measure_connections(spec);
+    return wanted < connections ? wanted : connections;
+}
+
+/* ---- Collecting the drivers' reports ---- */
+
+struct server_collector {
+    struct server_bench *bench; /* each driver has its own copy */
+    struct lab_remarks *remarks;
+    struct server_total total;
+    struct server_watch watch;
+    struct server_report_head first; /* of the first driver's latest report */
+};
+
+static void fail_driver(struct server_script *live, const char *reason) {
+    if (!live->mistake.found) {
+        live->is_lost = live->has_shortage = true;
+        sql_refuse(&live->mistake, (struct sql_place){0}, "a driver has failed: %s", reason);
+    }
+}
+
+static void take_report(struct server_collector *collector, size_t driver) {
+    struct server_script *live = &collector->bench->live;
+    struct server_report report;
+    if (!server_drivers_receive(&collector->bench->drivers, driver, &report)) {
+        fail_driver(live, "its process has died");
+        return;
+    }
+
+    const char *message = text_string(&report.counts.message);
+    if (report.counts.status == RUN_OK) {
+        text_add(&collector->remarks->warnings, "%s", message);
+        server_total_add(&collector->total, &report);
+    } else {
+        live->is_lost = report.head.is_lost;
+        live->has_shortage = report.head.has_shortage;
+        sql_refuse(&live->mistake, report.head.place, "%s", message);
+    }
+
+    if (driver == 0) {
+        collector->first = report.head;
+    }
+    run_result_free(&report.counts);
+}
+
+/* Takes one report from each driver. Returns false after a mistake. */
+static bool take_reports(struct server_collector *collector) {
+    const struct server_drivers *drivers = &collector->bench->drivers;
+    const struct sql_mistake *mistake = &collector->bench->live.mistake;
+    size_t count = drivers->processes.count;
+    for (size_t i = 0; i < count && !mistake->found; i++) {
+        take_report(collector, i);
+    }
+
+    /* A driver that has failed stops the others, and its mistake may come in a later report than their ends. */
+    for (size_t i = 0; i < count && drivers->shared->is_stopped; i++) {
+        while (!drivers->processes.items[i].has_ended && !mistake->found) {
+            take_report(collector, i);
+        }
+    }
+    return !mistake->found;
+}
+
+static void collect(struct server_collector *collector) {
+    const struct server_drivers *drivers = &collector->bench->drivers;
+    struct lab_remarks *remarks = collector->remarks;
+    struct server_machine before = server_machine_read("/proc");
+    drivers->shared->origin_ns = server_now_ns();
+    server_drivers_wake(drivers, 0);
+
+    int64_t start_ns = drivers->shared->origin_ns + collector->bench->start_ns;
+    while (!collector->first.is_last) {
+        server_watch_until_readable(&collector->watch, drivers->processes.items[0].reports, start_ns);
+        if (!take_reports(collector)) {
+            return;
+        }
+        if (server_total_close_interval(&collector->total, &collector->first) && remarks->observe != NULL) {
+            remarks->observe(remarks->observer, collector->total.result);
+        }
+    }
+
+    /* SQLite has no server, so its clients always run on its own CPUs. */
+    const struct server_link *control = collector->bench->live.target->control;
+    struct server_machine after = server_machine_read("/proc");
+    remarks->disturbances = server_machine_judge(&before, &after, control != NULL && !server_is_remote(control));
+    remarks->driver_cpu_share = collector->total.driver_cpu_share;
+    server_total_add_warnings(&collector->total, &remarks->warnings);
+}
+
+static void drive(struct server_bench *bench, struct run_result *result, struct lab_remarks *remarks) {
+    const struct run_spec *spec = bench->spec;
+    struct server_collector collector = {
+        .bench = bench,
+        .remarks = remarks,
+        .total = {.spec = spec, .result = result},
+        .watch = {.live = &bench->live, .spec = spec, .result = result, .warnings = &remarks->warnings}};
+
+    /* A forked process must not inherit an open file of SQLite. */
+    server_script_disconnect(&bench->live);
+    if (!server_drivers_start(&bench->drivers, server_measure_drivers(spec), server_measure_connections(spec),
+                              server_bench_drive, bench)) {
+        fail_driver(&bench->live, strerror(errno));
+    } else if (take_reports(&collector)) {
+        server_watch_open(&collector.watch);
+    }
+    if (!bench->live.mistake.found) {
+        collect(&collector);
+    }
+
+    server_drivers_end(&bench->drivers);
+    server_watch_close(&collector.watch);
+    server_total_free(&collector.total);
+}
+
+/* ---- Before and after ---- */
+
+/* The inherited settings depend on the algorithm's options, so these belong to the key too. */
+static uint64_t template_key(const struct run_spec *spec) {
+    const struct sql_load_options *options = spec->workload_options;
+    uint64_t key = text_digest(options->outline->digest, spec->algorithm->name);
+    key = option_digest(spec->algorithm->options, spec->algorithm_options, key);
+    for (size_t i = 0; i < options->variables.count; i++) {
+        if (options->outline->set_up_names[i]) {
+            key = text_digest(text_digest(key, options->variables.items[i].name), options->variables.items[i].value);
+        }
+    }
+    return key;
+}
+
+static bool load(struct server_bench *bench) {
+    const struct run_spec *spec = bench->spec;
+    struct server_script *live = &bench->live;
+    const struct server_order *order = &live->target->order;
+    if (order->existing_tables) { /* the set-up may draw a prefix for the keys */
+        live->setup_seed = digest_add(spec->seed, spec->replication);
+    } else if (!order->reloads && !order->has_one_run) {
+        live->template_key = template_key(spec);
+    }
+
+    struct sql_script *script = &live->script;
+    sql_bundle_read(bench->options->bundle, product_dialect(spec->algorithm, spec->algorithm_options),
+                    &bench->options->variables, script, &live->mistake);
+    if (!server_script_load(live, spec->algorithm, spec->algorithm_options)) {
+        return false;
+    }
+
+    for (size_t i = 0; i < script->steps.count; i++) {
+        vector_push(&bench->types[script->steps.items[i]->session], i);
+    }
+    bench->client_id = sql_script_client_id(script);
+    if (order->prepares) {
+        server_prepared_open(&bench->prepared, script);
+    }
+    return true;
+}
+
+/* Writes such a sentence as "11 of 12 statements were prepared; app.sql:31 was sent as text." */
+static void describe_prepared(const struct server_bench *bench, struct lab_remarks *remarks) {
+    enum { PLACES_MAX = 5 };
+    const struct sql_statements *steps = &bench->live.script.steps;
+    SCOPED_TEXT(places);
+    size_t sent = 0, as_text = 0;
+    for (size_t i = 0; i < steps->count; i++) {
+        const struct server_prepared_use *use = &bench->prepared.uses[i];
+        if (!use->is_sent) {
+            continue;
+        }
+        sent++;
+        if (!use->needs_text) {
+            continue;
+        }
+
+        as_text++;
+        if (as_text <= PLACES_MAX) {
+            uint32_t line = steps->items[i]->place.line;
+            const char *file = sql_bundle_locate(bench->options->bundle, &line);
+            text_add(&places, "%s %s:%u", as_text == 1 ? ";" : ",", file, line);
+        }
+    }
+
+    if (as_text > PLACES_MAX) {
+        text_add(&places, " and others");
+    }
+    if (as_text > 0) {
+        text_add(&places, " %s sent as text", as_text == 1 ? "was" : "were");
+    }
+    snprintf(remarks->protocol, sizeof remarks->protocol, "%zu of %zu statements were prepared%s.", sent - as_text,
+             sent, text_string(&places));
+}
+
+static void audit(struct server_script *live, struct run_result *result) {
+    if (live->script.invariants.count > 0) {
+        live->link = server_script_connect_own(live);
+    }
+
+    struct text *message = &result->audit_message;
+    for (size_t i = 0; i < live->script.invariants.count && !live->mistake.found; i++) {
+        const struct sql_invariant *invariant = &live->script.invariants.items[i];
+        if (!server_script_holds(live, invariant)) {
+            const char *excuse = live->starts_false[i] ? " It was false from the start, before any client ran." : "";
+            text_add(message, "the invariant `%s` does not hold.%s\n", invariant->name, excuse);
+        }
+        result->audit = message->length > 0 ? RUN_AUDIT_BROKEN : RUN_AUDIT_OK;
+    }
+}
+
+static void report_settings(const struct server_script *live, struct lab_remarks *remarks) {
+    snprintf(remarks->settings, sizeof remarks->settings, "%s", text_string(&live->settings));
+    text_add(&remarks->warnings, "%s", text_string(&live->notes));
+
+    const char *commits = server_state_value(&live->inherited, "synchronous_commit");
+    if (commits != NULL && strcmp(commits, "off") == 0) {
+        text_add(&remarks->warnings, "the clients inherit synchronous_commit = off from the set-up, so their commits "
+                                     "do not wait for the disk. A simulation ignores this setting.\n");
+    }
+    remarks->notes_length = remarks->warnings.length;
+}
+
+/* The lost run waits for a server that restarts, so that the next run finds it again. */
+static void report_failure(struct server_bench *bench, struct run_result *result, struct lab_remarks *remarks) {
+    struct server_script *live = &bench->live;
+    result->status = RUN_WORKLOAD_MISTAKE;
+    sql_bundle_tell(bench->options->bundle, &live->mistake, &result->message);
+
+    remarks->is_lost = live->is_lost;
+    if (!live->is_lost) {
+        return;
+    }
+
+    if (!server_outage_wait(live->target, SERVER_OUTAGE_RUN_SECONDS)) {
+        remarks->outage = LAB_OUTAGE_LASTS;
+        text_add(&result->message, "\nccsim: the server did not come back within %d s", SERVER_OUTAGE_RUN_SECONDS);
+    } else if (!live->has_shortage) {
+        remarks->outage = LAB_OUTAGE_OVER;
+    }
+}
+
+void server_measure(const void *target, const struct run_spec *spec, struct run_result *result,
+                    struct lab_remarks *remarks) {
+    struct server_bench bench = {.live.target = target,
+                                 .spec = spec,
+                                 .demand = demand_of(spec),
+                                 .options = spec->workload_options,
+                                 .start_ns = spec->warmup_ns,
+                                 .end_ns = spec->warmup_ns + spec->duration_ns};
+    struct server_script *live = &bench.live;
+    signal(SIGPIPE, SIG_IGN);
+
+    if (load(&bench)) {
+        report_settings(live, remarks);
+        drive(&bench, result, remarks);
+        audit(live, result);
+    }
+
+    if (live->mistake.found) {
+        report_failure(&bench, result, remarks);
+    } else {
+        text_add(&remarks->warnings, "%s", text_string(&result->audit_message));
+        if (live->target->order.prepares) {
+            describe_prepared(&bench, remarks);
+        }
+    }
+
+    for (size_t i = 0; i < SQL_SESSIONS_MAX; i++) {
+        vector_free(&bench.types[i]);
+    }
+    server_prepared_free(&bench.prepared);
+    server_script_free(live);
+}
+
+void server_measure_with_retry(const void *target, const struct run_spec *spec, struct run_result *result,
+                               struct lab_remarks *remarks) {
+    server_measure(target, spec, result, remarks);
+    if (remarks->outage != LAB_OUTAGE_OVER) {
+        return;
+    }
+
+    fprintf(stderr, "ccsim: warning: a run was lost, and is repeated: %s\n", text_string(&result->message));
+    run_result_free(result);
+    text_free(&remarks->warnings);
+    *result = (struct run_result){0};
+    *remarks = (struct lab_remarks){0};
+
+    /* Existing tables still hold the keys that the lost run has inserted. */
+    struct run_spec again = *spec;
+    again.seed = digest_add(spec->seed, 1);
+    server_measure(target, &again, result, remarks);
+}

@@ -1,0 +1,204 @@
+/* server_sampler.c - measures the wait time. One more connection asks the server which connections wait for a lock.
+ *
+ * Each waiter is charged the time since the previous answer. The sum estimates the total wait, but says nothing about
+ * single waits, so their number and their quantiles stay unknown. The pauses are random, because a fixed pause could
+ * fall into step with the transactions.
+ *
+ * Only the first driver asks, because InnoDB does not refresh a list that is read too often. It marks the waiters of
+ * all drivers in shared memory. */
+#include "sim/servers/measure/server_bench.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/servers/driver/server_innodb.h"
+
+void server_sampler_open(struct server_bench *bench) {
+    struct server_sampler *sampler = &bench->sampler;
+    const struct server_driver *driver = bench->live.target->driver;
+    *sampler = (struct server_sampler){.works = true, .query = driver->waiters};
+    stream_open(&sampler->stream, &(struct stream_key){.seed = bench->spec->seed, .purpose = STREAM_SERVICE});
+    if (driver->is_waiting != NULL) {
+        return;
+    }
+
+    if (bench->driver > 0) {
+        sampler->due_ns = SERVER_NEVER;
+        return;
+    }
+
+    sampler->link = server_script_connect_own(&bench->live);
+    if (sampler->link == NULL) {
+        return;
+    }
+
+    /* The set-up or the user's defaults may have chosen a role that cannot see the clients, or a limit on rows. */
+    const char *settings = "SET sql_select_limit = 1000000";
+    if (driver == &server_postgres) {
+        settings = "RESET SESSION AUTHORIZATION; SET ROLE NONE";
+    }
+    if (!server_run(sampler->link, settings)) {
+        server_script_take_error(&bench->live, sampler->link, (struct sql_place){0});
+    }
+
+    if (driver->fallback_waiters != NULL && !server_run(sampler->link, driver->waiters)) {
+        sampler->query = driver->fallback_waiters;
+    }
+    sampler->probes = sql_is_innodb(driver->dialect) && server_innodb_begin(sampler->link);
+}
+
+static bool has_ended_since_question(const struct server_bench *bench, const struct server_execution *execution) {
+    return execution->statement != NULL && execution->sent_ns + execution->length_ns >= bench->drivers.shared->asked_ns;
+}
+
+void server_sampler_note_answer(const struct server_bench *bench, struct server_connection *connection,
+                                int64_t now_ns) {
+    connection->latest.length_ns = now_ns - connection->latest.sent_ns;
+    if (!has_ended_since_question(bench, &connection->longest) ||
+        connection->latest.length_ns > connection->longest.length_ns) {
+        connection->longest = connection->latest;
+    }
+}
+
+/* The server looked at some instant between the question and the answer. If the connection has run several statements
+ * in that time, the longest one most likely waited. Returns NULL if it has run none. */
+static const struct server_execution *find_waiter(const struct server_bench *bench,
+                                                  const struct server_connection *connection, int64_t now_ns) {
+    if (!has_ended_since_question(bench, &connection->longest)) {
+        return connection->is_busy ? &connection->latest : NULL;
+    }
+    bool is_latest_longer = connection->is_busy && now_ns - connection->latest.sent_ns >= connection->longest.length_ns;
+    return is_latest_longer ? &connection->latest : &connection->longest;
+}
+
+static bool is_waiting(const struct server_connection *connection) {
+    const struct server_driver *driver = connection->link->driver;
+    if (driver->is_waiting != NULL) {
+        return driver->is_waiting(connection->link);
+    }
+    return connection->shared->is_waiting;
+}
+
+void server_sampler_charge(struct server_bench *bench) {
+    int64_t now_ns = server_bench_now_ns(bench);
+    for (size_t i = 0; i < bench->connection_count; i++) {
+        const struct server_connection *connection = &bench->connections[i];
+        const struct server_execution *waiter = is_waiting(connection) ? find_waiter(bench, connection, now_ns) : NULL;
+        if (waiter != NULL) {
+            server_tally_wait(bench, waiter, bench->sampler.previous_ns, now_ns);
+        }
+    }
+    bench->sampler.previous_ns = now_ns;
+}
+
+static void give_up(struct server_bench *bench) {
+    const struct server_answer *answer = &bench->sampler.link->answer;
+    bench->sampler.works = false;
+    if (answer->is_lost) {
+        server_script_take_error(&bench->live, bench->sampler.link, (struct sql_place){0});
+    } else {
+        text_add(
+            &bench->tally.report.counts.message,
+            "the wait time was not measured, because the server does not show its lock waits to this user (%s %s).\n",
+            answer->code, text_string(&answer->message));
+    }
+}
+
+static void give_up_on_stale_list(struct server_bench *bench) {
+    bench->sampler.works = false;
+    text_add(&bench->tally.report.counts.message, "the wait time was not measured, because " SERVER_STALE_WAITS ".\n");
+}
+
+/* Sends the query, or reads more of its answer. Returns whether the answer is complete. */
+static bool ask(struct server_bench *bench) {
+    struct server_sampler *sampler = &bench->sampler;
+    if (sampler->is_busy) {
+        return sampler->link->driver->resume(sampler->link);
+    }
+
+    bench->drivers.shared->asked_ns = server_bench_now_ns(bench);
+    if (!sampler->probes) {
+        return sampler->link == NULL || server_send(sampler->link, sampler->query);
+    }
+
+    SCOPED_TEXT(probe);
+    server_innodb_add_probe(&probe);
+    snprintf(sampler->probing_query, sizeof sampler->probing_query, "%s UNION %s", probe.bytes, sampler->query);
+    return server_send(sampler->link, sampler->probing_query);
+}
+
+static int by_id(const void *left, const void *right) {
+    int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
+    if (a == b) {
+        return 0;
+    }
+    return a < b ? -1 : 1;
+}
+
+static void publish_waiters(const struct server_bench *bench) {
+    const struct server_answer *answer = &bench->sampler.link->answer;
+    size_t count = server_rows(answer);
+    int64_t *ids = mem_new(count + 1, sizeof *ids);
+    for (size_t i = 0; i < count; i++) {
+        const char *cell = server_cell(answer, i + 1, 0);
+        ids[i] = cell != NULL ? strtoll(cell, NULL, 10) : -1;
+    }
+    qsort(ids, count, sizeof *ids, by_id);
+
+    for (size_t i = 0; i < bench->drivers.connection_count; i++) {
+        struct server_shared_connection *connection = &bench->drivers.shared->connections[i];
+        bool is_listed = bsearch(&connection->id, ids, count, sizeof *ids, by_id) != NULL;
+        atomic_store_explicit(&connection->is_waiting, is_listed, memory_order_release);
+    }
+    mem_free(ids);
+    server_drivers_wake(&bench->drivers, 1);
+}
+
+void server_sampler_advance(struct server_bench *bench) {
+    struct server_sampler *sampler = &bench->sampler;
+    sampler->due_ns = SERVER_NEVER;
+    sampler->is_busy = !ask(bench);
+    if (sampler->is_busy) {
+        server_loop_await(bench, &sampler->source, sampler->link);
+        return;
+    }
+    if (sampler->link != NULL && sampler->link->answer.code[0] != '\0') {
+        give_up(bench);
+        return;
+    }
+
+    sampler->samples++;
+    if (sampler->probes && !server_answer_lists(&sampler->link->answer, SERVER_FRESH_MARK)) {
+        sampler->stale_samples++;
+    } else {
+        sampler->stale_samples = 0;
+    }
+    if (sampler->stale_samples == SERVER_STALE_PROBES) {
+        give_up_on_stale_list(bench);
+        return;
+    }
+
+    if (sampler->link != NULL) {
+        publish_waiters(bench);
+    }
+    server_sampler_charge(bench);
+
+    int64_t pause_ns = bench->live.target->driver->sample_ns;
+    sampler->due_ns =
+        sampler->previous_ns + pause_ns + (int64_t)stream_below(&sampler->stream, (uint64_t)pause_ns / 2 + 1);
+}
+
+void server_sampler_finish(struct server_bench *bench) {
+    struct server_sampler *sampler = &bench->sampler;
+
+    /* One stale sample proves nothing, because the previous run may just have read the list. */
+    bool is_mostly_stale = sampler->stale_samples > 1 && 2 * sampler->stale_samples >= sampler->samples;
+    if (sampler->works && is_mostly_stale) {
+        give_up_on_stale_list(bench);
+    }
+    if (bench->driver == 0 && sampler->works && sampler->previous_ns <= bench->start_ns) {
+        sampler->works = false;
+        text_add(&bench->tally.report.counts.message,
+                 "the wait time was not measured, because the run ended before the first sample of the lock waits.\n");
+    }
+}

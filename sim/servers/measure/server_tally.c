@@ -1,0 +1,266 @@
+/* server_tally.c - counts what the clients of one driver do, and reports the counts of each interval. */
+#include <math.h>
+#include <string.h>
+#include <time.h>
+
+#include "sim/core/base/digest.h"
+#include "sim/core/base/text/encoding.h"
+#include "sim/servers/measure/server_bench.h"
+#include "sim/servers/measure/server_total.h"
+#include "workloads/sql/sql_blame.h"
+
+enum { CAUSE_BYTES_MAX = 200 };
+
+/* An event counts in the whole run's result, number 0, and with several types also in that of its type, number 1. */
+static int result_count(const struct server_bench *bench) { return bench->options->types.count > 1 ? 2 : 1; }
+
+static struct run_result *result_of(struct server_bench *bench, size_t type, int number) {
+    struct run_result *counts = &bench->tally.report.counts;
+    return number == 0 ? counts : &counts->types[type];
+}
+
+static int64_t in_window_ns(const struct server_bench *bench, int64_t from_ns, int64_t to_ns) {
+    from_ns = from_ns > bench->start_ns ? from_ns : bench->start_ns;
+    to_ns = to_ns < bench->end_ns ? to_ns : bench->end_ns;
+    return to_ns > from_ns ? to_ns - from_ns : 0;
+}
+
+/* ---- Reports ---- */
+
+static void add_active_area(struct server_bench *bench, int64_t now_ns) {
+    struct server_tally *tally = &bench->tally;
+    tally->report.counts.active_area_ns +=
+        (double)tally->active * (double)in_window_ns(bench, tally->active_since_ns, now_ns);
+    tally->active_since_ns = now_ns;
+}
+
+static int64_t cpu_time_ns(void) {
+    struct timespec used;
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+    return (int64_t)used.tv_sec * SERVER_SECOND_NS + used.tv_nsec;
+}
+
+void server_tally_open(struct server_bench *bench) {
+    struct run_result *counts = &bench->tally.report.counts;
+    if (bench->options->types.count > 1) {
+        counts->type_count = bench->options->types.count;
+        counts->types = mem_new(counts->type_count, sizeof *counts->types);
+    }
+}
+
+/* Sends the counts of the interval that ends at `end_ns`, and begins the next interval. */
+static void send_report(struct server_bench *bench, int64_t end_ns) {
+    struct server_tally *tally = &bench->tally;
+    struct server_report_head *head = &tally->report.head;
+    head->interval_end_ns = end_ns - bench->start_ns;
+    head->measured_ns = in_window_ns(bench, 0, end_ns);
+    head->sampled_ns = in_window_ns(bench, 0, bench->sampler.previous_ns);
+    head->lacks_waits = !bench->sampler.works;
+    add_active_area(bench, end_ns);
+    server_drivers_send(&bench->drivers, bench->driver, &tally->report);
+
+    int64_t next_ns = server_total_interval_end_ns(bench->spec, head->interval_end_ns);
+    tally->interval_end_ns = next_ns < bench->spec->duration_ns ? bench->start_ns + next_ns : SERVER_NEVER;
+    run_result_free(&tally->report.counts);
+    tally->report = (struct server_report){0};
+    server_tally_open(bench);
+}
+
+void server_tally_report_ready(struct server_bench *bench) {
+    send_report(bench, bench->start_ns);
+    bench->tally.cpu_before_ns = cpu_time_ns();
+}
+
+/* It is also called before each change of a count. */
+void server_tally_catch_up(struct server_bench *bench, int64_t now_ns) {
+    while (bench->tally.interval_end_ns <= now_ns) {
+        send_report(bench, bench->tally.interval_end_ns);
+    }
+}
+
+/* ---- Events ---- */
+
+void server_tally_active(struct server_bench *bench, int change, int64_t now_ns) {
+    server_tally_catch_up(bench, now_ns);
+    add_active_area(bench, now_ns);
+    bench->tally.active += change;
+}
+
+static struct blame_entry *blame_of(struct server_bench *bench, enum blame_kind kind,
+                                    const struct sql_statement *statement, uint64_t cause) {
+    uint64_t id = digest_add(digest_add(cause, statement->place.line), statement->place.column);
+    struct blame_entry *entry = blames_at(&bench->tally.report.counts.blames, kind, id);
+    sql_blame_name(bench->options->bundle, statement, entry->words);
+    return entry;
+}
+
+/* A server's message may name a value, so each statement keeps only its first one. */
+void server_tally_error(struct server_bench *bench, const struct server_user *user, const char *message,
+                        int64_t now_ns) {
+    server_tally_catch_up(bench, now_ns);
+    if (!server_bench_counts(bench, now_ns)) {
+        return;
+    }
+    bool is_abort = user->reason != REASON_NONE;
+    struct blame_entry *entry =
+        blame_of(bench, is_abort ? BLAME_FAILURE : BLAME_ROLLBACK, server_user_statement(bench, user), user->reason);
+    if (entry->count++ == 0) {
+        struct text cause = {0};
+        text_add(&cause, "%s", is_abort ? "" : "errors such as: ");
+        encoding_add_short(is_abort ? reason_texts[user->reason].name : message, CAUSE_BYTES_MAX, &cause);
+        entry->words[BLAME_CAUSE] = cause.bytes;
+    }
+    for (int i = 0; is_abort && i < result_count(bench); i++) {
+        result_of(bench, user->type, i)->aborts_by_reason[user->reason]++;
+    }
+}
+
+static void add_wait(struct server_bench *bench, size_t type, int64_t wait_ns) {
+    for (int i = 0; i < result_count(bench); i++) {
+        result_of(bench, type, i)->wait_sum_ns += (double)wait_ns;
+    }
+}
+
+void server_tally_arrival(struct server_bench *bench, size_t type, int64_t at_ns) {
+    if (!server_bench_counts(bench, at_ns)) {
+        return;
+    }
+    for (int i = 0; i < result_count(bench); i++) {
+        struct run_result *result = result_of(bench, type, i);
+        result->arrivals++;
+        result->live_change++;
+    }
+}
+
+static void count_end(const struct server_bench *bench, const struct server_user *user, enum server_end end,
+                      int64_t now_ns, struct run_result *result) {
+    int64_t response_ns = now_ns - user->submitted_ns;
+    if (user->terminal == 0) {
+        result->live_change--;
+    }
+
+    switch (end) {
+    case SERVER_COMMITTED:
+        result->commits++;
+        if (now_ns - bench->start_ns < bench->end_ns - now_ns) {
+            result->commits_first_half++;
+        }
+        result->response_sum_ns += (double)response_ns;
+        result->admission_sum_ns += (double)user->admission_ns;
+        histogram_record(&result->response, response_ns);
+        break;
+    case SERVER_ROLLED_BACK:
+        result->rollbacks++;
+        result->rollback_response_sum_ns += (double)response_ns;
+        histogram_record(&result->rollback_response, response_ns);
+        break;
+    case SERVER_GAVE_UP:
+        result->gave_up++;
+        histogram_record(&result->unfinished, response_ns);
+        break;
+    }
+}
+
+void server_tally_end(struct server_bench *bench, struct server_user *user, enum server_end end, int64_t now_ns) {
+    struct server_tally *tally = &bench->tally;
+    server_tally_catch_up(bench, now_ns);
+    if (end == SERVER_COMMITTED) {
+        double response_ns = (double)(now_ns - user->submitted_ns);
+        tally->responses++;
+        tally->response_mean_ns += (response_ns - tally->response_mean_ns) / (double)tally->responses;
+    }
+    if (!server_bench_counts(bench, now_ns)) {
+        return;
+    }
+
+    for (int i = 0; i < result_count(bench); i++) {
+        count_end(bench, user, end, now_ns, result_of(bench, user->type, i));
+    }
+    if (end == SERVER_COMMITTED) {
+        add_wait(bench, user->type, user->wait_ns);
+        user->commits++;
+    }
+}
+
+/* The sampler's answer may arrive after the waiter's transaction has ended. That transaction counts as committed. */
+void server_tally_wait(struct server_bench *bench, const struct server_execution *waiter, int64_t from_ns,
+                       int64_t to_ns) {
+    struct server_user *user = waiter->user;
+    int64_t counted_ns = in_window_ns(bench, from_ns, to_ns);
+    server_tally_catch_up(bench, to_ns);
+    if (user->number == waiter->number && user->phase != SERVER_RESTING) {
+        user->wait_ns += to_ns - from_ns;
+    } else {
+        add_wait(bench, (size_t)waiter->statement->session, counted_ns);
+    }
+    if (counted_ns > 0) {
+        struct blame_entry *entry = blame_of(bench, BLAME_STATEMENT, waiter->statement, 0);
+        entry->count = (double)NAN;
+        entry->wait_ns += (double)counted_ns;
+        for (int i = 0; i < result_count(bench); i++) {
+            result_of(bench, (size_t)waiter->statement->session, i)->blocked_area_ns += (double)counted_ns;
+        }
+    }
+}
+
+/* ---- The end ---- */
+
+static void record_age(struct server_bench *bench, size_t type, int64_t submitted_ns) {
+    for (int i = 0; i < result_count(bench); i++) {
+        histogram_record(&result_of(bench, type, i)->unfinished, bench->end_ns - submitted_ns);
+    }
+}
+
+static void count_unfinished(struct server_bench *bench) {
+    for (size_t i = 0; i < bench->users.count; i++) {
+        const struct server_user *user = bench->users.items[i];
+        if (user->phase != SERVER_RESTING) {
+            record_age(bench, user->type, user->submitted_ns);
+        }
+    }
+
+    while (bench->arrival_ns < bench->end_ns) {
+        int64_t at_ns = bench->arrival_ns;
+        if (server_users_claim_arrival(bench)) {
+            size_t type = server_users_skip_arrival(bench);
+            server_tally_arrival(bench, type, at_ns);
+            record_age(bench, type, at_ns);
+        }
+    }
+}
+
+static void count_fairness(struct server_bench *bench) {
+    struct run_result *counts = &bench->tally.report.counts;
+    counts->terminals = bench->demand.is_open ? 0 : bench->users.count;
+    for (size_t i = 0; i < bench->users.count && !bench->demand.has_own; i++) {
+        double commits = (double)bench->users.items[i]->commits;
+        counts->fairness_sum += commits;
+        counts->fairness_sum_of_squares += commits * commits;
+    }
+}
+
+void server_tally_close(struct server_bench *bench) {
+    const struct server_script *live = &bench->live;
+    struct server_report *report = &bench->tally.report;
+    int64_t end_ns = bench->start_ns + bench->spec->duration_ns;
+
+    if (live->mistake.found) {
+        report->head.place = live->mistake.place;
+        report->head.is_lost = live->is_lost;
+        report->head.has_shortage = live->has_shortage;
+        report->counts.status = RUN_WORKLOAD_MISTAKE;
+        text_clear(&report->counts.message);
+        text_add(&report->counts.message, "%s", text_string(&live->mistake.message));
+    } else if (!bench->drivers.shared->is_stopped) {
+        double cpu_share = (double)(cpu_time_ns() - bench->tally.cpu_before_ns) / (double)server_bench_now_ns(bench);
+        server_tally_catch_up(bench, end_ns);
+        report->head.cpu_share = cpu_share;
+        report->counts.burst_ended = system_is_burst(&bench->spec->system) && bench->burst_left == 0;
+        server_sampler_finish(bench);
+        count_fairness(bench);
+        count_unfinished(bench);
+    }
+
+    report->head.is_last = true;
+    send_report(bench, end_ns);
+}

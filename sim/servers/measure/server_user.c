@@ -1,0 +1,465 @@
+/* server_user.c - the users of a timed run: their transactions, their restarts, and the pool of connections.
+ *
+ * The random streams have the keys of the simulator's (sim/core/exec/traffic.c), so both send the same transactions. */
+#include <string.h>
+
+#include "sim/core/exec/backoff.h"
+#include "sim/servers/driver/server_error.h"
+#include "sim/servers/guard/server_fence.h"
+#include "sim/servers/measure/server_bench.h"
+
+static void open_stream(const struct server_bench *bench, struct stream *stream, enum stream_purpose purpose,
+                        uint64_t owner, uint64_t number) {
+    stream_open(stream, &(struct stream_key){bench->spec->seed, bench->spec->replication, purpose, owner, number});
+}
+
+static size_t latest_step(const struct server_bench *bench, const struct server_user *user) {
+    return bench->types[user->type].items[user->position - 1];
+}
+
+const struct sql_statement *server_user_statement(const struct server_bench *bench, const struct server_user *user) {
+    return bench->live.script.steps.items[latest_step(bench, user)];
+}
+
+static void pause_user(struct server_user *user, enum server_phase phase, int64_t due_ns) {
+    user->phase = phase;
+    user->due_ns = due_ns;
+}
+
+/* ---- The pool ---- */
+
+/* If there are enough connections, each client keeps its own. So it also keeps the state that its SQL has left
+ * there. */
+static bool clients_keep_connections(const struct server_bench *bench) {
+    int64_t wanted = bench->demand.is_open ? OPTION_UNLIMITED : bench->demand.clients;
+    return bench->spec->system.mpl >= wanted;
+}
+
+static bool is_pooled(const struct server_bench *bench, const struct server_user *user) {
+    return user->terminal == 0 || !clients_keep_connections(bench);
+}
+
+static void take_connection(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    if (is_pooled(bench, user)) {
+        user->connection = bench->free;
+        bench->free = user->connection->next;
+    } else {
+        user->connection = &bench->connections[(user->terminal - 1) / server_bench_driver_count(bench)];
+    }
+
+    user->admission_ns += now_ns - user->queued_ns;
+    user->phase = SERVER_RUNNING;
+    user->due_ns = now_ns;
+    server_tally_active(bench, 1, now_ns);
+}
+
+static void give_connection(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    if (user->connection == NULL) {
+        return;
+    }
+    if (is_pooled(bench, user)) {
+        bench->free_since_ns = bench->free == NULL ? now_ns : bench->free_since_ns;
+        user->connection->next = bench->free;
+        bench->free = user->connection;
+    }
+    user->connection = NULL;
+    server_tally_active(bench, -1, now_ns);
+}
+
+static void ask_for_connection(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    user->queued_ns = now_ns;
+    if (!is_pooled(bench, user)) {
+        take_connection(bench, user, now_ns);
+        return;
+    }
+    pause_user(user, SERVER_QUEUING, SERVER_NEVER);
+    user->next = NULL;
+    *(bench->queue_first == NULL ? &bench->queue_first : &bench->queue_last->next) = user;
+    bench->queue_last = user;
+}
+
+/* ---- Transactions ---- */
+
+/* Frees the texts of earlier answers that no variable holds. */
+static void collect(struct server_bench *bench) {
+    enum { GARBAGE_BYTES = 128 << 10 };
+    struct sql_values *values = &bench->live.script.values;
+    if (values->bytes > 2 * bench->kept_bytes + GARBAGE_BYTES) {
+        sql_values_unmark(values);
+        for (size_t i = 0; i < bench->users.count; i++) {
+            sql_bookmark_keep(&bench->users.items[i]->bookmark, &bench->users.items[i]->session);
+        }
+        sql_values_sweep(values);
+        bench->kept_bytes = values->bytes;
+    }
+}
+
+static void submit(struct server_bench *bench, struct server_user *user, uint64_t number, int64_t at_ns) {
+    struct sql_session *session = &user->session;
+    open_stream(bench, &session->stream, STREAM_PROGRAM, user->terminal, number);
+    user->type = sql_load_draw_type(&bench->options->types, user->only_type, &session->stream);
+    if (bench->client_id != SIZE_MAX) {
+        session->variables[bench->client_id] = session->number;
+    }
+    user->number = number;
+    user->submitted_ns = user->queued_ns = at_ns;
+    user->admission_ns = user->wait_ns = 0;
+    user->aborts = user->position = session->branches.count = 0;
+    user->has_rolled_back = session->has_retried = false;
+    sql_bookmark_set(&user->bookmark, session, 0);
+    collect(bench);
+}
+
+static void finish(struct server_bench *bench, struct server_user *user, enum server_end end, int64_t now_ns) {
+    const struct distribution *think = &bench->spec->system.think_time;
+    server_tally_end(bench, user, end, now_ns);
+    give_connection(bench, user, now_ns);
+    pause_user(user, SERVER_RESTING, SERVER_NEVER);
+    if (user->terminal == 0) {
+        user->next = bench->idle;
+        bench->idle = user;
+    } else if (!system_is_burst(&bench->spec->system)) {
+        pause_user(user, SERVER_RESTING,
+                   now_ns + (distribution_is_zero(think) ? 0 : distribution_draw(think, &user->think)));
+    } else if (--bench->burst_left == 0) {
+        bench->end_ns = now_ns + 1;
+    }
+}
+
+static int64_t restart_delay_ns(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    const struct option_call *delay = &bench->spec->restart.delay;
+    const struct server_tally *tally = &bench->tally;
+    struct backoff backoff = {.delay = delay,
+                              .kind = (enum restart_delay)delay->choice,
+                              .aborts = user->aborts,
+                              .previous_ns = &user->backoff_ns,
+                              .mean_ns = tally->responses > 0 ? tally->response_mean_ns : BACKOFF_FIRST_MEAN_NS};
+    if (backoff.kind == RESTART_CLIMB) {
+        backoff.climbed_ns = climb_limit_ns(&bench->climb, delay, now_ns, tally->responses);
+    }
+    return backoff_draw_ns(&backoff, &user->restart);
+}
+
+/* Follows the rollback of a failed attempt. */
+static void recover(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    if (user->repeats_as_text) {
+        user->repeats_as_text = false;
+        user->position = sql_bookmark_restore(&user->bookmark, &user->session);
+        pause_user(user, SERVER_RUNNING, now_ns);
+    } else if (user->reason == REASON_NONE) {
+        finish(bench, user, SERVER_ROLLED_BACK, now_ns);
+    } else if (++user->aborts >= (uint64_t)bench->spec->restart.max_attempts) {
+        finish(bench, user, SERVER_GAVE_UP, now_ns);
+    } else {
+        user->position = sql_bookmark_restore(&user->bookmark, &user->session);
+        if (!bench->spec->restart.keeps_slot) {
+            give_connection(bench, user, now_ns);
+        }
+        pause_user(user, SERVER_BACKING_OFF, now_ns + restart_delay_ns(bench, user, now_ns));
+    }
+}
+
+/* ---- Statements ---- */
+
+/* `is_answered` is the result of sending the statement. */
+static void await_answer(struct server_bench *bench, struct server_user *user, bool is_answered,
+                         enum server_phase phase, int64_t now_ns) {
+    struct server_connection *connection = user->connection;
+    connection->is_busy = !is_answered;
+    user->phase = phase;
+    user->due_ns = connection->is_busy ? SERVER_NEVER : now_ns;
+    if (connection->is_busy) {
+        server_loop_await(bench, &connection->source, connection->link);
+    }
+}
+
+static void fail(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    const struct server_answer *answer = &user->connection->link->answer;
+    if (!user->repeats_as_text) {
+        server_tally_error(bench, user, text_string(&answer->message), now_ns);
+    }
+
+    /* MySQL's errors do not say whether a transaction is open, and a failed CALL may have begun one. */
+    if (answer->in_block || (answer->code[0] != '\0' && sql_is_innodb(user->connection->link->driver->dialect))) {
+        await_answer(bench, user, server_send(user->connection->link, "ROLLBACK"), SERVER_UNDOING, now_ns);
+    } else {
+        recover(bench, user, now_ns);
+    }
+}
+
+static void stop_run(struct server_bench *bench, const struct server_user *user) {
+    const struct server_answer *answer = &user->connection->link->answer;
+    bench->live.is_lost = server_link_blames_system(user->connection->link);
+    bench->live.has_shortage = server_link_has_shortage(user->connection->link);
+    sql_refuse(&bench->live.mistake, server_user_statement(bench, user)->place, "%s: %s %s",
+               answer->is_lost ? "the connection was lost" : "this statement fails", answer->code,
+               text_string(&answer->message));
+}
+
+static void take_error(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    const struct server_link *link = user->connection->link;
+    const struct server_answer *answer = &link->answer;
+    if (server_link_blames_system(link)) {
+        stop_run(bench, user);
+        return;
+    }
+
+    bool is_mistake = server_error_judge(answer->code, text_string(&answer->message), &user->reason) == SERVER_MISTAKE;
+    bool is_conflict = !is_mistake && user->reason != REASON_NONE;
+    if (answer->is_unprepared && !is_conflict) {
+        bench->prepared.uses[latest_step(bench, user)].needs_text = true;
+        user->repeats_as_text = true;
+    } else if (is_mistake && !answer->is_raised) {
+        stop_run(bench, user);
+        return;
+    }
+
+    if (strcmp(answer->code, "1205") == 0 && strcasestr(server_user_statement(bench, user)->text, "nowait") != NULL) {
+        user->reason = REASON_NOWAIT; /* MariaDB reports it as a timeout */
+    }
+    fail(bench, user, now_ns);
+}
+
+static void take_answer(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    struct server_answer *answer = &user->connection->link->answer;
+    const struct sql_statement *statement = server_user_statement(bench, user);
+    server_sampler_note_answer(bench, user->connection, now_ns);
+    server_client_store(&user->session, statement, answer);
+    if (answer->code[0] != '\0') {
+        take_error(bench, user, now_ns);
+        return;
+    }
+
+    /* MySQL's SET TRANSACTION holds for one attempt, so a restart sends it again. */
+    user->phase = SERVER_RUNNING;
+    if (!answer->in_block && statement->command != SQL_SET_TRANSACTION) {
+        sql_bookmark_set(&user->bookmark, &user->session, user->position);
+    }
+}
+
+/* A setting does not change how the type has ended, nor does a COMMIT or ROLLBACK without a transaction. */
+static void note_outcome(struct server_user *user, const struct sql_statement *statement) {
+    const struct server_link *link = user->connection->link;
+    if (statement->command == SQL_COMMIT || statement->command == SQL_ROLLBACK) {
+        user->has_rolled_back = link->answer.in_block ? statement->command == SQL_ROLLBACK : user->has_rolled_back;
+    } else if (user->has_rolled_back) {
+        user->has_rolled_back = server_fence_kind(statement, link->driver->dialect) == SERVER_SETTING;
+    }
+}
+
+static void begin_execution(struct server_user *user, const struct sql_statement *statement, int64_t now_ns) {
+    note_outcome(user, statement);
+    user->connection->latest = (struct server_execution){statement, user, user->number, now_ns, 0};
+    user->connection->link->skips_rows = statement->gset == NULL;
+}
+
+static void run_next(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    struct server_connection *connection = user->connection;
+    if (user->position == bench->types[user->type].count) {
+        if (connection->link->answer.in_block) {
+            sql_refuse(&bench->live.mistake, server_user_statement(bench, user)->place,
+                       "the type ends in an open transaction. Add a COMMIT");
+        }
+        finish(bench, user, user->has_rolled_back ? SERVER_ROLLED_BACK : SERVER_COMMITTED, now_ns);
+        return;
+    }
+
+    user->position++;
+    const struct sql_statement *statement = server_user_statement(bench, user);
+    bool prepares = bench->live.target->order.prepares;
+    if (prepares &&
+        server_prepared_bind(&bench->prepared, latest_step(bench, user), &user->session, &connection->call)) {
+        begin_execution(user, statement, now_ns);
+        await_answer(bench, user, server_send_call(connection->link, &connection->call), SERVER_AWAITING, now_ns);
+        return;
+    }
+
+    switch (server_client_start(&user->session, statement, connection->link, &connection->sql)) {
+    case SERVER_SLEEPS: pause_user(user, SERVER_RUNNING, now_ns + user->session.sleep_ns); break;
+    case SERVER_SENDS:
+        begin_execution(user, statement, now_ns);
+        await_answer(bench, user, server_send(connection->link, text_string(&connection->sql)), SERVER_AWAITING,
+                     now_ns);
+        break;
+    case SERVER_RETRIES:
+        user->reason = REASON_VALIDATION;
+        sql_bookmark_rewind(&user->bookmark);
+        fail(bench, user, now_ns);
+        break;
+    case SERVER_DONE:
+    case SERVER_SKIPPED: break;
+    }
+}
+
+static void take_step(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    switch (user->phase) {
+    case SERVER_RESTING:
+        submit(bench, user, user->number + 1, now_ns);
+        ask_for_connection(bench, user, now_ns);
+        break;
+    case SERVER_BACKING_OFF:
+        user->phase = SERVER_RUNNING;
+        if (user->connection == NULL) {
+            ask_for_connection(bench, user, now_ns);
+        }
+        break;
+    case SERVER_RUNNING: run_next(bench, user, now_ns); break;
+    case SERVER_AWAITING: take_answer(bench, user, now_ns); break;
+    case SERVER_UNDOING:
+        if (user->connection->link->answer.code[0] != '\0') {
+            stop_run(bench, user);
+        } else {
+            recover(bench, user, now_ns);
+        }
+        break;
+    case SERVER_QUEUING: break;
+    }
+}
+
+void server_user_advance(struct server_bench *bench, struct server_user *user) {
+    int64_t now_ns = server_bench_now_ns(bench);
+    while (!bench->live.mistake.found && user->due_ns <= now_ns && now_ns < bench->end_ns) {
+        /* A type may send nothing, so the clock must move between two transactions. */
+        bool starts_transaction = user->phase == SERVER_RESTING;
+        take_step(bench, user, now_ns);
+        if (starts_transaction || user->phase == SERVER_BACKING_OFF) {
+            now_ns = server_bench_now_ns(bench);
+        }
+    }
+
+    if (user->due_ns < bench->due_ns) {
+        bench->due_ns = user->due_ns;
+    }
+}
+
+/* ---- Terminals and arrivals ---- */
+
+static struct server_user *add_user(struct server_bench *bench, uint64_t terminal) {
+    struct server_user *user = mem_new(1, sizeof *user);
+    user->terminal = terminal;
+    size_t client_id = bench->users.count * server_bench_driver_count(bench) + bench->driver;
+    sql_session_init(&user->session, &bench->live.server, (int)client_id);
+    sql_bookmark_init(&user->bookmark, &user->session);
+    vector_push(&bench->users, user);
+    return user;
+}
+
+/* An arrival starts with the variables of the set-up. */
+static struct server_user *take_arrival(struct server_bench *bench, int64_t now_ns) {
+    struct server_user *user = bench->idle != NULL ? bench->idle : add_user(bench, 0);
+    const struct sql_server *server = &bench->live.server;
+    int64_t at_ns = bench->arrival_ns;
+    bench->idle = user->next;
+    memcpy(user->session.variables, server->variables, server->script->variables.count * sizeof(int64_t));
+    user->only_type = bench->arrivals.only_type;
+    submit(bench, user, ++bench->arrivals.number, at_ns);
+    open_stream(bench, &user->restart, STREAM_RESTART, 0, user->number);
+
+    server_tally_arrival(bench, user->type, at_ns);
+    if (server_bench_counts(bench, at_ns)) {
+        int64_t due_ns = at_ns > bench->free_since_ns ? at_ns : bench->free_since_ns;
+        bench->tally.report.head.late_ns += (double)(now_ns - due_ns);
+    }
+
+    bench->arrival_ns = arrivals_next_ns(&bench->arrivals, at_ns);
+    return user;
+}
+
+size_t server_users_skip_arrival(struct server_bench *bench) {
+    struct stream stream;
+    open_stream(bench, &stream, STREAM_PROGRAM, 0, ++bench->arrivals.number);
+    size_t type = sql_load_draw_type(&bench->options->types, bench->arrivals.only_type, &stream);
+
+    bench->arrival_ns = arrivals_next_ns(&bench->arrivals, bench->arrival_ns);
+    return type;
+}
+
+bool server_users_claim_arrival(struct server_bench *bench) {
+    uint64_t number = bench->arrivals.number;
+    if (atomic_compare_exchange_strong(&bench->drivers.shared->claimed_arrivals, &number, number + 1)) {
+        return true;
+    }
+
+    bench->arrivals.number++;
+    bench->arrival_ns = arrivals_next_ns(&bench->arrivals, bench->arrival_ns);
+    return false;
+}
+
+void server_users_admit(struct server_bench *bench) {
+    while (bench->free != NULL && !bench->live.mistake.found) {
+        struct server_user *user = bench->queue_first;
+        int64_t now_ns = user != NULL || bench->arrival_ns != SERVER_NEVER ? server_bench_now_ns(bench) : SERVER_NEVER;
+        if (now_ns >= bench->end_ns || (user == NULL && bench->arrival_ns > now_ns)) {
+            return;
+        }
+        if (user != NULL && user->queued_ns <= bench->arrival_ns) {
+            bench->queue_first = user->next;
+        } else if (server_users_claim_arrival(bench)) {
+            user = take_arrival(bench, now_ns);
+        } else {
+            continue;
+        }
+        take_connection(bench, user, now_ns);
+        server_user_advance(bench, user);
+    }
+}
+
+/* Draws the think time that a client has left at a random moment. Such a moment falls more often into a long pause than
+ * into a short one. So the function picks one of many pauses, in proportion to their lengths. */
+static int64_t draw_rest_of_pause_ns(const struct distribution *think, struct stream *stream) {
+    enum { PAUSES = 100 };
+    double total_ns = 0;
+    double picked_ns = 0;
+    for (int i = 0; i < PAUSES; i++) {
+        double pause_ns = (double)distribution_draw(think, stream);
+        total_ns += pause_ns;
+        if (stream_unit(stream) * total_ns < pause_ns) {
+            picked_ns = pause_ns;
+        }
+    }
+    return (int64_t)(stream_unit(stream) * picked_ns);
+}
+
+/* Clients start in the middle of their think times. Otherwise a short run would measure only their first rush. */
+static int64_t first_start_ns(const struct server_bench *bench, struct server_user *user) {
+    const struct system_settings *system = &bench->spec->system;
+    if (system->start_within_ns > 0) {
+        return (int64_t)stream_below(&user->think, (uint64_t)system->start_within_ns);
+    }
+    if (system_is_burst(system) || distribution_is_zero(&system->think_time)) {
+        return 0;
+    }
+
+    struct stream stream;
+    open_stream(bench, &stream, STREAM_THINK, user->terminal, 1);
+    return draw_rest_of_pause_ns(&system->think_time, &stream);
+}
+
+void server_users_start(struct server_bench *bench) {
+    const struct system_settings *system = &bench->spec->system;
+    bench->due_ns = 0;
+    bench->arrival_ns = SERVER_NEVER;
+    bench->burst_left = system->terminals;
+    bench->live.server.is_timed = true;
+    bench->live.script.values.use = SQL_USED;
+
+    size_t clients = server_bench_share(bench, (size_t)bench->demand.clients);
+    size_t kept = clients_keep_connections(bench) ? clients : 0;
+    for (size_t i = bench->connection_count; i-- > kept;) {
+        bench->connections[i].next = bench->free;
+        bench->free = &bench->connections[i];
+    }
+
+    for (size_t i = 0; i < clients; i++) {
+        struct server_user *user = add_user(bench, 1 + i * server_bench_driver_count(bench) + bench->driver);
+        user->only_type = demand_type_of_client(bench->spec, (int64_t)user->terminal);
+        open_stream(bench, &user->think, STREAM_THINK, user->terminal, 0);
+        open_stream(bench, &user->restart, STREAM_RESTART, user->terminal, 0);
+        pause_user(user, SERVER_RESTING, first_start_ns(bench, user));
+    }
+
+    if (bench->demand.is_open) {
+        arrivals_open(&bench->arrivals, bench->spec);
+        bench->arrival_ns = arrivals_next_ns(&bench->arrivals, 0);
+    }
+}

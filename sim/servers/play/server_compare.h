@@ -1,0 +1,15 @@
+/* server_compare.h - compares the record of a real server with the model's prediction for the same steps. */
+#ifndef CCSIM_SERVERS_PLAY_SERVER_COMPARE_H
+#define CCSIM_SERVERS_PLAY_SERVER_COMPARE_H
+
+#include "sim/sql/show/sql_show.h"
+
+/* Adds a remark for each difference. The remarks live in the arena of `measured`. */
+void server_compare(struct sql_play *measured, const struct sql_play *predicted, struct sql_remarks *remarks);
+/* Whether the results of the steps and the final rows agree. Waits may differ. */
+bool server_compare_results(struct sql_play *measured, const struct sql_play *predicted);
+/* Adds a remark below the last event of a step, or at the end for SQL_PLAY_NONE. It frees `words`. */
+void server_compare_remark(struct sql_play *measured, struct sql_remarks *remarks, uint32_t step, bool is_plan,
+                           struct text *words);
+
+#endif

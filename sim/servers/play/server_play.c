@@ -1,0 +1,469 @@
+/* server_play.c - issues the steps of a play on a real server, and notes their events (server_play.h).
+ *
+ * Invariant: between two steps that do not overlap, the sessions are quiet (server_seats.h), and each complete answer is in the record. */
+#include "sim/servers/play/server_play.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/core/cc/cc.h"
+#include "sim/servers/driver/server_error.h"
+#include "sim/servers/play/server_plan.h"
+#include "sim/servers/play/server_record.h"
+#include "sim/servers/play/server_seats.h"
+#include "sim/servers/play/server_waits.h"
+#include "sim/sql/play/sql_truth.h"
+#include "sim/sql/read/sql_token.h"
+#include "sim/sql/session/sql_stage.h"
+
+#define TIMEOUT_PATIENCE_NS INT64_C(60000000000)
+#define OVERLAP_PATIENCE_NS INT64_C(50000000) /* after this time without an answer, the sessions may be blocked */
+
+enum { SHORT_SHIFT = 8, LOCAL_SHIFT = 16, SHORT_BITS = 0xff << SHORT_SHIFT };
+
+struct server_participant {
+    struct sql_session session;
+    uint32_t current; /* the step that was sent and is not recorded yet, or SQL_PLAY_NONE */
+    uint64_t named;   /* the blockers that the session's latest event has named */
+    /* A bit for each of `timeout_names` that is set, and one from SHORT_SHIFT on if it is short. SET LOCAL uses the bits
+     * from LOCAL_SHIFT on. */
+    unsigned timeouts;
+    bool has_savepoint, has_given_up;
+};
+
+struct server_player {
+    struct server_script *live;
+    struct sql_play *play;
+    const char **sent;
+    bool is_explored;
+    bool (*is_ddl)(const struct sql_script *script, const struct sql_statement *statement);
+    struct server_seats seats;
+    struct server_participant clients[SQL_SESSIONS_MAX];
+    uint32_t now;       /* the latest step issued */
+    uint32_t committer; /* the latest step that may have committed, or SQL_PLAY_NONE */
+};
+
+static bool goes_on(const struct server_player *player) { return server_script_goes_on(player->live); }
+
+static struct sql_play_event *note(struct server_player *player, enum sql_play_event_kind kind, uint32_t step) {
+    struct sql_play *play = player->play;
+    int session = step != SQL_PLAY_NONE ? play->statements.items[step].statement->session : -1;
+    struct sql_play_event event = {.kind = kind, .during = player->now, .statement = step, .session = session};
+    sql_push(&play->arena, &play->events, event);
+    return &play->events.items[play->events.count - 1];
+}
+
+/* ---- Timeouts ---- */
+
+static const char *const timeout_names[] = {"lock_timeout", "statement_timeout", "innodb_lock_wait_timeout",
+                                            "lock_wait_timeout", "busy_timeout"};
+
+/* Whether the first number of the text is a short timeout. Without a unit, it counts `unit_ns`. */
+static bool is_short(const struct server_player *player, const char *text, int64_t unit_ns) {
+    int64_t most_ns = player->is_explored ? SERVER_SECOND_NS - 1 : SQL_SHORT_TIMEOUT_NS;
+    char value[32] = {0};
+    int64_t number = 0;
+    text += strcspn(text, "0123456789");
+    size_t length = strcspn(text, "',;)");
+    memcpy(value, text, length < sizeof value ? length : sizeof value - 1);
+    return text_parse_integer(text_trim(value), &number) ? number <= most_ns / unit_ns
+                                                         : !text_parse_duration(value, &number) || number <= most_ns;
+}
+
+/* Follows `SET lock_timeout = '1s'` and the like. The value 0 or DEFAULT switches a timeout off. */
+static void note_timeouts(const struct server_player *player, const char *text, unsigned *timeouts) {
+    struct sql_lexer lexer = {text, text + strlen(text), {0}, player->live->script.values.dialect};
+    struct sql_token token = sql_token_next(&lexer);
+    bool sets = sql_token_is(&token, "set") || sql_token_is(&token, "reset") || sql_token_is(&token, "pragma");
+    for (size_t shift = 0; sets && (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
+        shift = lexer.dialect == SQL_POSTGRES && sql_token_is(&token, "local") ? LOCAL_SHIFT : shift;
+        for (size_t i = 0; i < sizeof timeout_names / sizeof timeout_names[0]; i++) {
+            if (sql_token_is(&token, timeout_names[i])) {
+                bool is_on = strcspn(lexer.at, "123456789") < strcspn(lexer.at, ",");
+                unsigned both = 1u | 1u << SHORT_SHIFT;
+                unsigned bits =
+                    is_short(player, lexer.at, sql_is_innodb(lexer.dialect) ? 1000000000 : 1000000) ? both : 1u;
+                *timeouts = (*timeouts & ~(both << (i + shift))) | (is_on ? bits : 0) << (i + shift);
+            }
+        }
+    }
+}
+
+/* Returns the timeouts that the set-up has given to each session. */
+static unsigned inherited_timeouts(const struct server_player *player) {
+    const struct server_script *live = player->live;
+    unsigned timeouts = 0;
+
+    /* Only PostgreSQL tells that a timeout was set to the value that it already had. */
+    if (live->target->driver != &server_postgres) {
+        for (size_t i = 0; i < live->script.setup.count; i++) {
+            note_timeouts(player, live->script.setup.items[i]->text, &timeouts);
+        }
+    }
+
+    for (size_t i = 0; i < sizeof timeout_names / sizeof timeout_names[0]; i++) {
+        const char *value = server_state_value(&live->inherited, timeout_names[i]);
+        if (value != NULL) {
+            SCOPED_TEXT(sql);
+            text_add(&sql, "SET %s = %s", timeout_names[i], value);
+            note_timeouts(player, sql.bytes, &timeouts);
+        }
+    }
+    return timeouts;
+}
+
+static bool may_time_out(const struct server_participant *client) {
+    return client->current != SQL_PLAY_NONE && client->timeouts != 0;
+}
+
+/* ---- Invariants ---- */
+
+/* Prepares the connection that tests the invariants. Its query must read committed rows, and must not take part in a
+ * serializable session's conflicts. During the play it must not queue behind a lock, so it gets the server's shortest
+ * timeout. */
+static void prepare_test(struct server_script *live, bool is_patient) {
+    enum sql_dialect dialect = live->script.values.dialect;
+    const char *setting = dialect == SQL_POSTGRES
+                              ? "SET default_transaction_isolation = 'read committed'; SET lock_timeout = @"
+                          : dialect == SQL_SQLITE ? "PRAGMA busy_timeout = @"
+                                                  : "SET lock_wait_timeout = @, innodb_lock_wait_timeout = @";
+    if (sql_is_innodb(dialect)) {
+        (void)server_run(live->link, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
+    }
+    (void)server_ask(live->link, setting, is_patient ? "60000" : "1");
+}
+
+/* Tests the invariants. During the play, a query that fails is ignored. The last test runs when no session holds a
+ * lock. */
+static void test_invariants(struct server_player *player, bool is_last) {
+    struct server_script *live = player->live;
+    for (uint32_t i = 0; i < live->script.invariants.count && goes_on(player); i++) {
+        prepare_test(live, is_last);
+        bool holds = server_script_holds(live, &live->script.invariants.items[i]);
+        if (live->mistake.found && !is_last && !live->is_lost) {
+            live->mistake.found = false;
+            text_clear(&live->mistake.message);
+            continue;
+        }
+        if (sql_truth_record(player->play, i, holds) && player->committer != SQL_PLAY_NONE) {
+            note(player, SQL_PLAY_BROKEN, player->committer)->first = i;
+        }
+    }
+}
+
+/* ---- Giving up after a conflict. PostgreSQL enforces that itself ---- */
+
+static void note_conflict(struct server_player *player, const struct sql_play_statement *step) {
+    const struct sql_statement *statement = step->statement;
+    struct server_participant *client = &player->clients[statement->session];
+    bool was_open = player->play->is_open[statement->session] || statement->command == SQL_BEGIN;
+    enum reason reason;
+    client->has_savepoint =
+        step->stays_open && (client->has_savepoint || strcasestr(statement->text, "savepoint") == statement->text);
+    client->has_given_up = player->is_explored && player->live->target->driver != &server_postgres && was_open &&
+                           statement->command != SQL_COMMIT && !client->has_savepoint && step->code != NULL &&
+                           server_error_judge(step->code, step->message, &reason) == SERVER_CONFLICT;
+}
+
+/* ---- Events ---- */
+
+static void note_doubtful_blockers(void) {
+    static bool has_noted;
+    if (!has_noted) {
+        has_noted = true;
+        fputs(
+            "ccsim: note: a wait may name too many blockers, because MariaDB does not tell apart the transactions that have not written yet\n",
+            stderr);
+    }
+}
+
+static void note_wait(struct server_player *player, int session) {
+    struct sql_play *play = player->play;
+    struct server_participant *client = &player->clients[session];
+    struct sql_play_wait wait = {.session = session, .statement = client->current};
+    client->named = player->seats.items[session].blockers;
+    for (size_t i = 0; i < player->seats.count; i++) {
+        if ((client->named >> i & 1) != 0) {
+            sql_push(&play->arena, &wait.blockers, (struct sql_play_blocker){.session = (int)i});
+        }
+    }
+    const struct server_link *link = player->seats.items[session].link;
+    if (link->driver == &server_mariadb && wait.blockers.count > 1 && !player->is_explored) {
+        note_doubtful_blockers();
+    }
+    wait.hidden_table = server_waits_hidden_table(player->live, link, player->sent[client->current], &play->arena);
+
+    play->statements.items[client->current].waited = true;
+    note(player, SQL_PLAY_WAITS, client->current)->first = (uint32_t)play->waits.count;
+    sql_push(&play->arena, &play->waits, wait);
+}
+
+/* Returns whether the statement may have committed. */
+static bool note_answer(struct server_player *player, int session) {
+    struct server_participant *client = &player->clients[session];
+    struct server_link *link = player->seats.items[session].link;
+    uint32_t number = client->current;
+    struct sql_play_statement *step = &player->play->statements.items[number];
+    client->current = SQL_PLAY_NONE;
+    if (server_link_blames_system(link)) {
+        server_script_take_error(player->live, link, step->statement->place);
+        return false;
+    }
+    server_client_store(&client->session, step->statement, &link->answer);
+    server_record_answer(player->play, step, &link->answer);
+    server_plan_follow_hint(player->live, link, player->sent[number], false);
+    note_conflict(player, step);
+    if (step->outcome == SQL_PLAY_OK) {
+        note_timeouts(player, step->statement->text, &client->timeouts);
+    }
+    client->timeouts &= step->stays_open ? ~0u : (1u << LOCAL_SHIFT) - 1;
+    player->play->is_open[session] = step->stays_open;
+    step->resumed_after = step->waited ? player->now : SQL_PLAY_NONE;
+    note(player, step->waited ? SQL_PLAY_RESUMED : SQL_PLAY_DONE, number);
+    bool commits = step->outcome == SQL_PLAY_OK && !step->stays_open && !step->rolls_back;
+    player->committer = commits ? number : player->committer;
+    return commits;
+}
+
+/* Waits until the sessions are quiet, and notes what they did, beginning with the session `first`. */
+static void settle(struct server_player *player, int first) {
+    bool has_commit = false;
+    server_seats_settle(&player->seats);
+    for (size_t i = 0; i < player->seats.count && goes_on(player); i++) {
+        int session = (int)(((size_t)first + i) % player->seats.count);
+        const struct server_participant *client = &player->clients[session];
+        const struct server_seat *seat = &player->seats.items[session];
+        if (client->current == SQL_PLAY_NONE) {
+            continue;
+        }
+        if (!seat->is_running) {
+            has_commit |= note_answer(player, session);
+        } else if (!player->play->statements.items[client->current].waited || (seat->blockers & ~client->named) != 0) {
+            note_wait(player, session);
+        }
+    }
+    if (has_commit) {
+        test_invariants(player, false);
+    }
+}
+
+/* ---- Steps ---- */
+
+static void start(struct server_player *player, uint32_t number) {
+    struct sql_play *play = player->play;
+    struct sql_play_statement *step = &play->statements.items[number];
+    int session = step->statement->session;
+    struct server_participant *client = &player->clients[session];
+    struct server_seat *seat = &player->seats.items[session];
+    SCOPED_TEXT(sql);
+    step->is_dropped = !sql_session_skips(&client->session) &&
+                       sql_play_drops(play, step, play->is_open[session], &client->has_given_up);
+    enum server_yield yield =
+        step->is_dropped ? SERVER_SKIPPED : server_client_start(&client->session, step->statement, seat->link, &sql);
+    if (yield == SERVER_SENDS) {
+        player->sent[number] = sql_arena_string(&play->arena, text_string(&sql), sql.length);
+        step->outcome = SQL_PLAY_HANGS;
+        client->current = number;
+        if (step->statement->inner.timeout_ns > 0) {
+            step->table_timeout_ns = step->statement->inner.timeout_ns;
+        } else if (player->is_ddl != NULL && player->is_ddl(play->script, step->statement)) {
+            step->table_timeout_ns = server_waits_table_timeout_ns(seat->link, player->sent[number]);
+        }
+        server_plan_follow_hint(player->live, seat->link, player->sent[number], true);
+        seat->link->copy_data = step->statement->setting;
+        seat->is_running = !server_send(seat->link, player->sent[number]);
+    } else {
+        step->outcome = SQL_PLAY_SKIPPED;
+        if (yield != SERVER_SKIPPED) {
+            sql_play_take_result(play, step, &client->session);
+        }
+        if (yield == SERVER_RETRIES && play->is_open[session]) {
+            step->rolls_back = server_run(seat->link, "ROLLBACK");
+            play->is_open[session] = false;
+        }
+        step->stays_open = play->is_open[session];
+        note(player, SQL_PLAY_DONE, number);
+        (void)server_seats_pause(&player->seats, yield == SERVER_SLEEPS ? client->session.sleep_ns : 0, false);
+    }
+}
+
+static bool can_start(const struct server_player *player, const struct sql_play_statement *step) {
+    return step->outcome == SQL_PLAY_NOT_RUN && player->clients[step->statement->session].current == SQL_PLAY_NONE;
+}
+
+/* Starts the steps that are issued and whose sessions are free, the earliest first. */
+static void run_issued(struct server_player *player) {
+    const struct sql_play *play = player->play;
+    for (uint32_t i = 0; i < play->statements.count && goes_on(player);) {
+        struct sql_play_statement *step = &play->statements.items[i];
+        if (!can_start(player, step)) {
+            i++;
+            continue;
+        }
+
+        if (i < player->now) {
+            step->ran_after = player->now;
+        }
+        start(player, i);
+        settle(player, step->statement->session);
+        i = 0;
+    }
+}
+
+/* Waits for the next timeout. If none comes, the client's timeout does not apply to this wait, or is very long. */
+static void let_time_pass(struct server_player *player, struct server_participant *client) {
+    if (server_seats_pause(&player->seats, TIMEOUT_PATIENCE_NS, true)) {
+        note(player, SQL_PLAY_TIMER, SQL_PLAY_NONE);
+        settle(player, 0);
+        run_issued(player);
+    } else {
+        client->timeouts = 0;
+    }
+}
+
+static void add_step(struct server_player *player, const struct sql_statement *statement) {
+    struct sql_play *play = player->play;
+    player->now = (uint32_t)play->step_count++;
+    struct sql_play_statement step = {.statement = statement,
+                                      .step = player->now,
+                                      .resumed_after = SQL_PLAY_NONE,
+                                      .ran_after = SQL_PLAY_NONE,
+                                      .wait = SQL_PLAY_NONE,
+                                      .cause = SQL_PLAY_NONE};
+    sql_push(&play->arena, &play->statements, step);
+}
+
+static void issue(struct server_player *player, const struct sql_statement *statement) {
+    struct sql_play *play = player->play;
+    struct server_participant *client = &player->clients[statement->session];
+    /* Let a short lock timeout expire before the session's next step. SQLite is an exception, because a file sets
+     * busy_timeout in order to wait, not to give up. */
+    while (may_time_out(client) && ((client->timeouts | client->timeouts >> LOCAL_SHIFT) & SHORT_BITS) != 0 &&
+           play->script->values.dialect != SQL_SQLITE && goes_on(player)) {
+        let_time_pass(player, client);
+    }
+    play->was_patient |= player->is_explored && may_time_out(client);
+    add_step(player, statement);
+    if (client->current != SQL_PLAY_NONE) {
+        note(player, SQL_PLAY_POSTPONED, player->now);
+    }
+    run_issued(player);
+}
+
+static struct server_participant *first_to_time_out(struct server_player *player) {
+    for (size_t i = 0; i < player->seats.count; i++) {
+        if (may_time_out(&player->clients[i])) {
+            return &player->clients[i];
+        }
+    }
+    return NULL;
+}
+
+/* ---- Overlapping steps ---- */
+
+/* Records the complete answers, and lets each free session send its next statement. Returns whether a step began. */
+static bool feed_sessions(struct server_player *player) {
+    for (size_t i = 0; i < player->seats.count && goes_on(player); i++) {
+        if (player->clients[i].current != SQL_PLAY_NONE && !player->seats.items[i].is_running) {
+            (void)note_answer(player, (int)i);
+        }
+    }
+
+    bool has_started = false;
+    for (uint32_t i = 0; i < player->play->statements.count; i++) {
+        if (can_start(player, &player->play->statements.items[i]) && goes_on(player)) {
+            start(player, i);
+            has_started = true;
+        }
+    }
+    return has_started;
+}
+
+static bool has_running_session(const struct server_player *player) {
+    for (size_t i = 0; i < player->seats.count; i++) {
+        if (player->seats.items[i].is_running) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Runs the issued steps until each session has finished or is blocked. The invariants are tested only while the sessions
+ * are quiet, because an invariant that calls a function may read from several snapshots. */
+static void run_overlapping(struct server_player *player) {
+    while (goes_on(player)) {
+        if (feed_sessions(player)) {
+            continue;
+        }
+        if (has_running_session(player) && server_seats_pause(&player->seats, OVERLAP_PATIENCE_NS, true)) {
+            continue;
+        }
+
+        settle(player, 0);
+        if (!feed_sessions(player)) {
+            return;
+        }
+    }
+}
+
+/* ---- The whole play ---- */
+
+static void begin_record(struct server_play *play, struct server_script *live, const struct cc_ops *algorithm) {
+    struct sql_play *record = &play->record;
+    *record = (struct sql_play){.script = &live->script,
+                                .algorithm = algorithm,
+                                .product = product_name(algorithm, NULL),
+                                .server = text_string(&live->target->version),
+                                .level = (int)live->level};
+
+    bool sets_level = false;
+    for (size_t i = 0; i < live->script.steps.count && !sets_level; i++) {
+        const char *text = live->script.steps.items[i]->text;
+        sets_level = strcasestr(text, "isolation") != NULL || strcasestr(text, "reset all") != NULL ||
+                     strcasestr(text, "discard all") != NULL;
+    }
+    text_add(&record->heading, "measured on %s at %s%s", record->server, level_sql_names[record->level],
+             sets_level ? " by default" : "");
+    record->is_open = sql_arena_new(&record->arena, live->script.sessions.count + 1, sizeof *record->is_open);
+    play->sent = sql_arena_new(&record->arena, live->script.steps.count + 1, sizeof *play->sent);
+}
+
+bool server_play_run(struct server_play *play, struct server_script *live, const struct cc_ops *algorithm) {
+    const struct sql_script *script = &live->script;
+    begin_record(play, live, algorithm);
+    struct server_player player = {.live = live, .play = &play->record, .sent = play->sent, .committer = SQL_PLAY_NONE};
+    player.is_explored = play->is_explored;
+    player.is_ddl = play->is_ddl;
+    sql_truth_begin(&play->record, live->starts_false);
+    unsigned timeouts = inherited_timeouts(&player);
+    for (size_t i = 0; i < script->sessions.count; i++) {
+        player.clients[i] = (struct server_participant){.current = SQL_PLAY_NONE, .timeouts = timeouts};
+        sql_session_init(&player.clients[i].session, &live->server, (int)i);
+        player.clients[i].session.draws = play->draws;
+        player.clients[i].session.host = play->host;
+    }
+    server_seats_open(&player.seats, live);
+    for (size_t i = 0; i < script->steps.count && goes_on(&player); i++) {
+        if (i + play->overlapping_steps < script->steps.count) {
+            issue(&player, script->steps.items[i]);
+        } else {
+            add_step(&player, script->steps.items[i]);
+        }
+    }
+    if (play->overlapping_steps > 0) {
+        run_overlapping(&player);
+    }
+    for (struct server_participant *client; (client = first_to_time_out(&player)) != NULL && goes_on(&player);) {
+        let_time_pass(&player, client);
+    }
+    server_seats_close(&player.seats);
+    for (size_t i = 0; i < script->sessions.count; i++) {
+        sql_session_free(&player.clients[i].session);
+    }
+    test_invariants(&player, true);
+    sql_truth_end(&play->record);
+    if (goes_on(&player) && !play->skips_tables && !live->target->order.existing_tables) {
+        server_record_tables(&play->record, live);
+    }
+    return goes_on(&player);
+}

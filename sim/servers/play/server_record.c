@@ -1,0 +1,106 @@
+#include "sim/servers/play/server_record.h"
+
+#include <string.h>
+
+#include "sim/sql/read/sql_grammar.h"
+
+static const char *copy(struct sql_play *play, const char *words) {
+    return sql_arena_string(&play->arena, words, strlen(words));
+}
+
+static struct sql_play_rows rows_of(struct sql_play *play, const struct server_answer *answer) {
+    struct sql_play_rows rows = {.count = server_rows(answer)};
+    int64_t *values = sql_arena_new(&play->arena, rows.count * answer->columns + 1, sizeof *values);
+    for (size_t column = 0; column < answer->columns; column++) {
+        struct sql_play_column head = {.name = copy(play, server_cell(answer, 0, column))};
+        for (size_t row = 0; row < rows.count; row++) {
+            const struct server_cell *facts = &answer->cells.items[(row + 1) * answer->columns + column];
+            const char *cell = server_cell(answer, row + 1, column);
+            values[row * answer->columns + column] =
+                cell != NULL && facts->is_boolean ? *cell == 't'
+                                                  : server_client_value(&play->script->values, cell, facts->is_number);
+            head.type.kind = facts->is_boolean ? SQL_BOOLEAN : head.type.kind;
+        }
+        sql_push(&play->arena, &rows.columns, head);
+    }
+    rows.values = values;
+    server_answer_note_losses(answer);
+    return rows;
+}
+
+/* ---- Statements ---- */
+
+/* The verb is the first word. After WITH, it is the first verb outside of brackets. */
+static bool changes_rows(const struct sql_play *play, const char *text) {
+    struct sql_lexer lexer = {text, text + strlen(text), {0}, play->script->values.dialect};
+    struct sql_token token;
+    do {
+        token = sql_token_next(&lexer);
+    } while (token.kind == SQL_TOKEN_COMMENT);
+    bool has_with = sql_token_is(&token, "with");
+    for (int depth = 0; token.kind != SQL_TOKEN_END; token = sql_token_next(&lexer)) {
+        if (depth == 0 && sql_phrase_at(&token, "insert|update|delete|replace|merge") > 0) {
+            return true;
+        }
+        if (!has_with || (depth == 0 && sql_token_is(&token, "select"))) {
+            break;
+        }
+        depth += sql_token_is(&token, "(") - sql_token_is(&token, ")");
+    }
+    return false;
+}
+
+void server_record_answer(struct sql_play *play, struct sql_play_statement *step, const struct server_answer *answer) {
+    step->stays_open = answer->in_block;
+    if (answer->code[0] != '\0') {
+        step->outcome = SQL_PLAY_FAILED;
+        step->code = copy(play, answer->code);
+        step->message = copy(play, text_string(&answer->message));
+        step->detail = answer->context.length > 0 ? copy(play, answer->context.bytes) : NULL;
+        return;
+    }
+    enum sql_command command = step->statement->command;
+    step->outcome = SQL_PLAY_OK;
+    step->rolls_back = command == SQL_ROLLBACK || (command == SQL_COMMIT && answer->rolled_back);
+    step->has_count = changes_rows(play, step->statement->text);
+    step->count = answer->count;
+    step->rows = rows_of(play, answer);
+}
+
+/* ---- The final rows ---- */
+
+/* Each query gives a table's schema, its name, and its quoted name. */
+static const char *table_list(const struct server_target *target) {
+    if (target->driver->dialect == SQL_POSTGRES) {
+        return "SELECT nspname, relname, format('%I.%I', nspname, relname) FROM pg_catalog.pg_class c "
+               "JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace WHERE relkind IN ('r', 'p') AND "
+               "NOT relispartition AND nspname !~ '^(pg_|information_schema$)' AND '@' IN (current_database(), nspname) "
+               "ORDER BY c.oid";
+    }
+    if (target->driver->dialect == SQL_SQLITE) {
+        return "SELECT 'main', name, printf('\"%w\"', name) FROM sqlite_master "
+               "WHERE type = 'table' AND name NOT GLOB 'sqlite_*'";
+    }
+    return "SELECT table_schema, table_name, concat('`', replace(table_name, '`', '``'), '`') "
+           "FROM information_schema.tables WHERE table_schema = '@' AND table_type = 'BASE TABLE' ORDER BY 2";
+}
+
+void server_record_tables(struct sql_play *play, struct server_script *live) {
+    struct server_link *link = live->link;
+    struct sql_names quoted = {0};
+    bool good = server_ask(link, table_list(live->target), live->target->scratch);
+    for (size_t row = 1; good && row <= server_rows(&link->answer); row++) {
+        struct sql_relation *relation = sql_arena_new(&play->arena, 1, sizeof *relation);
+        relation->schema = copy(play, server_cell(&link->answer, row, 0));
+        relation->name = copy(play, server_cell(&link->answer, row, 1));
+        sql_push(&play->arena, &play->tables, (struct sql_play_table){.relation = relation});
+        sql_push(&play->arena, &quoted, copy(play, server_cell(&link->answer, row, 2)));
+    }
+    for (size_t i = 0; good && i < quoted.count; i++) {
+        /* Some types, such as PostgreSQL's json, have no order. */
+        good = server_ask(link, "SELECT * FROM @ ORDER BY 1", quoted.items[i]) ||
+               server_ask(link, "SELECT * FROM @", quoted.items[i]);
+        play->tables.items[i].rows = rows_of(play, &link->answer);
+    }
+    server_script_take_error(live, link, (struct sql_place){0});
+}

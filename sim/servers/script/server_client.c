@@ -1,0 +1,296 @@
+#include "sim/servers/script/server_client.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "sim/core/base/assertion.h"
+#include "sim/sql/data/sql_function.h"
+#include "sim/sql/data/sql_object.h"
+#include "sim/sql/session/sql_stage.h"
+
+/* ---- Values become SQL ---- */
+
+static void add_integer(int64_t value, struct text *sql) {
+    char digits[24], *end = digits + sizeof digits, *at = end;
+    for (uint64_t rest = value < 0 ? -(uint64_t)value : (uint64_t)value; rest > 0 || at == end; rest /= 10) {
+        *--at = (char)('0' + rest % 10);
+    }
+    if (value < 0) {
+        *--at = '-';
+    }
+    text_add_bytes(sql, at, (size_t)(end - at));
+}
+
+void server_client_add_plain(const struct sql_values *values, int64_t value, struct text *out) {
+    if (sql_is_integer(value)) {
+        add_integer(value, out);
+    } else {
+        sql_value_add(values, value, sql_kind_of(values, value), out);
+    }
+}
+
+/* In code, a blank separates a minus sign from an operator before it. Otherwise 1--2 would start a comment, and
+ * PostgreSQL would look for the operator !=- in 1!=-2. */
+static void add_number(const struct sql_values *values, int64_t value, bool is_code, struct text *sql) {
+    size_t start = sql->length;
+    if (sql_is_integer(value)) {
+        add_integer(value, sql);
+    } else {
+        sql_value_add(values, value, SQL_DECIMAL, sql);
+    }
+
+    /* Only a DOUBLE can be this long. Without an exponent, MySQL would read it as a DECIMAL, and cut off digits. */
+    enum { DECIMAL_LENGTH_MOST = 67 };
+    if (is_code && sql_is_innodb(values->dialect) && sql->length - start > DECIMAL_LENGTH_MOST) {
+        text_add(sql, "e0");
+    }
+
+    if (is_code && start > 0 && sql->bytes[start] == '-' && strchr("-=<>~!@#%^&|", sql->bytes[start - 1]) != NULL) {
+        text_add_bytes(sql, " ", 1);
+        memmove(sql->bytes + start + 1, sql->bytes + start, sql->length - start - 1);
+        sql->bytes[start] = ' ';
+    }
+}
+
+static void add_escaped(const char *text, bool escapes, struct text *sql) {
+    for (size_t length; *text != '\0'; text += length) {
+        length = strcspn(text, escapes ? "'\\" : "'");
+        length += text[length] != '\0';
+        text_add_bytes(sql, text, length);
+        text_add_bytes(sql, text + length - 1, text[length - 1] == '\'' || (escapes && text[length - 1] == '\\'));
+    }
+}
+
+/* Quotes a text, so that the server cannot read it as SQL. PostgreSQL gets the form E'..' for a backslash, because a
+ * plain string could continue an E'..' before it. */
+static void add_quoted(const struct sql_values *values, int64_t value, enum sql_splice_form form, struct text *sql) {
+    SCOPED_TEXT(plain);
+    sql_value_add(values, value, sql_kind_of(values, value), &plain);
+    const char *text = text_string(&plain);
+    if (form == SQL_SPLICE_IN_STRING || form == SQL_SPLICE_IN_ESCAPES) {
+        add_escaped(text, form == SQL_SPLICE_IN_ESCAPES, sql);
+    } else if (values->dialect != SQL_POSTGRES && sql_kind_of(values, value) == SQL_OPAQUE && sql_bits_is_hex(text)) {
+        text_add(sql, " x'%s'", text + 2); /* a binary string that \gset has read */
+    } else {
+        bool has_prefix = values->dialect == SQL_POSTGRES && strchr(text, '\\') != NULL;
+        text_add(sql, "%s'", has_prefix ? " E" : "");
+        add_escaped(text, has_prefix || sql_is_innodb(values->dialect), sql);
+        text_add_bytes(sql, "'", 1);
+    }
+}
+
+static bool is_number_value(const struct sql_values *values, int64_t value) {
+    return sql_is_integer(value) || (value != SQL_NULL && sql_kind_is_number(sql_kind_of(values, value)));
+}
+
+/* A cast binds more tightly than a minus sign. */
+static bool precedes_cast(const struct sql_statement *statement, const struct sql_splice *splice) {
+    const char *rest = statement->text + splice->at + splice->length;
+    return strncmp(rest + strspn(rest, " \t\n"), "::", 2) == 0;
+}
+
+static void add_value(const struct sql_session *session, const struct sql_statement *statement,
+                      const struct sql_splice *splice, struct text *sql) {
+    const struct sql_values *values = sql_values_of(session);
+    int64_t value = session->variables[splice->variable];
+    bool is_inside = !sql_splice_is_psql(splice) && splice->form != SQL_SPLICE_USER;
+    if (is_number_value(values, value) && splice->form != SQL_SPLICE_TEXT) {
+        bool is_code = !is_inside || splice->form == SQL_SPLICE_IN_CODE;
+        if (is_code && precedes_cast(statement, splice) && sql_compare(sql_values_of(session), value, 0) < 0) {
+            text_add(sql, "(");
+            add_number(values, value, is_code, sql);
+            text_add(sql, ")");
+        } else {
+            add_number(values, value, is_code, sql);
+        }
+    } else if (splice->form == SQL_SPLICE_IN_CODE || (is_inside && value == SQL_NULL)) {
+        sql_refuse(session->server->mistake, statement->place, "the variable %s is %s",
+                   session->server->script->variables.items[splice->variable],
+                   value == SQL_NULL ? "NULL, so it cannot be a part of a text or a name"
+                                     : "no number, so it cannot be a part of a name or stand in dollar quotes");
+    } else if (value == SQL_NULL) {
+        text_add_bytes(sql, "NULL", strlen("NULL"));
+    } else {
+        add_quoted(values, value, splice->form, sql);
+    }
+}
+
+/* Without a value, :x is NULL in MySQL and an error elsewhere, as in the model. SQLite would take it for a parameter
+ * with the value NULL. PostgreSQL gets it unchanged, because a[:n] may be a slice. */
+static void add_unset(enum sql_dialect dialect, const char *word, const struct sql_splice *splice, struct text *sql) {
+    if (!sql_splice_is_psql(splice) || dialect == SQL_POSTGRES) {
+        text_add_bytes(sql, word, splice->length);
+    } else if (sql_is_innodb(dialect)) {
+        text_add(sql, "NULL");
+    } else {
+        text_add(sql, ": %.*s", (int)splice->length - 1, word + 1);
+    }
+}
+
+static void substitute(const struct sql_session *session, const struct sql_statement *statement, struct text *sql) {
+    size_t done = 0;
+    text_clear(sql);
+    for (size_t i = 0; i < statement->splices.count; i++) {
+        const struct sql_splice *splice = &statement->splices.items[i];
+        text_add_bytes(sql, statement->text + done, splice->at - done);
+        if (session->variables[splice->variable] == SQL_UNSET) {
+            add_unset(sql_dialect_of(session), statement->text + splice->at, splice, sql);
+        } else {
+            add_value(session, statement, splice, sql);
+        }
+        done = splice->at + splice->length;
+    }
+    text_add_bytes(sql, statement->text + done, strlen(statement->text + done));
+}
+
+/* The reader and the quoting assume the default meaning of a backslash. Under another meaning, the server could find
+ * the end of a string at another place, and run a part of a value as SQL. */
+static void check_backslashes(const struct sql_session *session, const struct sql_statement *statement,
+                              const struct server_link *link, const char *sql) {
+    bool matters = link->driver->backslash_setting != NULL && strchr(sql, '\\') != NULL;
+    const char *setting = matters ? link->driver->backslash_setting(link) : NULL;
+    for (size_t i = 0; setting != NULL && i < statement->splices.count; i++) {
+        size_t variable = statement->splices.items[i].variable;
+        int64_t value = session->variables[variable];
+        if (value != SQL_UNSET && value != SQL_NULL && !is_number_value(sql_values_of(session), value)) {
+            sql_refuse(session->server->mistake, statement->place,
+                       "ccsim cannot quote the variable %s: the statement has a backslash, and the connection uses %s",
+                       session->server->script->variables.items[variable], setting);
+        }
+    }
+}
+
+/* ---- Commands of the client ---- */
+
+static enum server_yield run_command(struct sql_session *session, const struct sql_statement *statement) {
+    const struct sql_result *result = &session->result;
+    struct step unused;
+    enum sql_yield yield;
+    bool sleeps = false;
+    sql_session_start(session, statement, false);
+    while ((yield = sql_session_next(session, NULL, &unused)) == SQL_YIELD_SLEEP) {
+        sleeps = true;
+    }
+    CHECK(yield == SQL_YIELD_DONE); /* the reader refuses a command that needs the server */
+    if (result->code != NULL) {
+        if (session->server->is_timed || statement->session < 0) {
+            sql_refuse(session->server->mistake, statement->place, "this statement fails: %s",
+                       text_string(&result->message));
+        }
+    } else if (statement->command == SQL_ASSIGN && result->rows.count == 1 && sql_dialect_of(session) == SQL_POSTGRES &&
+               result->program->query->items.items[0].expr->type.kind == SQL_BOOLEAN &&
+               result->rows.items[0] != SQL_NULL) {
+        /* PostgreSQL takes no number for a boolean. The text has the form in which \gset gets one. */
+        session->variables[statement->stores.items[0]] =
+            sql_text(sql_values_of(session), result->rows.items[0] ? "t" : "f", 1);
+    }
+    return result->skipped                   ? SERVER_SKIPPED
+           : statement->command == SQL_RETRY ? SERVER_RETRIES
+           : sleeps                          ? SERVER_SLEEPS
+                                             : SERVER_DONE;
+}
+
+enum server_yield server_client_start(struct sql_session *session, const struct sql_statement *statement,
+                                      const struct server_link *link, struct text *sql) {
+    if (sql_command_is_client(statement->command)) {
+        return run_command(session, statement);
+    }
+    if (sql_session_skips(session)) {
+        return SERVER_SKIPPED;
+    }
+    substitute(session, statement, sql);
+    check_backslashes(session, statement, link, text_string(sql));
+    return session->server->mistake->found ? SERVER_DONE : SERVER_SENDS;
+}
+
+/* ---- Answers become values ---- */
+
+int64_t server_client_value(struct sql_values *values, const char *cell, bool is_number) {
+    if (cell == NULL) {
+        return SQL_NULL;
+    }
+    int64_t number = is_number ? sql_number(values, cell, strlen(cell)) : SQL_NULL;
+    values->failure = (struct sql_failure){0};
+    return number != SQL_NULL ? number : sql_text(values, cell, strlen(cell));
+}
+
+static void note_rounding(const char *column) {
+    static bool is_noted;
+    if (!is_noted) {
+        fprintf(
+            stderr,
+            "ccsim: note: the server rounds the FLOAT %s to six digits, so its variable may differ from the column. Select CAST(%s AS DOUBLE) for all digits\n",
+            column, column);
+        is_noted = true;
+    }
+}
+
+static int64_t value_in_last_row(struct sql_values *values, const struct server_answer *answer, size_t column) {
+    size_t row = server_rows(answer);
+    const struct server_cell *facts = &answer->cells.items[row * answer->columns + column];
+    if (facts->is_rounded) {
+        note_rounding(server_cell(answer, 0, column));
+    }
+
+    char digits[SERVER_DIGITS_SIZE];
+    const char *cell = server_exact_cell(answer, row, column, digits);
+    if (facts->is_binary) {
+        return sql_object_intern(values, SQL_OPAQUE, 0, cell, strlen(cell));
+    }
+    return server_client_value(values, cell, facts->is_number);
+}
+
+static void store_last_row(struct sql_session *session, const char *prefix, const struct server_answer *answer) {
+    struct sql_script *script = session->server->script;
+    size_t length = strlen(prefix);
+    server_answer_note_losses(answer);
+    for (size_t k = 0; k < script->variables.count; k++) {
+        const char *name = script->variables.items[k];
+        if (strncasecmp(name, prefix, length) != 0) {
+            continue;
+        }
+
+        for (size_t column = 0; column < answer->columns; column++) {
+            if (!sql_same_name(name + length, server_cell(answer, 0, column))) {
+                continue;
+            }
+            session->variables[k] = value_in_last_row(&script->values, answer, column);
+            if (k == script->row_count) {
+                script->row_count = SIZE_MAX; /* from now on, it is the user's own variable */
+            }
+        }
+    }
+}
+
+static void explain_unset(const struct sql_session *session, const struct sql_statement *statement,
+                          struct server_answer *answer) {
+    for (size_t i = 0; i < statement->splices.count && strstr(text_string(&answer->message), "\":\"") != NULL; i++) {
+        const struct sql_splice *splice = &statement->splices.items[i];
+        if (sql_splice_is_psql(splice) && session->variables[splice->variable] == SQL_UNSET) {
+            text_add(&answer->message, ": the variable %s has no value",
+                     session->server->script->variables.items[splice->variable]);
+            return;
+        }
+    }
+}
+
+void server_client_store(struct sql_session *session, const struct sql_statement *statement,
+                         struct server_answer *answer) {
+    const struct sql_script *script = session->server->script;
+    size_t rows = server_rows(answer);
+    if (answer->code[0] != '\0') {
+        explain_unset(session, statement, answer);
+    } else if (statement->gset != NULL && rows > 0 && (rows == 1 || statement->is_aset)) {
+        store_last_row(session, statement->name, answer);
+    } else if (statement->gset != NULL && !statement->is_aset) {
+        if (rows > 0 || !sql_is_innodb(script->values.dialect)) { /* in MySQL, the variables keep their values */
+            server_fail(answer, "psql",
+                        rows == 0 ? "no rows returned for \\gset" : "more than one row returned for \\gset");
+        }
+    }
+    if (script->row_count != SIZE_MAX) {
+        int64_t count = answer->columns > 0 ? (int64_t)rows : statement->command == SQL_NOTHING ? answer->count : 0;
+        session->variables[script->row_count] = answer->code[0] == '\0' ? count : 0;
+    }
+}

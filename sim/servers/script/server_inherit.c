@@ -1,0 +1,197 @@
+#include "sim/servers/script/server_inherit.h"
+
+#include <string.h>
+
+#include "sim/servers/guard/server_fence.h"
+#include "sim/servers/target/server_settings.h"
+
+/* ---- Settings for the load ---- */
+
+static bool is(const struct server_setting *setting, const char *name, const char *value) {
+    return strcmp(setting->name, name) == 0 && strcmp(setting->value, value) == 0;
+}
+
+/* The model's sessions do not inherit the first two settings either. */
+static bool is_never_inherited(const struct server_script *live, const struct server_setting *setting) {
+    bool leaves_scratch = live->target->is_schema && strcmp(setting->name, "search_path") == 0;
+    return is(setting, "foreign_key_checks", "OFF") || is(setting, "lock_timeout", "0") || leaves_scratch;
+}
+
+/* Each output of pg_dump has these settings, so they are not worth a note. */
+static bool is_routine(const struct server_setting *setting) {
+    return is(setting, "check_function_bodies", "off") || is(setting, "idle_in_transaction_session_timeout", "0");
+}
+
+/* Whether dumps and seeds make this setting in order to load their rows. */
+static bool serves_load(const struct server_script *live, const struct server_setting *setting) {
+    static const struct {
+        const char *name;
+        const char *value;
+    } usual[] = {{"session_replication_role", "replica"},
+                 {"statement_timeout", "0"},
+                 {"transaction_timeout", "0"},
+                 {"unique_checks", "OFF"},
+                 {"check_constraint_checks", "OFF"},
+                 {"ignore_check_constraints", "1"},
+                 {"journal_mode", "off"},
+                 {"locking_mode", "exclusive"},
+                 {"writable_schema", "1"}};
+    for (size_t i = 0; i < sizeof usual / sizeof *usual; i++) {
+        if (is(setting, usual[i].name, usual[i].value)) {
+            return true;
+        }
+    }
+
+    if (strcmp(setting->name, "sql_mode") == 0) {
+        return strstr(setting->value, "NO_AUTO_VALUE_ON_ZERO") != NULL && strstr(setting->value, "STRICT") == NULL;
+    }
+    if (is(setting, "sql_log_bin", "OFF")) { /* changes of real tables must reach the replicas */
+        return live->target->order.existing_tables;
+    }
+    return is_routine(setting);
+}
+
+/* A setting that no loading follows must be meant for the clients. */
+static bool is_set_after_load(const struct sql_script *script, const char *name) {
+    for (size_t i = script->setup.count; i > 0; i--) {
+        const struct sql_statement *statement = script->setup.items[i - 1];
+        if (sql_command_is_client(statement->command)) {
+            continue;
+        }
+        if (server_fence_kind(statement, script->values.dialect) == SERVER_ORDINARY) {
+            return false;
+        }
+        /* The end of a dump restores an earlier value from a variable. */
+        if (strcasestr(statement->text, name) != NULL && strcasestr(statement->text, "@old_") == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void server_inherit_choose(struct server_script *live, const struct server_state *changes) {
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct server_setting *setting = &changes->items[i];
+        if (is_never_inherited(live, setting)) {
+            continue;
+        }
+
+        if (!serves_load(live, setting) || is_set_after_load(&live->script, setting->name)) {
+            server_state_add(&live->inherited, setting->name, setting->value, setting->sql);
+        } else if (!is_routine(setting)) {
+            text_add(&live->notes,
+                     "%s = %s applies only to the set-up. If the clients need it, set it at the end of the set-up.\n",
+                     setting->name, setting->value);
+        }
+    }
+}
+
+/* ---- What a client has ---- */
+
+static struct server_state parse_lines(const struct text *lines) {
+    struct server_state state = {0};
+    char *copy = mem_string(text_string(lines));
+    for (char *rest = copy; rest != NULL && *rest != '\0';) {
+        char *value = strsep(&rest, "\n");
+        const char *name = strsep(&value, "=");
+        server_state_add(&state, name, value, "");
+    }
+    mem_free(copy);
+    return state;
+}
+
+static enum level level_of(const struct server_state *state, enum level otherwise) {
+    const char *value = server_state_value(state, SERVER_LEVEL_SETTING);
+    enum level level;
+    if (value != NULL && level_parse(value, &level)) {
+        return level;
+    }
+    return otherwise;
+}
+
+static void note_level(struct server_script *live, const struct server_state *of_url) {
+    const char *name = level_sql_names[live->level];
+    enum level asked = live->server.level == LEVEL_SI ? LEVEL_RR : live->server.level;
+    if (live->level != asked) {
+        text_add(&live->notes, "the set-up sets the level, so the clients run at %s and not at %s.\n", name,
+                 level_sql_names[asked]);
+    }
+
+    /* The clients differ from the product's usual level only if the user has asked for that. */
+    enum level usual = live->target->driver == &server_postgres ? LEVEL_RC : LEVEL_RR;
+    enum level configured = level_of(of_url, usual);
+    if (configured != usual && configured != live->level) {
+        text_add(&live->notes,
+                 "the server's default level for this user and database is %s, but the clients run at %s. "
+                 "Choose their level with --level.\n",
+                 level_sql_names[configured], name);
+    }
+}
+
+/* ALTER DATABASE SET does not apply to the scratch database. */
+static void note_database_settings(struct server_script *live, const struct server_state *of_url,
+                                   const struct server_state *of_client, const struct text *defaults) {
+    struct server_state of_scratch = parse_lines(defaults);
+    for (size_t i = 0; i < of_url->count; i++) {
+        const struct server_setting *setting = &of_url->items[i];
+        bool is_missing = !server_state_has(&of_scratch, setting) && !server_state_has(of_client, setting);
+        if (is_missing && strcmp(setting->name, SERVER_LEVEL_SETTING) != 0) {
+            text_add(&live->notes,
+                     "the database of the URL has %s = %s, but the clients in the scratch database have %s. "
+                     "Add a SET to the set-up.\n",
+                     setting->name, setting->value, server_state_value(of_client, setting->name));
+        }
+    }
+    server_state_free(&of_scratch);
+}
+
+static void note_collation(struct server_script *live, struct server_link *client) {
+    const struct text *of_url = &live->target->collation;
+    bool is_temporary = live->target->folder.path.length > 0;
+    if (is_temporary || of_url->length == 0) {
+        return;
+    }
+
+    SCOPED_TEXT(of_scratch);
+    server_settings_read_collation(client, &of_scratch);
+    if (of_scratch.length > 0 && strcmp(of_scratch.bytes, of_url->bytes) != 0) {
+        text_add(
+            &live->notes,
+            "the database of the URL has the collation %s, but the scratch database has %s. Name the collation in CREATE TABLE.\n",
+            of_url->bytes, of_scratch.bytes);
+    }
+}
+
+/* server_error.c tells some errors of PostgreSQL apart by their English words. */
+static void note_language(struct server_script *live, struct server_link *client) {
+    const char *query = "SELECT 1 WHERE current_setting('lc_messages') !~* '^(c$|c[.]|posix|en|$)'";
+    if (server_run(client, query) && server_rows(&client->answer) > 0) {
+        text_add(
+            &live->notes,
+            "lc_messages is not English, so ccsim may name a wrong reason for a timeout or a serialization failure\n");
+    }
+}
+
+void server_inherit_read_back(struct server_script *live, struct server_link *client, const struct text *defaults) {
+    if (!server_settings_read(client, &live->settings)) {
+        server_script_take_error(live, client, (struct sql_place){0});
+        return;
+    }
+
+    const struct server_target *target = live->target;
+    struct server_state of_client = parse_lines(&live->settings);
+    struct server_state of_url = parse_lines(&target->settings);
+    live->level = level_of(&of_client, live->server.level);
+    if (target->driver != &server_sqlite) {
+        note_level(live, &of_url);
+        note_collation(live, client);
+    }
+    if (target->driver == &server_postgres) {
+        note_language(live, client);
+    }
+    if (target->driver == &server_postgres && !target->is_schema && !target->order.existing_tables) {
+        note_database_settings(live, &of_url, &of_client, defaults);
+    }
+    server_state_free(&of_client);
+    server_state_free(&of_url);
+}

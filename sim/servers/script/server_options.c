@@ -1,0 +1,106 @@
+#include "sim/servers/script/server_options.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/core/cc/cc.h"
+#include "sim/core/cc/product.h"
+#include "sim/sql/host/sql_host.h"
+
+enum { MS = 1000000, SECOND = 1000000000 };
+
+static const struct server_option {
+    const struct server_driver *driver;
+    const char *name;
+    const char *sql; /* the SET statement without its value. NULL: only the server's configuration can set it */
+    int64_t unit_ns;
+} settings[] = {
+    {&server_postgres, "detect", "SET deadlock_timeout = ", MS},
+    {&server_postgres, "lock_timeout", "SET lock_timeout = ", MS},
+    {&server_postgres, "vacuum", NULL, 0},
+    {&server_postgres, "max_pred_locks_per_page", NULL, 0},
+    {&server_postgres, "max_pred_locks_per_relation", NULL, 0},
+    {&server_mysql, "lock_timeout", "SET innodb_lock_wait_timeout = ", SECOND},
+    {&server_mysql, "snapshot_isolation", "SET innodb_snapshot_isolation = ", 0},
+    {&server_mysql, "deadlock_detect", "SET GLOBAL innodb_deadlock_detect = ", 0},
+    {&server_sqlite, "busy_timeout", "PRAGMA busy_timeout = ", MS},
+};
+
+static bool try_option(struct server_script *live, const char *sql) {
+    bool good = server_run(live->link, sql);
+    if (good) {
+        vector_push(&live->options, mem_string(sql));
+    }
+    return good;
+}
+
+/* Returns the value in the server's unit, or -1 if it is no whole number. `detect = wait` becomes the shortest delay. */
+static int64_t value_of(const struct server_option *setting, const struct option *option, const void *options) {
+    const void *field = (const char *)options + option->offset;
+    if (option->type == OPTION_BOOL) {
+        return *(const bool *)field;
+    }
+    int64_t value_ns =
+        option->type == OPTION_CALL ? ((const struct option_call *)field)->integer[0] : *(const int64_t *)field;
+    if (option->type == OPTION_CALL &&
+        strcmp(option->choices[((const struct option_call *)field)->choice], "wait") == 0) {
+        return 1;
+    }
+    return value_ns / setting->unit_ns > INT32_MAX ? INT32_MAX
+           : value_ns % setting->unit_ns != 0      ? -1
+                                                   : value_ns / setting->unit_ns;
+}
+
+static void apply(struct server_script *live, const struct server_option *setting, const struct cc_ops *algorithm,
+                  const void *options) {
+    const struct option *option = option_find(algorithm->options, setting->name);
+    if (option == NULL) {
+        return;
+    }
+    SCOPED_TEXT(sql);
+    const char *problem = NULL;
+    if (setting->sql == NULL || (strstr(setting->sql, "GLOBAL") != NULL && live->target->server.process == 0)) {
+        problem = "it is a setting of the whole server";
+    } else if (value_of(setting, option, options) < (live->target->driver == &server_mysql && setting->unit_ns > 0)) {
+        problem = setting->unit_ns == MS ? "the server takes whole milliseconds"
+                                         : "the server takes whole seconds, and MySQL at least 1";
+    } else {
+        text_add(&sql, "%s%" PRId64, setting->sql, value_of(setting, option, options));
+        problem = try_option(live, sql.bytes) ? NULL : text_string(&live->link->answer.message);
+    }
+    if (problem != NULL && !option_is(algorithm->options, options, option->name, option->fallback)) {
+        sql_refuse(&live->mistake, (struct sql_place){0}, "cannot set %s.%s on %s: %s", algorithm->name, option->name,
+                   text_string(&live->target->version), problem);
+    }
+}
+
+/* The set-up's connection gets the level too, so that it shows if the set-up returns to the server's default. */
+static void apply_level(struct server_script *live) {
+    enum level level = live->server.level == LEVEL_SI ? LEVEL_RR : live->server.level;
+    const char *words = live->target->driver == &server_postgres ? "CHARACTERISTICS AS " : "";
+    SCOPED_TEXT(sql);
+    text_add(&sql, "SET SESSION %sTRANSACTION ISOLATION LEVEL %s", words, level_sql_names[level]);
+    if (!try_option(live, sql.bytes)) {
+        server_script_take_error(live, live->link, (struct sql_place){0});
+    }
+}
+
+void server_options_apply(struct server_script *live, const struct cc_ops *algorithm, const void *options) {
+    const struct server_driver *driver = live->target->driver == &server_mariadb ? &server_mysql : live->target->driver;
+    void *values = options_new(algorithm->options, options);
+    sql_host_adapt(&live->server, algorithm, values);
+    for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++) {
+        if (settings[i].driver == driver) {
+            apply(live, &settings[i], algorithm, values);
+        }
+    }
+    if (driver == &server_sqlite && live->target->order.skips_sync) {
+        (void)try_option(live, "PRAGMA synchronous = off");
+    }
+    if (driver != &server_sqlite) {
+        apply_level(live);
+    } else if (strcmp(algorithm->name, "sqlite-wal") == 0 || product_mode(algorithm, values) != NULL) {
+        server_run(live->link, "PRAGMA journal_mode = wal"); /* the database file keeps this mode for all connections */
+    }
+    mem_free(values);
+}

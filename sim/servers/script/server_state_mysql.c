@@ -1,0 +1,167 @@
+/* server_state_mysql.c - the role, the system variables and the user variables of a connection to MySQL or MariaDB
+ * (server_state.h). The queries have a LIMIT, because it overrides a set-up's sql_select_limit. */
+#include <string.h>
+
+#include "sim/servers/script/server_state.h"
+#include "sim/sql/read/sql_token.h"
+
+/* Leaves out the variables that ordinary statements change. */
+static const char variables_query[] =
+    "SELECT lower(variable_name), variable_value, '' FROM @.session_variables WHERE variable_name NOT IN ('identity', "
+    "'insert_id', 'last_insert_id', 'rand_seed1', 'rand_seed2', 'gtid_next', 'gtid_seq_no', 'character_set_database', "
+    "'collation_database') ORDER BY 1 LIMIT 100000";
+
+static const char mysql_role[] = "SELECT 'role', current_role(), concat('SET ROLE ', current_role()) LIMIT 1";
+static const char mariadb_role[] = "SELECT 'role', current_role(), if(current_role() IS NULL, 'SET ROLE NONE', "
+                                   "concat('SET ROLE `', replace(current_role(), '`', '``'), '`')) LIMIT 1";
+
+/* ---- Values ---- */
+
+/* The digits of a number do not show its type, but arithmetic does. Only a DOUBLE drops the last zero of 0.10, only an
+ * unsigned integer cannot become negative, and only a DECIMAL can exceed 64 bits exactly. */
+static void add_number(struct server_link *link, const char *variable, const char *digits, struct text *sql) {
+    bool is_double = server_ask(link, "SELECT @ * 0 + 0.10 LIMIT 1", variable) &&
+                     strcmp(server_cell(&link->answer, 1, 0), "0.1") == 0;
+    bool is_whole = strpbrk(digits, ".e") == NULL;
+    if (is_double && strchr(digits, 'e') == NULL) {
+        text_add(sql, "%se0", digits);
+    } else if (is_whole && !server_ask(link, "SELECT @ * 0 - 1 LIMIT 1", variable)) {
+        text_add(sql, "CAST(%s AS UNSIGNED)", digits);
+    } else if (is_whole && server_ask(link, "SELECT @ * 0 + 18446744073709551615 + 1 LIMIT 1", variable)) {
+        text_add(sql, "CAST(%s AS DECIMAL(65))", digits);
+    } else {
+        text_add(sql, "%s", digits);
+    }
+}
+
+/* Writes the SET that gives a variable its present value, type and collation. Returns false if it cannot be read. */
+static bool add_assignment(struct server_link *link, const char *variable, struct text *sql) {
+    const struct server_answer *answer = &link->answer;
+    if (!server_ask(link, "SELECT @, hex(CAST(@ AS BINARY)), charset(@), collation(@) LIMIT 1", variable)) {
+        return false;
+    }
+
+    text_add(sql, "SET %s = ", variable);
+    if (server_cell(answer, 1, 0) == NULL) {
+        text_add(sql, "NULL");
+    } else if (answer->cells.items[answer->columns].is_number) {
+        char *digits = mem_string(server_cell(answer, 1, 0));
+        add_number(link, variable, digits, sql);
+        mem_free(digits);
+    } else {
+        text_add(sql, "_%s X'%s' COLLATE `%s`", server_cell(answer, 1, 2), server_cell(answer, 1, 1),
+                 server_cell(answer, 1, 3));
+    }
+    return true;
+}
+
+/* ---- User variables. Listing them needs a privilege, so their names come from the script ---- */
+
+/* The name of a variable may consist of several tokens, as in @`a b` and @a.b. */
+static size_t variable_length(const struct sql_token *first, struct sql_lexer behind) {
+    const char *end = first->start + first->length;
+    for (struct sql_token next; (next = sql_token_next(&behind)).start == end; end += next.length) {
+        if (end == first->start + 1 && (next.kind == SQL_TOKEN_NAME || next.kind == SQL_TOKEN_STRING)) {
+            return 1 + next.length;
+        }
+        if (next.kind != SQL_TOKEN_WORD && next.kind != SQL_TOKEN_NUMBER && !sql_token_is(&next, ".")) {
+            break;
+        }
+    }
+    return (size_t)(end - first->start);
+}
+
+static void read_user_variables(struct server_link *link, const char *text, struct server_state *changes) {
+    struct sql_lexer lexer = {text, strchr(text, '\0'), {0}, SQL_MYSQL};
+    for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
+        if (strncmp(token.start, "/*!", 3) == 0 || strncmp(token.start, "/*M!", 4) == 0) {
+            lexer.at = strchr(token.start, '!') + 1; /* the server runs the text of this comment */
+        }
+        if (token.start[0] != '@' || token.start[1] == '@') {
+            continue;
+        }
+
+        SCOPED_TEXT(name);
+        SCOPED_TEXT(sql);
+        text_add_bytes(&name, token.start, variable_length(&token, lexer));
+        bool is_new = name.length > 1 && server_state_value(changes, name.bytes) == NULL;
+        if (is_new && add_assignment(link, name.bytes, &sql)) {
+            server_state_add(changes, name.bytes, "", sql.bytes);
+        }
+    }
+}
+
+/* ---- The role and the system variables ---- */
+
+static bool read_system(struct server_link *link, struct server_state *state) {
+    bool is_mysql = link->driver == &server_mysql;
+    if (server_run(link, is_mysql ? mysql_role : mariadb_role)) { /* MySQL 5.7 has no roles */
+        server_state_add_rows(state, &link->answer);
+    }
+
+    if (!server_ask(link, variables_query, is_mysql ? "performance_schema" : "information_schema")) {
+        return false;
+    }
+    server_state_add_rows(state, &link->answer);
+    return true;
+}
+
+/* The variable `timestamp` follows the clock, unless the set-up has set it. */
+static bool is_running_clock(struct server_link *link, const struct server_setting *setting) {
+    return strcmp(setting->name, "timestamp") == 0 && server_run(link, "SELECT @@timestamp LIMIT 1") &&
+           strcmp(server_cell(&link->answer, 1, 0), setting->value) != 0;
+}
+
+static void add_system_variable(struct server_link *link, const struct server_setting *setting,
+                                struct server_state *changes) {
+    SCOPED_TEXT(variable);
+    SCOPED_TEXT(sql);
+    text_add(&variable, "@@session.%s", setting->name);
+    if (add_assignment(link, variable.bytes, &sql)) {
+        server_state_add(changes, setting->name, setting->value, sql.bytes);
+    }
+}
+
+static bool read_system_changes(struct server_link *link, const struct server_state *start,
+                                struct server_state *changes) {
+    struct server_state end = {0};
+    bool good = read_system(link, &end);
+    for (size_t i = 0; good && i < end.count; i++) {
+        const struct server_setting *setting = &end.items[i];
+        if (server_state_has(start, setting) || is_running_clock(link, setting)) {
+            continue;
+        }
+        if (strcmp(setting->name, "role") == 0) {
+            server_state_add(changes, setting->name, setting->value, setting->sql);
+        } else {
+            add_system_variable(link, setting, changes);
+        }
+    }
+    server_state_free(&end);
+    return good;
+}
+
+static bool read_changes(struct server_link *link, const struct sql_script *script, const struct server_state *start,
+                         struct server_state *changes) {
+    struct server_state changed = {0};
+    bool good = server_run(link, "UNLOCK TABLES") && server_run(link, "SET autocommit = 1") &&
+                read_system_changes(link, start, &changed);
+
+    /* Skip the variables that no session can set, such as counters. All values must be read before this test, because
+     * setting a character set also resets the collation. */
+    for (size_t i = 0; good && i < changed.count; i++) {
+        const struct server_setting *setting = &changed.items[i];
+        if (server_run(link, setting->sql)) {
+            server_state_add(changes, setting->name, setting->value, setting->sql);
+        }
+    }
+    server_state_free(&changed);
+
+    const char *text;
+    for (size_t i = 0; good && (text = server_state_script_text(script, i)) != NULL; i++) {
+        read_user_variables(link, text, changes);
+    }
+    return good && !link->answer.is_lost;
+}
+
+const struct server_state_reader server_state_mysql = {read_system, read_changes};

@@ -1,0 +1,209 @@
+#include "sim/servers/target/server_order.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/core/base/assertion.h"
+#include "sim/servers/driver/server_url.h"
+
+enum { SCHEMES_MOST = 6 };
+
+static const struct server_schemes {
+    const struct server_driver *driver;
+    const char *schemes[SCHEMES_MOST]; /* the driver gets the first. ORMs use the others */
+} products[] = {
+    {&server_postgres, {"postgresql", "postgres", "postgis", "pgsql", "psql", "pgx"}},
+    {&server_mysql, {"mysql", "mysql2", "trilogy", "mysqlgis", "mysql-connector"}},
+    {&server_mariadb, {"mariadb"}},
+};
+
+static bool starts(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
+
+/* ---- The forms of a target ---- */
+
+/* Returns the length of a scheme such as postgresql+psycopg2 or jdbc:mysql, or 0 if the word is no URL. */
+static size_t scheme_length(const char *word) {
+    for (size_t i = 0; word[i] != '\0'; i++) {
+        if (starts(word + i, "://")) {
+            return i;
+        }
+        if (!isalnum((unsigned char)word[i]) && strchr("+-_:", word[i]) == NULL) {
+            break;
+        }
+    }
+    return 0;
+}
+
+static const struct server_schemes *product_of_url(const char *url) {
+    if (starts(url, "jdbc:")) {
+        url += strlen("jdbc:");
+    }
+    size_t length = strcspn(url, "+:");
+    for (size_t i = 0; i < sizeof products / sizeof *products; i++) {
+        for (size_t k = 0; k < SCHEMES_MOST && products[i].schemes[k] != NULL; k++) {
+            const char *scheme = products[i].schemes[k];
+            if (strlen(scheme) == length && strncasecmp(url, scheme, length) == 0) {
+                return &products[i];
+            }
+        }
+    }
+    return NULL;
+}
+
+static const struct server_driver *driver_of(const char *word) {
+    static const struct {
+        const char *name;
+        const struct server_driver *driver;
+    } temporary[] = {{"postgres", &server_postgres},
+                     {"postgresql", &server_postgres},
+                     {"mysql", &server_mysql},
+                     {"mariadb", &server_mariadb},
+                     {"sqlite", &server_sqlite}};
+    if (scheme_length(word) > 0) {
+        const struct server_schemes *product = product_of_url(word);
+        return product != NULL ? product->driver : NULL;
+    }
+    for (size_t i = 0; i < sizeof temporary / sizeof *temporary; i++) {
+        if (strcmp(word, temporary[i].name) == 0) {
+            return temporary[i].driver;
+        }
+    }
+    return NULL;
+}
+
+bool server_is_target(const char *word) {
+    return scheme_length(word) > 0 || starts(word, "env:") || driver_of(word) != NULL;
+}
+
+/* Returns a copy of the target without the blanks and quotes that pasting adds, or NULL if its variable is not set. */
+static char *resolve(const struct server_order *order) {
+    const char *word = order->word;
+    if (starts(word, "env:")) {
+        word = getenv(word + strlen("env:"));
+    }
+    if (word == NULL) {
+        return NULL;
+    }
+
+    size_t length = strlen(word);
+    while (length > 0) {
+        if (isspace((unsigned char)word[length - 1])) {
+            length--;
+        } else if (isspace((unsigned char)word[0])) {
+            word++;
+            length--;
+        } else if (length >= 2 && strchr("'\"`", word[0]) != NULL && word[length - 1] == word[0]) {
+            word++;
+            length -= 2;
+        } else {
+            break;
+        }
+    }
+    char *copy = mem_string(word);
+    copy[length] = '\0';
+    return copy;
+}
+
+/* ---- The check ---- */
+
+static void explain_unknown_target(const char *word, struct text *error) {
+    if (starts(word, "sqlite") || starts(word, "jdbc:sqlite") || starts(word, "file:")) {
+        text_add(error,
+                 "write sqlite without a file. ccsim uses a temporary file, so that it overwrites none of yours");
+    } else if (scheme_length(word) > 0) {
+        size_t prefix = starts(word, "jdbc:") ? strlen("jdbc:") : 0;
+        size_t length = prefix + strcspn(word + prefix, ":");
+        text_add(error, "the URL's scheme \"%.*s\" is unknown. Write postgresql://... or mysql://...", (int)length,
+                 word);
+    } else if (strstr(word, "://") != NULL) {
+        text_add(error, "remove the text before the URL's scheme, such as psql, DATABASE_URL= or a quote");
+    } else if (word[strcspn(word, "=@?")] == '=') {
+        text_add(error,
+                 "a list of KEY=VALUE is no target. Write a URL: postgresql://USER@HOST:PORT/DATABASE or mysql://...");
+    } else if (strchr(word, '@') != NULL) {
+        text_add(error, "the URL has no scheme. Begin it with postgresql:// or mysql://");
+    } else {
+        text_add(error, "this is no target. Write " SERVER_TARGETS);
+    }
+}
+
+static bool check_target(const char *word, struct text *error) {
+    if (strstr(word, "@tcp(") != NULL) {
+        text_add(error, "Go's tcp(HOST:PORT) is no part of a URL. Write mysql://USER@HOST:PORT/DATABASE");
+        return false;
+    }
+    if (strstr(word, "@unix(") != NULL) {
+        text_add(error, "Go's unix(PATH) is no part of a URL. Write mysql://USER@/DATABASE?socket=PATH");
+        return false;
+    }
+    if (driver_of(word) == NULL) {
+        explain_unknown_target(word, error);
+        return false;
+    }
+    return server_url_check(word, error);
+}
+
+static bool check_existing_tables(const struct server_order *order, const char *word, struct text *error) {
+    if (!order->existing_tables) {
+        return true;
+    }
+
+    struct server_url url = server_url_split(word);
+    bool names_database = url.database != NULL || server_url_parameter(&url, "dbname") != NULL;
+    server_url_free(&url);
+    if (!names_database) {
+        text_add(error, "--existing-tables needs a URL that names a database");
+        return false;
+    }
+    if (!order->yes && !isatty(STDIN_FILENO)) {
+        text_add(error, "with --existing-tables, the changes to your tables stay. Without a terminal, add --yes");
+        return false;
+    }
+    return true;
+}
+
+bool server_order_check(const struct server_order *order, struct text *error) {
+    if (server_url_has_password(order->word)) {
+        text_add(error, SERVER_URL_PASSWORD_ADVICE);
+        return false;
+    }
+    char *word = resolve(order);
+    if (word == NULL) {
+        text_add(error, "the variable %s is not set", order->word + strlen("env:"));
+        return false;
+    }
+
+    bool good = check_target(word, error) && check_existing_tables(order, word, error);
+    mem_free(word);
+    return good;
+}
+
+/* ---- What a checked order names ---- */
+
+const struct server_driver *server_order_driver(const struct server_order *order) {
+    char *word = resolve(order);
+    CHECK(word != NULL);
+    const struct server_driver *driver = driver_of(word);
+    mem_free(word);
+    return driver;
+}
+
+enum sql_dialect server_order_dialect(const struct server_order *order) { return server_order_driver(order)->dialect; }
+
+bool server_order_url(const struct server_order *order, struct text *url) {
+    char *word = resolve(order);
+    CHECK(word != NULL);
+    size_t length = scheme_length(word);
+    if (length > 0) {
+        text_add(url, "%s%s", product_of_url(word)->schemes[0], word + length);
+    }
+
+    /* JDBC's driver verifies the server with ssl=true. libpq reads the same words as encryption only. */
+    if (starts(word, "jdbc:postgresql:") && strstr(word, "ssl=true") != NULL && strstr(word, "sslmode=") == NULL) {
+        text_add(url, "&sslmode=verify-full");
+    }
+    mem_free(word);
+    return length > 0;
+}

@@ -1,0 +1,75 @@
+#include "sim/servers/target/server_settings.h"
+
+static const char postgres_settings[] =
+    "SELECT name, current_setting(name) FROM unnest(ARRAY['autovacuum', 'deadlock_timeout', 'fsync', "
+    "'full_page_writes', 'max_connections', 'shared_buffers', 'synchronous_commit', 'transaction_isolation', "
+    "'wal_level', 'wal_sync_method']) AS name";
+/* Before version 11.1, MariaDB calls the level tx_isolation. LIMIT overrides a set-up's sql_select_limit. */
+static const char innodb_settings[] =
+    "SELECT DISTINCT replace(lower(variable_name), 'tx_', 'transaction_'), variable_value FROM @.session_variables "
+    "WHERE variable_name IN ('innodb_buffer_pool_size', 'innodb_deadlock_detect', 'innodb_doublewrite', "
+    "'innodb_flush_log_at_trx_commit', 'innodb_flush_method', 'innodb_log_writer_threads', 'log_bin', "
+    "'max_connections', 'sql_log_bin', 'sync_binlog', 'thread_handling', "
+    "'transaction_isolation', 'tx_isolation') ORDER BY 1 LIMIT 100";
+static const char sqlite_settings[] = "SELECT 'synchronous', * FROM pragma_synchronous UNION ALL "
+                                      "SELECT 'cache_size', * FROM pragma_cache_size UNION ALL "
+                                      "SELECT 'journal_mode', * FROM pragma_journal_mode";
+
+static bool ask_settings(struct server_link *link) {
+    switch (link->driver->dialect) {
+    case SQL_POSTGRES: return server_run(link, postgres_settings);
+    case SQL_MYSQL: return server_ask(link, innodb_settings, "performance_schema");
+    case SQL_MARIADB: return server_ask(link, innodb_settings, "information_schema");
+    default: return server_run(link, sqlite_settings);
+    }
+}
+
+bool server_settings_read(struct server_link *link, struct text *lines) {
+    if (!ask_settings(link)) {
+        return false;
+    }
+
+    for (size_t row = 1; row <= server_rows(&link->answer); row++) {
+        text_add(lines, "%s=%s\n", server_cell(&link->answer, row, 0), server_cell(&link->answer, row, 1));
+    }
+    return true;
+}
+
+void server_settings_read_collation(struct server_link *link, struct text *out) {
+    if (link->driver == &server_sqlite) {
+        return;
+    }
+
+    const char *query = "SELECT @@collation_database";
+    if (link->driver == &server_postgres) {
+        query = "SELECT datcollate FROM pg_catalog.pg_database WHERE datname = current_database()";
+    }
+    if (server_run(link, query) && server_rows(&link->answer) == 1) {
+        text_add(out, "%s", server_cell(&link->answer, 1, 0));
+    }
+}
+
+/* ---- Timeouts. Errors are ignored, because older servers lack some of these settings ---- */
+
+void server_settings_allow_idling(struct server_link *link) {
+    if (link->driver == &server_postgres) {
+        server_run(link, "SET idle_session_timeout = 0");
+    } else if (sql_is_innodb(link->driver->dialect)) {
+        server_run(link, "SET wait_timeout = 2000000");
+    }
+}
+
+void server_settings_lift_timeouts(struct server_link *link) {
+    if (link->driver == &server_postgres) {
+        server_run(link,
+                   "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET lock_timeout = 0");
+        server_run(link, "SELECT set_config(name, '0', false) FROM (VALUES ('transaction_timeout')) AS t (name) "
+                         "WHERE current_setting(name, true) <> '0'");
+    } else if (link->driver == &server_mysql) {
+        server_run(link, "SET max_execution_time = 0");
+    } else if (link->driver == &server_mariadb) {
+        server_run(link,
+                   "SET max_statement_time = 0, idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0");
+    }
+    server_settings_allow_idling(link);
+}

@@ -1,0 +1,267 @@
+#include "sim/servers/target/server_target.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+
+#include "sim/servers/target/server_claim.h"
+#include "sim/servers/target/server_order.h"
+#include "sim/servers/target/server_outage.h"
+#include "sim/servers/target/server_scratch.h"
+#include "sim/servers/target/server_settings.h"
+#include "sim/servers/target/server_template.h"
+#include "sim/sql/host/sql_host.h"
+
+enum { CLEANUP_SECONDS = 30, RESERVED_CONNECTIONS = 8 };
+
+/* ---- Connections ---- */
+
+static struct server_link *open_link(const struct server_target *target, const char *database, const char *role,
+                                     struct server_patience patience, struct text *error) {
+    char name[64];
+    snprintf(name, sizeof name, "%s%s", target->scratch, role);
+    const char *password = target->control != NULL ? target->control->password : NULL;
+    struct server_address address = {text_string(&target->url), database, name, password, target->server.process != 0};
+    return server_link_open(target->driver, &address, patience, error);
+}
+
+static struct server_link *prepared(const struct server_target *target, struct server_link *link, const char *sql,
+                                    struct text *error) {
+    if (link != NULL && !server_ask(link, sql, target->scratch)) {
+        text_add(error, "cannot connect: %s %s", link->answer.code, text_string(&link->answer.message));
+        server_disconnect(link);
+        return NULL;
+    }
+    return link;
+}
+
+/* An option file may have chosen another character set, and the server may start without autocommit. */
+static const char mysql_basics[] = "SET NAMES utf8mb4, autocommit = 1";
+/* Some servers are configured to round floating-point results. A variable would then differ from its column. */
+static const char postgres_basics[] =
+    "SELECT set_config('extra_float_digits', '3', false) WHERE current_setting('extra_float_digits')::int < 1";
+
+struct server_link *server_connect(const struct server_target *target, bool in_scratch, struct text *error) {
+    in_scratch = in_scratch && !target->order.existing_tables;
+    const char *database = in_scratch && !target->is_schema ? target->scratch : NULL;
+    struct server_link *link = open_link(target, database, " client", (struct server_patience){0}, error);
+    if (target->driver == &server_postgres) {
+        link = prepared(target, link, postgres_basics, error);
+    }
+    if (in_scratch && target->is_schema) {
+        return prepared(target, link, "SET search_path = @", error);
+    }
+    if (!sql_is_innodb(target->driver->dialect)) {
+        return link;
+    }
+
+    link = prepared(target, link, mysql_basics, error);
+    if (in_scratch) {
+        return link;
+    }
+
+    /* A connection outside the scratch database takes a named lock, by which ccsim can recognise it later. The lock has
+     * a side effect: MySQL then reports some deadlocks of table locks, which it otherwise resolves by a retry. */
+    return prepared(target, link, "DO get_lock(concat('@_', connection_id()), 0)", error);
+}
+
+static struct server_link *prepared_aside(const struct server_target *target, struct server_link *link,
+                                          struct text *error) {
+    if (target->driver == &server_postgres) {
+        return prepared(target, link, "SET statement_timeout = 0; SET lock_timeout = 0", error);
+    }
+    if (sql_is_innodb(target->driver->dialect)) {
+        return prepared(target, link, mysql_basics, error);
+    }
+    return link;
+}
+
+struct server_link *server_connect_aside(const struct server_target *target, bool cleans_up, struct text *error) {
+    struct server_patience patience = {cleans_up ? server_now_ns() + CLEANUP_SECONDS * SERVER_SECOND_NS : 0, cleans_up};
+    struct server_link *link = open_link(target, NULL, "", patience, error);
+    return prepared_aside(target, link, error);
+}
+
+/* ---- Opening and closing ---- */
+
+/* Each row has the name of a limit, its value, and the connections that are reserved or in use. */
+static const char postgres_limits[] =
+    "SELECT 'max_connections', current_setting('max_connections')::int, (SELECT sum(numbackends) FROM pg_stat_database) + "
+    "(SELECT coalesce(sum(setting::int), 0) FROM pg_settings WHERE name ~ 'reserved_connections$' AND NOT rolsuper) "
+    "FROM pg_roles WHERE rolname = session_user UNION ALL SELECT 'the user''s connection limit', rolconnlimit, "
+    "(SELECT count(*) FROM pg_stat_get_backend_idset() b WHERE pg_stat_get_backend_userid(b) = r.oid) FROM pg_roles r "
+    "WHERE rolname = session_user AND rolconnlimit >= 0 AND NOT rolsuper "
+    "UNION ALL SELECT 'the database''s connection limit', datconnlimit, pg_stat_get_db_numbackends(oid) FROM pg_database "
+    "WHERE datname = current_database() AND datconnlimit >= 0 AND current_setting('is_superuser') = 'off' AND @";
+static const char mysql_limits[] =
+    "SELECT 'max_connections', @@max_connections, variable_value FROM @.global_status "
+    "WHERE variable_name = 'Threads_connected' UNION ALL SELECT 'max_user_connections', @@max_user_connections, "
+    "(SELECT count(*) FROM information_schema.processlist WHERE user = substring_index(user(), char(64), 1)) "
+    "FROM DUAL WHERE @@max_user_connections > 0";
+
+static bool fail(const struct server_target *target, const char *what, struct text *error) {
+    const struct server_answer *answer = &target->control->answer;
+    text_add(error, "cannot %s: %s %s", what, answer->code, text_string(&answer->message));
+    return false;
+}
+
+static bool has_room(struct server_target *target, struct text *error) {
+    const struct server_answer *answer = &target->control->answer;
+    bool stays = target->is_schema || target->order.existing_tables;
+    if (!(target->driver == &server_postgres
+              ? server_ask(target->control, postgres_limits, stays ? "true" : "false")
+              : server_ask(target->control, mysql_limits,
+                           target->driver == &server_mysql ? "performance_schema" : "information_schema"))) {
+        return fail(target, "read the limits on connections", error);
+    }
+    for (size_t row = 1; row <= server_rows(answer); row++) {
+        int64_t limit = strtoll(server_cell(answer, row, 1), NULL, 10),
+                taken = strtoll(server_cell(answer, row, 2), NULL, 10);
+        int64_t room = limit - taken - SERVER_SPARE_CONNECTIONS;
+        target->room = row == 1 || room < target->room ? room : target->room;
+        if ((int64_t)target->order.connections > room) {
+            text_add(error,
+                     "too many connections: the clients need %zu and ccsim %d more, but %s is %" PRId64
+                     ", with %" PRId64 " in use or reserved. Use fewer clients, or raise the limit",
+                     target->order.connections, SERVER_SPARE_CONNECTIONS, server_cell(answer, row, 0), limit, taken);
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Identifies the server, and refuses a connection pooler. A pooler is recognised because it reports another connection
+ * id than the server does. */
+static bool identify(struct server_target *target, struct text *error) {
+    struct server_link *link = target->control;
+    const struct server_driver *driver = target->driver;
+    if (driver->own_id != NULL && server_run(link, driver->own_id) &&
+        (server_rows(&link->answer) != 1 || strcmp(server_cell(&link->answer, 1, 0), link->id) != 0)) {
+        text_add(error, "this is a connection pooler, such as PgBouncer. Give the address of the server itself");
+        target->is_bad_usage = true;
+        return false;
+    }
+    if (!server_run(link, driver->version) || server_rows(&link->answer) != 1) {
+        return fail(target, "read the server's version", error);
+    }
+    text_add(&target->version, "%s", server_cell(&link->answer, 1, 0));
+    if (sql_is_innodb(driver->dialect)) {
+        link->driver = target->driver =
+            strstr(target->version.bytes, "MariaDB") != NULL ? &server_mariadb : &server_mysql;
+    }
+    if (target->server.process != 0 && target->driver != driver) {
+        text_add(error, "the installed server is %s. Write --on %s", target->version.bytes, server_algorithm(target));
+        return false;
+    }
+    if (!server_settings_read(link, &target->settings)) {
+        return fail(target, "read the server's settings", error);
+    }
+    server_settings_read_collation(link, &target->collation);
+    server_settings_lift_timeouts(link);
+    return true;
+}
+
+/* Sets the URL. For a temporary target, it first creates what the URL names. */
+static bool locate(struct server_target *target, struct text *error) {
+    if (server_order_url(&target->order, &target->url)) {
+        target->is_bad_usage = !target->driver->check_url(target->url.bytes, error);
+        return !target->is_bad_usage;
+    }
+    if (!server_folder_create(&target->folder, target->driver != &server_sqlite, error)) {
+        return false;
+    }
+    if (target->driver == &server_sqlite) {
+        text_add(&target->url, "%s/scratch.db", target->folder.work.bytes);
+        return true;
+    }
+    target->server = (struct server_process){
+        .driver = target->driver, .folder = target->folder.work.bytes, .skips_sync = target->order.skips_sync};
+    size_t connections = target->order.connections + SERVER_SPARE_CONNECTIONS + RESERVED_CONNECTIONS;
+    return server_process_start(&target->server, connections, &target->url, error);
+}
+
+static void allow_many_files(void) {
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
+        setrlimit(RLIMIT_NOFILE, &(struct rlimit){limit.rlim_max, limit.rlim_max});
+    }
+}
+
+/* A pooler would hand a connection with changed settings to the application. So the server is identified first. */
+static bool open_control(struct server_target *target, struct text *error) {
+    target->control = open_link(target, NULL, "", (struct server_patience){0}, error);
+    if (target->control == NULL || !identify(target, error)) {
+        return false;
+    }
+
+    target->control = prepared_aside(target, target->control, error);
+    return target->control != NULL;
+}
+
+static bool create_scratch(struct server_target *target, struct text *error) {
+    if (server_scratch_create(target)) {
+        return true;
+    }
+
+    fail(target, target->is_schema ? "create a scratch database or a scratch schema" : "create a scratch database",
+         error);
+    const char *code = target->control->answer.code;
+    if (strcmp(code, "42501") == 0) {
+        text_add(error, ". Your user needs the right CREATEDB");
+    } else if (strcmp(code, "1044") == 0) {
+        text_add(error, ". Your user needs this right: GRANT ALL ON `ccsim\\_scratch\\_%%`.* TO USER");
+    }
+    return false;
+}
+
+bool server_open(struct server_target *target, const struct server_order *order, struct text *error) {
+    *target = (struct server_target){.order = *order, .claim = -1};
+    server_hold_signals();
+    if (!server_order_check(order, error)) {
+        target->is_bad_usage = true;
+        return false;
+    }
+
+    server_claim_take(target);
+    allow_many_files();
+    server_folder_sweep(server_process_stop_orphan);
+    target->driver = server_order_driver(order);
+    if (!server_library_load(target->driver->library, error) || !locate(target, error)) {
+        return false;
+    }
+    if (!open_control(target, error) || !create_scratch(target, error)) {
+        return false;
+    }
+
+    server_templates_open(target);
+    if (target->driver == &server_sqlite) { /* a forked worker must not inherit the state of an open file */
+        server_disconnect(target->control);
+        target->control = NULL;
+        return true;
+    }
+
+    return has_room(target, error);
+}
+
+void server_close(struct server_target *target) {
+    bool has_used_server = target->is_created || target->is_admitted;
+    if (has_used_server && target->folder.path.length == 0) {
+        (void)server_outage_wait(target, SERVER_OUTAGE_CLOSE_SECONDS);
+        server_scratch_drop(target);
+    }
+    server_templates_close(target);
+    server_disconnect(target->control);
+    server_process_stop(&target->server);
+    server_folder_remove(&target->folder);
+    server_claim_release(target);
+    server_names_free(&target->others);
+    text_free(&target->url);
+    text_free(&target->version);
+    text_free(&target->settings);
+    text_free(&target->collation);
+    server_release_signals();
+}
+
+const char *server_algorithm(const struct server_target *target) { return sql_host_algorithm(target->driver->dialect); }

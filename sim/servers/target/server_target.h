@@ -1,0 +1,77 @@
+/* server_target.h - the database that --on names, from server_open to server_close.
+ *
+ * The process that calls server_open owns the scratch database and any temporary server, and removes them in server_close.
+ * Its forked workers may call the other functions, and may be killed at any time. */
+#ifndef CCSIM_SERVERS_TARGET_SERVER_TARGET_H
+#define CCSIM_SERVERS_TARGET_SERVER_TARGET_H
+
+#include "sim/servers/driver/server_names.h"
+#include "sim/servers/target/server_process.h"
+
+#define SERVER_TARGETS \
+    "postgres, mysql or mariadb for a temporary server, sqlite, postgresql://..., mysql://... or env:NAME"
+
+/* What the command line says. */
+struct server_order {
+    const char *word;     /* the value of --on */
+    bool has_two_targets; /* an earlier --on had another value */
+    bool existing_tables; /* work in the database of the URL, without a set-up */
+    bool yes;             /* the user agrees to each question of server_consent.h */
+    bool allows_drop;     /* the SQL may drop and truncate existing objects */
+    bool is_second;       /* --against has named the server, and not --on */
+    bool prepares;        /* timed runs send prepared statements */
+    bool reloads;         /* each run repeats the set-up, even a slow one */
+    bool has_one_run;
+    bool skips_watches; /* a calibration measures only what the model runs */
+    bool skips_sync;    /* nothing is timed, so a temporary database need not wait for the disk */
+    size_t connections; /* the most connections that the caller's clients need at one time */
+};
+
+/* Connections besides the clients' and `control`: for the set-up, for sampling waits, and for server_end. */
+enum { SERVER_SPARE_CONNECTIONS = 3 };
+
+struct server_target {
+    struct server_order order;
+    const struct server_driver *driver;
+    struct text version;   /* "MariaDB 10.11.6" */
+    struct text collation; /* the default collation of the URL's database, or empty */
+    struct text settings;  /* a line NAME=VALUE for each recorded setting, as the URL's database has it */
+    bool is_bad_usage; /* server_open failed because of the command line (exit code 2), not because of the system (3) */
+    struct text url;   /* may hold a password: never print it */
+    /* The name of the scratch database. It also identifies ccsim's connections, so it is set with existing tables
+     * too. */
+    char scratch[48];
+    bool is_schema; /* the scratch is only a schema, because the user may not create a database */
+    bool is_created;
+    bool is_admitted;           /* server_consent_obtain has accepted the user's SQL */
+    int claim;                  /* the socket of server_claim.h, or -1 */
+    int64_t room;               /* the most clients that the limits on connections admit; 0 for SQLite */
+    struct server_names others; /* the names of schemas or databases that the SQL must not reach */
+    struct server_link
+        *control; /* the owning process's connection, which marks the scratch as in use; NULL for SQLite */
+    struct server_folder folder; /* the folder of SQLite's file or of a temporary server */
+    struct server_process server;
+    struct server_templates *templates; /* server_template.h */
+};
+
+/* Whether the value of --on has the form of a target. */
+bool server_is_target(const char *word);
+/* Checks the command line's choices without connecting. server_open does this too. The message never quotes a URL. */
+bool server_order_check(const struct server_order *order, struct text *error);
+/* Returns the product that --on names, after server_order_check. A URL of MySQL may lead to MariaDB, and the other way
+ * round. */
+enum sql_dialect server_order_dialect(const struct server_order *order);
+/* server_close must follow in either case. Signals are held in between: after a failure or after server_close,
+ * server_interrupted tells whether the exit code is 130. */
+bool server_open(struct server_target *target, const struct server_order *order, struct text *error);
+void server_close(struct server_target *target);
+/* Returns the name of the algorithm that models this server. */
+const char *server_algorithm(const struct server_target *target);
+
+/* Connects to the scratch or the existing tables. Without `in_scratch`, it connects to the database of the URL. */
+struct server_link *server_connect(const struct server_target *target, bool in_scratch, struct text *error);
+/* Ends connections whose statements may still run or wait, and returns when the server has rolled them back. It opens
+ * a connection for this, so pass all links at once. NULL entries are allowed. server_disconnect must still follow. */
+void server_end(const struct server_target *target, struct server_link *const *links, size_t count);
+
+#endif
