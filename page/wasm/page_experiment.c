@@ -11,7 +11,7 @@
 #include "sim/experiments/config/look.h"
 #include "sim/experiments/config/selection.h"
 #include "sim/experiments/results/mark.h"
-#include "sim/experiments/run/lab_private.h"
+#include "sim/experiments/run/runner_private.h"
 #include "workloads/workload.h"
 
 /* The most recent config. All runs of an experiment pass the same text, which is then parsed only once. */
@@ -172,7 +172,7 @@ char *page_run(const char *config, uint32_t number, uint32_t replication, int64_
     point.spec.replication = replication;
     point.spec.warmup_ns = warmup_ns >= 0 ? warmup_ns : pilot_warmup_ns(&point.spec);
     run_simulate(&point.spec, &result);
-    lab_add_outcome(&point, &result, experiment_facts(experiment)->histograms, &encoded);
+    runner_add_outcome(&point, &result, experiment_facts(experiment)->histograms, &encoded);
     CHECK(outcome_read(encoded.bytes, encoded.length, &outcome));
     if (outcome.refused || outcome.broken) {
         text_add(&problem, "Run with");
@@ -210,7 +210,7 @@ static uint32_t replications_wanted(const struct experiment_facts *facts, const 
     for (size_t i = 0; i < planned; i++) {
         values[i] = i + 1 < runs->rows ? rows_value(cells_at(runs, i + 1, column)) : (double)NAN;
     }
-    uint32_t wanted = lab_replications_wanted(facts, values, 1, planned);
+    uint32_t wanted = runner_replications_wanted(facts, values, 1, planned);
     mem_free(values);
     return wanted;
 }

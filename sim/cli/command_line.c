@@ -300,7 +300,7 @@ void cli_parse(const struct argp *argp, int argc, char **argv, void *input) {
     struct argp wrapped = *argp;
     wrapped.parser = argp->parser != NULL ? deliver : NULL;
     if (argp_parse(&wrapped, count, line.words.items, 0, NULL, &line) != 0) {
-        exit(LAB_USAGE);
+        exit(EXIT_CODE_USAGE);
     }
     vector_free(&line.words);
     vector_free(&line.flags);

@@ -11,7 +11,7 @@
 #include "sim/cli/unknown_flag.h"
 #include "sim/core/base/text/spelling.h"
 #include "sim/experiments/config/short_key.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
 const char *cli_named(const char *command, const char *what, const char *text) {

@@ -11,7 +11,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/cc/cc.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/schedules/notation/schedule_override.h"
 #include "sim/system/outfile.h"
 #include "sim/system/ownership.h"
@@ -82,7 +82,7 @@ static bool check_utf8(const char *source, const char *text) {
 static int write_page(const char *path, json_t *content, const char *text) {
     char *page = check_utf8("the merged input", text) ? load_page(path) : NULL;
     if (page == NULL) {
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
     const char *slot = strstr(page, SLOT_EMPTY);
     SCOPED_TEXT(copy);
@@ -91,7 +91,7 @@ static int write_page(const char *path, json_t *content, const char *text) {
     CHECK(json_dump_callback(content, add_escaped, &copy, JSON_COMPACT) == 0);
     text_add(&copy, "%s", slot + strlen(SLOT_EMPTY));
     int end = (int)ownership_save(path, OWNERSHIP_PAGE, &copy);
-    if (end == LAB_DONE) {
+    if (end == EXIT_CODE_DONE) {
         fprintf(stderr, "ccsim: wrote %s\n", path);
     }
     mem_free(page);
@@ -102,7 +102,7 @@ static int write_page(const char *path, json_t *content, const char *text) {
 
 int html_write_schedule(const char *path, const struct html_schedule *schedule) {
     if (!check_utf8(schedule->source, schedule->sql != NULL ? schedule->sql : schedule->book->texts[0])) {
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
     json_t *options = json_array(), *content = json_pack("{ss so}", "kind", "schedule", "options", options);
     for (size_t i = 0; i < schedule->setting_count; i++) {
@@ -155,7 +155,8 @@ int html_write_experiment(const char *path, const struct cli_config *config, con
         experiment_echo(experiment, &text);
     }
     json_t *content = json_pack("{ss}", "kind", "experiment");
-    int end = check_utf8(config->files.items[0], first) ? write_page(path, content, text_string(&text)) : LAB_USAGE;
+    int end =
+        check_utf8(config->files.items[0], first) ? write_page(path, content, text_string(&text)) : EXIT_CODE_USAGE;
     json_decref(content);
     mem_free(file);
     return end;

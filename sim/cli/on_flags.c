@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "sim/cli/cli.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/servers/driver/server_url.h"
 
 /* The errors of --only quote its value, so a value with a password stays with --on, which refuses it. */
@@ -60,11 +60,13 @@ void on_flags_check(const struct server_order *order, const char *command) {
 
 int on_flags_open(struct server_target *target, const struct server_order *order) {
     SCOPED_TEXT(error);
-    int end = LAB_DONE;
+    int end = EXIT_CODE_DONE;
     if (!server_open(target, order, &error)) {
-        end = server_interrupted() ? LAB_INTERRUPTED : target->is_bad_usage ? LAB_USAGE : LAB_INCOMPLETE;
+        end = server_interrupted()   ? EXIT_CODE_INTERRUPTED
+              : target->is_bad_usage ? EXIT_CODE_USAGE
+                                     : EXIT_CODE_INCOMPLETE;
         fprintf(stderr, "ccsim: %s: %s\n", flag_of(order),
-                end == LAB_INTERRUPTED ? "interrupted" : text_string(&error));
+                end == EXIT_CODE_INTERRUPTED ? "interrupted" : text_string(&error));
     }
     return end;
 }

@@ -29,7 +29,7 @@ bool on_flags_means_only(const char *text);
 bool on_flags_take(struct server_order *order, int key, const char *text);
 /* Call it after all flags. A wrong target or combination is a usage error. */
 void on_flags_check(const struct server_order *order, const char *command);
-/* Calls server_open, and prints its error. Returns LAB_DONE or the exit code. server_close must follow in either case. */
+/* Calls server_open, and prints its error. Returns EXIT_CODE_DONE or the exit code. server_close must follow in either case. */
 int on_flags_open(struct server_target *target, const struct server_order *order);
 
 #endif

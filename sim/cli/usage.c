@@ -11,7 +11,7 @@
 #include "sim/cli/manual/manual.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/text.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 
 const char cli_about[] =
     "A deterministic simulator of database concurrency control. It compares algorithms under load. For your own SQL, "
@@ -68,7 +68,7 @@ _Noreturn void cli_bad_usage(const char *command, const char *format, ...) {
     vfprintf(stderr, format, arguments);
     va_end(arguments);
     fprintf(stderr, "\nTry `%s --help' for more information.\n", command);
-    exit(LAB_USAGE);
+    exit(EXIT_CODE_USAGE);
 }
 
 char *cli_keep(const char *format, ...) {

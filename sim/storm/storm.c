@@ -408,14 +408,14 @@ static void print_json(const struct storm *storm, bool passed) {
                             scores, "violations", storm->reports));
 }
 
-static enum lab_exit exit_code(enum workers_end end, bool good) {
-    return end == WORKERS_INTERRUPTED  ? LAB_INTERRUPTED
-           : end == WORKERS_NO_PROCESS ? LAB_INCOMPLETE
-           : good                      ? LAB_DONE
-                                       : LAB_BROKEN;
+static enum exit_code exit_code(enum workers_end end, bool good) {
+    return end == WORKERS_INTERRUPTED  ? EXIT_CODE_INTERRUPTED
+           : end == WORKERS_NO_PROCESS ? EXIT_CODE_INCOMPLETE
+           : good                      ? EXIT_CODE_DONE
+                                       : EXIT_CODE_BROKEN;
 }
 
-enum lab_exit storm_run(const struct storm_request *request) {
+enum exit_code storm_run(const struct storm_request *request) {
     CHECK(request->algorithm_count > 0);
     struct storm storm = {.request = request, .reports = json_array(), .shows_progress = isatty(STDERR_FILENO)};
     uint64_t worlds = request->world > 0 ? 1 : request->worlds_most > 0 ? request->worlds_most : WORLDS_ENDLESS;
@@ -442,9 +442,9 @@ enum lab_exit storm_run(const struct storm_request *request) {
     }
     SCOPED_TEXT(summary);
     add_totals(&storm, &summary);
-    enum lab_exit code = exit_code(end, add_canaries(&storm, &summary) && storm.violations == 0);
+    enum exit_code code = exit_code(end, add_canaries(&storm, &summary) && storm.violations == 0);
     if (request->json) {
-        print_json(&storm, code == LAB_DONE);
+        print_json(&storm, code == EXIT_CODE_DONE);
     } else {
         show_table(&storm);
         terminal_print_wrapped(stdout, text_string(&summary), 2);

@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 #include "sim/core/cc/cc.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/storm/storm_workload.h"
 
 struct storm_request {
@@ -30,6 +30,6 @@ struct storm_request {
 };
 
 /* Violations go to stderr as they are found, the summary to stdout. */
-enum lab_exit storm_run(const struct storm_request *request);
+enum exit_code storm_run(const struct storm_request *request);
 
 #endif

@@ -105,12 +105,12 @@ bool ownership_check(const char *folder, const char *name, enum ownership_kind k
     return allowed;
 }
 
-enum lab_exit ownership_save(const char *path, enum ownership_kind kind, const struct text *content) {
+enum exit_code ownership_save(const char *path, enum ownership_kind kind, const struct text *content) {
     struct text error = {0};
     if (!ownership_allows(path, kind, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
         text_free(&error);
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
     struct outfile file;
     bool saved = outfile_open_path(&file, path) && outfile_write(&file, content->bytes, content->length) &&
@@ -119,7 +119,7 @@ enum lab_exit ownership_save(const char *path, enum ownership_kind kind, const s
         fprintf(stderr, "ccsim: cannot write %s: %s\n", path, strerror(file.error));
     }
     outfile_close(&file);
-    return saved ? LAB_DONE : LAB_INCOMPLETE;
+    return saved ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
 }
 
 bool ownership_same_file(const char *one, const char *other) {

@@ -35,7 +35,7 @@ bool ownership_check(const char *folder, const char *name, enum ownership_kind k
 /* Adds the message of ownership_allows, and returns false. */
 bool ownership_refuse(const char *path, struct text *error);
 /* Writes the whole file, if ownership_allows does. Prints the reason of a failure on stderr. */
-enum lab_exit ownership_save(const char *path, enum ownership_kind kind, const struct text *content);
+enum exit_code ownership_save(const char *path, enum ownership_kind kind, const struct text *content);
 
 /* Whether the two paths lead to one file. */
 bool ownership_same_file(const char *one, const char *other);

@@ -6,6 +6,12 @@ extern const char release_version[];
 
 /* The program's exit codes (see `ccsim --help`). If several apply, the first of these wins: interrupted, incomplete,
  * broken, usage. */
-enum lab_exit { LAB_DONE = 0, LAB_BROKEN = 1, LAB_USAGE = 2, LAB_INCOMPLETE = 3, LAB_INTERRUPTED = 130 };
+enum exit_code {
+    EXIT_CODE_DONE = 0,
+    EXIT_CODE_BROKEN = 1,
+    EXIT_CODE_USAGE = 2,
+    EXIT_CODE_INCOMPLETE = 3,
+    EXIT_CODE_INTERRUPTED = 130
+};
 
 #endif

@@ -35,7 +35,7 @@ static struct toy_answer run_planner(const struct planner_request *request) {
     int file = open(path.bytes, O_WRONLY | O_CREAT | O_EXCL, 0600);
     assert_true(terminal >= 0 && file >= 0);
     dup2(file, STDOUT_FILENO);
-    enum lab_exit end = planner_run(request);
+    enum exit_code end = planner_run(request);
     dup2(terminal, STDOUT_FILENO);
     close(terminal);
     close(file);
@@ -45,7 +45,7 @@ static struct toy_answer run_planner(const struct planner_request *request) {
     struct toy_answer answer = {
         .value = json_number_value(json_object_get(json, "value")),
         .needed_s = json_number_value(json_object_get(json_object_get(json, "server"), "search_time_needed_s"))};
-    assert_int_equal(end, answer.value > 0 ? LAB_DONE : LAB_BROKEN);
+    assert_int_equal(end, answer.value > 0 ? EXIT_CODE_DONE : EXIT_CODE_BROKEN);
 
     json_decref(json);
     unlink(path.bytes);
@@ -79,7 +79,7 @@ static struct toy_answer plan(const struct toy_case *toy, double budget_s) {
     const char *file = "toy.ini";
     struct experiment_request experiment = {
         .files = &file, .file_count = 1, .text = config.bytes, .has_seed = true, .seed = toy->seed};
-    struct lab_server server = {.context = &toy->server, .measure = toy_server_measure, .facts.server = "toy"};
+    struct runner_server server = {.context = &toy->server, .measure = toy_server_measure, .facts.server = "toy"};
     struct objective objective = objective_of(toy);
     struct planner_request request = {.experiment = &experiment,
                                       .vary = PLANNER_ARRIVAL_RATE,

@@ -133,7 +133,7 @@ static void check_fit(struct simulated_server server) {
     struct text errors = {0};
     struct rate_fit fit = {.probes = probes, .errors = &errors};
     rate_fit_server(&fit);
-    assert_int_equal(fit.end, LAB_DONE);
+    assert_int_equal(fit.end, EXIT_CODE_DONE);
 
     double worst = 0;
     for (size_t i = 0; i < sizeof predicted / sizeof *predicted; i++) {

@@ -152,7 +152,7 @@ static int storm(const char *settings) {
                                     .worlds_most = 80,
                                     .seconds = (double)INFINITY,
                                     .workers = 1};
-    return storm_run(&request) == LAB_BROKEN;
+    return storm_run(&request) == EXIT_CODE_BROKEN;
 }
 
 static void a_storm_names_the_waiter(void **state) {

@@ -6,7 +6,7 @@
 
 #include "sim/core/cc/cc.h"
 #include "sim/experiments/preload/preload.h"
-#include "sim/experiments/run/lab_private.h"
+#include "sim/experiments/run/runner_private.h"
 #include "tests/support/runs.h"
 #include "workloads/sql/sql_load.h"
 
@@ -77,7 +77,7 @@ static void add_outcome(const char *mark, const struct shop_run *shop_run,
     point.spec.asks_hotspots = true;
     struct run_result result;
     simulate(&point.spec, &result);
-    lab_add_outcome(&point, &result, true, out);
+    runner_add_outcome(&point, &result, true, out);
     text_add(out, " %s %d", text_string(&result.audit_message), result.hotspots->row_count);
     run_result_free(&result);
     workload_sql.config.discard(&options);

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "sim/experiments/results/revision.h"
-#include "sim/experiments/run/lab_private.h"
+#include "sim/experiments/run/runner_private.h"
 #include "tests/support/harness.h"
 
 static struct outcome read_outcome(const char *bytes) {
@@ -58,22 +58,22 @@ static void only_runs_of_the_same_revision_are_used(void **state) {
         experiment_load(&(struct experiment_request){.files = &name, .file_count = 1, .text = config}, &errors);
     assert_non_null(experiment);
     store_runs(experiment);
-    const struct lab_request request = {.command = "", .selection = ""};
-    struct lab lab;
+    const struct runner_request request = {.command = "", .selection = ""};
+    struct runner runner;
     struct outcome outcome;
-    lab_begin(&lab, experiment, &request);
-    lab.folder = test_directory();
-    assert_true(lab_open_journals(&lab) && lab_look_up(&lab, NULL));
-    assert_false(lab_find(&lab, 0, 1, &found, &outcome));
-    assert_false(lab_find(&lab, 0, 3, &found, &outcome));
-    assert_true(lab_find(&lab, 0, 2, &found, &outcome));
+    runner_begin(&runner, experiment, &request);
+    runner.folder = test_directory();
+    assert_true(runner_open_journals(&runner) && runner_look_up(&runner, NULL));
+    assert_false(runner_find(&runner, 0, 1, &found, &outcome));
+    assert_false(runner_find(&runner, 0, 3, &found, &outcome));
+    assert_true(runner_find(&runner, 0, 2, &found, &outcome));
     assert_contains(outcome.tables[OUTCOME_RUNS].bytes, ",7,");
-    assert_int_equal(lab.stored.unusable, 2);
-    assert_contains(text_string(&lab.stored.reason), "kernel=999");
-    assert_contains(text_string(&lab.stored.lacking), " throughput_tps");
-    lab.values = mem_new(lab.jobs, sizeof *lab.values); /* a precision needs the throughput */
-    assert_false(lab_find(&lab, 0, 2, &found, &outcome));
-    lab_end(&lab);
+    assert_int_equal(runner.stored.unusable, 2);
+    assert_contains(text_string(&runner.stored.reason), "kernel=999");
+    assert_contains(text_string(&runner.stored.lacking), " throughput_tps");
+    runner.values = mem_new(runner.jobs, sizeof *runner.values); /* a precision needs the throughput */
+    assert_false(runner_find(&runner, 0, 2, &found, &outcome));
+    runner_end(&runner);
     text_free(&found);
     experiment_free(experiment);
 }

@@ -10,7 +10,7 @@
 
 #include "sim/core/cc/cc.h"
 #include "sim/experiments/results/revision.h"
-#include "sim/experiments/run/lab_private.h"
+#include "sim/experiments/run/runner_private.h"
 #include "sim/system/picture/picture.h"
 #include "tests/support/harness.h"
 #include "workloads/workload.h"
@@ -149,7 +149,7 @@ static void run_case(struct survey *survey, const char *name, const struct exper
     point.spec.replay = name;
     point.spec.warmup_ns = pilot_warmup_ns(&point.spec);
     run_simulate(&point.spec, &result);
-    lab_add_outcome(&point, &result, true, &outcome);
+    runner_add_outcome(&point, &result, true, &outcome);
     struct fingerprint before, after = {.key = experiment_run_key(experiment, 0, 1),
                                         .digest = digest_in(survey, &outcome, &survey->recorded_columns)};
     snprintf(after.revision, sizeof after.revision, "%s", revision.length > 0 ? revision.bytes : "0");

@@ -76,7 +76,7 @@ static double serve(struct toy_run *run, double at_s) {
 }
 
 void toy_server_measure(const void *server, const struct run_spec *spec, struct run_result *result,
-                        struct lab_remarks *remarks) {
+                        struct runner_remarks *remarks) {
     (void)remarks;
     struct toy_run run;
     struct arrivals arrivals;

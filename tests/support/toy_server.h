@@ -5,7 +5,7 @@
 #ifndef CCSIM_TESTS_SUPPORT_TOY_SERVER_H
 #define CCSIM_TESTS_SUPPORT_TOY_SERVER_H
 
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 
 enum { TOY_CLIENTS_MAX = 2000 };
 
@@ -20,9 +20,9 @@ struct toy_server {
     double think_s; /* the mean of an exponential time. 0: the load is an arrival rate */
 };
 
-/* For lab_server.measure. */
+/* For runner_server.measure. */
 void toy_server_measure(const void *server, const struct run_spec *spec, struct run_result *result,
-                        struct lab_remarks *remarks);
+                        struct runner_remarks *remarks);
 
 /* Whether a rate or a number of clients meets a limit in the long run. Every transaction is followed to its end.
  * The quantile 0 stands for the mean. */

@@ -288,10 +288,10 @@ static bool objectives_are_defined(const struct planner *planner) {
 }
 
 /* Computes the requested probes. Goes on until every pool has its size, and every value meets the objectives. */
-static enum lab_exit settle_values(struct planner *planner) {
-    enum lab_exit end = planner_compute(planner);
+static enum exit_code settle_values(struct planner *planner) {
+    enum exit_code end = planner_compute(planner);
     bool more = true;
-    for (int round = 0; more && end == LAB_DONE; round++) {
+    for (int round = 0; more && end == EXIT_CODE_DONE; round++) {
         more = false;
         for (size_t i = 0; i < planner->answers.count; i++) {
             struct answer *answer = &planner->answers.items[i];
@@ -304,23 +304,23 @@ static enum lab_exit settle_values(struct planner *planner) {
 }
 
 /* With a server, the simulation gives only the first rate to try. */
-static enum lab_exit settle_lasting_values(struct planner *planner) {
-    enum lab_exit end = settle_values(planner);
+static enum exit_code settle_lasting_values(struct planner *planner) {
+    enum exit_code end = settle_values(planner);
     if (planner->request->server != NULL || !planner_is_rate(planner) || planner->goal != GOAL_MOST) {
         return end;
     }
 
-    for (size_t i = 0; i < planner->answers.count && end == LAB_DONE; i++) {
+    for (size_t i = 0; i < planner->answers.count && end == EXIT_CODE_DONE; i++) {
         end = planner_avoid_collapse(planner, &planner->answers.items[i]);
     }
-    if (end != LAB_DONE) {
+    if (end != EXIT_CODE_DONE) {
         return end;
     }
     return settle_values(planner);
 }
 
 /* Runs further values for the figures. The search itself tries few rates that are far from the answer. */
-static enum lab_exit fill_curves(struct planner *planner) {
+static enum exit_code fill_curves(struct planner *planner) {
     for (size_t i = 0; i < planner->answers.count; i++) {
         const struct answer *answer = &planner->answers.items[i];
         struct planner_curve curve = planner_curve_of(planner, answer);
@@ -331,24 +331,24 @@ static enum lab_exit fill_curves(struct planner *planner) {
     return planner_compute(planner);
 }
 
-static enum lab_exit search_replications(struct planner *planner, uint64_t first, uint64_t last) {
+static enum exit_code search_replications(struct planner *planner, uint64_t first, uint64_t last) {
     planner_open_lanes(planner, first, last);
     while (planner_ask_lanes(planner)) {
-        enum lab_exit end = planner_compute(planner);
-        if (end != LAB_DONE || !objectives_are_defined(planner)) {
-            return end != LAB_DONE ? end : LAB_USAGE;
+        enum exit_code end = planner_compute(planner);
+        if (end != EXIT_CODE_DONE || !objectives_are_defined(planner)) {
+            return end != EXIT_CODE_DONE ? end : EXIT_CODE_USAGE;
         }
         planner_advance_lanes(planner);
     }
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }
 
-static enum lab_exit search(struct planner *planner) {
-    enum lab_exit end = search_replications(planner, 1, 1);
-    if (end == LAB_DONE) {
+static enum exit_code search(struct planner *planner) {
+    enum exit_code end = search_replications(planner, 1, 1);
+    if (end == EXIT_CODE_DONE) {
         end = search_replications(planner, 2, (uint64_t)planner->facts->replications);
     }
-    if (end != LAB_DONE) {
+    if (end != EXIT_CODE_DONE) {
         return end;
     }
     if (planner->request->vary == PLANNER_OTHER && !planner->varies_type) {
@@ -359,39 +359,39 @@ static enum lab_exit search(struct planner *planner) {
     }
 
     end = settle_lasting_values(planner);
-    for (size_t i = 0; i < planner->answers.count && end == LAB_DONE; i++) {
+    for (size_t i = 0; i < planner->answers.count && end == EXIT_CODE_DONE; i++) {
         planner_measure(planner, &planner->answers.items[i]);
     }
-    const struct answer *best = end == LAB_DONE ? planner_best(planner) : NULL;
+    const struct answer *best = end == EXIT_CODE_DONE ? planner_best(planner) : NULL;
     if (best != NULL && planner->request->server == NULL) {
         end = planner_weigh_costs(planner, best);
     }
-    if (end == LAB_DONE && planner->request->folder != NULL) {
+    if (end == EXIT_CODE_DONE && planner->request->folder != NULL) {
         end = fill_curves(planner);
     }
 
-    for (size_t i = 0; i < planner->answers.count && end == LAB_DONE; i++) {
+    for (size_t i = 0; i < planner->answers.count && end == EXIT_CODE_DONE; i++) {
         planner_find_failures(planner, &planner->answers.items[i]);
     }
     return end;
 }
 
-static enum lab_exit exit_code(const struct planner *planner) {
+static enum exit_code exit_code(const struct planner *planner) {
     if (planner->broken) {
-        return LAB_BROKEN;
+        return EXIT_CODE_BROKEN;
     }
     if (planner->refused) {
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
 
     bool is_met = planner_result(planner) > 0 && planner_broken_at(planner) == 0;
     if (planner->request->requires_met && !is_met) {
-        return LAB_BROKEN;
+        return EXIT_CODE_BROKEN;
     }
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }
 
-static enum lab_exit tell(const struct planner *planner) {
+static enum exit_code tell(const struct planner *planner) {
     SCOPED_TEXT(out);
     if (planner->request->json) {
         planner_add_json(planner, &out);
@@ -401,10 +401,10 @@ static enum lab_exit tell(const struct planner *planner) {
     fputs(text_string(&out), stdout);
     if (fflush(stdout) != 0 && errno != EPIPE) {
         fprintf(stderr, "ccsim: standard output: %s\n", strerror(errno));
-        return LAB_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     }
     if ((planner->request->folder != NULL && !planner_write_folder(planner)) || planner->lost) {
-        return LAB_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     }
     return exit_code(planner);
 }
@@ -426,16 +426,16 @@ static void free_members(struct planner *planner) {
 
 /* Searches in the simulation, and then on the server. The second search works without a prediction, so it runs even
  * if the simulation fails. */
-static enum lab_exit search_both(struct planner *planner) {
+static enum exit_code search_both(struct planner *planner) {
     clock_gettime(CLOCK_MONOTONIC, &planner->simulation_began);
     const struct experiment *live = planner->experiment;
     planner->experiment = planner->modelled;
-    enum lab_exit end = planner->modelled != NULL ? search(planner) : LAB_INCOMPLETE;
+    enum exit_code end = planner->modelled != NULL ? search(planner) : EXIT_CODE_INCOMPLETE;
     planner->experiment = live;
-    if (end == LAB_INTERRUPTED || end == LAB_USAGE) {
+    if (end == EXIT_CODE_INTERRUPTED || end == EXIT_CODE_USAGE) {
         return end;
     }
-    if (end != LAB_DONE || !planner_is_complete(planner)) {
+    if (end != EXIT_CODE_DONE || !planner_is_complete(planner)) {
         text_add(&planner->no_prediction, "%s", planner->no_prediction.length == 0 ? "the simulation failed" : "");
         planner->lost = planner->refused = false;
         free_members(planner);
@@ -443,8 +443,8 @@ static enum lab_exit search_both(struct planner *planner) {
     return planner_confirm(planner);
 }
 
-static enum lab_exit search_and_tell(struct planner *planner) {
-    enum lab_exit end = LAB_USAGE;
+static enum exit_code search_and_tell(struct planner *planner) {
+    enum exit_code end = EXIT_CODE_USAGE;
     if (planner->facts->points > PLANNER_POINTS_MAX) {
         fprintf(stderr, "ccsim: the sweep has %zu points, and a plan can compare at most %d. Pick some with --only\n",
                 planner->facts->points, PLANNER_POINTS_MAX);
@@ -458,7 +458,7 @@ static enum lab_exit search_and_tell(struct planner *planner) {
                 stderr);
         }
         end = planner->request->server != NULL ? search_both(planner) : search(planner);
-        end = end == LAB_DONE ? tell(planner) : end;
+        end = end == EXIT_CODE_DONE ? tell(planner) : end;
     }
     free_members(planner);
     vector_free(&planner->confirm.runs);
@@ -581,10 +581,10 @@ struct experiment *planner_preview(const struct planner_request *request) {
     return last;
 }
 
-enum lab_exit planner_run(const struct planner_request *request) {
+enum exit_code planner_run(const struct planner_request *request) {
     struct planner planner = planner_of(request);
     struct experiment *experiment = sets_agree(&planner) ? prepare(&planner) : NULL;
-    enum lab_exit end = LAB_USAGE;
+    enum exit_code end = EXIT_CODE_USAGE;
     if (experiment != NULL) {
         if (!planner_is_rate(&planner)) {
             make_rungs(&planner);

@@ -24,7 +24,7 @@
 #include <time.h>
 
 #include "sim/core/base/text/text.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/experiments/stats/objective.h"
 #include "sim/experiments/sweep/experiment.h"
 
@@ -49,7 +49,7 @@ struct planner_request {
     bool requires_met;   /* exit with 1 if no value meets the objectives, or if an invariant broke */
 
     /* The real server that confirms the answer; NULL: only simulate, and ignore the fields below. */
-    const struct lab_server *server;
+    const struct runner_server *server;
     const char *calibration; /* a sentence on the origin of the costs, or "" */
     bool skips_simulation;
     double budget_s;       /* the time for all runs on the server */
@@ -63,8 +63,8 @@ bool planner_watches(const struct planner_request *request);
  * after a message. */
 struct experiment *planner_preview(const struct planner_request *request);
 
-/* Runs the search and prints the answer on stdout and messages on stderr. Returns LAB_DONE if there is an answer,
+/* Runs the search and prints the answer on stdout and messages on stderr. Returns EXIT_CODE_DONE if there is an answer,
  * even if it is that nothing meets the objectives. */
-enum lab_exit planner_run(const struct planner_request *request);
+enum exit_code planner_run(const struct planner_request *request);
 
 #endif

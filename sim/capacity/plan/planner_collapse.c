@@ -24,9 +24,9 @@ static bool may_thrash(const struct planner *planner, const struct answer *answe
     return answer->is_near_overload && (answer->overload_has_deadlocks || abort_rate > 0);
 }
 
-enum lab_exit planner_avoid_collapse(struct planner *planner, struct answer *answer) {
+enum exit_code planner_avoid_collapse(struct planner *planner, struct answer *answer) {
     if (!may_thrash(planner, answer)) {
-        return LAB_DONE;
+        return EXIT_CODE_DONE;
     }
 
     while (answer->found) {
@@ -35,8 +35,8 @@ enum lab_exit planner_avoid_collapse(struct planner *planner, struct answer *ans
             struct probe probe = {.point = answer->point, .replication = r, .value = answer->value, .is_long = true};
             vector_push(&planner->probes, probe);
         }
-        enum lab_exit end = planner_compute(planner);
-        if (end != LAB_DONE || !has_collapsed(planner, first)) {
+        enum exit_code end = planner_compute(planner);
+        if (end != EXIT_CODE_DONE || !has_collapsed(planner, first)) {
             return end;
         }
 
@@ -47,5 +47,5 @@ enum lab_exit planner_avoid_collapse(struct planner *planner, struct answer *ans
         answer->open_end = false;
         planner_ask_all(planner, answer->point, answer->value);
     }
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }

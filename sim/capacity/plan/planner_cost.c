@@ -182,7 +182,7 @@ static bool is_noise(const struct planner *planner, const struct probe *raised) 
     return is_within;
 }
 
-enum lab_exit planner_weigh_costs(struct planner *planner, const struct answer *answer) {
+enum exit_code planner_weigh_costs(struct planner *planner, const struct answer *answer) {
     struct point point;
     if (planner_point(planner, answer->point, answer->value, &point)) {
         list_effects(planner, &point);
@@ -198,7 +198,7 @@ enum lab_exit planner_weigh_costs(struct planner *planner, const struct answer *
             vector_push(&planner->probes, probe);
         }
     }
-    enum lab_exit end = planner_compute(planner);
+    enum exit_code end = planner_compute(planner);
     for (size_t i = first; i < planner->probes.count; i++) {
         const struct probe_outcome *outcome = &planner->probes.items[i].outcome;
         struct effect *effect = &planner->effects.items[planner->probes.items[i].raised - 1];

@@ -30,12 +30,12 @@ static void announce(const struct planner *planner, const char *name) {
     }
 }
 
-static enum lab_exit save(const struct planner *planner, const char *name, enum ownership_kind kind,
-                          const struct text *content) {
+static enum exit_code save(const struct planner *planner, const char *name, enum ownership_kind kind,
+                           const struct text *content) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s", planner->request->folder, name);
-    enum lab_exit end = ownership_save(path.bytes, kind, content);
-    if (end == LAB_DONE) {
+    enum exit_code end = ownership_save(path.bytes, kind, content);
+    if (end == EXIT_CODE_DONE) {
         announce(planner, name);
     }
     return end;
@@ -62,29 +62,29 @@ static void draw_slide(const struct planner *planner, const char *curve_csv) {
 static bool write_simulation(const struct planner *planner) {
     SCOPED_TEXT(answers);
     planner_add_answers_csv(planner, &answers);
-    enum lab_exit answers_end = save(planner, PLANNER_NAME ".csv", OWNERSHIP_PLAN_TABLE, &answers);
+    enum exit_code answers_end = save(planner, PLANNER_NAME ".csv", OWNERSHIP_PLAN_TABLE, &answers);
 
     SCOPED_TEXT(curve);
     planner_add_curve_csv(planner, &curve);
-    enum lab_exit curve_end = save(planner, PLANNER_CURVE ".csv", OWNERSHIP_PLAN_TABLE, &curve);
-    if (curve_end == LAB_DONE) {
+    enum exit_code curve_end = save(planner, PLANNER_CURVE ".csv", OWNERSHIP_PLAN_TABLE, &curve);
+    if (curve_end == EXIT_CODE_DONE) {
         draw_slide(planner, curve.bytes);
     }
-    return answers_end != LAB_INCOMPLETE && curve_end != LAB_INCOMPLETE;
+    return answers_end != EXIT_CODE_INCOMPLETE && curve_end != EXIT_CODE_INCOMPLETE;
 }
 
 static bool write_measurements(const struct planner *planner) {
     SCOPED_TEXT(runs);
     planner_add_server_csv(planner, &runs);
-    enum lab_exit end = save(planner, PLANNER_SERVER ".csv", OWNERSHIP_PLAN_TABLE, &runs);
-    return end != LAB_INCOMPLETE;
+    enum exit_code end = save(planner, PLANNER_SERVER ".csv", OWNERSHIP_PLAN_TABLE, &runs);
+    return end != EXIT_CODE_INCOMPLETE;
 }
 
 bool planner_write_folder(const struct planner *planner) {
     SCOPED_TEXT(page);
     planner_add_page(planner, &page);
-    enum lab_exit end = save(planner, PLANNER_NAME ".html", OWNERSHIP_PAGE, &page);
-    if (end != LAB_DONE) {
+    enum exit_code end = save(planner, PLANNER_NAME ".html", OWNERSHIP_PAGE, &page);
+    if (end != EXIT_CODE_DONE) {
         return false;
     }
 

@@ -88,8 +88,8 @@ struct planner_reading {
     size_t doubted;       /* the objective to which the doubt applies */
     double blocked_share; /* the share of their time that transactions with a connection were blocked; NaN: unknown */
     char statement[256];  /* the statement with the most waiting time */
-    char settings[LAB_SETTINGS_SIZE]; /* as in struct lab_remarks */
-    char message[1024];               /* why the run failed, or lines of warnings */
+    char settings[RUNNER_SETTINGS_SIZE]; /* as in struct runner_remarks */
+    char message[1024];                  /* why the run failed, or lines of warnings */
 };
 
 /* A value of the varied key that the search of one replication has tried. */
@@ -268,14 +268,14 @@ bool rung_equals_peak(const struct rung *rung, const struct rung *peak);
 /* --- planner_collapse.c --- */
 
 /* Lowers a rate next to an overload until it survives long runs, and requests the usual probes at that rate. */
-enum lab_exit planner_avoid_collapse(struct planner *planner, struct answer *answer);
+enum exit_code planner_avoid_collapse(struct planner *planner, struct answer *answer);
 
 /* --- planner_server.c --- */
 
 /* Returns false with a message if a server cannot answer the question. */
 bool planner_suits_server(const struct planner *planner);
-/* Fills planner->confirm and planner->readings. If the result is not LAB_DONE, a message has been printed. */
-enum lab_exit planner_confirm(struct planner *planner);
+/* Fills planner->confirm and planner->readings. If the result is not EXIT_CODE_DONE, a message has been printed. */
+enum exit_code planner_confirm(struct planner *planner);
 
 /* --- planner_judge.c --- */
 
@@ -296,7 +296,7 @@ bool planner_has_busy_innodb_locks(const struct planner *planner, const struct a
 /* Applies experiment.price_error to all costs, and adds 10% to the cost named `raised`, which may be NULL. */
 void planner_raise_costs(const struct planner *planner, const char *raised, struct point *point);
 /* Fills planner->effects. Returns what planner_compute returns. */
-enum lab_exit planner_weigh_costs(struct planner *planner, const struct answer *answer);
+enum exit_code planner_weigh_costs(struct planner *planner, const struct answer *answer);
 void planner_add_assumptions(const struct planner *planner, const struct answer *answer, struct text *out);
 void planner_add_effects(const struct planner *planner, const struct answer *answer, struct text *out);
 
@@ -312,8 +312,8 @@ double planner_value_of(enum planner_variable vary, const struct run_spec *spec)
 void planner_add_selection(const struct planner *planner, size_t point, struct text *out);
 /* Requests a probe, unless the same probe exists already. */
 void planner_ask(struct planner *planner, size_t point, uint64_t replication, double value);
-/* Computes the requested probes. Returns LAB_DONE, LAB_INTERRUPTED or LAB_INCOMPLETE. */
-enum lab_exit planner_compute(struct planner *planner);
+/* Computes the requested probes. Returns EXIT_CODE_DONE, EXIT_CODE_INTERRUPTED or EXIT_CODE_INCOMPLETE. */
+enum exit_code planner_compute(struct planner *planner);
 const struct probe *planner_find(const struct planner *planner, size_t point, uint64_t replication, double value);
 /* Returns true for exactly one probe of each value that all replications of the point have tried. So a loop over the
  * probes can visit each such value once. */

@@ -430,7 +430,7 @@ static void tick(void *context) {
     progress_show(&planner->progress, planner->settled);
 }
 
-enum lab_exit planner_compute(struct planner *planner) {
+enum exit_code planner_compute(struct planner *planner) {
     int workers = planner->request->workers > 0 ? planner->request->workers : workers_default();
     struct workers_order plan = {.jobs = planner->probes.count - planner->first_new,
                                  .workers = workers,
@@ -440,7 +440,7 @@ enum lab_exit planner_compute(struct planner *planner) {
                                  .lost = lost,
                                  .tick = tick};
     if (plan.jobs == 0) {
-        return LAB_DONE;
+        return EXIT_CODE_DONE;
     }
     planner->settled = 0;
     progress_start(&planner->progress, plan.jobs, planner->request->quiet);
@@ -449,17 +449,17 @@ enum lab_exit planner_compute(struct planner *planner) {
     progress_clear(&planner->progress);
     planner->first_new = planner->probes.count;
     switch (end) {
-    case WORKERS_DONE: return LAB_DONE;
+    case WORKERS_DONE: return EXIT_CODE_DONE;
     case WORKERS_INTERRUPTED: break;
     case WORKERS_STOPPED:
         text_add(&planner->no_prediction, "the simulation took more than %d s", PLANNER_SIMULATION_S);
-        return LAB_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     case WORKERS_NO_PROCESS:
         fprintf(stderr, "ccsim: cannot start a worker process: %s\n", strerror(failure));
-        return LAB_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     }
     fprintf(
         stderr,
         "ccsim: interrupted before the search had an answer. A lower --to or a shorter --duration makes it faster\n");
-    return LAB_INTERRUPTED;
+    return EXIT_CODE_INTERRUPTED;
 }

@@ -22,7 +22,7 @@ struct planner_visit {
     const struct confirm_run *run;
     struct planner_reading reading;
     struct latency_sample *samples; /* for each objective: the response times of the latest check or short run */
-    enum lab_exit end;
+    enum exit_code end;
 };
 
 bool planner_suits_server(const struct planner *planner) {
@@ -72,9 +72,9 @@ static void prepare_run(const struct planner *planner, const struct confirm_run 
 
 static void take_reading(struct planner_visit *visit, const struct run_spec *spec) {
     const struct planner *planner = visit->planner;
-    const struct lab_server *server = planner->request->server;
+    const struct runner_server *server = planner->request->server;
     struct run_result result = {0};
-    struct lab_remarks remarks = {0};
+    struct runner_remarks remarks = {0};
     server->measure(server->context, spec, &result, &remarks);
 
     struct planner_reading *reading = &visit->reading;
@@ -156,8 +156,8 @@ static bool done(void *context, size_t job, const char *answer, size_t length) {
 /* Called if the worker dies. There is nothing to do, because a run counts as lost until its result arrives. */
 static void lost(void *context, size_t job, int wait_status) { (void)context, (void)job, (void)wait_status; }
 
-/* Fills visit->reading. If the result is not LAB_DONE, a message has been printed. */
-static enum lab_exit run_worker(struct planner_visit *visit) {
+/* Fills visit->reading. If the result is not EXIT_CODE_DONE, a message has been printed. */
+static enum exit_code run_worker(struct planner_visit *visit) {
     const struct probe_outcome *outcome = &visit->reading.outcome;
     visit->reading =
         (struct planner_reading){.outcome.end = PROBE_LOST, .message = "a worker crashed or could not start"};
@@ -165,14 +165,14 @@ static enum lab_exit run_worker(struct planner_visit *visit) {
         .jobs = 1, .workers = 1, .context = visit, .run = run_on_server, .done = done, .lost = lost};
     if (workers_run(&order) == WORKERS_INTERRUPTED) {
         fputs("ccsim: interrupted before the search had an answer\n", stderr);
-        return LAB_INTERRUPTED;
+        return EXIT_CODE_INTERRUPTED;
     }
 
     if (outcome->end != PROBE_OK) {
         fprintf(stderr, "%s\n", visit->reading.message);
-        return outcome->end == PROBE_LOST ? LAB_INCOMPLETE : LAB_USAGE;
+        return outcome->end == PROBE_LOST ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
     }
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }
 
 static bool measure(void *context, struct confirm_run *run) {
@@ -190,16 +190,16 @@ static bool measure(void *context, struct confirm_run *run) {
         empty_samples(visit);
     }
     visit->end = run_worker(visit);
-    if (visit->end == LAB_INTERRUPTED) {
+    if (visit->end == EXIT_CODE_INTERRUPTED) {
         return false;
     }
-    if (visit->end != LAB_DONE) {
+    if (visit->end != EXIT_CODE_DONE) {
         fprintf(stderr, "ccsim: the plan has no answer, because the run with %s=%g failed\n", key, run->value);
         return false;
     }
     if (!planner_objectives_are_defined(planner, &visit->reading.outcome, "on a server")) {
         fputs(visit->reading.message, stderr); /* the warnings say why a wait time is missing */
-        visit->end = LAB_USAGE;
+        visit->end = EXIT_CODE_USAGE;
         return false;
     }
 
@@ -220,7 +220,7 @@ static double cycles_s(const struct planner *planner) {
     return cycles_ns / 1e9;
 }
 
-enum lab_exit planner_confirm(struct planner *planner) {
+enum exit_code planner_confirm(struct planner *planner) {
     const struct planner_request *request = planner->request;
     const struct answer *best = planner_best(planner);
     struct planner_visit visit = {.planner = planner};

@@ -413,19 +413,19 @@ static bool check_output(struct calibrate_arguments *arguments) {
 /* --- the command --- */
 
 /* The scripts and the output file are checked before pgbench runs. */
-static enum lab_exit find_costs(struct calibrate_arguments *arguments) {
+static enum exit_code find_costs(struct calibrate_arguments *arguments) {
     struct calibration *calibration = &arguments->calibration;
     bool is_live = arguments->process.program != NULL;
     bool valid = is_live ? calibration_read(calibration) : read_files(arguments);
     if (!valid || !check_output(arguments)) {
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
     if (is_live) {
         return calibration_measure(calibration, &arguments->process,
                                    arguments->seconds > 0 ? arguments->seconds : SECONDS_DEFAULT);
     }
     calibration_set_costs(calibration);
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }
 
 /* `file` is NULL if the config was not saved. */
@@ -437,8 +437,8 @@ static void print_json(const struct calibration *calibration, const char *config
                             "notes", jsonout_lines(text_string(&calibration->notes))));
 }
 
-static enum lab_exit deliver(struct calibration *calibration, const struct text *config, const char *output,
-                             bool as_json) {
+static enum exit_code deliver(struct calibration *calibration, const struct text *config, const char *output,
+                              bool as_json) {
     SCOPED_TEXT(sentence);
     bool saved = output != NULL && save(output, config, &calibration->errors);
     if (!saved && !as_json) {
@@ -452,23 +452,23 @@ static enum lab_exit deliver(struct calibration *calibration, const struct text 
         text_add(&sentence, "\n");
         terminal_print_wrapped(saved ? stdout : stderr, sentence.bytes, 0);
     }
-    return saved || output == NULL ? LAB_DONE : LAB_INCOMPLETE;
+    return saved || output == NULL ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
 }
 
-static enum lab_exit make_config(struct calibrate_arguments *arguments, struct text *config) {
+static enum exit_code make_config(struct calibrate_arguments *arguments, struct text *config) {
     struct calibration *calibration = &arguments->calibration;
     if (arguments->order.word != NULL) {
         return check_output(arguments)
                    ? calibrate_on(calibration, arguments->order, arguments->seconds, arguments->output, config)
-                   : LAB_USAGE;
+                   : EXIT_CODE_USAGE;
     }
-    enum lab_exit end = find_costs(arguments);
+    enum exit_code end = find_costs(arguments);
     pgbench_process_close(&arguments->process);
-    if (end == LAB_DONE) {
+    if (end == EXIT_CODE_DONE) {
         fputs("Comparing the measurements with simulations.\n", stderr);
         end = calibration_fit(calibration);
     }
-    if (end == LAB_DONE) {
+    if (end == EXIT_CODE_DONE) {
         struct calibration_group all = calibration_group(calibration, 0, calibration->scripts.count);
         calibration_write(calibration, &all, config);
     }
@@ -480,9 +480,9 @@ int cli_calibrate(int argc, char **argv) {
     parse_arguments(&arguments, argc, argv);
     SCOPED_TEXT(config);
     const char *first = arguments.calibration.arguments.count > 0 ? arguments.calibration.arguments.items[0] : NULL;
-    enum lab_exit end = arguments.stored != NULL ? rate_score(arguments.stored, first, arguments.calibration.cpus)
-                                                 : make_config(&arguments, &config);
-    if (end == LAB_DONE && arguments.stored == NULL) {
+    enum exit_code end = arguments.stored != NULL ? rate_score(arguments.stored, first, arguments.calibration.cpus)
+                                                  : make_config(&arguments, &config);
+    if (end == EXIT_CODE_DONE && arguments.stored == NULL) {
         seal_add(&config, arguments.order.word != NULL ? "ini" : "sql");
         end = deliver(&arguments.calibration, &config, arguments.output, arguments.json);
     }

@@ -36,15 +36,15 @@ static void add_workload(const struct calibration *calibration, const char *serv
     }
 }
 
-static enum lab_exit take_result(struct calibration *calibration, const struct probe_calibration *result,
-                                 struct text *config) {
+static enum exit_code take_result(struct calibration *calibration, const struct probe_calibration *result,
+                                  struct text *config) {
     if (result->path.length == 0) {
         text_add(
             &calibration->errors, "%s\n%s", text_string(&result->sentence),
             result->is_refused
                 ? "No config can predict SQL that the model refuses. `ccsim plan --on` searches on the server instead.\n"
                 : "");
-        return result->is_refused ? LAB_USAGE : LAB_BROKEN;
+        return result->is_refused ? EXIT_CODE_USAGE : EXIT_CODE_BROKEN;
     }
     struct experiment *experiment = experiment_load(&result->experiment, &calibration->errors);
     bool good = experiment != NULL && outfile_load_bytes(result->path.bytes, config);
@@ -55,11 +55,11 @@ static enum lab_exit take_result(struct calibration *calibration, const struct p
                  facts->fitted_to);
     }
     experiment_free(experiment);
-    return good ? LAB_DONE : LAB_INCOMPLETE;
+    return good ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
 }
 
-enum lab_exit calibrate_on(struct calibration *calibration, struct server_order order, int seconds, const char *output,
-                           struct text *config) {
+enum exit_code calibrate_on(struct calibration *calibration, struct server_order order, int seconds, const char *output,
+                            struct text *config) {
     SCOPED_TEXT(lines);
     SCOPED_TEXT(folder);
     VECTOR(const char *) sets = {0};
@@ -84,22 +84,22 @@ enum lab_exit calibrate_on(struct calibration *calibration, struct server_order 
                                          .set_count = sets.count,
                                          .is_live = true};
     struct experiment *experiment = experiment_load(&request, &calibration->errors);
-    enum lab_exit end = LAB_USAGE;
+    enum exit_code end = EXIT_CODE_USAGE;
     if (experiment != NULL) {
         struct server_target target;
         struct probe_calibration result = {0};
-        lab_folder(experiment, &(struct lab_request){.selection = ""}, &folder);
+        runner_folder(experiment, &(struct runner_request){.selection = ""}, &folder);
         order.connections = PROBE_CALIBRATION_CLIENTS_LEAST;
-        end = (enum lab_exit)on_flags_open(&target, &order);
-        if (end == LAB_DONE) {
+        end = (enum exit_code)on_flags_open(&target, &order);
+        if (end == EXIT_CODE_DONE) {
             end = server_experiment_admit(experiment, &target);
         }
 
         struct probe_calibration_order wanted = {
             .target = &target, .experiment = request, .folder = folder.bytes, .seconds = seconds, .fresh = true};
-        end = end == LAB_DONE ? probe_calibrate(&wanted, &result) : end;
-        end = end == LAB_DONE ? take_result(calibration, &result, config) : end;
-        if (end == LAB_DONE) {
+        end = end == EXIT_CODE_DONE ? probe_calibrate(&wanted, &result) : end;
+        end = end == EXIT_CODE_DONE ? take_result(calibration, &result, config) : end;
+        if (end == EXIT_CODE_DONE) {
             add_workload(calibration, server_algorithm(&target), output, config);
         }
         server_close(&target);
@@ -107,5 +107,5 @@ enum lab_exit calibrate_on(struct calibration *calibration, struct server_order 
     }
     experiment_free(experiment);
     vector_free(&sets);
-    return server_interrupted() ? LAB_INTERRUPTED : end;
+    return server_interrupted() ? EXIT_CODE_INTERRUPTED : end;
 }

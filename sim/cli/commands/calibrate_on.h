@@ -7,7 +7,7 @@
 
 /* Takes the files, variables and level from `calibration`, and sets its sentence, notes and margin. `config` receives
  * the text for the file `output`, which is NULL for standard output. */
-enum lab_exit calibrate_on(struct calibration *calibration, struct server_order order, int seconds, const char *output,
-                           struct text *config);
+enum exit_code calibrate_on(struct calibration *calibration, struct server_order order, int seconds, const char *output,
+                            struct text *config);
 
 #endif

@@ -14,7 +14,7 @@
 #include "sim/cli/shipped.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/text.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/schedules/judge/judge.h"
 #include "sim/schedules/judge/operations.h"
 #include "sim/schedules/locks/lock_steps.h"
@@ -213,7 +213,7 @@ static int judge_one(const struct check *check, const struct schedule_book *book
     if (!judge(&verdict, schedule)) {
         fprintf(stderr, "%s:%" PRIu32 ":1: too much to judge: its steps touch more than %d rows\n", source,
                 schedule->line, OPERATIONS_MAX);
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
     schedule_input_add_steps(schedule, check->as_json ? SIZE_MAX : STEPS_SHOWN, &written);
     if (check->as_json) {
@@ -237,16 +237,16 @@ static int judge_one(const struct check *check, const struct schedule_book *book
     }
     bool broken = !satisfied(check, &verdict);
     verdict_free(&verdict);
-    return broken ? LAB_BROKEN : LAB_DONE;
+    return broken ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
 }
 
 static int judge_book(const struct check *check, const struct schedule_book *book, const char *source) {
-    int result = LAB_DONE;
+    int result = EXIT_CODE_DONE;
     for (size_t i = 0; i < book->count; i++) {
         int one = judge_one(check, book, i, source);
         result = one > result ? one : result;
     }
-    if (result != LAB_USAGE && !check->as_json && !check->as_dot && !check->is_brief) {
+    if (result != EXIT_CODE_USAGE && !check->as_json && !check->as_dot && !check->is_brief) {
         puts(check->shows_all ? "\n`ccsim help WORD' explains a word or a code, such as cascadeless or P2."
                               : "--all adds reasons, phenomena and levels. `ccsim help WORD' explains a word.");
     }
@@ -257,7 +257,7 @@ static int judge_all(const struct check *check, const char *source, const struct
     if (check_is_history(text)) {
         if (check->show_input) {
             printf("# %s is a recorded history, not a schedule\n", source);
-            return LAB_DONE;
+            return EXIT_CODE_DONE;
         }
         if (check->is_brief) {
             cli_bad_usage(check->command, "--brief needs a schedule, but %s is a recorded history", source);
@@ -274,9 +274,9 @@ static int judge_all(const struct check *check, const char *source, const struct
     for (size_t i = 0; i < book.count && book.mistake_count == 0 && !check->show_input; i++) {
         operations_order(&book, source, &book.schedules[i]);
     }
-    int result = LAB_DONE;
+    int result = EXIT_CODE_DONE;
     if (book.mistake_count > 0) {
-        result = LAB_USAGE;
+        result = EXIT_CODE_USAGE;
     } else if (check->show_input) {
         schedule_input_show(&book);
     } else {
@@ -382,7 +382,7 @@ int cli_check(int argc, char **argv) {
         cli_bad_usage(check.command, "--show-input judges nothing. Use it without --json, --dot and --require");
     }
     const char *input = shipped_resolve(check.command, SHIPPED_SCHEDULE, check.argument);
-    int result = read_argument(input, &source, &text) ? judge_all(&check, source, &text) : LAB_USAGE;
+    int result = read_argument(input, &source, &text) ? judge_all(&check, source, &text) : EXIT_CODE_USAGE;
     vector_free(&check.inits);
     vector_free(&check.predicates);
     return result;

@@ -10,7 +10,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/certifier/recording.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/system/jsonout.h"
 
 bool check_is_history(const struct text *text) {
@@ -145,7 +145,7 @@ int check_history(const char *source, const struct text *text, int required, boo
     bool is_excused = verdict.is_waived && required < 0;
     bool failed = (verdict.counts.broken > 0 && !is_excused) || verdict.counts.broken_real_time > 0 ||
                   (required >= 0 && is_open(&verdict));
-    int end = !good ? LAB_USAGE : failed ? LAB_BROKEN : LAB_DONE;
+    int end = !good ? EXIT_CODE_USAGE : failed ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
     recording_verdict_free(&verdict);
     return end;
 }

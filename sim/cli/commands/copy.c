@@ -9,7 +9,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/preset.h"
 #include "sim/cli/shipped.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/system/jsonout.h"
 #include "sim/system/outfile.h"
 
@@ -115,7 +115,7 @@ static int copy_file(const struct shipped_file *file, const struct preset *prese
     char *content = outfile_load(file->path);
     if (content == NULL) {
         fprintf(stderr, "ccsim: cannot read %s: %s\n", file->path, strerror(errno));
-        return LAB_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     }
 
     if (preset->title != NULL) {
@@ -131,11 +131,11 @@ static int copy_file(const struct shipped_file *file, const struct preset *prese
         fprintf(stderr,
                 "ccsim: %s already exists and was not changed. Give the copy another name: ccsim copy %s FILE\n",
                 target, file->file_name);
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
     if (error != 0) {
         fprintf(stderr, "ccsim: cannot write %s: %s\n", target, strerror(error));
-        return LAB_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     }
 
     if (as_json) {
@@ -143,7 +143,7 @@ static int copy_file(const struct shipped_file *file, const struct preset *prese
     } else {
         puts(target);
     }
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }
 
 int cli_copy(int argc, char **argv) {
@@ -169,7 +169,7 @@ int cli_copy(int argc, char **argv) {
 
     if (file == NULL) {
         unknown_name(&arguments, &list);
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
     SCOPED_TEXT(target);
     add_target(&arguments, &list, file, &target);

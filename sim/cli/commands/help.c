@@ -13,7 +13,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/experiments/config/short_key.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/system/jsonout.h"
 
 enum { SUGGESTION_BYTES = 160, EXAMPLE_INDENT = 4 };
@@ -125,7 +125,7 @@ static int unknown_word(const char *word) {
     }
     shipped_list_free(&shipped);
     catalog_names_free(&names);
-    return LAB_USAGE;
+    return EXIT_CODE_USAGE;
 }
 
 static json_t *command_json(const struct cli_command *command) {
@@ -150,7 +150,7 @@ static int print_commands_json(const struct cli_command *only) {
         }
     }
     jsonout_print(json_pack("{ss so}", "version", release_version, "commands", commands));
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }
 
 static void print_man(const char *word) {
@@ -187,7 +187,7 @@ static int print_entry(const char *word, bool as_json) {
         terminal_print_wrapped(stdout, entry.bytes, 2);
     }
     text_free(&entry);
-    return found ? LAB_DONE : unknown_word(word);
+    return found ? EXIT_CODE_DONE : unknown_word(word);
 }
 
 /* Whether the argument is a flag that help does not have. The user then asks what that flag means. */
@@ -216,7 +216,7 @@ int cli_help(int argc, char **argv) {
     if ((help.line != NULL) + (help.page != NULL) + help.as_man + help.as_json > 1) {
         cli_bad_usage(argv[0], "the flags ask for different kinds of output. Use one at a time");
     }
-    int code = LAB_DONE;
+    int code = EXIT_CODE_DONE;
     if (help.line != NULL) {
         completion_print(help.line);
     } else if (help.as_man) {

@@ -13,7 +13,7 @@
 #include "sim/core/store/level.h"
 #include "sim/core/store/reason.h"
 #include "sim/experiments/config/catalog.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/experiments/stats/metrics.h"
 
 enum { SUGGESTION_BYTES = 160, KEY_JSON = 256, WIDTH_MAX = 40, SUMMARY_WIDTH_MIN = 45, SUMMARY_INDENT = 4 };
@@ -342,5 +342,5 @@ int cli_list(int argc, char **argv) {
     } else {
         print_all(request.as_json);
     }
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }

@@ -5,7 +5,7 @@
 #include "sim/cli/style_flags.h"
 #include "sim/cli/table_flags.h"
 #include "sim/core/base/memory.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 
 enum { KEY_NO_PLOT = 256 };
 
@@ -69,7 +69,7 @@ int cli_merge(int argc, char **argv) {
                                     .style = arguments.style,
                                     .table = arguments.table,
                                     .plot = !arguments.no_plot};
-    enum lab_exit end = lab_merge(&request);
+    enum exit_code end = runner_merge(&request);
     vector_free(&arguments.folders);
     return (int)end;
 }

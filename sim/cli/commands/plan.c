@@ -232,11 +232,11 @@ static bool choose_algorithm(const struct experiment *preview, const struct serv
     return count <= 1;
 }
 
-static enum lab_exit calibrate_and_plan(struct planner_request request, const struct experiment_facts *facts,
-                                        const struct server_target *target, bool recalibrates) {
+static enum exit_code calibrate_and_plan(struct planner_request request, const struct experiment_facts *facts,
+                                         const struct server_target *target, bool recalibrates) {
     struct probe_calibration calibration = {.experiment = *request.experiment};
     SCOPED_TEXT(folder);
-    enum lab_exit end = LAB_DONE;
+    enum exit_code end = EXIT_CODE_DONE;
     text_add(&folder, "results/%s", facts->stem);
     bool simulates = !request.skips_simulation && !planner_watches(&request);
     if (simulates && (sweep_sql_is_alone(request.experiment) || facts->calibrates)) {
@@ -247,24 +247,24 @@ static enum lab_exit calibrate_and_plan(struct planner_request request, const st
                                                 .quiet = request.quiet};
         end = probe_calibrate(&order, &calibration);
     }
-    struct lab_server server = {
+    struct runner_server server = {
         .context = target,
         .measure = server_measure_with_retry,
         .facts = {.server = text_string(&target->version), .has_existing_tables = target->order.existing_tables}};
     request.server = &server;
     request.experiment = &calibration.experiment;
     request.calibration = text_string(&calibration.sentence);
-    end = end == LAB_DONE ? planner_run(&request) : end;
+    end = end == EXIT_CODE_DONE ? planner_run(&request) : end;
     probe_calibration_free(&calibration);
     return end;
 }
 
-static enum lab_exit plan_with_model(struct planner_request request, const struct experiment *preview,
-                                     const struct server_target *target, bool recalibrates) {
+static enum exit_code plan_with_model(struct planner_request request, const struct experiment *preview,
+                                      const struct server_target *target, bool recalibrates) {
     struct experiment_request experiment = *request.experiment;
     SCOPED_TEXT(choice);
     VECTOR(const char *) sets = {0};
-    enum lab_exit end = LAB_USAGE;
+    enum exit_code end = EXIT_CODE_USAGE;
     if (choose_algorithm(preview, target, &choice)) {
         for (size_t i = 0; i <= experiment.set_count; i++) {
             vector_push(&sets, i < experiment.set_count ? experiment.sets[i] : choice.bytes);
@@ -280,12 +280,13 @@ static enum lab_exit plan_with_model(struct planner_request request, const struc
 
 /* With --on: opens the server, chooses the algorithm that models it, calibrates, and calls the planner. Returns the
  * exit code. */
-static enum lab_exit plan_on(const struct planner_request *asked, const struct server_order *flags, bool recalibrates) {
+static enum exit_code plan_on(const struct planner_request *asked, const struct server_order *flags,
+                              bool recalibrates) {
     struct planner_request request = *asked;
     clock_gettime(CLOCK_MONOTONIC, &request.began);
     struct experiment *preview = planner_preview(&request);
     size_t connections = preview != NULL ? server_experiment_connections(preview) : 0;
-    enum lab_exit end = LAB_USAGE;
+    enum exit_code end = EXIT_CODE_USAGE;
     if (connections > 0) {
         /* An existing server limits its connections, so without --to the search ends at that limit. */
         bool adapts = (request.vary == PLANNER_TERMINALS || request.vary == PLANNER_MPL) && request.to == 0 &&
@@ -293,19 +294,19 @@ static enum lab_exit plan_on(const struct planner_request *asked, const struct s
         struct server_order order = *flags;
         struct server_target target;
         order.connections = adapts ? 1 : connections;
-        end = (enum lab_exit)on_flags_open(&target, &order);
-        if (end == LAB_DONE) {
+        end = (enum exit_code)on_flags_open(&target, &order);
+        if (end == EXIT_CODE_DONE) {
             end = server_experiment_admit(preview, &target);
         }
-        if (end == LAB_DONE && adapts && target.room > 0 && (size_t)target.room < connections) {
+        if (end == EXIT_CODE_DONE && adapts && target.room > 0 && (size_t)target.room < connections) {
             request.to = (double)target.room;
             fprintf(stderr, "ccsim: the server accepts only %g clients, so the search ends there\n", request.to);
         }
-        end = end == LAB_DONE ? plan_with_model(request, preview, &target, recalibrates) : end;
+        end = end == EXIT_CODE_DONE ? plan_with_model(request, preview, &target, recalibrates) : end;
         server_close(&target);
     }
     experiment_free(preview);
-    return server_interrupted() ? LAB_INTERRUPTED : end;
+    return server_interrupted() ? EXIT_CODE_INTERRUPTED : end;
 }
 
 /* Returns NULL if the plan writes no files. */
@@ -340,7 +341,7 @@ static int plan(const struct plan_arguments *arguments) {
                                       .command = text_string(&command)};
     experiment.is_live = arguments->order.word != NULL;
     experiment.default_server_seed = server_measure_default_seed(&arguments->order);
-    enum lab_exit end =
+    enum exit_code end =
         experiment.is_live ? plan_on(&request, &arguments->order, arguments->recalibrates) : planner_run(&request);
     return (int)end;
 }
@@ -358,7 +359,7 @@ int cli_plan(int argc, char **argv) {
         objective_free(&arguments.objectives.items[i]);
     }
     vector_free(&arguments.objectives);
-    if (end == LAB_DONE) {
+    if (end == EXIT_CODE_DONE) {
         cli_note_costs(&arguments.config);
     }
     cli_config_free(&arguments.config);

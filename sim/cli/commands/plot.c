@@ -10,7 +10,7 @@
 #include "sim/cli/style_flags.h"
 #include "sim/core/base/text/text.h"
 #include "sim/experiments/results/measured.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/system/jsonout.h"
 
 enum { KEY_JSON = 256, KEY_ONLY, KEY_X, KEY_Y, KEY_TITLE, KEY_LOG, KEY_LOG_X, KEY_LOG_Y, KEY_KIND, KEY_NO_PREDICTION };
@@ -165,13 +165,13 @@ int cli_plot(int argc, char **argv) {
 
     struct jsonout_files files;
     jsonout_files_open(&files, arguments.json);
-    lab_recover(arguments.folder);
+    runner_recover(arguments.folder);
     struct measured_folders folders = measured_folders(arguments.folder);
-    enum lab_exit end = LAB_DONE;
+    enum exit_code end = EXIT_CODE_DONE;
 
     /* A measured figure also shows the prediction, so it is the one that -o writes. */
     size_t first = arguments.output != NULL ? folders.count - 1 : 0;
-    for (size_t i = first; end == LAB_DONE && i < folders.count; i++) {
+    for (size_t i = first; end == EXIT_CODE_DONE && i < folders.count; i++) {
         end = plot_draw(&(struct plot_request){.folder = folders.items[i],
                                                .style = arguments.style,
                                                .omits_prediction = arguments.omits_prediction,
@@ -189,7 +189,7 @@ int cli_plot(int argc, char **argv) {
     vector_free(&arguments.keys);
     vector_free(&arguments.sets);
     vector_free(&arguments.onlys);
-    for (size_t i = 0; end == LAB_DONE && i < folders.count; i++) {
+    for (size_t i = 0; end == EXIT_CODE_DONE && i < folders.count; i++) {
         end = plot_completeness(folders.items[i]);
     }
     text_free(&folders.inner);

@@ -8,7 +8,7 @@
 #include "sim/experiments/figure/plot.h"
 #include "sim/experiments/report/report_page.h"
 #include "sim/experiments/results/measured.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/system/ownership.h"
 
 static const struct argp_option options[] = {
@@ -54,10 +54,10 @@ static int page_write(const struct report_command *arguments, const char *folder
     text_add(&path, "%s/" REPORT_PAGE_NAME, folder);
     const char *target = arguments->output != NULL ? arguments->output : text_string(&path);
     int end = (int)report_page_add(folder, &page);
-    if (end == LAB_DONE) {
+    if (end == EXIT_CODE_DONE) {
         end = (int)ownership_save(target, OWNERSHIP_PAGE, &page);
     }
-    if (end == LAB_DONE) {
+    if (end == EXIT_CODE_DONE) {
         puts(target);
     }
     return end;
@@ -77,17 +77,17 @@ int cli_report(int argc, char **argv) {
         cli_bad_usage(arguments.command, "%s prints to standard output. Use > FILE instead of -o",
                       arguments.table.format == EXPORT_JSON ? "--json" : "--table");
     }
-    lab_recover(arguments.folder);
+    runner_recover(arguments.folder);
     struct measured_folders folders = measured_folders(arguments.folder);
     if (folders.count > 1 && (is_table || arguments.output != NULL)) {
         fprintf(stderr, "ccsim: note: these results are simulated. The measured results are in %s\n",
                 folders.items[--folders.count]);
     }
-    int end = LAB_DONE;
-    for (size_t i = 0; end == LAB_DONE && i < folders.count; i++) {
+    int end = EXIT_CODE_DONE;
+    for (size_t i = 0; end == EXIT_CODE_DONE && i < folders.count; i++) {
         end = is_table ? (int)report_export(folders.items[i], &arguments.table)
                        : page_write(&arguments, folders.items[i]);
-        end = end == LAB_DONE ? (int)plot_completeness(folders.items[i]) : end;
+        end = end == EXIT_CODE_DONE ? (int)plot_completeness(folders.items[i]) : end;
     }
     text_free(&folders.inner);
     return end;

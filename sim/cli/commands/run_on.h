@@ -14,6 +14,6 @@ struct run_on_request {
 };
 
 /* Returns the exit code. */
-enum lab_exit run_on(const struct experiment *experiment, struct run_on_request request);
+enum exit_code run_on(const struct experiment *experiment, struct run_on_request request);
 
 #endif

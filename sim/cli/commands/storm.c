@@ -12,7 +12,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/exec/spec/geography.h"
 #include "sim/core/exec/spec/spec.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/storm/storm.h"
 #include "sim/storm/storm_sql.h"
@@ -279,7 +279,7 @@ int cli_storm(int argc, char **argv) {
                                     .sql = arguments.sql,
                                     .json = arguments.json,
                                     .workers = (int)arguments.workers};
-    enum lab_exit end = storm_run(&request);
+    enum exit_code end = storm_run(&request);
     if (arguments.workload.config != NULL) {
         experiment_free(arguments.workload.config);
     }

@@ -15,7 +15,7 @@
 #include "sim/experiments/figure/caption.h"
 #include "sim/experiments/figure/timeline.h"
 #include "sim/experiments/preload/preload.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/experiments/stats/pilot.h"
 #include "sim/experiments/sweep/experiment.h"
 #include "sim/experiments/sweep/sweep_sql.h"
@@ -151,7 +151,7 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
     SCOPED_TEXT(error);
     SCOPED_TEXT(folder);
     struct trace trace = {0};
-    lab_folder(experiment, &(struct lab_request){.folder = arguments->config.folder}, &folder);
+    runner_folder(experiment, &(struct runner_request){.folder = arguments->config.folder}, &folder);
     experiment_point(experiment, 0, &point);
     point.spec.replication = 1;
     point.spec.replay = again;
@@ -162,28 +162,28 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
     struct timeline_words words = {.title = experiment_facts(experiment)->title,
                                    .algorithm = point.algorithm,
                                    .changes = text_string(&arguments->changes)};
-    int end = LAB_DONE;
+    int end = EXIT_CODE_DONE;
     if (arguments->at_ns >= 0 &&
         (arguments->at_ns < point.spec.warmup_ns || arguments->at_ns > point.spec.warmup_ns + point.spec.duration_ns)) {
         fprintf(stderr, "ccsim: --at is not between --from and the end, %.10g ms and %.10g ms\n",
                 (double)point.spec.warmup_ns / 1e6, (double)(point.spec.warmup_ns + point.spec.duration_ns) / 1e6);
-        end = LAB_USAGE;
+        end = EXIT_CODE_USAGE;
     } else if (!timeline_may_store(text_string(&folder)) ||
                (!arguments->no_plot && !timeline_may_draw(text_string(&folder), &arguments->style))) {
-        end = LAB_USAGE;
+        end = EXIT_CODE_USAGE;
     } else if (!record_trace(&point.spec, &trace, arguments->at_ns, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
-        end = LAB_USAGE;
+        end = EXIT_CODE_USAGE;
     } else if (!write_files(&trace, &words, text_string(&folder)) ||
                !timeline_write_scripts(text_string(&folder), &arguments->style)) {
-        end = LAB_INCOMPLETE;
+        end = EXIT_CODE_INCOMPLETE;
     } else {
         struct jsonout_files files;
         jsonout_files_open(&files, arguments->json);
         fprintf(files.stream, "%s/trace.csv\n", text_string(&folder));
         end = arguments->no_plot || timeline_draw(text_string(&folder), &arguments->style, again, files.stream)
-                  ? LAB_DONE
-                  : LAB_INCOMPLETE;
+                  ? EXIT_CODE_DONE
+                  : EXIT_CODE_INCOMPLETE;
         jsonout_files_close(&files);
     }
     trace_free(&trace);
@@ -198,7 +198,7 @@ static int too_many(const struct experiment *experiment) {
     experiment_select(experiment, 0, &select);
     fprintf(stderr, "ccsim: the config has %zu points, but a trace shows one run. Pick one, for example%s\n",
             facts->points, text_string(&select));
-    return LAB_USAGE;
+    return EXIT_CODE_USAGE;
 }
 
 /* Returns the last KEY=VALUE that names the key or one of its synonyms, or NULL. */
@@ -293,7 +293,7 @@ int cli_trace(int argc, char **argv) {
     choose_default_point(&arguments.config);
     struct experiment_request request = cli_request(&arguments.config);
     struct experiment *experiment = experiment_load(&request, &errors);
-    int end = LAB_USAGE;
+    int end = EXIT_CODE_USAGE;
     if (experiment == NULL) {
         fputs(text_string(&errors), stderr);
     } else if (experiment_facts(experiment)->points != 1) {
@@ -303,7 +303,7 @@ int cli_trace(int argc, char **argv) {
     }
     experiment_free(experiment);
     text_free(&arguments.changes);
-    if (end == LAB_DONE) {
+    if (end == EXIT_CODE_DONE) {
         cli_note_costs(&arguments.config);
     }
     cli_config_free(&arguments.config);

@@ -156,32 +156,32 @@ static void note_replaced(const char *solutions_path, const char *command) {
 }
 
 /* Writes neither file unless both may be written. */
-static enum lab_exit save(const struct exercises_arguments *arguments, const char *command, struct text contents[2]) {
+static enum exit_code save(const struct exercises_arguments *arguments, const char *command, struct text contents[2]) {
     static const char *const names[] = {"exercises", "solutions"};
     const char *folder = arguments->folder != NULL ? arguments->folder : "";
     struct text paths[2] = {{0}}, error = {0};
-    enum lab_exit end = LAB_DONE;
+    enum exit_code end = EXIT_CODE_DONE;
     for (int i = 0; i < 2; i++) {
         text_add(&paths[i], "%s%s%s.%s", folder, *folder == '\0' || folder[strlen(folder) - 1] == '/' ? "" : "/",
                  names[i], exercise_format_endings[arguments->format]);
-        if (end == LAB_DONE && !ownership_allows(paths[i].bytes, OWNERSHIP_SHEET, &error)) {
+        if (end == EXIT_CODE_DONE && !ownership_allows(paths[i].bytes, OWNERSHIP_SHEET, &error)) {
             fprintf(stderr, "ccsim: %s\n", error.bytes);
-            end = LAB_USAGE;
+            end = EXIT_CODE_USAGE;
         }
     }
     bool created;
-    if (end == LAB_DONE && *folder != '\0' && !outfile_make_folder(folder, &created)) {
+    if (end == EXIT_CODE_DONE && *folder != '\0' && !outfile_make_folder(folder, &created)) {
         fprintf(stderr, "ccsim: cannot create the folder %s: %s\n", folder, strerror(errno));
-        end = LAB_INCOMPLETE;
+        end = EXIT_CODE_INCOMPLETE;
     }
-    if (end == LAB_DONE && ownership_holds(paths[1].bytes, OWNERSHIP_SHEET)) {
+    if (end == EXIT_CODE_DONE && ownership_holds(paths[1].bytes, OWNERSHIP_SHEET)) {
         note_replaced(paths[1].bytes, command);
     }
-    for (int i = 0; i < 2 && end == LAB_DONE; i++) {
+    for (int i = 0; i < 2 && end == EXIT_CODE_DONE; i++) {
         seal_add(&contents[i], arguments->format == EXERCISE_LATEX ? "pdf" : "html"); /* % begins a comment in both */
         end = ownership_save(paths[i].bytes, OWNERSHIP_SHEET, &contents[i]);
     }
-    if (end == LAB_DONE) {
+    if (end == EXIT_CODE_DONE) {
         struct jsonout_files files;
         jsonout_files_open(&files, arguments->json);
         fprintf(files.stream, "%s\n%s\n", paths[0].bytes, paths[1].bytes);
@@ -193,10 +193,10 @@ static enum lab_exit save(const struct exercises_arguments *arguments, const cha
     return end;
 }
 
-static enum lab_exit write_sheets(const struct exercises_arguments *arguments) {
+static enum exit_code write_sheets(const struct exercises_arguments *arguments) {
     struct exercise_sheet sheet = {0};
     struct text error = {0}, command = {0}, contents[2] = {{0}};
-    enum lab_exit end = LAB_USAGE;
+    enum exit_code end = EXIT_CODE_USAGE;
     if (exercise_draw(&arguments->request, &sheet, &error)) {
         add_command(&arguments->request, &command);
         exercise_sheet_write(&sheet, arguments->format, &contents[0]);
@@ -231,7 +231,7 @@ int cli_exercises(int argc, char **argv) {
     if (arguments.has_drawing_flag) {
         cli_bad_usage(argv[0], "--mark reads the exercises from the sheet, and takes no other flag but --json");
     }
-    enum lab_exit end =
+    enum exit_code end =
         exercises_mark(arguments.sheet, arguments.answers.items, arguments.answers.count, arguments.json);
     vector_free(&arguments.answers);
     return (int)end;

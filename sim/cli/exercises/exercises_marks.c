@@ -105,7 +105,7 @@ static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_
     return is_read;
 }
 
-enum lab_exit exercises_mark(const char *sheet_path, const char *const *paths, size_t count, bool as_json) {
+enum exit_code exercises_mark(const char *sheet_path, const char *const *paths, size_t count, bool as_json) {
     SCOPED_TEXT(content);
     SCOPED_TEXT(error);
     struct exercise_sheet sheet = {0};
@@ -117,16 +117,16 @@ enum lab_exit exercises_mark(const char *sheet_path, const char *const *paths, s
     }
     if (!is_read) {
         vector_free(&sheet);
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
     struct exercise_solution *solutions = mem_new(sheet.count, sizeof *solutions);
     for (size_t i = 0; i < sheet.count; i++) {
         exercise_solve(&sheet.items[i], &solutions[i]);
     }
     json_t *marks = as_json ? json_array() : NULL;
-    enum lab_exit end = LAB_DONE;
+    enum exit_code end = EXIT_CODE_DONE;
     for (size_t i = 0; i < count; i++) {
-        end = mark_file(&sheet, solutions, paths[i], marks) ? end : LAB_USAGE;
+        end = mark_file(&sheet, solutions, paths[i], marks) ? end : EXIT_CODE_USAGE;
     }
     if (as_json) {
         jsonout_print(json_pack("{so}", "marks", marks));

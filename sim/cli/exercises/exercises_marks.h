@@ -7,7 +7,7 @@
 
 #include "sim/system/release.h"
 
-/* Prints the marks of each file. A file that cannot be read gives LAB_USAGE, but the other files are still marked. */
-enum lab_exit exercises_mark(const char *sheet_path, const char *const *paths, size_t count, bool as_json);
+/* Prints the marks of each file. A file that cannot be read gives EXIT_CODE_USAGE, but the other files are still marked. */
+enum exit_code exercises_mark(const char *sheet_path, const char *const *paths, size_t count, bool as_json);
 
 #endif

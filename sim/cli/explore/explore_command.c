@@ -161,7 +161,7 @@ static void report_problems(struct explore_command *command, const struct explor
         text_add(&line, "%s: %s: %s", command->arguments.play.command, play_request_source(&command->arguments.play),
                  answer->findings.items[i].name);
         play_sessions_print_line(stderr, &line, "");
-        raise_status(command, LAB_BROKEN);
+        raise_status(command, EXIT_CODE_BROKEN);
     }
 }
 
@@ -178,10 +178,10 @@ static void conclude(struct explore_command *command) {
         report_problems(command, &results[i]);
     }
     if (command->arguments.play.algorithms.all ? refused == command->main_count : refused > 0) {
-        raise_status(command, LAB_USAGE);
+        raise_status(command, EXIT_CODE_USAGE);
     }
-    raise_status(command, command->arguments.requires_safe && !is_safe ? LAB_BROKEN : LAB_DONE);
-    raise_status(command, explore_runner_is_interrupted() ? LAB_INTERRUPTED : LAB_DONE);
+    raise_status(command, command->arguments.requires_safe && !is_safe ? EXIT_CODE_BROKEN : EXIT_CODE_DONE);
+    raise_status(command, explore_runner_is_interrupted() ? EXIT_CODE_INTERRUPTED : EXIT_CODE_DONE);
 }
 
 /* ---- Output ---- */
@@ -425,8 +425,8 @@ static void answer(struct explore_command *command) {
     }
     if (arguments->play.on.word != NULL && !explore_runner_is_interrupted()) {
         raise_status(command, explore_server_run(&command->server, arguments, command->results.items, &command->cures));
-        if (command->status != LAB_DONE &&
-            (command->status != LAB_INTERRUPTED || command->server.version.length == 0)) {
+        if (command->status != EXIT_CODE_DONE &&
+            (command->status != EXIT_CODE_INTERRUPTED || command->server.version.length == 0)) {
             return;
         }
         focus = focus_of(command);
@@ -452,17 +452,18 @@ int cli_explore(int argc, char **argv) {
     struct explore_arguments *arguments = &command.arguments;
     explore_arguments_parse(arguments, argc, argv);
     arguments->is_sql = explore_files_read(&arguments->files, &arguments->play, &command.input);
-    command.status = arguments->play.on.word != NULL ? explore_server_prepare(arguments, &command.input) : LAB_DONE;
-    if (command.status == LAB_DONE && choose_algorithms(&command)) {
+    command.status =
+        arguments->play.on.word != NULL ? explore_server_prepare(arguments, &command.input) : EXIT_CODE_DONE;
+    if (command.status == EXIT_CODE_DONE && choose_algorithms(&command)) {
         explore_runner_start(&command.runner, arguments->workers, arguments->quiet);
         add_results(&command);
         if (!arguments->fixes || load_costs(arguments, &command.results.items[0].input, &command.config)) {
             answer(&command);
         } else {
-            command.status = LAB_USAGE;
+            command.status = EXIT_CODE_USAGE;
         }
     } else {
-        raise_status(&command, LAB_USAGE);
+        raise_status(&command, EXIT_CODE_USAGE);
     }
     for (size_t i = 0; i < command.results.count; i++) {
         struct explore_result *result = &command.results.items[i];

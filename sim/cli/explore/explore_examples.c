@@ -46,16 +46,17 @@ int explore_examples_print(const struct explore_arguments *arguments, const stru
     if (chosen == 0) {
         return explore_is_unsafe(&result->answer) && !arguments->fixes && !arguments->is_sql
                    ? print_example(arguments, result, 0)
-                   : LAB_DONE;
+                   : EXIT_CODE_DONE;
     }
     if (chosen != EXPLORE_ALL_EXAMPLES && chosen > count) {
         fflush(stdout);
         fprintf(stderr, "%s: --example: there is no finding %zu\n", arguments->play.command, chosen);
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
-    int status = LAB_DONE;
+    int status = EXIT_CODE_DONE;
     for (size_t i = 0; i < count; i++) {
-        int end = chosen == EXPLORE_ALL_EXAMPLES || chosen == i + 1 ? print_example(arguments, result, i) : LAB_DONE;
+        int end =
+            chosen == EXPLORE_ALL_EXAMPLES || chosen == i + 1 ? print_example(arguments, result, i) : EXIT_CODE_DONE;
         status = end > status ? end : status;
     }
     return status;
@@ -135,25 +136,25 @@ static int write_files(const struct explore_arguments *arguments, const struct e
         if (!ownership_allows(files->items[i].path.bytes, OWNERSHIP_EXAMPLE, &error)) {
             fprintf(stderr, "ccsim: %s\n", text_string(&error));
             text_free(&error);
-            return LAB_USAGE;
+            return EXIT_CODE_USAGE;
         }
     }
 
     bool is_new;
     if (files->count > 0 && !outfile_make_folder(arguments->folder, &is_new)) {
         fprintf(stderr, "ccsim: cannot create the folder %s: %s\n", arguments->folder, strerror(errno));
-        return LAB_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     }
 
     for (size_t i = 0; i < files->count; i++) {
         const struct explore_saved *file = &files->items[i];
         int status = write_file(file->path.bytes, file->content, format_of(arguments));
-        if (status != LAB_DONE) {
+        if (status != EXIT_CODE_DONE) {
             return status;
         }
         add_command(arguments, result, file);
     }
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }
 
 static void list_examples(const struct explore_arguments *arguments, const struct explore_result *result,

@@ -6,7 +6,7 @@
 #include "sim/cli/on_flags.h"
 #include "sim/cli/play/play_on.h"
 #include "sim/cli/play/play_sessions.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/explore/cure/explore_level.h"
 
 enum { ORDERS_ALONE = 300, ORDERS_AFTER_MODEL = 100 };
@@ -44,7 +44,7 @@ static int check_input(struct explore_arguments *arguments, const struct text *i
     arguments->play.on.connections = script.sessions.count + FURTHER_CONNECTIONS;
     sql_script_free(&script);
     text_free(&mistake.message);
-    return mistake.found ? LAB_USAGE : LAB_DONE;
+    return mistake.found ? EXIT_CODE_USAGE : EXIT_CODE_DONE;
 }
 
 int explore_server_prepare(struct explore_arguments *arguments, const struct text *input) {
@@ -58,16 +58,16 @@ int explore_server_prepare(struct explore_arguments *arguments, const struct tex
     play->on.skips_sync = true;
     play_on_check_algorithm(play, dialect);
     int status = check_input(arguments, input, dialect);
-    if (status == LAB_DONE && !is_chosen && sql_is_innodb(dialect) && strchr(play->on.word, ':') != NULL) {
+    if (status == EXIT_CODE_DONE && !is_chosen && sql_is_innodb(dialect) && strchr(play->on.word, ':') != NULL) {
         struct server_target target; /* ask the server for its product: a mysql:// URL may lead to MariaDB */
         status = on_flags_open(&target, &play->on);
-        dialect = status == LAB_DONE ? target.driver->dialect : dialect;
+        dialect = status == EXIT_CODE_DONE ? target.driver->dialect : dialect;
         server_close(&target);
     }
     if (!is_chosen) {
         play->algorithms.items[0] = play_on_default_algorithm(play, input, dialect);
     }
-    return server_interrupted() ? LAB_INTERRUPTED : status;
+    return server_interrupted() ? EXIT_CODE_INTERRUPTED : status;
 }
 
 /* ---- On the server ---- */
@@ -168,10 +168,10 @@ static int admit(const struct explore_arguments *arguments, const struct explore
     (void)sql_script_read_verbatim(&live.script, input->bytes, input->length, target->driver->dialect, NULL,
                                    &live.mistake);
 
-    int status = LAB_DONE;
+    int status = EXIT_CODE_DONE;
     if (!server_script_admit(&live, target, arguments->files.items, arguments->files.count)) {
         report(arguments, &live.mistake);
-        status = live.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
+        status = live.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
     }
     server_script_free(&live);
     return status;
@@ -203,10 +203,10 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
     progress_start(&progress, 0, arguments->quiet);
 
     int status = on_flags_open(&target, &arguments->play.on);
-    if (status == LAB_DONE) {
+    if (status == EXIT_CODE_DONE) {
         status = admit(arguments, &result->input, &target);
     }
-    if (status == LAB_DONE) {
+    if (status == EXIT_CODE_DONE) {
         text_add(&server->version, "%s", text_string(&target.version));
         server->round_factor = round_factor_of(arguments, &target);
         play_all(server, &explorer, result, cures);
@@ -216,9 +216,9 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
     if (explorer.mistake.found) {
         report(arguments, &explorer.mistake);
         text_free(&explorer.mistake.message);
-        return explorer.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
+        return explorer.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
     }
-    return server_interrupted() ? LAB_INTERRUPTED : status;
+    return server_interrupted() ? EXIT_CODE_INTERRUPTED : status;
 }
 
 void explore_server_free(struct explore_server *server) {

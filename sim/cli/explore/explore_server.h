@@ -34,7 +34,7 @@ struct explore_server {
     VECTOR(struct explore_sample) samples;
 };
 
-/* Both return an exit code. Unless it is LAB_DONE or LAB_INTERRUPTED, they have reported an error. */
+/* Both return an exit code. Unless it is EXIT_CODE_DONE or EXIT_CODE_INTERRUPTED, they have reported an error. */
 
 /* Checks the input, and chooses the algorithm. */
 int explore_server_prepare(struct explore_arguments *arguments, const struct text *input);

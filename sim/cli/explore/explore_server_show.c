@@ -4,7 +4,7 @@
 
 #include "sim/cli/explore/explore_server.h"
 #include "sim/cli/play/play_sessions.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 
 #define NEVER_TRIED \
     "other plans, more sessions, and a comparison with serial orders. So only an invariant shows a lost update."
@@ -115,7 +115,7 @@ int explore_server_print_answer(const struct explore_server *server, const struc
         print_line("--require safe fails, ", "because a server alone cannot show that the file is safe.");
     }
     if (arguments->quiet) {
-        return LAB_DONE;
+        return EXIT_CODE_DONE;
     }
 
     size_t chosen = arguments->example != 0 ? arguments->example : sample->is_unsafe;
@@ -138,9 +138,9 @@ int explore_server_print_answer(const struct explore_server *server, const struc
     if (chosen != EXPLORE_ALL_EXAMPLES && chosen > server->replays.count) {
         fflush(stdout);
         fprintf(stderr, "%s: --example: there is no finding %zu\n", arguments->play.command, chosen);
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }
 
 static const char *reason_of(const struct explore_replay *replay) {

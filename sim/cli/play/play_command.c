@@ -17,7 +17,7 @@
 #include "sim/cli/schedule_input.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/cc/cc.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/schedules/show/play_refusal.h"
 
 enum {
@@ -138,7 +138,7 @@ static int play_all(struct play_request *request, const struct lesson *lesson) {
     if (!request->show.quit && request->inits.count + request->predicates.count == 0) {
         (void)play_show_expectations(&request->show, lesson, play_request_source(request), false);
     }
-    return sound ? LAB_DONE : LAB_BROKEN;
+    return sound ? EXIT_CODE_DONE : EXIT_CODE_BROKEN;
 }
 
 /* Does what the flags ask for, and returns the exit code. */
@@ -158,7 +158,7 @@ static int serve(struct play_request *request, const struct lesson *lesson) {
     }
     play_request_check_settings(request);
     if (!check_algorithms(request, lesson->book)) {
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
     if (request->html != NULL) {
         struct html_schedule content = {.source = play_request_source(request),
@@ -171,7 +171,7 @@ static int serve(struct play_request *request, const struct lesson *lesson) {
     }
     if (request->show_input) {
         schedule_input_show(lesson->book);
-        return LAB_DONE;
+        return EXIT_CODE_DONE;
     }
     return play_all(request, lesson);
 }
@@ -295,7 +295,7 @@ int play_schedules(struct play_request *request, const struct text *input) {
     struct schedule_book book = {0};
     struct schedule_header header = header_of(request);
     schedule_parse(&book, play_request_source(request), text_string(input), input->length, &header);
-    int status = LAB_USAGE;
+    int status = EXIT_CODE_USAGE;
     if (book.mistake_count == 0) {
         struct lesson lesson;
         lesson_read(&lesson, &book);
@@ -308,7 +308,7 @@ int play_schedules(struct play_request *request, const struct text *input) {
 }
 
 static int play_arguments(struct play_request *request) {
-    int status = LAB_DONE;
+    int status = EXIT_CODE_DONE;
     for (size_t i = 0; i < request->arguments.count && !request->show.quit; i++) {
         SCOPED_TEXT(input);
         bool is_alone = request->arguments.count == 1;

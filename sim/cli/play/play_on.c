@@ -8,7 +8,7 @@
 #include "sim/cli/on_flags.h"
 #include "sim/cli/play/play_sessions.h"
 #include "sim/core/cc/cc.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/servers/play/server_compare.h"
 #include "sim/servers/play/server_plan.h"
 #include "sim/sql/host/sql_host.h"
@@ -132,7 +132,7 @@ static int play_file(struct play_request *request, const struct play_input *inpu
     struct server_script live = {.target = target, .skips_statistics = !sql_is_innodb(target->driver->dialect)};
     struct server_play play = {0};
     struct sql_remarks remarks = {.note = "ccsim does not know the rows of existing tables"};
-    int status = LAB_INTERRUPTED;
+    int status = EXIT_CODE_INTERRUPTED;
     play_sessions_print_title(request);
 
     struct server_file file = {.path = input->source};
@@ -147,10 +147,10 @@ static int play_file(struct play_request *request, const struct play_input *inpu
         }
         play_sessions_print(request, &play.record, NULL, &remarks);
         fflush(stdout);
-        status = remarks.differences > 0 ? LAB_BROKEN : LAB_DONE;
+        status = remarks.differences > 0 ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
     } else if (!server_interrupted()) {
         play_sessions_report(request, algorithm, &live.mistake);
-        status = live.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
+        status = live.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
     }
     sql_play_free(&play.record);
     server_script_free(&live);
@@ -180,7 +180,7 @@ static bool take_input(struct play_request *request, size_t number, struct play_
 static int play_inputs(struct play_request *request, const struct play_input *inputs, bool is_chosen) {
     struct server_target target;
     int status = on_flags_open(&target, &request->on);
-    bool is_open = status == LAB_DONE;
+    bool is_open = status == EXIT_CODE_DONE;
     for (size_t i = 0; is_open && i < request->arguments.count && !server_interrupted(); i++) {
         request->argument = request->arguments.items[i];
         request->source = inputs[i].source;
@@ -191,7 +191,7 @@ static int play_inputs(struct play_request *request, const struct play_input *in
         status = MAX(status, end);
     }
     server_close(&target);
-    return server_interrupted() ? LAB_INTERRUPTED : status;
+    return server_interrupted() ? EXIT_CODE_INTERRUPTED : status;
 }
 
 int play_on(struct play_request *request) {
@@ -203,7 +203,7 @@ int play_on(struct play_request *request) {
     for (size_t i = 0; i < request->arguments.count; i++) {
         good = take_input(request, i, &inputs[i], dialect) && good;
     }
-    int status = good ? play_inputs(request, inputs, is_chosen) : LAB_USAGE;
+    int status = good ? play_inputs(request, inputs, is_chosen) : EXIT_CODE_USAGE;
     for (size_t i = 0; i < request->arguments.count; i++) {
         mem_free(inputs[i].source);
         text_free(&inputs[i].text);

@@ -8,7 +8,7 @@
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/cc/cc.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/sql/show/sql_tester.h"
 #include "sim/sql/show/sql_words.h"
 #include "sim/system/jsonout.h"
@@ -323,7 +323,7 @@ static int play_algorithms(struct play_request *request, const struct text *inpu
     vector_free(&plays);
     mem_free(files);
     bool is_refused = request->algorithms.all ? refused == count : refused > 0;
-    return is_refused ? LAB_USAGE : is_broken ? LAB_BROKEN : LAB_DONE;
+    return is_refused ? EXIT_CODE_USAGE : is_broken ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
 }
 
 int play_sessions(struct play_request *request, const struct text *input) {
@@ -338,7 +338,7 @@ int play_sessions(struct play_request *request, const struct text *input) {
     play_request_check_settings(request);
     play_sessions_print_title(request);
     int status = play_algorithms(request, input);
-    if (request->html != NULL && status == LAB_DONE) {
+    if (request->html != NULL && status == EXIT_CODE_DONE) {
         struct html_schedule content = {.source = play_request_source(request),
                                         .sql = text_string(input),
                                         .algorithms = is_chosen ? &request->algorithms : NULL,

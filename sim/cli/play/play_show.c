@@ -7,7 +7,7 @@
 
 #include "sim/cli/schedule_input.h"
 #include "sim/core/base/text/terminal.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/schedules/show/play.h"
 #include "sim/system/jsonout.h"
 
@@ -127,5 +127,5 @@ int play_show_expectations(const struct play_show *show, const struct lesson *le
     }
     fflush(stdout);
     terminal_print_wrapped(stderr, text_string(&problems), 2);
-    return score.unusable > 0 ? LAB_USAGE : score.failed > 0 ? LAB_BROKEN : LAB_DONE;
+    return score.unusable > 0 ? EXIT_CODE_USAGE : score.failed > 0 ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
 }

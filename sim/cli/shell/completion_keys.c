@@ -279,7 +279,7 @@ static void offer_with_configs(struct keys keys, void (*offer)(const struct keys
 
 static void offer_stored_figures(struct keys keys, const char *path) {
     struct report_folder folder;
-    keys.sweep = report_folder_open(&folder, path) == LAB_DONE ? folder.experiment : NULL;
+    keys.sweep = report_folder_open(&folder, path) == EXIT_CODE_DONE ? folder.experiment : NULL;
     offer_named_sections(&keys, AREA_FIGURE);
     report_folder_close(&folder);
 }

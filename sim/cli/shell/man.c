@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 
 /* Prints the text up to the first character of `stops`, and returns the rest. Hyphens and quotes are escaped, so that
  * a command can be copied from the page. A `quotation' becomes bold. */

@@ -26,9 +26,9 @@ struct csv_layout {
     const char *restore; /* the command that writes the file again */
 };
 
-/* After a message on stderr, returns LAB_INCOMPLETE if the file cannot be opened, and LAB_USAGE if its content is
+/* After a message on stderr, returns EXIT_CODE_INCOMPLETE if the file cannot be opened, and EXIT_CODE_USAGE if its content is
  * invalid. Free `csv` in all cases. */
-enum lab_exit csv_read(struct csv *csv, const char *path, const struct csv_layout *layout);
+enum exit_code csv_read(struct csv *csv, const char *path, const struct csv_layout *layout);
 
 /* Splits a copy of `text`, which ccsim made. Returns false if its records differ in their number of cells. */
 bool csv_parse(struct csv *csv, const char *text, const char *path);

@@ -366,11 +366,11 @@ static bool cells_read(struct csv_reader *reader, struct csv *csv) {
     return numbers_clean(reader, csv);
 }
 
-enum lab_exit csv_read(struct csv *csv, const char *path, const struct csv_layout *layout) {
+enum exit_code csv_read(struct csv *csv, const char *path, const struct csv_layout *layout) {
     *csv = (struct csv){.content = outfile_load(path)};
     if (csv->content == NULL) {
         fprintf(stderr, "ccsim: %s: %s\n", path, strerror(errno));
-        return LAB_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     }
     struct csv_reader reader = {.path = path, .layout = layout};
     bool good =
@@ -381,5 +381,5 @@ enum lab_exit csv_read(struct csv *csv, const char *path, const struct csv_layou
     vector_free(&reader.starts);
     vector_free(&reader.sources);
     vector_free(&reader.types);
-    return good ? LAB_DONE : LAB_USAGE;
+    return good ? EXIT_CODE_DONE : EXIT_CODE_USAGE;
 }

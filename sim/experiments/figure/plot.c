@@ -94,26 +94,26 @@ static const struct figure *first_figure(const struct plot_request *request, con
     return skips_overview ? &figures->items[1] : &figures->items[0];
 }
 
-static enum lab_exit figures_draw(struct plot *plot, const struct figures *figures) {
+static enum exit_code figures_draw(struct plot *plot, const struct figures *figures) {
     const struct plot_request *request = plot->request;
     if (figures->count == 0) {
         fprintf(stderr,
                 "ccsim: note: %s has no figures. Add a section [figure NAME] to the config, and run it again.\n",
                 request->folder);
-        return request->output != NULL ? LAB_USAGE : LAB_DONE;
+        return request->output != NULL ? EXIT_CODE_USAGE : EXIT_CODE_DONE;
     }
     if (is_for_one_figure(request)) {
         return plot_draw_figure(plot, *first_figure(request, figures));
     }
 
-    enum lab_exit worst = LAB_DONE;
+    enum exit_code worst = EXIT_CODE_DONE;
     for (size_t i = 0; i < figures->count; i++) {
-        enum lab_exit end = plot_draw_figure(plot, figures->items[i]);
-        if (end == LAB_INCOMPLETE || plot->is_unreadable) {
+        enum exit_code end = plot_draw_figure(plot, figures->items[i]);
+        if (end == EXIT_CODE_INCOMPLETE || plot->is_unreadable) {
             return end;
         }
         /* The config does not ask for a standard figure, so it is no error to leave one out. */
-        if (end != LAB_DONE && !figures->items[i].is_standard) {
+        if (end != EXIT_CODE_DONE && !figures->items[i].is_standard) {
             worst = end;
         }
     }
@@ -188,15 +188,15 @@ static void plot_free(struct plot *plot) {
     manifest_figures_free(&plot->manifest);
 }
 
-static enum lab_exit experiment_draw(const struct plot_request *request) {
+static enum exit_code experiment_draw(const struct plot_request *request) {
     struct plot plot = {.request = request};
     SCOPED_TEXT(error);
-    enum lab_exit end = LAB_INCOMPLETE;
+    enum exit_code end = EXIT_CODE_INCOMPLETE;
     if (!manifest_read_figures(request->folder, &plot.manifest, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     } else if (!config_change(&plot, &error)) {
         fputs(text_string(&error), stderr);
-        end = LAB_USAGE;
+        end = EXIT_CODE_USAGE;
     } else {
         struct figures figures = figures_list(&plot);
         end = figures_draw(&plot, &figures);
@@ -207,11 +207,11 @@ static enum lab_exit experiment_draw(const struct plot_request *request) {
 }
 
 /* `run` and `trace` have the same default folder, so a folder may hold the results of both. */
-static enum lab_exit folder_draw(const struct plot_request *request) {
+static enum exit_code folder_draw(const struct plot_request *request) {
     bool has_trace = request->with_trace && outfile_exists(request->folder, "trace.csv");
     if (!has_trace || outfile_exists(request->folder, "manifest.json")) {
-        enum lab_exit end = experiment_draw(request);
-        if (!has_trace || end != LAB_DONE || is_for_one_figure(request)) {
+        enum exit_code end = experiment_draw(request);
+        if (!has_trace || end != EXIT_CODE_DONE || is_for_one_figure(request)) {
             return end;
         }
     } else if (is_for_one_figure(request)) {
@@ -219,30 +219,30 @@ static enum lab_exit folder_draw(const struct plot_request *request) {
             stderr,
             "ccsim: --x, --y, --title, --log, --kind and -o are for the figures of `ccsim run`, but %s holds a trace.\n",
             request->folder);
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     } else if (request->only_count > 0) {
         fprintf(stderr, "ccsim: --only %s: a trace has no curves to select.\n", request->onlys[0]);
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     } else if (request->set_count > 0) {
         fprintf(stderr, "ccsim: --set %s: a trace has no [figure] sections. To change its title, edit %s/trace.json.\n",
                 request->sets[0], request->folder);
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
-    enum lab_exit end =
-        timeline_may_draw(request->folder, &request->style) ? timeline_reload(request->folder) : LAB_USAGE;
-    if (end != LAB_DONE) {
+    enum exit_code end =
+        timeline_may_draw(request->folder, &request->style) ? timeline_reload(request->folder) : EXIT_CODE_USAGE;
+    if (end != EXIT_CODE_DONE) {
         return end;
     }
     SCOPED_TEXT(again);
     plot_add_command(request, &again);
     bool good = timeline_write_scripts(request->folder, &request->style) &&
                 timeline_draw(request->folder, &request->style, text_string(&again), request->list);
-    return good ? LAB_DONE : LAB_INCOMPLETE;
+    return good ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
 }
 
 /* Commands that draw in one folder wait for each other, because they write the same scripts. They cannot use the lock
  * on the folder itself, which belongs to `ccsim run`. */
-enum lab_exit plot_draw(const struct plot_request *request) {
+enum exit_code plot_draw(const struct plot_request *request) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s", request->folder,
              outfile_exists(request->folder, "manifest.json") ? "manifest.json" : "trace.csv");
@@ -250,14 +250,14 @@ enum lab_exit plot_draw(const struct plot_request *request) {
     if (lock >= 0) {
         flock(lock, LOCK_EX);
     }
-    enum lab_exit end = folder_draw(request);
+    enum exit_code end = folder_draw(request);
     if (lock >= 0) {
         close(lock);
     }
     return end;
 }
 
-enum lab_exit plot_completeness(const char *folder) {
+enum exit_code plot_completeness(const char *folder) {
     struct manifest_figures figures;
     SCOPED_TEXT(error);
     bool missing =
@@ -270,5 +270,5 @@ enum lab_exit plot_completeness(const char *folder) {
                 figures.runs, figures.restore);
     }
     manifest_figures_free(&figures);
-    return missing ? LAB_INCOMPLETE : LAB_DONE;
+    return missing ? EXIT_CODE_INCOMPLETE : EXIT_CODE_DONE;
 }

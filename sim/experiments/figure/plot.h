@@ -33,11 +33,11 @@ struct plot_request {
 };
 
 /* Draws all figures, and the pictures of a trace if `with_trace` is set.
- * Messages go to stderr. LAB_USAGE if a setting is wrong or a
- * figure names a column that is not there; LAB_INCOMPLETE if a file cannot be read or written, or gnuplot fails. */
-enum lab_exit plot_draw(const struct plot_request *request);
+ * Messages go to stderr. EXIT_CODE_USAGE if a setting is wrong or a
+ * figure names a column that is not there; EXIT_CODE_INCOMPLETE if a file cannot be read or written, or gnuplot fails. */
+enum exit_code plot_draw(const struct plot_request *request);
 
-/* If runs are missing from the folder, prints the command that computes them and returns LAB_INCOMPLETE. */
-enum lab_exit plot_completeness(const char *folder);
+/* If runs are missing from the folder, prints the command that computes them and returns EXIT_CODE_INCOMPLETE. */
+enum exit_code plot_completeness(const char *folder);
 
 #endif

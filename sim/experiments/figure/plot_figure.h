@@ -22,7 +22,7 @@ struct plot {
 };
 
 /* The figure's labels may be NULL. Returns the codes of plot_draw. */
-enum lab_exit plot_draw_figure(struct plot *plot, struct figure figure);
+enum exit_code plot_draw_figure(struct plot *plot, struct figure figure);
 
 /* Adds the command that repeats the request. */
 void plot_add_command(const struct plot_request *request, struct text *out);

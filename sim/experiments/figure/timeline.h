@@ -65,6 +65,6 @@ void timeline_graph_script(const struct timeline_view *view, struct text *out);
 bool timeline_may_store(const char *folder);
 bool timeline_may_draw(const char *folder, const struct picture_style *style);
 /* Prepares a trace.csv for gnuplot, which a spreadsheet may have saved. Returns the result of csv_read. */
-enum lab_exit timeline_reload(const char *folder);
+enum exit_code timeline_reload(const char *folder);
 
 #endif

@@ -113,7 +113,7 @@ static enum csv_type type_of(const char *name, size_t column, const void *contex
     return is_number ? CSV_NUMBER : CSV_TEXT;
 }
 
-enum lab_exit timeline_reload(const char *folder) {
+enum exit_code timeline_reload(const char *folder) {
     SCOPED_TEXT(path);
     SCOPED_TEXT(content);
     struct csv csv;
@@ -123,10 +123,10 @@ enum lab_exit timeline_reload(const char *folder) {
                                 .type_of = type_of,
                                 .restore = "run ccsim trace again",
                                 .may_be_empty = true};
-    enum lab_exit end = csv_read(&csv, text_string(&path), &layout);
-    if (end == LAB_DONE) {
+    enum exit_code end = csv_read(&csv, text_string(&path), &layout);
+    if (end == EXIT_CODE_DONE) {
         csv_add(&csv.cells, &content);
-        end = picture_write_data(folder, "timeline", "trace", &content) ? LAB_DONE : LAB_INCOMPLETE;
+        end = picture_write_data(folder, "timeline", "trace", &content) ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
     }
     csv_free(&csv);
     return end;

@@ -175,16 +175,16 @@ static void print_warnings(const struct report_folder *folder) {
     }
 }
 
-enum lab_exit report_export(const char *path, const struct export_request *request) {
+enum exit_code report_export(const char *path, const struct export_request *request) {
     struct report_folder folder;
     struct summary_columns columns = {0};
     struct text names[2 * EXPORT_METRICS_MOST] = {0};
-    enum lab_exit end = report_folder_open(&folder, path);
-    if (end == LAB_DONE && request->format == EXPORT_JSON) {
+    enum exit_code end = report_folder_open(&folder, path);
+    if (end == EXIT_CODE_DONE && request->format == EXPORT_JSON) {
         report_json_print(&folder);
-    } else if (end == LAB_DONE && !choose(&folder, request, names, &columns)) {
-        end = LAB_INCOMPLETE;
-    } else if (end == LAB_DONE) {
+    } else if (end == EXIT_CODE_DONE && !choose(&folder, request, names, &columns)) {
+        end = EXIT_CODE_INCOMPLETE;
+    } else if (end == EXIT_CODE_DONE) {
         print_table(&folder, &columns, request->format);
         if (request->warns) {
             print_warnings(&folder);

@@ -18,6 +18,6 @@ struct export_request {
 };
 
 /* Prints the table on stdout. Returns the exit code, after a message on stderr. */
-enum lab_exit report_export(const char *path, const struct export_request *request);
+enum exit_code report_export(const char *path, const struct export_request *request);
 
 #endif

@@ -102,27 +102,27 @@ static bool manifest_open(struct report_folder *folder) {
     return good;
 }
 
-enum lab_exit report_folder_open(struct report_folder *folder, const char *path) {
+enum exit_code report_folder_open(struct report_folder *folder, const char *path) {
     *folder = (struct report_folder){.path = path};
     if (!manifest_open(folder)) {
-        return LAB_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     }
     struct reload_source source = {path, &folder->manifest, folder->experiment};
     struct csv runs = {0};
-    enum lab_exit end = reload_table(&folder->summary, &source, "summary");
-    end = end == LAB_DONE ? reload_optional(&runs, &source, "runs") : end;
-    end = end == LAB_DONE ? reload_optional(&folder->compare, &source, "compare") : end;
-    end = end == LAB_DONE ? reload_optional(&folder->waits, &source, "waits") : end;
-    if (end == LAB_DONE && folder->manifest.has_types) {
+    enum exit_code end = reload_table(&folder->summary, &source, "summary");
+    end = end == EXIT_CODE_DONE ? reload_optional(&runs, &source, "runs") : end;
+    end = end == EXIT_CODE_DONE ? reload_optional(&folder->compare, &source, "compare") : end;
+    end = end == EXIT_CODE_DONE ? reload_optional(&folder->waits, &source, "waits") : end;
+    if (end == EXIT_CODE_DONE && folder->manifest.has_types) {
         end = reload_optional(&folder->types, &source, "types");
     }
-    if (end == LAB_DONE && folder->manifest.has_watches) {
+    if (end == EXIT_CODE_DONE && folder->manifest.has_watches) {
         end = reload_optional(&folder->watches, &source, "watches");
     }
-    if (end == LAB_DONE && manifest_is_measured(&folder->manifest)) {
+    if (end == EXIT_CODE_DONE && manifest_is_measured(&folder->manifest)) {
         end = reload_optional(&folder->prediction, &source, "prediction");
     }
-    if (end == LAB_DONE) {
+    if (end == EXIT_CODE_DONE) {
         command_read(folder);
         table_make(folder, &runs.cells);
         method_make(folder);

@@ -24,7 +24,7 @@ struct report_folder {
 };
 
 /* Returns the exit code, after a message on stderr. Close the folder in all cases. */
-enum lab_exit report_folder_open(struct report_folder *folder, const char *path);
+enum exit_code report_folder_open(struct report_folder *folder, const char *path);
 void report_folder_close(struct report_folder *folder);
 
 /* Appends the metric or half-width, unless `columns` has it already. Returns false if summary.csv lacks it. A

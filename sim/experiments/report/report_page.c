@@ -106,7 +106,7 @@ static void add_image(const char *title, const char *svg, struct text *out) {
 }
 
 /* Draws the figures again if a picture is missing. Only the config's own figures must succeed. */
-static enum lab_exit draw_missing(const char *folder, const struct manifest_figures *manifest) {
+static enum exit_code draw_missing(const char *folder, const struct manifest_figures *manifest) {
     bool lacks_any = false;
     bool lacks_own = false;
     for (size_t i = 0; i < manifest->count; i++) {
@@ -118,32 +118,32 @@ static enum lab_exit draw_missing(const char *folder, const struct manifest_figu
         }
     }
     if (!lacks_any) {
-        return LAB_DONE;
+        return EXIT_CODE_DONE;
     }
-    enum lab_exit end = plot_draw(&(struct plot_request){.folder = folder});
-    return lacks_own ? end : LAB_DONE;
+    enum exit_code end = plot_draw(&(struct plot_request){.folder = folder});
+    return lacks_own ? end : EXIT_CODE_DONE;
 }
 
-static enum lab_exit add_figure(const struct report_folder *folder, const struct figure *figure, struct text *out) {
+static enum exit_code add_figure(const struct report_folder *folder, const struct figure *figure, struct text *out) {
     if (figure->is_standard && report_folder_has_only_zeros(folder, figure->y)) {
         markup_add_html("<p class=\"note\">The figure &ldquo;", figure->title,
                         "&rdquo; is left out, because it has no value above 0.</p>\n", out);
-        return LAB_DONE;
+        return EXIT_CODE_DONE;
     }
 
     struct text path = {0};
     text_add(&path, "%s/%s.svg", folder->path, figure->name);
     if (figure->is_standard && !seal_is_intact(path.bytes)) { /* it was not drawn, or the file is the user's */
         text_free(&path);
-        return LAB_DONE;
+        return EXIT_CODE_DONE;
     }
 
-    enum lab_exit end = LAB_DONE;
+    enum exit_code end = EXIT_CODE_DONE;
     char *svg = outfile_load(path.bytes);
     if (svg != NULL) {
         add_image(figure->title, svg, out);
     } else {
-        end = LAB_INCOMPLETE;
+        end = EXIT_CODE_INCOMPLETE;
         fprintf(stderr, "ccsim: %s: %s\n", path.bytes, strerror(errno));
     }
     mem_free(svg);
@@ -340,10 +340,10 @@ static void add_limits(const struct report_folder *folder, struct text *out) {
     ceilings_free(&ceilings);
 }
 
-enum lab_exit report_page_add(const char *path, struct text *out) {
+enum exit_code report_page_add(const char *path, struct text *out) {
     struct report_folder folder;
-    enum lab_exit end = report_folder_open(&folder, path);
-    if (end == LAB_DONE) {
+    enum exit_code end = report_folder_open(&folder, path);
+    if (end == EXIT_CODE_DONE) {
         add_head(folder.manifest.title, out);
         if (manifest_is_measured(&folder.manifest)) {
             add_server(&folder.manifest.measured, folder.prediction.cells.rows > 0, out);
@@ -355,11 +355,11 @@ enum lab_exit report_page_add(const char *path, struct text *out) {
         }
         end = draw_missing(path, &folder.manifest);
     }
-    for (size_t i = 0; end == LAB_DONE && i < folder.manifest.count; i++) {
+    for (size_t i = 0; end == EXIT_CODE_DONE && i < folder.manifest.count; i++) {
         text_add(out, "%s", i == 0 ? "<h2>Figures</h2>\n" : "");
         end = add_figure(&folder, &folder.manifest.figures[i], out);
     }
-    if (end == LAB_DONE) {
+    if (end == EXIT_CODE_DONE) {
         add_table(&folder, out);
         add_watches(&folder, out);
         add_unread_config(&folder, out);

@@ -8,7 +8,7 @@
 
 /* Adds the page for the results folder `path`. Draws the figures first if an SVG file is missing. Returns the exit code,
  * after a message on stderr. */
-enum lab_exit report_page_add(const char *path, struct text *out);
+enum exit_code report_page_add(const char *path, struct text *out);
 
 /* Adds the opening comment of a config as the sections "Question" and "Expected outcome". `changes` names the settings
  * in which the run differs from the config, and may be empty. */

@@ -200,22 +200,22 @@ static bool has_same_axes(const struct reload_source *source) {
     return same;
 }
 
-static enum lab_exit wait_derive(struct csv *csv, const struct reload_source *source, const char *name) {
+static enum exit_code wait_derive(struct csv *csv, const struct reload_source *source, const char *name) {
     struct csv runs = {0};
-    enum lab_exit end = LAB_DONE;
+    enum exit_code end = EXIT_CODE_DONE;
     if (strcmp(name, "summary") == 0) {
         end = reload_optional(&runs, source, "runs");
     }
-    if (end == LAB_DONE) {
+    if (end == EXIT_CODE_DONE) {
         stored_wait_add(csv, &runs.cells);
     }
     csv_free(&runs);
     return end;
 }
 
-enum lab_exit reload_table(struct csv *csv, const struct reload_source *source, const char *name) {
+enum exit_code reload_table(struct csv *csv, const struct reload_source *source, const char *name) {
     if (csv->content != NULL) {
-        return LAB_DONE;
+        return EXIT_CODE_DONE;
     }
     const struct reload_kind *kind = kinds;
     while (strcmp(kind->name, name) != 0) {
@@ -232,21 +232,21 @@ enum lab_exit reload_table(struct csv *csv, const struct reload_source *source, 
                                 .type_of = type_of,
                                 .context = manifest,
                                 .restore = manifest->restore};
-    enum lab_exit end = csv_read(csv, text_string(&path), &layout);
-    if (end == LAB_DONE && has_same_axes(source) && !rows_order(csv, source, kind, text_string(&path))) {
-        end = LAB_USAGE;
+    enum exit_code end = csv_read(csv, text_string(&path), &layout);
+    if (end == EXIT_CODE_DONE && has_same_axes(source) && !rows_order(csv, source, kind, text_string(&path))) {
+        end = EXIT_CODE_USAGE;
     }
-    if (end == LAB_DONE && stored_wait_is_derivable(&csv->cells)) {
+    if (end == EXIT_CODE_DONE && stored_wait_is_derivable(&csv->cells)) {
         end = wait_derive(csv, source, name);
     }
     return end;
 }
 
-enum lab_exit reload_optional(struct csv *csv, const struct reload_source *source, const char *name) {
+enum exit_code reload_optional(struct csv *csv, const struct reload_source *source, const char *name) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s.csv", source->folder, name);
     bool exists = access(text_string(&path), F_OK) == 0;
-    return exists ? reload_table(csv, source, name) : LAB_DONE;
+    return exists ? reload_table(csv, source, name) : EXIT_CODE_DONE;
 }
 
 static bool is_point(const struct cells *summary, size_t row, const struct point *point) {

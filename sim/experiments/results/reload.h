@@ -15,9 +15,9 @@ struct reload_source {
 
 /* Reads FOLDER/NAME.csv, unless `csv` is loaded already. NAME is summary, runs, types, compare, series, histograms, waits,
  * watches or prediction. Returns the result of csv_read. */
-enum lab_exit reload_table(struct csv *csv, const struct reload_source *source, const char *name);
+enum exit_code reload_table(struct csv *csv, const struct reload_source *source, const char *name);
 /* Like reload_table, but a missing file gives 0 rows. */
-enum lab_exit reload_optional(struct csv *csv, const struct reload_source *source, const char *name);
+enum exit_code reload_optional(struct csv *csv, const struct reload_source *source, const char *name);
 
 /* Finds the point of a row of summary.csv. The rows have the order of the points, but some points may be missing. So the
  * search starts at point number `*next`, and leaves `*next` just after the point that it finds. Returns false if there

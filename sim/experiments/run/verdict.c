@@ -63,7 +63,7 @@ bool verdict_check(const struct verdict_request *request, const struct experimen
     return is_valid;
 }
 
-void verdict_note(struct lab_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
+void verdict_note(struct runner_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
                   const char *reason) {
     const struct experiment *experiment = verdict->results->experiment;
     SCOPED_TEXT(words);
@@ -85,7 +85,7 @@ void verdict_note(struct lab_verdict *verdict, size_t point, const char *require
                                     jsonout_string(reason), "counts", counts));
 }
 
-struct csv verdict_runs_of(const struct lab_verdict *verdict, size_t point) {
+struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point) {
     struct results *results = verdict->results;
     char **rows = mem_new(results->jobs / results->points, sizeof *rows);
     size_t count = results_rows_of_point(results, OUTCOME_RUNS, point, rows);
@@ -98,7 +98,7 @@ struct csv verdict_runs_of(const struct lab_verdict *verdict, size_t point) {
     return runs;
 }
 
-static void judge_invariants(struct lab_verdict *verdict, size_t point) {
+static void judge_invariants(struct runner_verdict *verdict, size_t point) {
     struct csv runs = verdict_runs_of(verdict, point);
     size_t broken = 0;
     for (size_t row = 1; row < runs.cells.rows; row++) {
@@ -115,7 +115,7 @@ static void judge_invariants(struct lab_verdict *verdict, size_t point) {
     csv_free(&runs);
 }
 
-void verdict_reach(struct lab_verdict *verdict) {
+void verdict_reach(struct runner_verdict *verdict) {
     const struct verdict_request *request = verdict->request;
     const struct experiment_facts *facts = experiment_facts(verdict->results->experiment);
     verdict->json = json_pack("{s[] s[]}", "differences", "requirements");
@@ -135,7 +135,7 @@ void verdict_reach(struct lab_verdict *verdict) {
     json_object_set_new(verdict->json, "text", jsonout_string(text_string(&verdict->lines)));
 }
 
-void verdict_close(struct lab_verdict *verdict) {
+void verdict_close(struct runner_verdict *verdict) {
     verdict_free_evidence(verdict);
     text_free(&verdict->lines);
     json_decref(verdict->json);

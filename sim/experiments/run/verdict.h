@@ -21,7 +21,7 @@ struct verdict_request {
 /* The worse result has the higher number. */
 enum verdict_result { VERDICT_MET, VERDICT_UNDECIDED, VERDICT_MISSED };
 
-struct lab_verdict {
+struct runner_verdict {
     const struct verdict_request *request;
     struct results *results;
     struct verdict_evidence *evidence; /* for each point and objective; NULL before the first run */
@@ -42,21 +42,21 @@ bool verdict_type_runs(const struct objective *objective, const struct experimen
  * the objectives need, and the parent takes it. verdict_take_run returns the number of bytes that it has used. */
 void verdict_pack_run(const struct verdict_request *request, const struct run_spec *spec,
                       const struct run_result *result, struct text *out);
-size_t verdict_take_run(struct lab_verdict *verdict, size_t point, const char *bytes);
+size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char *bytes);
 
 /* Call it after results_summarize. */
-void verdict_reach(struct lab_verdict *verdict);
-void verdict_close(struct lab_verdict *verdict);
+void verdict_reach(struct runner_verdict *verdict);
+void verdict_close(struct runner_verdict *verdict);
 
 /* ---- For the verdict's own files ---- */
 
 /* Adds a line such as "clients=16: p99 < 100 ms is missed: p99 is 140 ms.", and the same to the JSON. */
-void verdict_note(struct lab_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
+void verdict_note(struct runner_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
                   const char *reason);
 /* Returns the point's rows of runs.csv, below their header. */
-struct csv verdict_runs_of(const struct lab_verdict *verdict, size_t point);
-void verdict_compare(struct lab_verdict *verdict);
-void verdict_judge_objectives(struct lab_verdict *verdict, size_t point);
-void verdict_free_evidence(struct lab_verdict *verdict);
+struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point);
+void verdict_compare(struct runner_verdict *verdict);
+void verdict_judge_objectives(struct runner_verdict *verdict, size_t point);
+void verdict_free_evidence(struct runner_verdict *verdict);
 
 #endif

@@ -96,7 +96,8 @@ static void add_change(const struct verdict_difference *difference, struct text 
 
 static json_t *json_of(double value) { return isfinite(value) ? json_real(statistics_round(value, 6)) : json_null(); }
 
-static void tell(struct lab_verdict *verdict, const struct point *point, const struct verdict_difference *difference) {
+static void tell(struct runner_verdict *verdict, const struct point *point,
+                 const struct verdict_difference *difference) {
     const struct experiment *experiment = verdict->results->experiment;
     SCOPED_TEXT(place);
     experiment_tell_settings(experiment, point->number, &place);
@@ -122,7 +123,7 @@ static void tell(struct lab_verdict *verdict, const struct point *point, const s
                                     json_of(difference->half_width)));
 }
 
-static void judge_loss(struct lab_verdict *verdict, size_t point, const struct verdict_difference *difference) {
+static void judge_loss(struct runner_verdict *verdict, size_t point, const struct verdict_difference *difference) {
     double limit = verdict->request->loss_max;
     enum verdict_result result = VERDICT_UNDECIDED;
     if (loss_of(difference) + difference->half_width <= limit) {
@@ -141,7 +142,7 @@ static void judge_loss(struct lab_verdict *verdict, size_t point, const struct v
     verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
 }
 
-static void compare_point(struct lab_verdict *verdict, size_t number, size_t base, size_t comparisons) {
+static void compare_point(struct runner_verdict *verdict, size_t number, size_t base, size_t comparisons) {
     struct point point;
     experiment_point(verdict->results->experiment, number, &point);
     struct csv runs = verdict_runs_of(verdict, number);
@@ -163,7 +164,7 @@ static void compare_point(struct lab_verdict *verdict, size_t number, size_t bas
     point_free(&point);
 }
 
-void verdict_compare(struct lab_verdict *verdict) {
+void verdict_compare(struct runner_verdict *verdict) {
     const struct experiment *experiment = verdict->results->experiment;
     size_t comparisons = 0;
     size_t base;

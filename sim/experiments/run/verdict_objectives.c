@@ -70,7 +70,7 @@ static void add_reading(struct verdict_evidence *evidence, const struct verdict_
     }
 }
 
-size_t verdict_take_run(struct lab_verdict *verdict, size_t point, const char *bytes) {
+size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char *bytes) {
     size_t count = verdict->request->objective_count;
     if (count > 0 && verdict->evidence == NULL) {
         verdict->evidence = mem_new(verdict->results->points * count, sizeof *verdict->evidence);
@@ -91,7 +91,7 @@ size_t verdict_take_run(struct lab_verdict *verdict, size_t point, const char *b
     return (size_t)(rest - bytes);
 }
 
-void verdict_free_evidence(struct lab_verdict *verdict) {
+void verdict_free_evidence(struct runner_verdict *verdict) {
     for (size_t i = 0; verdict->evidence != NULL && i < verdict->results->points * verdict->request->objective_count;
          i++) {
         vector_free(&verdict->evidence[i].values);
@@ -198,7 +198,7 @@ static enum verdict_result judge(const struct objective *objective, const struct
     return judge_mean(objective, evidence, reason);
 }
 
-void verdict_judge_objectives(struct lab_verdict *verdict, size_t point) {
+void verdict_judge_objectives(struct runner_verdict *verdict, size_t point) {
     size_t count = verdict->request->objective_count;
     for (size_t i = 0; i < count; i++) {
         const struct objective *objective = &verdict->request->objectives[i];

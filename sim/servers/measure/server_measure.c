@@ -48,7 +48,7 @@ size_t server_measure_drivers(const struct run_spec *spec) {
 
 struct server_collector {
     struct server_bench *bench; /* each driver has its own copy */
-    struct lab_remarks *remarks;
+    struct runner_remarks *remarks;
     struct server_total total;
     struct server_watch watch;
     struct server_report_head first; /* of the first driver's latest report */
@@ -105,7 +105,7 @@ static bool take_reports(struct server_collector *collector) {
 
 static void collect(struct server_collector *collector) {
     const struct server_drivers *drivers = &collector->bench->drivers;
-    struct lab_remarks *remarks = collector->remarks;
+    struct runner_remarks *remarks = collector->remarks;
     struct server_machine before = server_machine_read("/proc");
     drivers->shared->origin_ns = server_now_ns();
     server_drivers_wake(drivers, 0);
@@ -129,7 +129,7 @@ static void collect(struct server_collector *collector) {
     server_total_add_warnings(&collector->total, &remarks->warnings);
 }
 
-static void drive(struct server_bench *bench, struct run_result *result, struct lab_remarks *remarks) {
+static void drive(struct server_bench *bench, struct run_result *result, struct runner_remarks *remarks) {
     const struct run_spec *spec = bench->spec;
     struct server_collector collector = {
         .bench = bench,
@@ -197,7 +197,7 @@ static bool load(struct server_bench *bench) {
 }
 
 /* Writes such a sentence as "11 of 12 statements were prepared; app.sql:31 was sent as text." */
-static void describe_prepared(const struct server_bench *bench, struct lab_remarks *remarks) {
+static void describe_prepared(const struct server_bench *bench, struct runner_remarks *remarks) {
     enum { PLACES_MAX = 5 };
     const struct sql_statements *steps = &bench->live.script.steps;
     SCOPED_TEXT(places);
@@ -246,7 +246,7 @@ static void audit(struct server_script *live, struct run_result *result) {
     }
 }
 
-static void report_settings(const struct server_script *live, struct lab_remarks *remarks) {
+static void report_settings(const struct server_script *live, struct runner_remarks *remarks) {
     snprintf(remarks->settings, sizeof remarks->settings, "%s", text_string(&live->settings));
     text_add(&remarks->warnings, "%s", text_string(&live->notes));
 
@@ -259,7 +259,7 @@ static void report_settings(const struct server_script *live, struct lab_remarks
 }
 
 /* The lost run waits for a server that restarts, so that the next run finds it again. */
-static void report_failure(struct server_bench *bench, struct run_result *result, struct lab_remarks *remarks) {
+static void report_failure(struct server_bench *bench, struct run_result *result, struct runner_remarks *remarks) {
     struct server_script *live = &bench->live;
     result->status = RUN_WORKLOAD_MISTAKE;
     sql_bundle_tell(bench->options->bundle, &live->mistake, &result->message);
@@ -270,15 +270,15 @@ static void report_failure(struct server_bench *bench, struct run_result *result
     }
 
     if (!server_outage_wait(live->target, SERVER_OUTAGE_RUN_SECONDS)) {
-        remarks->outage = LAB_OUTAGE_LASTS;
+        remarks->outage = RUNNER_OUTAGE_LASTS;
         text_add(&result->message, "\nccsim: the server did not come back within %d s", SERVER_OUTAGE_RUN_SECONDS);
     } else if (!live->has_shortage) {
-        remarks->outage = LAB_OUTAGE_OVER;
+        remarks->outage = RUNNER_OUTAGE_OVER;
     }
 }
 
 void server_measure(const void *target, const struct run_spec *spec, struct run_result *result,
-                    struct lab_remarks *remarks) {
+                    struct runner_remarks *remarks) {
     struct server_bench bench = {.live.target = target,
                                  .spec = spec,
                                  .demand = demand_of(spec),
@@ -311,9 +311,9 @@ void server_measure(const void *target, const struct run_spec *spec, struct run_
 }
 
 void server_measure_with_retry(const void *target, const struct run_spec *spec, struct run_result *result,
-                               struct lab_remarks *remarks) {
+                               struct runner_remarks *remarks) {
     server_measure(target, spec, result, remarks);
-    if (remarks->outage != LAB_OUTAGE_OVER) {
+    if (remarks->outage != RUNNER_OUTAGE_OVER) {
         return;
     }
 
@@ -321,7 +321,7 @@ void server_measure_with_retry(const void *target, const struct run_spec *spec, 
     run_result_free(result);
     text_free(&remarks->warnings);
     *result = (struct run_result){0};
-    *remarks = (struct lab_remarks){0};
+    *remarks = (struct runner_remarks){0};
 
     /* Existing tables still hold the keys that the lost run has inserted. */
     struct run_spec again = *spec;

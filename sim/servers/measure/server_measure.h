@@ -2,7 +2,7 @@
 #ifndef CCSIM_SERVERS_MEASURE_SERVER_MEASURE_H
 #define CCSIM_SERVERS_MEASURE_SERVER_MEASURE_H
 
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/servers/target/server_target.h"
 
 enum {
@@ -17,11 +17,11 @@ uint64_t server_measure_default_seed(const struct server_order *order);
 size_t server_measure_connections(const struct run_spec *spec);
 /* The number of drivers. Each has at least one connection. */
 size_t server_measure_drivers(const struct run_spec *spec);
-/* For struct lab_server. `target` is an open struct server_target, and the workload is sql. */
+/* For struct runner_server. `target` is an open struct server_target, and the workload is sql. */
 void server_measure(const void *target, const struct run_spec *spec, struct run_result *result,
-                    struct lab_remarks *remarks);
+                    struct runner_remarks *remarks);
 /* Like server_measure, for a caller that needs every run. It repeats the run once after a lost connection. */
 void server_measure_with_retry(const void *target, const struct run_spec *spec, struct run_result *result,
-                               struct lab_remarks *remarks);
+                               struct runner_remarks *remarks);
 
 #endif

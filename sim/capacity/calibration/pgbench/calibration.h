@@ -11,7 +11,7 @@
 #include "sim/capacity/calibration/pgbench/script_use.h"
 #include "sim/capacity/calibration/pgbench/tool/pgbench_process.h"
 #include "sim/core/store/level.h"
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 
 #define CALIBRATION_CONFIG   "the config" /* what messages call the generated config */
 #define CALIBRATION_TRIGGERS "ccsim does not model the triggers of"
@@ -107,7 +107,7 @@ void calibration_report_error(struct calibration *calibration, const char *confi
 /* Asks the server for its isolation level, its deadlock timeout, the scripts' tables and pgbench's scale. */
 bool calibration_ask_server(struct calibration *calibration, struct pgbench_process *process);
 /* Sets up and measures the scripts, and sets the costs. A run with one client lasts `seconds`. */
-enum lab_exit calibration_measure(struct calibration *calibration, struct pgbench_process *process, int seconds);
+enum exit_code calibration_measure(struct calibration *calibration, struct pgbench_process *process, int seconds);
 
 /* --- calibration_config.c --- */
 
@@ -132,6 +132,6 @@ void calibration_write(struct calibration *calibration, const struct calibration
  * starts. */
 bool calibration_try(struct calibration *calibration);
 /* Fits the cost of a lock waiter, or the CPU times. Then sets the safety margin, and the sentence on the accuracy. */
-enum lab_exit calibration_fit(struct calibration *calibration);
+enum exit_code calibration_fit(struct calibration *calibration);
 
 #endif

@@ -130,12 +130,12 @@ static double simulate(struct calibration *calibration, const struct calibration
     return tps;
 }
 
-static enum lab_exit check_one_client(struct calibration *calibration) {
+static enum exit_code check_one_client(struct calibration *calibration) {
     for (size_t i = 0; i < calibration->scripts.count; i++) {
         struct calibration_group group = calibration_group(calibration, i, 1);
         double simulated = simulate(calibration, &group, 1), measured = 1e3 / group.cycle_ms;
         if (calibration->errors.length > 0) {
-            return LAB_USAGE;
+            return EXIT_CODE_USAGE;
         }
         /* Allow a larger error, because a short run takes each branch only a few times. */
         int most = calibration->sources.items[i].branches ? 10 : 2;
@@ -145,10 +145,10 @@ static enum lab_exit check_one_client(struct calibration *calibration) {
                      "The difference exceeds %d%%, so no config was written. Check that every statement finds its row, "
                      "and measure again on a quiet machine.\n",
                      calibration->sources.items[i].path, simulated, measured, most);
-            return LAB_BROKEN;
+            return EXIT_CODE_BROKEN;
         }
     }
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }
 
 /* Compares the simulated and the measured share of failed transactions. They reveal a wrong isolation level even if
@@ -324,12 +324,14 @@ static double describe_tests(struct calibration *calibration, const struct calib
     return percent;
 }
 
-enum lab_exit calibration_fit(struct calibration *calibration) {
+enum exit_code calibration_fit(struct calibration *calibration) {
     calibration->waiter_ms = waiter_typical_ms;
     bool has_cpus = calibration->cpus > 0;
-    enum lab_exit end = !check_writes(calibration) ? LAB_USAGE : has_cpus ? LAB_DONE : check_one_client(calibration);
-    if (end != LAB_DONE) {
-        text_add(&calibration->errors, "%s", end == LAB_BROKEN ? text_string(&calibration->notes) : "");
+    enum exit_code end = !check_writes(calibration) ? EXIT_CODE_USAGE
+                         : has_cpus                 ? EXIT_CODE_DONE
+                                                    : check_one_client(calibration);
+    if (end != EXIT_CODE_DONE) {
+        text_add(&calibration->errors, "%s", end == EXIT_CODE_BROKEN ? text_string(&calibration->notes) : "");
         return end;
     }
     struct calibration_group all = calibration_group(calibration, 0, calibration->scripts.count);
@@ -354,5 +356,5 @@ enum lab_exit calibration_fit(struct calibration *calibration) {
     } else {
         text_add(&calibration->sentence, "; plan with %d%% less capacity", calibration->margin_percent);
     }
-    return calibration->errors.length > 0 ? LAB_USAGE : LAB_DONE;
+    return calibration->errors.length > 0 ? EXIT_CODE_USAGE : EXIT_CODE_DONE;
 }

@@ -170,13 +170,13 @@ static void measure_group_commit(struct calibration *calibration, struct pgbench
     }
 }
 
-static enum lab_exit measure_all(struct calibration *calibration, struct pgbench_process *process, int seconds) {
+static enum exit_code measure_all(struct calibration *calibration, struct pgbench_process *process, int seconds) {
     if (!pgbench_process_open(process, &calibration->errors) || !calibration_ask_server(calibration, process) ||
         (calibration->cpus > 0 && !find_server(calibration, process))) {
-        return LAB_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     }
     if (!calibration_set_up(calibration, process->scale) || !calibration_try(calibration)) {
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
     bool measured = measure_ping(calibration, process) && measure_costs(calibration, process, seconds) &&
                     (calibration->cpus == 0 || measure_load(calibration, process, seconds)) &&
@@ -189,23 +189,23 @@ static enum lab_exit measure_all(struct calibration *calibration, struct pgbench
             calibration_set_costs(calibration);
         }
     }
-    return measured ? LAB_DONE : LAB_INCOMPLETE;
+    return measured ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
 }
 
-enum lab_exit calibration_measure(struct calibration *calibration, struct pgbench_process *process, int seconds) {
+enum exit_code calibration_measure(struct calibration *calibration, struct pgbench_process *process, int seconds) {
     if (calibration->cpus > 0 && calibration_has_nowait(calibration, "Omit --cpus.", &calibration->errors)) {
-        return LAB_USAGE;
+        return EXIT_CODE_USAGE;
     }
     SCOPED_TEXT(warning);
     size_t halves = (calibration->cpus > 0 ? 5 : 4) * calibration->sources.count + 2;
     halves -= calibration_has_nowait(calibration, "Only one client is measured.", &warning) ? 2 : 0;
     fprintf(stderr, "%sRunning pgbench for about %zu s. The scripts' changes stay in the database.\n",
             text_string(&warning), halves * (size_t)seconds / 2);
-    enum lab_exit end = measure_all(calibration, process, seconds);
+    enum exit_code end = measure_all(calibration, process, seconds);
     if (pgbench_process_interrupted()) {
         text_clear(&calibration->errors);
         text_add(&calibration->errors, "ccsim: interrupted; no config was written\n");
-        return LAB_INTERRUPTED;
+        return EXIT_CODE_INTERRUPTED;
     }
     return end;
 }

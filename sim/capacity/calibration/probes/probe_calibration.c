@@ -241,18 +241,18 @@ static bool clear_folder(const char *folder, bool is_quiet) {
     return good;
 }
 
-static enum lab_exit measure(struct probe_fitting *fitting) {
+static enum exit_code measure(struct probe_fitting *fitting) {
     SCOPED_TEXT(probes);
     SCOPED_TEXT(own);
     SCOPED_TEXT(settings);
     const char *folder = fitting->folder.bytes;
-    enum lab_exit end =
+    enum exit_code end =
         probe_survey(fitting->order.target, fitting->live, fitting->order.seconds, &probes, &own, &settings);
     if (!picture_write(folder, "probes.csv", &probes) || !picture_write(folder, "curves.csv", &own) ||
         !picture_write(folder, "settings.txt", &settings)) {
-        end = LAB_INCOMPLETE;
+        end = EXIT_CODE_INCOMPLETE;
     }
-    for (int kind = 0; kind < RATE_KINDS && end == LAB_DONE; kind++) {
+    for (int kind = 0; kind < RATE_KINDS && end == EXIT_CODE_DONE; kind++) {
         struct csv runs = {0};
         csv_parse(&runs, kind == RATE_OWN ? own.bytes : probes.bytes, folder);
         rate_curve_read(&fitting->model[kind], &runs.cells, fitting->server);
@@ -261,25 +261,25 @@ static enum lab_exit measure(struct probe_fitting *fitting) {
     return end;
 }
 
-static enum lab_exit fit_costs(struct probe_fitting *fitting) {
+static enum exit_code fit_costs(struct probe_fitting *fitting) {
     SCOPED_TEXT(errors);
     struct rate_fit fit = {.probes = fitting->model, .errors = &errors, .cpus.count = stated_cpus(fitting)};
     rate_fit_server(&fit);
     rate_fit_workload(&fit, &fitting->model[RATE_OWN]);
-    enum lab_exit end = fit.end == LAB_INTERRUPTED ? LAB_INTERRUPTED : LAB_DONE;
-    if (fit.end == LAB_DONE) {
-        end = write_config(fitting, &fit) && adopt_config(fitting, 0) ? LAB_DONE : LAB_INCOMPLETE;
+    enum exit_code end = fit.end == EXIT_CODE_INTERRUPTED ? EXIT_CODE_INTERRUPTED : EXIT_CODE_DONE;
+    if (fit.end == EXIT_CODE_DONE) {
+        end = write_config(fitting, &fit) && adopt_config(fitting, 0) ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
     } else {
         text_add(&fitting->result->sentence, "No calibration: %.*s. The measurements are in %s.",
                  (int)strcspn(text_string(&errors), "\n"), text_string(&errors), fitting->folder.bytes);
     }
-    if (end == LAB_DONE && !fitting->order.skips_figure) {
+    if (end == EXIT_CODE_DONE && !fitting->order.skips_figure) {
         rate_curve_draw(fitting->model, fitting->folder.bytes);
     }
     return end;
 }
 
-static enum lab_exit find_config(struct probe_fitting *fitting) {
+static enum exit_code find_config(struct probe_fitting *fitting) {
     const struct probe_calibration_order *order = &fitting->order;
     /* Each measurement replaces the subfolder of measured results, so the calibration stands beside it. */
     const char *last = strrchr(order->folder, '/');
@@ -292,7 +292,7 @@ static enum lab_exit find_config(struct probe_fitting *fitting) {
             fprintf(stderr, "ccsim: using the calibration in %s. Delete this folder to measure again\n",
                     fitting->folder.bytes);
         }
-        return LAB_DONE;
+        return EXIT_CODE_DONE;
     }
     if (!order->quiet) {
         fprintf(stderr, "ccsim: calibrating for %" PRId64 " s with up to %" PRId64 " clients%s, into %s\n",
@@ -300,8 +300,8 @@ static enum lab_exit find_config(struct probe_fitting *fitting) {
                 fitting->clients < PROBE_CALIBRATION_CLIENTS ? " (the server limits the connections)" : "",
                 fitting->folder.bytes);
     }
-    enum lab_exit end = clear_folder(fitting->folder.bytes, order->quiet) ? measure(fitting) : LAB_INCOMPLETE;
-    return end == LAB_DONE ? fit_costs(fitting) : end;
+    enum exit_code end = clear_folder(fitting->folder.bytes, order->quiet) ? measure(fitting) : EXIT_CODE_INCOMPLETE;
+    return end == EXIT_CODE_DONE ? fit_costs(fitting) : end;
 }
 
 static const char *find_obstacle(const struct server_target *target) {
@@ -312,7 +312,7 @@ static const char *find_obstacle(const struct server_target *target) {
                : NULL;
 }
 
-enum lab_exit probe_calibrate(const struct probe_calibration_order *order, struct probe_calibration *calibration) {
+enum exit_code probe_calibrate(const struct probe_calibration_order *order, struct probe_calibration *calibration) {
     *calibration = (struct probe_calibration){.experiment = order->experiment};
     struct probe_fitting fitting = {.order = *order,
                                     .result = calibration,
@@ -324,7 +324,7 @@ enum lab_exit probe_calibrate(const struct probe_calibration_order *order, struc
     }
     SCOPED_TEXT(errors);
     const char *obstacle = find_obstacle(order->target);
-    enum lab_exit end = LAB_DONE;
+    enum exit_code end = EXIT_CODE_DONE;
     if (obstacle != NULL) {
         text_add(&calibration->sentence, "No calibration: %s.", obstacle);
     } else if (!load_curves(&fitting, fitting.live, &errors) || !load_curves(&fitting, fitting.model, &errors)) {

@@ -3,7 +3,7 @@
 #ifndef CCSIM_CAPACITY_CALIBRATION_PROBES_PROBE_CALIBRATION_H
 #define CCSIM_CAPACITY_CALIBRATION_PROBES_PROBE_CALIBRATION_H
 
-#include "sim/experiments/run/lab.h"
+#include "sim/experiments/run/runner.h"
 #include "sim/servers/target/server_target.h"
 
 enum {
@@ -31,9 +31,9 @@ struct probe_calibration {
     VECTOR(const char *) files;
 };
 
-/* Calibrates, or reuses the stored calibration of the same server and SQL. Returns LAB_DONE also if there can be no
+/* Calibrates, or reuses the stored calibration of the same server and SQL. Returns EXIT_CODE_DONE also if there can be no
  * fit, as for SQLite or SQL that the model refuses. Any other exit code follows a message. Free the result in each case. */
-enum lab_exit probe_calibrate(const struct probe_calibration_order *order, struct probe_calibration *calibration);
+enum exit_code probe_calibrate(const struct probe_calibration_order *order, struct probe_calibration *calibration);
 void probe_calibration_free(struct probe_calibration *calibration);
 
 #endif

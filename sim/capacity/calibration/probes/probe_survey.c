@@ -27,17 +27,17 @@ struct probe_surveyor {
     bool is_remote;
     double latest_rate; /* the transactions a second of the latest run */
     size_t runs, disturbed_runs[DISTURBANCE_KINDS];
-    enum lab_exit end;
+    enum exit_code end;
 };
 
 /* The start of a worker's answer. An error message or the settings of the clients follow. */
 struct probe_survey_answer {
-    enum lab_exit end;
+    enum exit_code end;
     uint64_t commits, rollbacks;
     struct disturbances disturbances;
 };
 
-static void print_notes(const struct lab_remarks *remarks) {
+static void print_notes(const struct runner_remarks *remarks) {
     const char *notes = text_string(&remarks->warnings);
     for (const char *line = notes; line < notes + remarks->notes_length; line = strchr(line, '\n') + 1) {
         fprintf(stderr, "ccsim: note: %.*s\n", (int)strcspn(line, "\n"), line);
@@ -49,15 +49,15 @@ static void measure_run(void *context, size_t job, struct text *answer) {
     (void)job;
     const struct probe_surveyor *survey = context;
     struct run_result result = {0};
-    struct lab_remarks remarks = {0};
+    struct runner_remarks remarks = {0};
     struct server_target target = *survey->target;
     target.order.skips_watches = true;
     server_measure_with_retry(&target, &survey->spec, &result, &remarks);
 
-    struct probe_survey_answer head = {LAB_DONE, result.commits, result.rollbacks, remarks.disturbances};
+    struct probe_survey_answer head = {EXIT_CODE_DONE, result.commits, result.rollbacks, remarks.disturbances};
     const char *rest = "";
     if (result.status != RUN_OK) {
-        head.end = remarks.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
+        head.end = remarks.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
         rest = text_string(&result.message);
     } else if (survey->settings->length == 0) {
         rest = remarks.settings;
@@ -76,7 +76,7 @@ static bool take_run(void *context, size_t job, const char *answer, size_t lengt
     struct probe_survey_answer head;
     memcpy(&head, answer, sizeof head);
     survey->end = head.end;
-    if (head.end != LAB_DONE) {
+    if (head.end != EXIT_CODE_DONE) {
         fprintf(stderr, "%.*s\n", (int)(length - sizeof head), answer + sizeof head);
         return true;
     }
@@ -102,13 +102,13 @@ static void lose_run(void *context, size_t job, int wait_status) {
     (void)job;
     struct probe_surveyor *survey = context;
     fprintf(stderr, "ccsim: the process that measures `%s` failed with status %d\n", survey->name, wait_status);
-    survey->end = LAB_INCOMPLETE;
+    survey->end = EXIT_CODE_INCOMPLETE;
 }
 
 static void measure(struct probe_surveyor *survey) {
     enum workers_end end = workers_run(&(struct workers_order){1, 1, survey, measure_run, take_run, lose_run, NULL});
     if (end == WORKERS_INTERRUPTED) {
-        survey->end = LAB_INTERRUPTED;
+        survey->end = EXIT_CODE_INTERRUPTED;
     } else if (end == WORKERS_NO_PROCESS) {
         lose_run(survey, 0, -1);
     }
@@ -142,8 +142,8 @@ static bool is_due(enum rate_kind kind, uint64_t round, int64_t end_ns) {
     return server_now_ns() < end_ns;
 }
 
-enum lab_exit probe_survey(const struct server_target *target, const struct rate_curve *curves, int64_t seconds,
-                           struct text *probes, struct text *own, struct text *settings) {
+enum exit_code probe_survey(const struct server_target *target, const struct rate_curve *curves, int64_t seconds,
+                            struct text *probes, struct text *own, struct text *settings) {
     struct probe_surveyor survey = {
         .target = target, .settings = settings, .is_remote = server_is_remote(target->control)};
     int64_t end_ns = server_now_ns() + seconds * SERVER_SECOND_NS, window_ns = seconds * SERVER_SECOND_NS / WINDOWS;
@@ -167,7 +167,7 @@ enum lab_exit probe_survey(const struct server_target *target, const struct rate
                 }
 
                 measure(&survey);
-                if (survey.end != LAB_DONE) {
+                if (survey.end != EXIT_CODE_DONE) {
                     return survey.end;
                 }
             }
@@ -175,5 +175,5 @@ enum lab_exit probe_survey(const struct server_target *target, const struct rate
     }
 
     print_disturbances(&survey);
-    return LAB_DONE;
+    return EXIT_CODE_DONE;
 }

@@ -10,7 +10,7 @@
 /* Measures RATE_KINDS curves, and adds the runs as CSV to `probes` and `own`. The first round and the rounds that count
  * the CPUs are completed even if the time is up. A failure prints a message, and leaves the finished runs in the
  * texts. `settings` gets the recorded settings of the clients that run the user's SQL. */
-enum lab_exit probe_survey(const struct server_target *target, const struct rate_curve *curves, int64_t seconds,
-                           struct text *probes, struct text *own, struct text *settings);
+enum exit_code probe_survey(const struct server_target *target, const struct rate_curve *curves, int64_t seconds,
+                            struct text *probes, struct text *own, struct text *settings);
 
 #endif

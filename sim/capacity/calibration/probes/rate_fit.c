@@ -104,26 +104,26 @@ static void simulate_run(void *context, size_t job, struct text *answer) {
 static bool take_run(void *context, size_t job, const char *answer, size_t length) {
     struct rate_problem *problem = context;
     memcpy(&problem->runs.items[job].point->simulated, answer, sizeof(double));
-    if (length > sizeof(double) && problem->fit->end == LAB_DONE) {
+    if (length > sizeof(double) && problem->fit->end == EXIT_CODE_DONE) {
         text_add(problem->fit->errors, "%.*s\n", (int)(length - sizeof(double)), answer + sizeof(double));
-        problem->fit->end = LAB_USAGE;
+        problem->fit->end = EXIT_CODE_USAGE;
     }
-    return problem->fit->end == LAB_DONE;
+    return problem->fit->end == EXIT_CODE_DONE;
 }
 
 static void lose_run(void *context, size_t job, int wait_status) {
     struct rate_problem *problem = context;
     text_add(problem->fit->errors, "the process that simulates `%s` failed with status %d\n",
              problem->runs.items[job].curve->name, wait_status);
-    problem->fit->end = LAB_INCOMPLETE;
+    problem->fit->end = EXIT_CODE_INCOMPLETE;
 }
 
 static void simulate(struct rate_problem *problem) {
     struct workers_order order = {
         problem->runs.count, workers_default(), problem, simulate_run, take_run, lose_run, NULL};
-    enum workers_end end = problem->fit->end == LAB_DONE ? workers_run(&order) : WORKERS_STOPPED;
+    enum workers_end end = problem->fit->end == EXIT_CODE_DONE ? workers_run(&order) : WORKERS_STOPPED;
     if (end == WORKERS_INTERRUPTED) {
-        problem->fit->end = LAB_INTERRUPTED;
+        problem->fit->end = EXIT_CODE_INTERRUPTED;
     } else if (end == WORKERS_NO_PROCESS) {
         lose_run(problem, 0, -1);
     }
@@ -226,10 +226,10 @@ static void solve(struct rate_problem *problem) {
 /* The time from one transaction's end to the next. */
 static double gap_us(struct rate_fit *fit, const struct rate_curve *curve, int clients) {
     double rate = rate_curve_at(curve, clients);
-    if (rate < 1 && fit->end == LAB_DONE) {
+    if (rate < 1 && fit->end == EXIT_CODE_DONE) {
         text_add(fit->errors, "the fit needs at least one transaction a second from the curve `%s` with %d client%s\n",
                  curve->name, clients, clients == 1 ? "" : "s");
-        fit->end = LAB_BROKEN;
+        fit->end = EXIT_CODE_BROKEN;
     }
     return 1e6 / fmax(1, rate);
 }

@@ -33,7 +33,7 @@ struct rate_fit {
     struct rate_curve *probes;
     struct rate_cpus cpus; /* rate_fit_server counts them, unless the caller has set a count */
     double us[RATE_COSTS];
-    enum lab_exit end; /* after a failure, the functions do nothing */
+    enum exit_code end; /* after a failure, the functions do nothing */
     struct text *errors;
 };
 

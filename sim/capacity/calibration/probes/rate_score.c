@@ -98,7 +98,7 @@ static bool read_table(const struct rate_score *score, struct csv *csv, const ch
                                 .restore = "ccsim calibrate --on"};
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s", score->folder, name);
-    bool good = csv_read(csv, path.bytes, &layout) == LAB_DONE;
+    bool good = csv_read(csv, path.bytes, &layout) == EXIT_CODE_DONE;
     for (size_t row = 1; good && has_runs && row < csv->cells.rows; row++) {
         const char *fault = find_fault(score, csv, row);
         if (fault != NULL) {
@@ -123,7 +123,7 @@ static bool load_variant(struct rate_score *score, struct rate_fit *fit, size_t 
     const struct cells *variants = &score->variants.cells;
     curve->name = cells_named(variants, row, "variant");
     rate_curve_read(curve, &score->curves.cells, score->server);
-    if (curve->points.count == 0 || fit->end != LAB_DONE) {
+    if (curve->points.count == 0 || fit->end != EXIT_CODE_DONE) {
         return false;
     }
     SCOPED_TEXT(path);
@@ -144,10 +144,10 @@ static bool load_variant(struct rate_score *score, struct rate_fit *fit, size_t 
     if (!rate_curve_load(curve, &request, fit->probes, &score->errors)) {
         text_add(&score->errors, "%s/variants.csv:%zu: this variant cannot be simulated\n", score->folder,
                  score->variants.lines[row]);
-        fit->end = LAB_USAGE;
+        fit->end = EXIT_CODE_USAGE;
     }
     vector_free(&sets);
-    return fit->end == LAB_DONE;
+    return fit->end == EXIT_CODE_DONE;
 }
 
 static void count_points(struct rate_score *score, const struct rate_curve *curve, const struct rate_curve *base) {
@@ -181,7 +181,7 @@ static void fit_base(struct rate_fit *fit, const struct rate_curve *base) {
     rate_curve_free(&seen);
 }
 
-static enum lab_exit score_base(struct rate_score *score, struct rate_fit fit, size_t base_row) {
+static enum exit_code score_base(struct rate_score *score, struct rate_fit fit, size_t base_row) {
     const struct cells *variants = &score->variants.cells;
     struct rate_curve base = {0}, curve = {0};
     if (load_variant(score, &fit, base_row, &base)) {
@@ -195,7 +195,7 @@ static enum lab_exit score_base(struct rate_score *score, struct rate_fit fit, s
                 fit.cpus.count = own_cpus > 0 ? own_cpus : calibrated_cpus;
                 rate_fit_predict(&fit, &curve);
             }
-            if (fit.end == LAB_DONE) {
+            if (fit.end == EXIT_CODE_DONE) {
                 count_points(score, &curve, &base);
             }
             rate_curve_free(&curve);
@@ -205,7 +205,7 @@ static enum lab_exit score_base(struct rate_score *score, struct rate_fit fit, s
     return fit.end;
 }
 
-static enum lab_exit score_server(struct rate_score *score) {
+static enum exit_code score_server(struct rate_score *score) {
     struct rate_curve probes[RATE_OWN];
     struct rate_fit fit = {.probes = probes, .cpus.count = score->stated_cpus, .errors = &score->errors};
     size_t points = 0;
@@ -217,7 +217,7 @@ static enum lab_exit score_server(struct rate_score *score) {
     if (points > 0) {
         rate_fit_server(&fit);
     }
-    if (points > 0 && fit.end == LAB_DONE) {
+    if (points > 0 && fit.end == EXIT_CODE_DONE) {
         SCOPED_TEXT(cpus);
         rate_cpus_describe(fit.cpus, &cpus);
         fprintf(stderr, "The %s server has %s.\n", score->server, cpus.bytes);
@@ -238,7 +238,7 @@ static enum lab_exit score_server(struct rate_score *score) {
     return fit.end;
 }
 
-enum lab_exit rate_score(const char *folder, const char *sql_folder, int64_t stated_cpus) {
+enum exit_code rate_score(const char *folder, const char *sql_folder, int64_t stated_cpus) {
     struct rate_score score = {.folder = folder, .stated_cpus = stated_cpus};
     text_add(&score.sql_folder, sql_folder != NULL ? "%s" : "%s/sql", sql_folder != NULL ? sql_folder : folder);
     bool good = read_table(&score, &score.variants, "variants.csv") &&
@@ -247,19 +247,19 @@ enum lab_exit rate_score(const char *folder, const char *sql_folder, int64_t sta
         note_unused_curves(&score);
     }
 
-    enum lab_exit end = good ? LAB_DONE : LAB_USAGE;
-    for (size_t i = 0; end == LAB_DONE && i < sizeof servers / sizeof *servers; i++) {
+    enum exit_code end = good ? EXIT_CODE_DONE : EXIT_CODE_USAGE;
+    for (size_t i = 0; end == EXIT_CODE_DONE && i < sizeof servers / sizeof *servers; i++) {
         score.server = servers[i];
         end = score_server(&score);
     }
     fflush(stdout);
-    if (end == LAB_DONE && score.points == 0) {
+    if (end == EXIT_CODE_DONE && score.points == 0) {
         fprintf(stderr,
                 "%s/variants.csv:1: no server has probes, a variant NAME.base, and another variant of its file\n",
                 folder);
-        end = LAB_USAGE;
+        end = EXIT_CODE_USAGE;
     }
-    for (int method = 0; end == LAB_DONE && method < 2; method++) {
+    for (int method = 0; end == EXIT_CODE_DONE && method < 2; method++) {
         fprintf(stderr, "The %s puts %d of %d points within 15%%, and %d within 30%%.\n",
                 method == 0 ? "fit" : "base's curve", score.within_15[method], score.points, score.within_30[method]);
     }

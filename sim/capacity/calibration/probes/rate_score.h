@@ -9,6 +9,6 @@
 
 /* Prints the points as CSV, and the score on stderr. `sql_folder` is NULL for FOLDER/sql. With
  * `stated_cpus` = 0, the CPUs are counted. */
-enum lab_exit rate_score(const char *folder, const char *sql_folder, int64_t stated_cpus);
+enum exit_code rate_score(const char *folder, const char *sql_folder, int64_t stated_cpus);
 
 #endif

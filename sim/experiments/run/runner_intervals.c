@@ -1,20 +1,20 @@
-/* lab_intervals.c - prints and records the intervals of a measured run while it lasts. All of it runs in the worker. */
+/* runner_intervals.c - prints and records the intervals of a measured run while it lasts. All of it runs in the worker. */
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "sim/core/base/text/encoding.h"
 #include "sim/experiments/csv/rows.h"
-#include "sim/experiments/run/lab_private.h"
+#include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/stats/trend.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
 enum { SHOWN_GAP_NS = 1000000000 }; /* shorter intervals are handled together */
 
-static void print_heading(const struct lab_intervals *intervals) {
+static void print_heading(const struct runner_intervals *intervals) {
     const struct point *point = intervals->point;
     SCOPED_TEXT(lines);
     text_add(&lines, "ccsim: measuring");
-    experiment_tell(intervals->lab->experiment, point->number, &lines);
+    experiment_tell(intervals->runner->experiment, point->number, &lines);
     text_add(&lines, " replication=%" PRIu64 "\n%9s %10s %8s %9s", point->spec.replication, "time", "commits/s",
              "aborted", "p99 ms");
 
@@ -28,7 +28,7 @@ static void print_heading(const struct lab_intervals *intervals) {
 }
 
 /* The line describes the latest interval, and has the latest value of each watch. */
-static void print_line(const struct lab_intervals *intervals, const struct run_result *recent,
+static void print_line(const struct runner_intervals *intervals, const struct run_result *recent,
                        const struct run_sample *from, const struct run_sample *to) {
     double commits = (double)(to->commits - from->commits);
     double aborts = (double)(to->aborts - from->aborts);
@@ -53,24 +53,24 @@ static void print_line(const struct lab_intervals *intervals, const struct run_r
 }
 
 /* If the journal cannot be written, the parent finds that out at the end of the run. */
-static void record(const struct lab_intervals *intervals, const struct run_result *recent,
+static void record(const struct runner_intervals *intervals, const struct run_result *recent,
                    const struct run_samples *series) {
     SCOPED_TEXT(totals);
     SCOPED_TEXT(rows);
     SCOPED_TEXT(whole);
     struct outcome outcome;
-    lab_add_outcome(intervals->point, recent, false, &totals);
+    runner_add_outcome(intervals->point, recent, false, &totals);
     outcome_read(totals.bytes, totals.length, &outcome);
 
     rows_series_cells_from(series, intervals->samples_done, &rows);
     outcome.tables[OUTCOME_SERIES] = (struct outcome_section){text_string(&rows), rows.length};
     outcome_add(&outcome, &whole);
-    lab_record_interval(intervals->lab, intervals->job, &whole);
+    runner_record_interval(intervals->runner, intervals->job, &whole);
 }
 
-void lab_observe_interval(void *context, const struct run_result *result) {
+void runner_observe_interval(void *context, const struct run_result *result) {
     static const struct run_sample start = {0};
-    struct lab_intervals *intervals = context;
+    struct runner_intervals *intervals = context;
     const struct run_samples *series = &result->samples;
     const struct run_sample *latest = &series->items[series->count - 1];
     if (latest->time_ns - intervals->done_ns < SHOWN_GAP_NS) {
@@ -87,13 +87,13 @@ void lab_observe_interval(void *context, const struct run_result *result) {
     }
 
     bool is_first = intervals->samples_done == 0;
-    if (is_first && intervals->lab->measured.settings.length == 0) { /* the parent learns them only after the run */
-        text_add(&intervals->lab->measured.settings, "%s", intervals->remarks->settings);
-        lab_record_facts(intervals->lab);
+    if (is_first && intervals->runner->measured.settings.length == 0) { /* the parent learns them only after the run */
+        text_add(&intervals->runner->measured.settings, "%s", intervals->remarks->settings);
+        runner_record_facts(intervals->runner);
     }
     record(intervals, &recent, series);
 
-    if (!intervals->lab->request->quiet) {
+    if (!intervals->runner->request->quiet) {
         if (is_first) {
             print_heading(intervals);
         }

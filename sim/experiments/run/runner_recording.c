@@ -1,4 +1,4 @@
-/* lab_recording.c - keeps a measurement in a journal until its result files are written.
+/* runner_recording.c - keeps a measurement in a journal until its result files are written.
  *
  * The worker appends a record for each interval of the series, at most once a second. It has the run's totals so far,
  * and the new rows of the series. The parent appends each finished run. So an unfinished run can be put together after
@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "sim/core/base/assertion.h"
-#include "sim/experiments/run/lab_private.h"
+#include "sim/experiments/run/runner_private.h"
 #include "sim/system/jsonout.h"
 
 /* These words take the place of a simulated run's revision. */
@@ -24,8 +24,9 @@
 enum { KEY_FACTS, KEY_PREDICTION, KEY_FIRST_RUN };
 
 /* The key does not depend on --only replication, which the stored config lacks. */
-static uint64_t key_of(const struct lab *lab, size_t job) {
-    return KEY_FIRST_RUN + (results_replication(&lab->results, job) - 1) * lab->facts->points + lab_point_of(lab, job);
+static uint64_t key_of(const struct runner *runner, size_t job) {
+    return KEY_FIRST_RUN + (results_replication(&runner->results, job) - 1) * runner->facts->points +
+           runner_point_of(runner, job);
 }
 
 static void add_path(const char *folder, struct text *path) {
@@ -35,24 +36,24 @@ static void add_path(const char *folder, struct text *path) {
 
 /* ---- Writing ---- */
 
-static bool append(struct lab *lab, uint64_t key, const char *kind, const char *bytes, size_t length) {
-    if (journal_add(&lab->journal, key, kind, bytes, length)) {
+static bool append(struct runner *runner, uint64_t key, const char *kind, const char *bytes, size_t length) {
+    if (journal_add(&runner->journal, key, kind, bytes, length)) {
         return true;
     }
-    text_clear(&lab->error);
-    text_add(&lab->error, "%s: %s", lab->journal.path, strerror(errno));
+    text_clear(&runner->error);
+    text_add(&runner->error, "%s: %s", runner->journal.path, strerror(errno));
     return false;
 }
 
-bool lab_record_facts(struct lab *lab) {
+bool runner_record_facts(struct runner *runner) {
     SCOPED_TEXT(notes);
     SCOPED_TEXT(record);
-    struct manifest_measured measured = lab_measured_facts(lab, &notes);
+    struct manifest_measured measured = runner_measured_facts(runner, &notes);
     json_t *facts = manifest_measured_json(&measured);
     json_object_set_new(facts, "settings", jsonout_string(measured.settings));
     json_object_set_new(facts, "notes", jsonout_string(measured.notes));
-    json_object_set_new(facts, "sql", json_integer((json_int_t)experiment_sql_digest(lab->experiment)));
-    json_object_set_new(facts, "started", json_integer(lab->started));
+    json_object_set_new(facts, "sql", json_integer((json_int_t)experiment_sql_digest(runner->experiment)));
+    json_object_set_new(facts, "started", json_integer(runner->started));
 
     char directory[PATH_MAX];
     if (getcwd(directory, sizeof directory) != NULL) {
@@ -60,27 +61,27 @@ bool lab_record_facts(struct lab *lab) {
     }
 
     jsonout_add(facts, JSON_COMPACT, &record);
-    bool good = append(lab, KEY_FACTS, RECORD_FACTS, record.bytes, record.length);
+    bool good = append(runner, KEY_FACTS, RECORD_FACTS, record.bytes, record.length);
     json_decref(facts);
     return good;
 }
 
-bool lab_record_start(struct lab *lab) {
-    const char *prediction = lab->request->server->prediction;
-    return lab_record_facts(lab) && append(lab, KEY_PREDICTION, RECORD_FACTS, prediction, strlen(prediction));
+bool runner_record_start(struct runner *runner) {
+    const char *prediction = runner->request->server->prediction;
+    return runner_record_facts(runner) && append(runner, KEY_PREDICTION, RECORD_FACTS, prediction, strlen(prediction));
 }
 
-bool lab_record_interval(struct lab *lab, size_t job, const struct text *outcome) {
-    return append(lab, key_of(lab, job), RECORD_INTERVAL, outcome->bytes, outcome->length);
+bool runner_record_interval(struct runner *runner, size_t job, const struct text *outcome) {
+    return append(runner, key_of(runner, job), RECORD_INTERVAL, outcome->bytes, outcome->length);
 }
 
-bool lab_record_run(struct lab *lab, size_t job, const char *outcome, size_t length) {
-    return append(lab, key_of(lab, job), RECORD_RUN, outcome, length) && lab_record_facts(lab);
+bool runner_record_run(struct runner *runner, size_t job, const char *outcome, size_t length) {
+    return append(runner, key_of(runner, job), RECORD_RUN, outcome, length) && runner_record_facts(runner);
 }
 
-void lab_remove_recording(const struct lab *lab) {
+void runner_remove_recording(const struct runner *runner) {
     SCOPED_TEXT(path);
-    add_path(lab->folder, &path);
+    add_path(runner->folder, &path);
     unlink(path.bytes);
 }
 
@@ -97,15 +98,15 @@ static void take_record(struct text tables[OUTCOME_TABLES], const struct outcome
 }
 
 /* The beginning of a run must not count as much as an earlier, whole run of its point. */
-static void take_fragment(struct lab *lab, size_t job, struct text tables[OUTCOME_TABLES]) {
-    struct text *stops = &lab->measured.stops;
+static void take_fragment(struct runner *runner, size_t job, struct text tables[OUTCOME_TABLES]) {
+    struct text *stops = &runner->measured.stops;
     const char *seconds = tables[OUTCOME_RUNS].bytes; /* the first cell */
-    lab->measured.unfinished++;
+    runner->measured.unfinished++;
     text_add(stops, "the run with");
-    experiment_tell(lab->experiment, lab_point_of(lab, job), stops);
+    experiment_tell(runner->experiment, runner_point_of(runner, job), stops);
     text_add(stops, " stopped early, after %.*s s. ", (int)strcspn(seconds, ","), seconds);
 
-    if (job < lab->facts->points) {
+    if (job < runner->facts->points) {
         text_add(stops, "The means include it, but its invariants were not tested.\n");
         return;
     }
@@ -119,12 +120,12 @@ static void take_fragment(struct lab *lab, size_t job, struct text tables[OUTCOM
 }
 
 /* Passes what the journal has of the job to the results. Returns false if it has nothing. */
-static bool restore(struct lab *lab, const struct journal *journal, size_t job) {
+static bool restore(struct runner *runner, const struct journal *journal, size_t job) {
     struct text tables[OUTCOME_TABLES] = {{0}};
     struct journal_entry entry = {0};
     struct outcome outcome = {0};
     bool is_finished = false;
-    for (size_t skip = 0; journal_find(journal, key_of(lab, job), skip, &entry); skip++) {
+    for (size_t skip = 0; journal_find(journal, key_of(runner, job), skip, &entry); skip++) {
         if (outcome_read(entry.outcome.bytes, entry.outcome.length, &outcome)) {
             is_finished = strcmp(text_string(&entry.revision), RECORD_RUN) == 0;
             take_record(tables, &outcome, is_finished);
@@ -133,13 +134,13 @@ static bool restore(struct lab *lab, const struct journal *journal, size_t job) 
 
     bool is_found = tables[OUTCOME_RUNS].length > 0;
     if (is_found && !is_finished) {
-        take_fragment(lab, job, tables);
+        take_fragment(runner, job, tables);
     }
     if (is_found) {
         for (int i = 0; i < OUTCOME_TABLES; i++) {
             outcome.tables[i] = (struct outcome_section){text_string(&tables[i]), tables[i].length};
         }
-        results_row(&lab->results, job, &outcome, &lab->error);
+        results_row(&runner->results, job, &outcome, &runner->error);
     }
 
     for (int i = 0; i < OUTCOME_TABLES; i++) {
@@ -149,14 +150,14 @@ static bool restore(struct lab *lab, const struct journal *journal, size_t job) 
     return is_found;
 }
 
-bool lab_keep_unfinished(struct lab *lab, size_t job) {
-    if (lab->request->server == NULL) {
+bool runner_keep_unfinished(struct runner *runner, size_t job) {
+    if (runner->request->server == NULL) {
         return false;
     }
 
     struct journal journal;
     SCOPED_TEXT(ignored);
-    bool is_kept = journal_read(&journal, lab->journal.path, &ignored) && restore(lab, &journal, job);
+    bool is_kept = journal_read(&journal, runner->journal.path, &ignored) && restore(runner, &journal, job);
     journal_close(&journal);
     return is_kept;
 }
@@ -180,34 +181,34 @@ static const char *string_at(const json_t *facts, const char *key) {
     return string != NULL ? string : "";
 }
 
-static void write_recovered(struct lab *lab, const struct journal *journal, const json_t *facts) {
-    if (strcmp(journal->header.columns, text_string(&lab->columns)) != 0) {
-        text_add(&lab->error, "another version of ccsim has recorded it");
+static void write_recovered(struct runner *runner, const struct journal *journal, const json_t *facts) {
+    if (strcmp(journal->header.columns, text_string(&runner->columns)) != 0) {
+        text_add(&runner->error, "another version of ccsim has recorded it");
         return;
     }
-    if (!results_open(&lab->results, lab->experiment, lab->folder, 0, &lab->error)) {
+    if (!results_open(&runner->results, runner->experiment, runner->folder, 0, &runner->error)) {
         return;
     }
 
-    size_t planned = lab->facts->points * (size_t)lab->facts->replications;
-    for (size_t job = 0; job < lab->jobs; job++) {
-        if (restore(lab, journal, job) || job < planned) {
-            vector_push(&lab->todo, job);
+    size_t planned = runner->facts->points * (size_t)runner->facts->replications;
+    for (size_t job = 0; job < runner->jobs; job++) {
+        if (restore(runner, journal, job) || job < planned) {
+            vector_push(&runner->todo, job);
         }
     }
-    if (lab->results.finished == 0) {
-        lab_remove_recording(lab);
+    if (runner->results.finished == 0) {
+        runner_remove_recording(runner);
         return;
     }
 
-    lab->started = (time_t)json_integer_value(json_object_get(facts, "started"));
-    lab->measured.driver_cpu_share = json_number_value(json_object_get(facts, "driver_cpu_share"));
-    text_add(&lab->measured.settings, "%s", string_at(facts, "settings"));
-    if ((uint64_t)json_integer_value(json_object_get(facts, "sql")) != experiment_sql_digest(lab->experiment)) {
-        text_add(&lab->measured.stops, "the SQL has changed since this measurement.\n");
+    runner->started = (time_t)json_integer_value(json_object_get(facts, "started"));
+    runner->measured.driver_cpu_share = json_number_value(json_object_get(facts, "driver_cpu_share"));
+    text_add(&runner->measured.settings, "%s", string_at(facts, "settings"));
+    if ((uint64_t)json_integer_value(json_object_get(facts, "sql")) != experiment_sql_digest(runner->experiment)) {
+        text_add(&runner->measured.stops, "the SQL has changed since this measurement.\n");
     }
-    if (results_summarize(&lab->results, &lab->error) && lab_commit(lab)) {
-        fprintf(stderr, "ccsim: the results of a killed measurement are now in %s\n", lab->folder);
+    if (results_summarize(&runner->results, &runner->error) && runner_commit(runner)) {
+        fprintf(stderr, "ccsim: the results of a killed measurement are now in %s\n", runner->folder);
     }
 }
 
@@ -238,7 +239,7 @@ static void recover_with(const char *folder, const struct journal *journal, cons
     }
 
     char *prediction = read_latest(journal, KEY_PREDICTION);
-    struct lab_server server = {
+    struct runner_server server = {
         .facts = {.server = string_at(facts, "server"),
                   .is_temporary = json_is_true(json_object_get(facts, "temporary")),
                   .has_existing_tables = json_is_true(json_object_get(facts, "existing_tables")),
@@ -246,15 +247,15 @@ static void recover_with(const char *folder, const struct journal *journal, cons
                   .load_before = json_number_value(json_object_get(facts, "load_before")),
                   .notes = string_at(facts, "notes")},
         .prediction = prediction != NULL ? prediction : ""};
-    struct lab_request request = {.server = &server, .workers = 1, .command = header->command, .selection = ""};
+    struct runner_request request = {.server = &server, .workers = 1, .command = header->command, .selection = ""};
 
-    struct lab lab;
-    lab_begin(&lab, experiment, &request);
-    lab.folder = folder;
-    write_recovered(&lab, journal, facts);
-    text_add(error, "%s", text_string(&lab.error));
+    struct runner runner;
+    runner_begin(&runner, experiment, &request);
+    runner.folder = folder;
+    write_recovered(&runner, journal, facts);
+    text_add(error, "%s", text_string(&runner.error));
 
-    lab_end(&lab);
+    runner_end(&runner);
     mem_free(prediction);
     experiment_free(experiment);
 }
@@ -280,7 +281,7 @@ static void recover_folder(const char *folder) {
     journal_close(&journal);
 }
 
-void lab_recover(const char *folder) {
+void runner_recover(const char *folder) {
     /* The journal of a simulation may be huge, and is of no interest here. */
     if (!outfile_exists(folder, "manifest.json") || manifest_folder_is_measured(folder)) {
         recover_folder(folder);

@@ -1,4 +1,4 @@
-/* lab_merge.c - joins the shards of one experiment. It loads the config that is stored in the part files, so the CSV
+/* runner_merge.c - joins the shards of one experiment. It loads the config that is stored in the part files, so the CSV
  * files equal those of an unsharded run byte for byte. */
 #include <inttypes.h>
 #include <stdio.h>
@@ -6,7 +6,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
-#include "sim/experiments/run/lab_private.h"
+#include "sim/experiments/run/runner_private.h"
 
 static struct experiment *load(const struct journal_header *header) {
     SCOPED_TEXT(errors);
@@ -126,11 +126,11 @@ static void add_shard_command(const struct merge_request *request, const struct 
     mem_free(folder);
 }
 
-static void report_shard(const struct lab *lab, const struct merge_request *request, struct shard shard, size_t missing,
-                         size_t size) {
-    const struct journal *part = part_of_shard(&lab->others, shard);
+static void report_shard(const struct runner *runner, const struct merge_request *request, struct shard shard,
+                         size_t missing, size_t size) {
+    const struct journal *part = part_of_shard(&runner->others, shard);
     SCOPED_TEXT(command);
-    add_shard_command(request, part, shard, lab->others.items[0].header.command, &command);
+    add_shard_command(request, part, shard, runner->others.items[0].header.command, &command);
     if (shard.count == 0) {
         fprintf(stderr, "ccsim: %zu of %zu runs are missing: %s\n", missing, size, text_string(&command));
     } else if (part == NULL) {
@@ -145,24 +145,24 @@ static void report_shard(const struct lab *lab, const struct merge_request *requ
 }
 
 /* Reports each shard that has missing runs. */
-static void report_missing(const struct lab *lab, const struct merge_request *request) {
-    uint32_t count = lab->others.items[0].header.shard.count;
+static void report_missing(const struct runner *runner, const struct merge_request *request) {
+    uint32_t count = runner->others.items[0].header.shard.count;
     if (count == 0) {
-        report_shard(lab, request, (struct shard){0}, lab->todo.count, lab->known + lab->todo.count);
+        report_shard(runner, request, (struct shard){0}, runner->todo.count, runner->known + runner->todo.count);
         return;
     }
-    uint32_t *shards = lab_deal(lab, count);
+    uint32_t *shards = runner_deal(runner, count);
     size_t *sizes = mem_new(count + (size_t)1, sizeof *sizes), *missing = mem_new(count + (size_t)1, sizeof *missing);
-    for (size_t job = 0; job < lab->jobs; job++) {
-        bool is_wanted = job / lab->facts->points < lab->points[lab_point_of(lab, job)].wanted;
-        sizes[lab_shard_of(lab, shards, job)] += is_wanted;
+    for (size_t job = 0; job < runner->jobs; job++) {
+        bool is_wanted = job / runner->facts->points < runner->points[runner_point_of(runner, job)].wanted;
+        sizes[runner_shard_of(runner, shards, job)] += is_wanted;
     }
-    for (size_t i = 0; i < lab->todo.count; i++) {
-        missing[lab_shard_of(lab, shards, lab->todo.items[i])]++;
+    for (size_t i = 0; i < runner->todo.count; i++) {
+        missing[runner_shard_of(runner, shards, runner->todo.items[i])]++;
     }
     for (uint32_t number = 1; number <= count; number++) {
         if (missing[number] > 0) {
-            report_shard(lab, request, (struct shard){number, count}, missing[number], sizes[number]);
+            report_shard(runner, request, (struct shard){number, count}, missing[number], sizes[number]);
         }
     }
     mem_free(shards);
@@ -170,20 +170,21 @@ static void report_missing(const struct lab *lab, const struct merge_request *re
     mem_free(missing);
 }
 
-static enum lab_exit join(struct lab *lab, const struct merge_request *request, const char *bare) {
-    if (!results_open(&lab->results, lab->experiment, lab->folder, 0, &lab->error) || !lab_look_up(lab, NULL)) {
-        fprintf(stderr, "ccsim: %s; nothing was written\n", text_string(&lab->error));
-        return LAB_INCOMPLETE;
+static enum exit_code join(struct runner *runner, const struct merge_request *request, const char *bare) {
+    if (!results_open(&runner->results, runner->experiment, runner->folder, 0, &runner->error) ||
+        !runner_look_up(runner, NULL)) {
+        fprintf(stderr, "ccsim: %s; nothing was written\n", text_string(&runner->error));
+        return EXIT_CODE_INCOMPLETE;
     }
-    lab_report_stored(lab);
-    if (lab->todo.count > 0) {
+    runner_report_stored(runner);
+    if (runner->todo.count > 0) {
         if (bare != NULL) {
             report_no_parts(bare);
         }
-        report_missing(lab, request);
-        return bare != NULL ? LAB_USAGE : LAB_INCOMPLETE;
+        report_missing(runner, request);
+        return bare != NULL ? EXIT_CODE_USAGE : EXIT_CODE_INCOMPLETE;
     }
-    return lab_draw(lab, lab_conclude(lab));
+    return runner_draw(runner, runner_conclude(runner));
 }
 
 static void add_merge_command(const struct merge_request *request, struct text *out) {
@@ -199,40 +200,40 @@ static void add_merge_command(const struct merge_request *request, struct text *
     }
 }
 
-static enum lab_exit merge_parts(const struct merge_request *request, struct journals *parts, const char *bare) {
+static enum exit_code merge_parts(const struct merge_request *request, struct journals *parts, const char *bare) {
     const struct journal_header *header = &parts->items[0].header;
     struct experiment *experiment = load(header);
     if (experiment == NULL) {
-        return LAB_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     }
     const char *only_folder = request->folder_count == 1 ? request->folders[0] : NULL;
-    struct lab_request run = {.folder = request->folder != NULL ? request->folder : only_folder,
-                              .quiet = request->quiet,
-                              .plot = request->plot,
-                              .style = request->style,
-                              .table = request->table,
-                              .command = header->command,
-                              .selection = ""};
+    struct runner_request run = {.folder = request->folder != NULL ? request->folder : only_folder,
+                                 .quiet = request->quiet,
+                                 .plot = request->plot,
+                                 .style = request->style,
+                                 .table = request->table,
+                                 .command = header->command,
+                                 .selection = ""};
     SCOPED_TEXT(folder);
     SCOPED_TEXT(again);
     add_merge_command(request, &again);
     run.again = text_string(&again);
-    lab_folder(experiment, &run, &folder);
-    struct lab lab;
-    lab_begin(&lab, experiment, &run);
-    lab.folder = text_string(&folder);
-    lab.others = *parts;
+    runner_folder(experiment, &run, &folder);
+    struct runner runner;
+    runner_begin(&runner, experiment, &run);
+    runner.folder = text_string(&folder);
+    runner.others = *parts;
     *parts = (struct journals){0};
-    enum lab_exit end = lab_may_write(&lab) ? join(&lab, request, bare) : LAB_USAGE;
-    lab_end(&lab);
+    enum exit_code end = runner_may_write(&runner) ? join(&runner, request, bare) : EXIT_CODE_USAGE;
+    runner_end(&runner);
     experiment_free(experiment);
     return end;
 }
 
-enum lab_exit lab_merge(const struct merge_request *request) {
+enum exit_code runner_merge(const struct merge_request *request) {
     struct journals parts = {0};
     const char *bare = NULL;
-    enum lab_exit end = read_parts(request, &parts, &bare) ? merge_parts(request, &parts, bare) : LAB_USAGE;
+    enum exit_code end = read_parts(request, &parts, &bare) ? merge_parts(request, &parts, bare) : EXIT_CODE_USAGE;
     for (size_t i = 0; i < parts.count; i++) {
         journal_close(&parts.items[i]);
     }

@@ -1,4 +1,4 @@
-#include "sim/experiments/run/lab_history.h"
+#include "sim/experiments/run/runner_history.h"
 
 #include <errno.h>
 #include <libgen.h>
@@ -19,18 +19,18 @@ static bool is_stream(const char *path) {
             strcmp(path, "/dev/stderr") == 0 || strncmp(path, "/dev/fd/", strlen("/dev/fd/")) == 0);
 }
 
-bool lab_history_allows(const char *path, struct text *error) {
+bool runner_history_allows(const char *path, struct text *error) {
     return is_stream(path) || ownership_allows(path, OWNERSHIP_HISTORY, error);
 }
 
-static _Noreturn void fail(struct lab_history *history, int failure) {
+static _Noreturn void fail(struct runner_history *history, int failure) {
     fprintf(stderr, "ccsim: %s: %s\n", history->path, strerror(failure));
     outfile_close(&history->file);
-    _exit(LAB_INCOMPLETE);
+    _exit(EXIT_CODE_INCOMPLETE);
 }
 
-FILE *lab_history_open(struct lab_history *history, const char *path) {
-    *history = (struct lab_history){.path = path};
+FILE *runner_history_open(struct runner_history *history, const char *path) {
+    *history = (struct runner_history){.path = path};
     if (path == NULL) {
         return NULL;
     }
@@ -44,7 +44,7 @@ FILE *lab_history_open(struct lab_history *history, const char *path) {
     return history->stream;
 }
 
-void lab_history_close(struct lab_history *history, bool is_complete) {
+void runner_history_close(struct runner_history *history, bool is_complete) {
     if (history->stream == NULL) {
         return;
     }
@@ -64,7 +64,7 @@ void lab_history_close(struct lab_history *history, bool is_complete) {
     outfile_close(&history->file);
 }
 
-void lab_history_sweep(const char *path) {
+void runner_history_sweep(const char *path) {
     char *folder = mem_string(path);
     outfile_sweep(dirname(folder));
     mem_free(folder);

@@ -1,4 +1,4 @@
-/* lab_journals.c - decides which stored runs an experiment can use, and stores new runs.
+/* runner_journals.c - decides which stored runs an experiment can use, and stores new runs.
  *
  * A stored run is used if its key and its revision match, whichever build computed it. Runs of other revisions stay in
  * their journal, where a program of that revision still finds them. */
@@ -7,88 +7,88 @@
 #include <string.h>
 
 #include "sim/experiments/results/revision.h"
-#include "sim/experiments/run/lab_private.h"
+#include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/stats/metrics.h"
 
-static void report_unread_journals(const struct lab *lab) {
-    const struct journal *own = &lab->journal;
-    if (own->set_aside.length > 0 && lab->request->server != NULL) {
+static void report_unread_journals(const struct runner *runner) {
+    const struct journal *own = &runner->journal;
+    if (own->set_aside.length > 0 && runner->request->server != NULL) {
         fprintf(stderr, "ccsim: the journal of an earlier measurement was moved to %s.\n",
                 text_string(&own->set_aside));
-    } else if (own->set_aside.length > 0 && !(lab->request->fresh && lab->request->quiet)) {
+    } else if (own->set_aside.length > 0 && !(runner->request->fresh && runner->request->quiet)) {
         fprintf(stderr, "ccsim: the journal %s was moved to %s, because %s.\n", own->path, text_string(&own->set_aside),
-                lab->request->fresh ? "--fresh starts a new one" : "it is damaged or has an unknown format");
+                runner->request->fresh ? "--fresh starts a new one" : "it is damaged or has an unknown format");
     }
-    for (size_t i = 0; i < lab->others.count; i++) {
-        const struct journal *other = &lab->others.items[i];
+    for (size_t i = 0; i < runner->others.count; i++) {
+        const struct journal *other = &runner->others.items[i];
         if (other->length > 0 && other->writers.count == 0) {
             fprintf(stderr, "ccsim: %s is not used, because it is damaged or has an unknown format.\n", other->path);
         }
     }
 }
 
-bool lab_open_journals(struct lab *lab) {
+bool runner_open_journals(struct runner *runner) {
     SCOPED_TEXT(name);
     SCOPED_TEXT(path);
     SCOPED_TEXT(config);
     SCOPED_TEXT(command);
-    experiment_echo(lab->experiment, &config);
-    text_add(&command, "%s%s", lab->request->command, lab->request->selection);
+    experiment_echo(runner->experiment, &config);
+    text_add(&command, "%s%s", runner->request->command, runner->request->selection);
     struct journal_header header = {.build = journal_build(),
                                     .sweep = text_digest(0, text_string(&config)),
-                                    .shard = lab->request->shard,
-                                    .name = lab->facts->stem,
-                                    .description = lab->facts->description,
+                                    .shard = runner->request->shard,
+                                    .name = runner->facts->stem,
+                                    .description = runner->facts->description,
                                     .command = text_string(&command),
                                     .config = text_string(&config),
-                                    .columns = text_string(&lab->columns)};
-    journal_name(lab->request->shard, &name);
-    text_add(&path, "%s/%s", lab->folder, text_string(&name));
+                                    .columns = text_string(&runner->columns)};
+    journal_name(runner->request->shard, &name);
+    text_add(&path, "%s/%s", runner->folder, text_string(&name));
 
-    bool is_fresh = lab->request->fresh || lab->request->server != NULL;
-    bool good = journal_open(&lab->journal, text_string(&path), &header, is_fresh, &lab->error) &&
-                (is_fresh || journal_read_folder(lab->folder, text_string(&name), &lab->others, &lab->error));
+    bool is_fresh = runner->request->fresh || runner->request->server != NULL;
+    bool good = journal_open(&runner->journal, text_string(&path), &header, is_fresh, &runner->error) &&
+                (is_fresh || journal_read_folder(runner->folder, text_string(&name), &runner->others, &runner->error));
     if (good) {
-        report_unread_journals(lab);
+        report_unread_journals(runner);
     }
     return good;
 }
 
-void lab_close_journals(struct lab *lab) {
+void runner_close_journals(struct runner *runner) {
     /* A shard with nothing to do leaves its part file too, so that scripts can collect one file from each shard. */
-    bool is_idle_shard = lab->request->shard.count > 0 && lab->todo.count == 0 && lab->error.length == 0;
-    size_t kept_runs = lab->request->server != NULL ? lab->results.finished : lab->known + lab->computed;
+    bool is_idle_shard = runner->request->shard.count > 0 && runner->todo.count == 0 && runner->error.length == 0;
+    size_t kept_runs = runner->request->server != NULL ? runner->results.finished : runner->known + runner->computed;
     if (kept_runs == 0 && !is_idle_shard) {
-        journal_discard(&lab->journal);
+        journal_discard(&runner->journal);
     }
-    journal_close(&lab->journal);
-    for (size_t i = 0; i < lab->others.count; i++) {
-        journal_close(&lab->others.items[i]);
+    journal_close(&runner->journal);
+    for (size_t i = 0; i < runner->others.count; i++) {
+        journal_close(&runner->others.items[i]);
     }
-    for (size_t i = 0; lab->points != NULL && i < lab->facts->points; i++) {
-        mem_free(lab->points[i].revision);
+    for (size_t i = 0; runner->points != NULL && i < runner->facts->points; i++) {
+        mem_free(runner->points[i].revision);
     }
-    vector_free(&lab->others);
-    vector_free(&lab->stored.paths);
-    text_free(&lab->stored.reason);
-    text_free(&lab->stored.lacking);
+    vector_free(&runner->others);
+    vector_free(&runner->stored.paths);
+    text_free(&runner->stored.reason);
+    text_free(&runner->stored.lacking);
 }
 
-static const char *revision_of(struct lab *lab, size_t number) {
-    if (lab->points[number].revision == NULL) {
+static const char *revision_of(struct runner *runner, size_t number) {
+    if (runner->points[number].revision == NULL) {
         struct point point;
         SCOPED_TEXT(revision);
-        experiment_point(lab->experiment, number, &point);
+        experiment_point(runner->experiment, number, &point);
         revisions_add(&revisions_now, &point.spec, &revision);
-        lab->points[number].revision = mem_string(text_string(&revision));
+        runner->points[number].revision = mem_string(text_string(&revision));
         point_free(&point);
     }
-    return lab->points[number].revision;
+    return runner->points[number].revision;
 }
 
-bool lab_keep(struct lab *lab, size_t point, uint64_t key, const char *bytes, size_t length) {
-    if (!journal_add(&lab->journal, key, revision_of(lab, point), bytes, length)) {
-        text_add(&lab->error, "%s: %s", lab->journal.path, strerror(errno));
+bool runner_keep(struct runner *runner, size_t point, uint64_t key, const char *bytes, size_t length) {
+    if (!journal_add(&runner->journal, key, revision_of(runner, point), bytes, length)) {
+        text_add(&runner->error, "%s: %s", runner->journal.path, strerror(errno));
         return false;
     }
     return true;
@@ -96,11 +96,11 @@ bool lab_keep(struct lab *lab, size_t point, uint64_t key, const char *bytes, si
 
 /* Returns true if a stored run lacks the metric `precision_of`. The number of replications depends on that metric,
  * so the run must be computed again. */
-static bool lacks_precision_metric(const struct lab *lab, const struct outcome *outcome, const char *columns) {
-    if (lab->values == NULL) {
+static bool lacks_precision_metric(const struct runner *runner, const struct outcome *outcome, const char *columns) {
+    if (runner->values == NULL) {
         return false;
     }
-    const char *metric = metric_at(lab->facts->precision_metric)->name;
+    const char *metric = metric_at(runner->facts->precision_metric)->name;
     SCOPED_TEXT(cell);
     SCOPED_TEXT(lacking);
     bool lacks = !outcome_convert(outcome, columns, metric, &cell, &lacking) || lacking.length > 0;
@@ -127,8 +127,8 @@ static bool holds_outdated_stop(const struct journal_entry *entry) {
 }
 
 /* Sets `found` to the entry's outcome in this program's columns. */
-static bool take_outcome(struct lab *lab, const struct journal_entry *entry, struct text *found) {
-    const char *from = entry->writer->columns, *to = text_string(&lab->columns);
+static bool take_outcome(struct runner *runner, const struct journal_entry *entry, struct text *found) {
+    const char *from = entry->writer->columns, *to = text_string(&runner->columns);
     struct outcome outcome;
     text_clear(found);
     if (!outcome_read(entry->outcome.bytes, entry->outcome.length, &outcome)) {
@@ -138,11 +138,11 @@ static bool take_outcome(struct lab *lab, const struct journal_entry *entry, str
         text_add_bytes(found, entry->outcome.bytes, entry->outcome.length);
         return true;
     }
-    return !lacks_precision_metric(lab, &outcome, from) &&
-           outcome_convert(&outcome, from, to, found, &lab->stored.lacking);
+    return !lacks_precision_metric(runner, &outcome, from) &&
+           outcome_convert(&outcome, from, to, found, &runner->stored.lacking);
 }
 
-static void count_unusable(struct lab_stored *stored, const char *path, const char *revision, const char *wanted) {
+static void count_unusable(struct runner_stored *stored, const char *path, const char *revision, const char *wanted) {
     if (stored->unusable == 0 && strcmp(revision, wanted) == 0) {
         text_add(&stored->reason, "the stored columns do not fit");
     } else if (stored->unusable == 0) {
@@ -158,35 +158,35 @@ static void count_unusable(struct lab_stored *stored, const char *path, const ch
     vector_push(&stored->paths, path);
 }
 
-bool lab_find(struct lab *lab, size_t point, uint64_t key, struct text *found, struct outcome *outcome) {
+bool runner_find(struct runner *runner, size_t point, uint64_t key, struct text *found, struct outcome *outcome) {
     struct journal_entry entry = {0};
     const struct journal *source = NULL; /* the journal that holds `entry` */
     bool usable = false;
-    for (size_t i = 0; i <= lab->others.count && !usable; i++) {
-        const struct journal *journal = i == 0 ? &lab->journal : &lab->others.items[i - 1];
+    for (size_t i = 0; i <= runner->others.count && !usable; i++) {
+        const struct journal *journal = i == 0 ? &runner->journal : &runner->others.items[i - 1];
         for (size_t skip = 0; !usable && journal_find(journal, key, skip, &entry); skip++) {
             if (holds_outdated_stop(&entry)) {
                 continue;
             }
             source = journal;
-            usable =
-                strcmp(text_string(&entry.revision), revision_of(lab, point)) == 0 && take_outcome(lab, &entry, found);
+            usable = strcmp(text_string(&entry.revision), revision_of(runner, point)) == 0 &&
+                     take_outcome(runner, &entry, found);
         }
     }
     if (usable) {
-        lab->stored.foreign += entry.writer->build != journal_build();
+        runner->stored.foreign += entry.writer->build != journal_build();
     } else if (source != NULL) {
-        count_unusable(&lab->stored, source->path, text_string(&entry.revision), revision_of(lab, point));
+        count_unusable(&runner->stored, source->path, text_string(&entry.revision), revision_of(runner, point));
     }
     journal_entry_free(&entry);
     /* A shard's file must hold all of its runs, because it may be merged without the other files. */
-    bool must_copy = lab->request->shard.count > 0 && source != &lab->journal;
+    bool must_copy = runner->request->shard.count > 0 && source != &runner->journal;
     return usable && outcome_read(found->bytes, found->length, outcome) &&
-           (!must_copy || lab_keep(lab, point, key, found->bytes, found->length));
+           (!must_copy || runner_keep(runner, point, key, found->bytes, found->length));
 }
 
-void lab_report_stored(const struct lab *lab) {
-    const struct lab_stored *stored = &lab->stored;
+void runner_report_stored(const struct runner *runner) {
+    const struct runner_stored *stored = &runner->stored;
     if (stored->foreign > 0) {
         fprintf(stderr, "ccsim: runs that another build of ccsim stored are used, because their revision is the same. "
                         "If you have changed an algorithm or a workload, raise its .revision or use run --fresh.\n");

@@ -1,7 +1,7 @@
-/* lab_outcome.c - turns the result of a run into the text of its outcome. */
+/* runner_outcome.c - turns the result of a run into the text of its outcome. */
 #include "sim/core/cc/cc.h"
 #include "sim/experiments/csv/rows.h"
-#include "sim/experiments/run/lab_private.h"
+#include "sim/experiments/run/runner_private.h"
 
 /* Describes each promise that the run broke. Returns false if it broke none. */
 static bool add_broken(const struct point *point, const struct run_result *result, struct text *out) {
@@ -65,7 +65,7 @@ static struct outcome_section section_of(const struct text *text) {
     return (struct outcome_section){text_string(text), text->length};
 }
 
-void lab_add_outcome(const struct point *point, const struct run_result *result, bool histograms, struct text *out) {
+void runner_add_outcome(const struct point *point, const struct run_result *result, bool histograms, struct text *out) {
     struct text tables[OUTCOME_TABLES] = {{0}}, sentence = {0};
     struct outcome outcome = {.refused = result->status != RUN_OK, .sentence = section_of(&result->message)};
     if (!outcome.refused) {

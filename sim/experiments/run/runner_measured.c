@@ -1,0 +1,187 @@
+/* runner_measured.c - the runs of an experiment that a real server measures.
+ *
+ * A measurement cannot be repeated, so it is never looked up. A worker's answer has a head and the
+ * run's warnings before the usual outcome. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/core/base/text/terminal.h"
+#include "sim/experiments/run/runner_private.h"
+
+struct runner_answer_head {
+    bool is_lost;
+    enum runner_outage outage;
+    double driver_cpu_share;
+    struct disturbances disturbances;
+    size_t warnings_length;
+    char settings[RUNNER_SETTINGS_SIZE];
+    char protocol[RUNNER_SENTENCE_SIZE];
+};
+
+/* ---- The order of a comparison ---- */
+
+struct runner_turn {
+    size_t rank, job;
+};
+
+static int by_rank(const void *left, const void *right) {
+    size_t a = ((const struct runner_turn *)left)->rank, b = ((const struct runner_turn *)right)->rank;
+    if (a == b) {
+        return 0;
+    }
+    return a < b ? -1 : 1;
+}
+
+void runner_alternate(struct runner *runner) {
+    size_t points = runner->facts->points;
+    size_t *jobs = runner->todo.items + runner->round.first;
+    struct runner_turn *turns = mem_new(runner->round.count, sizeof *turns);
+
+    /* The runs with the same baseline stay together. Every second replication has its points in reverse. */
+    for (size_t i = 0; i < runner->round.count; i++) {
+        size_t point = runner_point_of(runner, jobs[i]);
+        size_t replication = jobs[i] / points;
+        size_t place = replication % 2 == 0 ? point : points - 1 - point;
+        size_t base;
+        experiment_compared_to(runner->experiment, point, &base);
+        turns[i] = (struct runner_turn){base * runner->jobs + replication * points + place, jobs[i]};
+    }
+
+    qsort(turns, runner->round.count, sizeof *turns, by_rank);
+    for (size_t i = 0; i < runner->round.count; i++) {
+        jobs[i] = turns[i].job;
+    }
+    mem_free(turns);
+}
+
+/* ---- A run and its remarks ---- */
+
+void runner_measure(struct runner *runner, size_t job, const struct point *point, struct run_result *result,
+                    struct text *answer) {
+    const struct runner_server *server = runner->request->server;
+
+    /* Points that share their tables must not insert the same keys. The point's number would change with --only. */
+    struct run_spec spec = point->spec;
+    if (server->facts.has_existing_tables) {
+        spec.seed = text_digest(text_digest(spec.seed, point->algorithm), text_string(&point->columns));
+    }
+
+    struct runner_remarks remarks = {.observe = runner_observe_interval};
+    struct runner_intervals intervals = {.runner = runner, .job = job, .point = point, .remarks = &remarks};
+    remarks.observer = &intervals;
+    bool is_second = server->second_context != NULL && strcmp(point->algorithm, EXPERIMENT_SECOND_SERVER) == 0;
+    server->measure(is_second ? server->second_context : server->context, &spec, result, &remarks);
+
+    struct runner_answer_head head = {.is_lost = remarks.is_lost,
+                                      .outage = remarks.outage,
+                                      .driver_cpu_share = remarks.driver_cpu_share,
+                                      .disturbances = remarks.disturbances,
+                                      .warnings_length = remarks.warnings.length};
+    memcpy(head.protocol, remarks.protocol, sizeof head.protocol);
+    memcpy(head.settings, remarks.settings, sizeof head.settings);
+    text_add_bytes(answer, (const char *)&head, sizeof head);
+    text_add_bytes(answer, text_string(&remarks.warnings), remarks.warnings.length);
+    text_free(&remarks.warnings);
+}
+
+static void count_warning(struct runner *runner, size_t point, const char *sentence, size_t length, bool is_note) {
+    for (size_t i = 0; i < runner->measured.warnings.count; i++) {
+        struct runner_warning *known = &runner->measured.warnings.items[i];
+        if (known->sentence.length == length && memcmp(known->sentence.bytes, sentence, length) == 0) {
+            known->runs++;
+            return;
+        }
+    }
+    struct runner_warning warning = {.runs = 1, .first_point = point, .is_note = is_note};
+    text_add_bytes(&warning.sentence, sentence, length);
+    vector_push(&runner->measured.warnings, warning);
+}
+
+/* Keeps each different line once. */
+static void collect_settings(struct text *known, const char *lines) {
+    while (*lines != '\0') {
+        size_t length = strcspn(lines, "\n");
+        const char *same = text_string(known);
+        while (*same != '\0' && strncmp(same, lines, length + 1) != 0) {
+            same = strchr(same, '\n') + 1;
+        }
+        if (*same == '\0') {
+            text_add(known, "%.*s\n", (int)length, lines);
+        }
+        lines += length + strspn(lines + length, "\n");
+    }
+}
+
+size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer, bool *is_lost) {
+    struct runner_answer_head head;
+    memcpy(&head, answer, sizeof head);
+    *is_lost = head.is_lost;
+    runner->measured.outage = head.outage;
+    if (head.driver_cpu_share > runner->measured.driver_cpu_share) {
+        runner->measured.driver_cpu_share = head.driver_cpu_share;
+    }
+    collect_settings(&runner->measured.settings, head.settings);
+
+    const char *end = answer + sizeof head + head.warnings_length;
+    for (const char *line = answer + sizeof head, *next; line < end; line = next + 1) {
+        next = memchr(line, '\n', (size_t)(end - line));
+        count_warning(runner, runner_point_of(runner, job), line, (size_t)(next - line), false);
+    }
+
+    if (head.protocol[0] != '\0') {
+        count_warning(runner, runner_point_of(runner, job), head.protocol, strlen(head.protocol), true);
+    }
+    for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
+        const char *sentence = disturbance_sentence(kind);
+        if (head.disturbances.has[kind]) {
+            count_warning(runner, runner_point_of(runner, job), sentence, strlen(sentence), kind == DISTURBANCE_DRIVER);
+        }
+    }
+    return (size_t)(end - answer);
+}
+
+void runner_add_warnings(const struct runner *runner, bool is_labelled, struct text *out) {
+    for (size_t i = 0; i < runner->measured.warnings.count; i++) {
+        const struct runner_warning *warning = &runner->measured.warnings.items[i];
+        if (is_labelled) {
+            text_add(out, "ccsim: %s: ", warning->is_note ? "note" : "warning");
+        }
+        text_add(out, "%s", text_string(&warning->sentence));
+        if (warning->runs < runner->computed) {
+            text_add(out, " This concerns %zu of %zu runs, first at", warning->runs, runner->computed);
+            experiment_tell(runner->experiment, warning->first_point, out);
+            text_add(out, ".");
+        }
+        text_add(out, "\n");
+    }
+
+    for (const char *line = text_string(&runner->measured.stops); *line != '\0'; line = strchr(line, '\n') + 1) {
+        text_add(out, "%s%.*s\n", is_labelled ? "ccsim: warning: " : "", (int)strcspn(line, "\n"), line);
+    }
+}
+
+struct manifest_measured runner_measured_facts(const struct runner *runner, struct text *notes) {
+    struct manifest_measured facts = runner->request->server->facts;
+    text_add(notes, "%s", facts.notes);
+    runner_add_warnings(runner, false, notes);
+    facts.notes = text_string(notes);
+    facts.settings = text_string(&runner->measured.settings);
+    facts.driver_cpu_share = runner->measured.driver_cpu_share;
+    return facts;
+}
+
+void runner_print_warnings(const struct runner *runner) {
+    SCOPED_TEXT(lines);
+    runner_add_warnings(runner, true, &lines);
+    terminal_print_wrapped(stderr, text_string(&lines), 2);
+}
+
+void runner_free_remarks(struct runner *runner) {
+    for (size_t i = 0; i < runner->measured.warnings.count; i++) {
+        text_free(&runner->measured.warnings.items[i].sentence);
+    }
+    vector_free(&runner->measured.warnings);
+    text_free(&runner->measured.settings);
+    text_free(&runner->measured.stops);
+}

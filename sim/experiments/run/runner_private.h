@@ -1,0 +1,204 @@
+/* runner_private.h - the state of a running experiment, shared by the lab*.c files.
+ *
+ * A job is one run. Its number is (replication - 1) * points + point. Its outcome comes from a journal or from a
+ * worker, and settle (runner_runs.c) handles both.
+ *
+ * The number of replications of a point depends only on the point's rows (runner_rounds.c), so resumed, sharded and
+ * merged experiments agree. With a precision or an automatic warm-up, all runs of a point belong to one shard. */
+#ifndef CCSIM_EXPERIMENTS_RUN_RUNNER_PRIVATE_H
+#define CCSIM_EXPERIMENTS_RUN_RUNNER_PRIVATE_H
+
+#include <time.h>
+
+#include "sim/experiments/results/journal.h"
+#include "sim/experiments/results/results.h"
+#include "sim/experiments/run/runner.h"
+#include "sim/experiments/stats/pilot.h"
+#include "sim/system/progress.h"
+#include "sim/system/workers.h"
+
+struct runner_point {
+    bool is_noted;            /* a message has named the point, so further notes are left out */
+    uint32_t wanted, settled; /* numbers of replications: requested, and finished or refused */
+    bool is_mine;             /* this shard computes runs of the point */
+    bool has_pilot;
+    struct pilot pilot;
+    char *revision; /* the revision of the point's runs (revision.h); NULL until it is needed */
+};
+
+/* Facts about reused and rejected stored runs, for runner_report_stored. */
+struct runner_stored {
+    size_t foreign, unusable;   /* runs of another build that were used; runs that were not used */
+    struct text reason;         /* why the first unusable run was not used */
+    VECTOR(const char *) paths; /* the journals with unusable runs */
+    struct text lacking;        /* columns that are missing from reused runs (outcome_convert) */
+};
+
+struct runner_warning {
+    struct text sentence;
+    size_t runs, first_point;
+    bool is_note;
+};
+
+struct runner {
+    const struct experiment *experiment;
+    const struct experiment_facts *facts;
+    const struct runner_request *request;
+    const char *folder;
+    char *workload;         /* the names of the workloads, separated by commas */
+    struct results results; /* not opened by a shard */
+    struct journal journal; /* receives the finished runs */
+    struct journals others; /* further journals to search for stored runs */
+    struct text columns;    /* this program's column names, from outcome_columns */
+    struct runner_stored stored;
+    struct {
+        size_t *items;
+        size_t count, capacity;
+    } todo;                      /* the jobs that are to be computed */
+    uint64_t *keys;              /* run keys, by job */
+    struct runner_point *points; /* by point number */
+    double *values;              /* by job: the value of the metric precision_of; NULL without a precision */
+    struct {
+        size_t first, count, computed_before;
+        size_t *points; /* the points in a round of pilot runs, else NULL */
+    } round;            /* the part of `todo` that the workers are computing */
+    struct {
+        VECTOR(struct runner_warning) warnings;
+        enum runner_outage outage; /* of the latest run */
+        double driver_cpu_share;   /* the highest value that a run has reported */
+        struct text settings;      /* the different lines of all runs */
+        size_t unfinished;         /* runs that stopped early, but have rows */
+        struct text stops;         /* a line for each of these runs */
+    } measured;
+    struct runner_verdict verdict;
+    struct progress progress;
+    size_t jobs, known, computed; /* numbers of jobs: possible, found in a journal, run by this process */
+    size_t messages;
+    size_t notes;      /* counted apart from the messages, so that notes never hide an error */
+    size_t refused;    /* runs that the simulator stopped, such as for an endless backlog */
+    bool broken, lost; /* an algorithm broke its promise; a worker died, or a server failed */
+    struct text error; /* a file error, which ends the experiment */
+    struct timespec began;
+    time_t started;
+};
+
+/* --- runner.c --- */
+
+/* Writes the result files from the finished runs and prints the table. */
+enum exit_code runner_conclude(struct runner *runner);
+/* Writes the manifest, and puts the result files in place. False with runner->error set. */
+bool runner_commit(struct runner *runner);
+/* Returns false after a message if a planned output would replace a file that ccsim did not write. */
+bool runner_may_write(const struct runner *runner);
+enum exit_code runner_draw(const struct runner *runner, enum exit_code end);
+void runner_begin(struct runner *runner, const struct experiment *experiment, const struct runner_request *request);
+void runner_end(struct runner *runner);
+
+/* --- runner_table.c --- */
+
+/* Prints the table in the requested format, and then the advice. */
+enum exit_code runner_print_table(struct runner *runner);
+
+/* --- runner_runs.c --- */
+
+/* Loads stored pilots and runs, and adds the missing jobs to `todo`. `shards` comes from runner_deal and limits the
+ * jobs to request->shard; NULL selects all. Returns false on a write error. */
+bool runner_look_up(struct runner *runner, const uint32_t *shards);
+
+/* Loads the job from a journal, or adds it to `todo`. Returns false on a write error. */
+bool runner_want(struct runner *runner, size_t job);
+
+/* Computes the jobs in `todo`, and any further replications that the precision needs. */
+enum workers_end runner_compute(struct runner *runner);
+int runner_workers(const struct runner *runner);
+size_t runner_point_of(const struct runner *runner, size_t job);
+
+/* Runs the jobs of the current round in worker processes. workers.h describes the callbacks. */
+enum workers_end runner_work(struct runner *runner, void (*run)(void *context, size_t number, struct text *answer),
+                             bool (*done)(void *context, size_t number, const char *answer, size_t length),
+                             void (*lost)(void *context, size_t number, int wait_status));
+
+/* --- runner_outcome.c --- */
+
+/* Adds the outcome of a finished run of the point, as outcome_add writes it. */
+void runner_add_outcome(const struct point *point, const struct run_result *result, bool histograms, struct text *out);
+
+/* --- runner_measured.c --- */
+
+/* Measures the run in a worker, and starts its answer with the remarks. */
+void runner_measure(struct runner *runner, size_t job, const struct point *point, struct run_result *result,
+                    struct text *answer);
+/* In the parent process: records the remarks at the start of a worker's answer, and returns their length in bytes. */
+size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer, bool *is_lost);
+/* Adds a line for each warning, with or without "ccsim: warning: " before it. */
+void runner_add_warnings(const struct runner *runner, bool is_labelled, struct text *out);
+void runner_print_warnings(const struct runner *runner);
+void runner_free_remarks(struct runner *runner);
+/* Returns the server's facts with the remarks of the runs so far. They point into `notes`. */
+struct manifest_measured runner_measured_facts(const struct runner *runner, struct text *notes);
+/* Orders the jobs of a comparison as A B B A, so that a drift of the server favours neither version. */
+void runner_alternate(struct runner *runner);
+
+/* --- runner_intervals.c --- */
+
+struct runner_intervals {
+    struct runner *runner;
+    size_t job;
+    const struct point *point;
+    const struct runner_remarks *remarks;
+    /* What has been printed and recorded so far. */
+    int64_t done_ns;
+    size_t samples_done, watched_done;
+};
+/* For runner_remarks.observe. */
+void runner_observe_interval(void *context, const struct run_result *result);
+
+/* --- runner_recording.c --- */
+
+/* These four return false with runner->error set. */
+bool runner_record_start(struct runner *runner);
+bool runner_record_facts(struct runner *runner);
+bool runner_record_interval(struct runner *runner, size_t job, const struct text *outcome);
+bool runner_record_run(struct runner *runner, size_t job, const char *outcome, size_t length);
+void runner_remove_recording(const struct runner *runner);
+/* Gives the results the recorded intervals of a run that has stopped. Returns false if there are none. */
+bool runner_keep_unfinished(struct runner *runner, size_t job);
+
+/* --- runner_journals.c --- */
+
+/* Opens the journal that this process writes and reads the other journals of the folder. False with runner->error set. */
+bool runner_open_journals(struct runner *runner);
+void runner_close_journals(struct runner *runner);
+
+/* Looks for a run with this key and the point's revision. `outcome` points into `found` and has this program's columns. */
+bool runner_find(struct runner *runner, size_t point, uint64_t key, struct text *found, struct outcome *outcome);
+/* Adds an outcome to the journal. False, with runner->error set, if it cannot be written. */
+bool runner_keep(struct runner *runner, size_t point, uint64_t key, const char *bytes, size_t length);
+
+/* Prints runner->stored on stderr. */
+void runner_report_stored(const struct runner *runner);
+
+/* --- runner_rounds.c: warmup = auto, precision --- */
+
+/* Returns true if shards are assigned whole points instead of single jobs. */
+bool runner_deals_points(const struct runner *runner);
+uint32_t *runner_deal(const struct runner *runner, uint32_t count);
+uint32_t runner_shard_of(const struct runner *runner, const uint32_t *shards, size_t job);
+
+/* runner_find_pilots loads the stored pilots of this shard. runner_run_pilots computes the missing ones. */
+void runner_find_pilots(struct runner *runner);
+enum workers_end runner_run_pilots(struct runner *runner);
+
+/* Returns the number of replications that a point should have after the next round. `values` holds the metric
+ * precision_of for the `has` replications so far, `stride` elements apart. */
+uint32_t runner_replications_wanted(const struct experiment_facts *facts, const double *values, size_t stride,
+                                    uint32_t has);
+
+/* Requests more replications for each point that has finished its runs and is not precise enough. Sets *more if it
+ * requested any. Returns false on a write error. */
+bool runner_extend(struct runner *runner, bool *more);
+
+/* Adds the command that computes `shard`, or the whole request if shard.count is 0. */
+void runner_add_command(const struct runner *runner, struct shard shard, struct text *out);
+
+#endif

@@ -1,0 +1,328 @@
+/* runner_runs.c - looks up or computes each run of an experiment and reports failures.
+ *
+ * A worker receives a job number and returns the outcome as text. The parent process stores the outcome in the
+ * journal before it uses it. */
+#include <errno.h>
+#include <inttypes.h>
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/core/base/assertion.h"
+#include "sim/experiments/csv/rows.h"
+#include "sim/experiments/preload/preload.h"
+#include "sim/experiments/run/runner_history.h"
+#include "sim/experiments/run/runner_private.h"
+#include "sim/system/workers.h"
+#include "workloads/workload.h"
+
+enum { MESSAGES_MOST = 20 };
+
+static uint64_t replication_of(const struct runner *runner, size_t job) {
+    int64_t only = runner->request->only_replication;
+    return only > 0 ? (uint64_t)only : job / runner->facts->points + 1;
+}
+
+size_t runner_point_of(const struct runner *runner, size_t job) { return job % runner->facts->points; }
+
+int runner_workers(const struct runner *runner) {
+    return runner->request->workers > 0 ? runner->request->workers : workers_default();
+}
+
+/* Adds the command that repeats this run. It writes to a subfolder, so that the results are not overwritten. */
+static void add_replay(const struct runner *runner, size_t job, struct text *out) {
+    text_add(out, "%s", runner->request->command);
+    experiment_select(runner->experiment, runner_point_of(runner, job), out);
+    text_add(out, " --only replication=%" PRIu64 "%s -o ", replication_of(runner, job),
+             runner->request->server != NULL ? "" : " --fresh");
+    text_add_shell_word(out, runner->folder);
+    text_add(out, "/replay");
+}
+
+void runner_add_command(const struct runner *runner, struct shard shard, struct text *out) {
+    text_add(out, "%s%s", runner->request->command, runner->request->selection);
+    if (runner->request->only_replication > 0) {
+        text_add(out, " --only replication=%" PRId64, runner->request->only_replication);
+    }
+    if (shard.count > 0) {
+        text_add(out, " --shard %" PRIu32 "/%" PRIu32, shard.number, shard.count);
+    }
+    picture_add_flags(&runner->request->style, out);
+    if (runner->request->folder != NULL) {
+        text_add(out, " -o ");
+        text_add_shell_word(out, runner->request->folder);
+    }
+}
+
+/* --- in a worker --- */
+
+/* Returns the point's warm-up. If its pilot crashed, the pilot is repeated here as part of the run. */
+static int64_t warmup_of(const struct runner *runner, const struct point *point) {
+    const struct runner_point *known = &runner->points[point->number];
+    return known->has_pilot ? known->pilot.warmup_ns : pilot_warmup_ns(&point->spec);
+}
+
+static void run_job(void *context, size_t number, struct text *out) {
+    struct runner *runner = context;
+    size_t job = runner->todo.items[runner->round.first + number];
+    struct point point;
+    struct run_result result = {0};
+    SCOPED_TEXT(replay);
+    add_replay(runner, job, &replay);
+    experiment_point(runner->experiment, runner_point_of(runner, job), &point);
+    point.spec.replication = replication_of(runner, job);
+    point.spec.replay = text_string(&replay);
+    point.spec.warmup_ns = warmup_of(runner, &point);
+    struct runner_history history;
+    point.spec.history = runner_history_open(&history, runner->request->history);
+    if (runner->request->server != NULL) {
+        runner_measure(runner, job, &point, &result, out);
+    } else {
+        preload_simulate(&point.spec, &result);
+    }
+    runner_history_close(&history, result.status == RUN_OK);
+    verdict_pack_run(&runner->request->verdict, &point.spec, &result, out);
+    runner_add_outcome(&point, &result, runner->facts->histograms, out);
+    run_result_free(&result);
+    point_free(&point);
+}
+
+/* --- in the parent process --- */
+
+/* Starts a line with `ccsim: algorithm=occ replication=2: `. */
+static void print_run(struct runner *runner, size_t job) {
+    SCOPED_TEXT(words);
+    experiment_tell(runner->experiment, runner_point_of(runner, job), &words);
+    progress_clear(&runner->progress);
+    fprintf(stderr, "ccsim:%s", text_string(&words));
+    fprintf(stderr, " replication=%" PRIu64 ": ", replication_of(runner, job));
+}
+
+/* Starts a message. Returns false after MESSAGES_MOST messages. */
+static bool message_begin(struct runner *runner, size_t job) {
+    runner->messages++;
+    if (runner->messages > MESSAGES_MOST) {
+        return false;
+    }
+    print_run(runner, job);
+    return true;
+}
+
+static void print_note(struct runner *runner, size_t job, const struct outcome_section *note) {
+    runner->notes++;
+    if (runner->notes <= MESSAGES_MOST) {
+        print_run(runner, job);
+        fprintf(stderr, "%.*s\n", (int)note->length, note->bytes);
+    }
+}
+
+static void message_replay(const struct runner *runner, size_t job) {
+    SCOPED_TEXT(replay);
+    add_replay(runner, job, &replay);
+    fprintf(stderr, "  replay: %s\n", text_string(&replay));
+}
+
+static bool is_open(const struct results *results) { return results->slots != NULL; }
+
+/* Records a stored or computed outcome and reports its failures. Returns false on a write error. */
+static bool settle(struct runner *runner, size_t job, const struct outcome *outcome) {
+    struct runner_point *point = &runner->points[runner_point_of(runner, job)];
+    bool has_note = outcome->sentence.length > 0 && !point->is_noted;
+    bool has_failed = outcome->broken || outcome->refused;
+    if (has_note && !has_failed) {
+        point->is_noted = true;
+        print_note(runner, job, &outcome->sentence);
+    } else if (has_failed && message_begin(runner, job)) {
+        point->is_noted = true;
+        fprintf(stderr, "%.*s\n", (int)outcome->sentence.length, outcome->sentence.bytes);
+        if (outcome->broken) {
+            message_replay(runner, job);
+        }
+    }
+    runner->broken = runner->broken || outcome->broken;
+    runner->refused += outcome->refused;
+    point->settled++;
+    if (runner->values != NULL) {
+        const struct outcome_section *cells = &outcome->tables[OUTCOME_RUNS];
+        size_t metric = runner->facts->precision_metric;
+        runner->values[job] = outcome->refused ? (double)NAN : rows_runs_metric(cells->bytes, cells->length, metric);
+    }
+    if (!is_open(&runner->results)) {
+        return true;
+    }
+    if (!outcome->refused) {
+        return results_row(&runner->results, job, outcome, &runner->error);
+    }
+    if (!runner_keep_unfinished(runner, job)) {
+        results_missing(&runner->results, job);
+    }
+    return true;
+}
+
+static bool run_done(void *context, size_t number, const char *bytes, size_t length) {
+    struct runner *runner = context;
+    size_t job = runner->todo.items[runner->round.first + number];
+    size_t head = verdict_take_run(&runner->verdict, runner_point_of(runner, job), bytes);
+    struct outcome outcome;
+    CHECK(outcome_read(bytes + head, length - head, &outcome));
+    if (!runner_keep(runner, runner_point_of(runner, job), runner->keys[job], bytes + head, length - head)) {
+        return false;
+    }
+    runner->computed++;
+    runner->progress.work_done += experiment_work(runner->experiment, runner_point_of(runner, job));
+    return settle(runner, job, &outcome);
+}
+
+/* A failed server leaves the run missing. A server that stays away, or a mistake in the SQL of the first run, ends the
+ * experiment, because the other runs would fail too. */
+static bool measurement_done(void *context, size_t number, const char *bytes, size_t length) {
+    struct runner *runner = context;
+    size_t job = runner->todo.items[runner->round.first + number];
+    bool is_lost;
+    size_t head = runner_take_remarks(runner, job, bytes, &is_lost);
+    head += verdict_take_run(&runner->verdict, runner_point_of(runner, job), bytes + head);
+    struct outcome outcome;
+    CHECK(outcome_read(bytes + head, length - head, &outcome));
+
+    runner->computed++;
+    bool good = settle(runner, job, &outcome) &&
+                (outcome.refused || runner_record_run(runner, job, bytes + head, length - head));
+    if (is_lost) {
+        runner->refused--;
+        runner->lost = true;
+    }
+
+    bool is_first_refused = runner->refused > 0 && runner->results.finished == runner->measured.unfinished;
+    return good && !is_first_refused && runner->measured.outage != RUNNER_OUTAGE_LASTS;
+}
+
+static void run_lost(void *context, size_t number, int wait_status) {
+    struct runner *runner = context;
+    size_t job = runner->todo.items[runner->round.first + number];
+    runner->computed++;
+    runner->lost = true;
+    if (is_open(&runner->results) && !runner_keep_unfinished(runner, job)) {
+        results_missing(&runner->results, job);
+    }
+    if (message_begin(runner, job)) {
+        if (WIFSIGNALED(wait_status)) {
+            fprintf(stderr, "its worker crashed (signal %d, %s); the other runs go on\n", WTERMSIG(wait_status),
+                    strsignal(WTERMSIG(wait_status)));
+        } else {
+            fprintf(stderr, "its worker ended with exit code %d; the other runs go on\n", WEXITSTATUS(wait_status));
+        }
+        message_replay(runner, job);
+    }
+}
+
+static void run_tick(void *context) {
+    struct runner *runner = context;
+    progress_show(&runner->progress, runner->computed - runner->round.computed_before);
+}
+
+bool runner_want(struct runner *runner, size_t job) {
+    SCOPED_TEXT(found);
+    struct outcome outcome;
+    bool good = true;
+    runner->keys[job] =
+        experiment_run_key(runner->experiment, runner_point_of(runner, job), replication_of(runner, job));
+
+    /* A stored run has neither its history nor the histograms that objectives need. */
+    bool may_reuse = runner->request->history == NULL && runner->request->verdict.objective_count == 0;
+    if (may_reuse && runner_find(runner, runner_point_of(runner, job), runner->keys[job], &found, &outcome)) {
+        runner->known++;
+        good = settle(runner, job, &outcome);
+    } else {
+        vector_push(&runner->todo, job);
+    }
+    return good;
+}
+
+bool runner_look_up(struct runner *runner, const uint32_t *shards) {
+    size_t points = runner->facts->points;
+    bool is_one = runner->request->only_replication > 0, good = true, more = true;
+    size_t jobs = is_one ? points : points * (size_t)runner->facts->replications;
+    runner->keys = mem_new(runner->jobs, sizeof *runner->keys);
+    runner->points = mem_new(points, sizeof *runner->points);
+    runner->values = runner->facts->precision > 0 && !is_one ? mem_new(runner->jobs, sizeof *runner->values) : NULL;
+    for (size_t job = 0; job < jobs; job++) {
+        bool is_mine = shards == NULL || runner_shard_of(runner, shards, job) == runner->request->shard.number;
+        struct runner_point *point = &runner->points[runner_point_of(runner, job)];
+        point->is_mine = point->is_mine || is_mine;
+        point->wanted += is_mine;
+    }
+    runner_find_pilots(runner);
+    for (size_t job = 0; job < jobs && good; job++) {
+        if (shards == NULL || runner_shard_of(runner, shards, job) == runner->request->shard.number) {
+            good = runner_want(runner, job);
+        }
+    }
+    while (good && more) {
+        good = runner_extend(runner, &more);
+    }
+    return good;
+}
+
+enum workers_end runner_work(struct runner *runner, void (*run)(void *context, size_t number, struct text *answer),
+                             bool (*done)(void *context, size_t number, const char *answer, size_t length),
+                             void (*lost)(void *context, size_t number, int wait_status)) {
+    struct workers_order order = {.jobs = runner->round.count,
+                                  .workers = runner_workers(runner),
+                                  .context = runner,
+                                  .run = run,
+                                  .done = done,
+                                  .lost = lost,
+                                  .tick = run_tick};
+    runner->round.computed_before = runner->computed;
+    bool prints_intervals = runner->request->server != NULL && runner->facts->series_ns > 0;
+    progress_start(&runner->progress, order.jobs, runner->request->quiet || prints_intervals);
+    for (size_t i = 0; i < order.jobs && runner->round.points == NULL; i++) {
+        runner->progress.work +=
+            experiment_work(runner->experiment, runner_point_of(runner, runner->todo.items[runner->round.first + i]));
+    }
+    if (runner->request->server != NULL) {
+        runner->progress.verb = "measured";
+        runner->progress.run_seconds = (double)(runner->facts->warmup_ns + runner->facts->duration_ns) / 1e9;
+    } else if (runner->request->summary != NULL) {
+        runner->progress.verb = "simulated";
+    }
+    enum workers_end end = workers_run(&order);
+    int failure = errno;
+    progress_clear(&runner->progress);
+    if (runner->notes > MESSAGES_MOST) {
+        fprintf(stderr, "ccsim: ... and %zu notes more\n", runner->notes - MESSAGES_MOST);
+    }
+    errno = failure;
+    return end;
+}
+
+static enum workers_end compute_rounds(struct runner *runner) {
+    enum workers_end end = runner_run_pilots(runner);
+    runner->round.first = 0;
+    while (end == WORKERS_DONE && runner->round.first < runner->todo.count) {
+        bool more = true;
+        runner->round.count = runner->todo.count - runner->round.first;
+        if (runner->request->server != NULL && runner->facts->compare != NULL) {
+            runner_alternate(runner);
+        }
+
+        end = runner_work(runner, run_job, runner->request->server != NULL ? measurement_done : run_done, run_lost);
+        runner->round.first = runner->todo.count;
+        while (end == WORKERS_DONE && more && runner->todo.count == runner->round.first) {
+            end = runner_extend(runner, &more) ? WORKERS_DONE : WORKERS_STOPPED;
+        }
+    }
+    return end;
+}
+
+enum workers_end runner_compute(struct runner *runner) {
+    enum workers_end end = compute_rounds(runner);
+    int failure = errno;
+    if (runner->messages > MESSAGES_MOST) {
+        fprintf(stderr, "ccsim: ... and %zu messages more\n", runner->messages - MESSAGES_MOST);
+    }
+    errno = failure;
+    return end;
+}
