@@ -10,7 +10,7 @@
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/experiment.h"
 
-enum { LIVE_SPANS_MOST = 400000 };
+enum { LIVE_SPANS_MAX = 400000 };
 
 /* `trace` may be NULL. Returns false and fills `problem` if the config or the run is refused. */
 static bool simulate(const char *config, char *lines, struct trace *trace, struct run_result *result,
@@ -88,14 +88,14 @@ static void add_spans(const struct trace *trace, struct text *out) {
 
 /* Adds the spans to `out`, or fills `problem`. If there are too many, it returns a duration whose spans fit, else 0. */
 static int64_t try_trace(const char *config, char *sets, struct text *out, struct text *problem) {
-    struct trace trace = {.at_ns = -1, .spans_max = LIVE_SPANS_MOST};
+    struct trace trace = {.at_ns = -1, .spans_max = LIVE_SPANS_MAX};
     struct run_result result = {0};
     int64_t fitting_ns = 0;
     if (simulate(config, sets, &trace, &result, problem) && !trace.full) {
         add_spans(&trace, out);
     } else if (trace.full) {
-        fitting_ns = trace.spans.items[LIVE_SPANS_MOST * 9 / 10].to_ns - trace.from_ns;
-        text_add(problem, "The run has more than %d spans of time, which is too many to draw.", LIVE_SPANS_MOST);
+        fitting_ns = trace.spans.items[LIVE_SPANS_MAX * 9 / 10].to_ns - trace.from_ns;
+        text_add(problem, "The run has more than %d spans of time, which is too many to draw.", LIVE_SPANS_MAX);
     }
     run_result_free(&result);
     trace_free(&trace);

@@ -16,7 +16,7 @@
 #include "sim/sql/show/sql_show.h"
 
 /* The most tiles (one for each order) at one isolation level; more would be too small to click. */
-enum { TILES_MOST = 100 };
+enum { TILES_MAX = 100 };
 enum { CURE_BUDGETS = 4 }; /* all cures together get this many times the playouts of one search */
 
 struct page_exploration {
@@ -124,7 +124,7 @@ static json_t *level_json(const struct page_exploration *search, struct explore_
 }
 
 static json_t *map_json(struct page_exploration *search) {
-    const struct explore_request request = {.map_size = TILES_MOST, .needs_proof = true};
+    const struct explore_request request = {.map_size = TILES_MAX, .needs_proof = true};
     struct explore_result first = result_of(search, &search->input, request, search->playouts);
     unsigned others = explore_level_others(&first.input, first.subject);
     enum level own = others != 0 ? product_default_level(first.input.algorithm, first.input.options) : 0;

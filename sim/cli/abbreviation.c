@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-enum { FLAGS_MOST = 32 };
+enum { FLAGS_MAX = 32 };
 
 struct abbreviation {
     const char *shortest, *flag;
@@ -12,7 +12,7 @@ struct abbreviation {
 /* clang-format off */
 static const struct {
     const char *command;
-    struct abbreviation flags[FLAGS_MOST];
+    struct abbreviation flags[FLAGS_MAX];
 } commands[] = {
     {"ccsim", {
         {"h", "help"}, {"u", "usage"}, {"v", "version"}}},

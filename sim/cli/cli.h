@@ -101,7 +101,7 @@ const char *cli_named(const char *command, const char *what, const char *text);
 /* The arguments that all commands with configs share. Their argp keys are these constants and letters. Each command
  * lists the flags that it accepts in its own table. */
 enum { CLI_SET = 1024, CLI_ONLY, CLI_SEED, CLI_LEVEL, CLI_WORKLOAD, CLI_KEY, CLI_DRIVERS };
-enum { CLI_WORKERS_MOST = 1024 };
+enum { CLI_WORKERS_MAX = 1024 };
 #define CLI_LEVEL_HELP       "the isolation level, as a product such as postgres names it: 'repeatable read'"
 #define CLI_CONFIG_HELP      " An EXPERIMENT is a name from `ccsim list experiments'."
 #define CLI_CONFIG_ARGUMENTS "EXPERIMENT|FILE...\n--workload NAME"

@@ -45,14 +45,14 @@ static struct experiment_flag *current_flag(const struct cli_config *config) {
 
 int64_t cli_workers(const struct cli_config *config, const char *text) {
     int64_t count;
-    bool is_too_many = text_parse_integer(text, &count) && count > CLI_WORKERS_MOST;
+    bool is_too_many = text_parse_integer(text, &count) && count > CLI_WORKERS_MAX;
     if (strcmp(current_flag(config)->name, "jobs") == 0 && (is_too_many || strpbrk(text, ",.") != NULL)) {
         cli_bad_usage(
             config->command,
             "--jobs is the number of worker processes, from 1 to %d. For the key of a workload, write --set jobs=%s",
-            CLI_WORKERS_MOST, text);
+            CLI_WORKERS_MAX, text);
     }
-    return cli_whole(config->command, "-j", text, 1, CLI_WORKERS_MOST);
+    return cli_whole(config->command, "-j", text, 1, CLI_WORKERS_MAX);
 }
 
 const char *cli_setting(const struct cli_config *config, const char *key) {

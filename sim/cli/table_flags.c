@@ -57,8 +57,8 @@ void table_flags_take(const char *command, int key, char *text, struct export_re
     }
     char *rest = NULL;
     for (char *name = strtok_r(text, ", ", &rest); name != NULL; name = strtok_r(NULL, ", ", &rest)) {
-        if (request->metric_count == EXPORT_METRICS_MOST) {
-            cli_bad_usage(command, "--metrics: a table has at most %d metrics", EXPORT_METRICS_MOST);
+        if (request->metric_count == EXPORT_METRICS_MAX) {
+            cli_bad_usage(command, "--metrics: a table has at most %d metrics", EXPORT_METRICS_MAX);
         }
         request->metrics[request->metric_count++] = metric_named(command, name);
     }

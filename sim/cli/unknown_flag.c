@@ -6,7 +6,7 @@
 #include "sim/cli/unknown_word.h"
 #include "sim/experiments/config/short_key.h"
 
-enum { PREFIX_LEAST = 3 };
+enum { PREFIX_MIN = 3 };
 
 /* Flags of pgbench, sysbench, hyperfine and similar programs, for the commands that read configs. */
 static const struct short_key_words foreign_flags[] = {
@@ -153,7 +153,7 @@ static const char *nearest_flag(const struct argp *argp, const char *name) {
     }
 
     const char *nearest = text_nearest(name, names.items, names.count);
-    for (size_t i = 0; i < names.count && strlen(name) >= PREFIX_LEAST; i++) {
+    for (size_t i = 0; i < names.count && strlen(name) >= PREFIX_MIN; i++) {
         if (strncmp(names.items[i], name, strlen(name)) == 0) {
             nearest = names.items[i];
         }

@@ -23,8 +23,8 @@
 
 /* Every eighth world runs again to check determinism and the law of storm_twin.h.
  * A world normally takes milliseconds, so one that reaches
- * WORLD_SECONDS_MOST counts as hung. */
-enum { REPEATED_ONE_IN = 8, VIOLATIONS_MOST = 20, WORLD_SECONDS_MOST = 60 };
+ * WORLD_SECONDS_MAX counts as hung. */
+enum { REPEATED_ONE_IN = 8, VIOLATIONS_MAX = 20, WORLD_SECONDS_MAX = 60 };
 /* Among this many worlds with several sites, the canary must contradict real time at least once. */
 enum { SITE_WORLDS_ENOUGH = 100 };
 #define WORLDS_ENDLESS (UINT64_C(1) << 40)
@@ -165,7 +165,7 @@ static void run_job(void *context, size_t job, struct text *answer) {
     struct found found = {.late = seconds_since_start(storm) >= storm->request->seconds};
     SCOPED_TEXT(wrong);
     SCOPED_TEXT(replay);
-    alarm(WORLD_SECONDS_MOST); /* kills a hung worker; take_loss reports it */
+    alarm(WORLD_SECONDS_MAX); /* kills a hung worker; take_loss reports it */
     if (!found.late && storm->request->sql) {
         found = play_sql(storm, job, &wrong);
     } else if (!found.late) {
@@ -252,7 +252,7 @@ static bool take_answer(void *context, size_t job, const char *answer, size_t le
             report(storm, job, text_string(&wrong));
         }
     }
-    return !found.late && storm->violations < VIOLATIONS_MOST;
+    return !found.late && storm->violations < VIOLATIONS_MAX;
 }
 
 static void take_loss(void *context, size_t job, int wait_status) {
@@ -267,7 +267,7 @@ static void take_loss(void *context, size_t job, int wait_status) {
         return;
     }
     if (signal_number == SIGALRM) {
-        text_add(&wrong, "was not done after %d seconds\n", WORLD_SECONDS_MOST);
+        text_add(&wrong, "was not done after %d seconds\n", WORLD_SECONDS_MAX);
     } else if (signal_number != 0) {
         text_add(&wrong, "crashed: %s\n", strsignal(signal_number));
     } else {
@@ -338,7 +338,7 @@ static void add_totals(const struct storm *storm, struct text *out) {
     }
     text_add(out, "\n%" PRIu64 " violations in %.1f s; %" PRIu64 " runs were repeated\n", storm->violations,
              seconds_since_start(storm), repeated);
-    if (storm->violations >= VIOLATIONS_MOST) {
+    if (storm->violations >= VIOLATIONS_MAX) {
         text_add(out, "stopped early: too many violations\n");
     }
 }
@@ -369,8 +369,7 @@ static bool add_canaries(const struct storm *storm, struct text *out) {
         }
         const char *name = request->algorithms[i]->name;
         if (score->cut_off > 0) {
-            text_add(out, "%s was cut off after %d s in %" PRIu64 " worlds\n", name, WORLD_SECONDS_MOST,
-                     score->cut_off);
+            text_add(out, "%s was cut off after %d s in %" PRIu64 " worlds\n", name, WORLD_SECONDS_MAX, score->cut_off);
         }
         if (score->caught > 0) {
             text_add(out,
@@ -418,7 +417,7 @@ static enum exit_code exit_code(enum workers_end end, bool good) {
 enum exit_code storm_run(const struct storm_request *request) {
     CHECK(request->algorithm_count > 0);
     struct storm storm = {.request = request, .reports = json_array(), .shows_progress = isatty(STDERR_FILENO)};
-    uint64_t worlds = request->world > 0 ? 1 : request->worlds_most > 0 ? request->worlds_most : WORLDS_ENDLESS;
+    uint64_t worlds = request->world > 0 ? 1 : request->worlds_max > 0 ? request->worlds_max : WORLDS_ENDLESS;
     storm.scores = mem_new(request->algorithm_count, sizeof *storm.scores);
     clock_gettime(CLOCK_MONOTONIC, &storm.began);
     if (!request->json && request->world > 0) {

@@ -20,10 +20,10 @@ struct storm_request {
     const char *settings; /* options of the algorithms, "name=value name=value", the others are random; may be NULL */
     struct storm_workload workload;
     uint64_t seed;
-    uint64_t world;       /* run only this world; 0: all, from the first */
-    uint64_t worlds_most; /* the most worlds to run; 0: no limit */
-    double seconds;       /* the limit of wall-clock time; infinite: no limit */
-    int workers;          /* 0: one per processor */
+    uint64_t world;      /* run only this world; 0: all, from the first */
+    uint64_t worlds_max; /* the most worlds to run; 0: no limit */
+    double seconds;      /* the limit of wall-clock time; infinite: no limit */
+    int workers;         /* 0: one per processor */
     enum storm_sites sites;
     bool sql; /* run only SQL worlds (storm_sql.h) */
     bool json;

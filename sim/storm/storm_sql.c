@@ -5,7 +5,7 @@
 #include "sim/sql/play/sql_play.h"
 #include "sim/storm/storm_option.h"
 
-enum { TEAMS = 3, MEMBERS = 6, SEATS = 9, SESSIONS_MOST = 4, STEPS_LEAST = 20, STEPS_MOST = 60 };
+enum { TEAMS = 3, MEMBERS = 6, SEATS = 9, SESSIONS_MAX = 4, STEPS_MIN = 20, STEPS_MAX = 60 };
 
 /* ---- The file ---- */
 
@@ -117,12 +117,12 @@ static void add_file(const struct storm_subject *subject, enum sql_dialect diale
     stream_open(&stream,
                 &(struct stream_key){.seed = subject->seed, .purpose = STREAM_TEST, .number = subject->number});
     add_schema(&stream, out);
-    enum session_state states[SESSIONS_MOST] = {SESSION_IDLE};
-    int sessions = (int)storm_between(&stream, 2, SESSIONS_MOST);
+    enum session_state states[SESSIONS_MAX] = {SESSION_IDLE};
+    int sessions = (int)storm_between(&stream, 2, SESSIONS_MAX);
     for (int i = 0; dialect == SQL_SQLITE && i < sessions; i++) {
         text_add(out, "PRAGMA foreign_keys = ON; -- T%d\n", i + 1);
     }
-    for (int64_t left = storm_between(&stream, STEPS_LEAST, STEPS_MOST); left > 0; left--) {
+    for (int64_t left = storm_between(&stream, STEPS_MIN, STEPS_MAX); left > 0; left--) {
         int session = (int)storm_between(&stream, 0, sessions - 1);
         add_pattern(&stream, next_statement(&stream, dialect, &states[session]), out);
         text_add(out, "; -- T%d\n", session + 1);

@@ -8,7 +8,7 @@
 
 #include "sim/system/outfile.h"
 
-enum { SEALED_BYTES_MOST = 256 << 20 };
+enum { SEALED_BYTES_MAX = 256 << 20 };
 
 static const char png_end[] = "\0\0\0\0IEND\xae\x42\x60\x82", svg_end[] = "</svg>";
 
@@ -91,7 +91,7 @@ static bool has_tail(const struct text *content, const char *format) {
 bool seal_is_intact(const char *path) {
     struct stat facts;
     SCOPED_TEXT(content);
-    bool intact = stat(path, &facts) == 0 && S_ISREG(facts.st_mode) && facts.st_size <= SEALED_BYTES_MOST &&
+    bool intact = stat(path, &facts) == 0 && S_ISREG(facts.st_mode) && facts.st_size <= SEALED_BYTES_MAX &&
                   outfile_load_bytes(path, &content) &&
                   (has_tail(&content, "svg") || has_tail(&content, "png") || has_tail(&content, "pdf") ||
                    has_tail(&content, "ini") || has_tail(&content, "sql") || has_tail(&content, "txt") ||

@@ -26,7 +26,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 
-enum { BATCH_MOST = 32, BATCHES_AHEAD = 8, TICK_MS = 200, READ_BYTES = 65536 };
+enum { BATCH_MAX = 32, BATCHES_AHEAD = 8, TICK_MS = 200, READ_BYTES = 65536 };
 
 struct batch {
     size_t first, count;
@@ -180,7 +180,7 @@ static struct batch next_batch(struct crew *crew) {
     }
     size_t left = crew->order->jobs - crew->next_job;
     size_t fair = left / ((size_t)crew->order->workers * BATCHES_AHEAD);
-    size_t count = fair < 1 ? 1 : fair > BATCH_MOST ? BATCH_MOST : fair;
+    size_t count = fair < 1 ? 1 : fair > BATCH_MAX ? BATCH_MAX : fair;
     struct batch batch = {crew->next_job, count < left ? count : left};
     crew->next_job += batch.count;
     return batch;
@@ -248,20 +248,20 @@ static void listen_to(struct crew *crew, struct worker *worker) {
 /* Sends batches and collects answers until the jobs are done, the work is stopped, or no worker is left. */
 static void work(struct crew *crew) {
     int workers = crew->order->workers;
-    struct pollfd *ears = mem_new((size_t)workers, sizeof *ears);
+    struct pollfd *descriptors = mem_new((size_t)workers, sizeof *descriptors);
     bool able = true;
     while (able && !interrupted && !crew->stopped && crew->settled < crew->order->jobs) {
         able = false;
         for (int i = 0; i < workers; i++) {
             give_orders(crew, &crew->workers[i]);
             bool alive = crew->workers[i].process != 0;
-            ears[i] = (struct pollfd){.fd = alive ? crew->workers[i].answers : -1, .events = POLLIN};
+            descriptors[i] = (struct pollfd){.fd = alive ? crew->workers[i].answers : -1, .events = POLLIN};
             able = able || alive;
         }
         struct timespec patience = {.tv_nsec = TICK_MS * 1000000L};
-        int ready = able ? ppoll(ears, (nfds_t)workers, &patience, &crew->waiting_mask) : 0;
+        int ready = able ? ppoll(descriptors, (nfds_t)workers, &patience, &crew->waiting_mask) : 0;
         for (int i = 0; ready > 0 && i < workers; i++) {
-            if (ears[i].revents != 0) {
+            if (descriptors[i].revents != 0) {
                 listen_to(crew, &crew->workers[i]);
             }
         }
@@ -269,7 +269,7 @@ static void work(struct crew *crew) {
             crew->order->tick(crew->order->context);
         }
     }
-    mem_free(ears);
+    mem_free(descriptors);
 }
 
 /* Reads the answers that remain in a dead worker's pipe. */

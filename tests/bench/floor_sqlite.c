@@ -12,24 +12,24 @@
 #include "sim/core/base/random/random.h"
 #include "tests/bench/stopwatch.h"
 
-enum { TYPES_MOST = 16, LINES_MOST = 128, VARIABLES_MOST = 64, PLACES_MOST = 16 };
+enum { TYPES_MAX = 16, LINES_MAX = 128, VARIABLES_MAX = 64, PLACES_MAX = 16 };
 
 struct line {
     enum { LINE_SQL, LINE_SET, LINE_IF, LINE_ELSE, LINE_ENDIF } kind;
     const char *expression;
     sqlite3_stmt *statement;
-    int64_t *inputs[PLACES_MOST], *outputs[PLACES_MOST]; /* variables; NULL ends each list */
+    int64_t *inputs[PLACES_MAX], *outputs[PLACES_MAX]; /* variables; NULL ends each list */
 };
 
 static struct type {
     int64_t weight;
     int count;
-    struct line lines[LINES_MOST];
-} types[TYPES_MOST];
+    struct line lines[LINES_MAX];
+} types[TYPES_MAX];
 static struct {
     char name[32];
     int64_t value;
-} variables[VARIABLES_MOST];
+} variables[VARIABLES_MAX];
 static sqlite3 *database;
 static struct stream stream;
 
@@ -48,7 +48,7 @@ static int64_t *variable(const char **at) {
     while (*variables[i].name != '\0' &&
            (strncmp(variables[i].name, *at, length) != 0 || variables[i].name[length] != '\0')) {
         i++;
-        CHECK(i < VARIABLES_MOST);
+        CHECK(i < VARIABLES_MAX);
     }
     memcpy(variables[i].name, *at, length);
     *at += length;
@@ -111,7 +111,7 @@ static void prepare(struct line *line, const char *at) {
         check_status(sqlite3_prepare_v2(database, at, gset ? (int)(gset - at) : -1, &line->statement, NULL), SQLITE_OK);
         int inputs = sqlite3_bind_parameter_count(line->statement);
         int outputs = gset ? sqlite3_column_count(line->statement) : 0;
-        CHECK(inputs < PLACES_MOST && outputs < PLACES_MOST);
+        CHECK(inputs < PLACES_MAX && outputs < PLACES_MAX);
         for (int i = 0; i < inputs; i++) {
             at = sqlite3_bind_parameter_name(line->statement, i + 1) + 1;
             line->inputs[i] = variable(&at);
@@ -160,10 +160,10 @@ static int64_t load(char *text) {
     int count = 0;
     for (const char *at; (at = strsep(&rest, "\n")) != NULL;) {
         if (consume(&at, "-- transaction ")) {
-            CHECK(count < TYPES_MOST);
+            CHECK(count < TYPES_MAX);
             weights += types[count++].weight = strtoll(strrchr(at, ' '), NULL, 10);
         } else if (*at != '-' && *at != '\0') {
-            CHECK(count > 0 && types[count - 1].count < LINES_MOST);
+            CHECK(count > 0 && types[count - 1].count < LINES_MAX);
             prepare(&types[count - 1].lines[types[count - 1].count++], at);
         }
     }

@@ -29,11 +29,11 @@ static bool serve(void *context, struct confirm_run *run) {
     struct mock *mock = context;
     double speed = 1 + mock->noise * (2 * uniform(mock) - 1);
     double edge = speed * (run->is_check && mock->long_edge > 0 ? mock->long_edge : mock->edge);
-    double load = mock->goal == GOAL_LEAST ? edge / run->value : run->value / edge;
+    double load = mock->goal == GOAL_MIN ? edge / run->value : run->value / edge;
     bool is_met = load <= 1 && (run->is_check ? mock->stalled_checks-- <= 0 : uniform(mock) >= mock->stalls);
     run->is_beyond = !is_met;
     run->verdict = is_met ? CONFIRM_MET : CONFIRM_MISSED;
-    run->served_share = mock->goal == GOAL_MOST ? fmin(1, 1 / load) : 1;
+    run->served_share = mock->goal == GOAL_MAX ? fmin(1, 1 / load) : 1;
     run->keeps_up = load < 1.15;
     run->throughput = 1000 * speed * throughput(mock, run->value);
     return --mock->runs_left != 0;
@@ -41,7 +41,7 @@ static bool serve(void *context, struct confirm_run *run) {
 
 /* Checks the invariants of every search. */
 static struct confirm search(struct mock mock, double predicted) {
-    bool is_whole = mock.goal != GOAL_MOST;
+    bool is_whole = mock.goal != GOAL_MAX;
     struct confirm found = {.goal = mock.goal,
                             .is_whole = is_whole,
                             .least = 1,
@@ -51,7 +51,7 @@ static struct confirm search(struct mock mock, double predicted) {
                             .context = &mock,
                             .measure = serve};
     confirm_search(&found);
-    assert_true(mock.goal != GOAL_LEAST || predicted > 0 || found.runs.items[0].value == 1);
+    assert_true(mock.goal != GOAL_MIN || predicted > 0 || found.runs.items[0].value == 1);
     assert_true(found.spent_s <= BUDGET_S + 1e-6);
     for (size_t i = 0; i < found.runs.count && found.value > 0; i++) {
         const struct confirm_run *run = &found.runs.items[i];
@@ -104,8 +104,8 @@ static void the_search_ends_at_bounds_failures_and_its_time(void **state) {
 
 static void the_fewest_workers_have_a_reserve(void **state) {
     (void)state;
-    assert_in_range(search((struct mock){.goal = GOAL_LEAST, .edge = 20.4}, 5).value, 22, 25);
-    assert_int_equal(search((struct mock){.goal = GOAL_LEAST, .edge = 1.5}, 0).value, 2);
+    assert_in_range(search((struct mock){.goal = GOAL_MIN, .edge = 20.4}, 5).value, 22, 25);
+    assert_int_equal(search((struct mock){.goal = GOAL_MIN, .edge = 1.5}, 0).value, 2);
 }
 
 static void the_pool_is_near_the_best_and_meets_the_objective(void **state) {

@@ -41,11 +41,11 @@ static struct reply arrivals(const struct system *system, double rate) {
 
 /* --- a planner with one lane --- */
 
-enum { OBJECTIVES_MOST = 2 };
+enum { OBJECTIVES_MAX = 2 };
 
 struct bench {
     struct system system;
-    struct objective objectives[OBJECTIVES_MOST];
+    struct objective objectives[OBJECTIVES_MAX];
     struct planner_request request;
     struct experiment_facts facts;
     struct planner planner;
@@ -56,7 +56,7 @@ static void bench_open(struct bench *bench, enum planner_variable vary, double s
     bench->request = (struct planner_request){.vary = vary, .objectives = bench->objectives};
     bench->planner =
         (struct planner){.request = &bench->request, .facts = &bench->facts, .start = start, .least = 1, .most = most};
-    bench->planner.goal = vary == PLANNER_CPUS ? GOAL_LEAST : GOAL_MOST;
+    bench->planner.goal = vary == PLANNER_CPUS ? GOAL_MIN : GOAL_MAX;
     for (double rung = 1; rung <= most && planner_is_whole(&bench->planner); rung *= 2) {
         bench->planner.rungs[bench->planner.rung_count++] = rung;
     }
@@ -66,7 +66,7 @@ static void bench_ask(struct bench *bench, const char *metric, char sign, double
     char words[96];
     struct text error = {0};
     snprintf(words, sizeof words, "%s %c %.17g", metric, sign, limit);
-    assert_true(bench->request.objective_count < OBJECTIVES_MOST);
+    assert_true(bench->request.objective_count < OBJECTIVES_MAX);
     assert_true(planner_objective_parse(words, 0, &bench->objectives[bench->request.objective_count++], &error));
 }
 
@@ -102,7 +102,7 @@ static const struct lane *search(struct bench *bench) {
 
 /* --- whole numbers: every one is tried --- */
 
-enum { WHOLE_MOST = 128, WORLDS = 3000, RUNS_MOST = 8 + 12 }; /* the ladder, and two edges or a summit */
+enum { WHOLE_MAX = 128, WORLDS = 3000, RUNS_MAX = 8 + 12 }; /* the ladder, and two edges or a summit */
 
 struct kinds {
     size_t everywhere, nowhere, between_rungs;
@@ -111,7 +111,7 @@ struct kinds {
 static void hold_against_a_full_scan(struct bench *bench, struct kinds *kinds) {
     double lowest = 0, highest = 0;
     bool rung_meets = false;
-    for (double value = 1; value <= WHOLE_MOST; value++) {
+    for (double value = 1; value <= WHOLE_MAX; value++) {
         struct probe_outcome outcome = outcome_of(bench, value);
         if (planner_meets(&bench->planner, &outcome)) {
             lowest = lowest > 0 ? lowest : value;
@@ -125,8 +125,8 @@ static void hold_against_a_full_scan(struct bench *bench, struct kinds *kinds) {
         fail_msg("%s, ...: %s %g to %g, not %g to %g", bench->objectives[0].text, lane->found ? "met with" : "closest",
                  low, high, lowest, highest);
     }
-    assert_in_range(bench->planner.probes.count, bench->planner.rung_count, RUNS_MOST);
-    kinds->everywhere += lowest == 1 && highest == WHOLE_MOST;
+    assert_in_range(bench->planner.probes.count, bench->planner.rung_count, RUNS_MAX);
+    kinds->everywhere += lowest == 1 && highest == WHOLE_MAX;
     kinds->nowhere += highest == 0;
     kinds->between_rungs += highest > 0 && !rung_meets;
 }
@@ -154,8 +154,8 @@ static struct kinds hold_many(uint64_t seed, draw *draw_one) {
 /* The throughput rises and may fall again, the response time rises: asked for alone and together. */
 static void draw_users(struct bench *bench, struct stream *stream, int i) {
     *bench = (struct bench){.system = {users, .2 * stream_unit(stream), between(stream, 1e-4, .1), 100}};
-    bench_open(bench, PLANNER_TERMINALS, 1, WHOLE_MOST);
-    double n = between(stream, 1, WHOLE_MOST);
+    bench_open(bench, PLANNER_TERMINALS, 1, WHOLE_MAX);
+    double n = between(stream, 1, WHOLE_MAX);
     if (i % 3 != 0) {
         double share = between(stream, .9, 1.05);
         bench_ask(bench, "throughput_tps", '>', share * users(&bench->system, n).throughput_tps);
@@ -176,7 +176,7 @@ static void users_are_found_as_by_a_full_scan(void **state) {
 static void draw_cpus(struct bench *bench, struct stream *stream, int i) {
     (void)i;
     *bench = (struct bench){.system = {cpus, between(stream, 1, 50), between(stream, 1, 50), 0}};
-    bench_open(bench, PLANNER_CPUS, 1, WHOLE_MOST);
+    bench_open(bench, PLANNER_CPUS, 1, WHOLE_MAX);
     double n = between(stream, 1, 12), other = n * between(stream, .9, 3);
     bench_ask(bench, "response_mean_ms", '<', 1.001 * cpus(&bench->system, n).response_ms);
     bench_ask(bench, "cpu_utilization", '>', .999 * cpus(&bench->system, other).utilization);
@@ -190,7 +190,7 @@ static void cpus_are_found_as_by_a_full_scan(void **state) {
 
 /* --- rates: M/M/1 has more than `least` commits a second from there on, and responses below R until c - 1 / R --- */
 
-enum { RATE_RUNS_MOST = 50 };
+enum { RATE_RUNS_MAX = 50 };
 #define WIDTH 1.0051 /* of what the search leaves open, and what rounding adds */
 
 static void assert_edge(struct planner_edge edge, double expected) {
@@ -217,7 +217,7 @@ static void rates_have_two_edges(void **state) {
             assert_edge(lane_edge(lane, true), most);
         }
         assert_true(lane->found || least * WIDTH > most);
-        assert_in_range(bench.planner.probes.count, 1, RATE_RUNS_MOST);
+        assert_in_range(bench.planner.probes.count, 1, RATE_RUNS_MAX);
         found += lane->found;
         bench_free(&bench);
     }

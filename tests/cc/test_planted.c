@@ -19,7 +19,7 @@
 #include "tests/support/harness.h"
 #include "tests/support/wild.h"
 
-enum { WORLDS = 400, SOUND_WORLDS = 50, SECONDS_MOST = 20 };
+enum { WORLDS = 400, SOUND_WORLDS = 50, SECONDS_MAX = 20 };
 
 static const struct cc_ops *sound; /* the algorithm that is being broken */
 static struct harness tapped;      /* its harness, with one callback replaced */
@@ -208,7 +208,7 @@ static const char *const catchers[] = {"nobody", "the certifier", "the oracle", 
 _Noreturn static void play_worlds(const struct cc_ops *broken, unsigned expected) {
     bool needs_certifier = expected == CATCHES(CERTIFIER);
     uint64_t worlds = expected == CATCHES(NOBODY) && !test_long() ? SOUND_WORLDS : WORLDS;
-    alarm(SECONDS_MOST);
+    alarm(SECONDS_MAX);
     for (uint64_t seed = 1; seed <= worlds; seed++) {
         struct wild_world world;
         struct run_result result;

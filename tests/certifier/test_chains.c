@@ -4,7 +4,7 @@
 #include "sim/core/certifier/graph.h"
 #include "tests/support/harness.h"
 
-enum { ROWS = 3, WRITERS = 3000, KEPT_MOST = 400, LOOKUPS = 4 };
+enum { ROWS = 3, WRITERS = 3000, KEPT_MAX = 400, LOOKUPS = 4 };
 
 struct model {
     struct chains chains;
@@ -67,19 +67,19 @@ static void play(bool gaps) {
     memset(&model, 0, sizeof model);
     model.random = 1;
     chains_init(&model.chains);
-    size_t hashed_most = 0;
+    size_t hashed_max = 0;
     for (uint64_t id = 1; id <= WRITERS; id++) {
         add(&model, id);
         size_t row = draw(&model, ROWS);
-        if (model.counts[row] > KEPT_MOST) {
-            drop(&model, row, gaps && draw(&model, 50) == 0 ? draw(&model, KEPT_MOST) : 0);
+        if (model.counts[row] > KEPT_MAX) {
+            drop(&model, row, gaps && draw(&model, 50) == 0 ? draw(&model, KEPT_MAX) : 0);
         }
         for (int i = 0; i < LOOKUPS; i++) {
             look_up(&model, draw(&model, id + 1));
         }
-        hashed_most = model.chains.superseded.count > hashed_most ? model.chains.superseded.count : hashed_most;
+        hashed_max = model.chains.superseded.count > hashed_max ? model.chains.superseded.count : hashed_max;
     }
-    assert_true(hashed_most > KEPT_MOST);
+    assert_true(hashed_max > KEPT_MAX);
     for (size_t row = 0; row < ROWS; row++) {
         while (model.counts[row] > 0) {
             drop(&model, row, 0);

@@ -149,7 +149,7 @@ static int storm(const char *settings) {
                                     .algorithm_count = 1,
                                     .settings = settings,
                                     .seed = 1,
-                                    .worlds_most = 80,
+                                    .worlds_max = 80,
                                     .seconds = (double)INFINITY,
                                     .workers = 1};
     return storm_run(&request) == EXIT_CODE_BROKEN;

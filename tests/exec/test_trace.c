@@ -7,7 +7,7 @@
 #include "tests/support/selection.h"
 #include "tests/support/wild.h"
 
-enum { SEEDS = 4, SPANS_MOST = 2000000 };
+enum { SEEDS = 4, SPANS_MAX = 2000000 };
 
 static struct run_result run_traced(const struct cc_ops *ops, uint64_t seed, struct trace *trace) {
     struct wild_world world;
@@ -78,7 +78,7 @@ static void a_traced_run_is_the_same_run(void **state) {
     uint64_t waits = 0;
     SELECTION_EACH (i) {
         for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-            struct trace trace = {.at_ns = -1, .spans_max = SPANS_MOST};
+            struct trace trace = {.at_ns = -1, .spans_max = SPANS_MAX};
             struct run_result plain = run_traced(cc_registry[i], seed, NULL);
             struct run_result traced = run_traced(cc_registry[i], seed, &trace);
             assert_int_equal(plain.status, traced.status);
@@ -114,7 +114,7 @@ static void trace_three_sites(const char *algorithm, const char *load) {
     struct spec spec;
     struct text error = {0};
     struct run_result plain, traced;
-    struct trace trace = {.at_ns = 500000000, .spans_max = SPANS_MOST};
+    struct trace trace = {.at_ns = 500000000, .spans_max = SPANS_MAX};
     assert_true(spec_open(&spec, algorithm, "bank") && spec_set(&spec, load, &error));
     assert_true(spec_set(
         &spec,

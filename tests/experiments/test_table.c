@@ -13,7 +13,7 @@
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/table/summary_table.h"
 
-enum { CELLS_MOST = 256 };
+enum { CELLS_MAX = 256 };
 
 static void cells_are_quoted_where_needed(void **state) {
     (void)state;
@@ -82,14 +82,14 @@ static void add_run(struct text *row, uint64_t replication, uint64_t commits, ui
 
 /* Cell `column` of a row under a header; the text is freed with text_free(&copies). */
 static const char *cell(const struct text *header, const struct text *row, const char *column, struct text copies[2]) {
-    char *names[CELLS_MOST], *cells[CELLS_MOST];
+    char *names[CELLS_MAX], *cells[CELLS_MAX];
     size_t name_count, cell_count;
     for (int i = 0; i < 2; i++) {
         text_clear(&copies[i]);
         text_add(&copies[i], "%s", text_string(i == 0 ? header : row));
     }
-    assert_null(rows_split(copies[0].bytes, names, CELLS_MOST, &name_count));
-    assert_null(rows_split(copies[1].bytes, cells, CELLS_MOST, &cell_count));
+    assert_null(rows_split(copies[0].bytes, names, CELLS_MAX, &name_count));
+    assert_null(rows_split(copies[1].bytes, cells, CELLS_MAX, &cell_count));
     assert_int_equal(name_count, cell_count);
     for (size_t i = 0; i < name_count; i++) {
         if (strcmp(names[i], column) == 0) {

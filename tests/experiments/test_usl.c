@@ -22,7 +22,7 @@ static void published_measurements(void **state) {
     /* one user alone gets 28% less than the fit says, and the fit says so */
     assert_true(usl_misses(&fit, &points[0]));
     assert_true(!usl_misses(&fit, &points[3]));
-    assert_near(fit.miss_most, 89.995 / 64.9 - 1, 1e-3);
+    assert_near(fit.miss_max, 89.995 / 64.9 - 1, 1e-3);
     assert_true(fit.a_error > 0 && fit.b_error > 0 && fit.c_error > 0);
 }
 
@@ -43,7 +43,7 @@ static void it_gives_back_what_was_put_in(void **state) {
         assert_near(fit.a, a, 1e-8);
         assert_near(fit.b, b, 1e-9);
         assert_near(fit.c / c, 1, 1e-8);
-        assert_true(fit.miss_most < 1e-6);
+        assert_true(fit.miss_max < 1e-6);
         double n;
         if (i > 0) {
             assert_true(usl_peak(&fit, points, 8, &n) == (sqrt((1 - a) / b) <= 128));
@@ -63,7 +63,7 @@ static void it_does_not_extrapolate(void **state) {
     double n;
     assert_true(usl_fit(points, 6, &fit));
     assert_true(!usl_peak(&fit, points, 6, &n));
-    assert_near(fit.n_most, 6, 0);
+    assert_near(fit.n_max, 6, 0);
 }
 
 static void what_cannot_be_fitted_is_refused(void **state) {
@@ -99,7 +99,7 @@ static void noise_is_no_peak(void **state) {
     struct usl fit;
     double n;
     assert_true(usl_fit(points, 8, &fit));
-    assert_true(fit.miss_most < .02);
+    assert_true(fit.miss_max < .02);
     assert_true(!usl_peak(&fit, points, 8, &n));
 }
 

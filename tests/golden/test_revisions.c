@@ -140,7 +140,7 @@ static uint64_t digest_in(const struct survey *survey, const struct text *bytes,
 }
 
 static void run_case(struct survey *survey, const char *name, const struct experiment *experiment) {
-    enum { MESSAGES_MOST = 20 };
+    enum { MESSAGES_MAX = 20 };
     struct point point;
     struct run_result result;
     struct text outcome = {0}, revision = {0};
@@ -155,7 +155,7 @@ static void run_case(struct survey *survey, const char *name, const struct exper
     snprintf(after.revision, sizeof after.revision, "%s", revision.length > 0 ? revision.bytes : "0");
     enum verdict verdict = find_record(survey, name, &before) ? judge(&before, &after) : VERDICT_UNRECORDED;
     verdict = survey->rewrites && verdict == VERDICT_UNRECORDED ? VERDICT_SAME : verdict;
-    if (survey->verdicts[verdict]++ < MESSAGES_MOST && verdict != VERDICT_SAME) {
+    if (survey->verdicts[verdict]++ < MESSAGES_MAX && verdict != VERDICT_SAME) {
         print_error("%s: %s\n", name, advice[verdict]);
     }
     text_add(&survey->next, "%s: %016" PRIx64 " %016" PRIx64 " %s\n", name, after.key,

@@ -37,13 +37,13 @@
 #include "tests/growth/profile.h"
 #include "workloads/sql/sql_load.h"
 
-enum { ROUNDS = 3, LONGER = 4, FORGETS_ONE_IN = 3, SLOWER_MOST = 16 };
+enum { ROUNDS = 3, LONGER = 4, FORGETS_ONE_IN = 3, SLOWER_MAX = 16 };
 enum { WORK_STEPS = 3000, MEMORY_STEPS = 20000, QUEUE_STEPS = 400, RANGES_STEPS = 3000 }; /* of the first run */
 enum { ROW_BYTES = 1024, TXN_BYTES = 16384, NOISE_BYTES = 65536 };
 enum { WORLD_SECONDS = 300 };
 /* Shares of all instructions. A function below the first is ignored; this limit doubles in each round. Above the
  * second, the slow last round is skipped. */
-#define SHARE_LEAST   0.004
+#define SHARE_MIN     0.004
 #define SHARE_CERTAIN 0.3
 
 enum verdict { VERDICT_FLAT, VERDICT_GROWS, VERDICT_ENDED };
@@ -152,10 +152,10 @@ static double work_growth(const struct measurement *before, struct measurement *
 
 /* Describes the growth of the heap. Returns the bytes that the model's growth does not explain. */
 static double memory_growth(const struct probe *before, const struct probe *after, struct text *out) {
-    uint64_t rows = after->rows_most - before->rows_most, live = after->live_most - before->live_most;
+    uint64_t rows = after->rows_max - before->rows_max, live = after->live_max - before->live_max;
     text_add(out, "the heap grows from %" PRIu64 " to %" PRIu64 " KiB", before->bytes / 1024, after->bytes / 1024);
     text_add(out, ", for %" PRIu64 " more rows and versions and %" PRIu64 " more transactions", rows, live);
-    double scaled = (double)before->bytes * ratio(after->rows_most, before->rows_most);
+    double scaled = (double)before->bytes * ratio(after->rows_max, before->rows_max);
     return (double)after->bytes - scaled - (double)(rows * ROW_BYTES + live * TXN_BYTES);
 }
 
@@ -163,7 +163,7 @@ static void measure(const struct trial *trial, uint64_t steps, struct measuremen
     struct run_spec spec = *trial->spec;
     bool forgets = trial->step_seconds > 0;
     if (forgets) { /* the open transaction may block all others, and then only timers run */
-        spec.duration_ns = 1 + (int64_t)(SLOWER_MOST * trial->step_seconds * (double)steps * 1e9);
+        spec.duration_ns = 1 + (int64_t)(SLOWER_MAX * trial->step_seconds * (double)steps * 1e9);
     }
     canary_searches = trial->is_work;
     measurement->probe = probe_run(&spec, steps, forgets, !trial->is_queue);
@@ -178,7 +178,7 @@ static enum verdict examine(struct trial trial, bool forgets, struct text *out) 
     static struct measurement runs[2];
     bool is_work = trial.is_work;
     uint64_t steps = trial.is_queue ? QUEUE_STEPS : trial.is_sql ? RANGES_STEPS : is_work ? WORK_STEPS : MEMORY_STEPS;
-    double least = is_work ? SHARE_LEAST : NOISE_BYTES;
+    double least = is_work ? SHARE_MIN : NOISE_BYTES;
     measure(&trial, steps, &runs[0]);
     if (forgets && runs[0].probe.complete) {
         text_add(out, "  a reading transaction stays open\n");

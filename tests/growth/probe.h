@@ -14,8 +14,8 @@ struct probe {
     uint64_t scanned, validated, hops; /* the steps that are rows of scans, validated rows, and skipped versions */
     double seconds;                    /* simulated */
     double active_mean;                /* admitted transactions */
-    uint64_t rows_most;                /* rows that exist or were visited, and their kept versions */
-    uint64_t live_most;                /* transactions in the system */
+    uint64_t rows_max;                 /* rows that exist or were visited, and their kept versions */
+    uint64_t live_max;                 /* transactions in the system */
     uint64_t bytes; /* allocated at the end. Pools and vectors never shrink, so this is close to the peak */
 };
 

@@ -58,7 +58,7 @@ static void note_wake(struct wakes *wakes, int txn) {
 }
 
 static struct txn *in_slot(void *world, uint32_t slot) {
-    return &((struct fixture *)world)->txns[(slot - 1) % LOCK_SLOT_MOST];
+    return &((struct fixture *)world)->txns[(slot - 1) % LOCK_SLOT_MAX];
 }
 
 static void on_wake(void *world, struct txn *txn) {
@@ -550,7 +550,7 @@ static void open_fixture(struct fixture *f, uint64_t seed) {
     lock_table_start(&f->cc);
     for (int txn = 0; txn < TXNS; txn++) {
         f->txns[txn].id = f->txns[txn].age = (uint64_t)txn + 1;
-        f->txns[txn].slot = (uint32_t)txn + 1 + (txn % 4 == 3 ? LOCK_SLOT_MOST : 0); /* some slots are wide */
+        f->txns[txn].slot = (uint32_t)txn + 1 + (txn % 4 == 3 ? LOCK_SLOT_MAX : 0); /* some slots are wide */
         f->txns[txn].statement = 1;
         f->naive.waits_at[txn] = -1;
     }

@@ -40,7 +40,7 @@ static void open_fixture(struct fixture *f) {
     lock_table_start(&f->cc);
     for (int txn = 0; txn <= KEYS; txn++) {
         f->txns[txn].id = f->txns[txn].age = (uint64_t)txn + 1;
-        f->txns[txn].slot = LOCK_SLOT_MOST - (uint32_t)txn;
+        f->txns[txn].slot = LOCK_SLOT_MAX - (uint32_t)txn;
         f->txns[txn].statement = 1;
         f->txns[txn].locks.start_thin = true;
     }
@@ -164,16 +164,16 @@ static void nothing_is_forgotten(void **state) {
 /* One reader of a full head leaves and returns. The next reader converts all locks, which stay sorted newest first. */
 static void readers_share_a_head_until_it_is_full(void **state) {
     (void)state;
-    for (int returner = 0; returner < LOCK_OWNERS_MOST; returner++) {
+    for (int returner = 0; returner < LOCK_OWNERS_MAX; returner++) {
         struct fixture f;
         open_fixture(&f);
         const struct lock_head *head = lock_head_of(row_at(&f, OWNER, 0)->record);
-        for (int txn = 0; txn < LOCK_OWNERS_MOST; txn++) {
+        for (int txn = 0; txn < LOCK_OWNERS_MAX; txn++) {
             f.txns[txn].statement = 10 + (uint32_t)txn;
             assert_true(acquire(&f, txn, 0, MODE_S));
         }
         lock_release_all(&f.cc, &f.txns[returner]);
-        for (int txn = 0; txn < LOCK_OWNERS_MOST; txn++) {
+        for (int txn = 0; txn < LOCK_OWNERS_MAX; txn++) {
             assert_int_equal(lock_is_thin_of(&f.txns[txn], head), txn != returner);
         }
         assert_true(acquire(&f, returner, 0, MODE_S));
@@ -181,7 +181,7 @@ static void readers_share_a_head_until_it_is_full(void **state) {
         assert_true(acquire(&f, OWNER, 0, MODE_S));
         const struct lock *lock = lock_granted(head)->next;
         assert_ptr_equal(lock->owner, &f.txns[returner]);
-        for (int txn = LOCK_OWNERS_MOST - 1; txn >= 0; txn--) {
+        for (int txn = LOCK_OWNERS_MAX - 1; txn >= 0; txn--) {
             if (txn != returner) {
                 assert_true(lock->placed > lock->next->placed);
                 lock = lock->next;

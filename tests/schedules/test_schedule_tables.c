@@ -10,7 +10,7 @@
 #include "sim/core/base/text/text.h"
 #include "tests/support/harness.h"
 
-enum { TABLES = 5000, TXNS_MOST = 4, STEPS_MOST = 12, CELL_BYTES = 32 };
+enum { TABLES = 5000, TXNS_MAX = 4, STEPS_MAX = 12, CELL_BYTES = 32 };
 
 static const struct style {
     const char *top, *left, *between, *right, *rule, *bottom;
@@ -34,7 +34,7 @@ static const struct style {
 
 /* cells[0] has the titles, and cells[k][0] is the time of step k. */
 struct grid {
-    char cells[STEPS_MOST + 1][TXNS_MOST + 1][CELL_BYTES];
+    char cells[STEPS_MAX + 1][TXNS_MAX + 1][CELL_BYTES];
     int steps, txns;
     int width;      /* of padded cells, or 0 for the widest cell of each column */
     int page_break; /* the titles are repeated before this step, or never if it is 0 */
@@ -64,8 +64,8 @@ static void draw_step(struct stream *stream, int txn, bool numbered, char *cell,
 static void draw_grid(struct stream *stream, struct grid *grid, struct text *plain) {
     static const char *const titles[] = {"T", "T_", "Transaction "}, *const times[] = {"", "t", "t_"};
     static const char *const corners[] = {"time", "Step", ""};
-    *grid = (struct grid){.txns = 2 + below(stream, TXNS_MOST - 1)};
-    grid->steps = grid->txns + below(stream, STEPS_MOST - grid->txns + 1);
+    *grid = (struct grid){.txns = 2 + below(stream, TXNS_MAX - 1)};
+    grid->steps = grid->txns + below(stream, STEPS_MAX - grid->txns + 1);
     grid->across = below(stream, 2) == 0;
     grid->timed = below(stream, 3) > 0;
     grid->numbered = below(stream, 2) == 0;
@@ -73,7 +73,7 @@ static void draw_grid(struct stream *stream, struct grid *grid, struct text *pla
     grid->width = below(stream, 2) * 13;
     const char *title = titles[below(stream, 3)], *time = times[below(stream, 3)];
     const char *empty = below(stream, 4) == 0 ? "-" : "";
-    int shift = below(stream, grid->txns), owners[STEPS_MOST] = {0};
+    int shift = below(stream, grid->txns), owners[STEPS_MAX] = {0};
     for (int k = 0; k < grid->steps; k++) { /* each transaction gets a step, and the order is shuffled */
         int place = below(stream, k + 1);
         owners[k] = place < k ? owners[place] : 0;

@@ -119,7 +119,7 @@ static void the_next_row_agrees_with_an_array(void **state) {
 
 /* A queue: each poll starts at the first key, and deletes the row that it finds. A linear search would examine
  * ROWS^2 / 2 records. */
-static void drain_a_queue(int64_t dense, uint64_t examined_most) {
+static void drain_a_queue(int64_t dense, uint64_t examined_max) {
     open_model(dense);
     for (int64_t key = 0; key < ROWS; key++) {
         store_set_initial(&model.store, model.table, key, 1, false);
@@ -132,7 +132,7 @@ static void drain_a_queue(int64_t dense, uint64_t examined_most) {
         store_set_initial(&model.store, model.table, model.held = key, 0, true);
     }
     assertion_slow = was_slow;
-    assert_in_range(model.examined, ROWS / 2, examined_most);
+    assert_in_range(model.examined, ROWS / 2, examined_max);
     store_free(&model.store);
 }
 

@@ -324,7 +324,7 @@ void naive_play(struct certifier *certifier, enum certifier_level level, enum na
     load(&naive);
     naive.mixed = level == CERTIFIER_SER && chance(&naive, 0.6);
     naive.holds = chance(&naive, 0.5) ? CERTIFIER_SI : CERTIFIER_SER;
-    int live_most = 1 + below(&naive, LIVE), attempts = 2 + below(&naive, ATTEMPTS - 3);
+    int live_max = 1 + below(&naive, LIVE), attempts = 2 + below(&naive, ATTEMPTS - 3);
     double beneath = chance(&naive, 0.5) ? 0 : stream_unit(&naive.stream);
     for (;;) {
         int live[ATTEMPTS], live_count = 0;
@@ -332,7 +332,7 @@ void naive_play(struct certifier *certifier, enum certifier_level level, enum na
             live[live_count] = i;
             live_count += naive.attempts[i].state == RUNNING;
         }
-        if (live_count < live_most && naive.begun < attempts) {
+        if (live_count < live_max && naive.begun < attempts) {
             begin(&naive);
         } else if (live_count > 0) {
             act(&naive, live[below(&naive, live_count)], beneath);

@@ -8,7 +8,7 @@
 #include "tests/support/harness.h"
 #include "tests/support/sections.h"
 
-enum { WORLDS = 6, WORLDS_LONG = 400, STEPS_MOST = 4, TYPES_MOST = 3 };
+enum { WORLDS = 6, WORLDS_LONG = 400, STEPS_MAX = 4, TYPES_MAX = 3 };
 
 /* Steps that may stand anywhere, in any order, more than once. Whatever they move between rows of t, they conserve. */
 static const char *const moves[] = {
@@ -44,7 +44,7 @@ static void write_type(struct stream *stream, uint64_t number, struct text *out)
              "let c[3] = uniform(t)%s\nlet n = uniform(1, 4)\nlet z = uniform(0, 2)\nlet k = sequence(j)\nsteps =",
              (int)number, (int)below(stream, 4) + 1, (int)below(stream, 3) * 10,
              below(stream, 2) == 0 ? "uniform(t)" : "zipf(t, 1.2)", below(stream, 2) == 0 ? " sorted" : "");
-    uint64_t steps = below(stream, STEPS_MOST) + 1;
+    uint64_t steps = below(stream, STEPS_MAX) + 1;
     for (uint64_t i = 0; i < steps; i++) {
         text_add(out, " %s", below(stream, 2) == 0 ? moves[below(stream, MOVES)] : others[below(stream, OTHERS)]);
     }
@@ -56,7 +56,7 @@ static void write_mix(uint64_t seed, struct text *out) {
     stream_open(&stream, &(struct stream_key){.seed = seed, .purpose = STREAM_TEST, .owner = 77});
     text_add(out, "[table t]\nrows = %d\nvalue = 3\n[table j]\nrows = %d\n", (int)below(&stream, 6) + 4,
              (int)below(&stream, 5));
-    uint64_t types = below(&stream, TYPES_MOST) + 1;
+    uint64_t types = below(&stream, TYPES_MAX) + 1;
     for (uint64_t i = 0; i < types; i++) {
         write_type(&stream, i, out);
     }

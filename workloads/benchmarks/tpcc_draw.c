@@ -153,7 +153,7 @@ static void draw_new_order(const struct tpcc_state *state, struct stream *stream
         line->item = (uint32_t)nurand_draw(&state->draw_item, stream);
         line->supplier = (uint16_t)draw_warehouse(state, a, state->options.remote_lines, stream);
         line->quantity = (uint8_t)(1 + stream_below(stream, 10));
-        store_expect(state->stock, tpcc_stock_key(state, line->supplier, line->item));
+        store_prefetch(state->stock, tpcc_stock_key(state, line->supplier, line->item));
     }
     int sorted = a->fails ? a->line_count - 1 : a->line_count;
     if (state->options.order == TPCC_ORDER_BY_KEY) {

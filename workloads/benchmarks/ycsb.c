@@ -192,7 +192,7 @@ static void draw_requests(const struct ycsb_state *state, struct stream *stream,
             kind = special_kind(&limits, special);
             updating = false;
         }
-        store_expect_dense(usertable, ranks[i]);
+        store_prefetch_dense(usertable, ranks[i]);
         uint32_t request = (uint32_t)(ranks[i] + PROGRAM_FIRST_KEY) << KIND_BITS | kind;
         a->requests[i] = kind == KIND_INSERT ? INSERT_REQUEST : request;
         updates += updating;
@@ -225,11 +225,11 @@ static void ycsb_draw(void *memory, const struct draw *draw, void *values) {
 /* ---- Running ---- */
 
 /* Prefetches the requests' rows. The placeholder key of an insert lies outside the initial rows. */
-static void ycsb_expect(const void *memory, const void *values) {
+static void ycsb_prefetch(const void *memory, const void *values) {
     const struct ycsb_state *state = memory;
     const uint32_t *request = ((const struct ycsb_arguments *)values)->requests;
     for (; *request != NO_REQUEST; request++) {
-        store_expect_next(state->usertable, request_key(*request));
+        store_prefetch_next(state->usertable, request_key(*request));
     }
 }
 
@@ -396,5 +396,5 @@ const struct workload_ops workload_ycsb = {
     .future = {.remaining = ycsb_remaining, .writes_again = ycsb_writes_again, .tells_last_lock = true},
     .footprint = {.list = ycsb_footprint, .is_known = ycsb_has_footprints},
     .events = {.committed = ycsb_committed},
-    .speed = {.arguments_used = ycsb_arguments_used, .expect = ycsb_expect, .lists = ycsb_lists},
+    .speed = {.arguments_used = ycsb_arguments_used, .prefetch = ycsb_prefetch, .lists = ycsb_lists},
 };

@@ -338,7 +338,7 @@ void sql_terminal_next(struct sql_terminal *terminal, const struct reply *reply,
         update_timeout(terminal); /* a SET may have run */
         /* prefetch the row while other clients run */
         if (step_accesses_rows(step) && (step->flags & STEP_NO_TRIP) == 0) {
-            store_expect_row(step->table, step->first);
+            store_prefetch_row(step->table, step->first);
         }
     }
     if (terminal->charges.holds || terminal->charges.due.count > 0) {

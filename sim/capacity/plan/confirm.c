@@ -156,7 +156,7 @@ static void accept_latest(struct confirm *search) {
 /* Returns the next value to try. A factor above 1 means more load or fewer resources. The result equals `value` only
  * at a bound of the search. */
 static double step(const struct confirm *search, double value, double factor) {
-    if (search->goal == GOAL_LEAST) {
+    if (search->goal == GOAL_MIN) {
         factor = 1 / factor;
     }
 
@@ -168,7 +168,7 @@ static double step(const struct confirm *search, double value, double factor) {
 }
 
 static bool is_harder(const struct confirm *search, double value, double than) {
-    return search->goal == GOAL_LEAST ? value < than : value > than;
+    return search->goal == GOAL_MIN ? value < than : value > than;
 }
 
 /* One stall of the machine can spoil the percentile of a short run, so such a miss counts only if it occurs in two runs
@@ -226,7 +226,7 @@ static double candidate(const struct confirm *search, struct bracket edge) {
         middle = sqrt(edge.inside * edge.outside);
     }
     double factor = reserve(search, edge.inside);
-    double value = allowed(search, search->goal == GOAL_LEAST ? middle * factor : middle / factor);
+    double value = allowed(search, search->goal == GOAL_MIN ? middle * factor : middle / factor);
     return is_harder(search, value, edge.inside) ? edge.inside : value;
 }
 
@@ -517,7 +517,7 @@ static double first_value(const struct confirm *search) {
     if (search->predicted > 0) {
         return search->predicted;
     }
-    if (search->goal == GOAL_LEAST) {
+    if (search->goal == GOAL_MIN) {
         return search->least; /* the fewest clients are sought from below, because more clients may commit less */
     }
     return search->is_whole ? FIRST_COUNT : FIRST_RATE;

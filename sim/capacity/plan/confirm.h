@@ -19,7 +19,7 @@
 #include "sim/core/base/memory.h"
 
 /* Which of the values that meet the objectives is the answer. GOAL_BEST: the value with the best throughput. */
-enum planner_goal { GOAL_MOST, GOAL_LEAST, GOAL_BEST };
+enum planner_goal { GOAL_MAX, GOAL_MIN, GOAL_BEST };
 
 enum confirm_verdict {
     CONFIRM_MISSED,
@@ -36,7 +36,7 @@ struct confirm_run {
     /* The callback `measure` sets the fields from here on. */
     enum confirm_verdict verdict;
     bool keeps_up; /* false: an overload that is too clear to be chance */
-    /* The run had too much load for the objectives, or with GOAL_LEAST too few resources. */
+    /* The run had too much load for the objectives, or with GOAL_MIN too few resources. */
     bool is_beyond;
     bool is_cold; /* even the fastest transaction took longer than the warm-up, which looks like an overload */
     double throughput;

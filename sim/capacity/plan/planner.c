@@ -19,9 +19,9 @@
 enum {
     TERMINALS_TO = 128,
     CPUS_TO = 64,
-    RANGE_MOVED = 8,        /* ratio of the bounds if a given bound lies beyond the default of the other */
-    COMMITS_MOST = 2000000, /* commits per run at the default highest rate */
-    COMMITS_LEAST = 100     /* measured commits at the default lowest rate */
+    RANGE_MOVED = 8,       /* ratio of the bounds if a given bound lies beyond the default of the other */
+    COMMITS_MAX = 2000000, /* commits per run at the default highest rate */
+    COMMITS_MIN = 100      /* measured commits at the default lowest rate */
 };
 
 /* --- what is searched --- */
@@ -63,13 +63,12 @@ static enum planner_goal choose_goal(const struct planner_request *request) {
         needs_throughput = needs_throughput || objective_needs_throughput(&request->objectives[i]);
     }
     switch (request->vary) {
-    case PLANNER_CPUS: return GOAL_LEAST;
-    case PLANNER_TERMINALS: return needs_throughput ? GOAL_LEAST : GOAL_MOST;
-    case PLANNER_MPL: return needs_throughput ? GOAL_LEAST : GOAL_BEST;
+    case PLANNER_CPUS: return GOAL_MIN;
+    case PLANNER_TERMINALS: return needs_throughput ? GOAL_MIN : GOAL_MAX;
+    case PLANNER_MPL: return needs_throughput ? GOAL_MIN : GOAL_BEST;
     case PLANNER_OTHER:
-        return needs_throughput && strncasecmp(request->key, "clients.", strlen("clients.")) == 0 ? GOAL_LEAST
-                                                                                                  : GOAL_MOST;
-    default: return GOAL_MOST;
+        return needs_throughput && strncasecmp(request->key, "clients.", strlen("clients.")) == 0 ? GOAL_MIN : GOAL_MAX;
+    default: return GOAL_MAX;
     }
 }
 
@@ -83,7 +82,7 @@ static void learn_goal(struct planner *planner) {
         upper_edges += lane->found && lane_edge(lane, true).outside > 0;
     }
     bool least = lower_edges != upper_edges ? lower_edges > upper_edges : planner_is_whole(planner);
-    planner->goal = least ? GOAL_LEAST : GOAL_MOST;
+    planner->goal = least ? GOAL_MIN : GOAL_MAX;
     planner->nothing_beyond = least && planner_is_whole(planner) && planner->least == 1;
 }
 
@@ -106,12 +105,12 @@ void planner_set_rates(struct planner *planner, double current, double from, dou
     bool is_auto = planner->facts->warmup_ns == OPTION_AUTO; /* assume a warm-up as long as the duration */
     double window_s = (double)planner->facts->duration_ns / 1e9,
            whole_s = window_s + (is_auto ? window_s : (double)planner->facts->warmup_ns / 1e9);
-    double most = statistics_round(COMMITS_MOST / whole_s, 2);
+    double most = statistics_round(COMMITS_MAX / whole_s, 2);
     if (planner->facts->plan_rate_max > 0) {
         most = (double)planner->facts->plan_rate_max;
     }
 
-    planner_set_range(planner, statistics_round(COMMITS_LEAST / window_s, 2), most, from, to);
+    planner_set_range(planner, statistics_round(COMMITS_MIN / window_s, 2), most, from, to);
     planner->start = fmin(fmax(current > 0 ? current : planner->least, planner->least), planner->most);
 }
 
@@ -306,7 +305,7 @@ static enum exit_code settle_values(struct planner *planner) {
 /* With a server, the simulation gives only the first rate to try. */
 static enum exit_code settle_lasting_values(struct planner *planner) {
     enum exit_code end = settle_values(planner);
-    if (planner->request->server != NULL || !planner_is_rate(planner) || planner->goal != GOAL_MOST) {
+    if (planner->request->server != NULL || !planner_is_rate(planner) || planner->goal != GOAL_MAX) {
         return end;
     }
 
@@ -474,7 +473,7 @@ static bool open_system_key(struct planner *planner, const struct experiment *pl
     planner->current = current_value(plain, planner->request->vary);
     planner->is_closed = !demand_of(&point.spec).is_open || demand_of(&point.spec).clients > 0;
     if (planner->goal == GOAL_BEST && !planner->is_closed) {
-        planner->goal = GOAL_LEAST; /* in an open system, all pools that keep up have the same throughput */
+        planner->goal = GOAL_MIN; /* in an open system, all pools that keep up have the same throughput */
     }
     set_bounds(planner, &point.spec, demand_of(&point.spec).has_own ? 0 : current_value(plain, PLANNER_TERMINALS));
     point_free(&point);

@@ -75,7 +75,7 @@ static json_t *law_of(const struct answer *answer) {
             json_array_append_new(missed, number(answer->sweep[i].n));
         }
     }
-    const double values[] = {usl->a, usl->b, usl->c, usl->a_error, usl->b_error, usl->c_error, usl->miss_most};
+    const double values[] = {usl->a, usl->b, usl->c, usl->a_error, usl->b_error, usl->c_error, usl->miss_max};
     static const char *const names[] = {"a", "b", "c", "a_error", "b_error", "c_error", "miss_most"};
     for (size_t i = 0; i < sizeof values / sizeof values[0]; i++) {
         json_object_set_new(object, names[i], number(values[i]));
@@ -209,8 +209,7 @@ void planner_add_json(const struct planner *planner, struct text *out) {
     json_object_set_new(object, "objectives", objectives);
     json_object_set_new(object, "best", best != NULL ? string(&best->place) : json_null());
     json_object_set_new(object, "answers", answers);
-    static const char *const goals[] = {
-        [GOAL_MOST] = "highest", [GOAL_LEAST] = "lowest", [GOAL_BEST] = "best_throughput"};
+    static const char *const goals[] = {[GOAL_MAX] = "highest", [GOAL_MIN] = "lowest", [GOAL_BEST] = "best_throughput"};
     json_object_set_new(object, "goal", json_string(goals[planner->goal]));
     json_object_set_new(object, "runs", json_integer((json_int_t)planner->probes.count));
     add_basis(planner, planner->request->server == NULL ? best : NULL, object);

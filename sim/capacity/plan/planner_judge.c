@@ -97,7 +97,7 @@ static double served_share(const struct planner *planner, const struct planner_r
     if (planner_is_rate(planner)) {
         return fmin(1, 1 - reading->outcome.metrics[metric_number("backlog_growth_tps")] / run->value);
     }
-    if (planner->request->vary == PLANNER_TERMINALS && planner->goal == GOAL_MOST) {
+    if (planner->request->vary == PLANNER_TERMINALS && planner->goal == GOAL_MAX) {
         return fmin(1, most_clients(planner, reading, run) / run->value);
     }
     return 1;

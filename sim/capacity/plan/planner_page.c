@@ -25,17 +25,17 @@ struct dot {
 
 struct sketch {
     VECTOR(struct dot) curve;
-    double x_least, x_most, y_most; /* the x axis is logarithmic unless x_least is 0 */
+    double x_least, x_max, y_max; /* the x axis is logarithmic unless x_least is 0 */
 };
 
 static double x_of(const struct sketch *sketch, double x) {
     double least = sketch->x_least;
-    return LEFT + (RIGHT - LEFT) * (least > 0 ? log(x / least) / log(sketch->x_most / least) : x / sketch->x_most);
+    return LEFT + (RIGHT - LEFT) * (least > 0 ? log(x / least) / log(sketch->x_max / least) : x / sketch->x_max);
 }
 
 /* An overload has no value, and stands at the top like any value that is too large. */
 static double y_of(const struct sketch *sketch, double y) {
-    return BOTTOM - (BOTTOM - TOP) * fmax(fmin(y / sketch->y_most, 1), 0);
+    return BOTTOM - (BOTTOM - TOP) * fmax(fmin(y / sketch->y_max, 1), 0);
 }
 
 static int by_x(const void *left, const void *right) {
@@ -44,7 +44,7 @@ static int by_x(const void *left, const void *right) {
 }
 
 static struct sketch sketch_of(const struct planner *planner, const struct answer *answer, size_t slot) {
-    struct sketch sketch = {.x_least = planner_is_whole(planner) ? planner->least : 0, .x_most = 2 * planner->least};
+    struct sketch sketch = {.x_least = planner_is_whole(planner) ? planner->least : 0, .x_max = 2 * planner->least};
     for (size_t i = 0; answer != NULL && i < planner->probes.count; i++) {
         const struct probe *probe = &planner->probes.items[i];
         double y = planner_is_tried(planner, answer->point, probe)
@@ -52,13 +52,13 @@ static struct sketch sketch_of(const struct planner *planner, const struct answe
                        : (double)NAN;
         if (!isnan(y) && (planner_is_whole(planner) || probe->value <= 2 * answer->value)) {
             vector_push(&sketch.curve, ((struct dot){probe->value, y}));
-            sketch.x_most = fmax(sketch.x_most, probe->value);
-            sketch.y_most = fmax(sketch.y_most, y);
+            sketch.x_max = fmax(sketch.x_max, probe->value);
+            sketch.y_max = fmax(sketch.y_max, y);
         }
     }
     for (size_t i = 0; i < planner->readings.count; i++) {
-        sketch.x_most = fmax(sketch.x_most, planner->confirm.runs.items[i].value);
-        sketch.y_most = fmax(sketch.y_most, planner->readings.items[i].outcome.metrics[slot]);
+        sketch.x_max = fmax(sketch.x_max, planner->confirm.runs.items[i].value);
+        sketch.y_max = fmax(sketch.y_max, planner->readings.items[i].outcome.metrics[slot]);
     }
     if (sketch.curve.count > 1) {
         qsort(sketch.curve.items, sketch.curve.count, sizeof *sketch.curve.items, by_x);
@@ -72,12 +72,12 @@ static double tick_of(double most) {
 }
 
 static void add_axes(const struct sketch *sketch, struct text *out) {
-    for (int i = 0; i * tick_of(sketch->y_most) <= sketch->y_most; i++) {
-        double y = i * tick_of(sketch->y_most);
+    for (int i = 0; i * tick_of(sketch->y_max) <= sketch->y_max; i++) {
+        double y = i * tick_of(sketch->y_max);
         text_add(out, "<path d=\"M%d %.1fH%d\"/><text class=\"y\" x=\"%d\" y=\"%.1f\">%g</text>\n", LEFT,
                  y_of(sketch, y), RIGHT, LEFT - 10, y_of(sketch, y) + 4, y);
     }
-    for (double x = sketch->x_least; x <= sketch->x_most; x += sketch->x_least > 0 ? x : tick_of(sketch->x_most)) {
+    for (double x = sketch->x_least; x <= sketch->x_max; x += sketch->x_least > 0 ? x : tick_of(sketch->x_max)) {
         text_add(out, "<text x=\"%.1f\" y=\"%d\">%g</text>\n", x_of(sketch, x), BOTTOM + 20, x);
     }
 }
@@ -95,7 +95,7 @@ static void add_data(const struct planner *planner, const struct sketch *sketch,
     for (size_t i = 0; i < sketch->curve.count; i++) {
         const struct dot *dot = &sketch->curve.items[i];
         text_add(out, "%c%.1f %.1f", i == 0 ? 'M' : 'L', x_of(sketch, dot->x),
-                 BOTTOM - (BOTTOM - TOP) * dot->y / sketch->y_most);
+                 BOTTOM - (BOTTOM - TOP) * dot->y / sketch->y_max);
     }
     text_add(out, "\"/></svg>\n");
     for (size_t i = 0; i < planner->readings.count; i++) {
@@ -123,10 +123,10 @@ static void add_figure(const struct planner *planner, const struct objective *ob
     struct sketch sketch = sketch_of(planner, answer, slot);
     double limit = objective != NULL ? objective->limit : 0;
     if (objective != NULL && limit > 0 && objective->below && planner_result(planner) > 0) {
-        sketch.y_most = fmin(sketch.y_most, ABOVE_LIMIT * limit);
+        sketch.y_max = fmin(sketch.y_max, ABOVE_LIMIT * limit);
     }
-    sketch.y_most = 1.1 * fmin(fmax(fmax(sketch.y_most, limit), 1e-3), 1e15);
-    sketch.x_most *= 1.05;
+    sketch.y_max = 1.1 * fmin(fmax(fmax(sketch.y_max, limit), 1e-3), 1e15);
+    sketch.x_max *= 1.05;
     markup_add_html("<figure><svg viewBox=\"0 0 820 340\" role=\"img\" aria-label=\"", name, "\">\n", out);
     markup_add_html("<text transform=\"translate(14 160) rotate(-90)\">", name, "</text>\n", out);
     markup_add_html("<text x=\"425\" y=\"332\">", short_key_shown(planner->key), "</text>\n", out);

@@ -132,7 +132,7 @@ struct answer {
     bool open_end;                       /* the search reached its bound without finding the edge */
     double estimate, low, high;          /* the estimated edge and its interval; low = high if there is no interval */
     double value;                        /* the recommended value, at which `metrics` were measured */
-    double other_end;                    /* lowest value that meets the objectives (GOAL_LEAST: highest), or 0 */
+    double other_end;                    /* lowest value that meets the objectives (GOAL_MIN: highest), or 0 */
     double current;                      /* the value in the config; 0 if there is none or several */
     double metrics[PLANNER_METRICS_MAX]; /* means over the replications */
     size_t binding;                      /* the objective with the least margin */
@@ -231,7 +231,7 @@ static inline bool planner_is_rate(const struct planner *planner) {
 }
 
 /* Returns true if the search seeks the lowest value that meets the objectives, as it does for CPUs. */
-static inline bool planner_wants_least(const struct planner *planner) { return planner->goal == GOAL_LEAST; }
+static inline bool planner_wants_least(const struct planner *planner) { return planner->goal == GOAL_MIN; }
 
 static inline bool answer_starves(const struct answer *answer) { return answer->starvation.kind != STARVATION_NONE; }
 

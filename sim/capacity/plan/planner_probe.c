@@ -18,7 +18,7 @@
 #include "sim/system/workers.h"
 #include "workloads/workload.h"
 
-enum { MESSAGES_MOST = 20, PILE_LEAST = 20, ROUGH_ARRIVALS = 10000, ROUGH_SECONDS = 2, ROUGH_THINK_TIMES = 5 };
+enum { MESSAGES_MAX = 20, PILE_MIN = 20, ROUGH_ARRIVALS = 10000, ROUGH_SECONDS = 2, ROUGH_THINK_TIMES = 5 };
 
 const char *const planner_keys[PLANNER_OTHER] = {"system.arrival_rate", "system.terminals", "system.mpl",
                                                  "system.cpus"};
@@ -300,7 +300,7 @@ void planner_summarize(const struct planner *planner, const struct run_spec *spe
     describe_mix(spec, result, outcome);
     outcome->slow_type = find_slow_type(planner, spec, result);
     outcome->piles_up =
-        demand_of(spec).is_open && result->live_change >= PILE_LEAST && result->live_change > result->live_before;
+        demand_of(spec).is_open && result->live_change >= PILE_MIN && result->live_change > result->live_before;
 }
 
 /* The metrics cover only commits. If an objective fails once the overdue transactions count too, that value applies. */
@@ -390,7 +390,7 @@ static void simulate(void *context, size_t job, struct text *out) {
 /* --- in the parent process --- */
 
 static void tell(struct planner *planner, const struct probe *probe, const char *sentence, size_t length) {
-    if (++planner->messages > MESSAGES_MOST) {
+    if (++planner->messages > MESSAGES_MAX) {
         return;
     }
     SCOPED_TEXT(replay);

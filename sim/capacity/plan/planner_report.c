@@ -244,12 +244,12 @@ static void add_law(const struct planner *planner, const struct answer *answer, 
         }
     }
     double peak;
-    text_add(out, " (off by up to %.0f%%)", 100 * usl->miss_most);
+    text_add(out, " (off by up to %.0f%%)", 100 * usl->miss_max);
     if (usl_peak(usl, answer->sweep, answer->rung_count, &peak)) {
         text_add(out, "; by the law the peak is %.4g at N = %.3g\n", usl_at(usl, peak), peak);
     } else {
         text_add(out, "; the law gives no reliable peak among the N = %g .. %g that were tried\n", usl->n_least,
-                 usl->n_most);
+                 usl->n_max);
     }
 }
 

@@ -58,7 +58,7 @@ static bool is_better(const struct planner *planner, const struct answer *first,
     }
     double a = first->value, b = second->value;
     if (a != b && planner->goal != GOAL_BEST) {
-        return planner->goal == GOAL_MOST ? a > b : a < b;
+        return planner->goal == GOAL_MAX ? a > b : a < b;
     }
     return answer_metric(first, "throughput_tps") > answer_metric(second, "throughput_tps");
 }
@@ -94,7 +94,7 @@ double planner_headroom(const struct planner *planner, const struct answer *answ
     if (!answer->found || answer->current <= 0) {
         return (double)NAN;
     }
-    bool needed = planner->goal != GOAL_MOST;
+    bool needed = planner->goal != GOAL_MAX;
     return (needed ? answer->current / answer->value : answer->value / answer->current) - 1;
 }
 
@@ -153,8 +153,8 @@ static void add_best_pool(const struct planner *planner, const struct answer *an
 static void add_carries(const struct planner *planner, const struct answer *answer, struct text *out) {
     text_add(out, "%s ", text_string(&answer->label));
     switch (planner->goal) {
-    case GOAL_MOST: add_most(planner, answer, out); break;
-    case GOAL_LEAST: add_least(planner, answer, out); break;
+    case GOAL_MAX: add_most(planner, answer, out); break;
+    case GOAL_MIN: add_least(planner, answer, out); break;
     case GOAL_BEST: add_best_pool(planner, answer, out); break;
     }
 }
@@ -203,7 +203,7 @@ static void add_comparisons(const struct planner *planner, const struct answer *
     if (vary == PLANNER_OTHER || (vary != PLANNER_ARRIVAL_RATE && vary != PLANNER_TERMINALS && !planner->is_closed)) {
         return; /* the search does not measure how much the system can carry */
     }
-    bool most = planner->goal == GOAL_MOST;
+    bool most = planner->goal == GOAL_MAX;
     for (size_t i = 0; i < planner->answers.count; i++) {
         const struct answer *other = &planner->answers.items[i];
         struct planner_choice choice;
@@ -439,7 +439,7 @@ static void word_recommendation(const struct planner *planner, const struct answ
     add_comparisons(planner, best, out);
     planner_add_finding(planner, out);
     add_open_end(planner, best, out);
-    if (best->current > 0 && planner->goal == GOAL_MOST) {
+    if (best->current > 0 && planner->goal == GOAL_MAX) {
         text_add(out, "; that is %.2f times the given %g%s", best->value / best->current, best->current,
                  planner->unit == UNIT_MS ? " ms" : "");
     }

@@ -11,7 +11,7 @@
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/system/workers.h"
 
-#define RATE_MOST 1e6
+#define RATE_MAX 1e6
 /* A queue of thinking clients reaches 95% of its final length within this many think times. */
 #define THINK_TIMES 3
 
@@ -240,7 +240,7 @@ enum exit_code planner_confirm(struct planner *planner) {
         search->least = fmin(search->least, 1);
     }
     if (!search->is_whole && request->to_text == NULL) {
-        search->most = fmax(search->most, RATE_MOST);
+        search->most = fmax(search->most, RATE_MAX);
     }
 
     visit.samples = mem_new(request->objective_count, sizeof *visit.samples);

@@ -26,7 +26,7 @@ static size_t limited_run(const struct confirm *search) {
     if (search->missed > 0) {
         return run_at(search, search->missed);
     }
-    if (search->goal != GOAL_MOST || search->value == 0) {
+    if (search->goal != GOAL_MAX || search->value == 0) {
         return run_at(search, search->value);
     }
 
@@ -59,8 +59,8 @@ static void add_number(const struct planner *planner, struct text *out) {
     if (search->value == 0) {
         text_add(out, "On %s, no value passed a check of ", server);
     } else {
-        static const char *const verbs[][2] = {[GOAL_MOST] = {"carries at least", "carries"},
-                                               [GOAL_LEAST] = {"needs no more than", "needs"},
+        static const char *const verbs[][2] = {[GOAL_MAX] = {"carries at least", "carries"},
+                                               [GOAL_MIN] = {"needs no more than", "needs"},
                                                [GOAL_BEST] = {"does well with", "does well with"}};
         text_add(out, "%s %s ", server, verbs[search->goal][search->missed > 0]);
         planner_add_value(planner, search->value, out);
@@ -81,8 +81,7 @@ static void add_number(const struct planner *planner, struct text *out) {
 
 static bool is_smallest_pool(const struct planner *planner) {
     const struct confirm *search = &planner->confirm;
-    return planner->request->vary == PLANNER_MPL && search->goal == GOAL_LEAST && search->value > 0 &&
-           search->missed > 0;
+    return planner->request->vary == PLANNER_MPL && search->goal == GOAL_MIN && search->value > 0 && search->missed > 0;
 }
 
 static void add_limit(const struct planner *planner, struct text *out) {

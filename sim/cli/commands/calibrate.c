@@ -37,7 +37,7 @@ enum {
     KEY_SCHEMA,
     KEY_FROM
 };
-enum { SECONDS_DEFAULT = 30, SECONDS_MOST = 3600, CPUS_MOST = 4096 };
+enum { SECONDS_DEFAULT = 30, SECONDS_MAX = 3600, CPUS_MAX = 4096 };
 
 static const struct argp_option options[] = {
     {.doc = "Measurement:"},
@@ -191,7 +191,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     case CLI_DRIVERS:
         arguments->calibration.drivers = cli_whole(command, "--drivers", text, 1, SYSTEM_DRIVERS_MAX);
         break;
-    case KEY_CPUS: arguments->calibration.cpus = cli_whole(command, "--cpus", text, 1, CPUS_MOST); break;
+    case KEY_CPUS: arguments->calibration.cpus = cli_whole(command, "--cpus", text, 1, CPUS_MAX); break;
     case KEY_LOG: take_logs(arguments, cli_named(command, "--log: the file's", text), state); break;
     case KEY_MANY:
         if (count_reports(arguments, key) > 0) {
@@ -204,7 +204,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     case KEY_ROWS: vector_push(&arguments->calibration.rows, text); break;
     case KEY_ISOLATION: arguments->calibration.level = parse_level(command, "--isolation", text); break;
     case KEY_LEVEL: arguments->calibration.level = parse_level(command, "--level", text); break;
-    case KEY_SECONDS: arguments->seconds = (int)cli_whole(command, "--seconds", text, 1, SECONDS_MOST); break;
+    case KEY_SECONDS: arguments->seconds = (int)cli_whole(command, "--seconds", text, 1, SECONDS_MAX); break;
     case ARGP_KEY_ARG: vector_push(&arguments->calibration.arguments, text); break;
     default: return ARGP_ERR_UNKNOWN;
     }

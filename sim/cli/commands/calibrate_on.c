@@ -89,7 +89,7 @@ enum exit_code calibrate_on(struct calibration *calibration, struct server_order
         struct server_target target;
         struct probe_calibration result = {0};
         runner_folder(experiment, &(struct runner_request){.selection = ""}, &folder);
-        order.connections = PROBE_CALIBRATION_CLIENTS_LEAST;
+        order.connections = PROBE_CALIBRATION_CLIENTS_MIN;
         end = (enum exit_code)on_flags_open(&target, &order);
         if (end == EXIT_CODE_DONE) {
             end = server_experiment_admit(experiment, &target);

@@ -77,7 +77,7 @@ static error_t take(int key, char *text, struct argp_state *state) {
     struct arguments *arguments = state->input;
     switch (key) {
     case 'a': cli_add_algorithms(arguments->command, text, &arguments->algorithms); return 0;
-    case 'j': arguments->workers = cli_whole(arguments->command, "--jobs", text, 1, CLI_WORKERS_MOST); return 0;
+    case 'j': arguments->workers = cli_whole(arguments->command, "--jobs", text, 1, CLI_WORKERS_MAX); return 0;
     case KEY_SECONDS: arguments->seconds = duration(arguments, text); return 0;
     case KEY_SEED:
         arguments->seed = cli_whole(arguments->command, "--seed", text, 0, INT64_MAX);
@@ -273,7 +273,7 @@ int cli_storm(int argc, char **argv) {
                                     .seed = arguments.has_seed ? (uint64_t)arguments.seed
                                                                : (uint64_t)time(NULL) % SEED_DIGITS,
                                     .world = (uint64_t)arguments.world,
-                                    .worlds_most = (uint64_t)arguments.worlds,
+                                    .worlds_max = (uint64_t)arguments.worlds,
                                     .seconds = seconds_of(&arguments),
                                     .sites = (enum storm_sites)arguments.sites,
                                     .sql = arguments.sql,

@@ -23,7 +23,7 @@
 #include "sim/system/outfile.h"
 #include "sim/system/picture/picture.h"
 
-enum { KEY_FROM = 256, KEY_FOR, KEY_AT, KEY_NO_PLOT, KEY_JSON, SPANS_MOST = 200000, LENGTH_NS = 100000000 };
+enum { KEY_FROM = 256, KEY_FOR, KEY_AT, KEY_NO_PLOT, KEY_JSON, SPANS_MAX = 200000, LENGTH_NS = 100000000 };
 
 static const struct argp_option options[] = {
     CLI_LOAD_FLAGS,
@@ -101,7 +101,7 @@ static void print_differences(const struct run_result *result) {
 static bool record_trace(struct run_spec *spec, struct trace *trace, int64_t at_ns, struct text *error) {
     struct run_result result;
     for (int times = at_ns < 0 ? 2 : 1; times > 0; times--) {
-        *trace = (struct trace){.at_ns = at_ns, .spans_max = SPANS_MOST};
+        *trace = (struct trace){.at_ns = at_ns, .spans_max = SPANS_MAX};
         spec->trace = trace;
         preload_simulate(spec, &result);
         bool good = result.status == RUN_OK;
@@ -119,7 +119,7 @@ static bool record_trace(struct run_spec *spec, struct trace *trace, int64_t at_
         }
     }
     if (trace->full) {
-        text_add(error, "the trace has more than %d spans of time. Choose a shorter --for", SPANS_MOST);
+        text_add(error, "the trace has more than %d spans of time. Choose a shorter --for", SPANS_MAX);
     }
     return !trace->full;
 }

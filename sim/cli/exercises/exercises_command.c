@@ -85,8 +85,8 @@ static error_t parse(int key, char *text, struct argp_state *state) {
             request->topics |= topic_named(command, text_trim(strsep(&text, ",")));
         }
         break;
-    case 'n': request->count = (int)cli_whole(command, "--count", text, 1, EXERCISE_COUNT_MOST); break;
-    case KEY_TXNS: request->txns = (int)cli_whole(command, "--transactions", text, 2, EXERCISE_TXNS_MOST); break;
+    case 'n': request->count = (int)cli_whole(command, "--count", text, 1, EXERCISE_COUNT_MAX); break;
+    case KEY_TXNS: request->txns = (int)cli_whole(command, "--transactions", text, 2, EXERCISE_TXNS_MAX); break;
     case KEY_STEPS: request->accesses = (int)cli_whole(command, "--steps", text, 1, 1000); break;
     case KEY_SEED: request->seed = (uint64_t)cli_whole(command, "--seed", text, 0, INT64_MAX); break;
     case KEY_FORMAT: arguments->format = format_named(command, text); break;
@@ -109,7 +109,7 @@ const struct argp cli_exercises_parser = {
            "accepted."};
 
 static void complete_request(const char *command, struct exercise_request *request) {
-    int least = request->txns * EXERCISE_ACCESSES_LEAST, most = request->txns * EXERCISE_ACCESSES_MOST;
+    int least = request->txns * EXERCISE_ACCESSES_MIN, most = request->txns * EXERCISE_ACCESSES_MAX;
     unsigned all = EXERCISE_DEFAULT_TOPICS, impossible = request->txns == 2 ? 1U << EXERCISE_SNAPSHOTS : 0;
     if (request->topics == 0 || (request->topics & all) == all) {
         request->topics = (request->topics | all) & ~impossible;

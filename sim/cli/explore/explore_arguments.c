@@ -17,7 +17,7 @@ enum {
     KEY_COSTS,
     KEY_JSON
 };
-enum { VALUES_MOST = 64, LIMIT_SECONDS = 60 };
+enum { VALUES_MAX = 64, LIMIT_SECONDS = 60 };
 
 static const struct argp_option options[] = {
     {.doc = "Algorithms:"},
@@ -82,9 +82,9 @@ static error_t take(int key, char *text, struct argp_state *state) {
             take_word(command, "--switch", text, "steps", "steps or statements");
         }
         return 0;
-    case KEY_VALUES: arguments->values = (int)cli_whole(command, "--values", text, 1, VALUES_MOST); return 0;
+    case KEY_VALUES: arguments->values = (int)cli_whole(command, "--values", text, 1, VALUES_MAX); return 0;
     case KEY_TIME_LIMIT: arguments->limit_seconds = parse_limit(command, text); return 0;
-    case 'j': arguments->workers = (int)cli_whole(command, "-j", text, 1, CLI_WORKERS_MOST); return 0;
+    case 'j': arguments->workers = (int)cli_whole(command, "-j", text, 1, CLI_WORKERS_MAX); return 0;
     case KEY_REQUIRE:
         take_word(command, "--require", text, "safe", "`safe', the only requirement");
         arguments->requires_safe = true;

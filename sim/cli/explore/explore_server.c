@@ -10,7 +10,7 @@
 #include "sim/explore/cure/explore_level.h"
 
 enum { ORDERS_ALONE = 300, ORDERS_AFTER_MODEL = 100 };
-enum { ROUNDS_ALONE = 200, ROUNDS_AFTER_MODEL = 100, ROUNDS_OF_CURE = 30, ROUND_FACTOR_MOST = 100 };
+enum { ROUNDS_ALONE = 200, ROUNDS_AFTER_MODEL = 100, ROUNDS_OF_CURE = 30, ROUND_FACTOR_MAX = 100 };
 /* Connections beside those of the sessions: two copies of a session, the backup, and the snapshot that holds purge
  * back. */
 enum { FURTHER_CONNECTIONS = 4 };
@@ -183,7 +183,7 @@ static uint64_t round_factor_of(const struct explore_arguments *arguments, const
         return 0;
     }
     double minutes = MAX(arguments->limit_seconds / 60, 1);
-    return (uint64_t)MIN(minutes, ROUND_FACTOR_MOST);
+    return (uint64_t)MIN(minutes, ROUND_FACTOR_MAX);
 }
 
 int explore_server_run(struct explore_server *server, const struct explore_arguments *arguments,

@@ -13,7 +13,7 @@
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/sweep.h"
 
-enum { VALUES_MOST = 1000 }; /* the largest number of values to offer for one axis of the sweep */
+enum { VALUES_MAX = 1000 }; /* the largest number of values to offer for one axis of the sweep */
 
 struct keys {
     struct completion *completion;
@@ -228,7 +228,7 @@ static void offer_swept_keys(const struct keys *keys) {
                 offer_option(keys, "", &(struct option){.name = word, .help = axis->text});
             }
         } else if (sweep_find_axis(keys->sweep, keys->chosen) == axis) {
-            for (size_t k = 0; k < axis->values.count && k < VALUES_MOST; k++) {
+            for (size_t k = 0; k < axis->values.count && k < VALUES_MAX; k++) {
                 completion_offer(keys->completion, axis->values.items[k], "");
             }
         }

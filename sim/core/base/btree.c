@@ -4,7 +4,7 @@
 
 #include "sim/core/base/assertion.h"
 
-enum { KEPT_LEAST = BTREE_FANOUT / 2, KEPT_MOST = BTREE_FANOUT * 7 / 8 }; /* the entries that a split page keeps */
+enum { KEPT_MIN = BTREE_FANOUT / 2, KEPT_MAX = BTREE_FANOUT * 7 / 8 }; /* the entries that a split page keeps */
 
 void btree_init(struct btree *tree) {
     tree->root = NULL;
@@ -81,7 +81,7 @@ static struct btree_page *add(struct btree *tree, struct btree_page *page, struc
     }
     CHECK(slot == 0 || page->entries[slot - 1].key < entry.key);
     if (page->count == BTREE_FANOUT) {
-        page->count = slot < KEPT_LEAST ? KEPT_LEAST : slot > KEPT_MOST ? KEPT_MOST : slot;
+        page->count = slot < KEPT_MIN ? KEPT_MIN : slot > KEPT_MAX ? KEPT_MAX : slot;
         upper = new_page(tree, page->height, page->entries + page->count, BTREE_FANOUT - page->count);
         if (slot > page->count) {
             slot -= page->count;

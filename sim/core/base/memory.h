@@ -24,7 +24,7 @@ enum { MEMORY_LINE = 64 }; /* bytes of a cache line */
 
 /* Prefetches `pointer`. Prefetching NULL costs a page table walk, so in that case it prefetches `at_hand`, which can
  * be any cached address. */
-ALWAYS_INLINE void mem_expect(const void *pointer, const void *at_hand) {
+ALWAYS_INLINE void mem_prefetch(const void *pointer, const void *at_hand) {
     __builtin_prefetch(pointer != NULL ? pointer : at_hand, 1);
 }
 
@@ -53,7 +53,7 @@ static inline void *pool_get(struct pool *pool) {
     void *object = pool->free_list;
     if (object != NULL) {
         pool->free_list = *(void **)object;
-        mem_expect(pool->free_list, pool);
+        mem_prefetch(pool->free_list, pool);
         return object;
     }
     return pool_grow(pool);

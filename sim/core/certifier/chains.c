@@ -9,7 +9,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/certifier/graph.h"
 
-enum { BUCKET_BITS_FIRST = 10, BUCKETS_PER_VERSION = 4, HOPS_MOST = 4 };
+enum { BUCKET_BITS_FIRST = 10, BUCKETS_PER_VERSION = 4, HOPS_MAX = 4 };
 
 /* ---- Hash tables ---- */
 
@@ -17,7 +17,7 @@ static size_t bucket_count(const struct chains_table *table) { return (size_t)1 
 
 static void table_init(struct chains_table *table, unsigned shift) {
     table->shift = shift;
-    table->count_most = bucket_count(table) / BUCKETS_PER_VERSION;
+    table->count_max = bucket_count(table) / BUCKETS_PER_VERSION;
     table->buckets = mem_new(bucket_count(table), sizeof(struct install *));
 }
 
@@ -50,7 +50,7 @@ static void table_grow(struct chains_table *table) {
 
 static inline void table_add(struct chains_table *table, struct install *install) {
     table_put(table, install);
-    if (++table->count > table->count_most) {
+    if (++table->count > table->count_max) {
         table_grow(table);
     }
 }
@@ -121,7 +121,7 @@ static struct install *hashed_version(struct chains *chains, struct install *ins
 static struct install *version_of(struct chains *chains, struct install *newest, uint64_t writer) {
     struct install *install = newest;
     for (int steps = 0; install != NULL && install->writer_id != writer; install = install->older) {
-        if (++steps > HOPS_MOST) {
+        if (++steps > HOPS_MAX) {
             return hashed_version(chains, install, writer);
         }
     }
@@ -136,7 +136,7 @@ struct install *chains_after(struct chains *chains, const struct read *access, s
     }
     /* Above a gap, only `behind` names the version that was read, so the walk has no limit. */
     struct install *install = newest;
-    for (int steps = 0; steps < HOPS_MOST || chains->gaps > 0; steps++) {
+    for (int steps = 0; steps < HOPS_MAX || chains->gaps > 0; steps++) {
         if (install->writer_id == access->writer) {
             *seen = install;
             return install->newer;

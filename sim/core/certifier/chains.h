@@ -36,8 +36,8 @@ struct install {
  * branches are predictable. */
 struct chains_table {
     struct install **buckets;
-    unsigned shift;           /* hash >> shift is the bucket's index */
-    size_t count, count_most; /* the table doubles when count exceeds count_most */
+    unsigned shift;          /* hash >> shift is the bucket's index */
+    size_t count, count_max; /* the table doubles when count exceeds count_max */
 };
 
 struct chains {

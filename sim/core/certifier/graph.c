@@ -3,7 +3,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/certifier/notes.h"
 
-enum { CLOSED_LEAST = 1024, CLOSED_PER_OPEN = 8, READS_FIRST = 2 };
+enum { CLOSED_MIN = 1024, CLOSED_PER_OPEN = 8, READS_FIRST = 2 };
 
 void graph_init(struct graph *graph) {
     *graph = (struct graph){.least = {.notes_reads = 32, .pause_steps = 8, .sweep_nodes = 512}};
@@ -62,8 +62,8 @@ struct node *graph_node(struct graph *graph) {
     }
     graph->free_nodes = node->next;
     prefetch_node(node->next != NULL ? node->next : node);
-    mem_expect(node->accesses.items, node);
-    mem_expect(node->accesses.updates.items, node);
+    mem_prefetch(node->accesses.items, node);
+    mem_prefetch(node->accesses.updates.items, node);
     node->snapshot_seq = node->seq = 0;
     node->end_ns = 0;
     node->state = NODE_ACTIVE;
@@ -167,8 +167,8 @@ void graph_add(struct graph *graph, struct node *node, bool is_linked) {
     node->first_target = node->seq;
     node_list_append(&graph->committed, node);
     graph->kept++;
-    if (node->seq - node->begin_seq > graph->span_most) {
-        graph->span_most = node->seq - node->begin_seq;
+    if (node->seq - node->begin_seq > graph->span_max) {
+        graph->span_max = node->seq - node->begin_seq;
     }
     if (graph->unlinked == NULL && !is_linked) {
         graph->unlinked = node;
@@ -416,8 +416,8 @@ static __attribute__((noinline)) void sweep(struct graph *graph, uint64_t closed
             forget(graph, node);
         }
     }
-    size_t closed_most = open * CLOSED_PER_OPEN > CLOSED_LEAST ? open * CLOSED_PER_OPEN : CLOSED_LEAST;
-    while (graph->kept - open > closed_most) {
+    size_t closed_max = open * CLOSED_PER_OPEN > CLOSED_MIN ? open * CLOSED_PER_OPEN : CLOSED_MIN;
+    while (graph->kept - open > closed_max) {
         struct node *oldest = graph->committed.first;
         CHECK(oldest != NULL);
         graph_leave_readers(graph, oldest);

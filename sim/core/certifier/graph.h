@@ -236,7 +236,7 @@ struct graph {
     bool has_fleeting_rows; /* a row came and went during a distributed scan without a snapshot, which gives no edge */
     bool has_ranks;         /* rank.c */
     uint64_t latest_backward_seq; /* the commit number of the latest node with `leads_back` */
-    uint64_t span_most;           /* the most commits between the begin and the commit of any node */
+    uint64_t span_max;            /* the most commits between the begin and the commit of any node */
     size_t sweep_at;
     struct node *unindexed; /* the first node whose reads are not in the lists of readers */
     struct node *unlinked;  /* the first node whose versions are not in the chains */

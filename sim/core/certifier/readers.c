@@ -181,7 +181,7 @@ void graph_index_beneath(struct graph *graph, struct install *install) {
 /* Only versions of later commits remain. Their writers were running when the node committed. */
 void graph_leave_readers(struct graph *graph, struct node *node) {
     for (struct node *other = node->next;
-         node->reads_later && other != NULL && other->seq < node->seq + graph->span_most; other = other->next) {
+         node->reads_later && other != NULL && other->seq < node->seq + graph->span_max; other = other->next) {
         for (size_t i = 0; other->begin_seq < node->seq && i < other->installs.count; i++) {
             remove_reader(graph, &other->installs.items[i], node);
         }

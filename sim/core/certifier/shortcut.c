@@ -9,7 +9,7 @@
 #include "sim/core/certifier/certifier.h"
 #include "sim/core/certifier/certifier_private.h"
 
-enum { READS_MOST = 63 }; /* a set of reads fits in one word */
+enum { READS_MAX = 63 }; /* a set of reads fits in one word */
 
 void certifier_share_paths(struct certifier *certifier, struct fast_paths *fast) { certifier->fast = fast; }
 
@@ -31,7 +31,7 @@ static bool is_updated(const struct read_list *list, const struct read *access) 
 /* Whether each version that was read is still the newest, or is replaced by the reader itself. Reads and updates
  * alternate at random, so a bit set is faster than a branch for each read. */
 static bool reads_are_current(const struct certifier *certifier, const struct read_list *list) {
-    if (certifier->newest_writer == NULL || list->count > READS_MOST) {
+    if (certifier->newest_writer == NULL || list->count > READS_MAX) {
         return false;
     }
     uint64_t unchecked = (UINT64_C(1) << list->count) - 1;

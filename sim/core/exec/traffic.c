@@ -9,7 +9,7 @@
 
 /* Limits on an actor's restarts, or transactions, in one instant. At the first, restarts begin to stall. An actor reaches the
  * second only if there is no event to wait for. */
-enum { STILL_MOST = 1000, STALLED_MOST = 2 * STILL_MOST };
+enum { STILL_MAX = 1000, STALLED_MAX = 2 * STILL_MAX };
 
 static void open_streams(struct world *world, struct actor *actor, uint64_t owner, uint64_t number) {
     struct stream_key key = {
@@ -126,10 +126,10 @@ void traffic_start(struct world *world) {
  * actor->phase. */
 static bool stalls(struct world *world, struct actor *actor, uint32_t repeats) {
     struct traffic *traffic = &world->traffic;
-    if (repeats < STILL_MOST && !world->result->restarts_stalled) {
+    if (repeats < STILL_MAX && !world->result->restarts_stalled) {
         return false;
     }
-    if (repeats >= STALLED_MOST) {
+    if (repeats >= STALLED_MAX) {
         world_stop(world, RUN_STUCK_RESTARTING,
                    "run stopped: every transaction aborts again and again, and no simulated time passed. Set "
                    "restart.delay to adaptive or to a duration.");
@@ -222,7 +222,7 @@ bool traffic_submit(struct world *world, struct actor *actor) {
     if (actor->terminal > 0 && (is_the_last(world, actor->number) || (runs_once && actor->number > 0))) {
         return false;
     }
-    uint32_t free_most = world->result->restarts_stalled ? STALLED_MOST + STILL_MOST : STILL_MOST;
+    uint32_t free_max = world->result->restarts_stalled ? STALLED_MAX + STILL_MAX : STILL_MAX;
     bool gave_up = actor->gave_up;
     actor->gave_up = false;
     if (actor->still_ns != now_ns) {
@@ -232,7 +232,7 @@ bool traffic_submit(struct world *world, struct actor *actor) {
         if (stalls(world, actor, actor->still_transactions++)) {
             return false;
         }
-    } else if (actor->terminal > 0 && ++actor->still_transactions > free_most) {
+    } else if (actor->terminal > 0 && ++actor->still_transactions > free_max) {
         world_stop(
             world, RUN_STUCK_RESTARTING,
             "run stopped: a client ran at least 1,000 transactions, and no simulated time passed, because they cost "

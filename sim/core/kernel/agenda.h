@@ -109,7 +109,7 @@ uint32_t agenda_foresee(const struct agenda *agenda, uint32_t slot);
 static inline uint32_t agenda_subtree(const struct agenda *agenda, uint32_t slot);
 static inline uint32_t agenda_first_of(const struct agenda *agenda, uint32_t subtree);
 /* Prefetches the entry of a reserved slot. */
-ALWAYS_INLINE void agenda_expect(const struct agenda *agenda, uint32_t slot) {
+ALWAYS_INLINE void agenda_prefetch(const struct agenda *agenda, uint32_t slot) {
     __builtin_prefetch(&agenda->leaf[slot], 1);
 }
 

@@ -74,7 +74,7 @@ static void grow_buckets(struct key_order *order) {
     }
 }
 
-void key_order_expect(const struct key_order *order, int64_t key) { __builtin_prefetch(bucket_of(order, key)); }
+void key_order_prefetch(const struct key_order *order, int64_t key) { __builtin_prefetch(bucket_of(order, key)); }
 
 /* Keys from a sequence lie behind all others. They need no bucket, which is seldom cached. */
 static bool is_behind_all(const struct key_order *order, int64_t key) {
@@ -139,7 +139,7 @@ static struct key_node *add_node(struct key_order *order, int64_t key) {
     if (order->count * 2 == order->bucket_count) {
         grow_buckets(order);
     }
-    key_order_expect(order, key);
+    key_order_prefetch(order, key);
     struct key_node *before = key_order_before(order, key), *next = links_of(order, before)->next;
     struct key_node *node = pool_get(&order->nodes);
     CHECK(next == NULL || next->key > key);

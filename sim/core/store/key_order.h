@@ -42,7 +42,7 @@ struct key_order *key_order_new(size_t record_size);
 void key_order_free(struct key_order *order);
 
 struct key_node *key_order_find(const struct key_order *order, int64_t key);
-void key_order_expect(const struct key_order *order, int64_t key);       /* prefetches for a later key_order_find */
+void key_order_prefetch(const struct key_order *order, int64_t key);     /* prefetches for a later key_order_find */
 struct key_node *key_order_insert(struct key_order *order, int64_t key); /* the key must be new */
 void key_order_remove(struct key_order *order, struct key_node *node);
 /* The first node with a key >= `key`, or NULL. */

@@ -8,12 +8,13 @@
 
 #include "sim/core/base/fast_path.h"
 #include "sim/core/base/memory.h"
+#include "sim/core/base/released_names.h"
 #include "sim/core/store/by_table.h"
 #include "sim/core/store/harness.h"
 
-#define STORE_STAMP_LOADER     UINT64_C(1)
-#define VERSION_STATEMENT_MOST ((1u << 23) - 1)
-#define STORE_STAMP_MOST       ((UINT64_C(1) << 40) - 1)
+#define STORE_STAMP_LOADER    UINT64_C(1)
+#define VERSION_STATEMENT_MAX ((1u << 23) - 1)
+#define STORE_STAMP_MAX       ((UINT64_C(1) << 40) - 1)
 
 /* One state of a row. It fills only half a cache line, because every accessed row has one. There is no link to the
  * next newer version: store_above searches from the newest one, which is usually close. */
@@ -39,12 +40,12 @@ _Static_assert(sizeof(struct version) == 32, "two to a cache line");
 /* Packs version.word. store_init checks that the bit-fields agree with it. */
 #define VERSION_ABSENT (UINT64_C(1) << 63)
 static inline uint64_t version_word(uint64_t stamp, uint32_t statement, bool absent) {
-    return (stamp & STORE_STAMP_MOST) | (uint64_t)statement << 41 >> 1 | (absent ? VERSION_ABSENT : 0);
+    return (stamp & STORE_STAMP_MAX) | (uint64_t)statement << 41 >> 1 | (absent ? VERSION_ABSENT : 0);
 }
 
 /* Whether the version is committed and its row exists. */
 static inline bool version_is_live(const struct version *version) {
-    return (int64_t)(version->word & (STORE_STAMP_MOST | VERSION_ABSENT)) > 0;
+    return (int64_t)(version->word & (STORE_STAMP_MAX | VERSION_ABSENT)) > 0;
 }
 
 struct record {

@@ -39,7 +39,7 @@ static inline void settled_put(const struct table *table, struct record *record,
                                int64_t value) {
     record->settled = (uint64_t)value << 1 | 1;
     if (table->signs) {
-        *settled_signature(table, record) = attempt_id(attempt_serial(writer), statement & VERSION_STATEMENT_MOST);
+        *settled_signature(table, record) = attempt_id(attempt_serial(writer), statement & VERSION_STATEMENT_MAX);
     }
 }
 

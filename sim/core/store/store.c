@@ -165,10 +165,10 @@ struct record *store_record_sparse(struct store *store, struct table *table, int
     return key_order_use(table->sparse, node);
 }
 
-void store_expect_row(const struct table *table, int64_t key) {
-    store_expect(table, key);
+void store_prefetch_row(const struct table *table, int64_t key) {
+    store_prefetch(table, key);
     if (!table_is_dense(table, key)) {
-        key_order_expect(table->sparse, key);
+        key_order_prefetch(table->sparse, key);
     } else if (table->loaded.count > 0) {
         __builtin_prefetch(&table->loaded.items[key - table->first_key]);
     }
@@ -475,7 +475,7 @@ static __attribute__((noinline)) void install_anywhere(struct store *store, stru
                                                        struct record *record, struct version *version, uint64_t stamp) {
     CHECK(version->stamp == 0 && version->older != NULL);
     struct version *above = store_committed_above(record, version);
-    version->stamp = stamp & STORE_STAMP_MOST;
+    version->stamp = stamp & STORE_STAMP_MAX;
     store->is_out_of_order |= above != NULL || version->older->stamp == 0;
     if (above != NULL && !store->keeps_versions) { /* obsolete: a newer version committed first */
         collapse(store, record);
@@ -558,13 +558,13 @@ ALWAYS_INLINE void remove_first(struct store *store) {
 }
 
 /* Prefetches the memory that later calls of remove_first need, in two steps. */
-ALWAYS_INLINE void expect_garbage(const struct store *store) {
+ALWAYS_INLINE void prefetch_garbage(const struct store *store) {
     enum { NEAR = 8, FAR = 16 };
     if (store->dead.count > FAR) {
         const struct dead *near = &store->dead.items[(store->dead.first + NEAR) & (store->dead.capacity - 1)];
-        mem_expect(store->dead.items[(store->dead.first + FAR) & (store->dead.capacity - 1)].version, near);
+        mem_prefetch(store->dead.items[(store->dead.first + FAR) & (store->dead.capacity - 1)].version, near);
         if (store->is_heap) {
-            store_expect(near->table, near->key);
+            store_prefetch(near->table, near->key);
         }
         if (near->version != NULL && near->version->older != NULL) {
             __builtin_prefetch(near->version->older, 1);
@@ -584,14 +584,14 @@ void store_purge(struct store *store, uint64_t oldest) {
         return;
     }
     while (store->dead.count > 0 && store->dead.items[store->dead.first].stamp <= oldest) {
-        expect_garbage(store);
+        prefetch_garbage(store);
         remove_first(store);
     }
 }
 
 void store_vacuum(struct store *store) {
     for (; store->retired > 0; store->retired--) {
-        expect_garbage(store);
+        prefetch_garbage(store);
         remove_first(store);
     }
     for (size_t i = 0; i < store->debris.count; i++) {

@@ -88,35 +88,35 @@ static inline struct record *store_record(struct store *store, struct table *tab
 /* Whether the data is too large for a second-level cache, so that prefetching pays. */
 bool store_is_far(const struct store *store);
 
-/* Prefetching. store_expect fetches a record, which may span two cache lines. store_expect_next fetches the newest
+/* Prefetching. store_prefetch fetches a record, which may span two cache lines. store_prefetch_next fetches the newest
  * version of a record that was prefetched earlier. A wrong hint is harmless. `place` is key - first_key. */
-ALWAYS_INLINE void store_expect_record(const struct table *table, const struct record *record) {
+ALWAYS_INLINE void store_prefetch_record(const struct table *table, const struct record *record) {
     __builtin_prefetch(record, 1);
     __builtin_prefetch((const char *)record + table->stride - 1, 1);
 }
-ALWAYS_INLINE void store_expect_dense(const struct table *table, uint64_t place) {
-    store_expect_record(table, (const void *)(table->dense + place * table->stride));
+ALWAYS_INLINE void store_prefetch_dense(const struct table *table, uint64_t place) {
+    store_prefetch_record(table, (const void *)(table->dense + place * table->stride));
 }
-ALWAYS_INLINE void store_expect(const struct table *table, int64_t key) {
+ALWAYS_INLINE void store_prefetch(const struct table *table, int64_t key) {
     if (table_is_dense(table, key)) {
-        store_expect_dense(table, (uint64_t)key - (uint64_t)table->first_key);
+        store_prefetch_dense(table, (uint64_t)key - (uint64_t)table->first_key);
     }
 }
-ALWAYS_INLINE void store_expect_version(const struct table *table, const struct record *record) {
+ALWAYS_INLINE void store_prefetch_version(const struct table *table, const struct record *record) {
     const char *newest = record->newest != NULL ? (const char *)record->newest : (const char *)record;
     __builtin_prefetch(newest, 1);
     __builtin_prefetch(newest + table->reach, 1); /* it may lie across two cache lines */
 }
-ALWAYS_INLINE void store_expect_next_dense(const struct table *table, uint64_t place) {
-    store_expect_version(table, (const void *)(table->dense + place * table->stride));
+ALWAYS_INLINE void store_prefetch_next_dense(const struct table *table, uint64_t place) {
+    store_prefetch_version(table, (const void *)(table->dense + place * table->stride));
 }
-ALWAYS_INLINE void store_expect_next(const struct table *table, int64_t key) {
+ALWAYS_INLINE void store_prefetch_next(const struct table *table, int64_t key) {
     if (table_is_dense(table, key)) {
-        store_expect_next_dense(table, (uint64_t)key - (uint64_t)table->first_key);
+        store_prefetch_next_dense(table, (uint64_t)key - (uint64_t)table->first_key);
     }
 }
-/* Like store_expect, for any key. It also fetches the loaded value. */
-void store_expect_row(const struct table *table, int64_t key);
+/* Like store_prefetch, for any key. It also fetches the loaded value. */
+void store_prefetch_row(const struct table *table, int64_t key);
 
 /* Unpins a record, and frees a sparse record that holds no information. Each store_record of a sparse key needs one
  * store_release. */
@@ -207,7 +207,7 @@ ALWAYS_INLINE void store_link(struct store *store, struct record *record, struct
 void store_discard(struct store *store, struct table *table, int64_t key, struct record *record,
                    struct version *version);
 
-/* store_install commits a linked version with `stamp` (at most STORE_STAMP_MOST). The superseded version is freed,
+/* store_install commits a linked version with `stamp` (at most STORE_STAMP_MAX). The superseded version is freed,
  * or kept for snapshots. store_install_slowly handles the general case. */
 void store_install_slowly(struct store *store, struct table *table, int64_t key, struct record *record,
                           struct version *version, uint64_t stamp);
@@ -218,7 +218,7 @@ ALWAYS_INLINE void store_install_alone(struct store *store, struct table *table,
                                        struct version *version, uint64_t stamp) {
     struct version *superseded = version->older;
     uint64_t word = version->word;
-    bool is_pending = (word & (STORE_STAMP_MOST | VERSION_ABSENT)) == 0; /* uncommitted, and present */
+    bool is_pending = (word & (STORE_STAMP_MAX | VERSION_ABSENT)) == 0; /* uncommitted, and present */
     if (!is_pending || record->newest != version || superseded->older != NULL) {
         store_install_slowly(store, table, key, record, version, stamp);
         return;

@@ -3,7 +3,7 @@
 #include "sim/core/store/store.h"
 
 enum { CONDITIONS = 4 };
-enum { MISSES_MOST = 4096 }; /* rows without a set after which one is replaced; this spreads the cost of a new set */
+enum { MISSES_MAX = 4096 }; /* rows without a set after which one is replaced; this spreads the cost of a new set */
 
 struct unmatched_set {
     struct condition condition;
@@ -33,7 +33,7 @@ static struct unmatched_set *take_set(struct table *table) {
         table->unmatched = mem_new(1, sizeof *table->unmatched);
     }
     struct unmatched *unmatched = table->unmatched;
-    if (unmatched->taken >= CONDITIONS && ++unmatched->misses % MISSES_MOST != 0) {
+    if (unmatched->taken >= CONDITIONS && ++unmatched->misses % MISSES_MAX != 0) {
         return NULL;
     }
     struct unmatched_set *set = &unmatched->sets[unmatched->taken++ % CONDITIONS];

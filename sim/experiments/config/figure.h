@@ -26,7 +26,7 @@ static inline bool figure_is_stacked(enum figure_kind kind) { return kind == FIG
 
 /* Except in a map, a figure's y may list several metrics, separated by one blank. Each unit gets its own graph. An
  * empty y_label is then derived from the metrics of each graph. */
-enum { FIGURE_UNITS_MOST = 3 };
+enum { FIGURE_UNITS_MAX = 3 };
 
 /* A section [algorithm NAME]. */
 struct figure_variant {

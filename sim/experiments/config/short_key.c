@@ -74,7 +74,7 @@ static bool is_same(const char *word, const char *name) {
 const char *short_key_look_up(const struct short_key_words *table, const char *word) {
     bool is_letter = word[0] == '-' && strlen(word) == 2;
     for (const struct short_key_words *row = table; row->text != NULL; row++) {
-        for (size_t i = 0; i < SHORT_KEY_WORDS_MOST && row->words[i] != NULL; i++) {
+        for (size_t i = 0; i < SHORT_KEY_WORDS_MAX && row->words[i] != NULL; i++) {
             if (strcmp(word, row->words[i]) == 0 || (!is_letter && is_same(word, row->words[i]))) {
                 return row->text;
             }

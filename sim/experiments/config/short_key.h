@@ -16,9 +16,9 @@ extern const struct short_key_alias short_key_aliases[];
 extern const size_t short_key_alias_count;
 
 /* A row of a table that maps several words to one text. An empty row ends the table. */
-enum { SHORT_KEY_WORDS_MOST = 12 };
+enum { SHORT_KEY_WORDS_MAX = 12 };
 struct short_key_words {
-    const char *words[SHORT_KEY_WORDS_MOST];
+    const char *words[SHORT_KEY_WORDS_MAX];
     const char *text;
 };
 /* Returns the text of the first row that has the word, or NULL. Letter case matters only in a flag such as -T. */

@@ -8,7 +8,7 @@
 #include "sim/experiments/config/axis.h"
 #include "sim/experiments/config/short_key.h"
 
-enum { RANGE_PARTS = 3, SINGLE_STEPS_MOST = 10 };
+enum { RANGE_PARTS = 3, SINGLE_STEPS_MAX = 10 };
 
 /* --- units --- */
 
@@ -93,7 +93,7 @@ static bool add_range(const struct option *option, const double *numbers, size_t
 
     bool is_count = option->type == OPTION_COUNT;
     text_add(out, "%.15g..%.15g", from, to);
-    if (is_count && to - from <= SINGLE_STEPS_MOST) {
+    if (is_count && to - from <= SINGLE_STEPS_MAX) {
         text_add(out, "+1");
         return true;
     }

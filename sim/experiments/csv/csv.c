@@ -10,18 +10,18 @@
 #include "sim/core/base/text/encoding.h"
 #include "sim/experiments/csv/rows.h"
 
-enum { CELLS_MOST = 2048 };
+enum { CELLS_MAX = 2048 };
 
 static bool split(struct csv *csv, const char *path) {
     VECTOR(char *) cells = {0};
     bool good = true;
     char *next = csv->content + encoding_mark_length(csv->content, strlen(csv->content));
     for (; good && next != NULL; csv->cells.rows++) {
-        char *record[CELLS_MOST];
+        char *record[CELLS_MAX];
         size_t count;
-        next = rows_split(next, record, CELLS_MOST, &count);
+        next = rows_split(next, record, CELLS_MAX, &count);
         csv->cells.width = csv->cells.rows == 0 ? count : csv->cells.width;
-        good = count == csv->cells.width && count <= CELLS_MOST;
+        good = count == csv->cells.width && count <= CELLS_MAX;
         for (size_t i = 0; good && i < count; i++) {
             vector_push(&cells, record[i]);
         }

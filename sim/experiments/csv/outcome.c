@@ -5,7 +5,7 @@
 #include <string.h>
 
 /* Another version may have stored fewer or more tables. The message is always the last part of an outcome. */
-enum { SECTIONS_MOST = 32 };
+enum { SECTIONS_MAX = 32 };
 
 void outcome_add(const struct outcome *outcome, struct text *out) {
     text_add(out, "%s", outcome->refused ? "refused" : outcome->broken ? "broken" : "ok");
@@ -44,8 +44,8 @@ bool outcome_read(const char *bytes, size_t length, struct outcome *outcome) {
     if (!outcome->refused && !outcome->broken && !take_word(&at, end, "ok")) {
         return false;
     }
-    size_t lengths[SECTIONS_MOST], count = 0;
-    while (count < SECTIONS_MOST && take_word(&at, end, " ")) {
+    size_t lengths[SECTIONS_MAX], count = 0;
+    while (count < SECTIONS_MAX && take_word(&at, end, " ")) {
         if (!take_length(&at, end, &lengths[count++])) {
             return false;
         }

@@ -72,7 +72,7 @@ static void groups_find(struct chart *chart) {
             vector_push(&chart->groups, r);
         }
     }
-    size_t most = chart->form == CHART_STACKS ? CHART_CURVES_MOST : CHART_CURVES_MOST / chart->metrics.count;
+    size_t most = chart->form == CHART_STACKS ? CHART_CURVES_MAX : CHART_CURVES_MAX / chart->metrics.count;
     most = most > 0 ? most : 1;
     chart->groups_omitted = chart->groups.count > most ? chart->groups.count - most : 0;
     chart->groups.count -= chart->groups_omitted;

@@ -10,7 +10,7 @@
 #include "sim/experiments/figure/drawing.h"
 #include "sim/experiments/figure/overlay.h"
 
-enum { CHART_CURVES_MOST = 40, CHART_CURVES_FEW = 8 /* more curves get brief names and thin lines */ };
+enum { CHART_CURVES_MAX = 40, CHART_CURVES_FEW = 8 /* more curves get brief names and thin lines */ };
 
 enum { CHART_SYMBOLS = 10, CHART_DASHES = 5 };
 

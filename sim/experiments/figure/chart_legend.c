@@ -7,7 +7,7 @@
 
 /* The line height and the gap between entries, in units of the legend's font size. */
 static const double LINE = 1.3, GAP = 1;
-static const double HEIGHT_MOST = 0.3; /* share of the graph's height for a legend above it */
+static const double HEIGHT_MAX = 0.3; /* share of the graph's height for a legend above it */
 
 struct legend {
     double left, top, font;
@@ -147,7 +147,7 @@ static bool place_inside(const struct chart *chart, struct legend *legend) {
 /* Reduces the font until the rows fit above the graph. */
 static void place_above(struct chart *chart, struct legend *legend) {
     double edge = chart->data->canvas.width - legend->font / 2;
-    double height = HEIGHT_MOST * (chart->graph.top - chart->graph.bottom);
+    double height = HEIGHT_MAX * (chart->graph.top - chart->graph.bottom);
     *legend = (struct legend){
         .top = chart->graph.top + legend->font / 2, .font = legend->font, .room = edge - chart->graph.left};
     legend_lay_out(chart, legend, NULL);

@@ -9,7 +9,7 @@
 
 static const double SHIFT = 0.75; /* the distance between the points of two curves, in font sizes */
 /* The largest distance between the outermost points, as a share of the x axis. */
-static const double SPREAD_MOST = 0.04;
+static const double SPREAD_MAX = 0.04;
 static const double KEY_FONT = 0.9, KEY_SAMPLE = 1.6, KEY_GAP = 0.5; /* in font sizes */
 
 static double range_end(const struct chart *chart, const struct chart_curve *curve, size_t row, const char *end) {
@@ -45,7 +45,7 @@ void chart_shift_measured(struct chart *chart) {
     const struct canvas *canvas = &chart->data->canvas;
     const struct chart_axis *x = &chart->x;
     double gaps = (double)chart->curves.count - 1;
-    double step = fmin(SHIFT * canvas->font / canvas->width, SPREAD_MOST / fmax(gaps, 1));
+    double step = fmin(SHIFT * canvas->font / canvas->width, SPREAD_MAX / fmax(gaps, 1));
     for (size_t c = 0; c < chart->curves.count; c++) {
         struct chart_curve *curve = &chart->curves.items[c];
         double share = ((double)c - gaps / 2) * step;

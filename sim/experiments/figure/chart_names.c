@@ -8,9 +8,9 @@
 #include "sim/experiments/figure/chart.h"
 
 static const double LINE = 1.25, INDENT = 0.6; /* in units of the names' font */
-static const double SHIFT_MOST = 4;            /* the largest distance of a name from its curve, in font sizes */
-static const double TIE = 0.1;         /* points that are closer than about this many font sizes look like one point */
-static const double WIDTH_MOST = 0.25; /* the largest share of the canvas's width that the names may take */
+static const double SHIFT_MAX = 4;             /* the largest distance of a name from its curve, in font sizes */
+static const double TIE = 0.1;        /* points that are closer than about this many font sizes look like one point */
+static const double WIDTH_MAX = 0.25; /* the largest share of the canvas's width that the names may take */
 
 struct name {
     const struct chart_curve *curve;
@@ -19,9 +19,9 @@ struct name {
 };
 
 struct curve_names {
-    struct name items[CHART_CURVES_MOST]; /* from bottom to top */
+    struct name items[CHART_CURVES_MAX]; /* from bottom to top */
     size_t count;
-    double font, width, width_most;
+    double font, width, width_max;
     double sample_width; /* the room for the symbol or the piece of line before each name */
     bool shows_lines;
 };
@@ -108,12 +108,12 @@ static double last_lead(const struct chart *chart, const struct chart_curve *a, 
 
 /* Returns false if the curve has no name or does not end near the right edge. */
 static bool name_insert(const struct chart *chart, const struct chart_curve *curve, struct curve_names *names) {
-    if (curve->points.count == 0 || curve->name.length == 0 || names->count == CHART_CURVES_MOST) {
+    if (curve->points.count == 0 || curve->name.length == 0 || names->count == CHART_CURVES_MAX) {
         return false;
     }
     const struct chart_point *end = &curve->points.items[curve->points.count - 1];
     SCOPED_TEXT(wrapped);
-    double room = names->width_most - INDENT * names->font;
+    double room = names->width_max - INDENT * names->font;
     names->width = fmax(names->width, chart_wrap_name(curve, CANVAS_BOLD * names->font, room, &wrapped));
     struct name name = {.curve = curve,
                         .end_x = chart_x(chart, end->x),
@@ -155,7 +155,7 @@ static bool has_dashes(const struct chart *chart) {
 /* Returns whether the names fit. */
 static bool names_try(const struct chart *chart, double size, struct curve_names *names) {
     *names = (struct curve_names){.font = size * chart->data->canvas.font,
-                                  .width_most = WIDTH_MOST * chart->data->canvas.width};
+                                  .width_max = WIDTH_MAX * chart->data->canvas.width};
     names->shows_lines = has_dashes(chart);
     names->sample_width = (names->shows_lines ? 2.3 : 1.2) * chart->data->canvas.font;
 
@@ -176,9 +176,9 @@ static bool names_try(const struct chart *chart, double size, struct curve_names
         fit = fit && bottom >= low;
     }
     for (size_t i = 0; i < names->count; i++) {
-        fit = fit && fabs(names->items[i].y - names->items[i].end_y) <= SHIFT_MOST * names->font;
+        fit = fit && fabs(names->items[i].y - names->items[i].end_y) <= SHIFT_MAX * names->font;
     }
-    return fit && names->width + INDENT * names->font <= names->width_most;
+    return fit && names->width + INDENT * names->font <= names->width_max;
 }
 
 static bool names_place(const struct chart *chart, struct curve_names *names) {
@@ -217,10 +217,10 @@ void chart_add_names(const struct chart *chart, struct text *out) {
         add_name_sample(chart, &names, name, out);
 
         SCOPED_TEXT(wrapped);
-        add_name(name->curve, CANVAS_BOLD * font, names.width_most - INDENT * font, &wrapped);
+        add_name(name->curve, CANVAS_BOLD * font, names.width_max - INDENT * font, &wrapped);
         size_t bold_lines = chart_line_count(&wrapped), line = 0;
         text_clear(&wrapped);
-        chart_wrap_name(name->curve, CANVAS_BOLD * font, names.width_most - INDENT * font, &wrapped);
+        chart_wrap_name(name->curve, CANVAS_BOLD * font, names.width_max - INDENT * font, &wrapped);
         double y = name->y + (name->height + LINE * font) / 2;
         for (char *rest = wrapped.bytes; rest != NULL;) {
             y -= LINE * font;

@@ -10,7 +10,7 @@
 
 static const double NOTE_FONT = 0.95;                       /* relative to the canvas's font */
 static const double LINE = 1.35, RING = 0.64, LEADER = 2.4; /* in units of the note's font */
-static const double WIDTH_LEAST = 9;                        /* a short note stays on one line */
+static const double WIDTH_MIN = 9;                          /* a short note stays on one line */
 /* Penalties for covering a curve and for extending the y axis, as distances in font sizes. */
 static const double CROSSING_COST = 15, COVERING_COST = 100, GROWTH_COST = 2.5;
 
@@ -95,7 +95,7 @@ static void place_try(const struct chart *chart, struct note note, struct note *
 /* Sets `wrap` for about `lines` lines of equal length, and gives the box its size. */
 static void shape(const char *words, int lines, struct note *note) {
     SCOPED_TEXT(wrapped);
-    note->wrap = fmax(canvas_text_width(words, note->font) / lines, WIDTH_LEAST * note->font);
+    note->wrap = fmax(canvas_text_width(words, note->font) / lines, WIDTH_MIN * note->font);
     while (canvas_wrap(words, note->font, note->wrap, &wrapped) > lines) {
         text_clear(&wrapped);
         note->wrap += note->font / 2;
@@ -108,10 +108,10 @@ static void shape(const char *words, int lines, struct note *note) {
 
 /* Finds the best place for the note's text. The cost of the place is infinite if the text fits nowhere in the graph. */
 static struct note place_best(const struct chart *chart, const struct chart_point *point) {
-    enum { STEPS = 60, LINES_MOST = 5 };
+    enum { STEPS = 60, LINES_MAX = 5 };
     const struct chart_box *graph = &chart->graph;
     struct note best = {.cost = HUGE_VAL};
-    for (int i = 0; i < 2 * LINES_MOST; i++) {
+    for (int i = 0; i < 2 * LINES_MAX; i++) {
         int lines = 1 + i / 2;
         struct note note = {.x = chart_x(chart, point->x),
                             .y = chart_y(chart, point->y),

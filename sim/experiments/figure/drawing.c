@@ -35,7 +35,7 @@ static bool has_column(const struct figure *figure, const struct cells *data, co
 
 /* The charts of a figure, from top to bottom or from left to right. */
 struct panels {
-    struct chart charts[FIGURE_UNITS_MOST];
+    struct chart charts[FIGURE_UNITS_MAX];
     size_t count;
     struct cells row_data;  /* the data with the smaller font of charts that stand side by side */
     struct text unmeasured; /* the metrics that a measured or standard figure leaves out */
@@ -49,8 +49,8 @@ static bool panels_add(struct panels *panels, const struct figure *figure, const
            strcmp(label_unit(metric, NULL), label_unit(panels->charts[i].metrics.items[0], NULL)) != 0) {
         i++;
     }
-    if (i == FIGURE_UNITS_MOST) {
-        text_add(error, "[figure %s]: the metrics have more than %d units", figure->name, FIGURE_UNITS_MOST);
+    if (i == FIGURE_UNITS_MAX) {
+        text_add(error, "[figure %s]: the metrics have more than %d units", figure->name, FIGURE_UNITS_MAX);
         return false;
     }
     if (i == panels->count) {
@@ -80,7 +80,7 @@ static void add_explanations(const struct panels *panels, struct text *out) {
     const struct overlay *overlay = panels->charts[0].overlay;
     if (intervals && overlay != NULL) {
         text_add(out, "Bars: lowest to highest of %s%zu runs. ",
-                 overlay->runs_least < overlay->runs_most ? "up to " : "", overlay->runs_most);
+                 overlay->runs_least < overlay->runs_max ? "up to " : "", overlay->runs_max);
     }
     text_add(out, "%s%s%s%s", intervals && overlay == NULL ? "Error bars: 95% confidence intervals of the mean. " : "",
              wide ? "A bar that would end near or below 0 has no lower half. " : "",
@@ -164,7 +164,7 @@ static void add_x_axes(struct panels *panels, struct drawing_room room, struct t
 /* The height of a graph decides its margins, and the width decides the height of its x axis. A first pass with
  * estimated margins therefore finds the heights. */
 static void add_stack(struct panels *panels, struct drawing_room room, struct text *commands) {
-    struct text draft[FIGURE_UNITS_MOST] = {0};
+    struct text draft[FIGURE_UNITS_MAX] = {0};
     for (struct chart *chart = panels->charts; chart < panels->charts + panels->count; chart++) {
         chart->graph.left = 5 * chart->data->canvas.font;
         chart->graph.right = chart->data->canvas.width - 1.5 * chart->data->canvas.font;
@@ -196,7 +196,7 @@ static void add_margins(const struct chart *chart, struct text *out) {
 }
 
 static void add_panels(struct panels *panels, struct drawing_room room, struct text *out) {
-    struct text commands[FIGURE_UNITS_MOST] = {0};
+    struct text commands[FIGURE_UNITS_MAX] = {0};
     if (panels->charts[0].is_in_row) {
         chart_add_row(panels->charts, panels->count, room, commands);
     } else {

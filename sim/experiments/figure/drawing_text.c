@@ -74,7 +74,7 @@ struct block {
  * The font shrinks to avoid a second line, or to fit the share. The text takes up to twice its share before it shrinks
  * below note_font_least. */
 static double add_block(const struct canvas *canvas, struct block block, double y, bool is_above, struct text *out) {
-    enum { FONT_LEAST = 6 };
+    enum { FONT_MIN = 6 };
     double least = note_font_least(canvas), width = text_room(canvas) / (block.is_title ? CANVAS_BOLD : 1);
     double share = block.share * canvas->height,
            height = fmin(fmax(share, note_height_least(canvas, block.words)), 2 * share);
@@ -84,7 +84,7 @@ static double add_block(const struct canvas *canvas, struct block block, double 
         font = one_line;
     }
     SCOPED_TEXT(lines);
-    while (font > FONT_LEAST && canvas_wrap(block.words, font, width, &lines) * CANVAS_LINE * font > height) {
+    while (font > FONT_MIN && canvas_wrap(block.words, font, width, &lines) * CANVAS_LINE * font > height) {
         text_clear(&lines);
         font--;
     }

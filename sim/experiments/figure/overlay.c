@@ -52,7 +52,7 @@ static void add_range(struct overlay *overlay, const struct cells *data, size_t 
     rows_cell_number(out, lowest);
     rows_cell_number(out, highest);
     overlay->runs_least = row == 1 || count < overlay->runs_least ? count : overlay->runs_least;
-    overlay->runs_most = count > overlay->runs_most ? count : overlay->runs_most;
+    overlay->runs_max = count > overlay->runs_max ? count : overlay->runs_max;
 }
 
 static void add_ranges(struct overlay *overlay, const struct figure *figure, const struct cells *data, size_t row,

@@ -183,7 +183,7 @@ static void add_ring(const struct timeline_node *nodes, uint32_t lanes, const st
 }
 
 void timeline_graph(const struct trace *trace, struct text *out) {
-    enum { RING_NODES_MOST = 8 }; /* a larger graph is easier to read in layers */
+    enum { RING_NODES_MAX = 8 }; /* a larger graph is easier to read in layers */
     uint32_t lanes = (uint32_t)trace->open.count, count = 0;
     struct timeline_node *nodes = mem_new(lanes + 1, sizeof *nodes);
     bool *is_drawn = mem_new(trace->edges.count + 1, sizeof *is_drawn);
@@ -220,7 +220,7 @@ void timeline_graph(const struct trace *trace, struct text *out) {
                      colour_of(name));
         }
     }
-    if (ring != NULL && count <= RING_NODES_MOST) {
+    if (ring != NULL && count <= RING_NODES_MAX) {
         add_ring(nodes, lanes, ring, out);
     }
     mem_free(nodes);

@@ -178,7 +178,7 @@ static void print_warnings(const struct report_folder *folder) {
 enum exit_code report_export(const char *path, const struct export_request *request) {
     struct report_folder folder;
     struct summary_columns columns = {0};
-    struct text names[2 * EXPORT_METRICS_MOST] = {0};
+    struct text names[2 * EXPORT_METRICS_MAX] = {0};
     enum exit_code end = report_folder_open(&folder, path);
     if (end == EXIT_CODE_DONE && request->format == EXPORT_JSON) {
         report_json_print(&folder);

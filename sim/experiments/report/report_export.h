@@ -8,11 +8,11 @@
 #include "sim/system/release.h"
 
 enum export_format { EXPORT_NONE, EXPORT_MARKDOWN, EXPORT_LATEX, EXPORT_CSV, EXPORT_TEXT, EXPORT_JSON };
-enum { EXPORT_METRICS_MOST = 16 };
+enum { EXPORT_METRICS_MAX = 16 };
 
 struct export_request {
     enum export_format format;
-    const char *metrics[EXPORT_METRICS_MOST];
+    const char *metrics[EXPORT_METRICS_MAX];
     size_t metric_count; /* 0: as many of the figures' metrics as fit a column of a paper */
     bool warns;          /* repeats the warnings of the run on stderr */
 };

@@ -11,7 +11,7 @@
 #include "sim/experiments/report/markup.h"
 #include "sim/experiments/results/ceiling.h"
 
-enum { LINES_MOST = 3 };
+enum { LINES_MAX = 3 };
 static const double SHOWN_FROM = 0.05, REPORTED_FROM = 0.001, HOT_FROM = 0.25;
 
 static const char *const titles[BLAME_KINDS] = {"Statements that wait",
@@ -171,7 +171,7 @@ static bool is_telling(const struct blames *blames, const struct blame_entry *bl
 static void add_kind(const struct blames *blames, enum blame_kind kind, size_t width, struct text *out) {
     int shown = 0;
     for (const struct blame_entry *blame = NULL;
-         shown < LINES_MOST && (blame = blames_next_of(blames, blame, kind)) != NULL;) {
+         shown < LINES_MAX && (blame = blames_next_of(blames, blame, kind)) != NULL;) {
         double share = blames_share(blames, blame);
         if (is_telling(blames, blame) && ((shown == 0 && kind != BLAME_ROW) || share >= SHOWN_FROM)) {
             if (shown++ == 0) {

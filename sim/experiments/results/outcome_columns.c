@@ -44,10 +44,10 @@ void outcome_columns(struct text *out) {
     }
 }
 
-enum { COLUMNS_MOST = 1024 };
+enum { COLUMNS_MAX = 1024 };
 
 struct line {
-    char *cells[COLUMNS_MOST];
+    char *cells[COLUMNS_MAX];
     size_t count;
 };
 
@@ -55,9 +55,9 @@ struct line {
 static bool line_take(struct line *line, char **rest) {
     line->count = 0;
     if (*rest != NULL) {
-        *rest = rows_split(*rest, line->cells, COLUMNS_MOST, &line->count);
+        *rest = rows_split(*rest, line->cells, COLUMNS_MAX, &line->count);
     }
-    return line->count <= COLUMNS_MOST;
+    return line->count <= COLUMNS_MAX;
 }
 
 /* The index of the name, or names->count. The search starts at `guess`, because most columns keep their place. */

@@ -101,7 +101,7 @@ static bool table_open(struct results *results, int number, results_header *writ
 
 size_t results_jobs(const struct experiment *experiment, int64_t only_replication) {
     const struct experiment_facts *facts = experiment_facts(experiment);
-    return facts->points * (only_replication > 0 ? 1 : (size_t)facts->replications_most);
+    return facts->points * (only_replication > 0 ? 1 : (size_t)facts->replications_max);
 }
 
 uint64_t results_replication(const struct results *results, size_t job) {

@@ -120,7 +120,7 @@ uint32_t runner_replications_wanted(const struct experiment_facts *facts, const 
         return has;
     }
     double needed = defined > 1 ? advice_replications(mean, half_width, has, facts->precision) : 2.0 * has;
-    double most = facts->replications_most < 2 * (int64_t)has ? (double)facts->replications_most : 2.0 * has;
+    double most = facts->replications_max < 2 * (int64_t)has ? (double)facts->replications_max : 2.0 * has;
     needed = needed > has + 1.0 ? needed : has + 1.0;
     return (uint32_t)(needed < most ? needed : most);
 }

@@ -18,7 +18,7 @@
 #include "sim/system/workers.h"
 #include "workloads/workload.h"
 
-enum { MESSAGES_MOST = 20 };
+enum { MESSAGES_MAX = 20 };
 
 static uint64_t replication_of(const struct runner *runner, size_t job) {
     int64_t only = runner->request->only_replication;
@@ -100,10 +100,10 @@ static void print_run(struct runner *runner, size_t job) {
     fprintf(stderr, " replication=%" PRIu64 ": ", replication_of(runner, job));
 }
 
-/* Starts a message. Returns false after MESSAGES_MOST messages. */
+/* Starts a message. Returns false after MESSAGES_MAX messages. */
 static bool message_begin(struct runner *runner, size_t job) {
     runner->messages++;
-    if (runner->messages > MESSAGES_MOST) {
+    if (runner->messages > MESSAGES_MAX) {
         return false;
     }
     print_run(runner, job);
@@ -112,7 +112,7 @@ static bool message_begin(struct runner *runner, size_t job) {
 
 static void print_note(struct runner *runner, size_t job, const struct outcome_section *note) {
     runner->notes++;
-    if (runner->notes <= MESSAGES_MOST) {
+    if (runner->notes <= MESSAGES_MAX) {
         print_run(runner, job);
         fprintf(stderr, "%.*s\n", (int)note->length, note->bytes);
     }
@@ -291,8 +291,8 @@ enum workers_end runner_work(struct runner *runner, void (*run)(void *context, s
     enum workers_end end = workers_run(&order);
     int failure = errno;
     progress_clear(&runner->progress);
-    if (runner->notes > MESSAGES_MOST) {
-        fprintf(stderr, "ccsim: ... and %zu notes more\n", runner->notes - MESSAGES_MOST);
+    if (runner->notes > MESSAGES_MAX) {
+        fprintf(stderr, "ccsim: ... and %zu notes more\n", runner->notes - MESSAGES_MAX);
     }
     errno = failure;
     return end;
@@ -320,8 +320,8 @@ static enum workers_end compute_rounds(struct runner *runner) {
 enum workers_end runner_compute(struct runner *runner) {
     enum workers_end end = compute_rounds(runner);
     int failure = errno;
-    if (runner->messages > MESSAGES_MOST) {
-        fprintf(stderr, "ccsim: ... and %zu messages more\n", runner->messages - MESSAGES_MOST);
+    if (runner->messages > MESSAGES_MAX) {
+        fprintf(stderr, "ccsim: ... and %zu messages more\n", runner->messages - MESSAGES_MAX);
     }
     errno = failure;
     return end;

@@ -7,7 +7,7 @@
 #define UNSEEN      3
 #define ERRORS      2   /* the distance from the limit, in standard errors */
 #define TAIL_ERRORS 2.3 /* the distance for count_for_tail, chosen with tests/capacity/test_confirmed.c */
-#define COUNT_LEAST 50
+#define COUNT_MIN   50
 #define TAIL_FACTOR 20  /* the tail has this many times as many transactions as lie beyond the quantile */
 #define RUN_FACTOR  5   /* a run's length divided by the response times that it can show */
 #define MAX_IMPLIES .99 /* a limit on the maximum needs as many transactions as a limit on this quantile */
@@ -106,7 +106,7 @@ struct latency_estimate latency_judge(const struct latency_sample *sample, struc
     const struct histogram *times = &sample->times;
     struct latency_moments moments = moments_of(times, limit.ms);
     double open_ms = to_ms(sample->oldest_ns);
-    double least = COUNT_LEAST;
+    double least = COUNT_MIN;
     double needed = 0;
     double value_ms;
 

@@ -8,7 +8,7 @@
 #include <gsl/gsl_multifit_nlinear.h>
 #include <math.h>
 
-enum { PARAMETERS = 3, STEPS_MOST = 200 };
+enum { PARAMETERS = 3, STEPS_MAX = 200 };
 
 struct sample {
     const struct usl_point *points;
@@ -84,13 +84,13 @@ static void take(gsl_multifit_nlinear_workspace *work, const struct sample *samp
                         .b_error = sqrt(variance * gsl_matrix_get(covariance, 1, 1)),
                         .c_error = sqrt(variance * gsl_matrix_get(covariance, 2, 2)),
                         .n_least = sample->points[0].n,
-                        .n_most = sample->points[0].n};
+                        .n_max = sample->points[0].n};
     for (size_t i = 0; i < sample->count; i++) {
         const struct usl_point *point = &sample->points[i];
         double miss = fabs(usl_at(fit, point->n) / point->throughput - 1);
-        fit->miss_most = fmax(fit->miss_most, miss);
+        fit->miss_max = fmax(fit->miss_max, miss);
         fit->n_least = fmin(fit->n_least, point->n);
-        fit->n_most = fmax(fit->n_most, point->n);
+        fit->n_max = fmax(fit->n_max, point->n);
     }
     gsl_matrix_free(covariance);
 }
@@ -104,12 +104,12 @@ static bool search(const struct sample *sample, gsl_vector *at, struct usl *fit)
         .f = residuals, .df = derivatives, .n = sample->count, .p = PARAMETERS, .params = &data};
     int why = GSL_SUCCESS, end = gsl_multifit_nlinear_init(at, &system, work);
     if (end == GSL_SUCCESS) {
-        end = gsl_multifit_nlinear_driver(STEPS_MOST, 1e-10, 1e-10, 0, NULL, NULL, &why, work);
+        end = gsl_multifit_nlinear_driver(STEPS_MAX, 1e-10, 1e-10, 0, NULL, NULL, &why, work);
     }
     bool good = end == GSL_SUCCESS || why == GSL_ENOPROG; /* GSL_ENOPROG: the starting fit cannot be improved */
     if (good) {
         take(work, sample, fit);
-        good = isfinite(fit->a) && isfinite(fit->b) && isfinite(fit->miss_most) && fit->c > 0;
+        good = isfinite(fit->a) && isfinite(fit->b) && isfinite(fit->miss_max) && fit->c > 0;
     }
     gsl_multifit_nlinear_free(work);
     return good;
@@ -121,7 +121,7 @@ bool usl_fit(const struct usl_point *points, size_t count, struct usl *fit) {
             return false;
         }
     }
-    if (count < USL_POINTS_LEAST) {
+    if (count < USL_POINTS_MIN) {
         return false;
     }
     gsl_error_handler_t *before = gsl_set_error_handler_off();

@@ -21,11 +21,11 @@ struct usl_point {
 struct usl {
     double a, b, c;
     double a_error, b_error, c_error; /* standard errors */
-    double n_least, n_most;           /* the range of n that was measured */
-    double miss_most;                 /* the largest |measured - fitted| / measured */
+    double n_least, n_max;            /* the range of n that was measured */
+    double miss_max;                  /* the largest |measured - fitted| / measured */
 };
 
-enum { USL_POINTS_LEAST = 5 };
+enum { USL_POINTS_MIN = 5 };
 #define USL_TOLERANCE .05 /* the largest relative error at which the fit holds at a point */
 
 /* Fits the law by least squares (Levenberg-Marquardt). Returns false if there are too few points or the fit does not

@@ -325,7 +325,7 @@ uint64_t sweep_program_digest(const struct experiment *sweep, const struct candi
 /* Gives a long measured run a series, unless experiment.series is set. */
 void sweep_default_series(struct experiment *sweep);
 void sweep_check_method(struct experiment *sweep);
-int64_t sweep_replications_most(const struct experiment *sweep);
+int64_t sweep_replications_max(const struct experiment *sweep);
 /* Returns true if `compare` names an algorithm that --only has not removed. */
 bool sweep_compares(const struct experiment *sweep);
 

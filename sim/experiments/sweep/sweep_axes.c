@@ -451,7 +451,7 @@ static struct place sweep_place(const struct experiment *sweep) {
 }
 
 static void check_count(struct experiment *sweep) {
-    int64_t replications = sweep_replications_most(sweep);
+    int64_t replications = sweep_replications_max(sweep);
     uint64_t points = count_points(sweep);
     uint64_t runs = multiply(points, (uint64_t)replications);
     if (points == 0) {

@@ -171,10 +171,10 @@ static char *metrics_of(struct experiment *sweep, const char *section, const str
     if (units.count > 1 && figure_is_stacked((enum figure_kind)settings->kind)) {
         mistakes_add(&sweep->mistakes, setting->place,
                      "y: metrics with different units cannot be stacked. Set kind = bars, or list fewer metrics");
-    } else if (units.count > FIGURE_UNITS_MOST) {
+    } else if (units.count > FIGURE_UNITS_MAX) {
         mistakes_add(&sweep->mistakes, setting->place,
                      "y: the metrics have %zu units, and a figure shows at most %d. Move some to another figure",
-                     units.count, FIGURE_UNITS_MOST);
+                     units.count, FIGURE_UNITS_MAX);
     }
     catalog_names_free(&metrics);
     catalog_names_free(&units);

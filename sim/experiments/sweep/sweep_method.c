@@ -8,9 +8,9 @@
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/sweep.h"
 
-enum { PIECES_MOST = 100000, BATCHES_LEAST = 10, SUGGESTION_BYTES = 160 };
+enum { PIECES_MAX = 100000, BATCHES_MIN = 10, SUGGESTION_BYTES = 160 };
 
-int64_t sweep_replications_most(const struct experiment *sweep) {
+int64_t sweep_replications_max(const struct experiment *sweep) {
     return sweep->own.precision > 0 ? sweep->own.replications_max : sweep->own.replications;
 }
 
@@ -34,7 +34,7 @@ void sweep_default_series(struct experiment *sweep) {
 
     int64_t seconds = (run_seconds + INTERVALS - 1) / INTERVALS;
     if (seconds > INTERVAL_SECONDS_MAX) {
-        seconds = INTERVAL_SECONDS_MAX + run_seconds / PIECES_MOST;
+        seconds = INTERVAL_SECONDS_MAX + run_seconds / PIECES_MAX;
     }
 
     char value[32];
@@ -46,10 +46,10 @@ void sweep_default_series(struct experiment *sweep) {
 /* Limits the length of a series, because a run keeps it in memory. */
 static void check_series(struct experiment *sweep) {
     int64_t piece_ns = sweep->own.series_ns;
-    if (piece_ns > 0 && sweep->own.duration_ns / piece_ns > PIECES_MOST) {
+    if (piece_ns > 0 && sweep->own.duration_ns / piece_ns > PIECES_MAX) {
         mistakes_add(&sweep->mistakes, place_of(sweep, "series"),
                      "series: a run would have %" PRId64 " intervals, and the limit is %d. Set a longer interval",
-                     sweep->own.duration_ns / piece_ns, PIECES_MOST);
+                     sweep->own.duration_ns / piece_ns, PIECES_MAX);
     }
 }
 
@@ -95,9 +95,9 @@ static void check_precision(struct experiment *sweep) {
 
 static void check_batches(struct experiment *sweep) {
     const struct experiment_settings *own = &sweep->own;
-    if (own->batches > 0 && own->batches < BATCHES_LEAST) {
+    if (own->batches > 0 && own->batches < BATCHES_MIN) {
         mistakes_add(&sweep->mistakes, place_of(sweep, "batches"),
-                     "batches: fewer than %d give no reliable interval. Set 20 to 30", BATCHES_LEAST);
+                     "batches: fewer than %d give no reliable interval. Set 20 to 30", BATCHES_MIN);
     } else if (own->batches > 0 && own->replications > 1) {
         mistakes_add(&sweep->mistakes, place_of(sweep, "batches"),
                      "batches: the experiment has %" PRId64 " replications, but batches need replications = 1",

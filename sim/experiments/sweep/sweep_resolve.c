@@ -12,7 +12,7 @@
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
-enum { LABEL_PART_LEAST = 4 };
+enum { LABEL_PART_MIN = 4 };
 
 static void add_once(struct catalog_names *names, const char *name) {
     for (size_t i = 0; i < names->count; i++) {
@@ -214,7 +214,7 @@ static const char *option_labelled(const struct workload_ops *workload, const ch
     const struct option_table *options = catalog_options(AREA_WORKLOAD, NULL, workload);
     for (size_t i = 0; options != NULL && i < options->count; i++) {
         const char *label = label_words(workload->name, options->options[i].name);
-        if (label != NULL && strlen(word) >= LABEL_PART_LEAST && strstr(label, word) != NULL) {
+        if (label != NULL && strlen(word) >= LABEL_PART_MIN && strstr(label, word) != NULL) {
             return options->options[i].name;
         }
     }

@@ -17,7 +17,7 @@ enum {
     SHORT_WORK = 1200000,
     DEFAULT_RUNS = 21,     /* a smaller experiment may use the work of this many runs */
     PROBE_WORK = 100000,   /* a probe stops after this work, unless it has seen too little of the transactions */
-    PROBES_MOST = 21,      /* a larger grid is sampled */
+    PROBES_MAX = 21,       /* a larger grid is sampled */
     WINDOW_RESPONSES = 10, /* the duration stays above this many mean response times of each point */
     WARMUP_DIVISOR = 5,    /* the default warm-up keeps its share of the duration */
     MS = 1000000
@@ -142,7 +142,7 @@ void sweep_shorten(struct experiment *sweep) {
     if (!is_default(sweep, "duration")) {
         return;
     }
-    uint64_t size = grid_size(sweep), count = size < PROBES_MOST ? size : PROBES_MOST;
+    uint64_t size = grid_size(sweep), count = size < PROBES_MAX ? size : PROBES_MAX;
     struct sweep_probe all = {0};
     for (uint64_t i = 0; i < count && can_shorten(all); i++) {
         struct sweep_probe one = probe_point(sweep, count > 1 ? i * (size - 1) / (count - 1) : 0);

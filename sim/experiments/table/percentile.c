@@ -5,18 +5,18 @@
 
 #include "sim/experiments/csv/rows.h"
 
-enum { P50_LEAST = 10, P95_LEAST = 20, P99_LEAST = 100 };
+enum { P50_MIN = 10, P95_MIN = 20, P99_MIN = 100 };
 
 static const struct percentile {
     const char *metric;
     const char *count; /* the metric that counts its samples */
     int least;
 } percentiles[] = {
-    {"response_p50_ms", "commits", P50_LEAST},   {"response_p95_ms", "commits", P95_LEAST},
-    {"response_p99_ms", "commits", P99_LEAST},   {"wait_p50_ms", "commits", P50_LEAST},
-    {"wait_p95_ms", "commits", P95_LEAST},       {"wait_p99_ms", "commits", P99_LEAST},
-    {"rollback_p50_ms", "rollbacks", P50_LEAST}, {"rollback_p99_ms", "rollbacks", P99_LEAST},
-    {"commit_p99_ms", "commits", P99_LEAST},
+    {"response_p50_ms", "commits", P50_MIN},   {"response_p95_ms", "commits", P95_MIN},
+    {"response_p99_ms", "commits", P99_MIN},   {"wait_p50_ms", "commits", P50_MIN},
+    {"wait_p95_ms", "commits", P95_MIN},       {"wait_p99_ms", "commits", P99_MIN},
+    {"rollback_p50_ms", "rollbacks", P50_MIN}, {"rollback_p99_ms", "rollbacks", P99_MIN},
+    {"commit_p99_ms", "commits", P99_MIN},
 };
 
 /* Returns the percentile with which the column's name ends, or NULL. */

@@ -21,7 +21,7 @@
 /* KIND_SPREAD is the half-width of the previous column. A KIND_COUNT column is hidden if all its values are 0. */
 enum kind { KIND_TEXT, KIND_NUMBER, KIND_SPREAD, KIND_PERCENT, KIND_COUNT, KIND_EXACT_PERCENT };
 
-enum { DECIMALS_MOST = 9, PIPE_WIDTH = 80 };
+enum { DECIMALS_MAX = 9, PIPE_WIDTH = 80 };
 
 struct sheet {
     const struct cells *summary;
@@ -81,7 +81,7 @@ static int decimals_of(const struct sheet *sheet, size_t cell) {
         largest = isfinite(value) && value > largest ? value : largest;
     }
     int decimals = largest >= 1e5 ? 0 : largest >= 100 ? 1 : largest >= 10 ? 2 : 3;
-    while (sheet->in_words && largest > 0 && largest < 0.01 && decimals < DECIMALS_MOST) {
+    while (sheet->in_words && largest > 0 && largest < 0.01 && decimals < DECIMALS_MAX) {
         largest *= 10;
         decimals++;
     }

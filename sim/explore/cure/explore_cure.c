@@ -7,8 +7,8 @@
 #include "sim/explore/cure/explore_meaning.h"
 #include "sim/explore/cure/explore_remedy.h"
 
-enum { OFFERS_MOST = 3, COMBINED_MOST = 4 };
-enum { TRIALS_MOST = 150 }; /* no further combination is tried after this many remedies */
+enum { OFFERS_MAX = 3, COMBINED_MAX = 4 };
+enum { TRIALS_MAX = 150 }; /* no further combination is tried after this many remedies */
 
 struct explore_trials {
     struct explore_draft draft;
@@ -170,7 +170,7 @@ static bool search(const struct explore_trials *trials, const struct explore_rem
             return false;
         }
         cure->only_reads_differ =
-            only_reads_differ(answer) && (answer->is_complete || answer->bound == EXPLORE_BOUND_MOST);
+            only_reads_differ(answer) && (answer->is_complete || answer->bound == EXPLORE_BOUND_MAX);
     }
     return true;
 }
@@ -235,7 +235,7 @@ static bool is_worth_trying(struct explore_trials *trials, const struct explore_
     }
     size_t known = trials->tried.count;
     explore_remedies_add(&trials->draft, &trials->tried, *remedy);
-    return trials->safe.count < OFFERS_MOST && (trials->tried.count > known || remedy->kinds == 0);
+    return trials->safe.count < OFFERS_MAX && (trials->tried.count > known || remedy->kinds == 0);
 }
 
 /* Searches the changed file, and lists the cure if the user should know of it. */
@@ -340,7 +340,7 @@ static void try_migrations(struct explore_trials *trials, const struct explore_r
  * for the order complement others of their kind. */
 static void try_combined(struct explore_trials *trials, const struct explore_remedy *some, size_t next, int more) {
     struct explore_draft *draft = &trials->draft;
-    for (size_t i = next; i < trials->failed.count && trials->safe.count == 0 && trials->tried.count < TRIALS_MOST;
+    for (size_t i = next; i < trials->failed.count && trials->safe.count == 0 && trials->tried.count < TRIALS_MAX;
          i++) {
         const struct explore_remedy *other = &trials->failed.items[i];
         if ((some->kinds & other->kinds & ~(unsigned)EXPLORE_CURE_ORDER) != 0 ||
@@ -389,7 +389,7 @@ static void try_all(struct explore_trials *trials) {
     }
     unsigned needless = has_conflict(trials->base) ? 0 : EXPLORE_CURE_INDEX | EXPLORE_CURE_ORDER;
     try_kinds(trials, &remedies, ~(needless | EXPLORE_CURE_RAISE_LEVEL | EXPLORE_CURE_LOCK_TABLES));
-    for (int count = 2; count <= COMBINED_MOST; count++) {
+    for (int count = 2; count <= COMBINED_MAX; count++) {
         try_combined(trials, &none, 0, count);
     }
     if (!trials->only_retries) {

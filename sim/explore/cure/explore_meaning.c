@@ -6,10 +6,10 @@
 #include "sim/explore/sql/explore_range.h"
 
 enum {
-    REPEATS_MOST = 3, /* in an order of up to this length, a session may run again, and so meet its own rows */
-    LENGTH_MOST = 6,
-    SAMPLES = 8,        /* a file with random variables plays each order with this many sets of values */
-    WORK_MOST = 500000, /* counted in compared rows. The shortest orders come first */
+    REPEATS_MAX = 3, /* in an order of up to this length, a session may run again, and so meet its own rows */
+    LENGTH_MAX = 6,
+    SAMPLES = 8,       /* a file with random variables plays each order with this many sets of values */
+    WORK_MAX = 500000, /* counted in compared rows. The shortest orders come first */
     PLAY_WORK = 200
 };
 
@@ -134,7 +134,7 @@ struct explore_version {
 struct explore_series {
     struct explore_version before, after;
     unsigned kinds;
-    const char *order[LENGTH_MOST]; /* the names of the sessions */
+    const char *order[LENGTH_MAX]; /* the names of the sessions */
     size_t length;
     size_t position; /* in `order`, of the session that is running */
     uint64_t sample;
@@ -250,7 +250,7 @@ static bool leave_same_rows(const struct explore_series *series, const struct sq
 static bool keeps_order(struct explore_series *series) {
     uint64_t samples = series->ranges.count > 0 ? SAMPLES : 1;
     bool is_kept = true;
-    for (series->sample = 0; is_kept && series->sample < samples && series->work < WORK_MOST; series->sample++) {
+    for (series->sample = 0; is_kept && series->sample < samples && series->work < WORK_MAX; series->sample++) {
         struct sql_play old = {0}, new = {0};
         if (play_order(series, &series->before, &old)) {
             is_kept = play_order(series, &series->after, &new) && leave_same_rows(series, &old, &new);
@@ -273,9 +273,9 @@ static bool keeps_orders(struct explore_series *series, size_t count, uint64_t u
     }
 
     const struct explore_draft *draft = series->before.draft;
-    for (size_t i = 0; i < draft->script.sessions.count && series->work < WORK_MOST; i++) {
+    for (size_t i = 0; i < draft->script.sessions.count && series->work < WORK_MAX; i++) {
         uint64_t bit = UINT64_C(1) << i;
-        bool may_repeat = series->length <= REPEATS_MOST && !draft->sessions[i].is_migration && !draft->script.is_spec;
+        bool may_repeat = series->length <= REPEATS_MAX && !draft->sessions[i].is_migration && !draft->script.is_spec;
         if ((used & bit) != 0 && !may_repeat) {
             continue;
         }
@@ -296,11 +296,11 @@ bool explore_meaning_holds_in_series(struct explore_draft *before, struct explor
     find_ranges(&series);
 
     bool holds = true;
-    for (series.length = 1; holds && series.length <= LENGTH_MOST; series.length++) {
+    for (series.length = 1; holds && series.length <= LENGTH_MAX; series.length++) {
         holds = keeps_orders(&series, 0, 0);
     }
 
-    if (series.work >= WORK_MOST || before->script.sessions.count > LENGTH_MOST) {
+    if (series.work >= WORK_MAX || before->script.sessions.count > LENGTH_MAX) {
         text_add(advice, "%sOnly the shorter serial orders were compared with those of your file.",
                  advice->length > 0 ? " " : "");
     }

@@ -50,8 +50,8 @@ const char *explore_remedy_lock_select(struct explore_draft *draft, const struct
                                 explore_remedy_lock_clause(draft, block, relation));
 }
 
-const char *explore_remedy_plain_name(struct explore_draft *draft, const char *words, size_t bytes_most) {
-    char *name = sql_arena_string(&draft->arena, words, encoding_prefix_length(words, strlen(words), bytes_most));
+const char *explore_remedy_plain_name(struct explore_draft *draft, const char *words, size_t bytes_max) {
+    char *name = sql_arena_string(&draft->arena, words, encoding_prefix_length(words, strlen(words), bytes_max));
     for (char *at = name; *at != '\0';) {
         size_t letter = encoding_letter_length(at, strlen(at));
         if (letter == 0 && !(at == name ? isalpha((unsigned char)*at) : isalnum((unsigned char)*at))) {

@@ -48,7 +48,7 @@ const char *explore_remedy_lock_clause(struct explore_draft *draft, const struct
 const char *explore_remedy_lock_select(struct explore_draft *draft, const struct explore_block *block,
                                        const struct sql_relation *relation, const char *columns, const char *where);
 /* A short name that needs no quotes. */
-const char *explore_remedy_plain_name(struct explore_draft *draft, const char *words, size_t bytes_most);
+const char *explore_remedy_plain_name(struct explore_draft *draft, const char *words, size_t bytes_max);
 /* Adds the sentence to the advice, unless it is there. */
 void explore_remedy_advise(struct explore_draft *draft, struct explore_remedy *remedy, const char *sentence);
 /* Like explore_tokens_on_row, for the value of an assignment of `write`. */

@@ -7,7 +7,7 @@
  * other columns could pass the search too, but only because the sessions of the file happen to have equal values. */
 #include "sim/explore/cure/explore_remedy.h"
 
-enum { GET_LOCK_TIMEOUT_S = 60, LOCK_NAME_BYTES = 20, LOCK_COLUMNS_MOST = 2 }; /* MySQL's names have up to 64 letters */
+enum { GET_LOCK_TIMEOUT_S = 60, LOCK_NAME_BYTES = 20, LOCK_COLUMNS_MAX = 2 }; /* MySQL's names have up to 64 letters */
 
 /* One use of the table. */
 struct explore_visit {
@@ -236,7 +236,7 @@ static bool has_one_spelling(const struct explore_draft *draft, const struct sql
 static struct sql_numbers find_group_columns(const struct explore_visitors *visitors) {
     const struct sql_relation *relation = visitors->relation;
     struct sql_numbers columns = {0};
-    for (size_t i = 0; i < relation->shown.count && columns.count < LOCK_COLUMNS_MOST; i++) {
+    for (size_t i = 0; i < relation->shown.count && columns.count < LOCK_COLUMNS_MAX; i++) {
         int column = relation->shown.items[i];
         if (has_one_spelling(visitors->draft, &relation->columns.items[column].type) &&
             forms_groups(visitors, &(struct sql_numbers){.items = &column, .count = 1})) {

@@ -3,7 +3,7 @@
 
 #include "sim/explore/cure/explore_remedy.h"
 
-enum { MOVES_MOST = 16 }; /* each single move costs a search */
+enum { MOVES_MAX = 16 }; /* each single move costs a search */
 
 /* The position of the first table that the statement locks, or -1. */
 static int rank_of(struct explore_draft *draft, const struct explore_passage *passage) {
@@ -100,7 +100,7 @@ void explore_remedy_moves(struct explore_draft *draft, struct explore_remedies *
         }
     }
     explore_remedies_add(draft, out, sorted);
-    size_t most = out->count + MOVES_MOST;
+    size_t most = out->count + MOVES_MAX;
     for (size_t i = draft->blocks.count; i-- > 0;) {
         const struct explore_block *block = &draft->blocks.items[i];
         for (const struct explore_passage *passage = block->first; !block->is_loose && passage <= block->last;

@@ -10,9 +10,9 @@
 #include "sim/sql/play/sql_play.h"
 #include "workloads/sql/sql_load.h"
 
-/* A file with long scans gets fewer rounds: no round starts after EVENTS_MOST events. */
-enum { CLIENTS = 8, ROUNDS_MOST = 200, EVENTS_MOST = 200000, ATTEMPTS_MOST = 1000 };
-#define ROUND_MOST_NS INT64_C(3600000000000)
+/* A file with long scans gets fewer rounds: no round starts after EVENTS_MAX events. */
+enum { CLIENTS = 8, ROUNDS_MAX = 200, EVENTS_MAX = 200000, ATTEMPTS_MAX = 1000 };
+#define ROUND_MAX_NS INT64_C(3600000000000)
 
 struct explore_client {
     struct sql_terminal terminal;
@@ -209,7 +209,7 @@ static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, str
     uint64_t events = 0, retries = 0, ends = 0;
     double seconds = 0;
     int count = 0;
-    while (count < ROUNDS_MOST && events < EVENTS_MOST &&
+    while (count < ROUNDS_MAX && events < EVENTS_MAX &&
            sql_fixture_enter(rounds->fixture, &rounds->script, &rounds->mistake)) {
         struct run_result result;
         spec->replication = (uint64_t)++count;
@@ -253,13 +253,13 @@ static void measure(struct explore_rounds *rounds, const struct explore_input *i
                             .restart = costs->spec.restart,
                             .sites = costs->spec.sites,
                             .seed = 1,
-                            .duration_ns = ROUND_MOST_NS};
+                            .duration_ns = ROUND_MAX_NS};
     spec.system.terminals = (int64_t)rounds->clients.count;
     spec.system.arrival_rate.count = 0;
     spec.system.burst = true;
     spec.system.start_within_ns = costs->spec.cost.round_trip.mean_ns;
     spec.system.mpl = OPTION_UNLIMITED;
-    spec.restart.max_attempts = ATTEMPTS_MOST;
+    spec.restart.max_attempts = ATTEMPTS_MAX;
     run_rounds(rounds, &spec, speed);
     mem_free(options);
 }

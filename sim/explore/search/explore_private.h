@@ -38,9 +38,9 @@ struct explore {
     struct explore_marker *markers;
     bool has_fresh_marks, must_restart;
     size_t stage;
-    uint64_t work, work_most; /* the work that the running pass has done, and its limit */
-    uint64_t largest_work;    /* the most work that a finished pass has needed, not counting variants */
-    uint64_t spent_work;      /* the work limit of the latest pass that reached its limit, not counting variants */
+    uint64_t work, work_max; /* the work that the running pass has done, and its limit */
+    uint64_t largest_work;   /* the most work that a finished pass has needed, not counting variants */
+    uint64_t spent_work;     /* the work limit of the latest pass that reached its limit, not counting variants */
     bool has_all_switches;
     bool has_given_up;            /* a pass has used up its work, so the larger ones would too */
     struct explore_answer answer; /* what the finished passes have found */

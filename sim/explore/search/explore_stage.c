@@ -22,7 +22,7 @@ static const struct explore_stage {
      * a state. Most inputs then need no pass with a bound. */
     {{.grain = EXPLORE_STEPS}, 2 * WORK, 16},
     {{.grain = EXPLORE_STEPS, .bound = 1}, 8 * WORK, 16},
-    {{.grain = EXPLORE_STEPS, .bound = EXPLORE_BOUND_MOST}, 8 * WORK, 8},
+    {{.grain = EXPLORE_STEPS, .bound = EXPLORE_BOUND_MAX}, 8 * WORK, 8},
     {{.grain = EXPLORE_STEPS, .bound = 1, .variant = EXPLORE_LATE_PURGE}, 2 * WORK, 2},
     {{.grain = EXPLORE_ORDERS, .variant = EXPLORE_OTHER_PLAN}, 2 * WORK, 2},
     {{.grain = EXPLORE_STEPS, .bound = 1, .variant = EXPLORE_OTHER_PLAN}, 2 * WORK, 2},
@@ -123,7 +123,7 @@ void explore_stage_begin(struct explore *search) {
     search->rules.is_plain = search->request.is_plain;
     search->rules.judges_copy = search->request.judges_copy;
     search->work = 0;
-    search->work_most = work_of(search, &stages[search->stage]);
+    search->work_max = work_of(search, &stages[search->stage]);
 }
 
 bool explore_stage_end(struct explore *search, bool is_whole) {
@@ -142,7 +142,7 @@ bool explore_stage_end(struct explore *search, bool is_whole) {
         return !stops;
     }
     if (!is_whole && rules->variant == EXPLORE_AS_WRITTEN) {
-        search->spent_work = search->work_most;
+        search->spent_work = search->work_max;
     }
     note_reach(search, is_whole);
     while (!stops && ++search->stage < STAGES) {

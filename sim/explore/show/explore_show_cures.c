@@ -11,18 +11,18 @@
 
 /* ---- The lines that a cure changes ---- */
 
-enum { PLACES_MOST = 4 };
+enum { PLACES_MAX = 4 };
 
 /* Adds " (lines 5 and 8)", or nothing if no line changes. */
 static void add_line_numbers(const struct explore_cure_lines *lines, struct text *out) {
-    uint32_t numbers[PLACES_MOST + 1];
+    uint32_t numbers[PLACES_MAX + 1];
     size_t count = 0;
-    for (size_t i = 0; i < lines->count && count <= PLACES_MOST; i++) {
+    for (size_t i = 0; i < lines->count && count <= PLACES_MAX; i++) {
         if (count == 0 || lines->items[i].number > numbers[count - 1]) {
             numbers[count++] = lines->items[i].number;
         }
     }
-    if (count > PLACES_MOST) {
+    if (count > PLACES_MAX) {
         text_add(out, " (from line %" PRIu32 " on)", numbers[0]);
         return;
     }

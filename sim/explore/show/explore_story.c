@@ -11,7 +11,7 @@
 #include "sim/sql/play/sql_player.h"
 #include "sim/sql/show/sql_words.h"
 
-enum { LINES_MOST = 14, LINE_WIDTH = 120, RESULT_WIDTH = 28, GAPS_WIDTH = 7 };
+enum { LINES_MAX = 14, LINE_WIDTH = 120, RESULT_WIDTH = 28, GAPS_WIDTH = 7 };
 
 struct explore_teller {
     struct sql_script script;
@@ -82,12 +82,12 @@ struct explore_cells {
 
 static void add_steps(const struct explore_teller *teller, size_t width, struct text *out) {
     const struct sql_play *play = &teller->play;
-    struct explore_cells lines[LINES_MOST] = {0};
+    struct explore_cells lines[LINES_MAX] = {0};
     size_t count = 0, widths[3] = {0};
     width = width < LINE_WIDTH ? width : LINE_WIDTH;
     for (size_t i = teller->end; i-- > 0;) {
         const struct sql_play_event *event = &play->events.items[i];
-        if (is_told(play, event) && count++ < LINES_MOST) {
+        if (is_told(play, event) && count++ < LINES_MAX) {
             struct text *texts = lines[count - 1].texts, result = {0};
             add_result(teller, event, &result);
             encoding_add_short(sql_words_session(play, event->session), width / 5, &texts[0]);
@@ -101,11 +101,11 @@ static void add_steps(const struct explore_teller *teller, size_t width, struct 
             }
         }
     }
-    if (count > LINES_MOST) {
-        text_add(out, "  (%zu earlier step%s)\n", count - LINES_MOST, sql_words_plural(count - LINES_MOST));
+    if (count > LINES_MAX) {
+        text_add(out, "  (%zu earlier step%s)\n", count - LINES_MAX, sql_words_plural(count - LINES_MAX));
     }
     size_t room = width - widths[0] - widths[2] - GAPS_WIDTH, column = widths[1] < room ? widths[1] : room;
-    for (size_t i = count < LINES_MOST ? count : LINES_MOST; i-- > 0;) {
+    for (size_t i = count < LINES_MAX ? count : LINES_MAX; i-- > 0;) {
         struct text *texts = lines[i].texts, sql = {0};
         encoding_add_short(texts[1].bytes, texts[1].length > room ? room - strlen("...") : room, &sql);
         int gap = texts[2].length > 0 ? (int)column + 3 - (int)terminal_text_width(text_string(&sql)) : 0;

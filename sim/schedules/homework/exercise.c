@@ -31,7 +31,7 @@ size_t exercise_read_step(const char *text, struct exercise_step *step) {
     for (size_t i = 0; i < sizeof spellings / sizeof spellings[0]; i++) {
         size_t length = strlen(spellings[i].name);
         if (strncmp(text, spellings[i].name, length) != 0 || text[length] < '1' ||
-            text[length] > '0' + EXERCISE_TXNS_MOST) {
+            text[length] > '0' + EXERCISE_TXNS_MAX) {
             continue;
         }
         *step = (struct exercise_step){(uint8_t)spellings[i].action, (uint8_t)(text[length] - '0'), 0};

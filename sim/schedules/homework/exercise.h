@@ -5,7 +5,7 @@
  *
  * Invariants of an exercise
  *  1. No step occurs twice, so the text of a step identifies it.
- *  2. Transactions are numbered from 1 to EXERCISE_TXNS_MOST. An item is one letter. */
+ *  2. Transactions are numbered from 1 to EXERCISE_TXNS_MAX. An item is one letter. */
 #ifndef CCSIM_SCHEDULES_HOMEWORK_EXERCISE_H
 #define CCSIM_SCHEDULES_HOMEWORK_EXERCISE_H
 
@@ -17,11 +17,11 @@
 #include "sim/core/base/text/text.h"
 
 enum {
-    EXERCISE_TXNS_MOST = 6,
-    EXERCISE_ACCESSES_LEAST = 2, /* the fewest reads and writes of one transaction */
-    EXERCISE_ACCESSES_MOST = 4,
-    EXERCISE_STEPS_MOST = 3 * EXERCISE_ACCESSES_MOST * EXERCISE_TXNS_MOST, /* each access with a lock and an unlock */
-    EXERCISE_COUNT_MOST = 1000
+    EXERCISE_TXNS_MAX = 6,
+    EXERCISE_ACCESSES_MIN = 2, /* the fewest reads and writes of one transaction */
+    EXERCISE_ACCESSES_MAX = 4,
+    EXERCISE_STEPS_MAX = 3 * EXERCISE_ACCESSES_MAX * EXERCISE_TXNS_MAX, /* each access with a lock and an unlock */
+    EXERCISE_COUNT_MAX = 1000
 };
 
 /* ---- Questions (exercise_question.c) ---- */
@@ -107,7 +107,7 @@ struct exercise {
     enum exercise_kind kind;
     int number; /* the exercise's number on the sheet */
     int count;
-    struct exercise_step steps[EXERCISE_STEPS_MOST];
+    struct exercise_step steps[EXERCISE_STEPS_MAX];
 };
 struct exercise_sheet {
     struct exercise *items;
@@ -132,7 +132,7 @@ static inline bool exercise_has_requests(const struct exercise *exercise) { retu
 
 struct exercise_txns {
     int count;
-    int items[EXERCISE_STEPS_MOST];
+    int items[EXERCISE_STEPS_MAX];
 };
 struct exercise_solution {
     bool yes;
@@ -142,7 +142,7 @@ struct exercise_solution {
     struct exercise_txns txns; /* one valid list; a cycle does not repeat its first transaction */
     int step;                  /* for EVIDENCE_STEP: the index of the step */
     /* The precedence graph or the wait-for graph. An edge holds its cause, and is empty if it does not exist. */
-    char edges[EXERCISE_TXNS_MOST + 1][EXERCISE_TXNS_MOST + 1][32];
+    char edges[EXERCISE_TXNS_MAX + 1][EXERCISE_TXNS_MAX + 1][32];
     struct text reason;
 };
 

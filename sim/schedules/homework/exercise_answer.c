@@ -42,7 +42,7 @@ static void take_txn(struct answer_reader *reader, int txn) {
     }
     if (txns->count > 0 && !reader->in_list) {
         reader->answer->doubt = "it has more than one list of transactions";
-    } else if (txns->count < EXERCISE_STEPS_MOST && (txns->count == 0 || txns->items[txns->count - 1] != txn)) {
+    } else if (txns->count < EXERCISE_STEPS_MAX && (txns->count == 0 || txns->items[txns->count - 1] != txn)) {
         txns->items[txns->count++] = txn; /* T1 -> T2, T2 -> T1 names T2 once */
     }
     reader->in_list = true;

@@ -23,7 +23,7 @@
 enum {
     MIXING_MOVES = 6,    /* the moves that mix the steps before the first bisection */
     MOVES = 20,          /* the most moves in one search for an exercise */
-    MOVE_MOST = 2048,    /* the most exchanges of neighbouring steps in one move */
+    MOVE_MAX = 2048,     /* the most exchanges of neighbouring steps in one move */
     SEARCHES = 1000,     /* the most searches for one exercise */
     OPENING = 3,         /* the number of first steps in which exercises must differ */
     NEARBY = 14,         /* the number of exercises that a reader sees together */
@@ -115,15 +115,15 @@ static void append_program(struct exercise *exercise, const struct exercise *pro
 }
 
 static void draw_serial(struct drawing *drawing, struct exercise *exercise) {
-    int txns = drawing->request->txns, extra[EXERCISE_TXNS_MOST] = {0};
-    for (int left = drawing->request->accesses - txns * EXERCISE_ACCESSES_LEAST; left > 0;) {
+    int txns = drawing->request->txns, extra[EXERCISE_TXNS_MAX] = {0};
+    for (int left = drawing->request->accesses - txns * EXERCISE_ACCESSES_MIN; left > 0;) {
         int *chosen = &extra[below(drawing, txns)];
-        if (EXERCISE_ACCESSES_LEAST + *chosen < EXERCISE_ACCESSES_MOST) {
+        if (EXERCISE_ACCESSES_MIN + *chosen < EXERCISE_ACCESSES_MAX) {
             ++*chosen;
             left--;
         }
     }
-    uint64_t order[EXERCISE_TXNS_MOST], places[EXERCISE_TXNS_MOST];
+    uint64_t order[EXERCISE_TXNS_MAX], places[EXERCISE_TXNS_MAX];
     int ring = drawing->wants_long_cycle        ? 3 + below(drawing, txns > 3 ? 2 : 1)
                : exercise->kind == ASK_DEADLOCK ? 2
                                                 : 0;
@@ -135,9 +135,9 @@ static void draw_serial(struct drawing *drawing, struct exercise *exercise) {
         int txn = 1 + (exercise->kind == ASK_TIMESTAMPS ? i : (int)order[i]);
         struct exercise program = {.kind = exercise->kind};
         if (exercise->kind == ASK_INTENTION) {
-            draw_intentions(drawing, &program, txn, EXERCISE_ACCESSES_LEAST + extra[i]);
+            draw_intentions(drawing, &program, txn, EXERCISE_ACCESSES_MIN + extra[i]);
         } else {
-            draw_accesses(drawing, &program, txn, EXERCISE_ACCESSES_LEAST + extra[i], (int)places[i], ring);
+            draw_accesses(drawing, &program, txn, EXERCISE_ACCESSES_MIN + extra[i], (int)places[i], ring);
         }
         append_program(exercise, &program, txn);
     }
@@ -235,8 +235,8 @@ static bool is_worth_asking(const struct drawing *drawing, const struct exercise
     exercise_solve(exercise, &solution);
     text_free(&solution.reason);
     bool has_backward_edge = false;
-    for (int from = 1; from <= EXERCISE_TXNS_MOST; from++) {
-        for (int to = 1; to <= EXERCISE_TXNS_MOST; to++) {
+    for (int from = 1; from <= EXERCISE_TXNS_MAX; from++) {
+        for (int to = 1; to <= EXERCISE_TXNS_MAX; to++) {
             if (solution.edges[from][to][0] != '\0') {
                 has_backward_edge |= exercise_start_of(exercise, from) > exercise_start_of(exercise, to);
             }
@@ -255,11 +255,11 @@ static bool is_worth_asking(const struct drawing *drawing, const struct exercise
 
 struct exercise_move {
     int count;
-    uint8_t places[MOVE_MOST]; /* each exchanges the step at this index with the next step */
+    uint8_t places[MOVE_MAX]; /* each exchanges the step at this index with the next step */
 };
 
 static void draw_move(struct drawing *drawing, const struct exercise *exercise, int count, struct exercise_move *move) {
-    move->count = count < MOVE_MOST ? count : MOVE_MOST;
+    move->count = count < MOVE_MAX ? count : MOVE_MAX;
     for (int i = 0; i < move->count; i++) {
         move->places[i] = (uint8_t)below(drawing, exercise->count - 1);
     }

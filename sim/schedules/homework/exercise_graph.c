@@ -11,7 +11,7 @@ struct graph_point {
 };
 
 static struct graph_point place_of(int txn, int txns) {
-    static const struct graph_point corners[][EXERCISE_TXNS_MOST] = {
+    static const struct graph_point corners[][EXERCISE_TXNS_MAX] = {
         {{0, 0}, {80, 0}},
         {{0, 0}, {80, 0}, {40, 69}},
         {{0, 0}, {80, 0}, {80, 80}, {0, 80}},
@@ -33,7 +33,7 @@ static bool is_in_cycle(const struct exercise_solution *solution, int from, int 
 static void add_edge(const struct exercise_solution *solution, int from, int to, int txns, bool is_svg,
                      struct text *out) {
     struct graph_point a = place_of(from, txns), b = place_of(to, txns);
-    static const double lengths[][EXERCISE_TXNS_MOST] = {
+    static const double lengths[][EXERCISE_TXNS_MAX] = {
         {80}, {80, 80}, {80, 113, 80}, {80, 129, 129, 80}, {80, 139, 160, 139, 80}};
     int ahead = (to - from + txns) % txns;
     double dx = b.x - a.x, dy = b.y - a.y, length = lengths[txns - 2][ahead - 1];

@@ -82,7 +82,7 @@ static bool has_cycle_order(const struct exercise_solution *solution, struct exe
 
 static void check_aborted(const struct exercise_solution *solution, const struct exercise_txns *txns,
                           struct text *why) {
-    for (int txn = 1; txn <= EXERCISE_TXNS_MOST && why->length == 0; txn++) {
+    for (int txn = 1; txn <= EXERCISE_TXNS_MAX && why->length == 0; txn++) {
         bool aborts = place_of(&solution->txns, txn) >= 0;
         if (aborts != (place_of(txns, txn) >= 0)) {
             text_add(why, "T%d %s.", txn, aborts ? "aborts" : "commits");
@@ -125,7 +125,7 @@ static void check_evidence(const struct exercise *exercise, const struct exercis
         return;
     }
     bool is_set = answer->is_unordered && !is_closed(&answer->txns) && answer->txns.count > 2 &&
-                  answer->txns.count <= EXERCISE_TXNS_MOST;
+                  answer->txns.count <= EXERCISE_TXNS_MAX;
     if (solution->evidence == EVIDENCE_CYCLE && is_set) {
         text_add(why, "%s", has_cycle_order(solution, answer->txns, 1) ? "" : "These transactions form no cycle.");
     } else if (solution->evidence == EVIDENCE_CYCLE) {

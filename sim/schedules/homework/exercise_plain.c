@@ -19,7 +19,7 @@ bool exercise_is_among(const char *word, size_t length, const char *words) {
 }
 
 size_t exercise_read_number(const char *text, long *number) {
-    enum { DIGITS_MOST = 6 };
+    enum { DIGITS_MAX = 6 };
     size_t whole = strspn(text, "0123456789"), length = whole, shift = 0;
     const char *fraction = text + whole + (text[whole] == '.' || text[whole] == ',');
     size_t places = strspn(fraction, "0123456789");
@@ -33,7 +33,7 @@ size_t exercise_read_number(const char *text, long *number) {
     } else {
         places = 0; /* as in `1.2 1 3', which answers exercise 1 */
     }
-    if (whole == 0 || shift > DIGITS_MOST || whole + shift > DIGITS_MOST ||
+    if (whole == 0 || shift > DIGITS_MAX || whole + shift > DIGITS_MAX ||
         (places > shift && strspn(fraction + shift, "0") < places - shift)) {
         return 0;
     }
@@ -143,11 +143,11 @@ static void remove_sheet(const struct exercise_sheet *sheet, char *text) {
 
 /* ---- Tables ---- */
 
-enum { COLUMNS_MOST = 32 };
+enum { COLUMNS_MAX = 32 };
 struct answer_table {
     char separator; /* 0: no header has been read */
     int number_column;
-    bool is_ignored[COLUMNS_MOST];
+    bool is_ignored[COLUMNS_MAX];
 };
 
 /* Returns the length of the first cell. A separator between quotes belongs to the cell. */
@@ -166,7 +166,7 @@ static void read_header(const char *line, struct answer_table *table) {
         return;
     }
     struct answer_table found = {.separator = *separator, .number_column = -1};
-    for (int column = 0; column < COLUMNS_MOST && *line != '\0'; column++) {
+    for (int column = 0; column < COLUMNS_MAX && *line != '\0'; column++) {
         const char *title = line + strspn(line, " \"");
         size_t length = strspn(title, "abcdefghijklmnopqrstuvwxyz#");
         if (found.number_column < 0 &&
@@ -190,7 +190,7 @@ static void add_row(const struct answer_table *table, const char *line, struct t
         size_t width = cell_length(cell, table->separator);
         if (column == table->number_column) {
             number = cell + strspn(cell, " \"");
-        } else if (column >= COLUMNS_MOST || !table->is_ignored[column]) {
+        } else if (column >= COLUMNS_MAX || !table->is_ignored[column]) {
             text_add(&rest, ",%.*s", (int)width, cell);
         }
         cell += width + (cell[width] != '\0');

@@ -29,7 +29,7 @@ static bool read_heading(const char *line, struct exercise *exercise) {
     }
     char *rest;
     long number = strtol(line + strlen(word), &rest, 10);
-    if (number < 1 || number > EXERCISE_COUNT_MOST || strncmp(rest, " (", 2) != 0) {
+    if (number < 1 || number > EXERCISE_COUNT_MAX || strncmp(rest, " (", 2) != 0) {
         return false;
     }
     *exercise = (struct exercise){.kind = ASK_KINDS, .number = (int)number};
@@ -53,7 +53,7 @@ static const char *read_steps(const char *line, struct exercise *exercise) {
         if (length == 0) {
             return "has a word that is no step of T1 to T6";
         }
-        if (exercise->count == EXERCISE_STEPS_MOST || exercise_find_step(exercise, step) >= 0) {
+        if (exercise->count == EXERCISE_STEPS_MAX || exercise_find_step(exercise, step) >= 0) {
             return "repeats a step, or has too many";
         }
         exercise->steps[exercise->count++] = step;

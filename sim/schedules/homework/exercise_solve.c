@@ -39,7 +39,7 @@ static const struct exercise_method {
 static int parse(const struct exercise *exercise, int count, bool judges_locks, struct schedule_book *book) {
     SCOPED_TEXT(text);
     int added = 0;
-    for (int txn = 1; exercise->kind == ASK_TIMESTAMPS && txn <= EXERCISE_TXNS_MOST; txn++) {
+    for (int txn = 1; exercise->kind == ASK_TIMESTAMPS && txn <= EXERCISE_TXNS_MAX; txn++) {
         if (exercise_start_of(exercise, txn) >= 0) {
             text_add(&text, "b%d ", txn);
             added++;
@@ -76,8 +76,8 @@ static void explain_edges(struct exercise_solution *solution) {
         int from = cycle->items[i], to = cycle->items[(i + 1) % cycle->count];
         text_add(&solution->reason, "%sT%d -> T%d: %s", i > 0 ? "; " : "", from, to, solution->edges[from][to]);
     }
-    for (int from = 1; solution->evidence == EVIDENCE_ORDER && from <= EXERCISE_TXNS_MOST; from++) {
-        for (int to = 1; to <= EXERCISE_TXNS_MOST; to++) {
+    for (int from = 1; solution->evidence == EVIDENCE_ORDER && from <= EXERCISE_TXNS_MAX; from++) {
+        for (int to = 1; to <= EXERCISE_TXNS_MAX; to++) {
             if (solution->edges[from][to][0] != '\0') {
                 text_add(&solution->reason, "%sT%d -> T%d: %s",
                          solution->reason.length > 0 ? "; " : "Every order that follows these edges is right. ", from,
@@ -249,7 +249,7 @@ static void take_dependencies(const struct exercise *exercise, const struct play
 /* Textbooks differ on the order of a lock's queue, and on the order in which transactions resume. A schedule is unfit
  * if two requests wait for one item, or if one commit ends two waits. */
 static void take_waits(const struct exercise *exercise, const struct play *play, struct exercise_solution *solution) {
-    char awaited[EXERCISE_TXNS_MOST + 1] = {0};
+    char awaited[EXERCISE_TXNS_MAX + 1] = {0};
     int resumed = 0;
     for (size_t i = 0; i < play->events.count && play->events.items[i].kind != PLAY_TIMER; i++) {
         const struct play_event *event = &play->events.items[i];
@@ -272,7 +272,7 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
             memset(solution->edges[step.txn], 0, sizeof solution->edges[0]);
         } else if (event->kind != PLAY_PUT_OFF && step.action == ACT_COMMIT) {
             resumed = 0;
-            for (int waiter = 1; waiter <= EXERCISE_TXNS_MOST; waiter++) {
+            for (int waiter = 1; waiter <= EXERCISE_TXNS_MAX; waiter++) {
                 solution->edges[waiter][step.txn][0] = '\0';
             }
             push(&solution->txns, step.txn);
@@ -296,7 +296,7 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
 
 /* Textbooks differ on whether a waiter blocks later requests. A schedule is unfit if it requests an awaited item. */
 static void take_victims(const struct exercise *exercise, const struct play *play, struct exercise_solution *solution) {
-    char awaited[EXERCISE_TXNS_MOST + 1] = {0};
+    char awaited[EXERCISE_TXNS_MAX + 1] = {0};
     struct exercise_step request = {0};
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];

@@ -6,8 +6,8 @@
 
 static void add_edges(const struct exercise_solution *solution, struct text *out) {
     text_add(out, "edge|because\n");
-    for (int from = 1; from <= EXERCISE_TXNS_MOST; from++) {
-        for (int to = 1; to <= EXERCISE_TXNS_MOST; to++) {
+    for (int from = 1; from <= EXERCISE_TXNS_MAX; from++) {
+        for (int to = 1; to <= EXERCISE_TXNS_MAX; to++) {
             if (solution->edges[from][to][0] != '\0') {
                 text_add(out, "T%d -> T%d|%s\n", from, to, solution->edges[from][to]);
             }
@@ -30,7 +30,7 @@ static void add_locks(const struct play *play, size_t event, char item, struct t
 
 static int oldest_holder(const struct play *play, size_t event, char item) {
     const struct play_spans *spans = &play->spans[PLAY_TOPIC_LOCKS];
-    int oldest = EXERCISE_TXNS_MOST;
+    int oldest = EXERCISE_TXNS_MAX;
     for (size_t i = 0; i < spans->count; i++) {
         int txn = (int)play->schedule->txns[spans->items[i].lock.txn];
         bool holds =

@@ -8,7 +8,7 @@
 #include "sim/servers/driver/server_url.h"
 #include "sim/system/outfile.h"
 
-enum { INCLUDE_DEPTH_MOST = 10 }; /* as in MySQL */
+enum { INCLUDE_DEPTH_MAX = 10 }; /* as in MySQL */
 
 /* ---- One line ---- */
 
@@ -109,7 +109,7 @@ static void read_folder(struct server_cnf *cnf, const char *folder, int depth) {
 
 static void read_file(struct server_cnf *cnf, const char *path, int depth) {
     static const char byte_order_mark[] = "\xEF\xBB\xBF";
-    if (depth > INCLUDE_DEPTH_MOST) {
+    if (depth > INCLUDE_DEPTH_MAX) {
         return;
     }
 

@@ -5,10 +5,10 @@
 #include <strings.h>
 #include <unistd.h>
 
-enum { NAMES_MOST = 4 };
+enum { NAMES_MAX = 4 };
 
 static const struct {
-    const char *names[NAMES_MOST];
+    const char *names[NAMES_MAX];
     enum server_tls_mode implied_mode;
     bool is_tls_file;
 } fields[SERVER_LOGIN_FIELDS] = {
@@ -31,7 +31,7 @@ static const struct {
 /* Returns false if no field has this name. An earlier value stays. */
 static bool take_field(struct server_login *login, const char *name, const char *value, const char *place) {
     for (size_t field = 0; field < SERVER_LOGIN_FIELDS; field++) {
-        for (size_t i = 0; i < NAMES_MOST && fields[field].names[i] != NULL; i++) {
+        for (size_t i = 0; i < NAMES_MAX && fields[field].names[i] != NULL; i++) {
             if (!server_url_same_name(name, fields[field].names[i])) {
                 continue;
             }

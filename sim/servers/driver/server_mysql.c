@@ -25,7 +25,7 @@ static struct { FUNCTIONS(SERVER_POINTER) } my;
 enum { IDLE, QUERY, STORE, NEXT }; /* the call of the library that is under way */
 enum { RECORD_CHANGED = 1020, DEADLOCK = 1213 };
 enum { CHARSET_BINARY = 63, DEFAULT_PORT = 3306 };
-enum { FIXED_DECIMALS_MOST = 30 }; /* of FLOAT(M, D), which the server compares with D decimals */
+enum { FIXED_DECIMALS_MAX = 30 }; /* of FLOAT(M, D), which the server compares with D decimals */
 
 static void expect(struct server_link *link, int waits) {
     link->events =
@@ -200,7 +200,7 @@ static void take_cell(struct server_answer *answer, const MYSQL_FIELD *field, co
         char digits[24];
         snprintf(digits, sizeof digits, "%llu", number);
         server_add_cell(answer, digits, true);
-    } else if (value != NULL && field->type == MYSQL_TYPE_FLOAT && field->decimals > FIXED_DECIMALS_MOST) {
+    } else if (value != NULL && field->type == MYSQL_TYPE_FLOAT && field->decimals > FIXED_DECIMALS_MAX) {
         server_add_float(answer, value, strtof(value, NULL), true);
     } else if (value != NULL && is_binary && !is_readable(bytes, length)) {
         server_add_binary(answer, bytes, length);

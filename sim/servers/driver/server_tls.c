@@ -31,11 +31,11 @@ static const struct server_tls_switch switches[] = {
     {"sslaccept", SERVER_TLS_VERIFY_IDENTITY, SERVER_TLS_UNSET},
 };
 
-enum { WORDS_MOST = 7 };
+enum { WORDS_MAX = 7 };
 
-static const char *const yes_words[WORDS_MOST] = {"1", "true", "yes", "on"};
-static const char *const no_words[WORDS_MOST] = {"0", "false", "no", "off"};
-static const char *const mode_words[][WORDS_MOST] = {
+static const char *const yes_words[WORDS_MAX] = {"1", "true", "yes", "on"};
+static const char *const no_words[WORDS_MAX] = {"0", "false", "no", "off"};
+static const char *const mode_words[][WORDS_MAX] = {
     [SERVER_TLS_UNSET] = {"accept_invalid_certs"},
     [SERVER_TLS_DISABLED] = {"disabled", "disable", "none"},
     [SERVER_TLS_PREFERRED] = {"preferred", "prefer"},
@@ -46,7 +46,7 @@ static const char *const mode_words[][WORDS_MOST] = {
 };
 
 static bool is_among(const char *value, const char *const *words) {
-    for (size_t i = 0; i < WORDS_MOST && words[i] != NULL; i++) {
+    for (size_t i = 0; i < WORDS_MAX && words[i] != NULL; i++) {
         if (server_url_same_name(value, words[i])) {
             return true;
         }

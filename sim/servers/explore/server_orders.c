@@ -6,7 +6,7 @@
 #include "sim/core/base/digest.h"
 #include "sim/sql/read/sql_grammar.h"
 
-enum { TURNS_MOST = 1 << 18 }; /* the most turns that are listed for one group of sessions and one number of switches */
+enum { TURNS_MAX = 1 << 18 }; /* the most turns that are listed for one group of sessions and one number of switches */
 
 /* ---- Roles ---- */
 
@@ -81,7 +81,7 @@ static void extend(struct server_orders *orders, struct server_group *group, siz
     }
     for (size_t i = 0; i < roles && switches <= possible + is_unfinished; i++) {
         bool is_switch = is_unfinished && group->path[length - 1] != i;
-        if (orders->turns.count - group->order.first > TURNS_MOST) {
+        if (orders->turns.count - group->order.first > TURNS_MAX) {
             orders->is_cut = true;
         } else if (group->left[i] > 0 && (switches > 0 || !is_switch)) {
             group->path[length] = (uint8_t)i;

@@ -15,7 +15,7 @@
 #include "sim/servers/target/server_outage.h"
 #include "sim/sql/host/sql_host.h"
 
-enum { SEED_MOST = 999999999 }; /* short enough to type, and exact in a spreadsheet */
+enum { SEED_MAX = 999999999 }; /* short enough to type, and exact in a spreadsheet */
 
 uint64_t server_measure_default_seed(const struct server_order *order) {
     static uint64_t seed;
@@ -24,7 +24,7 @@ uint64_t server_measure_default_seed(const struct server_order *order) {
     }
 
     if (seed == 0) {
-        seed = 1 + digest_add((uint64_t)server_now_ns(), (uint64_t)getpid()) % SEED_MOST;
+        seed = 1 + digest_add((uint64_t)server_now_ns(), (uint64_t)getpid()) % SEED_MAX;
     }
     return seed;
 }

@@ -175,15 +175,16 @@ void server_seats_close(struct server_seats *seats) {
 
 /* Waits for the server's bytes. Returns whether an answer has become complete. */
 static bool take_answers(struct server_seats *seats, int timeout_ms) {
-    struct pollfd ears[SQL_SESSIONS_MAX];
+    struct pollfd descriptors[SQL_SESSIONS_MAX];
     for (size_t i = 0; i < seats->count; i++) {
         const struct server_seat *seat = &seats->items[i];
-        ears[i] = (struct pollfd){.fd = seat->is_running ? seat->link->descriptor : -1, .events = seat->link->events};
+        descriptors[i] =
+            (struct pollfd){.fd = seat->is_running ? seat->link->descriptor : -1, .events = seat->link->events};
     }
-    bool has_answer = false, has_bytes = poll(ears, seats->count, timeout_ms) > 0;
+    bool has_answer = false, has_bytes = poll(descriptors, seats->count, timeout_ms) > 0;
     for (size_t i = 0; has_bytes && i < seats->count; i++) {
         struct server_seat *seat = &seats->items[i];
-        if (ears[i].revents != 0 && seat->link->driver->resume(seat->link)) {
+        if (descriptors[i].revents != 0 && seat->link->driver->resume(seat->link)) {
             *seat = (struct server_seat){.link = seat->link};
             has_answer = true;
         }

@@ -41,8 +41,8 @@ static void add_number(const struct sql_values *values, int64_t value, bool is_c
     }
 
     /* Only a DOUBLE can be this long. Without an exponent, MySQL would read it as a DECIMAL, and cut off digits. */
-    enum { DECIMAL_LENGTH_MOST = 67 };
-    if (is_code && sql_is_innodb(values->dialect) && sql->length - start > DECIMAL_LENGTH_MOST) {
+    enum { DECIMAL_LENGTH_MAX = 67 };
+    if (is_code && sql_is_innodb(values->dialect) && sql->length - start > DECIMAL_LENGTH_MAX) {
         text_add(sql, "e0");
     }
 

@@ -8,11 +8,11 @@
 #include "sim/core/base/assertion.h"
 #include "sim/servers/driver/server_url.h"
 
-enum { SCHEMES_MOST = 6 };
+enum { SCHEMES_MAX = 6 };
 
 static const struct server_schemes {
     const struct server_driver *driver;
-    const char *schemes[SCHEMES_MOST]; /* the driver gets the first. ORMs use the others */
+    const char *schemes[SCHEMES_MAX]; /* the driver gets the first. ORMs use the others */
 } products[] = {
     {&server_postgres, {"postgresql", "postgres", "postgis", "pgsql", "psql", "pgx"}},
     {&server_mysql, {"mysql", "mysql2", "trilogy", "mysqlgis", "mysql-connector"}},
@@ -42,7 +42,7 @@ static const struct server_schemes *product_of_url(const char *url) {
     }
     size_t length = strcspn(url, "+:");
     for (size_t i = 0; i < sizeof products / sizeof *products; i++) {
-        for (size_t k = 0; k < SCHEMES_MOST && products[i].schemes[k] != NULL; k++) {
+        for (size_t k = 0; k < SCHEMES_MAX && products[i].schemes[k] != NULL; k++) {
             const char *scheme = products[i].schemes[k];
             if (strlen(scheme) == length && strncasecmp(url, scheme, length) == 0) {
                 return &products[i];

@@ -80,9 +80,9 @@ static void end_ids(const struct server_target *target, const char *ids) {
 
 /* The id of a connection that the server has closed may belong to another connection by now. */
 static bool is_connected(const struct server_link *link) {
-    struct pollfd ear = {.fd = link->descriptor, .events = POLLRDHUP};
+    struct pollfd descriptor = {.fd = link->descriptor, .events = POLLRDHUP};
     return link->handle != NULL && (!link->answer.is_lost || strcmp(link->answer.code, "ccsim") == 0) &&
-           poll(&ear, 1, 0) == 0;
+           poll(&descriptor, 1, 0) == 0;
 }
 
 /* All statements are stopped before any link is closed, because closing releases locks. */

@@ -14,8 +14,8 @@
 #include "sim/sql/data/sql_object.h"
 #include "sim/sql/data/sql_time.h"
 
-enum { PERIODS = 4, HINT_BYTES = 15, HOME_LEAST = 1 << 20, ROOM_LEAST = 1 << 10 };
-enum { TRUSTED_SHARES = 64, INTERPOLATED_SHARES_MOST = 1 << 10 }; /* a path that predicts more is not interpolated */
+enum { PERIODS = 4, HINT_BYTES = 15, HOME_MIN = 1 << 20, ROOM_MIN = 1 << 10 };
+enum { TRUSTED_SHARES = 64, INTERPOLATED_SHARES_MAX = 1 << 10 }; /* a path that predicts more is not interpolated */
 
 struct sql_path {
     uint32_t age;             /* the serial number of the node that took the last step */
@@ -109,7 +109,7 @@ static struct sql_gap home_of(struct sql_values *values, uint64_t descending, co
         struct sql_gap share =
             sql_is_integer(whole) ? share_of(home, (descending >> i & 1) != 0 ? ~whole : whole) : (struct sql_gap){0};
         int64_t quarter = (share.high - share.low) / 4;
-        if (quarter < HOME_LEAST) {
+        if (quarter < HOME_MIN) {
             break;
         }
         home = (struct sql_gap){share.low + quarter, share.high - quarter};
@@ -175,7 +175,7 @@ static struct sql_spot refine(const struct sql_values *values, struct sql_labels
         return spot;
     }
     double shares = (down + up) / (down < up ? down : up);
-    return (struct sql_spot){shares < INTERPOLATED_SHARES_MOST ? shares : INTERPOLATED_SHARES_MOST, down < up};
+    return (struct sql_spot){shares < INTERPOLATED_SHARES_MAX ? shares : INTERPOLATED_SHARES_MAX, down < up};
 }
 
 /* Returns false if no number is left between the neighbours. Either may be NULL.
@@ -186,7 +186,7 @@ static bool place(struct sql_values *values, struct sql_labels *labels, struct s
                   const struct sql_label *below, const struct sql_label *above) {
     int64_t low = below != NULL ? below->label : all_labels.low, high = above != NULL ? above->label : all_labels.high;
     struct sql_gap home = home_of(values, labels->descending, node);
-    if ((high < home.high ? high : home.high) - (low > home.low ? low : home.low) >= ROOM_LEAST) {
+    if ((high < home.high ? high : home.high) - (low > home.low ? low : home.low) >= ROOM_MIN) {
         below = low > home.low ? below : NULL;
         above = high < home.high ? above : NULL;
         low = below != NULL ? low : home.low;

@@ -51,8 +51,8 @@ struct sql_client {
     bool holds_step;  /* it is paused before session.step */
     bool has_paused;  /* the record has a pause of the current statement */
     bool has_gone_on; /* the client's current move (sql_player_pace.c) continues a statement instead of starting one */
-    /* the steps of the current move so far. The client pauses after steps_most steps, unless that is 0 */
-    uint32_t steps, steps_most;
+    /* the steps of the current move so far. The client pauses after steps_max steps, unless that is 0 */
+    uint32_t steps, steps_max;
     size_t previous_end; /* the position behind the statement that started last */
 };
 

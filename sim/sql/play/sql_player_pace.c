@@ -13,7 +13,7 @@ void sql_player_become_paced(struct sql_player *player) { player->is_paced = pla
 
 static bool wants_pause(const struct sql_player *player, struct sql_client *client) {
     const struct sql_watcher *watcher = &player->watcher;
-    return watcher->pauses != NULL ? watcher->pauses(watcher->context, client) : client->steps == client->steps_most;
+    return watcher->pauses != NULL ? watcher->pauses(watcher->context, client) : client->steps == client->steps_max;
 }
 
 void sql_player_next_step(struct sql_player *player, struct sql_client *client, const struct reply *reply,
@@ -70,13 +70,13 @@ void sql_player_note_pause(struct sql_player *player) {
 
 void sql_player_begin_move(struct sql_player *player, struct sql_client *client) {
     sql_player_note_pause(player);
-    client->steps = client->steps_most = 0;
+    client->steps = client->steps_max = 0;
     client->has_gone_on = false;
     for (size_t i = 0; i < player->written.count; i++) {
         const struct sql_pace *pace = &player->written.items[i];
         bool is_due = pace->position <= client->current && client->previous_end <= pace->position;
         if (!pace->goes_on && pace->session == client->session.number && is_due) {
-            client->steps_most = pace->steps;
+            client->steps_max = pace->steps;
         }
     }
     client->previous_end = client->current + 1;
@@ -115,7 +115,7 @@ void sql_player_move(struct sql_player *player, int session, uint32_t steps) {
         client->steps = 0;
     }
     player->pausing = NULL;
-    client->steps_most = steps > 0 ? client->steps + steps : 0;
+    client->steps_max = steps > 0 ? client->steps + steps : 0;
     take_off_ready(&player->server.metadata, &client->session);
     sql_player_advance(player, client);
     sql_player_settle(player);

@@ -49,8 +49,8 @@ static enum sql_yield lose(struct sql_session *session, struct sql_ticket reques
     }
     bool is_weak = sql_metadata_is_for_query(request.mode) || request.mode == SQL_METADATA_LOCK_READ;
     /* Three sessions can back off in lockstep forever, which only chance ends on a server. That counts as a deadlock. */
-    enum { LOSSES_MOST = 300 };
-    if (is_weak && session->mysql_locks.losses < LOSSES_MOST &&
+    enum { LOSSES_MAX = 300 };
+    if (is_weak && session->mysql_locks.losses < LOSSES_MAX &&
         sql_metadata_newest(metadata_of(session), session) == NULL) {
         session->mysql_locks.next = 0;
         return sql_then(session, acquire_next);

@@ -6,8 +6,8 @@
 
 #include "sim/core/base/memory.h"
 
-enum { PIXELS_PER_INCH = 96, PRINT_DOTS_PER_INCH = 300, PIXELS_LEAST = 150, PIXELS_MOST = 4000 };
-enum { UNITS_WIDE_LEAST = 600, UNITS_HIGH_LEAST = 400, PRINT_FONT = 21 };
+enum { PIXELS_PER_INCH = 96, PRINT_DOTS_PER_INCH = 300, PIXELS_MIN = 150, PIXELS_MAX = 4000 };
+enum { UNITS_WIDE_MIN = 600, UNITS_HIGH_MIN = 400, PRINT_FONT = 21 };
 
 const struct canvas canvas_default = {.width = 1280,
                                       .height = 800,
@@ -23,7 +23,7 @@ const struct canvas canvas_default = {.width = 1280,
  * It is smaller only if the graph would otherwise have no room. */
 static struct canvas canvas_of(double width, double height, bool is_print) {
     double scale = sqrt(width * height / (canvas_default.width * canvas_default.height));
-    scale = fmin(fmax(scale, is_print ? 0.5 : 0.64), fmin(width / UNITS_WIDE_LEAST, height / UNITS_HIGH_LEAST));
+    scale = fmin(fmax(scale, is_print ? 0.5 : 0.64), fmin(width / UNITS_WIDE_MIN, height / UNITS_HIGH_MIN));
     return (struct canvas){.width = width / scale,
                            .height = height / scale,
                            .font = is_print ? PRINT_FONT : canvas_default.font,
@@ -88,9 +88,9 @@ bool canvas_parse(const char *size, struct canvas *canvas, struct text *error) {
         text_add(error, "`%s' is not slide, paper or a size such as 1600x900 or 12x8cm%s", size,
                  text_suggestion(suggestion, sizeof suggestion, size, names, sizeof names / sizeof names[0]));
         return false;
-    } else if (fmin(width, height) < PIXELS_LEAST || fmax(width, height) > PIXELS_MOST) {
+    } else if (fmin(width, height) < PIXELS_MIN || fmax(width, height) > PIXELS_MAX) {
         text_add(error, "`%s' is out of range. Give each side %d to %d pixels, or 4 to 105 cm as in 12x8cm", size,
-                 PIXELS_LEAST, PIXELS_MOST);
+                 PIXELS_MIN, PIXELS_MAX);
         return false;
     } else {
         *canvas = canvas_of(width, height, is_print);

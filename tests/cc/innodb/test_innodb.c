@@ -54,7 +54,7 @@ static void mysql_serves_upgrades_first(void **state) {
                   "r1(x)=0 d2(y)=0 c2 s3(y)=- u4(y)?3 i3(y,7)=0 s5(y)?3,4 u4(y)!#timeout a3 s5(y)!=- c5 c4 c1");
 }
 
-static void mysql_prefers_the_waiter_that_blocks_most(void **state) {
+static void mysql_prefers_the_waiter_that_blocks_max(void **state) {
     (void)state;
     const char *schedule = "u1(x) u3(y) u2(x) u3(x) u4(y) c1 c2 c3 c4";
     script_expect("innodb-rr", NULL, schedule,
@@ -123,7 +123,7 @@ static void mysql_serves_a_long_queue_in_order(void **state) {
 TEST_GROUP(innodb, cmocka_unit_test(mysql_serves_a_long_queue_in_order), cmocka_unit_test(inserts_of_one_key_deadlock),
            cmocka_unit_test(without_detection_a_deadlock_lasts_until_the_timeout),
            cmocka_unit_test(the_timeout_applies_to_each_lock), cmocka_unit_test(mysql_locks_no_row_beyond_a_range),
-           cmocka_unit_test(mysql_serves_upgrades_first), cmocka_unit_test(mysql_prefers_the_waiter_that_blocks_most),
+           cmocka_unit_test(mysql_serves_upgrades_first), cmocka_unit_test(mysql_prefers_the_waiter_that_blocks_max),
            cmocka_unit_test(a_snapshot_delays_purge), cmocka_unit_test(lock_structs_count_per_page),
            cmocka_unit_test(an_old_snapshot_walks_the_undo_records),
            cmocka_unit_test(only_mariadb_has_snapshot_isolation))

@@ -8,7 +8,7 @@
 #include "tests/support/harness.h"
 
 /* A row is two keys and its number. */
-enum { KEYS = 2, WIDTH = KEYS + 1, ROWS_MOST = 70, COLLATIONS = 8 };
+enum { KEYS = 2, WIDTH = KEYS + 1, ROWS_MAX = 70, COLLATIONS = 8 };
 
 static const enum sql_dialect dialects[] = {SQL_POSTGRES, SQL_MYSQL, SQL_MARIADB, SQL_SQLSERVER, SQL_SQLITE};
 enum { DIALECTS = sizeof dialects / sizeof *dialects };
@@ -98,10 +98,10 @@ static void fill(struct sorter *s, size_t count, int64_t (*sorted)[WIDTH]) {
 
 static void a_sort_is_stable(void **state) {
     (void)state;
-    for (size_t round = 0; round < 20 * ROWS_MOST; round++) {
+    for (size_t round = 0; round < 20 * ROWS_MAX; round++) {
         struct sorter s;
-        int64_t sorted[ROWS_MOST][WIDTH];
-        size_t count = 1 + round % ROWS_MOST;
+        int64_t sorted[ROWS_MAX][WIDTH];
+        size_t count = 1 + round % ROWS_MAX;
         open_sorter(&s, dialects[draw(DIALECTS)], false);
         fill(&s, count, sorted);
         run(&s, 0);
@@ -118,8 +118,8 @@ static void a_sorted_loop_can_stop_early_and_run_again(void **state) {
         struct sorter s;
         open_sorter(&s, dialects[draw(DIALECTS)], true);
         for (int yield = 0; yield < 5; yield++) {
-            int64_t sorted[ROWS_MOST][WIDTH];
-            size_t count = draw(draw(2) ? 4 : ROWS_MOST), wanted = draw(2) ? count + 1 : draw(count + 1);
+            int64_t sorted[ROWS_MAX][WIDTH];
+            size_t count = draw(draw(2) ? 4 : ROWS_MAX), wanted = draw(2) ? count + 1 : draw(count + 1);
             fill(&s, count, sorted);
             run(&s, 0);
             s.registers[s.program.code.items[1].a] = 0;

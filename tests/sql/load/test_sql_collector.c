@@ -70,7 +70,7 @@ static const char queue[] = "CREATE TABLE job (id serial PRIMARY KEY, token varc
                             "INSERT INTO job (token, tries) VALUES (concat('t', :n), :n);\n"
                             "DELETE FROM job WHERE token = concat('t', :n);\n";
 
-static size_t heap_most;
+static size_t heap_max;
 static bool invariants_held;
 
 static void note_audit(const void *state, const struct store *store, struct workload_audit *result) {
@@ -81,7 +81,7 @@ static void note_audit(const void *state, const struct store *store, struct work
 static void weigh_heap(void *state, const void *arguments, const void *registers) {
     static unsigned commits;
     size_t bytes = commits++ % 64 == 0 ? HEAP_BYTES() : 0;
-    heap_most = bytes > heap_most ? bytes : heap_most;
+    heap_max = bytes > heap_max ? bytes : heap_max;
     workload_sql.events.committed(state, arguments, registers);
 }
 
@@ -106,7 +106,7 @@ static size_t run_sql(const char *algorithm, const char *sql, const char *settin
     invariants_held = false;
     run.workload = &workload;
     run.workload_options = &options;
-    size_t before = heap_most = HEAP_BYTES();
+    size_t before = heap_max = HEAP_BYTES();
     runs_outcome(&run, outcome);
     if (strncmp(text_string(outcome), "0 ", 2) != 0) {
         struct run_result result;
@@ -118,7 +118,7 @@ static size_t run_sql(const char *algorithm, const char *sql, const char *settin
     sql_bundle_free(&bundle.source);
     text_free(&source);
     text_free(&error);
-    return heap_most - before;
+    return heap_max - before;
 }
 
 static bool paces_agree(const char *algorithm, const char *settings) {

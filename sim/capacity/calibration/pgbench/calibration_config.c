@@ -12,8 +12,8 @@
 enum { COST_BYTES = 64 };
 
 /* pgbench's latencies omit its own work between commands. This much missing time can be attributed to that work. */
-static const double overhead_most_ms = .05;
-static const double sleep_spread = .03, overrun_spread_most = 2;
+static const double overhead_max_ms = .05;
+static const double sleep_spread = .03, overrun_spread_max = 2;
 
 static char *format_cost(char *buffer, double mean_ms, double spread) {
     if (mean_ms < 1e-4) {
@@ -95,7 +95,7 @@ void calibration_add_cost(const struct calibration *calibration, size_t script, 
         /* The requested time of a sleep is constant, so all its variation goes into the extra cost. */
         double spread = has_cpus && is_sleep ? sleep_spread : measured->spread;
         char cost[COST_BYTES];
-        spread = fmax(spread, fmin(overrun_spread_most, spread * (cost_ms + command->sleep_ms) / cost_ms));
+        spread = fmax(spread, fmin(overrun_spread_max, spread * (cost_ms + command->sleep_ms) / cost_ms));
         text_add(out, " -- cost: %s", format_cost(cost, cost_ms, spread));
     }
 }
@@ -113,7 +113,7 @@ static void set_think_time(const struct calibration *calibration, const struct p
     }
     if (calibration->cpus == 0 && !script->branches) {
         measured->think_ms =
-            fmax(0, measured->think_ms + client_ms + fmax(-overhead_most_ms, fmin(gap_ms, overhead_most_ms)));
+            fmax(0, measured->think_ms + client_ms + fmax(-overhead_max_ms, fmin(gap_ms, overhead_max_ms)));
     }
 }
 

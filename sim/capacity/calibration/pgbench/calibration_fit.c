@@ -8,8 +8,8 @@
 #include "sim/experiments/preload/preload.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
-enum { BISECTIONS = 10, MARGIN_UNTESTED_PERCENT = 10, MARGIN_UNTESTED_CPU_PERCENT = 15, MARGIN_MOST_PERCENT = 50 };
-static const double waiter_typical_ms = .025, waiter_most_ms = 1;
+enum { BISECTIONS = 10, MARGIN_UNTESTED_PERCENT = 10, MARGIN_UNTESTED_CPU_PERCENT = 15, MARGIN_MAX_PERCENT = 50 };
+static const double waiter_typical_ms = .025, waiter_max_ms = 1;
 
 static struct experiment *load(struct calibration *calibration, const char *config) {
     const char *name = CALIBRATION_CONFIG;
@@ -84,10 +84,10 @@ static bool rolls_back(const struct calibration *calibration) {
  * script that rolls back as a transaction. */
 static double mean_throughput(struct calibration *calibration, const char *config, struct run_spec *spec,
                               double wanted) {
-    enum { REPLICATIONS_MOST = 50 };
+    enum { REPLICATIONS_MAX = 50 };
     double ended = 0, failed = 0, seconds = 0, busy_ns = 0;
     for (spec->replication = 1;
-         ended < wanted && spec->replication <= REPLICATIONS_MOST && calibration->errors.length == 0;
+         ended < wanted && spec->replication <= REPLICATIONS_MAX && calibration->errors.length == 0;
          spec->replication++) {
         struct run_result result;
         preload_simulate(spec, &result);
@@ -183,8 +183,8 @@ static double fit_waiter(struct calibration *calibration, const struct calibrati
     const struct pgbench_report *many = &calibration->many;
     double without_cost = try_waiter(calibration, all, 0), without_waits = 1e3 * (double)many->clients / all->cycle_ms;
     calibration->waiter_fitted =
-        without_cost < .9 * without_waits && try_waiter(calibration, all, waiter_most_ms) < many->tps;
-    double low = 0, high = without_cost > many->tps ? waiter_most_ms : 0;
+        without_cost < .9 * without_waits && try_waiter(calibration, all, waiter_max_ms) < many->tps;
+    double low = 0, high = without_cost > many->tps ? waiter_max_ms : 0;
     for (int i = 0; calibration->waiter_fitted && high > 0 && i < BISECTIONS; i++) {
         double middle = (low + high) / 2;
         if (try_waiter(calibration, all, middle) > many->tps) {
@@ -350,8 +350,8 @@ enum exit_code calibration_fit(struct calibration *calibration) {
                  decimals(predicted), predicted);
     }
     margin = fmax(margin, ceil(100 * fmax(misfit, calibration->drift)));
-    calibration->margin_percent = (int)fmin(margin, MARGIN_MOST_PERCENT);
-    if (margin > MARGIN_MOST_PERCENT) {
+    calibration->margin_percent = (int)fmin(margin, MARGIN_MAX_PERCENT);
+    if (margin > MARGIN_MAX_PERCENT) {
         text_add(&calibration->sentence, "; it is too uncertain for planning");
     } else {
         text_add(&calibration->sentence, "; plan with %d%% less capacity", calibration->margin_percent);

@@ -7,7 +7,7 @@ enum { ROUNDS = 2, BISECTIONS = 6 };
 /* Costs as multiples of the CPU time of SELECT 1. hop_units comes from reads of a row with up to 1,500 old versions.
  * The others were fitted to PostgreSQL 18 on one CPU (docs/explanation/accuracy.md). */
 static const double wake_units = .8, crowd_units = .028, hop_units = .002, abort_units = 2;
-static const double crowd_most_units = .16;
+static const double crowd_max_units = .16;
 static const double saturated = .9; /* from this busy share on, the CPUs limit the throughput */
 
 double cpu_run_time_ms(const struct cpu_run *run, int64_t cpus) { return 1e3 * run->busy * (double)cpus / run->tps; }
@@ -95,7 +95,7 @@ struct cpu_costs cpu_fit_costs(const struct cpu_fit *fit) {
     if (fit->crowded.clients == 0) {
         return fit_with(fit, crowd_units);
     }
-    double low = 0, high = crowd_most_units;
+    double low = 0, high = crowd_max_units;
     for (int i = 0; i < BISECTIONS; i++) {
         double middle = (low + high) / 2;
         struct cpu_costs costs = fit_with(fit, middle);

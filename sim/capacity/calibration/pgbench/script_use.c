@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-enum { CLIENTS_MOST = 1000 }; /* the number of clients to assume if :client_id selects the rows */
+enum { CLIENTS_MAX = 1000 }; /* the number of clients to assume if :client_id selects the rows */
 
 struct use_visit {
     struct script_uses *uses;
@@ -302,7 +302,7 @@ static struct script_value first_value(const struct sql_names *defines, const ch
     const char *text = script_use_define(defines, name);
     double number;
     if (text == NULL || !text_parse_number(text, &number)) {
-        return strcmp(name, "client_id") == 0 ? script_value_between(0, CLIENTS_MOST - 1)
+        return strcmp(name, "client_id") == 0 ? script_value_between(0, CLIENTS_MAX - 1)
                                               : (struct script_value){.kind = text != NULL ? SQL_TEXT : SQL_UNKNOWN};
     }
     struct script_value value = script_value_between(number, number);

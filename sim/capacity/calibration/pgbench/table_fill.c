@@ -291,7 +291,7 @@ bool table_size(struct table_use *table, int64_t scale) {
         table->rows = (int64_t)fmin(keys, 1e18);
     }
     add_size(table, key, scale, &table->size);
-    return table->rows >= 0 && (table->rows <= TABLE_ROWS_MOST || table->folded_key != NULL);
+    return table->rows >= 0 && (table->rows <= TABLE_ROWS_MAX || table->folded_key != NULL);
 }
 
 void table_fill(const struct script_uses *uses, const struct table_use *table, struct text *out) {

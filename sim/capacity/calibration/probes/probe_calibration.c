@@ -20,7 +20,7 @@
 #include "sim/system/workers.h"
 #include "workloads/sql/sql_load.h"
 
-enum { MARGIN_LEAST_PERCENT = 30, MARGIN_FAILED_PERCENT = 50 };
+enum { MARGIN_MIN_PERCENT = 30, MARGIN_FAILED_PERCENT = 50 };
 
 struct probe_fitting {
     struct probe_calibration_order order;
@@ -169,14 +169,14 @@ static double describe_points(const struct probe_fitting *fitting, struct rate_c
     text_add(out, "). The server has ");
     rate_cpus_describe(cpus, out);
     text_add(out, ". The fit misses the runs of this SQL by up to %.0f%%%s", worst,
-             worst > MARGIN_LEAST_PERCENT ? ", so it is too uncertain for planning" : "");
+             worst > MARGIN_MIN_PERCENT ? ", so it is too uncertain for planning" : "");
     return worst;
 }
 
 static bool write_config(const struct probe_fitting *fitting, const struct rate_fit *fit) {
     SCOPED_TEXT(config);
     SCOPED_TEXT(points);
-    bool has_failed = describe_points(fitting, fit->cpus, &points) > MARGIN_LEAST_PERCENT;
+    bool has_failed = describe_points(fitting, fit->cpus, &points) > MARGIN_MIN_PERCENT;
     text_add(&config, "%s%" PRId64 " s.\n", fitting->head.bytes, fitting->order.seconds);
     if (sweep_sql_is_alone(&fitting->order.experiment)) {
         text_add(&config, "%salgorithm = %s\n", sweep_sql_default_runs(), fitting->server);
@@ -187,7 +187,7 @@ static bool write_config(const struct probe_fitting *fitting, const struct rate_
     text_add(&config, "fitted_sql = %016" PRIx64 "\n", experiment_sql_digest(fitting->model[RATE_OWN].experiment));
     text_add(&config, "measured_cpus = %" PRId64 "\n", fit->cpus.count);
     text_add(&config, "price_error = %d%%\nmeasured_clients = %" PRId64 "\nfitted_to = %s%s\n\n",
-             has_failed ? MARGIN_FAILED_PERCENT : MARGIN_LEAST_PERCENT, fitting->clients, points.bytes,
+             has_failed ? MARGIN_FAILED_PERCENT : MARGIN_MIN_PERCENT, fitting->clients, points.bytes,
              fit->us[RATE_LOG_FORCE] > 0 ? ". Commits wait for a disk, which makes predictions unreliable" : "");
     rate_fit_write(fit, &config);
     bool written = picture_write(fitting->folder.bytes, "costs.ini", &config);
@@ -307,7 +307,7 @@ static enum exit_code find_config(struct probe_fitting *fitting) {
 static const char *find_obstacle(const struct server_target *target) {
     return target->driver == &server_sqlite ? "it needs PostgreSQL, MySQL or MariaDB"
            : target->order.existing_tables  ? "its probes need a scratch database, and --existing-tables has none"
-           : target->room < PROBE_CALIBRATION_CLIENTS_LEAST
+           : target->room < PROBE_CALIBRATION_CLIENTS_MIN
                ? "it needs 16 clients, and the server accepts fewer connections"
                : NULL;
 }

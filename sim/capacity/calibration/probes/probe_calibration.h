@@ -8,7 +8,7 @@
 
 enum {
     PROBE_CALIBRATION_CLIENTS = 128, /* the largest number of clients. It is lowered if the server accepts fewer */
-    PROBE_CALIBRATION_CLIENTS_LEAST = 16,
+    PROBE_CALIBRATION_CLIENTS_MIN = 16,
     PROBE_CALIBRATION_SECONDS = 90 /* the default time for measuring */
 };
 

@@ -15,7 +15,7 @@ enum {
     WINDOWS = 180,           /* the total time for measuring, divided by the length of one run of a probe */
     WARMUP_TRANSACTIONS = 3, /* for each client */
     WARMUP_WINDOWS_MAX = 2,
-    WINDOW_LEAST_NS = 50000000
+    WINDOW_MIN_NS = 50000000
 };
 
 struct probe_surveyor {
@@ -147,7 +147,7 @@ enum exit_code probe_survey(const struct server_target *target, const struct rat
     struct probe_surveyor survey = {
         .target = target, .settings = settings, .is_remote = server_is_remote(target->control)};
     int64_t end_ns = server_now_ns() + seconds * SERVER_SECOND_NS, window_ns = seconds * SERVER_SECOND_NS / WINDOWS;
-    window_ns = window_ns > WINDOW_LEAST_NS ? window_ns : WINDOW_LEAST_NS;
+    window_ns = window_ns > WINDOW_MIN_NS ? window_ns : WINDOW_MIN_NS;
     text_add(probes, RATE_HEADER "\n");
     text_add(own, RATE_HEADER "\n");
 

@@ -8,7 +8,7 @@
 #include "sim/capacity/calibration/probes/rate_fit.h"
 #include "sim/experiments/results/advice.h"
 
-enum { CLIENTS_MOST = 10000 };
+enum { CLIENTS_MAX = 10000 };
 
 static const char *const servers[] = {"mariadb", "mysql", "postgres"};
 
@@ -54,7 +54,7 @@ static bool is_server(const char *name) {
 /* Returns why no fit can use this run, or NULL. */
 static const char *find_fault(const struct rate_score *score, const struct csv *csv, size_t row) {
     const struct cells *runs = &csv->cells;
-    if (!is_between(runs, row, "clients", 1, CLIENTS_MOST) || !is_between(runs, row, "commits_s", 0, 1e7) ||
+    if (!is_between(runs, row, "clients", 1, CLIENTS_MAX) || !is_between(runs, row, "commits_s", 0, 1e7) ||
         !is_between(runs, row, "rollbacks_s", 0, 1e7)) {
         return "expected 1 to 10,000 clients, and 0 to 10 million transactions a second";
     }

@@ -14,7 +14,7 @@
 #include "sim/core/store/key_order.h"
 #include "sim/core/store/version_index.h"
 
-enum { PAGE_ROWS = 226, SAMPLE_MOST = 32 };
+enum { PAGE_ROWS = 226, SAMPLE_MAX = 32 };
 enum { VACUUM_THRESHOLD = 50, VACUUM_DIVISOR = 5 }; /* autovacuum starts above 50 dead rows + 20% of the table */
 
 struct postgres_page {
@@ -68,8 +68,8 @@ static void add_to_sample(struct store *store, struct table *table, struct postg
     if (dead->count % (INT64_C(1) << dead->thinned) != 0) {
         return;
     }
-    if (dead->sample.count == SAMPLE_MOST) {
-        for (size_t i = 0; i < SAMPLE_MOST; i += 2) {
+    if (dead->sample.count == SAMPLE_MAX) {
+        for (size_t i = 0; i < SAMPLE_MAX; i += 2) {
             unpin(store, table, dead->sample.items[i + 1]);
             dead->sample.items[i / 2] = dead->sample.items[i];
         }
@@ -167,7 +167,7 @@ static void add_remains(struct cc *cc, const struct row *row) {
 }
 
 /* Prefetches the holders through their records. A walk of the owner's list would wait for each cache miss in turn. */
-ALWAYS_INLINE void expect_holders(const struct txn *txn) {
+ALWAYS_INLINE void prefetch_holders(const struct txn *txn) {
     for (uint32_t i = 0; i < txn->writes.count; i++) {
         const struct postgres_record *record = postgres_record_of(txn->rows.items[txn->writes.items[i].row].record);
         __builtin_prefetch(record->holders, 1);
@@ -185,7 +185,7 @@ ALWAYS_INLINE void commit_version(struct cc *cc, const struct row *row, struct p
 
 void postgres_heap_commit(struct cc *cc, struct txn *txn) {
     const struct postgres_txn *own = postgres_txn_of(txn);
-    expect_holders(txn);
+    prefetch_holders(txn);
     for (const struct postgres_holder *at = own->holders; at != NULL; at = at->next_of_owner) {
         if (at->written.place == 0) {
             continue;

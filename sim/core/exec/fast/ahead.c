@@ -30,7 +30,7 @@ ALWAYS_INLINE struct record *next_record(const struct world *world, const struct
 ALWAYS_INLINE void fetch_second_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
     __builtin_prefetch(&txn->id, 1);
-    mem_expect(actor->reported, txn);
+    mem_prefetch(actor->reported, txn);
     if (txn->last_lock) {
 #pragma GCC unroll 16
         for (size_t at = 0; at < offsetof(struct actor, txn.id); at += MEMORY_LINE) {
@@ -45,7 +45,7 @@ ALWAYS_INLINE void fetch_second_stage(const struct world *world, const struct ac
     if (txn->writes.count > 0) {
         __builtin_prefetch(txn->writes.items + txn->writes.count, 1);
     }
-    mem_expect(next_record(world, actor), txn);
+    mem_prefetch(next_record(world, actor), txn);
 }
 
 /* Prefetches the next record's version and lock. After the last lock, prefetches all records and locks for their
@@ -57,7 +57,7 @@ ALWAYS_INLINE void fetch_third_stage(const struct world *world, const struct act
             __builtin_prefetch(&world->commits_by_terminal[actor->terminal], 1);
         }
         for (uint32_t i = 0; i < txn->rows.count; i++) {
-            mem_expect(txn->rows.items[i].lock, txn);
+            mem_prefetch(txn->rows.items[i].lock, txn);
             __builtin_prefetch(txn->rows.items[i].record, 1);
         }
         return;
@@ -65,9 +65,9 @@ ALWAYS_INLINE void fetch_third_stage(const struct world *world, const struct act
     /* Settled records have no versions, and most of their locks are thin. */
     struct record *record = world->store.settles ? NULL : next_record(world, actor);
     if (record != NULL) {
-        mem_expect(record_newest(record), record);
+        mem_prefetch(record_newest(record), record);
         if (world->cc.locks.size > 0 && !lock_is_thin(lock_head_of(record))) {
-            mem_expect(lock_head_of(record)->granted, record);
+            mem_prefetch(lock_head_of(record)->granted, record);
         }
     }
 }
@@ -109,10 +109,10 @@ static const struct actor *actor_at(const struct world *world, uint32_t slot) {
 /* Prefetches what the start of a CPU service needs: first the job, later its slot of the agenda. */
 ALWAYS_INLINE void fetch_queued(const struct world *world) {
     const struct station *cpu = &world->machine.cpu;
-    mem_expect(*station_place(cpu, cpu->head + QUEUE_AHEAD), cpu);
+    mem_prefetch(*station_place(cpu, cpu->head + QUEUE_AHEAD), cpu);
     const struct station_job *job = *station_place(cpu, cpu->head + LEAF_AHEAD);
     if (job != NULL) {
-        agenda_expect(&world->agenda, job->slot);
+        agenda_prefetch(&world->agenda, job->slot);
     }
 }
 
@@ -135,7 +135,7 @@ static void foresee(struct world *world, uint32_t slot) {
     ahead->heir = agenda_first_of(agenda, ahead->subtree);
     ahead->subtree = agenda_subtree(agenda, slot);
     if (is_actor(ahead->heir)) {
-        agenda_expect(agenda, ahead->heir);
+        agenda_prefetch(agenda, ahead->heir);
         __builtin_prefetch(&world->actors.items[ahead->heir - SLOT_ACTORS]);
     }
     if (heir != NULL) {
@@ -144,11 +144,11 @@ static void foresee(struct world *world, uint32_t slot) {
 }
 
 /* Prefetches the actor that gets the CPU next, and a job further back in the queue. */
-static void expect_follower(struct world *world) {
+static void prefetch_follower(struct world *world) {
     struct station *cpu = &world->machine.cpu;
     const struct station_job *first = station_first(cpu);
     if (first != NULL) {
-        mem_expect(*station_place(cpu, cpu->head + QUEUE_AHEAD), first);
+        mem_prefetch(*station_place(cpu, cpu->head + QUEUE_AHEAD), first);
         expect(world, actor_served(first));
     }
 }
@@ -158,12 +158,12 @@ void ahead_look(struct world *world, const struct actor *actor) {
     if (world->agenda.span >= FORESEE_FROM) {
         foresee(world, actor->job.slot);
     } else if (actor->job.at == &world->machine.cpu) {
-        expect_follower(world);
+        prefetch_follower(world);
     }
 }
 
 void ahead_fetch_rows(const struct world *world, const void *arguments) {
-    if (world->ahead.is_on && world->spec->workload->speed.expect != NULL) {
-        world->spec->workload->speed.expect(world->workload_state, arguments);
+    if (world->ahead.is_on && world->spec->workload->speed.prefetch != NULL) {
+        world->spec->workload->speed.prefetch(world->workload_state, arguments);
     }
 }

@@ -18,10 +18,10 @@ ALWAYS_INLINE void ahead_fetch_row(const struct world *world, const struct actor
     }
     const struct record *record = store_dense_record(list->table, next[0] >> list->key_shift);
     if (!world->store.settles) {
-        store_expect_version(list->table, record);
+        store_prefetch_version(list->table, record);
         record = next[1] != 0 ? store_dense_record(list->table, next[1] >> list->key_shift) : record;
     }
-    store_expect_record(list->table, record);
+    store_prefetch_record(list->table, record);
 }
 
 /* Prefetches for a scan that has reached `key`, in stages that are one row apart: a record, its version, and for an
@@ -32,14 +32,14 @@ ALWAYS_INLINE void ahead_fetch_scan(const struct txn *txn, const struct table *t
     if (!table_is_dense(table, key) || place + 3 >= (uint64_t)table->rows) {
         return;
     }
-    store_expect_dense(table, place + 3);
-    store_expect_next_dense(table, place + 2);
+    store_prefetch_dense(table, place + 3);
+    store_prefetch_next_dense(table, place + 2);
     if (table->owner != NULL) {
         const struct version *own = record_newest(store_dense_record(table, key));
         const struct version *next = record_newest(store_dense_record(table, key + 1));
         if (own != NULL && next != NULL) {
-            store_expect(table->owner, next->value);
-            store_expect_next(table->owner, own->value);
+            store_prefetch(table->owner, next->value);
+            store_prefetch_next(table->owner, own->value);
         }
     }
 }

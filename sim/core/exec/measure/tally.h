@@ -36,7 +36,7 @@ struct version_tally {
     struct version_gauge stored, dead; /* all old versions; old versions that no snapshot needs */
     uint64_t walked, rows;             /* versions skipped in lookups; number of lookups */
     uint64_t scan_walked, scan_rows;   /* `walked` and `rows`, counted for scans only */
-    uint32_t passed_most;              /* most versions skipped in one lookup */
+    uint32_t passed_max;               /* most versions skipped in one lookup */
     uint64_t removed_before, vacuums_before;
 };
 

@@ -24,7 +24,7 @@ void tally_hops(struct world *world, uint32_t passed, bool is_scan) {
     struct version_tally *tally = &world->versions;
     tally->walked += passed;
     tally->rows++;
-    tally->passed_most = passed > tally->passed_most ? passed : tally->passed_most;
+    tally->passed_max = passed > tally->passed_max ? passed : tally->passed_max;
     if (is_scan) {
         tally->scan_walked += passed;
         tally->scan_rows++;
@@ -66,7 +66,7 @@ void tally_versions_finish(struct world *world) {
     result->versions_dead_max = tally->dead.most;
     result->versions_walked = tally->walked;
     result->version_rows = tally->rows;
-    result->chain_length_max = tally->rows > 0 ? (uint64_t)tally->passed_most + 1 : 0;
+    result->chain_length_max = tally->rows > 0 ? (uint64_t)tally->passed_max + 1 : 0;
     result->scan_versions_walked = tally->scan_walked;
     result->scan_version_rows = tally->scan_rows;
     result->versions_removed = world->store.removed - tally->removed_before;

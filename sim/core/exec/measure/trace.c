@@ -94,7 +94,7 @@ static void close_span(struct trace *trace, const struct actor *actor, int64_t n
 static const struct txn_list *blockers_of(struct world *world, const struct actor *actor) {
     struct txn_list *list = &world->cc.search;
     list->count = 0;
-    cc_blockers(world->ops, &world->cc, &actor->txn, list, TRACE_BLOCKERS_MOST);
+    cc_blockers(world->ops, &world->cc, &actor->txn, list, TRACE_BLOCKERS_MAX);
     return list;
 }
 

@@ -43,7 +43,7 @@ enum trace_what {
 };
 
 /* The largest number of blockers that is recorded for one wait. */
-enum { TRACE_BLOCKERS_MOST = 64 };
+enum { TRACE_BLOCKERS_MAX = 64 };
 
 /* With this key, the member `table` is the workload's whole name for what a transaction waits for. */
 #define TRACE_NO_KEY INT64_MIN

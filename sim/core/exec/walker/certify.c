@@ -49,7 +49,7 @@ void certify_install(struct world *world, struct actor *actor, const struct writ
                                         .under = under,
                                         .before = behind->value,
                                         .after = write_value(write),
-                                        .number = write->statement & VERSION_STATEMENT_MOST,
+                                        .number = write->statement & VERSION_STATEMENT_MAX,
                                         .table = (uint16_t)row->table->index,
                                         .before_absent = behind->absent,
                                         .after_absent = write_deletes(write)};
@@ -75,7 +75,7 @@ ALWAYS_INLINE bool describe_update(const struct row *row, const struct write *wr
         *writer = certify_writer(row, behind);
     }
     update->after = write_value(write);
-    update->number = write->statement & VERSION_STATEMENT_MOST;
+    update->number = write->statement & VERSION_STATEMENT_MAX;
     return true;
 }
 

@@ -75,7 +75,7 @@ void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
     struct lock *newer = NULL;
     /* Reserve a grant number for each possible owner. The loop starts with the newest owner, which gets the highest
      * number. */
-    uint64_t placed = cc->placements += LOCK_OWNERS_MOST;
+    uint64_t placed = cc->placements += LOCK_OWNERS_MAX;
     for (uintptr_t owners = lock_thin_owners(&thin); owners != 0; owners = lock_older_owners(owners)) {
         struct txn *owner = lock_thin_owner(cc, owners);
         struct row *its = owner == txn ? row : row_of(owner, row);

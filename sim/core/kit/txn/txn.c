@@ -180,12 +180,12 @@ static void link_private(struct txn *txn, struct store *store) {
 }
 
 /* Prefetches the records that the commit changes, the versions that it replaces and the locks that it releases. */
-static void expect_replaced(const struct txn *txn) {
+static void prefetch_replaced(const struct txn *txn) {
     for (size_t i = 0; i < txn->writes.count; i++) {
         const struct write *write = &txn->writes.items[i];
-        mem_expect(write->version->older, write);
+        mem_prefetch(write->version->older, write);
         __builtin_prefetch(txn->rows.items[write->row].record, 1);
-        mem_expect(txn->rows.items[write->row].lock, write);
+        mem_prefetch(txn->rows.items[write->row].lock, write);
     }
 }
 
@@ -228,11 +228,11 @@ void txn_publish(struct txn *txn, struct store *store, bool private_writes) {
         return;
     }
     uint64_t stamp = ++store->stamp;
-    CHECK(stamp <= STORE_STAMP_MOST);
+    CHECK(stamp <= STORE_STAMP_MAX);
     if (private_writes) {
         link_private(txn, store);
     } else if (store->keeps_versions) {
-        expect_replaced(txn);
+        prefetch_replaced(txn);
     }
     report(txn, store);
     if (store->keeps_versions) {

@@ -12,7 +12,7 @@
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/spelling.h"
 
-enum { LINE_BYTES = 16384, CLIENTS_MOST = 10000, NUMBER_MOST = 1000000000 };
+enum { LINE_BYTES = 16384, CLIENTS_MAX = 10000, NUMBER_MAX = 1000000000 };
 
 struct pgbench_report_reader {
     struct pgbench_report *report;
@@ -91,7 +91,7 @@ static const char *take_whole(char *at, int64_t most, int64_t *whole) {
 
 static const char *take_latency(struct pgbench_report_reader *reader, char *at) {
     struct pgbench_latency latency = {.line = reader->line};
-    if (!take_number(&at, &latency.mean_ms) || latency.mean_ms > NUMBER_MOST) {
+    if (!take_number(&at, &latency.mean_ms) || latency.mean_ms > NUMBER_MAX) {
         return "the latency is invalid; write milliseconds such as 0.125";
     }
     at += strspn(at, "0123456789 \t"); /* the columns of failures and retries */
@@ -138,18 +138,18 @@ static const char *take_report_line(struct pgbench_report_reader *reader, char *
     if (take_label(&at, "number of clients:")) {
         report->clients_line = reader->line;
         return report->clients > 0 ? "a second report begins here; save each run in a file of its own"
-                                   : take_whole(at, CLIENTS_MOST, &report->clients);
+                                   : take_whole(at, CLIENTS_MAX, &report->clients);
     }
     if (take_label(&at, "weight:")) {
         struct pgbench_weight weight = {strtoll(at, NULL, 10), reader->line};
         vector_push(&report->weights, weight);
-        return weight.weight < 0 || weight.weight > NUMBER_MOST ? "the weight is invalid" : NULL;
+        return weight.weight < 0 || weight.weight > NUMBER_MAX ? "the weight is invalid" : NULL;
     }
     if (take_label(&at, "scaling factor:")) {
-        return take_whole(at, NUMBER_MOST, &report->scale);
+        return take_whole(at, NUMBER_MAX, &report->scale);
     }
     if (take_label(&at, "maximum number of tries:")) {
-        return take_whole(at, NUMBER_MOST, &report->tries);
+        return take_whole(at, NUMBER_MAX, &report->tries);
     }
     double *number = take_label(&at, "tps =")               ? &report->tps
                      : take_label(&at, "latency average =") ? &reader->average_ms
@@ -194,7 +194,7 @@ static const char *take_log_line(struct pgbench_report_reader *reader, char *at)
     static const char invalid[] =
         "this is not a line of a transaction log; give the files of pgbench -l, without --aggregate-interval";
     double client, number, time_us, script;
-    if (!take_number(&at, &client) || client > CLIENTS_MOST || !take_number(&at, &number)) {
+    if (!take_number(&at, &client) || client > CLIENTS_MAX || !take_number(&at, &number)) {
         return invalid;
     }
     if (client > 0) {
@@ -203,7 +203,7 @@ static const char *take_log_line(struct pgbench_report_reader *reader, char *at)
     if (take_label(&at, "failed") || take_label(&at, "serialization") || take_label(&at, "deadlock")) {
         return NULL;
     }
-    if (!take_number(&at, &time_us) || time_us > 1e3 * NUMBER_MOST || !take_number(&at, &script)) {
+    if (!take_number(&at, &time_us) || time_us > 1e3 * NUMBER_MAX || !take_number(&at, &script)) {
         return invalid;
     }
     if (script >= (double)reader->report->timings.count) {

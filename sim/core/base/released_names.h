@@ -1,0 +1,20 @@
+/* released_names.h - names from the headers of 0.4.0, which a user's own algorithm or workload may use.
+ * The code of ccsim uses only the names on the right. */
+#ifndef CCSIM_CORE_BASE_RELEASED_NAMES_H
+#define CCSIM_CORE_BASE_RELEASED_NAMES_H
+
+#define mem_expect              mem_prefetch
+#define key_order_expect        key_order_prefetch
+#define store_expect            store_prefetch
+#define store_expect_dense      store_prefetch_dense
+#define store_expect_next       store_prefetch_next
+#define store_expect_next_dense store_prefetch_next_dense
+#define store_expect_record     store_prefetch_record
+#define store_expect_row        store_prefetch_row
+#define store_expect_version    store_prefetch_version
+#define LOCK_OWNERS_MOST        LOCK_OWNERS_MAX
+#define LOCK_SLOT_MOST          LOCK_SLOT_MAX
+#define STORE_STAMP_MOST        STORE_STAMP_MAX
+#define VERSION_STATEMENT_MOST  VERSION_STATEMENT_MAX
+
+#endif
