@@ -102,7 +102,7 @@ static void add_steps(const struct explore_teller *teller, size_t width, struct 
         }
     }
     if (count > LINES_MAX) {
-        text_add(out, "  (%zu earlier step%s)\n", count - LINES_MAX, sql_words_plural(count - LINES_MAX));
+        text_add(out, "  (%zu earlier step%s)\n", count - LINES_MAX, text_plural(count - LINES_MAX));
     }
     size_t room = width - widths[0] - widths[2] - GAPS_WIDTH, column = widths[1] < room ? widths[1] : room;
     for (size_t i = count < LINES_MAX ? count : LINES_MAX; i-- > 0;) {
@@ -225,7 +225,7 @@ static void add_difference(const struct sql_play *serial, const struct sql_play_
     const struct sql_play_rows *rows = &table->rows;
     size_t width = rows->columns.count;
     if (rows->count != wrong->count) {
-        text_add(out, "%zu row%s in %s, not %zu", rows->count, sql_words_plural(rows->count), table->relation->name,
+        text_add(out, "%zu row%s in %s, not %zu", rows->count, text_plural(rows->count), table->relation->name,
                  wrong->count);
     }
     for (size_t i = 0; i < rows->count && out->length == 0 && width == wrong->columns.count; i++) {

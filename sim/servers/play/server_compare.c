@@ -224,7 +224,7 @@ static void add_row_difference(const struct server_comparison *comparison, const
         }
     }
     if (missing.length > 0 || real->count != model->count) {
-        text_add(out, "%zu row%s%s", model->count, sql_words_plural(model->count), text_string(&missing));
+        text_add(out, "%zu row%s%s", model->count, text_plural(model->count), text_string(&missing));
     } else if (is_ordered && !has_same_order) {
         text_add(out, "these rows in another order");
     }

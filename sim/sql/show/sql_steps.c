@@ -391,7 +391,7 @@ static void add_prediction(const struct sql_show_view *view, struct text *out) {
     if (remarks->has_prediction) {
         text_add(&words, "%s", remarks->note != NULL ? remarks->note : "");
         add_fact(view, "note:", &words, out);
-        text_add(&words, "%zu difference%s", remarks->differences, sql_words_plural(remarks->differences));
+        text_add(&words, "%zu difference%s", remarks->differences, text_plural(remarks->differences));
         add_fact(view, "prediction:", &words, out);
     }
 }

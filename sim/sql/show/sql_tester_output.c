@@ -82,7 +82,7 @@ static void add_rows(const struct tester *tester, const struct sql_play_statemen
         }
         text_free(&cells[i]);
     }
-    text_add(out, "(%zu row%s)\n\n", rows->count, sql_words_plural(rows->count));
+    text_add(out, "(%zu row%s)\n\n", rows->count, text_plural(rows->count));
     mem_free(columns);
     mem_free(cells);
 }

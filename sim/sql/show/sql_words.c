@@ -138,7 +138,7 @@ void sql_words_add_result(const struct sql_play_statement *statement, struct tex
         text_add(out, statement->outcome == SQL_PLAY_SKIPPED ? "skipped" : "never ends");
     } else if (statement->has_count || statement->rows.columns.count > 0) {
         size_t count = statement->has_count ? (size_t)statement->count : statement->rows.count;
-        text_add(out, "%zu row%s", count, sql_words_plural(count));
+        text_add(out, "%zu row%s", count, text_plural(count));
     } else if (command == SQL_ROLLBACK || statement->rolls_back) {
         text_add(out, "rolled back");
     } else {

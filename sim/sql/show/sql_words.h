@@ -12,7 +12,6 @@ static inline const char *sql_words_session(const struct sql_play *play, int ses
 static inline const struct sql_play_statement *sql_words_statement(const struct sql_play *play, uint32_t number) {
     return &play->statements.items[number];
 }
-static inline const char *sql_words_plural(size_t count) { return count == 1 ? "" : "s"; }
 
 /* ---- sql_words.c: things ---- */
 

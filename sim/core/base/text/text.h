@@ -50,6 +50,9 @@ int text_split_call(char *text, char **name, char **arguments, int room);
 /* Returns what stands before item `index` in a list of `count` items: "", ", ", or `last` (such as " and "). */
 const char *text_separator(size_t index, size_t count, const char *last);
 
+/* Returns the ending of a noun that follows the number `count`. */
+static inline const char *text_plural(uint64_t count) { return count == 1 ? "" : "s"; }
+
 /* Trims blanks at both ends in place and returns the first non-blank. */
 char *text_trim(char *text);
 
