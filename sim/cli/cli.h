@@ -129,7 +129,7 @@ struct cli_config {
     const char *folder;   /* NULL: not given */
     int64_t seed;
     bool has_seed, has_level;
-    bool is_live; /* --on was given */
+    bool uses_server; /* --on was given */
 };
 /* A command's parser calls this first, for every argument. */
 void cli_record_flag(struct cli_config *config, const struct argp_state *state);
@@ -138,7 +138,7 @@ error_t cli_take_config(struct cli_config *config, int key, char *text);
 /* Parses the value of -j. */
 int64_t cli_workers(const struct cli_config *config, const char *text);
 /* Call it after all arguments. It finds the files. */
-void cli_find_configs(struct cli_config *config, bool is_live);
+void cli_find_configs(struct cli_config *config, bool uses_server);
 /* Returns the last of `sets` with this key, or NULL. */
 const char *cli_setting(const struct cli_config *config, const char *key);
 /* Call it after the command has succeeded. For SQL without a config, it prints that the costs are assumed. */

@@ -224,7 +224,7 @@ static void complete_preset(struct cli_config *config, const struct preset *pres
 
 static void use_preset(struct cli_config *config, const char *workloads) {
     struct preset preset;
-    if (config->is_live) {
+    if (config->uses_server) {
         preset = preset_measured(config->command, workloads);
         fprintf(stderr, "ccsim: with --on, the workload %s is the experiment %s\n", workloads, preset.config);
         vector_push(&config->names, preset.config); /* printed commands have no --on, so they must name the SQL */
@@ -248,8 +248,8 @@ static void use_preset(struct cli_config *config, const char *workloads) {
     complete_preset(config, &preset);
 }
 
-void cli_find_configs(struct cli_config *config, bool is_live) {
-    config->is_live = is_live;
+void cli_find_configs(struct cli_config *config, bool uses_server) {
+    config->uses_server = uses_server;
     refuse_clients_with_rate(config);
     for (size_t i = 0; i < config->names.count; i++) {
         vector_push(&config->files, shipped_resolve_config(config->command, config->names.items[i]));
@@ -270,7 +270,7 @@ void cli_find_configs(struct cli_config *config, bool is_live) {
 
 void cli_note_costs(const struct cli_config *config) {
     struct experiment_request request = cli_request(config);
-    if (!config->is_live && sweep_sql_is_alone(&request)) {
+    if (!config->uses_server && sweep_sql_is_alone(&request)) {
         fflush(stdout);
         fputs("ccsim: note: the costs are defaults. `ccsim run --dry-run' shows them\n", stderr);
     }

@@ -48,18 +48,18 @@ json_t *schedule_input_warnings(const struct schedule_book *book) {
     return list;
 }
 
-void schedule_input_add_steps(const struct schedule *schedule, size_t most, struct text *out) {
+void schedule_input_add_steps(const struct schedule *schedule, size_t count_max, struct text *out) {
     struct schedule_cursor cursor = {0};
     size_t count = 0;
     for (const struct schedule_step *step, *last = NULL; (step = schedule_next_step(schedule, &cursor)) != NULL;
          last = step) {
         bool is_implied = last != NULL && last->lock != SCHEDULE_NO_LOCK && last->number == step->number;
-        if (!is_implied && count++ < most) {
+        if (!is_implied && count++ < count_max) {
             text_add_bytes(out, " ", count > 1);
             text_add_bytes(out, step->text, step->length);
         }
     }
-    if (count > most) {
+    if (count > count_max) {
         text_add(out, " ... (%zu steps)", count);
     }
 }

@@ -27,7 +27,7 @@ json_t *schedule_input_warnings(const struct schedule_book *book);
 /* Prints every schedule in the standard notation, with its rows and predicates as comments. */
 void schedule_input_show(const struct schedule_book *book);
 
-/* Adds the first `most` steps, separated by blanks. */
-void schedule_input_add_steps(const struct schedule *schedule, size_t most, struct text *out);
+/* Adds the first `count_max` steps, separated by blanks. */
+void schedule_input_add_steps(const struct schedule *schedule, size_t count_max, struct text *out);
 
 #endif

@@ -415,12 +415,12 @@ static bool check_output(struct calibrate_arguments *arguments) {
 /* The scripts and the output file are checked before pgbench runs. */
 static enum exit_code find_costs(struct calibrate_arguments *arguments) {
     struct calibration *calibration = &arguments->calibration;
-    bool is_live = arguments->process.program != NULL;
-    bool valid = is_live ? calibration_read(calibration) : read_files(arguments);
+    bool runs_pgbench = arguments->process.program != NULL;
+    bool valid = runs_pgbench ? calibration_read(calibration) : read_files(arguments);
     if (!valid || !check_output(arguments)) {
         return EXIT_CODE_USAGE;
     }
-    if (is_live) {
+    if (runs_pgbench) {
         return calibration_measure(calibration, &arguments->process,
                                    arguments->seconds > 0 ? arguments->seconds : SECONDS_DEFAULT);
     }

@@ -124,12 +124,12 @@ static void add_listed(struct text *out, const struct verdict *verdict, const st
 
 /* Adds "T1 T2 T3; T1 T3 T2". */
 static void add_orders(struct text *out, const struct verdict *verdict, const struct judge_orders *orders,
-                       size_t most) {
-    for (size_t i = 0; i < orders->count && i < most; i++) {
+                       size_t count_max) {
+    for (size_t i = 0; i < orders->count && i < count_max; i++) {
         text_add(out, i > 0 ? "; " : "");
         add_listed(out, verdict, orders, i);
     }
-    text_add(out, orders->has_more || orders->count > most ? "; and more" : "");
+    text_add(out, orders->has_more || orders->count > count_max ? "; and more" : "");
 }
 
 static void add_all_orders(struct text *out, const struct verdict *verdict) {

@@ -111,7 +111,7 @@ static void resolve_variable(struct plan_arguments *arguments) {
         struct experiment_request request = cli_request(&arguments->config);
         SCOPED_TEXT(key);
         struct text error = {0};
-        request.is_live = arguments->config.is_live;
+        request.is_live = arguments->config.uses_server;
         if (!experiment_full_key(&request, word, &key, &error)) {
             cli_bad_usage(arguments->command, "--vary %s: %s", word, error.bytes);
         }

@@ -7,7 +7,7 @@
 enum { RUN_ON_CALIBRATE_UNSET = -1 };
 
 struct run_on_request {
-    struct server_request live; /* without its targets */
+    struct server_request measurement; /* without its targets */
     struct server_order order;
     const char *second; /* the server of --against, or NULL */
     int64_t calibrate_seconds;

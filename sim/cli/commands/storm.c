@@ -28,9 +28,9 @@ enum {
     KEY_JSON,
     KEY_WORKLOAD,
     KEY_SQL,
-    SEED_DIGITS = 1000000
+    CLOCK_SEEDS = 1000000
 };
-#define SECONDS_USUAL 10
+#define SECONDS_DEFAULT 10
 
 struct arguments {
     const char *command;
@@ -241,7 +241,7 @@ static void keep_able(struct arguments *arguments) {
 
 static double seconds_of(const struct arguments *arguments) {
     bool bounded = arguments->world > 0 || arguments->worlds > 0;
-    return arguments->seconds > 0 ? arguments->seconds : bounded ? (double)INFINITY : SECONDS_USUAL;
+    return arguments->seconds > 0 ? arguments->seconds : bounded ? (double)INFINITY : SECONDS_DEFAULT;
 }
 
 int cli_storm(int argc, char **argv) {
@@ -271,7 +271,7 @@ int cli_storm(int argc, char **argv) {
                                     .settings = text_string(&arguments.settings),
                                     .workload = arguments.workload,
                                     .seed = arguments.has_seed ? (uint64_t)arguments.seed
-                                                               : (uint64_t)time(NULL) % SEED_DIGITS,
+                                                               : (uint64_t)time(NULL) % CLOCK_SEEDS,
                                     .world = (uint64_t)arguments.world,
                                     .worlds_max = (uint64_t)arguments.worlds,
                                     .seconds = seconds_of(&arguments),

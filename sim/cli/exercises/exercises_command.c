@@ -109,7 +109,7 @@ const struct argp cli_exercises_parser = {
            "accepted."};
 
 static void complete_request(const char *command, struct exercise_request *request) {
-    int least = request->txns * EXERCISE_ACCESSES_MIN, most = request->txns * EXERCISE_ACCESSES_MAX;
+    int steps_min = request->txns * EXERCISE_ACCESSES_MIN, steps_max = request->txns * EXERCISE_ACCESSES_MAX;
     unsigned all = EXERCISE_DEFAULT_TOPICS, impossible = request->txns == 2 ? 1U << EXERCISE_SNAPSHOTS : 0;
     if (request->topics == 0 || (request->topics & all) == all) {
         request->topics = (request->topics | all) & ~impossible;
@@ -119,11 +119,11 @@ static void complete_request(const char *command, struct exercise_request *reque
                                "does not change the answer");
     }
     if (request->accesses == 0) {
-        request->accesses = least + 2;
+        request->accesses = steps_min + 2;
     }
-    if (request->accesses < least || request->accesses > most) {
+    if (request->accesses < steps_min || request->accesses > steps_max) {
         cli_bad_usage(command, "--steps: %d transactions need from %d to %d steps. --transactions changes their number",
-                      request->txns, least, most);
+                      request->txns, steps_min, steps_max);
     }
 }
 

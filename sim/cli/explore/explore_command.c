@@ -256,9 +256,9 @@ static void print_hint(const struct explore_command *command, const struct explo
         bool has_steps = focus->subject->has_steps && !arguments->keeps_statements;
         SCOPED_TEXT(hint);
         text_add(&hint, "\nTo complete the search, %s%s.\n",
-                 command->runner.is_full  ? ""
-                 : answer->has_all_stages ? "raise --time-limit above 60s or "
-                                          : "raise --time-limit or ",
+                 command->runner.is_out_of_memory ? ""
+                 : answer->has_all_stages         ? "raise --time-limit above 60s or "
+                                                  : "raise --time-limit or ",
                  has_steps && (answer->has_all_orders || answer->has_all_stages) ? "add --switch statements"
                                                                                  : "leave out statements");
         terminal_print_wrapped(stdout, text_string(&hint), 0);

@@ -71,8 +71,8 @@ static bool is_memory_short(void) {
 }
 
 static bool must_stop(struct explore_runner *runner, double until) {
-    runner->is_full = runner->is_full || is_memory_short();
-    return interrupted || runner->is_full || explore_runner_now(runner) >= until;
+    runner->is_out_of_memory = runner->is_out_of_memory || is_memory_short();
+    return interrupted || runner->is_out_of_memory || explore_runner_now(runner) >= until;
 }
 
 static void show_progress(struct explore_runner *runner, const struct explore_task *task) {
@@ -170,7 +170,7 @@ static size_t count_open(const struct explore_task *tasks, size_t count) {
 }
 
 void explore_runner_run(struct explore_runner *runner, struct explore_result *results, size_t count, double until) {
-    runner->is_full = false;
+    runner->is_out_of_memory = false;
     struct explore_task *tasks = mem_new(count, sizeof *tasks);
     for (size_t i = 0; i < count; i++) {
         tasks[i] = (struct explore_task){.label = results[i].label, .status = EXPLORE_REFUSED};
@@ -188,7 +188,7 @@ void explore_runner_run(struct explore_runner *runner, struct explore_result *re
         }
     } while (count_open(tasks, count) > 0 && !must_stop(runner, until));
     progress_clear(&runner->progress);
-    if (runner->is_full) {
+    if (runner->is_out_of_memory) {
         fprintf(stderr, "ccsim explore: memory ran short, so a search ended early\n");
     }
     for (size_t i = 0; i < count; i++) {

@@ -10,7 +10,7 @@
 
 struct explore_runner {
     int workers;
-    bool is_full;             /* the latest searches ended because memory ran short */
+    bool is_out_of_memory;    /* the latest searches ended because memory ran short */
     struct progress progress; /* its clock starts with the command */
 };
 

@@ -76,16 +76,16 @@ int explore_server_prepare(struct explore_arguments *arguments, const struct tex
 static bool overrules(struct explore_server *server, struct server_explorer *explorer,
                       const struct explore_input *input, const char *cure, struct explore_answer *answer) {
     bool is_alone = server->refusal.length > 0;
-    struct server_effort most = {.orders = ORDERS_AFTER_MODEL, .rounds = ROUNDS_AFTER_MODEL, .compares = true};
+    struct server_effort effort = {.orders = ORDERS_AFTER_MODEL, .rounds = ROUNDS_AFTER_MODEL, .compares = true};
     if (is_alone) {
-        most = (struct server_effort){.orders = ORDERS_ALONE, .rounds = ROUNDS_ALONE};
+        effort = (struct server_effort){.orders = ORDERS_ALONE, .rounds = ROUNDS_ALONE};
     } else if (cure[0] != '\0') {
-        most.rounds = ROUNDS_OF_CURE;
+        effort.rounds = ROUNDS_OF_CURE;
     }
-    most.rounds *= server->round_factor;
+    effort.rounds *= server->round_factor;
 
     struct probe_survey survey;
-    server_explore_orders(explorer, input, most, &survey);
+    server_explore_orders(explorer, input, effort, &survey);
     vector_push(&server->samples, explore_server_describe(&survey, cure));
     bool replaces = is_alone || explore_is_unsafe(&survey.answer);
     explore_answer_free(replaces ? answer : &survey.answer);
@@ -164,16 +164,16 @@ static void play_all(struct explore_server *server, struct server_explorer *expl
 
 static int admit(const struct explore_arguments *arguments, const struct explore_input *input,
                  struct server_target *target) {
-    struct server_script live = {.target = target};
-    (void)sql_script_read_verbatim(&live.script, input->bytes, input->length, target->driver->dialect, NULL,
-                                   &live.mistake);
+    struct server_script on_server = {.target = target};
+    (void)sql_script_read_verbatim(&on_server.script, input->bytes, input->length, target->driver->dialect, NULL,
+                                   &on_server.mistake);
 
     int status = EXIT_CODE_DONE;
-    if (!server_script_admit(&live, target, arguments->files.items, arguments->files.count)) {
-        report(arguments, &live.mistake);
-        status = live.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
+    if (!server_script_admit(&on_server, target, arguments->files.items, arguments->files.count)) {
+        report(arguments, &on_server.mistake);
+        status = on_server.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
     }
-    server_script_free(&live);
+    server_script_free(&on_server);
     return status;
 }
 

@@ -321,20 +321,20 @@ static void find_errors(const char *word, struct text *out) {
     }
 }
 
-/* Adds the first `most` names of a list that is separated by commas. */
-static void split_names(const char *list, size_t most, struct catalog_names *names) {
+/* Adds the first `count_max` names of a list that is separated by commas. */
+static void split_names(const char *list, size_t count_max, struct catalog_names *names) {
     char *rest = mem_string(list);
     vector_push(&names->own, rest);
-    for (size_t i = 0; i < most && rest != NULL; i++) {
+    for (size_t i = 0; i < count_max && rest != NULL; i++) {
         const char *name = text_trim(strsep(&rest, ","));
         vector_push(names, name);
     }
 }
 
-static bool is_among(const char *word, const char *list, size_t most) {
+static bool is_among(const char *word, const char *list, size_t count_max) {
     struct catalog_names names = {0};
     bool found = false;
-    split_names(list, most, &names);
+    split_names(list, count_max, &names);
     for (size_t i = 0; i < names.count; i++) {
         found = found || manual_same_name(word, names.items[i]);
     }

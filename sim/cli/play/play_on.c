@@ -67,32 +67,32 @@ const struct cc_ops *play_on_default_algorithm(const struct play_request *reques
     return fits ? named : cc_find(sql_host_algorithm(served));
 }
 
-static bool read_script(struct server_script *live, const struct play_input *input, enum sql_dialect dialect) {
-    const struct sql_script *script = &live->script;
-    (void)sql_script_read_verbatim(&live->script, text_string(&input->text), input->text.length, dialect, NULL,
-                                   &live->mistake);
+static bool read_script(struct server_script *on_server, const struct play_input *input, enum sql_dialect dialect) {
+    const struct sql_script *script = &on_server->script;
+    (void)sql_script_read_verbatim(&on_server->script, text_string(&input->text), input->text.length, dialect, NULL,
+                                   &on_server->mistake);
     if (script->is_spec) {
-        sql_refuse(&live->mistake, (struct sql_place){1, 1}, "--on cannot play a spec of the isolation tester");
+        sql_refuse(&on_server->mistake, (struct sql_place){1, 1}, "--on cannot play a spec of the isolation tester");
     } else if (script->steps.count == 0) {
-        sql_refuse(&live->mistake, (struct sql_place){1, 1}, SQL_NO_STEPS);
+        sql_refuse(&on_server->mistake, (struct sql_place){1, 1}, SQL_NO_STEPS);
     } else if (script->paces.count > 0) {
-        sql_refuse(&live->mistake, script->paces.items[0].place,
+        sql_refuse(&on_server->mistake, script->paces.items[0].place,
                    "--on cannot follow a pace, because a server does not pause inside a statement");
     }
-    return !live->mistake.found;
+    return !on_server->mistake.found;
 }
 
 /* Compares the server's query plans with the model's. InnoDB's plans depend on the rows, which the play has changed.
  * So the set-up runs again before a difference is explained. */
 static void compare_plans(const struct play_input *input, const struct sql_play_request *what,
-                          struct server_script *live, struct server_play *play, const struct sql_play *predicted,
+                          struct server_script *on_server, struct server_play *play, const struct sql_play *predicted,
                           struct sql_remarks *remarks) {
-    enum sql_dialect dialect = live->script.values.dialect;
+    enum sql_dialect dialect = on_server->script.values.dialect;
     if (remarks->differences == 0 || !sql_is_innodb(dialect)) {
-        server_plan_compare(play, live, predicted, remarks);
+        server_plan_compare(play, on_server, predicted, remarks);
         return;
     }
-    struct server_script fresh = {.target = live->target};
+    struct server_script fresh = {.target = on_server->target};
     if (read_script(&fresh, input, dialect) && server_script_load(&fresh, what->algorithm, what->options)) {
         server_plan_compare(play, &fresh, predicted, remarks);
     }
@@ -101,12 +101,12 @@ static void compare_plans(const struct play_input *input, const struct sql_play_
 
 /* Fills the remarks with the differences, or with the reason why there is no prediction. */
 static void predict(const struct play_request *request, const struct play_input *input, struct sql_play_request what,
-                    struct server_script *live, struct server_play *play, struct sql_remarks *remarks) {
+                    struct server_script *on_server, struct server_play *play, struct sql_remarks *remarks) {
     struct sql_script script;
     struct sql_play predicted = {0};
     struct sql_mistake refusal = {0};
     what.script = &script;
-    if (sql_script_read(&script, text_string(&input->text), input->text.length, live->script.values.dialect,
+    if (sql_script_read(&script, text_string(&input->text), input->text.length, on_server->script.values.dialect,
                         &refusal) &&
         sql_play_run(&predicted, &what, &refusal) && predicted.statements.count != play->record.statements.count) {
         sql_refuse(&refusal, (struct sql_place){0}, "the model splits the file into other steps");
@@ -117,7 +117,7 @@ static void predict(const struct play_request *request, const struct play_input 
         remarks->note = sql_arena_string(&play->record.arena, words.bytes, words.length);
     } else {
         server_compare(&play->record, &predicted, remarks);
-        compare_plans(input, &what, live, play, &predicted, remarks);
+        compare_plans(input, &what, on_server, play, &predicted, remarks);
     }
     sql_play_free(&predicted);
     sql_script_free(&script);
@@ -129,31 +129,32 @@ static int play_file(struct play_request *request, const struct play_input *inpu
     void *options = play_request_options(request, algorithm);
     /* With statistics, PostgreSQL scans every small table. Without them, it plans as for a larger one, as the model
      * does. MySQL's plans depend on the moment of its background analysis, unless it gets the statistics first. */
-    struct server_script live = {.target = target, .skips_statistics = !sql_is_innodb(target->driver->dialect)};
+    struct server_script on_server = {.target = target, .skips_statistics = !sql_is_innodb(target->driver->dialect)};
     struct server_play play = {0};
     struct sql_remarks remarks = {.note = "ccsim does not know the rows of existing tables"};
     int status = EXIT_CODE_INTERRUPTED;
     play_sessions_print_title(request);
 
     struct server_file file = {.path = input->source};
-    bool is_admitted =
-        read_script(&live, input, product_dialect(algorithm, options)) && server_script_admit(&live, target, &file, 1);
-    if (is_admitted && server_script_load(&live, algorithm, options) && server_play_run(&play, &live, algorithm)) {
-        server_script_print_notes(&live);
+    bool is_admitted = read_script(&on_server, input, product_dialect(algorithm, options)) &&
+                       server_script_admit(&on_server, target, &file, 1);
+    if (is_admitted && server_script_load(&on_server, algorithm, options) &&
+        server_play_run(&play, &on_server, algorithm)) {
+        server_script_print_notes(&on_server);
         if (!request->on.existing_tables) {
             remarks.note = NULL;
-            predict(request, input, (struct sql_play_request){.algorithm = algorithm, .options = options}, &live, &play,
-                    &remarks);
+            predict(request, input, (struct sql_play_request){.algorithm = algorithm, .options = options}, &on_server,
+                    &play, &remarks);
         }
         play_sessions_print(request, &play.record, NULL, &remarks);
         fflush(stdout);
         status = remarks.differences > 0 ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
     } else if (!server_interrupted()) {
-        play_sessions_report(request, algorithm, &live.mistake);
-        status = live.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
+        play_sessions_report(request, algorithm, &on_server.mistake);
+        status = on_server.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
     }
     sql_play_free(&play.record);
-    server_script_free(&live);
+    server_script_free(&on_server);
     mem_free(options);
     return status;
 }
@@ -167,13 +168,13 @@ static bool take_input(struct play_request *request, size_t number, struct play_
                       play_request_source(request));
     }
     input->source = mem_string(request->source);
-    struct server_script live = {0};
-    bool good = read_script(&live, input, dialect);
+    struct server_script on_server = {0};
+    bool good = read_script(&on_server, input, dialect);
     if (!good) {
-        play_sessions_report(request, request->algorithms.items[0], &live.mistake);
+        play_sessions_report(request, request->algorithms.items[0], &on_server.mistake);
     }
-    request->on.connections = MAX(request->on.connections, live.script.sessions.count + sql_is_innodb(dialect));
-    server_script_free(&live);
+    request->on.connections = MAX(request->on.connections, on_server.script.sessions.count + sql_is_innodb(dialect));
+    server_script_free(&on_server);
     return good;
 }
 

@@ -17,10 +17,10 @@ enum { VALUES_MAX = 1000 }; /* the largest number of values to offer for one axi
 
 struct keys {
     struct completion *completion;
-    const struct experiment *sweep; /* may be NULL */
-    char *chosen;                   /* the key before =; NULL while the key itself is being typed */
-    bool is_flag;                   /* the key is written --KEY */
-    bool is_varied;                 /* the flag takes a numeric key without a value */
+    const struct experiment *experiment; /* may be NULL */
+    char *chosen;                        /* the key before =; NULL while the key itself is being typed */
+    bool is_flag;                        /* the key is written --KEY */
+    bool is_varied;                      /* the flag takes a numeric key without a value */
 };
 
 void completion_offer_algorithms(struct completion *completion) {
@@ -50,8 +50,8 @@ void completion_offer_metrics(struct completion *completion) {
 static void offer_names_like(const struct keys *keys, const char *example) {
     if (cc_find(example) != NULL) {
         completion_offer_algorithms(keys->completion);
-        for (size_t i = 0; keys->sweep != NULL && i < keys->sweep->variants.count; i++) {
-            completion_offer(keys->completion, keys->sweep->variants.items[i].name, "");
+        for (size_t i = 0; keys->experiment != NULL && i < keys->experiment->variants.count; i++) {
+            completion_offer(keys->completion, keys->experiment->variants.items[i].name, "");
         }
     } else if (metric_find(example) != NULL) {
         completion_offer_metrics(keys->completion);
@@ -126,8 +126,8 @@ static void offer_section(const struct keys *keys, const char *header, const str
 
 /* Offers the config's sections of one kind: AREA_FIGURE, AREA_VARIANT or AREA_PROGRAM. */
 static void offer_named_sections(const struct keys *keys, enum area area) {
-    for (size_t i = 0; keys->sweep != NULL && i < keys->sweep->sections.count; i++) {
-        const char *header = keys->sweep->sections.items[i].header, *name;
+    for (size_t i = 0; keys->experiment != NULL && i < keys->experiment->sections.count; i++) {
+        const char *header = keys->experiment->sections.items[i].header, *name;
         const struct workload_section *section;
         if (catalog_area(header, &name) != area) {
             continue;
@@ -135,7 +135,7 @@ static void offer_named_sections(const struct keys *keys, enum area area) {
         if (area == AREA_FIGURE) {
             offer_section(keys, header, &figure_options);
         } else if (area == AREA_VARIANT) {
-            offer_section(keys, name, sweep_variant(keys->sweep, name)->ops->options);
+            offer_section(keys, name, sweep_variant(keys->experiment, name)->ops->options);
         } else if (catalog_program(header, &section) != NULL) {
             offer_section(keys, header, section->options);
         }
@@ -143,9 +143,9 @@ static void offer_named_sections(const struct keys *keys, enum area area) {
 }
 
 /* Returns the config's experiment, or else one that has only the fixed keys. */
-static const struct experiment *sweep_of(const struct keys *keys) {
+static const struct experiment *experiment_of(const struct keys *keys) {
     static struct experiment empty;
-    return keys->sweep != NULL ? keys->sweep : &empty;
+    return keys->experiment != NULL ? keys->experiment : &empty;
 }
 
 /* Returns the option that a word without a section means, or NULL. */
@@ -156,8 +156,8 @@ static const struct option *option_of(const struct keys *keys, const char *word)
     struct catalog_names meant = {0};
     SCOPED_TEXT(ignored);
     struct target target = {0};
-    bool is_known = sweep_resolve(sweep_of(keys), word, NULL, &meant, &ignored) &&
-                    sweep_key(sweep_of(keys), meant.items[0], &target, &ignored);
+    bool is_known = sweep_resolve(experiment_of(keys), word, NULL, &meant, &ignored) &&
+                    sweep_key(experiment_of(keys), meant.items[0], &target, &ignored);
     catalog_names_free(&meant);
     return is_known ? target.option : NULL;
 }
@@ -165,7 +165,7 @@ static const struct option *option_of(const struct keys *keys, const char *word)
 /* Offers the keys without a section, as flags or as the start of a flag's value. */
 static void offer_short_keys(const struct keys *keys) {
     struct catalog_names words = {0};
-    sweep_add_short_keys(sweep_of(keys), &words);
+    sweep_add_short_keys(experiment_of(keys), &words);
     for (size_t i = 0; i < words.count; i++) {
         const char *word = words.items[i];
         const struct option *option = option_of(keys, word);
@@ -202,7 +202,7 @@ static void offer_config_keys(const struct keys *keys) {
         }
     }
     for (size_t i = 0; i < workload_registry_count; i++) {
-        if (keys->sweep == NULL || keys->sweep->workload == workload_registry[i]) {
+        if (keys->experiment == NULL || keys->experiment->workload == workload_registry[i]) {
             offer_section(keys, "workload", workload_registry[i]->options);
         }
     }
@@ -215,19 +215,19 @@ static void offer_config_keys(const struct keys *keys) {
 }
 
 static void offer_swept_keys(const struct keys *keys) {
-    if (keys->sweep == NULL) {
+    if (keys->experiment == NULL) {
         offer_config_keys(keys);
         return;
     }
-    for (size_t i = 0; i < keys->sweep->axes.count; i++) {
-        const struct axis *axis = &keys->sweep->axes.items[i];
+    for (size_t i = 0; i < keys->experiment->axes.count; i++) {
+        const struct axis *axis = &keys->experiment->axes.items[i];
         if (keys->chosen == NULL) {
             offer_option(keys, "", &(struct option){.name = axis->key, .help = axis->text});
             const char *word = short_key_usual(axis->key);
-            if (keys->completion->typed[0] != '\0' && sweep_find_axis(keys->sweep, word) == axis) {
+            if (keys->completion->typed[0] != '\0' && sweep_find_axis(keys->experiment, word) == axis) {
                 offer_option(keys, "", &(struct option){.name = word, .help = axis->text});
             }
-        } else if (sweep_find_axis(keys->sweep, keys->chosen) == axis) {
+        } else if (sweep_find_axis(keys->experiment, keys->chosen) == axis) {
             for (size_t k = 0; k < axis->values.count && k < VALUES_MAX; k++) {
                 completion_offer(keys->completion, axis->values.items[k], "");
             }
@@ -265,21 +265,21 @@ static struct experiment *load_configs(const struct completion *completion) {
     }
     struct experiment_request request = cli_request(&config);
     SCOPED_TEXT(errors);
-    struct experiment *sweep = readable ? experiment_load(&request, &errors) : NULL;
+    struct experiment *experiment = readable ? experiment_load(&request, &errors) : NULL;
     cli_config_free(&config);
-    return sweep;
+    return experiment;
 }
 
 static void offer_with_configs(struct keys keys, void (*offer)(const struct keys *keys)) {
-    struct experiment *sweep = load_configs(keys.completion);
-    keys.sweep = sweep;
+    struct experiment *experiment = load_configs(keys.completion);
+    keys.experiment = experiment;
     offer(&keys);
-    experiment_free(sweep);
+    experiment_free(experiment);
 }
 
 static void offer_stored_figures(struct keys keys, const char *path) {
     struct report_folder folder;
-    keys.sweep = report_folder_open(&folder, path) == EXIT_CODE_DONE ? folder.experiment : NULL;
+    keys.experiment = report_folder_open(&folder, path) == EXIT_CODE_DONE ? folder.experiment : NULL;
     offer_named_sections(&keys, AREA_FIGURE);
     report_folder_close(&folder);
 }
