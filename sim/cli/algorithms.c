@@ -16,15 +16,20 @@ static void add(struct cli_algorithms *algorithms, const struct cc_ops *algorith
     vector_push(algorithms, algorithm);
 }
 
+static bool has_name(const struct glossary_term *term, const char *word) {
+    SCOPED_TEXT(names);
+    text_add(&names, "%s", term->names);
+    for (char *rest = names.bytes; rest != NULL;) {
+        if (manual_same_name(word, text_trim(strsep(&rest, ",")))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const struct glossary_term *term_named(const char *word) {
     for (size_t i = 0; i < glossary_term_count; i++) {
-        char *names = mem_string(glossary_terms[i].names);
-        bool is_named = false;
-        for (char *rest = names; rest != NULL && !is_named;) {
-            is_named = manual_same_name(word, text_trim(strsep(&rest, ",")));
-        }
-        mem_free(names);
-        if (is_named) {
+        if (has_name(&glossary_terms[i], word)) {
             return &glossary_terms[i];
         }
     }
@@ -48,8 +53,11 @@ bool cli_explain_algorithm(const char *word, struct text *out) {
         }
     }
 
+    if (related.count > 0) {
+        text_add(out, ". Try ");
+    }
     for (size_t i = 0; i < related.count; i++) {
-        text_add(out, "%s%s", i == 0 ? ". Try " : text_separator(i, related.count, " or "), related.items[i]->name);
+        text_add(out, "%s%s", text_separator(i, related.count, " or "), related.items[i]->name);
     }
     text_add(out, ". `ccsim help %s' explains the term", word);
     vector_free(&related);
@@ -58,39 +66,39 @@ bool cli_explain_algorithm(const char *word, struct text *out) {
 
 static const struct cc_ops *find(const char *command, const char *name) {
     const struct cc_ops *algorithm = cc_find(name);
-    struct text meaning = {0};
-    if (algorithm == NULL && cli_explain_algorithm(name, &meaning)) {
+    if (algorithm != NULL) {
+        return algorithm;
+    }
+
+    SCOPED_TEXT(meaning);
+    if (cli_explain_algorithm(name, &meaning)) {
         cli_bad_usage(command, "there is no algorithm `%s'%s", name, meaning.bytes);
     }
-    if (algorithm == NULL) {
-        const char **names = mem_new(cc_registry_count, sizeof *names);
-        char suggestion[64];
-        for (size_t i = 0; i < cc_registry_count; i++) {
-            names[i] = cc_registry[i]->name;
-        }
-        text_suggestion(suggestion, sizeof suggestion, product_alias(name), names, cc_registry_count);
-        mem_free(names);
-        cli_bad_usage(command, "there is no algorithm `%s'%s", name, suggestion);
+
+    const char **names = mem_new(cc_registry_count, sizeof *names);
+    for (size_t i = 0; i < cc_registry_count; i++) {
+        names[i] = cc_registry[i]->name;
     }
-    return algorithm;
+    char suggestion[64];
+    text_suggestion(suggestion, sizeof suggestion, product_alias(name), names, cc_registry_count);
+    mem_free(names);
+    cli_bad_usage(command, "there is no algorithm `%s'%s", name, suggestion);
 }
 
 void cli_add_algorithms(const char *command, const char *list, struct cli_algorithms *algorithms) {
-    char *copy = mem_string(list), *rest = copy, *word;
-    bool any = false;
-    while ((word = strsep(&rest, ", ")) != NULL) {
-        bool all = strcmp(word, "all") == 0;
-        algorithms->all = algorithms->all || all;
-        for (size_t i = 0; all && i < cc_registry_count; i++) {
-            add(algorithms, cc_registry[i]);
-        }
-        if (!all && word[0] != '\0') {
+    if (strspn(list, ", ") == strlen(list)) {
+        cli_bad_usage(command, "--algorithm: `%s' names no algorithm. `ccsim list algorithms' prints the names", list);
+    }
+
+    for (char *rest = cli_keep("%s", list); rest != NULL;) {
+        const char *word = strsep(&rest, ", ");
+        if (strcmp(word, "all") == 0) {
+            algorithms->all = true;
+            for (size_t i = 0; i < cc_registry_count; i++) {
+                add(algorithms, cc_registry[i]);
+            }
+        } else if (word[0] != '\0') {
             add(algorithms, find(command, word));
         }
-        any = any || word[0] != '\0';
-    }
-    mem_free(copy);
-    if (!any) {
-        cli_bad_usage(command, "--algorithm: `%s' names no algorithm. `ccsim list algorithms' prints the names", list);
     }
 }

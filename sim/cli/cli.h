@@ -63,6 +63,14 @@ const struct argp_option *cli_flag_of_key(const struct argp *argp, int key);
  * `command` is "ccsim COMMAND". */
 const struct argp_option *cli_flag_with_value(const struct argp *argp, const char *command, const char *word);
 
+/* A row in a list of flags that do not go with some other flag. A row without a name ends the list. */
+struct cli_conflict {
+    const char *name;
+    bool is_given;
+};
+/* Returns the name of the first flag in the list that the user has given, or NULL. */
+const char *cli_first_given(const struct cli_conflict *flags);
+
 /* A flag with a value, as the user typed it. While a command's parser handles the flag, `state->hook` points to this.
  * The strings stay valid until the program ends. */
 struct cli_flag {

@@ -31,7 +31,10 @@ struct command_line {
 /* --- the tables --- */
 
 bool cli_is_table_end(const struct argp_option *row) {
-    return row == NULL || (row->name == NULL && row->key == 0 && row->doc == NULL);
+    if (row == NULL) {
+        return true;
+    }
+    return row->name == NULL && row->key == 0 && row->doc == NULL;
 }
 
 static const struct argp_option *row_named(const struct argp_option *row, const char *name) {
@@ -161,34 +164,48 @@ static bool is_amount(const char *word) {
 
 /* Handles --KEY without `=`. A yes/no key needs no value: --histograms means yes, and --no-certify means no. */
 static void imply_value(const struct command_line *line, struct cli_flag *flag) {
-    const struct option *option = option_meant(flag->name);
     bool is_negated = strncmp(flag->name, "no-", strlen("no-")) == 0 && strchr(flag->name, '.') == NULL;
     if (is_negated && is_yes_or_no(flag->name + strlen("no-"))) {
         flag->name += strlen("no-");
         flag->value = "no";
-    } else if (is_yes_or_no(flag->name)) {
-        bool is_given = has_value(line) && sweep_list_fits(option, *line->next);
-        if (!is_given && has_value(line) && is_amount(*line->next)) {
+        return;
+    }
+
+    const struct option *option = option_meant(flag->name);
+    if (is_yes_or_no(flag->name)) {
+        if (has_value(line) && sweep_list_fits(option, *line->next)) {
+            return; /* the next word is the value */
+        }
+        if (has_value(line) && is_amount(*line->next)) {
             cli_bad_usage(line->command, "%s %s: the key takes yes or no. `ccsim help %s' explains it", flag->typed,
                           *line->next, option->name);
         }
-        flag->value = is_given ? NULL : "yes";
-    } else if (!has_value(line) && option != NULL && unknown_flag_hint(line->argp, flag->typed) == NULL) {
-        cli_bad_usage(line->command, "%s needs a value. `ccsim help %s' explains the key", flag->typed, option->name);
-    } else if (!has_value(line)) {
-        unknown_flag_refuse(line->argp, line->command, flag->typed);
+        flag->value = "yes";
+        return;
     }
+
+    if (has_value(line)) {
+        return;
+    }
+    if (option != NULL && unknown_flag_hint(line->argp, flag->typed) == NULL) {
+        cli_bad_usage(line->command, "%s needs a value. `ccsim help %s' explains the key", flag->typed, option->name);
+    }
+    unknown_flag_refuse(line->argp, line->command, flag->typed);
 }
 
 /* Handles a long flag that is not in the command's table. */
 static void take_as_key(const struct command_line *line, struct cli_flag *flag) {
-    struct text choices = {0};
-    abbreviation_add_choices(line->command, flag->name, &choices);
     flag->option = cli_flag_of_key(line->argp, CLI_KEY);
+
+    SCOPED_TEXT(choices);
+    abbreviation_add_choices(line->command, flag->name, &choices);
     if (choices.length > 0) {
-        cli_bad_usage(line->command, "--%s is ambiguous. Write %s%s", flag->name, choices.bytes,
-                      flag->option != NULL ? ". For a key, write --set KEY=VALUE" : "");
+        if (flag->option != NULL) {
+            text_add(&choices, ". For a key, write --set KEY=VALUE");
+        }
+        cli_bad_usage(line->command, "--%s is ambiguous. Write %s", flag->name, choices.bytes);
     }
+
     if (flag->option == NULL) {
         unknown_flag_refuse(line->argp, line->command, cli_keep("--%s", flag->name));
     }
@@ -232,13 +249,15 @@ static void read_long(struct command_line *line, const char *word) {
 }
 
 static void read_short(struct command_line *line, char *word) {
-    if (strcmp(word, "-w") == 0 && cli_flag_of_key(line->argp, CLI_KEY) != NULL) {
+    bool takes_keys = cli_flag_of_key(line->argp, CLI_KEY) != NULL;
+    if (takes_keys && strcmp(word, "-w") == 0) {
         read_long(line, "--workload");
         return;
     }
-    if (short_key_alias(word + 1) != NULL && cli_flag_of_key(line->argp, CLI_KEY) != NULL) {
+    if (takes_keys && short_key_alias(word + 1) != NULL) {
         cli_bad_usage(line->command, "%s needs two dashes: -%s", word, word);
     }
+
     const char *letter = skip_switches(line->argp, word);
     if (*letter == 'h') {
         vector_push(&line->words, cli_keep("--help"));
@@ -285,7 +304,9 @@ void cli_parse(const struct argp *argp, int argc, char **argv, void *input) {
     bool takes_flags = true;
     while (line.next < line.end) {
         char *word = *line.next++;
-        takes_flags = takes_flags && strcmp(word, "--") != 0;
+        if (strcmp(word, "--") == 0) {
+            takes_flags = false;
+        }
         if (!takes_flags || word[0] != '-') {
             vector_push(&line.words, word);
         } else if (word[1] == '-') {

@@ -28,6 +28,7 @@ void cli_record_flag(struct cli_config *config, const struct argp_state *state) 
     if (given == NULL) {
         return;
     }
+
     struct experiment_flag flag = {.typed = given->typed, .name = given->name, .value = given->value};
     if (given->option->key == CLI_KEY) {
         flag.hint = unknown_flag_hint(given->argp, cli_keep("--%s", given->name));
@@ -46,7 +47,8 @@ static struct experiment_flag *current_flag(const struct cli_config *config) {
 int64_t cli_workers(const struct cli_config *config, const char *text) {
     int64_t count;
     bool is_too_many = text_parse_integer(text, &count) && count > CLI_WORKERS_MAX;
-    if (strcmp(current_flag(config)->name, "jobs") == 0 && (is_too_many || strpbrk(text, ",.") != NULL)) {
+    bool looks_like_key = is_too_many || strpbrk(text, ",.") != NULL;
+    if (looks_like_key && strcmp(current_flag(config)->name, "jobs") == 0) {
         cli_bad_usage(
             config->command,
             "--jobs is the number of worker processes, from 1 to %d. For the key of a workload, write --set jobs=%s",
@@ -74,7 +76,8 @@ static const struct experiment_flag *flag_of(const struct cli_config *config, co
 /* Makes the flag's KEY=VALUE, and returns it. */
 static const char *make_setting(struct experiment_flag *flag, const char *word) {
     const char *key = setting_key(word);
-    bool is_fixed = short_key_alias(word) != NULL || (strchr(word, '.') == NULL && strchr(key, '.') != NULL);
+    bool has_gained_section = strchr(word, '.') == NULL && strchr(key, '.') != NULL;
+    bool is_fixed = short_key_alias(word) != NULL || has_gained_section;
     flag->meaning = is_fixed ? key : NULL;
     flag->setting = cli_keep("%s=%s", key, setting_value(key, flag->value));
     return flag->setting;
@@ -99,7 +102,11 @@ static bool split_setting(struct experiment_flag *flag) {
 static void take_set(struct cli_config *config, const char *text) {
     struct experiment_flag *flag = current_flag(config);
     flag->typed = cli_keep("--set %s", text);
-    vector_push(&config->sets, split_setting(flag) ? make_setting(flag, flag->name) : text);
+    const char *setting = text;
+    if (split_setting(flag)) {
+        setting = make_setting(flag, flag->name);
+    }
+    vector_push(&config->sets, setting);
 }
 
 /* The key stays as it was typed, because its meaning depends on the axes. */
@@ -120,10 +127,13 @@ static void take_key(struct cli_config *config, const char *word) {
     const char *key = setting_key(word);
     bool is_workload = strcmp(key, "workload.name") == 0;
     flag->is_key = true;
-    if (flag->name[0] == '\0' && flag->value[0] == '=') { /* -c=8 */
+
+    bool is_short = flag->name[0] == '\0';
+    if (is_short && flag->value[0] == '=') { /* -c=8 */
         flag->value++;
     }
-    if (flag->meaning != NULL && flag->value[0] == '-' && !isdigit((unsigned char)flag->value[1])) {
+    bool is_value_a_flag = flag->value[0] == '-' && !isdigit((unsigned char)flag->value[1]);
+    if (flag->meaning != NULL && is_value_a_flag) {
         cli_bad_usage(config->command, "%s: the value is missing", flag->typed);
     }
     if (is_workload) {
@@ -178,7 +188,11 @@ error_t cli_take_config(struct cli_config *config, int key, char *text) {
 static void refuse_clients_with_rate(const struct cli_config *config) {
     const struct experiment_flag *clients = flag_of(config, "system.terminals");
     const struct experiment_flag *rate = flag_of(config, "system.arrival_rate");
-    if (clients != NULL && rate != NULL && (clients->is_key || rate->is_key)) {
+    if (clients == NULL || rate == NULL) {
+        return;
+    }
+
+    if (clients->is_key || rate->is_key) {
         cli_bad_usage(
             config->command,
             "%s and %s: a load has either clients or a rate. For arrivals that share connections, write --rate %s --pool %s",
@@ -205,6 +219,7 @@ static void complete_preset(struct cli_config *config, const struct preset *pres
     const char **given = config->sets.items;
     size_t count = config->sets.count;
     memset(&config->sets, 0, sizeof config->sets);
+
     if (preset->title != NULL) {
         struct experiment_flag flag = {.typed = cli_keep("--workload %s", preset->workloads),
                                        .setting = cli_keep("workload.name=%s", preset->workloads)};
@@ -309,10 +324,13 @@ void cli_add_run(const struct cli_config *config, struct text *out) {
     }
     for (size_t i = 0; i < config->names.count; i++) {
         const char *name = config->names.items[i];
-        /* A name that starts with - would be read as a flag. */
-        text_add(out, " %s", name[0] == '-' && name[1] != '\0' ? "./" : "");
+        text_add(out, " ");
+        if (name[0] == '-' && name[1] != '\0') {
+            text_add(out, "./"); /* the name would be read as a flag */
+        }
         text_add_shell_word(out, name);
     }
+
     for (size_t i = config->preset_sets; i < config->sets.count; i++) {
         text_add(out, " --set ");
         text_add_shell_word(out, config->sets.items[i]);

@@ -23,17 +23,22 @@ static char *spell_time(const char *text) {
     char *standard = spell_quantity(text);
     struct text time = {0};
     double seconds;
-    text_add(&time, "%s%s", standard, text_parse_number(standard, &seconds) ? "s" : "");
+    text_add(&time, "%s", standard);
+    if (text_parse_number(standard, &seconds)) {
+        text_add(&time, "s");
+    }
     mem_free(standard);
     return time.bytes;
 }
 
 /* Returns an algorithm's KEY=VALUE setting in the standard spelling. */
 static char *spell_setting(const char *text) {
-    char *key = spelling_standard(text), *equals = strchr(key, '=');
+    char *key = spelling_standard(text);
+    char *equals = strchr(key, '=');
     if (equals == NULL) {
         return key;
     }
+
     struct text setting = {0};
     *equals = '\0';
     sweep_fold_key(NULL, "", key, equals + 1);
@@ -77,8 +82,8 @@ static const struct flag {
 };
 
 static void refuse_commas(const char *command, const char *flag, const char *text) {
-    bool is_seed_list = strcmp(flag, "seed") == 0 && (strchr(text, ',') != NULL || strstr(text, "..") != NULL);
-    if (is_seed_list && strcmp(command, "ccsim run") == 0) {
+    bool is_list = strchr(text, ',') != NULL || strstr(text, "..") != NULL;
+    if (is_list && strcmp(flag, "seed") == 0 && strcmp(command, "ccsim run") == 0) {
         cli_bad_usage(command, "--seed takes one number. For five runs with different random numbers, write --runs 5");
     }
 
@@ -94,17 +99,18 @@ static void refuse_commas(const char *command, const char *flag, const char *tex
 }
 
 char *flags_spelling(const char *command, const char *flag, char *text) {
-    static struct {
-        char **items;
-        size_t count, capacity;
-    } kept; /* commands keep pointers to the values, as they do with argv */
-    for (const struct flag *row = flags; row < flags + sizeof flags / sizeof flags[0]; row++) {
-        if (strcmp(row->name, flag) == 0 && (row->command == NULL || strcmp(row->command, command) == 0)) {
-            text = row->spell(text);
-            vector_push(&kept, text);
-            if (row->spell == spell_quantity || row->spell == spell_time) {
-                refuse_commas(command, flag, text);
-            }
+    static VECTOR(char *) kept; /* commands keep pointers to the values, as they do with argv */
+    for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
+        const struct flag *row = &flags[i];
+        bool fits_command = row->command == NULL || strcmp(row->command, command) == 0;
+        if (!fits_command || strcmp(row->name, flag) != 0) {
+            continue;
+        }
+
+        text = row->spell(text);
+        vector_push(&kept, text);
+        if (row->spell == spell_quantity || row->spell == spell_time) {
+            refuse_commas(command, flag, text);
         }
     }
     return text;

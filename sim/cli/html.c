@@ -20,8 +20,9 @@
 #define SLOT_EMPTY SLOT_START "null"
 
 const char *html_named(const char *command, const char *flag, const char *path) {
-    const char *extension = strrchr(path, '.');
-    if (extension == NULL || (strcasecmp(extension, ".html") != 0 && strcasecmp(extension, ".htm") != 0)) {
+    const char *dot = strrchr(path, '.');
+    const char *extension = dot != NULL ? dot : "";
+    if (strcasecmp(extension, ".html") != 0 && strcasecmp(extension, ".htm") != 0) {
         cli_bad_usage(command, "%s: `%s' does not end in .html. Name the page to write: %s lesson.html", flag, path,
                       flag);
     }
@@ -30,9 +31,23 @@ const char *html_named(const char *command, const char *flag, const char *path) 
 
 /* ---- The page ---- */
 
+/* Returns NULL after a message if the file is no page with an empty slot. */
+static char *load_empty_page(const char *path) {
+    char *page = outfile_load(path);
+    if (page != NULL && strstr(page, SLOT_EMPTY) != NULL) {
+        return page;
+    }
+
+    const char *problem = page == NULL ? strerror(errno) : "it is not an empty ccsim page";
+    fprintf(stderr, "ccsim: --html: cannot use %s: %s. Build the page with `make page'\n", path, problem);
+    mem_free(page);
+    return NULL;
+}
+
 /* Returns the installed page, or NULL after a message. */
 static char *load_page(const char *target) {
-    char *path = shipped_locate("CCSIM_PAGE", "../page/ccsim.html", "../share/ccsim/ccsim.html"), *page = NULL;
+    char *path = shipped_locate("CCSIM_PAGE", "../page/ccsim.html", "../share/ccsim/ccsim.html");
+    char *page = NULL;
     if (path == NULL) {
         fputs("ccsim: --html: no page is installed. Run `make page' in ccsim's source folder and install "
               "again, or set CCSIM_PAGE to a copy of ccsim.html\n",
@@ -40,13 +55,7 @@ static char *load_page(const char *target) {
     } else if (ownership_same_file(path, target)) {
         fprintf(stderr, "ccsim: --html: %s is the installed page itself. Choose another name\n", target);
     } else {
-        page = outfile_load(path);
-        if (page == NULL || strstr(page, SLOT_EMPTY) == NULL) {
-            fprintf(stderr, "ccsim: --html: cannot use %s: %s. Build the page with `make page'\n", path,
-                    page == NULL ? strerror(errno) : "it is not an empty ccsim page");
-            mem_free(page);
-            page = NULL;
-        }
+        page = load_empty_page(path);
     }
     mem_free(path);
     return page;
@@ -74,22 +83,31 @@ static bool check_utf8(const char *source, const char *text) {
             return false;
         }
         json_decref(line);
-        text += length + (text[length] == '\n');
+
+        text += length;
+        if (*text == '\n') {
+            text++;
+        }
     }
     return true;
 }
 
 static int write_page(const char *path, json_t *content, const char *text) {
-    char *page = check_utf8("the merged input", text) ? load_page(path) : NULL;
+    if (!check_utf8("the merged input", text)) {
+        return EXIT_CODE_USAGE;
+    }
+    char *page = load_page(path);
     if (page == NULL) {
         return EXIT_CODE_USAGE;
     }
+
     const char *slot = strstr(page, SLOT_EMPTY);
     SCOPED_TEXT(copy);
     json_object_set_new(content, "text", json_string(text));
     text_add_bytes(&copy, page, (size_t)(slot - page) + strlen(SLOT_START));
     CHECK(json_dump_callback(content, add_escaped, &copy, JSON_COMPACT) == 0);
     text_add(&copy, "%s", slot + strlen(SLOT_EMPTY));
+
     int end = (int)ownership_save(path, OWNERSHIP_PAGE, &copy);
     if (end == EXIT_CODE_DONE) {
         fprintf(stderr, "ccsim: wrote %s\n", path);
@@ -101,10 +119,13 @@ static int write_page(const char *path, json_t *content, const char *text) {
 /* ---- The content ---- */
 
 int html_write_schedule(const char *path, const struct html_schedule *schedule) {
-    if (!check_utf8(schedule->source, schedule->sql != NULL ? schedule->sql : schedule->book->texts[0])) {
+    const char *input = schedule->sql != NULL ? schedule->sql : schedule->book->texts[0];
+    if (!check_utf8(schedule->source, input)) {
         return EXIT_CODE_USAGE;
     }
-    json_t *options = json_array(), *content = json_pack("{ss so}", "kind", "schedule", "options", options);
+
+    json_t *options = json_array();
+    json_t *content = json_pack("{ss so}", "kind", "schedule", "options", options);
     for (size_t i = 0; i < schedule->setting_count; i++) {
         json_array_append_new(options, json_string(schedule->settings[i]));
     }
@@ -115,12 +136,14 @@ int html_write_schedule(const char *path, const struct html_schedule *schedule) 
         }
         json_object_set_new(content, "algorithms", names);
     }
+
     SCOPED_TEXT(text);
     if (schedule->sql != NULL) {
         text_add(&text, "%s", schedule->sql + encoding_mark_length(schedule->sql, strlen(schedule->sql)));
     } else {
         schedule_override_text(schedule->book, &schedule->header, &text);
     }
+
     int end = write_page(path, content, text_string(&text));
     json_decref(content);
     return end;
@@ -139,24 +162,34 @@ static size_t comments_length(const char *config) {
 /* Returns NULL for standard input and pipes, which cannot be read a second time. */
 static char *reread(const char *path) {
     struct stat status;
-    return strcmp(path, "-") != 0 && stat(path, &status) == 0 && S_ISREG(status.st_mode) ? outfile_load(path) : NULL;
+    if (strcmp(path, "-") == 0 || stat(path, &status) != 0 || !S_ISREG(status.st_mode)) {
+        return NULL;
+    }
+    return outfile_load(path);
 }
 
 int html_write_experiment(const char *path, const struct cli_config *config, const struct experiment *experiment) {
     char *file = reread(config->files.items[0]);
-    const char *first = file != NULL ? file + encoding_mark_length(file, strlen(file)) : "";
-    bool is_whole = file != NULL && config->files.count == 1 && config->sets.count == 0 && config->onlys.count == 0 &&
-                    !config->has_seed;
+    const char *first = "";
+    if (file != NULL) {
+        first = file + encoding_mark_length(file, strlen(file));
+    }
+    if (!check_utf8(config->files.items[0], first)) {
+        mem_free(file);
+        return EXIT_CODE_USAGE;
+    }
+
     SCOPED_TEXT(text);
-    if (is_whole) {
+    bool has_overrides = config->sets.count > 0 || config->onlys.count > 0 || config->has_seed;
+    if (file != NULL && config->files.count == 1 && !has_overrides) {
         text_add(&text, "%s", first);
     } else {
         text_add(&text, "%.*s\n", (int)comments_length(first), first);
         experiment_echo(experiment, &text);
     }
+
     json_t *content = json_pack("{ss}", "kind", "experiment");
-    int end =
-        check_utf8(config->files.items[0], first) ? write_page(path, content, text_string(&text)) : EXIT_CODE_USAGE;
+    int end = write_page(path, content, text_string(&text));
     json_decref(content);
     mem_free(file);
     return end;

@@ -43,14 +43,21 @@ void on_flags_check(const struct server_order *order, const char *command) {
     if (order->word != NULL && !server_order_check(order, &error)) {
         cli_bad_usage(command, "%s: %s", flag_of(order), text_string(&error));
     }
+
     if (order->allows_drop && !order->existing_tables) {
         cli_bad_usage(command, "--allow-drop needs --existing-tables");
     }
-    if (order->word == NULL && (order->existing_tables || order->yes)) {
-        cli_bad_usage(command, "%s needs --on", order->existing_tables ? "--existing-tables" : "--yes");
-    }
-    if (order->word == NULL && (order->prepares || order->reloads)) {
-        cli_bad_usage(command, "%s needs --on", order->prepares ? "--prepared" : "--reload");
+
+    const struct cli_conflict need_target[] = {
+        {"--existing-tables", order->existing_tables},
+        {"--yes", order->yes},
+        {"--prepared", order->prepares},
+        {"--reload", order->reloads},
+        {0},
+    };
+    const char *flag = cli_first_given(need_target);
+    if (order->word == NULL && flag != NULL) {
+        cli_bad_usage(command, "%s needs --on", flag);
     }
     if (order->prepares && server_order_dialect(order) != SQL_POSTGRES) {
         cli_bad_usage(command,
@@ -60,13 +67,14 @@ void on_flags_check(const struct server_order *order, const char *command) {
 
 int on_flags_open(struct server_target *target, const struct server_order *order) {
     SCOPED_TEXT(error);
-    int end = EXIT_CODE_DONE;
-    if (!server_open(target, order, &error)) {
-        end = server_interrupted()   ? EXIT_CODE_INTERRUPTED
-              : target->is_bad_usage ? EXIT_CODE_USAGE
-                                     : EXIT_CODE_INCOMPLETE;
-        fprintf(stderr, "ccsim: %s: %s\n", flag_of(order),
-                end == EXIT_CODE_INTERRUPTED ? "interrupted" : text_string(&error));
+    if (server_open(target, order, &error)) {
+        return EXIT_CODE_DONE;
     }
-    return end;
+
+    if (server_interrupted()) {
+        fprintf(stderr, "ccsim: %s: interrupted\n", flag_of(order));
+        return EXIT_CODE_INTERRUPTED;
+    }
+    fprintf(stderr, "ccsim: %s: %s\n", flag_of(order), text_string(&error));
+    return target->is_bad_usage ? EXIT_CODE_USAGE : EXIT_CODE_INCOMPLETE;
 }

@@ -19,7 +19,11 @@ static bool is_connection_string(const char *text) {
 /* The user's own variables, rows and titles may have any name, also "password". `flag` may be NULL. */
 static bool takes_own_names(const struct argp_option *flag) {
     static const char *const flags[] = {"define", "rows", "init", "pred", "title"};
-    for (size_t i = 0; flag != NULL && i < sizeof flags / sizeof *flags; i++) {
+    if (flag == NULL) {
+        return false;
+    }
+
+    for (size_t i = 0; i < sizeof flags / sizeof *flags; i++) {
         if (strcmp(flag->name, flags[i]) == 0) {
             return true;
         }
@@ -62,7 +66,10 @@ static bool is_secret(const struct argp_option *flag, const char *text) {
     if (is_connection_string(text)) {
         return true;
     }
-    return !takes_own_names(flag) && (sets_password(text) || is_url_without_scheme(text));
+    if (takes_own_names(flag)) {
+        return false;
+    }
+    return sets_password(text) || is_url_without_scheme(text);
 }
 
 void password_refuse(const struct argp *argp, int argc, char **argv) {

@@ -47,6 +47,7 @@ static _Noreturn void refuse_unknown(const char *command, const char *word) {
     if (nearest != NULL) {
         cli_bad_usage(command, "there is no workload `%s'; did you mean %s?", word, nearest);
     }
+
     struct text list = {0};
     add_names(&names, &list);
     hint = unknown_word_in_manual(word);
@@ -66,7 +67,11 @@ const char *preset_spell(const char *command, const char *list) {
         if (name == NULL) {
             refuse_unknown(command, word);
         }
-        spelled = spelled != NULL ? cli_keep("%s,%s", spelled, name) : name;
+        if (spelled == NULL) {
+            spelled = name;
+        } else {
+            spelled = cli_keep("%s,%s", spelled, name);
+        }
     }
     if (spelled == NULL) {
         refuse_unknown(command, list);
@@ -124,6 +129,7 @@ struct preset preset_measured(const char *command, const char *workloads) {
     if (names.count == 0) {
         cli_bad_usage(command, "%s", shipped_missing);
     }
+
     struct text list = {0};
     add_names(&names, &list);
     cli_bad_usage(command, "--on needs SQL, and --workload %s has none. Choose one of %s, or name a file of SQL",

@@ -12,9 +12,10 @@ bool schedule_input_is_written(const char *argument) {
 
 bool schedule_input_read(FILE *stream, struct text *out) {
     char buffer[4096];
-    size_t count;
-    while ((count = fread(buffer, 1, sizeof buffer, stream)) > 0) {
+    size_t count = fread(buffer, 1, sizeof buffer, stream);
+    while (count > 0) {
         text_add_bytes(out, buffer, count);
+        count = fread(buffer, 1, sizeof buffer, stream);
     }
     return ferror(stream) == 0;
 }
@@ -34,7 +35,11 @@ void schedule_input_report(const struct schedule_book *book) {
     if (book->mistake_count == SCHEDULE_MISTAKES_MAX) {
         fprintf(stderr, "Only the first %d mistakes are shown.\n", SCHEDULE_MISTAKES_MAX);
     }
-    for (size_t i = 0; i < book->warnings.count && book->mistake_count == 0; i++) {
+    if (book->mistake_count > 0) {
+        return;
+    }
+
+    for (size_t i = 0; i < book->warnings.count; i++) {
         print_message(&book->warnings.items[i], "warning: ");
     }
 }
@@ -51,14 +56,25 @@ json_t *schedule_input_warnings(const struct schedule_book *book) {
 void schedule_input_add_steps(const struct schedule *schedule, size_t count_max, struct text *out) {
     struct schedule_cursor cursor = {0};
     size_t count = 0;
-    for (const struct schedule_step *step, *last = NULL; (step = schedule_next_step(schedule, &cursor)) != NULL;
-         last = step) {
-        bool is_implied = last != NULL && last->lock != SCHEDULE_NO_LOCK && last->number == step->number;
-        if (!is_implied && count++ < count_max) {
-            text_add_bytes(out, " ", count > 1);
+    const struct schedule_step *previous = NULL;
+    for (const struct schedule_step *step = schedule_next_step(schedule, &cursor); step != NULL;
+         step = schedule_next_step(schedule, &cursor)) {
+        bool is_implied_by_lock =
+            previous != NULL && previous->lock != SCHEDULE_NO_LOCK && previous->number == step->number;
+        previous = step;
+        if (is_implied_by_lock) {
+            continue;
+        }
+
+        if (count < count_max) {
+            if (count > 0) {
+                text_add(out, " ");
+            }
             text_add_bytes(out, step->text, step->length);
         }
+        count++;
     }
+
     if (count > count_max) {
         text_add(out, " ... (%zu steps)", count);
     }
@@ -77,21 +93,28 @@ static void show_locks(const struct schedule *schedule) {
                                            [SCHEDULE_RELEASE] = "unlocks",
                                            [SCHEDULE_RELEASE_SHARED] = "releases a shared lock",
                                            [SCHEDULE_RELEASE_EXCLUSIVE] = "releases an exclusive lock"};
-    unsigned shown = 1u << SCHEDULE_NO_LOCK;
+
+    bool is_shown[SCHEDULE_LOCKS] = {false};
     struct schedule_cursor cursor = {0};
-    for (const struct schedule_step *step; (step = schedule_next_step(schedule, &cursor)) != NULL;) {
-        if ((shown & 1u << step->lock) == 0) {
+    for (const struct schedule_step *step = schedule_next_step(schedule, &cursor); step != NULL;
+         step = schedule_next_step(schedule, &cursor)) {
+        if (step->lock != SCHEDULE_NO_LOCK && !is_shown[step->lock]) {
             printf("# %.*s %s\n", (int)step->length, step->text, meanings[step->lock]);
         }
-        shown |= 1u << step->lock;
+        is_shown[step->lock] = true;
     }
 }
 
 static void show_timestamps(const struct schedule *schedule) {
-    for (size_t i = 0; schedule->timestamps != NULL && i < schedule->txn_count; i++) {
-        printf("%s T%" PRId64 "=%" PRId64 "%s", i == 0 ? "ts" : "", schedule->txns[i], schedule->timestamps[i],
-               i + 1 == schedule->txn_count ? "\n" : "");
+    if (schedule->timestamps == NULL || schedule->txn_count == 0) {
+        return;
     }
+
+    printf("ts");
+    for (size_t i = 0; i < schedule->txn_count; i++) {
+        printf(" T%" PRId64 "=%" PRId64, schedule->txns[i], schedule->timestamps[i]);
+    }
+    putchar('\n');
 }
 
 static void show_names(const struct schedule *schedule) {
@@ -121,30 +144,40 @@ static void show_tables(const struct schedule *schedule) {
         }
         putchar('\n');
     }
+
     if (schedule->has_value_index) {
         puts("# index v");
+    }
+}
+
+static void explain_first_update_lock(const struct schedule *schedule) {
+    for (size_t i = 0; i < schedule->step_count; i++) {
+        const struct schedule_step *step = &schedule->steps[i];
+        if (step->kind == SCHEDULE_UPDATE_LOCK) {
+            printf("# %.*s means SELECT ... FOR UPDATE, not unlock\n", (int)step->length, step->text);
+            return;
+        }
     }
 }
 
 void schedule_input_show(const struct schedule_book *book) {
     for (size_t i = 0; i < book->count; i++) {
         const struct schedule *schedule = &book->schedules[i];
-        SCOPED_TEXT(steps);
-        printf("%s# schedule %zu, from line %" PRIu32 "\n", i > 0 ? "\n" : "", i + 1, schedule->line);
+        if (i > 0) {
+            putchar('\n');
+        }
+        printf("# schedule %zu, from line %" PRIu32 "\n", i + 1, schedule->line);
         show_names(schedule);
         show_tables(schedule);
         show_locks(schedule);
         show_timestamps(schedule);
-        for (size_t k = 0; k < schedule->step_count; k++) {
-            const struct schedule_step *step = &schedule->steps[k];
-            if (step->kind == SCHEDULE_UPDATE_LOCK) {
-                printf("# %.*s means SELECT ... FOR UPDATE, not unlock\n", (int)step->length, step->text);
-                break;
-            }
-        }
-        play_add_sites(schedule, "# ", &steps);
-        fputs(text_string(&steps), stdout);
-        text_clear(&steps);
+        explain_first_update_lock(schedule);
+
+        SCOPED_TEXT(sites);
+        play_add_sites(schedule, "# ", &sites);
+        fputs(text_string(&sites), stdout);
+
+        SCOPED_TEXT(steps);
         schedule_input_add_steps(schedule, SIZE_MAX, &steps);
         text_add(&steps, "\n");
         terminal_print_wrapped(stdout, text_string(&steps), 2);

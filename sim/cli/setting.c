@@ -8,12 +8,14 @@
 
 const char *setting_key(const char *word) {
     SCOPED_TEXT(fixed);
-    char *key = cli_keep("%s", short_key_fixed(word, &fixed) ? fixed.bytes : word);
+    bool is_fixed = short_key_fixed(word, &fixed);
+    char *key = cli_keep("%s", is_fixed ? fixed.bytes : word);
 
     /* The hyphens in wound-wait.queue and in weights.new-order are parts of names. */
     if (unknown_flag_option(key) != NULL) {
         char *dot = strrchr(key, '.');
-        for (char *at = strchr(dot != NULL ? dot : key, '-'); at != NULL; at = strchr(at, '-')) {
+        char *name = dot != NULL ? dot + 1 : key;
+        for (char *at = strchr(name, '-'); at != NULL; at = strchr(at, '-')) {
             *at = '_';
         }
     }

@@ -30,26 +30,35 @@ static const struct {
 
 /* A chroot may have no /proc. AT_EXECFN is the path with which the program was started. */
 static bool find_program(char path[PATH_MAX]) {
+    if (realpath("/proc/self/exe", path) != NULL) {
+        return true;
+    }
     const char *started = (const char *)getauxval(AT_EXECFN); /* NOLINT(performance-no-int-to-ptr) */
-    return realpath("/proc/self/exe", path) != NULL || (started != NULL && realpath(started, path) != NULL);
+    return started != NULL && realpath(started, path) != NULL;
 }
 
 char *shipped_locate(const char *variable, const char *first, const char *second) {
-    const char *given = getenv(variable), *places[] = {first, second};
+    const char *given = getenv(variable);
     if (given != NULL && given[0] != '\0') {
         return mem_string(given);
     }
-    char program[PATH_MAX], resolved[PATH_MAX];
+
+    char program[PATH_MAX];
     if (!find_program(program)) {
         return NULL;
     }
-    bool found = false;
-    for (size_t i = 0; !found && i < sizeof places / sizeof places[0]; i++) {
+    int folder_length = (int)(strrchr(program, '/') - program);
+
+    const char *places[] = {first, second};
+    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
         SCOPED_TEXT(path);
-        text_add(&path, "%.*s/%s", (int)(strrchr(program, '/') - program), program, places[i]);
-        found = realpath(path.bytes, resolved) != NULL;
+        text_add(&path, "%.*s/%s", folder_length, program, places[i]);
+        char resolved[PATH_MAX];
+        if (realpath(path.bytes, resolved) != NULL) {
+            return mem_string(resolved);
+        }
     }
-    return found ? mem_string(resolved) : NULL;
+    return NULL;
 }
 
 /* ---- The list ---- */
@@ -62,35 +71,60 @@ static const char *file_name_of(const char *path) {
 }
 
 static char *name_of(const char *path) {
-    char *name = mem_string(file_name_of(path)), *dot = strrchr(name, '.');
+    char *name = mem_string(file_name_of(path));
+    char *dot = strrchr(name, '.');
     if (dot != NULL && strcmp(dot, kind_words[SHIPPED_SQL].extension) != 0) {
         *dot = '\0';
     }
     return name;
 }
 
+/* Returns a copy of the comment in the file's first line, up to its question mark. */
 static char *read_question(const char *path) {
     char *content = outfile_load(path);
-    const char *line = content != NULL ? content + encoding_mark_length(content, strlen(content)) : "";
-    char *question = mem_string(strspn(line, ";#-") > 0 ? line + strspn(line, ";#- \t") : "");
-    size_t end = strcspn(question, "?\r\n");
-    question[end + (question[end] == '?')] = '\0';
+    if (content == NULL) {
+        return mem_string("");
+    }
+
+    const char *line = content + encoding_mark_length(content, strlen(content));
+    bool is_comment = strspn(line, ";#-") > 0;
+    const char *words = line + strspn(line, ";#- \t");
+    char *question = mem_string(is_comment ? words : "");
     mem_free(content);
+
+    size_t end = strcspn(question, "?\r\n");
+    if (question[end] == '?') {
+        end++;
+    }
+    question[end] = '\0';
     return question;
+}
+
+static const char *command_for(const struct shipped_file *file) {
+    if (file->kind != SHIPPED_EXPERIMENT) {
+        return "play";
+    }
+    if (starts_with(file->relative, "plan/")) {
+        return "plan";
+    }
+    return starts_with(file->relative, "trace/") ? "trace" : "run";
 }
 
 static void add_file(struct shipped_list *list, unsigned kinds, const char *path, size_t root_length) {
     const char *extension = strrchr(path, '.');
-    for (enum shipped_kind kind = SHIPPED_EXPERIMENT; extension != NULL && kind <= SHIPPED_SQL; kind *= 2) {
+    if (extension == NULL) {
+        return;
+    }
+
+    static const enum shipped_kind all_kinds[] = {SHIPPED_EXPERIMENT, SHIPPED_SCHEDULE, SHIPPED_SQL};
+    for (size_t i = 0; i < sizeof all_kinds / sizeof all_kinds[0]; i++) {
+        enum shipped_kind kind = all_kinds[i];
         if ((kinds & kind) != 0 && strcmp(extension, kind_words[kind].extension) == 0) {
             struct shipped_file file = {.kind = kind, .name = name_of(path), .path = mem_string(path)};
             file.file_name = file_name_of(file.path);
             file.relative = file.path + root_length + 1;
             file.is_lesson = starts_with(file.relative, "lessons/");
-            file.command = kind != SHIPPED_EXPERIMENT             ? "play"
-                           : starts_with(file.relative, "plan/")  ? "plan"
-                           : starts_with(file.relative, "trace/") ? "trace"
-                                                                  : "run";
+            file.command = command_for(&file);
             vector_push(list, file);
         }
     }
@@ -102,14 +136,18 @@ static void add_folder(struct shipped_list *list, unsigned kinds, const char *fo
     if (entries == NULL) {
         return;
     }
+
     for (const struct dirent *entry = readdir(entries); entry != NULL; entry = readdir(entries)) {
         SCOPED_TEXT(path);
         struct stat status;
         text_add(&path, "%s/%s", folder, entry->d_name);
-        bool is_visible = entry->d_name[0] != '.' && stat(path.bytes, &status) == 0;
-        if (is_visible && S_ISREG(status.st_mode)) {
+        if (entry->d_name[0] == '.' || stat(path.bytes, &status) != 0) {
+            continue;
+        }
+
+        if (S_ISREG(status.st_mode)) {
             add_file(list, kinds, path.bytes, root_length);
-        } else if (is_visible && depth > 0) {
+        } else if (depth > 0) {
             add_folder(list, kinds, path.bytes, root_length, depth - 1);
         }
     }
@@ -117,10 +155,15 @@ static void add_folder(struct shipped_list *list, unsigned kinds, const char *fo
 }
 
 static int compare_files(const void *left, const void *right) {
-    const struct shipped_file *a = left, *b = right;
-    int order = strcmp(a->name, b->name);
-    order = order != 0 ? order : (int)a->kind - (int)b->kind;
-    return order != 0 ? order : strcmp(a->path, b->path);
+    const struct shipped_file *first = left, *second = right;
+    int by_name = strcmp(first->name, second->name);
+    if (by_name != 0) {
+        return by_name;
+    }
+    if (first->kind != second->kind) {
+        return (int)first->kind - (int)second->kind;
+    }
+    return strcmp(first->path, second->path);
 }
 
 static void sort_files(struct shipped_list *list) {
@@ -137,6 +180,7 @@ struct shipped_list shipped_list(unsigned kinds) {
         add_folder(&list, kinds, root, strlen(root), 1);
     }
     mem_free(root);
+
     sort_files(&list);
     for (size_t i = 0; i < list.count; i++) {
         list.items[i].question = read_question(list.items[i].path);
@@ -158,8 +202,8 @@ void shipped_list_free(struct shipped_list *list) {
 const struct shipped_file *shipped_find(const struct shipped_list *list, const char *word) {
     for (size_t i = 0; i < list->count; i++) {
         const struct shipped_file *file = &list->items[i];
-        if (strcmp(word, file->name) == 0 || strcmp(word, file->file_name) == 0 ||
-            (starts_with(word, "configs/") && strcmp(word + strlen("configs/"), file->relative) == 0)) {
+        bool is_its_path = starts_with(word, "configs/") && strcmp(word + strlen("configs/"), file->relative) == 0;
+        if (is_its_path || strcmp(word, file->name) == 0 || strcmp(word, file->file_name) == 0) {
             return file;
         }
     }
@@ -192,15 +236,20 @@ static bool is_own_file(const char *path) {
 
 /* Says what to do about a word that was not found. Adds nothing for a file name that resembles no known name. */
 static void explain_unknown(const char *command, enum shipped_kind kind, const char *word, struct text *out) {
-    struct shipped_list known = shipped_list(kind), others = shipped_list(SHIPPED_ANY ^ kind);
-    bool is_installed = known.count > 0;
-    add_folder(&known, kind, ".", 1, 0);
-    sort_files(&known);
-    SCOPED_TEXT(as_sql);
-    text_add(&as_sql, "%s%s", word, kind_words[SHIPPED_SQL].extension);
+    struct shipped_list others = shipped_list(SHIPPED_ANY & ~(unsigned)kind);
     const struct shipped_file *other = shipped_find(&others, word);
-    other = other != NULL ? other : shipped_find(&others, as_sql.bytes);
-    const char *nearest = shipped_nearest(&known, word), *noun = kind_words[kind].noun;
+    if (other == NULL) {
+        other = shipped_find(&others, cli_keep("%s%s", word, kind_words[SHIPPED_SQL].extension));
+    }
+
+    /* The word may also misspell one of the user's files in the current folder. */
+    struct shipped_list known = shipped_list(kind);
+    bool is_installed = known.count > 0;
+    add_folder(&known, kind, ".", strlen("."), 0);
+    sort_files(&known);
+    const char *nearest = shipped_nearest(&known, word);
+
+    const char *noun = kind_words[kind].noun;
     if (other != NULL) {
         bool explores = other->kind == SHIPPED_SQL && strcmp(command, "ccsim explore") == 0;
         text_add(out, "`%s' is one of the %ss. Use: ccsim %s %s", word, kind_words[other->kind].noun,
@@ -208,14 +257,17 @@ static void explain_unknown(const char *command, enum shipped_kind kind, const c
     } else if (nearest != NULL) {
         text_add(out, "there is no file or %s `%s'; did you mean %s?", noun, word, nearest);
     } else if (strpbrk(word, "./") == NULL) {
-        text_add(out, "there is no file or %s `%s'%s. ", noun, word,
-                 kind == SHIPPED_SCHEDULE ? " (a schedule has steps such as r1(x))" : "");
+        text_add(out, "there is no file or %s `%s'", noun, word);
+        if (kind == SHIPPED_SCHEDULE) {
+            text_add(out, " (a schedule has steps such as r1(x))");
+        }
         if (is_installed) {
-            text_add(out, "`ccsim list %s' shows the names", kind_words[kind].list);
+            text_add(out, ". `ccsim list %s' shows the names", kind_words[kind].list);
         } else {
-            text_add(out, "%s", shipped_missing);
+            text_add(out, ". %s", shipped_missing);
         }
     }
+
     shipped_list_free(&known);
     shipped_list_free(&others);
 }
@@ -223,10 +275,11 @@ static void explain_unknown(const char *command, enum shipped_kind kind, const c
 static const char *find_by_name(enum shipped_kind kind, const char *word) {
     SCOPED_TEXT(own);
     text_add(&own, "%s%s", word, kind_words[kind].extension);
-    const char *path = is_own_file(own.bytes) ? cli_keep("%s", own.bytes) : NULL;
-    if (path != NULL) {
-        return path;
+    if (is_own_file(own.bytes)) {
+        return cli_keep("%s", own.bytes);
     }
+
+    const char *path = NULL;
     struct shipped_list list = shipped_list(kind);
     const struct shipped_file *file = shipped_find(&list, word);
     if (file != NULL) {
@@ -240,19 +293,27 @@ static const char *find_by_name(enum shipped_kind kind, const char *word) {
 }
 
 const char *shipped_resolve(const char *command, enum shipped_kind kind, const char *word) {
-    if (word[0] == '\0' || strcmp(word, "-") == 0 || is_own_file(word) ||
-        (kind == SHIPPED_SCHEDULE && schedule_looks_like(word))) {
+    if (word[0] == '\0' || strcmp(word, "-") == 0 || is_own_file(word)) {
         return word;
     }
+    if (kind == SHIPPED_SCHEDULE && schedule_looks_like(word)) {
+        return word;
+    }
+
     const char *path = find_by_name(kind, word);
-    struct text message = {0};
-    if (path == NULL && !is_folder(word) && (strchr(word, '/') == NULL || starts_with(word, "configs/"))) {
+    if (path != NULL) {
+        return path;
+    }
+
+    bool may_mean_shipped = strchr(word, '/') == NULL || starts_with(word, "configs/");
+    if (may_mean_shipped && !is_folder(word)) {
+        SCOPED_TEXT(message);
         explain_unknown(command, kind, word, &message);
+        if (message.length > 0) {
+            cli_bad_usage(command, "%s", message.bytes);
+        }
     }
-    if (message.length > 0) {
-        cli_bad_usage(command, "%s", message.bytes);
-    }
-    return path != NULL ? path : word;
+    return word;
 }
 
 bool shipped_has_experiment(const char *name) {
@@ -317,7 +378,11 @@ const char *shipped_results(const char *word) {
     if (word[0] == '\0' || strchr(word, '/') != NULL || is_folder(word)) {
         return word;
     }
-    const char *workload = preset_workload(word) != NULL ? preset_workload(word) : word;
+
+    const char *workload = preset_workload(word);
+    if (workload == NULL) {
+        workload = word;
+    }
     const char *folders[] = {cli_keep("results/%s", word), cli_keep("results/workload_%s", workload),
                              cli_keep("results/workload_%s_sql", workload)};
     for (size_t i = 0; i < sizeof folders / sizeof folders[0]; i++) {

@@ -12,6 +12,7 @@ static unsigned format_bit(const char *command, const char *name) {
             return 1U << i;
         }
     }
+
     static const struct short_key_words tables[] = {{{"csv"}, "--table csv"},
                                                     {{"json"}, "--json"},
                                                     {{"md", "markdown"}, "--table md"},
@@ -34,7 +35,9 @@ static unsigned formats_parse(const char *command, char *list) {
     unsigned formats = 0;
     while (list != NULL) {
         const char *name = strsep(&list, ", ");
-        formats |= name[0] != '\0' ? format_bit(command, name) : 0;
+        if (name[0] != '\0') {
+            formats |= format_bit(command, name);
+        }
     }
     if (formats == 0) {
         cli_bad_usage(command, "--format: the list is empty. Give one or more of svg, png, pdf");

@@ -32,12 +32,14 @@ static const char *metric_named(const char *command, const char *name) {
     if (has_type) {
         cli_bad_usage(command, "--metrics: %s", text_string(&error));
     }
+
     const char **names = mem_new(count, sizeof *names);
     for (size_t i = 0; i < count; i++) {
         names[i] = metrics[i].name;
     }
     const char *nearest = text_nearest(name, names, count);
     mem_free(names);
+
     if (nearest == NULL) {
         cli_bad_usage(
             command,
@@ -47,14 +49,22 @@ static const char *metric_named(const char *command, const char *name) {
     cli_bad_usage(command, "--metrics: there is no metric `%s'; did you mean %s?", name, nearest);
 }
 
-void table_flags_take(const char *command, int key, char *text, struct export_request *request) {
-    if (key != TABLE_KEY_METRICS) {
-        if (request->format != EXPORT_NONE && (request->format == EXPORT_JSON) != (key == TABLE_KEY_JSON)) {
-            cli_bad_usage(command, "use --json or --table, not both");
-        }
-        request->format = key == TABLE_KEY_JSON ? EXPORT_JSON : format_named(command, text_trim(text));
-        return;
+static void take_format(const char *command, int key, char *text, struct export_request *request) {
+    bool has_json = request->format == EXPORT_JSON;
+    bool has_table = request->format != EXPORT_NONE && !has_json;
+    bool has_other_flag = key == TABLE_KEY_JSON ? has_table : has_json;
+    if (has_other_flag) {
+        cli_bad_usage(command, "use --json or --table, not both");
     }
+
+    if (key == TABLE_KEY_JSON) {
+        request->format = EXPORT_JSON;
+    } else {
+        request->format = format_named(command, text_trim(text));
+    }
+}
+
+static void take_metrics(const char *command, char *text, struct export_request *request) {
     char *rest = NULL;
     for (char *name = strtok_r(text, ", ", &rest); name != NULL; name = strtok_r(NULL, ", ", &rest)) {
         if (request->metric_count == EXPORT_METRICS_MAX) {
@@ -64,6 +74,14 @@ void table_flags_take(const char *command, int key, char *text, struct export_re
     }
     if (request->metric_count == 0) {
         cli_bad_usage(command, "--metrics: the list is empty. Example: --metrics throughput_tps,abort_rate");
+    }
+}
+
+void table_flags_take(const char *command, int key, char *text, struct export_request *request) {
+    if (key == TABLE_KEY_METRICS) {
+        take_metrics(command, text, request);
+    } else {
+        take_format(command, key, text, request);
     }
 }
 

@@ -153,8 +153,8 @@ static const char *nearest_flag(const struct argp *argp, const char *name) {
     }
 
     const char *nearest = text_nearest(name, names.items, names.count);
-    for (size_t i = 0; i < names.count && strlen(name) >= PREFIX_MIN; i++) {
-        if (strncmp(names.items[i], name, strlen(name)) == 0) {
+    for (size_t i = 0; i < names.count; i++) {
+        if (strlen(name) >= PREFIX_MIN && strncmp(names.items[i], name, strlen(name)) == 0) {
             nearest = names.items[i];
         }
     }
@@ -186,9 +186,11 @@ const char *unknown_flag_hint(const struct argp *argp, const char *flag) {
     if (is_key && argp == &cli_plot_parser) {
         return cli_keep(". To draw some values of an axis, write --only %s=VALUE", name);
     }
-    if (takes_keys && (is_key || short_key_synonym(name) != NULL)) {
+    bool names_key = is_key || short_key_synonym(name) != NULL;
+    if (takes_keys && names_key) {
         return NULL; /* the experiment says which workload or algorithm has the key */
     }
+
     const char *nearest = nearest_flag(argp, name);
     if (nearest != NULL) {
         return cli_keep("; did you mean --%s?", nearest);
@@ -196,6 +198,7 @@ const char *unknown_flag_hint(const struct argp *argp, const char *flag) {
     if (owner_of(name) != NULL) {
         return cli_keep(". It is a flag of ccsim %s", owner_of(name));
     }
+
     if (takes_keys) {
         return value_hint(name);
     }

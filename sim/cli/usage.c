@@ -71,6 +71,15 @@ _Noreturn void cli_bad_usage(const char *command, const char *format, ...) {
     exit(EXIT_CODE_USAGE);
 }
 
+const char *cli_first_given(const struct cli_conflict *flags) {
+    for (const struct cli_conflict *flag = flags; flag->name != NULL; flag++) {
+        if (flag->is_given) {
+            return flag->name;
+        }
+    }
+    return NULL;
+}
+
 char *cli_keep(const char *format, ...) {
     static VECTOR(char *) kept;
     va_list arguments;

@@ -41,7 +41,8 @@ static bool parse_loss(const char *text, double *share) {
     if (limit == NULL || strcasecmp(name, "loss") != 0) {
         return false;
     }
-    return text_parse_share(text_trim(limit + strspn(limit, "=")), share) && *share >= 0 && *share < 1;
+    limit += strspn(limit, "="); /* <= means the same as < */
+    return text_parse_share(text_trim(limit), share) && *share >= 0 && *share < 1;
 }
 
 static void take_requirement(struct verdict_request *request, const char *command, const char *text) {
