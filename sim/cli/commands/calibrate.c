@@ -38,6 +38,9 @@ enum {
     KEY_FROM
 };
 enum { SECONDS_DEFAULT = 30, SECONDS_MAX = 3600, CPUS_MAX = 4096 };
+#define BUSY_MIN 1e-6
+#define TPS_MIN  1e-3
+#define TPS_MAX  1e8
 
 static const struct argp_option options[] = {
     {.doc = "Measurement:"},
@@ -123,7 +126,9 @@ static int parse_level(const char *command, const char *flag, const char *text) 
 static size_t count_reports(const struct calibrate_arguments *arguments, int key) {
     size_t count = 0;
     for (size_t i = 0; i < arguments->reports.count; i++) {
-        count += arguments->reports.items[i].key == key;
+        if (arguments->reports.items[i].key == key) {
+            count++;
+        }
     }
     return count;
 }
@@ -133,19 +138,30 @@ static void take_report(struct calibrate_arguments *arguments, int key, const ch
     vector_push(&arguments->reports, file);
 }
 
-static void take_figure(struct calibrate_arguments *arguments, int key, const char *text) {
-    const char *command = arguments->command;
+/* Returns the report that --busy or --tps describes. */
+static struct report_file *last_report(const struct calibrate_arguments *arguments) {
     if (arguments->reports.count == 0) {
-        cli_bad_usage(command, "--busy and --tps follow the report that they describe");
+        cli_bad_usage(arguments->command, "--busy and --tps follow the report that they describe");
     }
-    struct report_file *file = &arguments->reports.items[arguments->reports.count - 1];
-    if ((key == KEY_BUSY ? file->busy : file->tps) > 0) {
-        cli_bad_usage(command, "%s is given twice for %s", key == KEY_BUSY ? "--busy" : "--tps", file->path);
+    return &arguments->reports.items[arguments->reports.count - 1];
+}
+
+static void take_busy(const char *command, const char *text, struct report_file *file) {
+    if (file->busy > 0) {
+        cli_bad_usage(command, "--busy is given twice for %s", file->path);
     }
-    if (key == KEY_BUSY && !(text_parse_share(text, &file->busy) && file->busy >= 1e-6 && file->busy <= 1)) {
+    bool is_valid = text_parse_share(text, &file->busy) && file->busy >= BUSY_MIN && file->busy <= 1;
+    if (!is_valid) {
         cli_bad_usage(command, "--busy: expected a share above 0 and up to 100%%, such as 65%%, but found `%s'", text);
     }
-    if (key == KEY_TPS && !(text_parse_number(text, &file->tps) && file->tps >= 1e-3 && file->tps <= 1e8)) {
+}
+
+static void take_tps(const char *command, const char *text, struct report_file *file) {
+    if (file->tps > 0) {
+        cli_bad_usage(command, "--tps is given twice for %s", file->path);
+    }
+    bool is_valid = text_parse_number(text, &file->tps) && file->tps >= TPS_MIN && file->tps <= TPS_MAX;
+    if (!is_valid) {
         cli_bad_usage(command, "--tps: expected the transactions a second, such as 2500, but found `%s'", text);
     }
 }
@@ -157,7 +173,7 @@ static bool may_be_log(const char *word) {
 /* Takes the following words too, because the shell expands `--log one.*` to several. */
 static void take_logs(struct calibrate_arguments *arguments, const char *first, struct argp_state *state) {
     size_t ones = count_reports(arguments, KEY_ONE);
-    struct log_file file = {first, ones > 0 ? ones - 1 : 0};
+    struct log_file file = {.path = first, .report = ones > 0 ? ones - 1 : 0};
     vector_push(&arguments->logs, file);
     while (state->next < state->argc && may_be_log(state->argv[state->next])) {
         file.path = state->argv[state->next++];
@@ -171,23 +187,32 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     if (key != ON_TARGET && on_flags_take(&arguments->order, key, text)) {
         return 0;
     }
+    if (key == KEY_JSON) {
+        arguments->json = true;
+        return 0;
+    }
     if (text == NULL) {
-        arguments->json |= key == KEY_JSON;
-        return key == KEY_JSON ? 0 : ARGP_ERR_UNKNOWN;
+        return ARGP_ERR_UNKNOWN;
     }
     if (key == ON_TARGET && !server_is_target(text) && access(text, F_OK) == 0) {
         key = KEY_ONE; /* --on also abbreviates --one */
     }
+
     switch (key) {
     case ON_TARGET: on_flags_take(&arguments->order, key, text); break;
     case KEY_FROM: arguments->stored = cli_named(command, "--from: the folder's", text); break;
-    case 'o': arguments->output = strcmp(text, "-") == 0 ? NULL : cli_named(command, "-o: the file's", text); break;
+    case 'o':
+        arguments->output = cli_named(command, "-o: the file's", text);
+        if (strcmp(text, "-") == 0) {
+            arguments->output = NULL;
+        }
+        break;
     case 'D': vector_push(&arguments->process.defines, text); break;
     case KEY_ONE: take_report(arguments, key, "--one: the file's", text); break;
     case KEY_LOADED: take_report(arguments, key, "--loaded: the file's", text); break;
     case KEY_PING: take_report(arguments, key, "--ping: the file's", text); break;
-    case KEY_BUSY:
-    case KEY_TPS: take_figure(arguments, key, text); break;
+    case KEY_BUSY: take_busy(command, text, last_report(arguments)); break;
+    case KEY_TPS: take_tps(command, text, last_report(arguments)); break;
     case CLI_DRIVERS:
         arguments->calibration.drivers = cli_whole(command, "--drivers", text, 1, SYSTEM_DRIVERS_MAX);
         break;
@@ -229,18 +254,23 @@ const struct argp cli_calibrate_parser = {
 static void check_without_pgbench(const struct calibrate_arguments *arguments, bool has_pgbench) {
     const struct calibration *calibration = &arguments->calibration;
     const char *command = arguments->command;
-    if (has_pgbench || arguments->reports.count + arguments->logs.count + calibration->rows.count > 0 ||
-        calibration->schema_path != NULL) {
+    bool has_saved_runs = arguments->reports.count > 0 || arguments->logs.count > 0;
+    bool describes_tables = calibration->rows.count > 0 || calibration->schema_path != NULL;
+    if (has_pgbench || has_saved_runs || describes_tables) {
         cli_bad_usage(command, "--on and --from use no pgbench; omit it, its reports, --schema and --rows");
     }
+
     if (arguments->stored != NULL) {
-        if (arguments->order.word != NULL || arguments->output != NULL || arguments->json || arguments->seconds > 0 ||
-            arguments->process.defines.count > 0 || calibration->level != LEVEL_OWN ||
-            calibration->arguments.count > 1) {
+        bool measures = arguments->order.word != NULL || arguments->seconds > 0;
+        bool chooses_output = arguments->output != NULL || arguments->json;
+        bool changes_scripts = arguments->process.defines.count > 0 || calibration->level != LEVEL_OWN;
+        bool has_other_flags = measures || chooses_output || changes_scripts;
+        if (has_other_flags || calibration->arguments.count > 1) {
             cli_bad_usage(command, "--from takes no other flag than --cpus, and at most one folder with the SQL files");
         }
         return;
     }
+
     on_flags_check(&arguments->order, command);
     if (server_order_dialect(&arguments->order) == server_sqlite.dialect) {
         cli_bad_usage(command, "--on: a calibration needs PostgreSQL, MySQL or MariaDB");
@@ -253,49 +283,74 @@ static void check_without_pgbench(const struct calibrate_arguments *arguments, b
     }
 }
 
-static void parse_arguments(struct calibrate_arguments *arguments, int argc, char **argv) {
-    int own = 1;
-    while (own < argc && strcmp(argv[own], "--") != 0) {
-        own++;
+static void check_cpu_reports(const struct calibrate_arguments *arguments, bool has_pgbench) {
+    if (arguments->calibration.cpus != 0 && !has_pgbench) {
+        return;
     }
-    cli_parse(&cli_calibrate_parser, own, argv, arguments);
-    struct calibration *calibration = &arguments->calibration;
+
     for (size_t i = 0; i < arguments->reports.count; i++) {
         const struct report_file *file = &arguments->reports.items[i];
-        bool is_for_cpus = file->key == KEY_LOADED || file->key == KEY_PING || file->busy > 0 || file->tps > 0;
-        if (is_for_cpus && (calibration->cpus == 0 || own + 1 < argc)) {
-            cli_bad_usage(argv[0], "--loaded, --ping, --busy and --tps describe saved runs, and need --cpus");
+        bool has_figures = file->busy > 0 || file->tps > 0;
+        if (file->key == KEY_LOADED || file->key == KEY_PING || has_figures) {
+            cli_bad_usage(arguments->command,
+                          "--loaded, --ping, --busy and --tps describe saved runs, and need --cpus");
         }
     }
+}
+
+/* `words` are the words after `--`, and end with NULL. */
+static void parse_pgbench(struct calibrate_arguments *arguments, char **words) {
+    const char *command = arguments->command;
+    if (arguments->reports.count > 0 || arguments->logs.count > 0 || arguments->calibration.level != LEVEL_OWN) {
+        cli_bad_usage(command,
+                      "--one, --log, --many, --test and --isolation describe saved runs; omit them or `-- pgbench'");
+    }
+    if (server_url_has_password(words[0]) && access(words[0], F_OK) != 0) {
+        cli_bad_usage(command, "write pgbench between `--' and the connection string");
+    }
+
+    struct text *errors = &arguments->calibration.errors;
+    if (pgbench_process_parse(&arguments->process, words, errors)) {
+        return;
+    }
+
+    /* The error must not be printed if it quotes a password. */
+    for (size_t i = 0; words[i] != NULL; i++) {
+        if (server_url_has_password(words[i]) && strstr(errors->bytes, words[i]) != NULL) {
+            cli_bad_usage(command, "pgbench takes one database; give the connection string in its place");
+        }
+    }
+    cli_bad_usage(command, "%s", text_string(errors));
+}
+
+static void parse_arguments(struct calibrate_arguments *arguments, int argc, char **argv) {
+    /* The words after `--` are the command line of pgbench. */
+    int own_count = 1;
+    while (own_count < argc && strcmp(argv[own_count], "--") != 0) {
+        own_count++;
+    }
+    int pgbench_start = own_count + 1;
+    bool has_pgbench = pgbench_start < argc;
+    cli_parse(&cli_calibrate_parser, own_count, argv, arguments);
+
+    struct calibration *calibration = &arguments->calibration;
+    check_cpu_reports(arguments, has_pgbench);
     if (calibration->arguments.count == 0 && arguments->stored == NULL) {
         cli_bad_usage(argv[0], "no script given");
     }
-
     bool shapes_load = arguments->order.prepares || arguments->order.reloads || calibration->drivers > 0;
     if (shapes_load && arguments->order.word == NULL) {
         cli_bad_usage(argv[0], "--prepared, --reload and --drivers need --on");
     }
 
     if (arguments->order.word != NULL || arguments->stored != NULL) {
-        check_without_pgbench(arguments, own + 1 < argc);
-    } else if (own + 1 >= argc) {
-        if (count_reports(arguments, KEY_ONE) == 0) {
-            cli_bad_usage(argv[0], "no measurement given; add `--on TARGET', `-- pgbench DATABASE' or `--one REPORT'");
-        }
-    } else if (arguments->reports.count + arguments->logs.count > 0 || calibration->level != LEVEL_OWN) {
-        cli_bad_usage(argv[0],
-                      "--one, --log, --many, --test and --isolation describe saved runs; omit them or `-- pgbench'");
-    } else if (server_url_has_password(argv[own + 1]) && access(argv[own + 1], F_OK) != 0) {
-        cli_bad_usage(argv[0], "write pgbench between `--' and the connection string");
-    } else if (!pgbench_process_parse(&arguments->process, argv + own + 1, &calibration->errors)) {
-        bool quotes_password = false;
-        for (int i = own + 1; i < argc; i++) {
-            quotes_password |= server_url_has_password(argv[i]) && strstr(calibration->errors.bytes, argv[i]) != NULL;
-        }
-        cli_bad_usage(argv[0], "%s",
-                      quotes_password ? "pgbench takes one database; give the connection string in its place"
-                                      : text_string(&calibration->errors));
+        check_without_pgbench(arguments, has_pgbench);
+    } else if (has_pgbench) {
+        parse_pgbench(arguments, argv + pgbench_start);
+    } else if (count_reports(arguments, KEY_ONE) == 0) {
+        cli_bad_usage(argv[0], "no measurement given; add `--on TARGET', `-- pgbench DATABASE' or `--one REPORT'");
     }
+
     for (size_t i = 0; i < arguments->process.defines.count; i++) {
         sql_push(&calibration->arena, &calibration->defines, arguments->process.defines.items[i]);
     }
@@ -304,23 +359,31 @@ static void parse_arguments(struct calibrate_arguments *arguments, int argc, cha
 /* --- files --- */
 
 static bool is_report(const struct calibrate_arguments *arguments, const char *path) {
-    bool found = false;
     for (size_t i = 0; i < arguments->reports.count; i++) {
-        found = found || ownership_same_file(path, arguments->reports.items[i].path);
+        if (ownership_same_file(path, arguments->reports.items[i].path)) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 static bool is_input(const struct calibrate_arguments *arguments, const char *path) {
     const char *schema = arguments->calibration.schema_path;
-    bool found = is_report(arguments, path) || (schema != NULL && ownership_same_file(path, schema));
+    if (schema != NULL && ownership_same_file(path, schema)) {
+        return true;
+    }
+
     for (size_t i = 0; i < arguments->logs.count; i++) {
-        found = found || ownership_same_file(path, arguments->logs.items[i].path);
+        if (ownership_same_file(path, arguments->logs.items[i].path)) {
+            return true;
+        }
     }
     for (size_t i = 0; i < arguments->calibration.sources.count; i++) {
-        found = found || ownership_same_file(path, arguments->calibration.sources.items[i].path);
+        if (ownership_same_file(path, arguments->calibration.sources.items[i].path)) {
+            return true;
+        }
     }
-    return found;
+    return is_report(arguments, path);
 }
 
 static struct pgbench_report *add_report(struct calibration *calibration, int key) {
@@ -337,10 +400,14 @@ static void read_reports(struct calibrate_arguments *arguments, int key) {
     struct calibration *calibration = &arguments->calibration;
     for (size_t i = 0; i < arguments->reports.count; i++) {
         const struct report_file *file = &arguments->reports.items[i];
-        struct pgbench_report *report = file->key == key ? add_report(calibration, key) : NULL;
-        if (report == NULL || !pgbench_report_read(report, file->path, file->path, &calibration->errors)) {
+        if (file->key != key) {
             continue;
         }
+        struct pgbench_report *report = add_report(calibration, key);
+        if (!pgbench_report_read(report, file->path, file->path, &calibration->errors)) {
+            continue;
+        }
+
         report->busy = file->busy;
         if (file->tps > 0) {
             pgbench_report_set_tps(report, file->tps);
@@ -361,10 +428,12 @@ static bool read_files(struct calibrate_arguments *arguments) {
             pgbench_report_add_log(&calibration->ones.items[file->report], file->path, errors);
         }
     }
+
     read_reports(arguments, KEY_MANY);
     read_reports(arguments, KEY_TEST);
     read_reports(arguments, KEY_LOADED);
     read_reports(arguments, KEY_PING);
+
     return calibration_read(calibration) && calibration_match(calibration) &&
            calibration_set_up(calibration, calibration->ones.items[0].scale);
 }
@@ -375,10 +444,12 @@ static bool save(const char *path, const struct text *content, struct text *erro
         text_add(errors, "\n");
         return false;
     }
+
     struct outfile file;
-    bool saved =
-        outfile_open_path(&file, path) && (content == NULL || (outfile_write(&file, content->bytes, content->length) &&
-                                                               outfile_finish(&file) && outfile_commit(&file)));
+    bool saved = outfile_open_path(&file, path);
+    if (saved && content != NULL) {
+        saved = outfile_write(&file, content->bytes, content->length) && outfile_finish(&file) && outfile_commit(&file);
+    }
     if (!saved) {
         text_add(errors, "%s: %s; choose another file with -o\n", path, strerror(file.error));
     }
@@ -392,8 +463,11 @@ static bool check_output(struct calibrate_arguments *arguments) {
     if (path == NULL) {
         return true;
     }
+
     bool exists = lstat(path, &status) == 0;
-    const char *dot = strrchr(path, '.'), *ending = dot != NULL ? dot : "", *problem = NULL;
+    const char *dot = strrchr(path, '.');
+    const char *ending = dot != NULL ? dot : "";
+    const char *problem = NULL;
     if (is_input(arguments, path)) {
         problem = "the config would replace this input file";
     } else if (exists && !S_ISREG(status.st_mode)) {
@@ -403,6 +477,7 @@ static bool check_output(struct calibrate_arguments *arguments) {
     } else if (exists && strcasecmp(ending, ".ini") != 0 && !ownership_holds(path, OWNERSHIP_CALIBRATION)) {
         problem = "the file exists and is not a config (.ini)";
     }
+
     if (problem != NULL) {
         text_add(&arguments->calibration.errors, "%s: %s; choose another file with -o\n", path, problem);
         return false;
@@ -416,13 +491,16 @@ static bool check_output(struct calibrate_arguments *arguments) {
 static enum exit_code find_costs(struct calibrate_arguments *arguments) {
     struct calibration *calibration = &arguments->calibration;
     bool runs_pgbench = arguments->process.program != NULL;
-    bool valid = runs_pgbench ? calibration_read(calibration) : read_files(arguments);
-    if (!valid || !check_output(arguments)) {
-        return EXIT_CODE_USAGE;
-    }
     if (runs_pgbench) {
-        return calibration_measure(calibration, &arguments->process,
-                                   arguments->seconds > 0 ? arguments->seconds : SECONDS_DEFAULT);
+        if (!calibration_read(calibration) || !check_output(arguments)) {
+            return EXIT_CODE_USAGE;
+        }
+        int seconds = arguments->seconds > 0 ? arguments->seconds : SECONDS_DEFAULT;
+        return calibration_measure(calibration, &arguments->process, seconds);
+    }
+
+    if (!read_files(arguments) || !check_output(arguments)) {
+        return EXIT_CODE_USAGE;
     }
     calibration_set_costs(calibration);
     return EXIT_CODE_DONE;
@@ -439,12 +517,16 @@ static void print_json(const struct calibration *calibration, const char *config
 
 static enum exit_code deliver(struct calibration *calibration, const struct text *config, const char *output,
                               bool as_json) {
-    SCOPED_TEXT(sentence);
-    bool saved = output != NULL && save(output, config, &calibration->errors);
+    bool saved = false;
+    if (output != NULL) {
+        saved = save(output, config, &calibration->errors);
+    }
     if (!saved && !as_json) {
         fputs(config->bytes, stdout); /* also after a failure, so that the measurement is not lost */
     }
     terminal_print_wrapped(stderr, text_string(&calibration->notes), 0);
+
+    SCOPED_TEXT(sentence);
     text_add(&sentence, "%s %s.", saved ? output : "The config", text_string(&calibration->sentence));
     if (as_json) {
         print_json(calibration, config->bytes, saved ? output : NULL, sentence.bytes);
@@ -452,16 +534,20 @@ static enum exit_code deliver(struct calibration *calibration, const struct text
         text_add(&sentence, "\n");
         terminal_print_wrapped(saved ? stdout : stderr, sentence.bytes, 0);
     }
-    return saved || output == NULL ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
+
+    bool has_failed = output != NULL && !saved;
+    return has_failed ? EXIT_CODE_INCOMPLETE : EXIT_CODE_DONE;
 }
 
 static enum exit_code make_config(struct calibrate_arguments *arguments, struct text *config) {
     struct calibration *calibration = &arguments->calibration;
     if (arguments->order.word != NULL) {
-        return check_output(arguments)
-                   ? calibrate_on(calibration, arguments->order, arguments->seconds, arguments->output, config)
-                   : EXIT_CODE_USAGE;
+        if (!check_output(arguments)) {
+            return EXIT_CODE_USAGE;
+        }
+        return calibrate_on(calibration, arguments->order, arguments->seconds, arguments->output, config);
     }
+
     enum exit_code end = find_costs(arguments);
     pgbench_process_close(&arguments->process);
     if (end == EXIT_CODE_DONE) {
@@ -475,17 +561,26 @@ static enum exit_code make_config(struct calibrate_arguments *arguments, struct 
     return end;
 }
 
+static enum exit_code calibrate(struct calibrate_arguments *arguments) {
+    struct calibration *calibration = &arguments->calibration;
+    if (arguments->stored != NULL) {
+        const char *sql_folder = calibration->arguments.count > 0 ? calibration->arguments.items[0] : NULL;
+        return rate_score(arguments->stored, sql_folder, calibration->cpus);
+    }
+
+    SCOPED_TEXT(config);
+    enum exit_code end = make_config(arguments, &config);
+    if (end != EXIT_CODE_DONE) {
+        return end;
+    }
+    seal_add(&config, arguments->order.word != NULL ? "ini" : "sql");
+    return deliver(calibration, &config, arguments->output, arguments->json);
+}
+
 int cli_calibrate(int argc, char **argv) {
     struct calibrate_arguments arguments = {.command = argv[0], .calibration.level = LEVEL_OWN};
     parse_arguments(&arguments, argc, argv);
-    SCOPED_TEXT(config);
-    const char *first = arguments.calibration.arguments.count > 0 ? arguments.calibration.arguments.items[0] : NULL;
-    enum exit_code end = arguments.stored != NULL ? rate_score(arguments.stored, first, arguments.calibration.cpus)
-                                                  : make_config(&arguments, &config);
-    if (end == EXIT_CODE_DONE && arguments.stored == NULL) {
-        seal_add(&config, arguments.order.word != NULL ? "ini" : "sql");
-        end = deliver(&arguments.calibration, &config, arguments.output, arguments.json);
-    }
+    enum exit_code end = calibrate(&arguments);
     vector_free(&arguments.process.defines);
 
     for (int i = 1; i < argc; i++) {

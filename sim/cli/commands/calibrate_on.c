@@ -5,12 +5,19 @@
 #include <string.h>
 
 #include "sim/capacity/calibration/probes/probe_calibration.h"
+#include "sim/cli/cli.h"
 #include "sim/cli/on_flags.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/servers/measure/server_experiment.h"
 #include "sim/system/outfile.h"
 
-static const char *level_name(int level) { return level == LEVEL_RC ? "rc" : level == LEVEL_RR ? "rr" : "ser"; }
+static const char *level_name(int level) {
+    switch (level) {
+    case LEVEL_RC: return "rc";
+    case LEVEL_RR: return "rr";
+    default: return "ser";
+    }
+}
 
 /* Adds the section [workload]. A relative path in a config is read from the config's folder. So the paths of the SQL
  * files are made absolute, unless the config is written to the current folder. */
@@ -28,8 +35,12 @@ static void add_workload(const struct calibration *calibration, const char *serv
         sweep_sql_add_path(path.bytes, out);
     }
     text_add(out, "\n");
+
+    if (calibration->defines.count > 0) {
+        text_add(out, "\n[variables]\n");
+    }
     for (size_t i = 0; i < calibration->defines.count; i++) {
-        text_add(out, "%s%s\n", i == 0 ? "\n[variables]\n" : "", calibration->defines.items[i]);
+        text_add(out, "%s\n", calibration->defines.items[i]);
     }
     if (calibration->level != LEVEL_OWN) {
         text_add(out, "\n[%s]\nlevel = %s\n", server, level_name(calibration->level));
@@ -39,72 +50,81 @@ static void add_workload(const struct calibration *calibration, const char *serv
 static enum exit_code take_result(struct calibration *calibration, const struct probe_calibration *result,
                                   struct text *config) {
     if (result->path.length == 0) {
+        text_add(&calibration->errors, "%s\n", text_string(&result->sentence));
+        if (!result->is_refused) {
+            return EXIT_CODE_BROKEN;
+        }
         text_add(
-            &calibration->errors, "%s\n%s", text_string(&result->sentence),
-            result->is_refused
-                ? "No config can predict SQL that the model refuses. `ccsim plan --on` searches on the server instead.\n"
-                : "");
-        return result->is_refused ? EXIT_CODE_USAGE : EXIT_CODE_BROKEN;
+            &calibration->errors,
+            "No config can predict SQL that the model refuses. `ccsim plan --on` searches on the server instead.\n");
+        return EXIT_CODE_USAGE;
     }
+
     struct experiment *experiment = experiment_load(&result->experiment, &calibration->errors);
-    bool good = experiment != NULL && outfile_load_bytes(result->path.bytes, config);
-    if (good) {
-        const struct experiment_facts *facts = experiment_facts(experiment);
-        calibration->margin_percent = (int)lround(100 * facts->price_error);
-        text_add(&calibration->sentence, "is fitted to %s. No other point was tested, so confirm a plan with --on",
-                 facts->fitted_to);
+    if (experiment == NULL || !outfile_load_bytes(result->path.bytes, config)) {
+        experiment_free(experiment);
+        return EXIT_CODE_INCOMPLETE;
     }
+
+    const struct experiment_facts *facts = experiment_facts(experiment);
+    calibration->margin_percent = (int)lround(100 * facts->price_error);
+    text_add(&calibration->sentence, "is fitted to %s. No other point was tested, so confirm a plan with --on",
+             facts->fitted_to);
     experiment_free(experiment);
-    return good ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
+    return EXIT_CODE_DONE;
 }
 
 enum exit_code calibrate_on(struct calibration *calibration, struct server_order order, int seconds, const char *output,
                             struct text *config) {
-    SCOPED_TEXT(lines);
-    SCOPED_TEXT(folder);
     VECTOR(const char *) sets = {0};
     for (size_t i = 0; i < calibration->defines.count; i++) {
-        text_add(&lines, "variables.%s%c", calibration->defines.items[i], '\0');
+        vector_push(&sets, cli_keep("variables.%s", calibration->defines.items[i]));
     }
     if (calibration->drivers > 0) {
-        text_add(&lines, "system.drivers=%" PRId64 "%c", calibration->drivers, '\0');
+        vector_push(&sets, cli_keep("system.drivers=%" PRId64, calibration->drivers));
     }
     if (calibration->cpus > 0) {
-        text_add(&lines, "experiment.measured_cpus=%" PRId64 "%c", calibration->cpus, '\0');
+        vector_push(&sets, cli_keep("experiment.measured_cpus=%" PRId64, calibration->cpus));
     }
     if (calibration->level != LEVEL_OWN) {
-        text_add(&lines, "level=%s", level_name(calibration->level));
+        vector_push(&sets, cli_keep("level=%s", level_name(calibration->level)));
     }
-    for (size_t at = 0; at < lines.length; at += strlen(lines.bytes + at) + 1) {
-        vector_push(&sets, lines.bytes + at);
-    }
+
     struct experiment_request request = {.files = calibration->arguments.items,
                                          .file_count = calibration->arguments.count,
                                          .sets = sets.items,
                                          .set_count = sets.count,
                                          .is_live = true};
     struct experiment *experiment = experiment_load(&request, &calibration->errors);
-    enum exit_code end = EXIT_CODE_USAGE;
-    if (experiment != NULL) {
-        struct server_target target;
-        struct probe_calibration result = {0};
-        runner_folder(experiment, &(struct runner_request){.selection = ""}, &folder);
-        order.connections = PROBE_CALIBRATION_CLIENTS_MIN;
-        end = (enum exit_code)on_flags_open(&target, &order);
-        if (end == EXIT_CODE_DONE) {
-            end = server_experiment_admit(experiment, &target);
-        }
-
-        struct probe_calibration_order wanted = {
-            .target = &target, .experiment = request, .folder = folder.bytes, .seconds = seconds, .fresh = true};
-        end = end == EXIT_CODE_DONE ? probe_calibrate(&wanted, &result) : end;
-        end = end == EXIT_CODE_DONE ? take_result(calibration, &result, config) : end;
-        if (end == EXIT_CODE_DONE) {
-            add_workload(calibration, server_algorithm(&target), output, config);
-        }
-        server_close(&target);
-        probe_calibration_free(&result);
+    if (experiment == NULL) {
+        vector_free(&sets);
+        return server_interrupted() ? EXIT_CODE_INTERRUPTED : EXIT_CODE_USAGE;
     }
+    SCOPED_TEXT(folder);
+    runner_folder(experiment, &(struct runner_request){.selection = ""}, &folder);
+
+    struct server_target target;
+    order.connections = PROBE_CALIBRATION_CLIENTS_MIN;
+    enum exit_code end = (enum exit_code)on_flags_open(&target, &order);
+    if (end == EXIT_CODE_DONE) {
+        end = server_experiment_admit(experiment, &target);
+    }
+
+    struct probe_calibration_order wanted = {
+        .target = &target, .experiment = request, .folder = folder.bytes, .seconds = seconds, .fresh = true};
+    struct probe_calibration result = {0};
+    if (end == EXIT_CODE_DONE) {
+        end = probe_calibrate(&wanted, &result);
+    }
+    if (end == EXIT_CODE_DONE) {
+        end = take_result(calibration, &result, config);
+    }
+    if (end == EXIT_CODE_DONE) {
+        add_workload(calibration, server_algorithm(&target), output, config);
+    }
+
+    server_close(&target);
+    probe_calibration_free(&result);
     experiment_free(experiment);
     vector_free(&sets);
     return server_interrupted() ? EXIT_CODE_INTERRUPTED : end;

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/cli/cli.h"
 #include "sim/cli/commands/check_history.h"
@@ -101,18 +102,21 @@ static json_t *locks_json(const struct schedule *schedule) {
 
 static void print_json(const struct check *check, const struct schedule_book *book, const struct schedule *schedule,
                        const char *written, const struct verdict *verdict) {
-    json_t *object = json_object(), *reasons = json_object(), *conflicts = json_array();
-    bool good = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
+    json_t *object = json_object();
     json_object_set_new(object, "schedule", json_string(written));
-    for (enum judge_property p = 0; p < JUDGE_PROPERTIES; p++) {
-        json_object_set_new(object, judge_property_keys[p], play_json_answer(verdict_answer(verdict, p)));
-        json_object_set_new(reasons, judge_property_keys[p], json_string(check_reason(verdict, p)));
-        if (p == JUDGE_CONFLICT_SERIALIZABLE) {
-            json_object_set_new(object, good ? "serial_order" : "cycle",
-                                numbers_json(verdict->order, verdict->order_count));
+
+    json_t *reasons = json_object();
+    for (enum judge_property property = 0; property < JUDGE_PROPERTIES; property++) {
+        const char *key = judge_property_keys[property];
+        json_object_set_new(object, key, play_json_answer(verdict_answer(verdict, property)));
+        json_object_set_new(reasons, key, json_string(check_reason(verdict, property)));
+        if (property == JUDGE_CONFLICT_SERIALIZABLE) {
+            const char *order_key = verdict->properties[property] == JUDGE_YES ? "serial_order" : "cycle";
+            json_object_set_new(object, order_key, numbers_json(verdict->order, verdict->order_count));
         }
     }
     json_t *witnesses = play_json_add_findings(verdict, object);
+
     json_object_set_new(object, "levels", levels_json(verdict, check_level_answer, JUDGE_YES));
     json_object_set_new(object, "levels_not_judged", levels_json(verdict, check_level_answer, JUDGE_OPEN));
     if (check->required >= 0) {
@@ -120,6 +124,8 @@ static void print_json(const struct check *check, const struct schedule_book *bo
         json_object_set_new(object, "satisfied", json_boolean(satisfied(check, verdict)));
     }
     json_object_set_new(object, "levels_by_locks", levels_json(verdict, check_lock_answer, JUDGE_YES));
+
+    json_t *conflicts = json_array();
     judge_each_conflict(schedule, add_pair_json, conflicts);
     json_object_set_new(object, "conflicts", conflicts);
     json_object_set_new(object, "reasons", reasons);
@@ -130,6 +136,7 @@ static void print_json(const struct check *check, const struct schedule_book *bo
     if (schedule->lock_count > 0) {
         json_object_set_new(object, "locking", locks_json(schedule));
     }
+
     json_dumpf(object, stdout, 0);
     putchar('\n');
     json_decref(object);
@@ -145,7 +152,10 @@ struct check_cycle {
 
 static int by_source(const void *a, const void *b) {
     const struct judge_arrow *left = a, *right = b;
-    return (left->from > right->from) - (left->from < right->from);
+    if (left->from == right->from) {
+        return 0;
+    }
+    return left->from < right->from ? -1 : 1;
 }
 
 static const struct judge_arrow *find_arrow(const struct check_cycle *cycle, int64_t from) {
@@ -154,26 +164,44 @@ static const struct judge_arrow *find_arrow(const struct check_cycle *cycle, int
 
 static void print_edge(int64_t from, int64_t to, const char *rows, void *cycle) {
     const struct judge_arrow *arrow = find_arrow(cycle, from);
-    printf("  T%" PRId64 " -> T%" PRId64 " [label=\"%s\"%s];\n", from, to, rows,
-           arrow != NULL && arrow->to == to ? ", " CYCLE_STYLE : "");
+    printf("  T%" PRId64 " -> T%" PRId64 " [label=\"%s\"", from, to, rows);
+    if (arrow != NULL && arrow->to == to) {
+        printf(", " CYCLE_STYLE);
+    }
+    puts("];");
+}
+
+/* The cycle is empty if the verdict has none. Free its arrows in either case. */
+static struct check_cycle cycle_of(const struct verdict *verdict) {
+    struct check_cycle cycle = {0};
+    if (verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO) {
+        cycle.count = verdict->order_count;
+    }
+
+    cycle.arrows = mem_new(cycle.count + 1, sizeof *cycle.arrows);
+    for (size_t i = 0; i < cycle.count; i++) {
+        size_t next = (i + 1) % cycle.count;
+        cycle.arrows[i] = (struct judge_arrow){.from = verdict->order[i], .to = verdict->order[next]};
+    }
+    qsort(cycle.arrows, cycle.count, sizeof *cycle.arrows, by_source);
+    return cycle;
 }
 
 static void print_dot(const struct schedule *schedule, size_t number, const struct verdict *verdict) {
-    struct check_cycle cycle = {
-        .count = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO ? verdict->order_count : 0};
-    cycle.arrows = mem_new(cycle.count + 1, sizeof *cycle.arrows);
-    for (size_t i = 0; i < cycle.count; i++) {
-        cycle.arrows[i] = (struct judge_arrow){verdict->order[i], verdict->order[(i + 1) % cycle.count]};
-    }
-    qsort(cycle.arrows, cycle.count, sizeof *cycle.arrows, by_source);
     printf(
         "digraph schedule_%zu {\n  rankdir=LR;\n  nodesep=0.45;\n  pad=0.2;\n  node [shape=circle, fontname=Helvetica];\n"
         "  edge [fontname=Helvetica, arrowhead=vee];\n",
         number + 1);
+
+    struct check_cycle cycle = cycle_of(verdict);
     for (size_t i = 0; i < verdict->committed; i++) {
-        int64_t member = verdict->members[i];
-        printf("  T%" PRId64 "%s;\n", member, find_arrow(&cycle, member) != NULL ? " [" CYCLE_STYLE "]" : "");
+        printf("  T%" PRId64, verdict->members[i]);
+        if (find_arrow(&cycle, verdict->members[i]) != NULL) {
+            printf(" [" CYCLE_STYLE "]");
+        }
+        puts(";");
     }
+
     for (size_t i = 0; i < verdict->caveats.count; i++) {
         printf("  // %s\n", text_string(&verdict->caveats.items[i].sentence));
     }
@@ -191,13 +219,22 @@ static bool read_argument(const char *argument, const char **source, struct text
         text_add(out, "%s", argument);
         return true;
     }
+
     *source = argument;
-    FILE *file = strcmp(argument, "-") == 0 ? stdin : fopen(argument, "rb");
-    bool is_read = file != NULL && schedule_input_read(file, out);
-    if (!is_read) {
-        fprintf(stderr, "%s: cannot be %s: %s\n", argument, file == NULL ? "opened" : "read", strerror(errno));
+    FILE *file = stdin;
+    if (strcmp(argument, "-") != 0) {
+        file = fopen(argument, "rb");
     }
-    if (file != NULL && file != stdin) {
+    if (file == NULL) {
+        fprintf(stderr, "%s: cannot be opened: %s\n", argument, strerror(errno));
+        return false;
+    }
+
+    bool is_read = schedule_input_read(file, out);
+    if (!is_read) {
+        fprintf(stderr, "%s: cannot be read: %s\n", argument, strerror(errno));
+    }
+    if (file != stdin) {
         fclose(file);
     }
     return is_read;
@@ -208,13 +245,13 @@ static bool read_argument(const char *argument, const char **source, struct text
 static int judge_one(const struct check *check, const struct schedule_book *book, size_t number, const char *source) {
     const struct schedule *schedule = &book->schedules[number];
     struct verdict verdict;
-    SCOPED_TEXT(written);
-    SCOPED_TEXT(out);
     if (!judge(&verdict, schedule)) {
         fprintf(stderr, "%s:%" PRIu32 ":1: too much to judge: its steps touch more than %d rows\n", source,
                 schedule->line, OPERATIONS_MAX);
         return EXIT_CODE_USAGE;
     }
+
+    SCOPED_TEXT(written);
     schedule_input_add_steps(schedule, check->as_json ? SIZE_MAX : STEPS_SHOWN, &written);
     if (check->as_json) {
         print_json(check, book, schedule, text_string(&written), &verdict);
@@ -222,10 +259,14 @@ static int judge_one(const struct check *check, const struct schedule_book *book
         print_dot(schedule, number, &verdict);
     } else {
         if (book->count > 1) {
-            const char *name =
-                strcmp(source, SCHEDULE_ARGUMENT) == 0 || strcmp(check->argument, "-") == 0 ? source : check->argument;
-            printf("%s== %s:%" PRIu32 "\n", number > 0 ? "\n" : "", name, schedule->line);
+            bool is_file = strcmp(source, SCHEDULE_ARGUMENT) != 0 && strcmp(check->argument, "-") != 0;
+            if (number > 0) {
+                putchar('\n');
+            }
+            printf("== %s:%" PRIu32 "\n", is_file ? check->argument : source, schedule->line);
         }
+
+        SCOPED_TEXT(out);
         if (check->is_brief) {
             check_brief(schedule, &verdict, &out);
         } else if (check->shows_all) {
@@ -235,6 +276,7 @@ static int judge_one(const struct check *check, const struct schedule_book *book
         }
         fputs(text_string(&out), stdout);
     }
+
     bool broken = !satisfied(check, &verdict);
     verdict_free(&verdict);
     return broken ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
@@ -244,11 +286,17 @@ static int judge_book(const struct check *check, const struct schedule_book *boo
     int result = EXIT_CODE_DONE;
     for (size_t i = 0; i < book->count; i++) {
         int one = judge_one(check, book, i, source);
-        result = one > result ? one : result;
+        result = MAX(result, one);
     }
-    if (result != EXIT_CODE_USAGE && !check->as_json && !check->as_dot && !check->is_brief) {
-        puts(check->shows_all ? "\n`ccsim help WORD' explains a word or a code, such as cascadeless or P2."
-                              : "--all adds reasons, phenomena and levels. `ccsim help WORD' explains a word.");
+
+    bool is_full_text = !check->as_json && !check->as_dot && !check->is_brief;
+    if (result == EXIT_CODE_USAGE || !is_full_text) {
+        return result;
+    }
+    if (check->shows_all) {
+        puts("\n`ccsim help WORD' explains a word or a code, such as cascadeless or P2.");
+    } else {
+        puts("--all adds reasons, phenomena and levels. `ccsim help WORD' explains a word.");
     }
     return result;
 }
@@ -264,6 +312,7 @@ static int judge_all(const struct check *check, const char *source, const struct
         }
         return check_history(source, text, check->required, check->as_json);
     }
+
     struct schedule_book book = {0};
     struct schedule_header header = {.inits = check->inits.items,
                                      .init_count = check->inits.count,
@@ -271,9 +320,12 @@ static int judge_all(const struct check *check, const char *source, const struct
                                      .predicate_count = check->predicates.count,
                                      .is_judged = true};
     schedule_parse(&book, source, text_string(text), text->length, &header);
-    for (size_t i = 0; i < book.count && book.mistake_count == 0 && !check->show_input; i++) {
-        operations_order(&book, source, &book.schedules[i]);
+    if (!check->show_input) {
+        for (size_t i = 0; i < book.count && book.mistake_count == 0; i++) {
+            operations_order(&book, source, &book.schedules[i]);
+        }
     }
+
     int result = EXIT_CODE_DONE;
     if (book.mistake_count > 0) {
         result = EXIT_CODE_USAGE;
@@ -282,6 +334,7 @@ static int judge_all(const struct check *check, const char *source, const struct
     } else {
         result = judge_book(check, &book, source);
     }
+
     schedule_input_report(&book);
     schedule_book_free(&book);
     return result;
@@ -361,28 +414,41 @@ const struct argp cli_check_parser = {
            "xl1(x) and lock-S(A) are judged for two-phase locking. In a schedule with lock steps, u1(x) unlocks.",
 };
 
+static void check_flags(const struct check *check) {
+    if (check->as_json && check->as_dot) {
+        cli_bad_usage(check->command, "use --json or --dot, not both");
+    }
+
+    bool has_other_output = check->as_json || check->as_dot || check->show_input;
+    if (check->is_brief && has_other_output) {
+        cli_bad_usage(check->command, "use --brief without --json, --dot and --show-input");
+    }
+    if (check->is_brief && check->shows_all) {
+        cli_bad_usage(check->command, "use --brief or --all, not both");
+    }
+
+    bool needs_verdict = check->as_json || check->as_dot || check->required >= 0;
+    if (check->show_input && needs_verdict) {
+        cli_bad_usage(check->command, "--show-input judges nothing. Use it without --json, --dot and --require");
+    }
+}
+
 int cli_check(int argc, char **argv) {
     struct check check = {.command = argv[0], .required = -1};
-    SCOPED_TEXT(text);
-    const char *source = NULL;
     cli_parse(&cli_check_parser, argc, argv, &check);
     if (check.argument == NULL) {
         cli_bad_usage(check.command, "no schedule given");
     }
-    if (check.as_json && check.as_dot) {
-        cli_bad_usage(check.command, "use --json or --dot, not both");
-    }
-    if (check.is_brief && (check.as_json || check.as_dot || check.show_input)) {
-        cli_bad_usage(check.command, "use --brief without --json, --dot and --show-input");
-    }
-    if (check.is_brief && check.shows_all) {
-        cli_bad_usage(check.command, "use --brief or --all, not both");
-    }
-    if (check.show_input && (check.as_json || check.as_dot || check.required >= 0)) {
-        cli_bad_usage(check.command, "--show-input judges nothing. Use it without --json, --dot and --require");
-    }
+    check_flags(&check);
+
     const char *input = shipped_resolve(check.command, SHIPPED_SCHEDULE, check.argument);
-    int result = read_argument(input, &source, &text) ? judge_all(&check, source, &text) : EXIT_CODE_USAGE;
+    const char *source = NULL;
+    SCOPED_TEXT(text);
+    int result = EXIT_CODE_USAGE;
+    if (read_argument(input, &source, &text)) {
+        result = judge_all(&check, source, &text);
+    }
+
     vector_free(&check.inits);
     vector_free(&check.predicates);
     return result;

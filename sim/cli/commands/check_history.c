@@ -42,6 +42,7 @@ static void add_answer(const struct recording_verdict *verdict, struct text *out
             level, verdict->partly_judged);
         return;
     }
+
     uint64_t broken = verdict->counts.broken;
     text_add(out, "%s %s: %" PRIu64 " commits broke it\n", level, broken == 0 ? "holds" : "does not hold", broken);
     if (broken > 0 && verdict->is_waived) {
@@ -62,10 +63,11 @@ static void add_real_time(const struct recording_verdict *verdict, struct text *
     const struct certifier_counts *counts = &verdict->counts;
     uint64_t broken = counts->broken_real_time;
     if (verdict->real_time != CERTIFIER_ANY_TIME) {
-        text_add(out, "%s %s: %" PRIu64 " commits broke it\n",
-                 verdict->real_time == CERTIFIER_STRICT ? "real-time order" : "freshness of reads",
-                 broken == 0 ? "holds" : "does not hold", broken);
+        const char *promise = verdict->real_time == CERTIFIER_STRICT ? "real-time order" : "freshness of reads";
+        const char *answer = broken == 0 ? "holds" : "does not hold";
+        text_add(out, "%s %s: %" PRIu64 " commits broke it\n", promise, answer, broken);
     }
+
     text_add(out, "%" PRIu64 " commits with stale reads, %" PRIu64 " with causal reverses\n", counts->stale_reads,
              counts->causal_reverses);
     add_witness(&verdict->real_time_witness, broken, out);
@@ -77,6 +79,7 @@ static void print_text(const struct recording_verdict *verdict) {
     text_add(&out, "%" PRIu64 " transactions committed, %" PRIu64 " attempts rolled back, %" PRIu64 " unfinished\n",
              counts->commits, verdict->aborts, verdict->unfinished);
     add_answer(verdict, &out);
+
     text_add(&out, "%" PRIu64 " commits with anomalies\n", counts->anomalies);
     if (counts->is_incomplete) {
         text_add(&out, "  not all dependencies could be followed, so the counts may be too low\n");
@@ -87,6 +90,7 @@ static void print_text(const struct recording_verdict *verdict) {
         }
     }
     add_witness(&verdict->witness, counts->broken, &out);
+
     if (verdict->distributed) {
         add_real_time(verdict, &out);
     }
@@ -102,10 +106,12 @@ static json_t *real_time_json(const struct recording_verdict *verdict) {
 }
 
 static void print_json(const char *source, const struct recording_verdict *verdict) {
-    json_t *names = json_object(), *root = json_object();
+    json_t *names = json_object();
     for (int i = 0; i < FLAW_COUNT; i++) {
         json_object_set_new(names, flaw_texts[i].name, json_integer((json_int_t)verdict->counts.by_name[i]));
     }
+
+    json_t *root = json_object();
     json_object_set_new(root, "history", jsonout_string(source));
     json_object_set_new(root, "level", json_string(certifier_level_names[verdict->level]));
     json_object_set_new(root, "holds", is_open(verdict) ? json_null() : json_boolean(verdict->counts.broken == 0));
@@ -122,9 +128,20 @@ static void print_json(const char *source, const struct recording_verdict *verdi
     if (verdict->distributed) {
         json_object_set_new(root, "real_time", real_time_json(verdict));
     }
+
     json_dumpf(root, stdout, JSON_COMPACT);
     putchar('\n');
     json_decref(root);
+}
+
+static bool has_failed(const struct recording_verdict *verdict, int required) {
+    if (verdict->counts.broken_real_time > 0) {
+        return true;
+    }
+    if (required >= 0) {
+        return verdict->counts.broken > 0 || is_open(verdict);
+    }
+    return verdict->counts.broken > 0 && !verdict->is_waived;
 }
 
 int check_history(const char *source, const struct text *text, int required, bool as_json) {
@@ -133,19 +150,21 @@ int check_history(const char *source, const struct text *text, int required, boo
     struct recording_verdict verdict;
     SCOPED_TEXT(error);
     enum certifier_level level = required >= 0 ? (enum certifier_level)required : CERTIFIER_LEVELS;
-    bool good = certifier_judge_history(file, source, level, &verdict, &error);
+    bool is_judged = certifier_judge_history(file, source, level, &verdict, &error);
     fclose(file);
-    if (!good) {
+    if (!is_judged) {
         fprintf(stderr, "%s\n", text_string(&error));
-    } else if (as_json) {
+        recording_verdict_free(&verdict);
+        return EXIT_CODE_USAGE;
+    }
+
+    if (as_json) {
         print_json(source, &verdict);
     } else {
         print_text(&verdict);
     }
-    bool is_excused = verdict.is_waived && required < 0;
-    bool failed = (verdict.counts.broken > 0 && !is_excused) || verdict.counts.broken_real_time > 0 ||
-                  (required >= 0 && is_open(&verdict));
-    int end = !good ? EXIT_CODE_USAGE : failed ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
+
+    int end = has_failed(&verdict, required) ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
     recording_verdict_free(&verdict);
     return end;
 }

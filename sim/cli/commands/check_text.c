@@ -2,12 +2,14 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/text/terminal.h"
 #include "sim/schedules/judge/findings.h"
 #include "sim/schedules/locks/lock_steps.h"
 
 enum { PIPE_WIDTH = 80, WIDTH_MAX = 110, EDGES_SHOWN = 30, CAVEATS_SHOWN = 10, ORDERS_SHOWN = 24, ORDER_TXNS_MAX = 20 };
+enum { REASON_COLUMN = 31, STEPS_COLUMN = 14, SECTION_INDENT = 4 };
 
 static const char *const level_titles[JUDGE_LEVELS] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ",
                                                        "SNAPSHOT ISOLATION", "SERIALIZABLE"};
@@ -19,25 +21,40 @@ enum judge_answer check_level_answer(const struct verdict *verdict, enum judge_l
     return level >= JUDGE_RR && caveats_leave_open(&verdict->caveats) ? JUDGE_OPEN : JUDGE_YES;
 }
 
+/* Returns the phenomenon of the schedule that the level's locks prevent, or ANOMALY_COUNT if there is none. */
+static enum anomaly_name breach_as_written(const struct verdict *verdict, enum judge_level level) {
+    return verdict_lock_breach(verdict, level, false);
+}
+
+static bool is_allowed_with_early_commits(const struct verdict *verdict, enum judge_level level) {
+    return verdict_lock_breach(verdict, level, true) == ANOMALY_COUNT;
+}
+
 enum judge_answer check_lock_answer(const struct verdict *verdict, enum judge_level level) {
-    if (level == JUDGE_SI || verdict_lock_breach(verdict, level, false) != ANOMALY_COUNT) {
+    if (level == JUDGE_SI || breach_as_written(verdict, level) != ANOMALY_COUNT) {
         return JUDGE_NO;
     }
     return level >= JUDGE_RR && caveats_leave_open(&verdict->caveats) ? JUDGE_OPEN : JUDGE_YES;
 }
 
 const char *check_reason(const struct verdict *verdict, enum judge_property property) {
-    return verdict_answer(verdict, property) == verdict->properties[property]
-               ? text_string(&verdict->reasons[property])
-               : "a step passed over rows, which may hide a conflict";
+    if (verdict_answer(verdict, property) != verdict->properties[property]) {
+        return "a step passed over rows, which may hide a conflict";
+    }
+    return text_string(&verdict->reasons[property]);
 }
 
 /* Adds words behind a margin of `indent` columns, `column` of which are used in the first line. */
 static void add_wrapped(struct text *out, size_t column, size_t indent, const char *words) {
     size_t width = terminal_width(stdout);
-    width = width == TERMINAL_UNLIMITED ? PIPE_WIDTH : width;
-    text_add(out, "%*s", column < indent ? (int)(indent - column) : 0, "");
-    terminal_add_wrapped(out, words, indent, width < WIDTH_MAX ? width : WIDTH_MAX);
+    if (width == TERMINAL_UNLIMITED) {
+        width = PIPE_WIDTH;
+    }
+
+    if (column < indent) {
+        text_add(out, "%*s", (int)(indent - column), "");
+    }
+    terminal_add_wrapped(out, words, indent, MIN(width, WIDTH_MAX));
     text_add(out, "\n");
 }
 
@@ -45,8 +62,12 @@ static void add_order(struct text *out, const struct verdict *verdict) {
     enum { SHOWN_MAX = 20 };
     bool cycle = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO;
     for (size_t i = 0; i < verdict->order_count && i < SHOWN_MAX; i++) {
-        text_add(out, "%sT%" PRId64, i == 0 ? "" : cycle ? " -> " : " ", verdict->order[i]);
+        if (i > 0) {
+            text_add(out, cycle ? " -> " : " ");
+        }
+        text_add(out, "T%" PRId64, verdict->order[i]);
     }
+
     if (verdict->order_count > SHOWN_MAX) {
         text_add(out, " ... (%zu in all)", verdict->order_count);
     } else if (cycle) {
@@ -68,41 +89,48 @@ static void add_cycle(const struct verdict *verdict, struct text *out) {
 static void add_reason(const struct verdict *verdict, enum judge_property property, struct text *out) {
     enum judge_answer answer = verdict_answer(verdict, property);
     const struct text *otherwise = &verdict->otherwise[property];
-    bool needs_commits =
-        answer == JUDGE_NO && property <= JUDGE_VIEW_SERIALIZABLE && caveats_have_added_commits(&verdict->caveats);
-    if ((answer == JUDGE_YES || otherwise->length > 0) && caveats_add_assumption(&verdict->caveats, out)) {
-        text_add(out, ": ");
+    bool may_rest_on_assumption = answer == JUDGE_YES || otherwise->length > 0;
+    if (may_rest_on_assumption) {
+        bool is_added = caveats_add_assumption(&verdict->caveats, out);
+        if (is_added) {
+            text_add(out, ": ");
+        }
     }
+
+    bool fails_with_added_commits = answer == JUDGE_NO && caveats_have_added_commits(&verdict->caveats);
     if (property == JUDGE_CONFLICT_SERIALIZABLE && answer == JUDGE_NO) {
         add_cycle(verdict, out);
-        text_add(out, needs_commits
-                          ? ". This is assuming that all its transactions commit; a rollback of one removes the cycle"
-                          : "");
+        if (fails_with_added_commits) {
+            text_add(out, ". This is assuming that all its transactions commit; a rollback of one removes the cycle");
+        }
         return;
     }
+
     if (property == JUDGE_CONFLICT_SERIALIZABLE && answer == JUDGE_YES && verdict->order_count > 0) {
         text_add(out, "in the order ");
         add_order(out, verdict);
         text_add(out, ": ");
     }
     text_add(out, "%s", check_reason(verdict, property));
+
+    bool is_about_order = property <= JUDGE_VIEW_SERIALIZABLE;
     if (otherwise->length > 0) {
         text_add(out, "; %s", text_string(otherwise));
-    } else if (needs_commits) {
+    } else if (fails_with_added_commits && is_about_order) {
         text_add(out, ", assuming that all transactions commit");
-    } else if (answer == JUDGE_NO && caveats_have_added_commits(&verdict->caveats)) {
+    } else if (fails_with_added_commits) {
         text_add(out, "; no other placing of the commits makes it %s", property_texts[property].name);
     }
 }
 
 static void add_properties(struct text *out, const struct verdict *verdict, enum judge_property from,
                            enum judge_property to) {
-    static const char *const answers[] = {"no", "yes", "not judged: "};
+    static const char *const answers[] = {[JUDGE_NO] = "no", [JUDGE_YES] = "yes", [JUDGE_OPEN] = "not judged: "};
     for (enum judge_property p = from; p <= to; p++) {
         SCOPED_TEXT(words);
         add_reason(verdict, p, &words);
         text_add(out, "  %-21s  %-6s", property_texts[p].name, answers[verdict_answer(verdict, p)]);
-        add_wrapped(out, 31, 31, text_string(&words));
+        add_wrapped(out, REASON_COLUMN, REASON_COLUMN, text_string(&words));
     }
 }
 
@@ -126,10 +154,14 @@ static void add_listed(struct text *out, const struct verdict *verdict, const st
 static void add_orders(struct text *out, const struct verdict *verdict, const struct judge_orders *orders,
                        size_t count_max) {
     for (size_t i = 0; i < orders->count && i < count_max; i++) {
-        text_add(out, i > 0 ? "; " : "");
+        if (i > 0) {
+            text_add(out, "; ");
+        }
         add_listed(out, verdict, orders, i);
     }
-    text_add(out, orders->has_more || orders->count > count_max ? "; and more" : "");
+    if (orders->has_more || orders->count > count_max) {
+        text_add(out, "; and more");
+    }
 }
 
 static void add_all_orders(struct text *out, const struct verdict *verdict) {
@@ -150,23 +182,39 @@ static int count_rules(const struct schedule *schedule) {
     return schedule->has_tree ? LOCK_RULES : LOCK_RULE_HIERARCHY;
 }
 
+/* Names the transactions after the first that are not two-phase. */
+static void add_further_not_two_phase(struct text *out, const struct lock_verdict *locks) {
+    size_t end = MIN(locks->not_two_phase.count, 1 + EDGES_SHOWN);
+    for (size_t i = 1; i < end; i++) {
+        const char *separator = i == 1 ? ". Also not two-phase: " : ", ";
+        text_add(out, "%sT%" PRId64, separator, locks->not_two_phase.items[i]);
+    }
+    if (end < locks->not_two_phase.count) {
+        text_add(out, ", ...");
+    }
+}
+
 static void add_locking(struct text *out, const struct schedule *schedule) {
     struct lock_verdict locks;
-    SCOPED_TEXT(words);
     lock_steps_judge(&locks, schedule);
     text_add(out, "\nDo the lock steps follow the rules of locking?\n");
+
+    /* The rules before LOCK_RULE_LEGAL are its two parts. They are shown only if it is broken. */
     bool is_legal = locks.broken_at[LOCK_RULE_LEGAL] == 0;
-    for (int rule = is_legal ? LOCK_RULE_LEGAL : 0; rule < count_rules(schedule); rule++) {
-        text_clear(&words);
-        text_add(&words, "%s",
-                 rule == LOCK_RULE_LEGAL && !is_legal ? "it needs both lines above"
-                                                      : text_string(&locks.reasons[rule]));
-        for (size_t i = 1; rule == LOCK_RULE_TWO_PHASE && i < locks.not_two_phase.count && i <= EDGES_SHOWN; i++) {
-            text_add(&words, "%sT%" PRId64, i == 1 ? ". Also not two-phase: " : ", ", locks.not_two_phase.items[i]);
-            text_add(&words, i == EDGES_SHOWN && i + 1 < locks.not_two_phase.count ? ", ..." : "");
+    int first_rule = is_legal ? LOCK_RULE_LEGAL : 0;
+    for (int rule = first_rule; rule < count_rules(schedule); rule++) {
+        SCOPED_TEXT(reason);
+        if (rule == LOCK_RULE_LEGAL && !is_legal) {
+            text_add(&reason, "it needs both lines above");
+        } else {
+            text_add(&reason, "%s", text_string(&locks.reasons[rule]));
         }
+        if (rule == LOCK_RULE_TWO_PHASE) {
+            add_further_not_two_phase(&reason, &locks);
+        }
+
         text_add(out, "  %-21s  %-6s", lock_rule_names[rule], locks.broken_at[rule] == 0 ? "yes" : "no");
-        add_wrapped(out, 31, 31, text_string(&words));
+        add_wrapped(out, REASON_COLUMN, REASON_COLUMN, text_string(&reason));
     }
     lock_verdict_free(&locks);
 }
@@ -180,18 +228,23 @@ struct edges {
 
 static void add_edge(int64_t from, int64_t to, const char *steps, void *user) {
     struct edges *edges = user;
-    if (edges->count++ < EDGES_SHOWN) {
+    edges->count++;
+    if (edges->count <= EDGES_SHOWN) {
         SCOPED_TEXT(arrow);
         text_add(&arrow, "  T%" PRId64 " -> T%" PRId64, from, to);
         text_add(edges->out, "%s", text_string(&arrow));
-        add_wrapped(edges->out, arrow.length, arrow.length < 13 ? 14 : arrow.length + 1, steps);
+        add_wrapped(edges->out, arrow.length, MAX(arrow.length + 1, STEPS_COLUMN), steps);
     }
 }
 
 static void add_graph(struct text *out, const struct schedule *schedule) {
     struct edges edges = {.out = out};
-    text_add(out, "\nConflict graph: the order that conflicts require%s\n",
-             schedule->step_count > JUDGE_PAIRS_MAX ? " (adjacent conflicts only)" : "");
+    text_add(out, "\nConflict graph: the order that conflicts require");
+    if (schedule->step_count > JUDGE_PAIRS_MAX) {
+        text_add(out, " (adjacent conflicts only)");
+    }
+    text_add(out, "\n");
+
     judge_each_conflict(schedule, add_edge, &edges);
     if (edges.count == 0) {
         text_add(out, "  no conflicts\n");
@@ -202,10 +255,18 @@ static void add_graph(struct text *out, const struct schedule *schedule) {
 
 /* Adds each line of `lines` as an indented paragraph, and frees them. */
 static void add_section(struct text *out, const char *title, struct text *lines) {
-    text_add(out, "\n%s\n%s", title, lines->length == 0 ? "  none\n" : "");
-    for (char *rest = lines->bytes, *line; (line = strsep(&rest, "\n")) != NULL && line[0] != '\0';) {
+    text_add(out, "\n%s\n", title);
+    if (lines->length == 0) {
+        text_add(out, "  none\n");
+    }
+
+    for (char *rest = lines->bytes; rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        if (line[0] == '\0') {
+            break;
+        }
         text_add(out, "  ");
-        add_wrapped(out, 4, 4, line);
+        add_wrapped(out, SECTION_INDENT, SECTION_INDENT, line);
     }
     text_free(lines);
 }
@@ -216,7 +277,8 @@ static size_t list_levels(struct text *out, const struct verdict *verdict, check
     size_t count = 0;
     for (enum judge_level level = 0; level < JUDGE_LEVELS; level++) {
         if (test(verdict, level) == answer) {
-            text_add(out, "%s%s", count++ > 0 ? ", " : "", level_titles[level]);
+            text_add(out, "%s%s", count > 0 ? ", " : "", level_titles[level]);
+            count++;
         }
     }
     return count;
@@ -232,6 +294,7 @@ static void add_definition(struct text *out, const struct verdict *verdict, cons
         text_add(out, " (%s)", text_string(&assumption));
     }
     text_add(out, ".");
+
     if (list_levels(&open, verdict, test, JUDGE_OPEN) > 0) {
         text_add(out, " Levels not judged: %s.", text_string(&open));
     }
@@ -242,18 +305,27 @@ static void add_lock_reason(struct text *out, const struct verdict *verdict) {
     SCOPED_TEXT(early);
     bool is_explained = false;
     for (enum judge_level level = 0; level < JUDGE_LEVELS; level++) {
-        enum anomaly_name breach = level == JUDGE_SI ? ANOMALY_COUNT : verdict_lock_breach(verdict, level, false);
-        if (breach != ANOMALY_COUNT && !is_explained) {
+        if (level == JUDGE_SI) {
+            continue; /* it has no definition by locks */
+        }
+        enum anomaly_name breach = breach_as_written(verdict, level);
+        if (breach == ANOMALY_COUNT) {
+            continue;
+        }
+
+        if (!is_explained) {
             text_add(out, " The locks of %s prevent the ", level == JUDGE_RU ? "every level" : level_titles[level]);
             anomaly_add_name(breach, out);
             text_add(out, ".");
             is_explained = true;
         }
+
         bool is_open = level >= JUDGE_RR && caveats_leave_open(&verdict->caveats);
-        if (breach != ANOMALY_COUNT && !is_open && verdict_lock_breach(verdict, level, true) == ANOMALY_COUNT) {
+        if (!is_open && is_allowed_with_early_commits(verdict, level)) {
             text_add(&early, "%s%s", early.length > 0 ? ", " : "", level_titles[level]);
         }
     }
+
     if (early.length > 0) {
         text_add(out,
                  " This assumes that the commits come last. If each transaction commits right after its last step, "
@@ -267,12 +339,14 @@ static void add_levels(struct text *out, const struct verdict *verdict, int requ
     add_definition(&lines, verdict, "by locks (Berenson et al.)", check_lock_answer);
     add_lock_reason(&lines, verdict);
     text_add(&lines, "\n");
+
     add_definition(&lines, verdict, "by outcome (Adya)", check_level_answer);
     if (verdict->broken[JUDGE_SI].needs_late_commits) {
         text_add(&lines, " SNAPSHOT ISOLATION allows it only if the writers commit before the next snapshot is taken.");
     } else if (verdict->broken[JUDGE_SI].found && !verdict->broken[JUDGE_SER].found) {
         text_add(&lines, " SNAPSHOT ISOLATION forbids reading or overwriting a concurrent transaction's write.");
     }
+
     enum judge_answer answer = required < 0 ? JUDGE_YES : check_level_answer(verdict, (enum judge_level)required);
     if (answer == JUDGE_NO) {
         text_add(&lines, "\nBy outcome, %s, as required, does not allow it: %s", level_titles[required],
@@ -286,7 +360,7 @@ static void add_levels(struct text *out, const struct verdict *verdict, int requ
 static void add_caveats(struct text *out, const struct caveats *caveats) {
     for (size_t i = 0; i < caveats->count && i < CAVEATS_SHOWN; i++) {
         text_add(out, "Note: ");
-        add_wrapped(out, 6, 6, text_string(&caveats->items[i].sentence));
+        add_wrapped(out, strlen("Note: "), strlen("Note: "), text_string(&caveats->items[i].sentence));
     }
     if (caveats->count > CAVEATS_SHOWN) {
         text_add(out, "%zu more notes are listed with --json.\n", caveats->count - CAVEATS_SHOWN);
@@ -309,6 +383,7 @@ void check_text(const struct schedule *schedule, const char *written, const stru
     add_count(out, verdict->unfinished, "unfinished (left out like those rolled back)", &first);
     text_add(out, "\n");
     add_caveats(out, &verdict->caveats);
+
     if (schedule->lock_count > 0) {
         add_locking(out, schedule);
     }
@@ -318,6 +393,7 @@ void check_text(const struct schedule *schedule, const char *written, const stru
     add_properties(out, verdict, JUDGE_RECOVERABLE, JUDGE_RIGOROUS);
     add_graph(out, schedule);
     add_all_orders(out, verdict);
+
     struct text lines = {0};
     findings_add_anomalies(verdict, &lines);
     add_section(out, "Anomalies: harm done to committed transactions", &lines);
@@ -337,19 +413,27 @@ static void add_brief_order(struct text *out, const struct verdict *verdict) {
         text_add(out, "not judged: %s", check_reason(verdict, JUDGE_CONFLICT_SERIALIZABLE));
         return;
     }
-    text_add(out, answer == JUDGE_NO       ? "no, cycle "
-                  : verdict->committed > 0 ? "yes, as "
-                                           : "yes, no transaction commits");
+
+    if (answer == JUDGE_NO) {
+        text_add(out, "no, cycle ");
+    } else if (verdict->committed > 0) {
+        text_add(out, "yes, as ");
+    } else {
+        text_add(out, "yes, no transaction commits");
+    }
+
     if (check_list_orders(verdict, &orders) && orders.count > 0) {
         add_orders(out, verdict, &orders, BRIEF_ORDERS);
     } else {
         add_order(out, verdict);
     }
+
     if (answer == JUDGE_NO && verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE) == JUDGE_YES) {
         text_add(out, " (but view-serializable)");
-    } else if (answer == JUDGE_YES && !caveats_have_added_commits(&verdict->caveats) &&
-               caveats_add_assumption(&verdict->caveats, &assumption)) {
-        text_add(out, " (%s)", text_string(&assumption));
+    } else if (answer == JUDGE_YES && !caveats_have_added_commits(&verdict->caveats)) {
+        if (caveats_add_assumption(&verdict->caveats, &assumption)) {
+            text_add(out, " (%s)", text_string(&assumption));
+        }
     }
     vector_free(&orders.numbers);
 }
@@ -357,14 +441,37 @@ static void add_brief_order(struct text *out, const struct verdict *verdict) {
 /* Each class implies the one before it, so the list ends at the first "not". Returns that class, or JUDGE_PROPERTIES. */
 static enum judge_property add_brief_rollbacks(struct text *out, const struct verdict *verdict) {
     enum judge_property broken = JUDGE_PROPERTIES;
-    bool depends = false;
-    for (enum judge_property p = JUDGE_RECOVERABLE; p < broken; p++) {
-        broken = verdict->properties[p] == JUDGE_YES ? broken : p;
-        depends |= verdict->otherwise[p].length > 0;
-        text_add(out, "%s%s%s", p > JUDGE_RECOVERABLE ? ", " : "", p == broken ? "not " : "", property_texts[p].name);
+    bool depends_on_commits = false;
+    for (enum judge_property property = JUDGE_RECOVERABLE; property < JUDGE_PROPERTIES; property++) {
+        if (verdict->otherwise[property].length > 0) {
+            depends_on_commits = true;
+        }
+
+        if (property > JUDGE_RECOVERABLE) {
+            text_add(out, ", ");
+        }
+        if (verdict->properties[property] != JUDGE_YES) {
+            text_add(out, "not %s", property_texts[property].name);
+            broken = property;
+            break;
+        }
+        text_add(out, "%s", property_texts[property].name);
     }
-    text_add(out, depends ? " (assuming that the commits come last)" : "");
+
+    if (depends_on_commits) {
+        text_add(out, " (assuming that the commits come last)");
+    }
     return broken;
+}
+
+/* The schedule must have a step with this number. */
+static const struct schedule_step *step_numbered(const struct schedule *schedule, uint32_t number) {
+    struct schedule_cursor cursor = {0};
+    const struct schedule_step *step = schedule_next_step(schedule, &cursor);
+    while (step->number < number) {
+        step = schedule_next_step(schedule, &cursor);
+    }
+    return step;
 }
 
 /* Names each offending step in brackets, or gives the reasons in further lines. */
@@ -376,26 +483,34 @@ static void add_brief_locks(struct text *out, const struct schedule *schedule, c
     struct lock_verdict locks;
     SCOPED_TEXT(reasons);
     lock_steps_judge(&locks, schedule);
+
     for (int rule = LOCK_RULE_LEGAL; rule < count_rules(schedule); rule++) {
         bool is_about_end = rule == LOCK_RULE_STRICT || rule == LOCK_RULE_RIGOROUS;
         if (is_about_end && locks.broken_at[rule - 1] > 0) {
+            continue; /* the weaker rule before it is broken already */
+        }
+
+        if (rule > LOCK_RULE_LEGAL) {
+            text_add(out, ", ");
+        }
+        const char *name = names[rule] != NULL ? names[rule] : lock_rule_names[rule];
+        if (locks.broken_at[rule] == 0) {
+            text_add(out, "%s", name);
             continue;
         }
-        const struct schedule_step *step = NULL;
-        for (struct schedule_cursor cursor = {0}; locks.broken_at[rule] > (step != NULL ? step->number : 0);) {
-            step = schedule_next_step(schedule, &cursor);
-        }
-        text_add(out, "%s%s%s", rule > LOCK_RULE_LEGAL ? ", " : "", step != NULL ? "not " : "",
-                 names[rule] != NULL ? names[rule] : lock_rule_names[rule]);
-        if (step != NULL && has_reasons) {
+
+        text_add(out, "not %s", name);
+        if (has_reasons) {
             text_add(&reasons, "\n%s", text_string(&locks.reasons[rule]));
-        } else if (step != NULL) {
-            text_add(out, " (%.*s, step %" PRIu32 ")%s", (int)step->length, step->text, step->number,
-                     is_about_end && caveats_have_added_commits(&verdict->caveats)
-                         ? ", assuming that the commits come last"
-                         : "");
+            continue;
+        }
+        const struct schedule_step *step = step_numbered(schedule, locks.broken_at[rule]);
+        text_add(out, " (%.*s, step %" PRIu32 ")", (int)step->length, step->text, step->number);
+        if (is_about_end && caveats_have_added_commits(&verdict->caveats)) {
+            text_add(out, ", assuming that the commits come last");
         }
     }
+
     text_add(out, "%s", text_string(&reasons));
     lock_verdict_free(&locks);
 }
@@ -403,9 +518,16 @@ static void add_brief_locks(struct text *out, const struct schedule *schedule, c
 static void add_brief_anomalies(struct text *out, const struct verdict *verdict) {
     SCOPED_TEXT(lines);
     findings_add_anomalies(verdict, &lines);
-    text_add(out, lines.length == 0 ? "none" : "");
+    if (lines.length == 0) {
+        text_add(out, "none");
+    }
+
     for (const char *line = text_string(&lines); *line != '\0'; line += strcspn(line, "\n") + 1) {
-        text_add(out, "%s%.*s", line > lines.bytes ? "; " : "", (int)strcspn(line, ":\n"), line);
+        if (line > lines.bytes) {
+            text_add(out, "; ");
+        }
+        size_t name_length = strcspn(line, ":\n");
+        text_add_bytes(out, line, name_length);
     }
 }
 
@@ -416,7 +538,8 @@ void check_brief(const struct schedule *schedule, const struct verdict *verdict,
     add_brief_rollbacks(out, verdict);
     if (schedule->lock_count > 0) {
         text_add(out, "\nlocking:               ");
-        add_brief_locks(out, schedule, verdict, false);
+        const bool has_reasons = false;
+        add_brief_locks(out, schedule, verdict, has_reasons);
     } else {
         text_add(out, "\nanomalies:             ");
         add_brief_anomalies(out, verdict);
@@ -433,17 +556,25 @@ enum detail { DETAIL_ANSWERS, DETAIL_INPUT, DETAIL_LOCKS, DETAIL_ANOMALIES, DETA
 
 /* Adds the lines of `words` beside the label, and frees them. */
 static void add_row(struct text *out, const char *label, struct text *words) {
-    for (char *rest = words->bytes, *line; (line = strsep(&rest, "\n")) != NULL && line[0] != '\0'; label = "") {
+    for (char *rest = words->bytes; rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        if (line[0] == '\0') {
+            break;
+        }
         text_add(out, "%s", label);
         add_wrapped(out, strlen(label), SUMMARY_MARGIN, line);
+        label = "";
     }
     text_free(words);
 }
 
 static void add_summary_edge(int64_t from, int64_t to, const char *steps, void *user) {
     struct edges *edges = user;
-    if (edges->count++ >= EDGES_SHOWN) {
-        text_add(edges->out, edges->count == EDGES_SHOWN + 1 ? " ... (--dot prints all edges)" : "");
+    edges->count++;
+    if (edges->count > EDGES_SHOWN) {
+        if (edges->count == EDGES_SHOWN + 1) {
+            text_add(edges->out, " ... (--dot prints all edges)");
+        }
     } else if (edges->has_steps) {
         text_add(edges->out, "T%" PRId64 " -> T%" PRId64 ": %s\n", from, to, steps);
     } else if (edges->count > 1 && from == edges->from) {
@@ -456,7 +587,7 @@ static void add_summary_edge(int64_t from, int64_t to, const char *steps, void *
 
 static void add_summary(struct text *out, const struct schedule *schedule, const struct verdict *verdict, int required,
                         enum detail detail) {
-    static const char *const answers[] = {"no", "yes", "not judged"};
+    static const char *const answers[] = {[JUDGE_NO] = "no", [JUDGE_YES] = "yes", [JUDGE_OPEN] = "not judged"};
     struct text words = {0};
     add_brief_order(&words, verdict);
     add_row(out, "conflict-serializable", &words);
@@ -474,14 +605,19 @@ static void add_summary(struct text *out, const struct schedule *schedule, const
         text_add(&words, "\n%s", check_reason(verdict, broken));
     }
     add_row(out, "rollbacks", &words);
+
     if (schedule->lock_count > 0) {
         add_brief_locks(&words, schedule, verdict, detail >= DETAIL_LOCKS);
         add_row(out, "locking", &words);
     }
-    judge_each_conflict(schedule, add_summary_edge,
-                        &(struct edges){.out = &words, .has_steps = detail >= DETAIL_EDGES});
-    text_add(&words, words.length == 0 ? "no conflicts" : "");
+
+    struct edges edges = {.out = &words, .has_steps = detail >= DETAIL_EDGES};
+    judge_each_conflict(schedule, add_summary_edge, &edges);
+    if (words.length == 0) {
+        text_add(&words, "no conflicts");
+    }
     add_row(out, schedule->step_count > JUDGE_PAIRS_MAX ? "adjacent conflicts" : "conflict graph", &words);
+
     if (detail >= DETAIL_ANOMALIES) {
         findings_add_anomalies(verdict, &words);
     }
@@ -489,20 +625,31 @@ static void add_summary(struct text *out, const struct schedule *schedule, const
         add_brief_anomalies(&words, verdict);
     }
     add_row(out, "anomalies", &words);
+
     if (required >= 0) {
-        static const char *const endings[] = {"does not allow it", "allows it", "was not judged"};
+        static const char *const endings[] = {
+            [JUDGE_NO] = "does not allow it", [JUDGE_YES] = "allows it", [JUDGE_OPEN] = "was not judged"};
         text_add(&words, "%s %s", level_titles[required],
                  endings[check_level_answer(verdict, (enum judge_level)required)]);
         add_row(out, "required level", &words);
     }
 }
 
+static size_t count_lines(const struct text *text) {
+    size_t count = 0;
+    for (size_t i = 0; i < text->length; i++) {
+        if (text->bytes[i] == '\n') {
+            count++;
+        }
+    }
+    return count;
+}
+
 void check_summary(const struct schedule *schedule, const char *written, const struct verdict *verdict, int required,
                    struct text *out) {
-    size_t lines = SIZE_MAX;
     /* Each try searches the conflicts again, and the steps of a long schedule never fit. */
     int detail = schedule->step_count > JUDGE_PAIRS_MAX ? DETAIL_ANSWERS : DETAIL_EDGES;
-    for (; detail >= DETAIL_ANSWERS && lines > SUMMARY_LINES; detail--) {
+    for (; detail >= DETAIL_ANSWERS; detail--) {
         text_clear(out);
         if (detail >= DETAIL_INPUT) {
             add_wrapped(out, 0, 0, written);
@@ -511,9 +658,9 @@ void check_summary(const struct schedule *schedule, const char *written, const s
         if (detail >= DETAIL_INPUT) {
             add_caveats(out, &verdict->caveats);
         }
-        lines = 0;
-        for (size_t i = 0; i < out->length; i++) {
-            lines += out->bytes[i] == '\n';
+
+        if (count_lines(out) <= SUMMARY_LINES) {
+            return;
         }
     }
 }

@@ -38,6 +38,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     if (key != ARGP_KEY_ARG) {
         return ARGP_ERR_UNKNOWN;
     }
+
     if (arguments->name == NULL) {
         arguments->name = text;
     } else if (arguments->target == NULL) {
@@ -79,16 +80,23 @@ static void add_target(const struct copy_arguments *arguments, const struct ship
                        const struct shipped_file *file, struct text *out) {
     const char *target = arguments->target != NULL ? arguments->target : file->file_name;
     const struct shipped_file *other = shipped_find(list, target);
+    bool hides_other = other != NULL && other != file && strcmp(other->name, target) == 0;
     struct stat status;
+    bool is_folder = arguments->target != NULL && stat(target, &status) == 0 && S_ISDIR(status.st_mode);
+    bool ends_in_slash = target[strlen(target) - 1] == '/';
+
     text_add(out, "%s", target);
-    if (arguments->target != NULL && stat(target, &status) == 0 && S_ISDIR(status.st_mode)) {
-        text_add(out, "%s%s", target[out->length - 1] == '/' ? "" : "/", file->file_name);
-    } else if (target[out->length - 1] == '/') {
+    if (is_folder) {
+        if (!ends_in_slash) {
+            text_add(out, "/");
+        }
+        text_add(out, "%s", file->file_name);
+    } else if (ends_in_slash) {
         cli_bad_usage(arguments->command, "there is no folder `%s'. Create it first", target);
     } else if (strcmp(target, "-") == 0) {
         cli_bad_usage(arguments->command, "the copy cannot go to standard output. Give a file name, or read %s",
                       file->path);
-    } else if (other != NULL && other != file && strcmp(other->name, target) == 0) {
+    } else if (hides_other) {
         cli_bad_usage(arguments->command, "a copy of %s named `%s' would hide ccsim's own %s. Copy one file at a time",
                       file->name, target, target);
     }
@@ -101,7 +109,11 @@ static int write_new(const char *path, const char *content) {
     if (file == NULL) {
         return errno;
     }
-    int error = fputs(content, file) == EOF ? errno : 0;
+
+    int error = 0;
+    if (fputs(content, file) == EOF) {
+        error = errno;
+    }
     if (fclose(file) != 0 && error == 0) {
         error = errno;
     }
@@ -149,14 +161,17 @@ static int copy_file(const struct shipped_file *file, const struct preset *prese
 int cli_copy(int argc, char **argv) {
     struct copy_arguments arguments = {.command = argv[0]};
     cli_parse(&cli_copy_parser, argc, argv, &arguments);
+
     struct shipped_list list = shipped_list(SHIPPED_ANY);
     const struct shipped_file *file = shipped_find(&list, arguments.name);
     const char *workload = arguments.workload != NULL ? arguments.workload : preset_meant(arguments.name);
-    struct preset preset = {0};
-    struct shipped_file renamed;
     if (file == NULL && workload != NULL) {
         file = shipped_find(&list, cli_keep("workload_%s", workload));
     }
+
+    /* A workload without a config of its own gets the shared config, under its own name. */
+    struct preset preset = {0};
+    struct shipped_file renamed;
     if (file == NULL && workload != NULL) {
         preset = preset_shared(arguments.command, workload);
         const struct shipped_file *shared = shipped_find(&list, preset.config);
@@ -171,6 +186,7 @@ int cli_copy(int argc, char **argv) {
         unknown_name(&arguments, &list);
         return EXIT_CODE_USAGE;
     }
+
     SCOPED_TEXT(target);
     add_target(&arguments, &list, file, &target);
     int end = copy_file(file, &preset, target.bytes, arguments.json);

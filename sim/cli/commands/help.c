@@ -72,8 +72,7 @@ static int describe_command(const struct cli_command *command) {
     char help[] = "--help";
     text_add(&name, "ccsim %s", command->name);
     char *arguments[] = {name.bytes, help, NULL};
-    int code = command->run(2, arguments);
-    return code;
+    return command->run(2, arguments);
 }
 
 static void print_overview_line(const char *name, const char *summary) {
@@ -90,10 +89,12 @@ static void print_overview(void) {
     for (size_t i = 0; i < cli_command_count; i++) {
         print_overview_line(cli_commands[i].name, cli_commands[i].summary);
     }
+
     terminal_print_wrapped(stdout, "\nSections of a config (ccsim help SECTION, KEY or SECTION.KEY):\n", 0);
     for (size_t i = 0; i < catalog_section_count; i++) {
         print_overview_line(catalog_sections[i].name, catalog_sections[i].help);
     }
+
     terminal_print_wrapped(stdout,
                            "\n`ccsim list' names the algorithms, workloads, metrics, options and reasons.\n"
                            "`ccsim help WORD' explains each of them, and terms such as SER or fairness.\n"
@@ -164,30 +165,44 @@ static void print_man(const char *word) {
     }
 }
 
+/* Fills the empty `out` with the word's entry, or else with the names of the entries that mention the word. */
+static bool look_up(const char *word, struct text *out) {
+    if (manual_same_name(word, "glossary")) {
+        manual_glossary(out);
+        return true;
+    }
+    if (help_entry_add(word, out)) {
+        return true;
+    }
+    const char *synonym = short_key_synonym(word);
+    if (synonym != NULL && help_entry_add(synonym, out)) {
+        return true;
+    }
+
+    text_add(out, "`%s' has no entry of its own. These entries mention it (ccsim help NAME):\n", word);
+    return manual_search(word, out);
+}
+
 static int print_entry(const char *word, bool as_json) {
     const struct cli_command *command = cli_find_command(word);
-    struct text entry = {0};
+    if (command != NULL && as_json) {
+        return print_commands_json(command);
+    }
     if (command != NULL) {
-        return as_json ? print_commands_json(command) : describe_command(command);
+        return describe_command(command);
     }
-    if (manual_same_name(word, "glossary")) {
-        manual_glossary(&entry);
+
+    SCOPED_TEXT(entry);
+    if (!look_up(word, &entry)) {
+        return unknown_word(word);
     }
-    bool found = entry.length > 0 || help_entry_add(word, &entry);
-    if (!found && short_key_synonym(word) != NULL) {
-        found = help_entry_add(short_key_synonym(word), &entry);
-    }
-    if (!found) {
-        text_add(&entry, "`%s' has no entry of its own. These entries mention it (ccsim help NAME):\n", word);
-        found = manual_search(word, &entry);
-    }
-    if (found && as_json) {
+
+    if (as_json) {
         jsonout_print(json_pack("{so so}", "word", jsonout_string(word), "text", jsonout_string(entry.bytes)));
-    } else if (found) {
+    } else {
         terminal_print_wrapped(stdout, entry.bytes, 2);
     }
-    text_free(&entry);
-    return found ? EXIT_CODE_DONE : unknown_word(word);
+    return EXIT_CODE_DONE;
 }
 
 /* Whether the argument is a flag that help does not have. The user then asks what that flag means. */
@@ -203,9 +218,21 @@ static bool is_foreign_flag(const char *argument) {
     return cli_flag_named(&cli_help_parser, abbreviation_expand("ccsim help", name)) == NULL;
 }
 
+static size_t count_outputs(const struct help *help) {
+    const bool is_asked[] = {help->line != NULL, help->page != NULL, help->as_man, help->as_json};
+    size_t count = 0;
+    for (size_t i = 0; i < sizeof is_asked / sizeof is_asked[0]; i++) {
+        if (is_asked[i]) {
+            count++;
+        }
+    }
+    return count;
+}
+
 int cli_help(int argc, char **argv) {
     struct help help = {0};
     if (argc > 1 && is_foreign_flag(argv[1])) {
+        /* Take the flag as the word to explain, and remove it before the parser refuses it. */
         text_add(&help.words, "%s", argv[1]);
         argv[1] = argv[0];
         argv++;
@@ -213,9 +240,10 @@ int cli_help(int argc, char **argv) {
     }
 
     cli_parse(&cli_help_parser, argc, argv, &help);
-    if ((help.line != NULL) + (help.page != NULL) + help.as_man + help.as_json > 1) {
+    if (count_outputs(&help) > 1) {
         cli_bad_usage(argv[0], "the flags ask for different kinds of output. Use one at a time");
     }
+
     int code = EXIT_CODE_DONE;
     if (help.line != NULL) {
         completion_print(help.line);

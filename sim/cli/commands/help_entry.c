@@ -72,7 +72,7 @@ static const char *workload_key(const char *word) {
 }
 
 static void add_key_usage(const char *word, struct text *out) {
-    struct text key = {0};
+    SCOPED_TEXT(key);
     bool is_fixed = short_key_fixed(word, &key);
     if (!is_fixed && workload_key(word) == NULL) {
         return;
@@ -85,7 +85,6 @@ static void add_key_usage(const char *word, struct text *out) {
     begin_entry(out);
     text_add(out, "In run, plan and trace, %s%s=VALUE sets %s.\n", prefix, name,
              is_fixed ? key.bytes : "the workload's key");
-    text_free(&key);
 }
 
 /* --- experiments --- */
@@ -101,29 +100,43 @@ static void add_comment(char *comment, struct text *out) {
     }
 }
 
-static void add_experiment(const char *word, struct text *out) {
-    struct shipped_list experiments = shipped_list(SHIPPED_EXPERIMENT);
-    const struct shipped_file *file = shipped_find(&experiments, word);
-    for (size_t i = 0; i < experiments.count && file == NULL; i++) {
-        if (manual_same_name(word, experiments.items[i].name)) {
-            file = &experiments.items[i];
-        }
+static const struct shipped_file *find_experiment(const struct shipped_list *experiments, const char *word) {
+    const struct shipped_file *exact = shipped_find(experiments, word);
+    if (exact != NULL) {
+        return exact;
     }
 
-    if (file != NULL) {
-        struct ini ini = {0};
-        struct mistakes ignored = {0};
-        ini_read(&ini, file->path, 0, &ignored);
-
-        begin_entry(out);
-        text_add(out, "%s, an experiment\n\n  ccsim %s %s%s\n  ccsim copy %s\n", file->name, file->command, file->name,
-                 strcmp(file->command, "plan") == 0 ? " --slo OBJECTIVE" : "", file->name);
-        if (ini.description.length > 0) {
-            text_add(out, "\n");
-            add_comment(text_trim(ini.description.bytes), out);
+    for (size_t i = 0; i < experiments->count; i++) {
+        if (manual_same_name(word, experiments->items[i].name)) {
+            return &experiments->items[i];
         }
-        mistakes_free(&ignored);
-        ini_free(&ini);
+    }
+    return NULL;
+}
+
+static void add_description(const char *path, struct text *out) {
+    struct ini ini = {0};
+    struct mistakes ignored = {0};
+    ini_read(&ini, path, 0, &ignored);
+    if (ini.description.length > 0) {
+        text_add(out, "\n");
+        add_comment(text_trim(ini.description.bytes), out);
+    }
+    mistakes_free(&ignored);
+    ini_free(&ini);
+}
+
+static void add_experiment(const char *word, struct text *out) {
+    struct shipped_list experiments = shipped_list(SHIPPED_EXPERIMENT);
+    const struct shipped_file *file = find_experiment(&experiments, word);
+    if (file != NULL) {
+        begin_entry(out);
+        text_add(out, "%s, an experiment\n\n  ccsim %s %s", file->name, file->command, file->name);
+        if (strcmp(file->command, "plan") == 0) {
+            text_add(out, " --slo OBJECTIVE");
+        }
+        text_add(out, "\n  ccsim copy %s\n", file->name);
+        add_description(file->path, out);
     }
     shipped_list_free(&experiments);
 }

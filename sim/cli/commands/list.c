@@ -5,6 +5,7 @@
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/cli/manual/manual.h"
 #include "sim/cli/shipped.h"
@@ -86,6 +87,7 @@ static void list_option(const struct manual_option *entry, void *user) {
     bool has_default = (entry->option->flags & (OPTION_REQUIRED | OPTION_OPTIONAL)) == 0;
     manual_key(entry, &key);
     option_type_name(entry->option, &type);
+
     json_t *object = new_entry(text_string(&key), entry->option->help);
     json_object_set_new(object, "type", json_string(text_string(&type)));
     json_object_set_new(object, "default", has_default ? json_string(entry->option->fallback) : json_null());
@@ -126,8 +128,9 @@ static void list_experiments(json_t *list) {
         for (size_t i = moved; i < json_array_size(list); i++) {
             json_t *entry = json_array_get(list, i);
             if (strcmp(field(entry, "name"), demo[d]) == 0) {
-                json_array_insert(list, moved++, entry);
-                json_array_remove(list, i + 1);
+                json_array_insert(list, moved, entry);
+                json_array_remove(list, i + 1); /* the insertion has shifted the old place */
+                moved++;
             }
         }
     }
@@ -172,17 +175,19 @@ static int name_width(const json_t *list) {
     for (size_t i = 0; i < json_array_size(list); i++) {
         SCOPED_TEXT(name);
         add_name(json_array_get(list, i), &name);
-        width = (int)name.length > width ? (int)name.length : width;
+        width = MAX(width, (int)name.length);
     }
-    return width < WIDTH_MAX ? width : WIDTH_MAX;
+    return MIN(width, WIDTH_MAX);
 }
 
 static void add_summary(const json_t *object, struct text *out) {
-    const char *fallback = field(object, "default"), *lock_point = field(object, "lock_point");
+    const char *fallback = field(object, "default");
+    const char *lock_point = field(object, "lock_point");
     text_add(out, "%s", field(object, "summary"));
     if (fallback[0] != '\0') {
         text_add(out, " [%s]", fallback);
     }
+
     const char *command = field(object, "command");
     if (strcmp(command, "plan") == 0 || strcmp(command, "trace") == 0) {
         text_add(out, " [for ccsim %s]", command);
@@ -192,28 +197,53 @@ static void add_summary(const json_t *object, struct text *out) {
     }
 }
 
-/* A summary stands beside its name, or below it if the terminal leaves too little room. A family is a
- * heading in a terminal. In a pipe it is part of each line, so that scripts get one line for each algorithm. */
+/* Adds the entry's name and promise, and returns the column at which its summary starts. The summary stands beside the
+ * name, or below it if the terminal leaves too little room. */
+static size_t add_head(const json_t *object, const char *indent, int width, struct text *line) {
+    SCOPED_TEXT(name);
+    add_name(object, &name);
+    const char *promise = field(object, "promises");
+    if (json_is_false(json_object_get(object, "keeps_promise"))) {
+        promise = "-";
+    }
+
+    bool fits_beside = strlen(indent) + (size_t)width + SUMMARY_WIDTH_MIN <= terminal_width(stdout);
+    if (fits_beside) {
+        text_add(line, "%s%-*s  ", indent, width, text_string(&name));
+        if (promise[0] != '\0') {
+            text_add(line, "%-3s  ", promise);
+        }
+        return line->length;
+    }
+
+    text_add(line, "%s%s", indent, text_string(&name));
+    if (promise[0] != '\0') {
+        text_add(line, "  %s", promise);
+    }
+    size_t column = strlen(indent) + SUMMARY_INDENT;
+    text_add(line, "\n%*s", (int)column, "");
+    return column;
+}
+
+/* A family is a heading in a terminal. In a pipe it is part of each line, so that scripts get one line for each
+ * algorithm. */
 static void print_lines(const json_t *list, const char *indent) {
     int width = name_width(list);
     bool has_headings = is_on_terminal();
-    bool below = strlen(indent) + (size_t)width + SUMMARY_WIDTH_MIN > terminal_width(stdout);
+    const char *previous_family = "";
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *object = json_array_get(list, i);
-        const char *promise = json_is_false(json_object_get(object, "keeps_promise")) ? "-" : field(object, "promises");
         const char *family = field(object, "family");
-        if (has_headings && strcmp(family, i > 0 ? field(json_array_get(list, i - 1), "family") : "") != 0) {
-            printf("%s%s%s:\n", i > 0 ? "\n" : "", indent, family);
+        if (has_headings && strcmp(family, previous_family) != 0) {
+            if (i > 0) {
+                putchar('\n');
+            }
+            printf("%s%s:\n", indent, family);
         }
-        SCOPED_TEXT(name);
+        previous_family = family;
+
         SCOPED_TEXT(line);
-        add_name(object, &name);
-        text_add(&line, "%s%-*s", indent, below ? 0 : width, text_string(&name));
-        if (promise[0] != '\0') {
-            text_add(&line, "  %-*s", below ? 0 : 3, promise);
-        }
-        size_t column = below ? strlen(indent) + SUMMARY_INDENT : line.length + 2;
-        text_add(&line, "%s%*s", below ? "\n" : "", below ? (int)column : 2, "");
+        size_t column = add_head(object, indent, width, &line);
         add_summary(object, &line);
         if (!has_headings && family[0] != '\0') {
             text_add(&line, " [%s]", family);
@@ -256,6 +286,7 @@ static void print_kind(const struct kind *kind, bool as_json) {
     if (json_array_size(list) == 0) {
         cli_bad_usage("ccsim list", "%s", shipped_missing);
     }
+
     if (as_json) {
         print_json(list);
     } else if (is_on_terminal()) {
@@ -276,6 +307,7 @@ static void print_all(bool as_json) {
         }
         json_object_set_new(all, kinds[i].name, list);
     }
+
     if (as_json) {
         print_json(all);
     }

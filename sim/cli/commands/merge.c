@@ -33,6 +33,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     if (style_flags_take(&arguments->style, arguments->command, key, text)) {
         return 0;
     }
+
     switch (key) {
     case 'o': arguments->folder = cli_named(arguments->command, "-o: the folder's", text); break;
     case TABLE_KEY_FORMAT:
@@ -62,6 +63,7 @@ int cli_merge(int argc, char **argv) {
     struct merge_arguments arguments = {.command = argv[0]};
     cli_parse(&cli_merge_parser, argc, argv, &arguments);
     table_flags_check(arguments.command, &arguments.table);
+
     struct merge_request request = {.folders = arguments.folders.items,
                                     .folder_count = arguments.folders.count,
                                     .folder = arguments.folder,

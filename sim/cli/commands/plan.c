@@ -32,7 +32,8 @@ enum {
     KEY_SKIP_SIMULATION,
     KEY_RECALIBRATE
 };
-enum { SEARCH_SECONDS = 140 };
+enum { SEARCH_SECONDS = 140, SEARCH_NS_MIN = 1000000000, COUNT_MAX = 1000000 };
+#define RATE_MAX 1e9
 
 static const struct argp_option options[] = {
     {.doc = "Objectives:"},
@@ -129,10 +130,13 @@ static void resolve_variable(struct plan_arguments *arguments) {
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct plan_arguments *arguments = state->input;
     cli_record_flag(&arguments->config, state);
-    key = key == ON_TARGET && on_flags_means_only(text) ? CLI_ONLY : key;
+    if (key == ON_TARGET && on_flags_means_only(text)) {
+        key = CLI_ONLY;
+    }
     if (on_flags_take(&arguments->order, key, text)) {
         return 0;
     }
+
     switch (key) {
     case KEY_REQUIRE:
         if (strcmp(text, "met") != 0) {
@@ -141,7 +145,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
         arguments->requires_met = true;
         break;
     case KEY_SEARCH_TIME:
-        if (!text_parse_duration(text, &arguments->search_ns) || arguments->search_ns < 1000000000) {
+        if (!text_parse_duration(text, &arguments->search_ns) || arguments->search_ns < SEARCH_NS_MIN) {
             cli_bad_usage(arguments->command, "--search-time: `%s' is not a time of at least 1s, such as 5min", text);
         }
         break;
@@ -183,9 +187,12 @@ static double bound(const struct plan_arguments *arguments, const char *option, 
         return 0;
     }
     if (arguments->vary != PLANNER_ARRIVAL_RATE) {
-        return (double)cli_whole(arguments->command, option, text, 1, 1000000);
+        return (double)cli_whole(arguments->command, option, text, 1, COUNT_MAX);
     }
-    if ((!text_parse_rate(text, &value) && !text_parse_number(text, &value)) || !(value > 0 && value <= 1e9)) {
+
+    bool is_number = text_parse_rate(text, &value) || text_parse_number(text, &value);
+    bool is_valid = is_number && value > 0 && value <= RATE_MAX;
+    if (!is_valid) {
         cli_bad_usage(arguments->command, "%s: `%s' is not a rate such as 50/s", option, text);
     }
     return value;
@@ -193,14 +200,15 @@ static double bound(const struct plan_arguments *arguments, const char *option, 
 
 static void check_arguments(const struct plan_arguments *arguments) {
     on_flags_check(&arguments->order, arguments->command);
-    if (arguments->order.word == NULL &&
-        (arguments->search_ns > 0 || arguments->skips_simulation || arguments->recalibrates)) {
+    bool needs_server = arguments->search_ns > 0 || arguments->skips_simulation || arguments->recalibrates;
+    if (needs_server && arguments->order.word == NULL) {
         cli_bad_usage(arguments->command, "--search-time, --skip-simulation and --recalibrate need --on");
     }
     if (arguments->objectives.count == 0) {
         cli_bad_usage(arguments->command,
                       "no objective given. Set one, such as --p99 100ms or --slo 'abort_rate < 5%%'");
     }
+
     for (size_t i = 0; i < arguments->config.files.count; i++) {
         if (strcmp(arguments->config.files.items[i], "-") == 0) {
             cli_bad_usage(
@@ -217,11 +225,15 @@ static bool choose_algorithm(const struct experiment *preview, const struct serv
     for (size_t i = 0; i < experiment_facts(preview)->points; i++) {
         struct point point;
         experiment_point(preview, i, &point);
-        if (product_dialect(point.spec.algorithm, point.algorithm_options) == target->driver->dialect && count++ == 0) {
-            text_add(set, "algorithm=%s", point.algorithm);
+        if (product_dialect(point.spec.algorithm, point.algorithm_options) == target->driver->dialect) {
+            if (count == 0) {
+                text_add(set, "algorithm=%s", point.algorithm);
+            }
+            count++;
         }
         point_free(&point);
     }
+
     if (count == 0) {
         text_add(set, "algorithm=%s", server_algorithm(target));
         fprintf(stderr, "ccsim: the server is %s, so this plan has %s\n", text_string(&target->version), set->bytes);
@@ -238,8 +250,10 @@ static enum exit_code calibrate_and_plan(struct planner_request request, const s
     SCOPED_TEXT(folder);
     enum exit_code end = EXIT_CODE_DONE;
     text_add(&folder, "results/%s", facts->stem);
+
     bool simulates = !request.skips_simulation && !planner_watches(&request);
-    if (simulates && (sweep_sql_is_alone(request.experiment) || facts->calibrates)) {
+    bool needs_costs = sweep_sql_is_alone(request.experiment) || facts->calibrates;
+    if (simulates && needs_costs) {
         struct probe_calibration_order order = {.target = target,
                                                 .experiment = *request.experiment,
                                                 .folder = request.folder != NULL ? request.folder : folder.bytes,
@@ -247,6 +261,7 @@ static enum exit_code calibrate_and_plan(struct planner_request request, const s
                                                 .quiet = request.quiet};
         end = probe_calibrate(&order, &calibration);
     }
+
     struct runner_server server = {
         .context = target,
         .measure = server_measure_with_retry,
@@ -254,27 +269,63 @@ static enum exit_code calibrate_and_plan(struct planner_request request, const s
     request.server = &server;
     request.experiment = &calibration.experiment;
     request.calibration = text_string(&calibration.sentence);
-    end = end == EXIT_CODE_DONE ? planner_run(&request) : end;
+    if (end == EXIT_CODE_DONE) {
+        end = planner_run(&request);
+    }
     probe_calibration_free(&calibration);
     return end;
 }
 
 static enum exit_code plan_with_model(struct planner_request request, const struct experiment *preview,
                                       const struct server_target *target, bool recalibrates) {
-    struct experiment_request experiment = *request.experiment;
     SCOPED_TEXT(choice);
-    VECTOR(const char *) sets = {0};
-    enum exit_code end = EXIT_CODE_USAGE;
-    if (choose_algorithm(preview, target, &choice)) {
-        for (size_t i = 0; i <= experiment.set_count; i++) {
-            vector_push(&sets, i < experiment.set_count ? experiment.sets[i] : choice.bytes);
-        }
-        experiment.sets = sets.items;
-        experiment.set_count = sets.count;
-        request.experiment = &experiment;
-        end = calibrate_and_plan(request, experiment_facts(preview), target, recalibrates);
+    if (!choose_algorithm(preview, target, &choice)) {
+        return EXIT_CODE_USAGE;
     }
+
+    struct experiment_request experiment = *request.experiment;
+    VECTOR(const char *) sets = {0};
+    for (size_t i = 0; i < experiment.set_count; i++) {
+        vector_push(&sets, experiment.sets[i]);
+    }
+    vector_push(&sets, choice.bytes);
+    experiment.sets = sets.items;
+    experiment.set_count = sets.count;
+    request.experiment = &experiment;
+
+    enum exit_code end = calibrate_and_plan(request, experiment_facts(preview), target, recalibrates);
     vector_free(&sets);
+    return end;
+}
+
+static enum exit_code open_and_plan(struct planner_request request, const struct experiment *preview,
+                                    struct server_order order, bool recalibrates) {
+    size_t connections = server_experiment_connections(preview);
+    if (connections == 0) {
+        return EXIT_CODE_USAGE;
+    }
+
+    /* An existing server limits its connections, so without --to the search ends at that limit. */
+    bool varies_connections = request.vary == PLANNER_TERMINALS || request.vary == PLANNER_MPL;
+    bool is_existing_server = strchr(order.word, ':') != NULL;
+    bool ends_at_limit = varies_connections && request.to == 0 && is_existing_server;
+    order.connections = ends_at_limit ? 1 : connections;
+
+    struct server_target target;
+    enum exit_code end = (enum exit_code)on_flags_open(&target, &order);
+    if (end == EXIT_CODE_DONE) {
+        end = server_experiment_admit(preview, &target);
+    }
+
+    if (end == EXIT_CODE_DONE) {
+        bool lacks_room = target.room > 0 && (size_t)target.room < connections;
+        if (ends_at_limit && lacks_room) {
+            request.to = (double)target.room;
+            fprintf(stderr, "ccsim: the server accepts only %g clients, so the search ends there\n", request.to);
+        }
+        end = plan_with_model(request, preview, &target, recalibrates);
+    }
+    server_close(&target);
     return end;
 }
 
@@ -285,25 +336,9 @@ static enum exit_code plan_on(const struct planner_request *asked, const struct 
     struct planner_request request = *asked;
     clock_gettime(CLOCK_MONOTONIC, &request.began);
     struct experiment *preview = planner_preview(&request);
-    size_t connections = preview != NULL ? server_experiment_connections(preview) : 0;
     enum exit_code end = EXIT_CODE_USAGE;
-    if (connections > 0) {
-        /* An existing server limits its connections, so without --to the search ends at that limit. */
-        bool adapts = (request.vary == PLANNER_TERMINALS || request.vary == PLANNER_MPL) && request.to == 0 &&
-                      strchr(flags->word, ':') != NULL;
-        struct server_order order = *flags;
-        struct server_target target;
-        order.connections = adapts ? 1 : connections;
-        end = (enum exit_code)on_flags_open(&target, &order);
-        if (end == EXIT_CODE_DONE) {
-            end = server_experiment_admit(preview, &target);
-        }
-        if (end == EXIT_CODE_DONE && adapts && target.room > 0 && (size_t)target.room < connections) {
-            request.to = (double)target.room;
-            fprintf(stderr, "ccsim: the server accepts only %g clients, so the search ends there\n", request.to);
-        }
-        end = end == EXIT_CODE_DONE ? plan_with_model(request, preview, &target, recalibrates) : end;
-        server_close(&target);
+    if (preview != NULL) {
+        end = open_and_plan(request, preview, *flags, recalibrates);
     }
     experiment_free(preview);
     return server_interrupted() ? EXIT_CODE_INTERRUPTED : end;
@@ -321,6 +356,7 @@ static int plan(const struct plan_arguments *arguments) {
     struct experiment_request experiment = cli_request(&arguments->config);
     SCOPED_TEXT(command);
     cli_add_run(&arguments->config, &command); /* the planner adds the varied value and the point */
+
     struct planner_request request = {.experiment = &experiment,
                                       .vary = arguments->vary,
                                       .key = arguments->key,
@@ -336,14 +372,18 @@ static int plan(const struct plan_arguments *arguments) {
                                       .folder = folder_of(&arguments->config),
                                       .requires_met = arguments->requires_met,
                                       .skips_simulation = arguments->skips_simulation,
-                                      .budget_s = arguments->search_ns > 0 ? (double)arguments->search_ns / 1e9
-                                                                           : (double)SEARCH_SECONDS,
+                                      .budget_s = SEARCH_SECONDS,
                                       .command = text_string(&command)};
+    if (arguments->search_ns > 0) {
+        request.budget_s = (double)arguments->search_ns / 1e9;
+    }
+
     experiment.is_live = arguments->order.word != NULL;
     experiment.default_server_seed = server_measure_default_seed(&arguments->order);
-    enum exit_code end =
-        experiment.is_live ? plan_on(&request, &arguments->order, arguments->recalibrates) : planner_run(&request);
-    return (int)end;
+    if (arguments->order.word != NULL) {
+        return (int)plan_on(&request, &arguments->order, arguments->recalibrates);
+    }
+    return (int)planner_run(&request);
 }
 
 int cli_plan(int argc, char **argv) {
@@ -354,7 +394,9 @@ int cli_plan(int argc, char **argv) {
     if (arguments.key != NULL) {
         resolve_variable(&arguments);
     }
+
     int end = plan(&arguments);
+
     for (size_t i = 0; i < arguments.objectives.count; i++) {
         objective_free(&arguments.objectives.items[i]);
     }

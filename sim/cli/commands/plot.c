@@ -86,6 +86,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     if (style_flags_take(&arguments->style, arguments->command, key, text)) {
         return 0;
     }
+
     switch (key) {
     case KEY_X: key_named(arguments, "x")->value = text; break;
     case KEY_Y:
@@ -171,7 +172,7 @@ int cli_plot(int argc, char **argv) {
 
     /* A measured figure also shows the prediction, so it is the one that -o writes. */
     size_t first = arguments.output != NULL ? folders.count - 1 : 0;
-    for (size_t i = first; end == EXIT_CODE_DONE && i < folders.count; i++) {
+    for (size_t i = first; i < folders.count; i++) {
         end = plot_draw(&(struct plot_request){.folder = folders.items[i],
                                                .style = arguments.style,
                                                .omits_prediction = arguments.omits_prediction,
@@ -184,11 +185,15 @@ int cli_plot(int argc, char **argv) {
                                                .onlys = arguments.onlys.items,
                                                .only_count = arguments.onlys.count,
                                                .list = files.stream});
+        if (end != EXIT_CODE_DONE) {
+            break;
+        }
     }
     jsonout_files_close(&files);
     vector_free(&arguments.keys);
     vector_free(&arguments.sets);
     vector_free(&arguments.onlys);
+
     for (size_t i = 0; end == EXIT_CODE_DONE && i < folders.count; i++) {
         end = plot_completeness(folders.items[i]);
     }

@@ -53,6 +53,7 @@ static int page_write(const struct report_command *arguments, const char *folder
     SCOPED_TEXT(path);
     text_add(&path, "%s/" REPORT_PAGE_NAME, folder);
     const char *target = arguments->output != NULL ? arguments->output : text_string(&path);
+
     int end = (int)report_page_add(folder, &page);
     if (end == EXIT_CODE_DONE) {
         end = (int)ownership_save(target, OWNERSHIP_PAGE, &page);
@@ -67,6 +68,7 @@ int cli_report(int argc, char **argv) {
     struct report_command arguments = {.command = argv[0], .table.warns = true};
     cli_parse(&cli_report_parser, argc, argv, &arguments);
     table_flags_check(arguments.command, &arguments.table);
+
     struct stat file;
     if (stat(arguments.folder, &file) == 0 && S_ISREG(file.st_mode)) {
         cli_bad_usage(arguments.command, "%s is a file. Give the folder that `ccsim run' wrote, such as results/NAME",
@@ -77,17 +79,29 @@ int cli_report(int argc, char **argv) {
         cli_bad_usage(arguments.command, "%s prints to standard output. Use > FILE instead of -o",
                       arguments.table.format == EXPORT_JSON ? "--json" : "--table");
     }
+
     runner_recover(arguments.folder);
     struct measured_folders folders = measured_folders(arguments.folder);
-    if (folders.count > 1 && (is_table || arguments.output != NULL)) {
-        fprintf(stderr, "ccsim: note: these results are simulated. The measured results are in %s\n",
-                folders.items[--folders.count]);
+    bool has_one_output = is_table || arguments.output != NULL;
+    if (folders.count > 1 && has_one_output) {
+        const char *measured = folders.items[folders.count - 1];
+        fprintf(stderr, "ccsim: note: these results are simulated. The measured results are in %s\n", measured);
+        folders.count--;
     }
+
     int end = EXIT_CODE_DONE;
-    for (size_t i = 0; end == EXIT_CODE_DONE && i < folders.count; i++) {
-        end = is_table ? (int)report_export(folders.items[i], &arguments.table)
-                       : page_write(&arguments, folders.items[i]);
-        end = end == EXIT_CODE_DONE ? (int)plot_completeness(folders.items[i]) : end;
+    for (size_t i = 0; i < folders.count; i++) {
+        if (is_table) {
+            end = (int)report_export(folders.items[i], &arguments.table);
+        } else {
+            end = page_write(&arguments, folders.items[i]);
+        }
+        if (end == EXIT_CODE_DONE) {
+            end = (int)plot_completeness(folders.items[i]);
+        }
+        if (end != EXIT_CODE_DONE) {
+            break;
+        }
     }
     text_free(&folders.inner);
     return end;

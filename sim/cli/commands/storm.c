@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -30,7 +31,7 @@ enum {
     KEY_SQL,
     CLOCK_SEEDS = 1000000
 };
-#define SECONDS_DEFAULT 10
+enum { SECONDS_DEFAULT = 10, WORLDS_MAX = 1000000000 };
 
 struct arguments {
     const char *command;
@@ -84,7 +85,7 @@ static error_t take(int key, char *text, struct argp_state *state) {
         arguments->has_seed = true;
         return 0;
     case KEY_WORLD: arguments->world = cli_whole(arguments->command, "--world", text, 1, INT64_MAX / 2); return 0;
-    case KEY_WORLDS: arguments->worlds = cli_whole(arguments->command, "--worlds", text, 1, 1000000000); return 0;
+    case KEY_WORLDS: arguments->worlds = cli_whole(arguments->command, "--worlds", text, 1, WORLDS_MAX); return 0;
     case KEY_JSON: arguments->json = true; return 0;
     case KEY_SQL: arguments->sql = true; return 0;
     case KEY_SET: take_setting(arguments, text); return 0;
@@ -135,11 +136,12 @@ const struct argp cli_storm_parser = {
 
 /* Rejects --set unless all values are valid and at least one chosen algorithm has all the options. */
 static void check_settings(const struct arguments *arguments) {
-    size_t words = 0, fewest_unknown = SIZE_MAX;
-    for (const char *at = text_string(&arguments->settings); *at != '\0'; at++) {
-        words += *at == '=';
+    if (arguments->settings.length == 0) {
+        return;
     }
-    for (size_t i = 0; words > 0 && i < arguments->algorithms.count; i++) {
+
+    size_t fewest_unknown = SIZE_MAX;
+    for (size_t i = 0; i < arguments->algorithms.count; i++) {
         const struct option_table *table = arguments->algorithms.items[i]->options;
         void *values = mem_new(1, table != NULL ? table->size : 1);
         struct text error = {0};
@@ -147,10 +149,11 @@ static void check_settings(const struct arguments *arguments) {
         if (!storm_set(table, text_string(&arguments->settings), values, &unknown, &error)) {
             cli_bad_usage(arguments->command, "--set: %s", text_string(&error));
         }
-        fewest_unknown = unknown < fewest_unknown ? unknown : fewest_unknown;
+        fewest_unknown = MIN(fewest_unknown, unknown);
         mem_free(values);
     }
-    if (words > 0 && fewest_unknown > 0) {
+
+    if (fewest_unknown > 0) {
         cli_bad_usage(arguments->command, "--set: none of the chosen algorithms has all the options in `%s'",
                       text_string(&arguments->settings));
     }
@@ -165,39 +168,50 @@ static void keep_admitted(struct arguments *arguments) {
         struct spec spec;
         spec_open(&spec, ops->name, "wild");
         spec.run.sites.count = 2;
+
         text_clear(&error);
-        if (storm_set(ops->options, text_string(&arguments->settings), spec.algorithm_options, NULL, &error) &&
-            spec_fits_sites(&spec.run, &error)) {
+        bool is_set = storm_set(ops->options, text_string(&arguments->settings), spec.algorithm_options, NULL, &error);
+        if (is_set && spec_fits_sites(&spec.run, &error)) {
             arguments->algorithms.items[kept++] = ops;
         }
         spec_close(&spec);
     }
+
     if (kept == 0) {
         cli_bad_usage(arguments->command, "--sites only: %s", text_string(&error));
     }
     arguments->algorithms.count = kept;
 }
 
+static bool may_name_config(const char *word) {
+    if (strpbrk(word, "./") != NULL || access(word, F_OK) == 0 || access(cli_keep("%s.ini", word), F_OK) == 0) {
+        return true;
+    }
+
+    struct shipped_list shipped = shipped_list(SHIPPED_EXPERIMENT);
+    bool is_shipped = shipped_find(&shipped, word) != NULL;
+    shipped_list_free(&shipped);
+    return is_shipped;
+}
+
 /* Returns the workload with this name, or NULL if `word` may name a config. Exits if it names neither. */
 static const struct workload_ops *find_workload(const char *command, const char *word) {
     SCOPED_TEXT(names);
-    SCOPED_TEXT(file);
     const struct workload_ops *found = NULL;
     for (size_t i = 0; i < workload_standalone_count; i++) {
-        found = manual_same_name(word, workload_registry[i]->name) ? workload_registry[i] : found;
-        text_add(&names, "%s%s", i > 0 ? ", " : "", workload_registry[i]->name);
+        if (manual_same_name(word, workload_registry[i]->name)) {
+            found = workload_registry[i];
+        }
+        text_add(&names, "%s%s", text_separator(i, workload_standalone_count, ", "), workload_registry[i]->name);
     }
-    struct shipped_list shipped = shipped_list(SHIPPED_EXPERIMENT);
-    text_add(&file, "%s.ini", word);
-    if (found == NULL && strpbrk(word, "./") == NULL && access(word, F_OK) != 0 &&
-        access(text_string(&file), F_OK) != 0 && shipped_find(&shipped, word) == NULL) {
+
+    if (found == NULL && !may_name_config(word)) {
         cli_bad_usage(command, "--workload: there is no workload or config `%s'. Give a config file or one of: %s",
                       word, text_string(&names));
     }
     if (found != NULL && found->config.compile != NULL) {
         cli_bad_usage(command, "--workload: a %s is written in a config. Give the config file", found->name);
     }
-    shipped_list_free(&shipped);
     return found;
 }
 
@@ -207,6 +221,7 @@ static bool load_workload(const char *command, struct storm_workload *workload) 
     if (workload->ops != NULL) {
         return true;
     }
+
     SCOPED_TEXT(errors);
     const char *file = shipped_resolve(command, SHIPPED_EXPERIMENT, workload->name);
     workload->config = experiment_load(&(struct experiment_request){.files = &file, .file_count = 1}, &errors);
@@ -232,16 +247,25 @@ static void keep_able(struct arguments *arguments) {
             fprintf(stderr, "%s is skipped: %s\n", ops->name, obstacle);
         }
     }
+
     if (kept == 0) {
-        cli_bad_usage(arguments->command, "%s: none of the chosen algorithms can run `%s'",
-                      arguments->sql ? "--sql" : "--workload", arguments->sql ? "SQL" : arguments->workload.name);
+        if (arguments->sql) {
+            cli_bad_usage(arguments->command, "--sql: none of the chosen algorithms can run `SQL'");
+        }
+        cli_bad_usage(arguments->command, "--workload: none of the chosen algorithms can run `%s'",
+                      arguments->workload.name);
     }
     arguments->algorithms.count = kept;
 }
 
 static double seconds_of(const struct arguments *arguments) {
-    bool bounded = arguments->world > 0 || arguments->worlds > 0;
-    return arguments->seconds > 0 ? arguments->seconds : bounded ? (double)INFINITY : SECONDS_DEFAULT;
+    if (arguments->seconds > 0) {
+        return arguments->seconds;
+    }
+    if (arguments->world > 0 || arguments->worlds > 0) {
+        return (double)INFINITY;
+    }
+    return SECONDS_DEFAULT;
 }
 
 int cli_storm(int argc, char **argv) {
@@ -250,10 +274,12 @@ int cli_storm(int argc, char **argv) {
     if (arguments.world > 0 && !arguments.has_seed) {
         cli_bad_usage(arguments.command, "--world needs --seed. Give the seed that the storm printed");
     }
-    if (arguments.sql && (arguments.workload.name != NULL || arguments.sites == STORM_SITES_ONLY)) {
+    bool chooses_worlds = arguments.workload.name != NULL || arguments.sites == STORM_SITES_ONLY;
+    if (arguments.sql && chooses_worlds) {
         cli_bad_usage(arguments.command,
                       "--sql draws its own workloads, at one site. Leave out --workload and --sites");
     }
+
     if (arguments.algorithms.count == 0) {
         cli_add_algorithms(arguments.command, "all", &arguments.algorithms);
     }
@@ -266,12 +292,16 @@ int cli_storm(int argc, char **argv) {
         cli_bad_usage(arguments.command, "--workload: the config cannot be used");
     }
     keep_able(&arguments);
+
+    uint64_t seed = (uint64_t)arguments.seed;
+    if (!arguments.has_seed) {
+        seed = (uint64_t)time(NULL) % CLOCK_SEEDS;
+    }
     struct storm_request request = {.algorithms = arguments.algorithms.items,
                                     .algorithm_count = arguments.algorithms.count,
                                     .settings = text_string(&arguments.settings),
                                     .workload = arguments.workload,
-                                    .seed = arguments.has_seed ? (uint64_t)arguments.seed
-                                                               : (uint64_t)time(NULL) % CLOCK_SEEDS,
+                                    .seed = seed,
                                     .world = (uint64_t)arguments.world,
                                     .worlds_max = (uint64_t)arguments.worlds,
                                     .seconds = seconds_of(&arguments),
@@ -280,6 +310,7 @@ int cli_storm(int argc, char **argv) {
                                     .json = arguments.json,
                                     .workers = (int)arguments.workers};
     enum exit_code end = storm_run(&request);
+
     if (arguments.workload.config != NULL) {
         experiment_free(arguments.workload.config);
     }

@@ -64,6 +64,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     if (style_flags_take(&arguments->style, arguments->command, key, text)) {
         return 0;
     }
+
     switch (key) {
     case KEY_FROM: arguments->from_ns = duration(arguments, "--from", text); break;
     case KEY_FOR: arguments->for_ns = duration(arguments, "--for", text); break;
@@ -96,43 +97,54 @@ static void print_differences(const struct run_result *result) {
     }
 }
 
+/* Simulates the run once, and records its wait-for graph at `at_ns`. Notes are printed only if that instant is known. */
+static bool simulate(struct run_spec *spec, struct trace *trace, int64_t at_ns, struct text *error) {
+    *trace = (struct trace){.at_ns = at_ns, .spans_max = SPANS_MAX};
+    spec->trace = trace;
+    struct run_result result;
+    preload_simulate(spec, &result);
+
+    bool has_succeeded = result.status == RUN_OK;
+    if (!has_succeeded) {
+        text_add(error, "%s", text_string(&result.message));
+    }
+    if (at_ns >= 0) {
+        print_differences(&result);
+    }
+    run_result_free(&result);
+    return has_succeeded;
+}
+
 /* Simulates the run and records its trace. Without --at, a first run finds the instant with the most waiters, and an
  * identical second run records the graph at that instant. */
 static bool record_trace(struct run_spec *spec, struct trace *trace, int64_t at_ns, struct text *error) {
-    struct run_result result;
-    for (int times = at_ns < 0 ? 2 : 1; times > 0; times--) {
-        *trace = (struct trace){.at_ns = at_ns, .spans_max = SPANS_MAX};
-        spec->trace = trace;
-        preload_simulate(spec, &result);
-        bool good = result.status == RUN_OK;
-        text_add(error, "%s", good ? "" : text_string(&result.message));
-        if (times == 1) {
-            print_differences(&result);
-        }
-        run_result_free(&result);
-        if (!good) {
+    if (at_ns < 0) {
+        if (!simulate(spec, trace, at_ns, error)) {
             return false;
         }
-        if (at_ns < 0) {
-            at_ns = timeline_busiest_ns(trace);
-            trace_free(trace);
-        }
+        at_ns = timeline_busiest_ns(trace);
+        trace_free(trace);
+    }
+
+    if (!simulate(spec, trace, at_ns, error)) {
+        return false;
     }
     if (trace->full) {
         text_add(error, "the trace has more than %d spans of time. Choose a shorter --for", SPANS_MAX);
+        return false;
     }
-    return !trace->full;
+    return true;
 }
 
 /* --- The files --- */
 
 static bool write_files(const struct trace *trace, const struct timeline_words *words, const char *folder) {
     bool created;
-    bool good = outfile_make_folder(folder, &created);
-    if (!good) {
+    if (!outfile_make_folder(folder, &created)) {
         fprintf(stderr, "ccsim: %s: %s\n", folder, strerror(errno));
+        return false;
     }
-    return good && timeline_store(trace, words, folder);
+    return timeline_store(trace, words, folder);
 }
 
 static void add_command(const struct trace_arguments *arguments, int argc, char **argv, struct text *out) {
@@ -145,47 +157,75 @@ static void add_command(const struct trace_arguments *arguments, int argc, char 
 
 /* --- The point --- */
 
+/* Whether --at lies in the traced time, and the files may be written. Otherwise prints why not. */
+static bool may_trace(const struct trace_arguments *arguments, const struct run_spec *spec, const char *folder) {
+    if (arguments->at_ns >= 0) {
+        int64_t end_ns = spec->warmup_ns + spec->duration_ns;
+        if (arguments->at_ns < spec->warmup_ns || arguments->at_ns > end_ns) {
+            fprintf(stderr, "ccsim: --at is not between --from and the end, %.10g ms and %.10g ms\n",
+                    (double)spec->warmup_ns / 1e6, (double)end_ns / 1e6);
+            return false;
+        }
+    }
+
+    if (!timeline_may_store(folder)) {
+        return false;
+    }
+    return arguments->no_plot || timeline_may_draw(folder, &arguments->style);
+}
+
+/* Writes the scripts and pictures of the stored trace, and prints the names of the files. Returns the exit code. */
+static int draw(const struct trace_arguments *arguments, const char *folder, const char *replay) {
+    if (!timeline_write_scripts(folder, &arguments->style)) {
+        return EXIT_CODE_INCOMPLETE;
+    }
+
+    struct jsonout_files files;
+    jsonout_files_open(&files, arguments->json);
+    fprintf(files.stream, "%s/trace.csv\n", folder);
+    bool is_complete = true;
+    if (!arguments->no_plot) {
+        is_complete = timeline_draw(folder, &arguments->style, replay, files.stream);
+    }
+    jsonout_files_close(&files);
+    return is_complete ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
+}
+
 static int trace_point(const struct experiment *experiment, const struct trace_arguments *arguments,
-                       const char *again) {
-    struct point point;
-    SCOPED_TEXT(error);
+                       const char *replay) {
     SCOPED_TEXT(folder);
-    struct trace trace = {0};
     runner_folder(experiment, &(struct runner_request){.folder = arguments->config.folder}, &folder);
+
+    struct point point;
     experiment_point(experiment, 0, &point);
     point.spec.replication = 1;
-    point.spec.replay = again;
+    point.spec.replay = replay;
     point.spec.certify = false;
     point.spec.series_ns = 0;
-    point.spec.warmup_ns = arguments->from_ns >= 0 ? arguments->from_ns : pilot_warmup_ns(&point.spec);
+    if (arguments->from_ns >= 0) {
+        point.spec.warmup_ns = arguments->from_ns;
+    } else {
+        point.spec.warmup_ns = pilot_warmup_ns(&point.spec);
+    }
     point.spec.duration_ns = arguments->for_ns;
+
     struct timeline_words words = {.title = experiment_facts(experiment)->title,
                                    .algorithm = point.algorithm,
                                    .changes = text_string(&arguments->changes)};
-    int end = EXIT_CODE_DONE;
-    if (arguments->at_ns >= 0 &&
-        (arguments->at_ns < point.spec.warmup_ns || arguments->at_ns > point.spec.warmup_ns + point.spec.duration_ns)) {
-        fprintf(stderr, "ccsim: --at is not between --from and the end, %.10g ms and %.10g ms\n",
-                (double)point.spec.warmup_ns / 1e6, (double)(point.spec.warmup_ns + point.spec.duration_ns) / 1e6);
-        end = EXIT_CODE_USAGE;
-    } else if (!timeline_may_store(text_string(&folder)) ||
-               (!arguments->no_plot && !timeline_may_draw(text_string(&folder), &arguments->style))) {
+    struct trace trace = {0};
+    SCOPED_TEXT(error);
+    int end;
+    if (!may_trace(arguments, &point.spec, text_string(&folder))) {
         end = EXIT_CODE_USAGE;
     } else if (!record_trace(&point.spec, &trace, arguments->at_ns, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
         end = EXIT_CODE_USAGE;
-    } else if (!write_files(&trace, &words, text_string(&folder)) ||
-               !timeline_write_scripts(text_string(&folder), &arguments->style)) {
+    } else if (!write_files(&trace, &words, text_string(&folder))) {
         end = EXIT_CODE_INCOMPLETE;
     } else {
-        struct jsonout_files files;
-        jsonout_files_open(&files, arguments->json);
-        fprintf(files.stream, "%s/trace.csv\n", text_string(&folder));
-        end = arguments->no_plot || timeline_draw(text_string(&folder), &arguments->style, again, files.stream)
-                  ? EXIT_CODE_DONE
-                  : EXIT_CODE_INCOMPLETE;
-        jsonout_files_close(&files);
+        end = draw(arguments, text_string(&folder), replay);
     }
+
     trace_free(&trace);
     point_free(&point);
     return end;
@@ -227,6 +267,7 @@ static bool names_load(const struct cli_config *config) {
         if (setting == NULL) {
             continue;
         }
+
         bool is_of_type = strstr(setting, "clients.") != NULL || strstr(setting, "rates.") != NULL;
         bool is_of_algorithm =
             strstr(setting, ".system.terminals") != NULL || strstr(setting, ".system.arrival_rate") != NULL;
@@ -264,7 +305,11 @@ static int64_t default_length_ns(const struct trace_arguments *arguments) {
 
 static void note_folder(const char *folder) {
     const char *dot = folder != NULL ? strrchr(folder, '.') : NULL;
-    for (unsigned i = 0; dot != NULL && i < PICTURE_FORMATS; i++) {
+    if (dot == NULL) {
+        return;
+    }
+
+    for (unsigned i = 0; i < PICTURE_FORMATS; i++) {
         if (strcasecmp(dot + 1, picture_formats[i]) == 0) {
             fprintf(stderr, "ccsim: note: -o %s names a folder. For pictures of that format in it, use --format %s\n",
                     folder, picture_formats[i]);
@@ -278,18 +323,22 @@ int cli_trace(int argc, char **argv) {
     SCOPED_TEXT(errors);
     SCOPED_TEXT(again);
     cli_parse(&cli_trace_parser, argc, argv, &arguments);
-    cli_find_configs(&arguments.config, false);
+    const bool uses_server = false;
+    cli_find_configs(&arguments.config, uses_server);
     note_folder(arguments.config.folder);
+
     if (arguments.for_ns < 0) {
         arguments.for_ns = default_length_ns(&arguments);
     }
     if (arguments.for_ns == 0) {
         cli_bad_usage(arguments.command, "--for: the length is 0. Give a duration such as 100ms");
     }
+
     add_command(&arguments, argc, argv, &again);
     for (size_t i = arguments.config.preset_sets; i < arguments.config.sets.count; i++) {
         caption_add_change(arguments.config.sets.items[i], &arguments.changes);
     }
+
     choose_default_point(&arguments.config);
     struct experiment_request request = cli_request(&arguments.config);
     struct experiment *experiment = experiment_load(&request, &errors);
@@ -301,6 +350,7 @@ int cli_trace(int argc, char **argv) {
     } else {
         end = trace_point(experiment, &arguments, text_string(&again));
     }
+
     experiment_free(experiment);
     text_free(&arguments.changes);
     if (end == EXIT_CODE_DONE) {
