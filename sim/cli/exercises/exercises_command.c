@@ -53,6 +53,7 @@ static unsigned topic_named(const char *command, const char *word) {
             return 1U << i;
         }
     }
+
     if (!manual_same_name(word, "all")) {
         char suggestion[64];
         cli_bad_usage(command, "--topic: there is no topic `%s'%s", word,
@@ -109,15 +110,20 @@ const struct argp cli_exercises_parser = {
            "accepted."};
 
 static void complete_request(const char *command, struct exercise_request *request) {
-    int steps_min = request->txns * EXERCISE_ACCESSES_MIN, steps_max = request->txns * EXERCISE_ACCESSES_MAX;
-    unsigned all = EXERCISE_DEFAULT_TOPICS, impossible = request->txns == 2 ? 1U << EXERCISE_SNAPSHOTS : 0;
-    if (request->topics == 0 || (request->topics & all) == all) {
+    /* A request for all topics skips an impossible topic. It is an error only among topics that were named. */
+    unsigned impossible = request->txns == 2 ? 1U << EXERCISE_SNAPSHOTS : 0;
+    unsigned all = EXERCISE_DEFAULT_TOPICS;
+    bool wants_all = request->topics == 0 || (request->topics & all) == all;
+    if (wants_all) {
         request->topics = (request->topics | all) & ~impossible;
     }
     if ((request->topics & impossible) != 0) {
         cli_bad_usage(command, "snapshots need at least 3 transactions. If only 2 overlap, the order of their steps "
                                "does not change the answer");
     }
+
+    int steps_min = request->txns * EXERCISE_ACCESSES_MIN;
+    int steps_max = request->txns * EXERCISE_ACCESSES_MAX;
     if (request->accesses == 0) {
         request->accesses = steps_min + 2;
     }
@@ -131,10 +137,17 @@ static void complete_request(const char *command, struct exercise_request *reque
 static void add_command(const struct exercise_request *request, struct text *out) {
     text_add(out, "ccsim exercises --seed %" PRIu64 " --count %d --transactions %d --steps %d", request->seed,
              request->count, request->txns, request->accesses);
+    if (request->topics == EXERCISE_DEFAULT_TOPICS) {
+        return;
+    }
+
+    enum { TOPICS_PER_LINE = 4 };
     int named = 0;
-    for (int i = 0; i < EXERCISE_TOPICS && request->topics != EXERCISE_DEFAULT_TOPICS; i++) {
-        if ((request->topics >> i & 1) != 0) {
-            text_add(out, "%s%s", named++ % 4 == 0 ? " \\\n  --topic " : ",", exercise_topics[i].name);
+    for (int i = 0; i < EXERCISE_TOPICS; i++) {
+        if ((request->topics & (1U << i)) != 0) {
+            const char *separator = named % TOPICS_PER_LINE == 0 ? " \\\n  --topic " : ",";
+            text_add(out, "%s%s", separator, exercise_topics[i].name);
+            named++;
         }
     }
 }
@@ -144,10 +157,12 @@ static void note_replaced(const char *solutions_path, const char *command) {
     char *content = outfile_load(solutions_path);
     const char *old = content != NULL ? strstr(content, "ccsim exercises --seed") : NULL;
     if (old != NULL) {
+        /* The command ends at a tag, or with the first line that no backslash continues. */
         size_t length = strcspn(old, "<\n");
         while (old[length] == '\n' && old[length - 1] == '\\') {
             length += 1 + strcspn(old + length + 1, "<\n");
         }
+
         if (length != strlen(command) || strncmp(old, command, length) != 0) {
             fprintf(stderr, "ccsim: note: this replaces other exercises. To get them back: %.*s\n", (int)length, old);
         }
@@ -155,67 +170,82 @@ static void note_replaced(const char *solutions_path, const char *command) {
     mem_free(content);
 }
 
+/* Returns the path of a sheet. It stays valid until the program ends. */
+static const char *path_of(const struct exercises_arguments *arguments, const char *name) {
+    const char *folder = arguments->folder;
+    const char *ending = exercise_format_endings[arguments->format];
+    if (folder == NULL) {
+        return cli_keep("%s.%s", name, ending);
+    }
+    const char *slash = folder[strlen(folder) - 1] == '/' ? "" : "/";
+    return cli_keep("%s%s%s.%s", folder, slash, name, ending);
+}
+
+static enum exit_code save_sheet(const char *path, enum exercise_format format, struct text *content) {
+    /* LaTeX gets the seal of a PDF, because % begins a comment in both. */
+    seal_add(content, format == EXERCISE_LATEX ? "pdf" : "html");
+    return ownership_save(path, OWNERSHIP_SHEET, content);
+}
+
 /* Writes neither file unless both may be written. */
-static enum exit_code save(const struct exercises_arguments *arguments, const char *command, struct text contents[2]) {
-    static const char *const names[] = {"exercises", "solutions"};
-    const char *folder = arguments->folder != NULL ? arguments->folder : "";
-    struct text paths[2] = {{0}}, error = {0};
-    enum exit_code end = EXIT_CODE_DONE;
-    for (int i = 0; i < 2; i++) {
-        text_add(&paths[i], "%s%s%s.%s", folder, *folder == '\0' || folder[strlen(folder) - 1] == '/' ? "" : "/",
-                 names[i], exercise_format_endings[arguments->format]);
-        if (end == EXIT_CODE_DONE && !ownership_allows(paths[i].bytes, OWNERSHIP_SHEET, &error)) {
-            fprintf(stderr, "ccsim: %s\n", error.bytes);
-            end = EXIT_CODE_USAGE;
-        }
+static enum exit_code save(const struct exercises_arguments *arguments, const char *command, struct text *exercises,
+                           struct text *solutions) {
+    const char *exercises_path = path_of(arguments, "exercises");
+    const char *solutions_path = path_of(arguments, "solutions");
+    SCOPED_TEXT(error);
+    if (!ownership_allows(exercises_path, OWNERSHIP_SHEET, &error) ||
+        !ownership_allows(solutions_path, OWNERSHIP_SHEET, &error)) {
+        fprintf(stderr, "ccsim: %s\n", error.bytes);
+        return EXIT_CODE_USAGE;
     }
+
     bool created;
-    if (end == EXIT_CODE_DONE && *folder != '\0' && !outfile_make_folder(folder, &created)) {
-        fprintf(stderr, "ccsim: cannot create the folder %s: %s\n", folder, strerror(errno));
-        end = EXIT_CODE_INCOMPLETE;
+    if (arguments->folder != NULL && !outfile_make_folder(arguments->folder, &created)) {
+        fprintf(stderr, "ccsim: cannot create the folder %s: %s\n", arguments->folder, strerror(errno));
+        return EXIT_CODE_INCOMPLETE;
     }
-    if (end == EXIT_CODE_DONE && ownership_holds(paths[1].bytes, OWNERSHIP_SHEET)) {
-        note_replaced(paths[1].bytes, command);
+    if (ownership_holds(solutions_path, OWNERSHIP_SHEET)) {
+        note_replaced(solutions_path, command);
     }
-    for (int i = 0; i < 2 && end == EXIT_CODE_DONE; i++) {
-        seal_add(&contents[i], arguments->format == EXERCISE_LATEX ? "pdf" : "html"); /* % begins a comment in both */
-        end = ownership_save(paths[i].bytes, OWNERSHIP_SHEET, &contents[i]);
-    }
+
+    enum exit_code end = save_sheet(exercises_path, arguments->format, exercises);
     if (end == EXIT_CODE_DONE) {
-        struct jsonout_files files;
-        jsonout_files_open(&files, arguments->json);
-        fprintf(files.stream, "%s\n%s\n", paths[0].bytes, paths[1].bytes);
-        jsonout_files_close(&files);
+        end = save_sheet(solutions_path, arguments->format, solutions);
     }
-    text_free(&paths[0]);
-    text_free(&paths[1]);
-    text_free(&error);
-    return end;
+    if (end != EXIT_CODE_DONE) {
+        return end;
+    }
+
+    struct jsonout_files files;
+    jsonout_files_open(&files, arguments->json);
+    fprintf(files.stream, "%s\n%s\n", exercises_path, solutions_path);
+    jsonout_files_close(&files);
+    return EXIT_CODE_DONE;
 }
 
 static enum exit_code write_sheets(const struct exercises_arguments *arguments) {
     struct exercise_sheet sheet = {0};
-    struct text error = {0}, command = {0}, contents[2] = {{0}};
-    enum exit_code end = EXIT_CODE_USAGE;
-    if (exercise_draw(&arguments->request, &sheet, &error)) {
-        add_command(&arguments->request, &command);
-        exercise_sheet_write(&sheet, arguments->format, &contents[0]);
-        exercise_sheet_write_solutions(&sheet, arguments->format, command.bytes, &contents[1]);
-        end = save(arguments, command.bytes, contents);
-    } else {
+    SCOPED_TEXT(error);
+    if (!exercise_draw(&arguments->request, &sheet, &error)) {
         fprintf(stderr, "ccsim: %s. Ask for fewer, or raise --steps or --transactions\n", error.bytes);
+        vector_free(&sheet);
+        return EXIT_CODE_USAGE;
     }
+
+    SCOPED_TEXT(command);
+    SCOPED_TEXT(exercises);
+    SCOPED_TEXT(solutions);
+    add_command(&arguments->request, &command);
+    exercise_sheet_write(&sheet, arguments->format, &exercises);
+    exercise_sheet_write_solutions(&sheet, arguments->format, command.bytes, &solutions);
     vector_free(&sheet);
-    text_free(&error);
-    text_free(&command);
-    text_free(&contents[0]);
-    text_free(&contents[1]);
-    return end;
+    return save(arguments, command.bytes, &exercises, &solutions);
 }
 
 int cli_exercises(int argc, char **argv) {
     struct exercises_arguments arguments = {.command = argv[0], .request = {.seed = 1, .count = 14, .txns = 3}};
     cli_parse(&cli_exercises_parser, argc, argv, &arguments);
+
     if (arguments.sheet == NULL && arguments.answers.count > 0) {
         cli_bad_usage(argv[0],
                       "unexpected argument `%s'. Choose a topic with --topic, or mark answers with --mark SHEET",
@@ -225,6 +255,7 @@ int cli_exercises(int argc, char **argv) {
         complete_request(argv[0], &arguments.request);
         return (int)write_sheets(&arguments);
     }
+
     if (arguments.answers.count == 0) {
         cli_bad_usage(argv[0], "--mark needs the sheet and then the answers: --mark exercises.html answers.txt");
     }

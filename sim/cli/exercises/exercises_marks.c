@@ -15,9 +15,12 @@
 static char *printable(const char *path) {
     char *name = mem_string(path);
     for (unsigned char *at = (unsigned char *)name; *at != '\0'; at++) {
-        if (at[0] == 0xc2 && at[1] >= 0x80 && at[1] < 0xa0) {
-            at[0] = at[1] = '?';
-        } else if (*at < ' ' || *at == 0x7f) {
+        bool is_ascii_control = *at < ' ' || *at == 0x7f;
+        bool is_utf8_control = at[0] == 0xc2 && at[1] >= 0x80 && at[1] < 0xa0; /* U+0080 to U+009F */
+        if (is_utf8_control) {
+            at[0] = '?';
+            at[1] = '?';
+        } else if (is_ascii_control) {
             *at = '?';
         }
     }
@@ -26,7 +29,8 @@ static char *printable(const char *path) {
 
 /* `advice` follows the message about a folder or a file that is not text. */
 static bool load(const char *path, const char *name, const char *advice, struct text *content) {
-    if (!outfile_load_bytes(strcmp(path, "-") == 0 ? "/dev/stdin" : path, content)) {
+    const char *file = strcmp(path, "-") == 0 ? "/dev/stdin" : path;
+    if (!outfile_load_bytes(file, content)) {
         if (errno == EISDIR) {
             fprintf(stderr, "ccsim: %s is a folder. %s\n", name, advice);
         } else {
@@ -34,17 +38,46 @@ static bool load(const char *path, const char *name, const char *advice, struct 
         }
         return false;
     }
+
     struct text narrow = {0};
     if (encoding_add_utf16(text_string(content), content->length, &narrow)) {
         text_free(content);
         *content = narrow;
     }
+
     const char *text = text_string(content);
-    if (strlen(text) < content->length || strncmp(text, "%PDF", 4) == 0 || strncmp(text, "{\\rtf", 5) == 0) {
+    bool has_zero_byte = strlen(text) < content->length;
+    bool is_document = strncmp(text, "%PDF", strlen("%PDF")) == 0 || strncmp(text, "{\\rtf", strlen("{\\rtf")) == 0;
+    if (has_zero_byte || is_document) {
         fprintf(stderr, "%s:1: the file is not plain text. %s\n", name, advice);
         return false;
     }
     return true;
+}
+
+static void add_mark(int number, enum exercise_mark mark, const struct text *reason, struct text *out) {
+    enum { REASON_COLUMN = 15 };
+    if (reason->length == 0) {
+        text_add(out, "%4d  %s\n", number, exercise_mark_names[mark]);
+        return;
+    }
+
+    text_add(out, "%4d  %-9s", number, exercise_mark_names[mark]);
+    terminal_add_wrapped(out, text_string(reason), REASON_COLUMN, terminal_width(stdout));
+    text_add(out, "\n");
+}
+
+static void print_totals(const char *path, const int totals[MARK_KINDS], size_t count) {
+    char *name = printable(path);
+    printf("%s: %d of %zu right", name, totals[MARK_RIGHT], count);
+    mem_free(name);
+
+    for (int mark = MARK_PARTLY; mark < MARK_KINDS; mark++) {
+        if (totals[mark] > 0) {
+            printf(", %d %s", totals[mark], exercise_mark_names[mark]);
+        }
+    }
+    putchar('\n');
 }
 
 /* Appends the file's marks to `marks`, or prints them if `marks` is NULL. */
@@ -61,27 +94,20 @@ static void report(const struct exercise_sheet *sheet, const struct exercise_sol
         json_array_append_new(list, json_pack("{sisissss}", "exercise", sheet->items[i].number, "line", answers[i].line,
                                               "mark", exercise_mark_names[mark], "reason", text_string(&why)));
         if (mark != MARK_RIGHT) {
-            text_add(&lines, "%4d  %-*s", sheet->items[i].number, why.length > 0 ? 9 : 0, exercise_mark_names[mark]);
-            terminal_add_wrapped(&lines, text_string(&why), 15, terminal_width(stdout));
-            text_add(&lines, "\n");
+            add_mark(sheet->items[i].number, mark, &why, &lines);
         }
     }
+
     json_t *file = json_pack("{soso}", "file", jsonout_string(path), "answers", list);
     for (int mark = 0; mark < MARK_KINDS; mark++) {
         json_object_set_new(file, exercise_mark_names[mark], json_integer(totals[mark]));
     }
+
     if (marks != NULL) {
         json_array_append(marks, file);
     } else {
-        char *name = printable(path);
-        printf("%s: %d of %zu right", name, totals[MARK_RIGHT], sheet->count);
-        mem_free(name);
-        for (int mark = MARK_PARTLY; mark < MARK_KINDS; mark++) {
-            if (totals[mark] > 0) {
-                printf(", %d %s", totals[mark], exercise_mark_names[mark]);
-            }
-        }
-        printf("\n%s", text_string(&lines));
+        print_totals(path, totals, sheet->count);
+        fputs(text_string(&lines), stdout);
     }
     json_decref(file);
 }
@@ -93,13 +119,17 @@ static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_
     struct exercise_answer *answers = mem_new(sheet->count, sizeof *answers);
     fflush(stdout);
     char *name = printable(path);
+
     bool is_read =
-        load(path, name, "Give each student's answers as a text file, not as a document, RTF or PDF", &content) &&
-        exercise_answers_read(sheet, name, text_string(&content), answers, &notes);
+        load(path, name, "Give each student's answers as a text file, not as a document, RTF or PDF", &content);
+    if (is_read) {
+        is_read = exercise_answers_read(sheet, name, text_string(&content), answers, &notes);
+    }
     fputs(text_string(&notes), stderr);
     if (is_read) {
         report(sheet, solutions, path, answers, marks);
     }
+
     mem_free(name);
     mem_free(answers);
     return is_read;
@@ -107,11 +137,14 @@ static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_
 
 enum exit_code exercises_mark(const char *sheet_path, const char *const *paths, size_t count, bool as_json) {
     SCOPED_TEXT(content);
+    if (!load(sheet_path, sheet_path, "--mark takes the sheet that ccsim wrote: exercises.html, .tex or .md",
+              &content)) {
+        return EXIT_CODE_USAGE;
+    }
+
     SCOPED_TEXT(error);
     struct exercise_sheet sheet = {0};
-    bool is_read = load(sheet_path, sheet_path, "--mark takes the sheet that ccsim wrote: exercises.html, .tex or .md",
-                        &content) &&
-                   exercise_sheet_read(&sheet, sheet_path, text_string(&content), &error);
+    bool is_read = exercise_sheet_read(&sheet, sheet_path, text_string(&content), &error);
     if (error.length > 0) {
         fprintf(stderr, "%s\n", error.bytes);
     }
@@ -119,18 +152,23 @@ enum exit_code exercises_mark(const char *sheet_path, const char *const *paths, 
         vector_free(&sheet);
         return EXIT_CODE_USAGE;
     }
+
     struct exercise_solution *solutions = mem_new(sheet.count, sizeof *solutions);
     for (size_t i = 0; i < sheet.count; i++) {
         exercise_solve(&sheet.items[i], &solutions[i]);
     }
+
     json_t *marks = as_json ? json_array() : NULL;
     enum exit_code end = EXIT_CODE_DONE;
     for (size_t i = 0; i < count; i++) {
-        end = mark_file(&sheet, solutions, paths[i], marks) ? end : EXIT_CODE_USAGE;
+        if (!mark_file(&sheet, solutions, paths[i], marks)) {
+            end = EXIT_CODE_USAGE;
+        }
     }
     if (as_json) {
         jsonout_print(json_pack("{so}", "marks", marks));
     }
+
     for (size_t i = 0; i < sheet.count; i++) {
         text_free(&solutions[i].reason);
     }
