@@ -90,8 +90,11 @@ static error_t take(int key, char *text, struct argp_state *state) {
         arguments->requires_safe = true;
         return 0;
     case KEY_EXAMPLE:
-        arguments->example = strcmp(text, "all") == 0 ? EXPLORE_ALL_EXAMPLES
-                                                      : (size_t)cli_whole(command, "--example", text, 1, INT16_MAX);
+        if (strcmp(text, "all") == 0) {
+            arguments->example = EXPLORE_ALL_EXAMPLES;
+        } else {
+            arguments->example = (size_t)cli_whole(command, "--example", text, 1, INT16_MAX);
+        }
         return 0;
     case KEY_SAVE: arguments->folder = cli_named(command, "--save: the folder's", text); return 0;
     case KEY_FIX: arguments->fixes = true; return 0;
@@ -125,11 +128,13 @@ void explore_arguments_parse(struct explore_arguments *arguments, int argc, char
     *arguments = (struct explore_arguments){.play.command = argv[0], .limit_seconds = LIMIT_SECONDS};
     cli_parse(&cli_explore_parser, argc, argv, arguments);
     arguments->needs_proof = arguments->requires_safe || arguments->limit_seconds > LIMIT_SECONDS;
+
     on_flags_check(&arguments->play.on, argv[0]);
     if (arguments->costs != NULL && !arguments->fixes) {
         cli_bad_usage(argv[0], "--costs times the cures. Add --fix");
     }
-    if (arguments->example != 0 && (arguments->json || arguments->quiet)) {
+    bool explains = !arguments->json && !arguments->quiet;
+    if (arguments->example != 0 && !explains) {
         cli_bad_usage(argv[0], "--example prints an explanation. Use it without --json and --quiet");
     }
 }

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/cli/explore/explore_arguments.h"
 #include "sim/cli/explore/explore_examples.h"
@@ -41,7 +42,7 @@ struct explore_command {
 };
 
 static void raise_status(struct explore_command *command, int status) {
-    command->status = status > command->status ? status : command->status;
+    command->status = MAX(command->status, status);
 }
 
 /* ---- What to search ---- */
@@ -61,37 +62,53 @@ static void note_namesake(const struct play_request *play) {
 static bool choose_algorithms(struct explore_command *command) {
     struct play_request *play = &command->arguments.play;
     const struct text *input = &command->input;
-    bool is_good = true;
-    if (!command->arguments.is_sql) {
-        note_namesake(play);
-        struct schedule_book book = {0};
-        schedule_parse(&book, play_request_source(play), text_string(input), input->length,
-                       &(struct schedule_header){0});
-        is_good = book.mistake_count == 0;
-        if (is_good && play->algorithms.count == 0) {
-            struct lesson lesson;
-            lesson_read(&lesson, &book);
-            cli_add_algorithms(play->command, play_request_lesson_algorithms(play, &lesson), &play->algorithms);
-            lesson_free(&lesson);
+    if (command->arguments.is_sql) {
+        if (play->algorithms.count == 0) {
+            cli_add_algorithms(play->command, play_request_sql_algorithm(play, input), &play->algorithms);
         }
-        schedule_input_report(&book);
-        schedule_book_free(&book);
-    } else if (play->algorithms.count == 0) {
-        cli_add_algorithms(play->command, play_request_sql_algorithm(play, input), &play->algorithms);
+        return true;
     }
-    return is_good;
+
+    note_namesake(play);
+    struct schedule_book book = {0};
+    schedule_parse(&book, play_request_source(play), text_string(input), input->length, &(struct schedule_header){0});
+    bool is_valid = book.mistake_count == 0;
+    if (is_valid && play->algorithms.count == 0) {
+        struct lesson lesson;
+        lesson_read(&lesson, &book);
+        cli_add_algorithms(play->command, play_request_lesson_algorithms(play, &lesson), &play->algorithms);
+        lesson_free(&lesson);
+    }
+
+    schedule_input_report(&book);
+    schedule_book_free(&book);
+    return is_valid;
+}
+
+static struct explore_subject *new_subject(const struct explore_arguments *arguments,
+                                           const struct explore_input *input) {
+    if (arguments->is_sql) {
+        return explore_sql_new(input);
+    }
+    return explore_schedule_new(input);
 }
 
 /* Takes ownership of `options`. */
 static void add_result(struct explore_command *command, const struct cc_ops *algorithm, void *options) {
     const struct explore_arguments *arguments = &command->arguments;
+    bool is_main = command->main_count == 0; /* the count is set after the last main search is added */
     struct explore_result result = {
-        .input = {text_string(&command->input), command->input.length, algorithm, options, arguments->values},
-        .request = {.keeps_statements = arguments->keeps_statements,
-                    .needs_proof = arguments->needs_proof && command->main_count == 0}};
-    result.subject = arguments->is_sql ? explore_sql_new(&result.input) : explore_schedule_new(&result.input);
+        .input = {.bytes = text_string(&command->input),
+                  .length = command->input.length,
+                  .algorithm = algorithm,
+                  .options = options,
+                  .values = arguments->values},
+        .request = {.keeps_statements = arguments->keeps_statements, .needs_proof = arguments->needs_proof && is_main}};
+    result.subject = new_subject(arguments, &result.input);
+
     const struct cli_algorithms *chosen = &arguments->play.algorithms;
-    bool by_level = chosen->count == 1 && !chosen->all && algorithm->product != NULL && !result.subject->sets_level;
+    bool is_only_algorithm = chosen->count == 1 && !chosen->all;
+    bool by_level = is_only_algorithm && algorithm->product != NULL && !result.subject->sets_level;
     result.label = by_level ? explore_show_level(&result.input) : algorithm->name;
     vector_push(&command->results, result);
     vector_push(&command->options, options);
@@ -111,7 +128,7 @@ static bool names_level(const struct play_request *play) {
 static void add_other_levels(struct explore_command *command, struct explore_result first) {
     unsigned levels = explore_level_others(&first.input, first.subject);
     for (enum level level = 0; level < LEVEL_COUNT; level++) {
-        if ((levels >> level & 1) != 0) {
+        if ((levels & (1U << level)) != 0) {
             add_result(command, first.input.algorithm, explore_level_options(&first.input, level_names[level]));
         }
     }
@@ -126,12 +143,15 @@ static void add_results(struct explore_command *command) {
     if (play->algorithms.count > 1 && command->arguments.fixes) {
         cli_bad_usage(play->command, "--fix takes one algorithm");
     }
+
     for (size_t i = 0; i < play->algorithms.count; i++) {
         add_result(command, play->algorithms.items[i], play_request_options(play, play->algorithms.items[i]));
     }
     command->main_count = command->results.count;
-    if (command->main_count == 1 && !names_level(play) && !command->arguments.json &&
-        (!command->arguments.fixes || command->arguments.quiet)) {
+
+    bool explains_cures = command->arguments.fixes && !command->arguments.quiet;
+    bool shows_levels = !command->arguments.json && !explains_cures;
+    if (shows_levels && command->main_count == 1 && !names_level(play)) {
         add_other_levels(command, command->results.items[0]);
     }
 }
@@ -156,6 +176,7 @@ static void report_problems(struct explore_command *command, const struct explor
         add_mistake(command, result, &line);
         play_sessions_print_line(stderr, &line, "");
     }
+
     const struct explore_answer *answer = &result->answer;
     for (size_t i = 0; i < answer->findings.count && answer->findings.items[i].kind == EXPLORE_BUG; i++) {
         text_add(&line, "%s: %s: %s", command->arguments.play.command, play_request_source(&command->arguments.play),
@@ -170,18 +191,31 @@ static void conclude(struct explore_command *command) {
     size_t refused = 0;
     bool is_safe = true;
     for (size_t i = 0; i < command->main_count; i++) {
-        refused += explore_show_is_refused(&results[i]);
-        is_safe = is_safe && (explore_show_is_refused(&results[i]) || explore_is_safe(&results[i].answer));
+        if (explore_show_is_refused(&results[i])) {
+            refused++;
+        } else if (!explore_is_safe(&results[i].answer)) {
+            is_safe = false;
+        }
     }
+
     fflush(stdout);
-    for (size_t i = 0; i < (refused == command->main_count ? refused : command->results.count); i++) {
+    bool are_all_refused = refused == command->main_count;
+    size_t reported = are_all_refused ? command->main_count : command->results.count;
+    for (size_t i = 0; i < reported; i++) {
         report_problems(command, &results[i]);
     }
-    if (command->arguments.play.algorithms.all ? refused == command->main_count : refused > 0) {
+
+    /* With -a all, it is no error that some algorithms refuse the input. */
+    bool is_refused = command->arguments.play.algorithms.all ? are_all_refused : refused > 0;
+    if (is_refused) {
         raise_status(command, EXIT_CODE_USAGE);
     }
-    raise_status(command, command->arguments.requires_safe && !is_safe ? EXIT_CODE_BROKEN : EXIT_CODE_DONE);
-    raise_status(command, explore_runner_is_interrupted() ? EXIT_CODE_INTERRUPTED : EXIT_CODE_DONE);
+    if (command->arguments.requires_safe && !is_safe) {
+        raise_status(command, EXIT_CODE_BROKEN);
+    }
+    if (explore_runner_is_interrupted()) {
+        raise_status(command, EXIT_CODE_INTERRUPTED);
+    }
 }
 
 /* ---- Output ---- */
@@ -191,8 +225,14 @@ static const struct explore_result *focus_of(const struct explore_command *comma
     const struct explore_result *focus = NULL;
     for (size_t i = 0; i < command->main_count; i++) {
         const struct explore_result *result = &command->results.items[i];
-        if (!explore_show_is_refused(result) &&
-            (focus == NULL || (!explore_is_unsafe(&focus->answer) && explore_is_unsafe(&result->answer)))) {
+        if (explore_show_is_refused(result)) {
+            continue;
+        }
+
+        if (explore_is_unsafe(&result->answer)) {
+            return result;
+        }
+        if (focus == NULL) {
             focus = result;
         }
     }
@@ -201,14 +241,17 @@ static const struct explore_result *focus_of(const struct explore_command *comma
 
 static void print_json(const struct explore_command *command, const struct explore_result *result, const char *saved) {
     json_t *object = json_pack("{so}", "file", sql_show_string(command->arguments.play.argument));
-    SCOPED_TEXT(mistake);
+    json_t *fields;
     if (explore_show_is_refused(result)) {
+        SCOPED_TEXT(mistake);
         add_mistake(command, result, &mistake);
+        fields = json_pack("{ss so}", "algorithm", result->input.algorithm->name, "error",
+                           sql_show_string(text_string(&mistake)));
+    } else {
+        fields = explore_show_json(result);
     }
-    json_t *fields = explore_show_is_refused(result) ? json_pack("{ss so}", "algorithm", result->input.algorithm->name,
-                                                                 "error", sql_show_string(text_string(&mistake)))
-                                                     : explore_show_json(result);
     json_object_update(object, fields);
+
     if (saved != NULL) {
         json_object_set_new(object, "saved", jsonout_lines(saved));
     }
@@ -219,6 +262,7 @@ static void print_json(const struct explore_command *command, const struct explo
         explore_show_cures_add_json(&command->cures, text_string(&command->config.sentence), object);
     }
     explore_server_add_json(&command->server, object);
+
     jsonout_print(object);
     json_decref(fields);
 }
@@ -233,40 +277,64 @@ static void print_table(const struct explore_command *command) {
     size_t count = 0;
     for (size_t i = 0; i < command->results.count; i++) {
         const struct explore_result *result = &command->results.items[i];
-        if (!explore_show_is_refused(result)) {
-            size_t at = count++;
-            for (; i >= command->main_count && at > 0 && level_of(rows[at - 1]) > level_of(result); at--) {
-                rows[at] = rows[at - 1];
-            }
-            rows[at] = result;
+        if (explore_show_is_refused(result)) {
+            continue;
         }
+
+        /* The main searches keep their order. A further level is inserted before the stronger levels. */
+        size_t at = count;
+        if (i >= command->main_count) {
+            while (at > 0 && level_of(rows[at - 1]) > level_of(result)) {
+                rows[at] = rows[at - 1];
+                at--;
+            }
+        }
+        rows[at] = result;
+        count++;
     }
+
     SCOPED_TEXT(out);
     explore_show_table(rows, count, terminal_width(stdout), &out);
     fputs(text_string(&out), stdout);
     mem_free(rows);
 }
 
-static void print_hint(const struct explore_command *command, const struct explore_result *focus) {
-    const struct explore_arguments *arguments = &command->arguments;
+static void print_how_to_complete(const struct explore_command *command, const struct explore_result *focus) {
     const struct explore_answer *answer = &focus->answer;
-    bool has_fault = explore_is_unsafe(answer) || answer->warnings.count > 0;
-    if (!answer->is_complete && !explore_runner_is_interrupted() &&
-        !(explore_is_unsafe(answer) && answer->has_all_stages)) {
-        bool has_steps = focus->subject->has_steps && !arguments->keeps_statements;
-        SCOPED_TEXT(hint);
-        text_add(&hint, "\nTo complete the search, %s%s.\n",
-                 command->runner.is_out_of_memory ? ""
-                 : answer->has_all_stages         ? "raise --time-limit above 60s or "
-                                                  : "raise --time-limit or ",
-                 has_steps && (answer->has_all_orders || answer->has_all_stages) ? "add --switch statements"
-                                                                                 : "leave out statements");
-        terminal_print_wrapped(stdout, text_string(&hint), 0);
-    } else if (has_fault && arguments->is_sql && !arguments->fixes) {
+    SCOPED_TEXT(hint);
+    text_add(&hint, "\nTo complete the search, ");
+    if (!command->runner.is_out_of_memory) {
+        text_add(&hint, answer->has_all_stages ? "raise --time-limit above 60s or " : "raise --time-limit or ");
+    }
+
+    bool switches_inside = focus->subject->has_steps && !command->arguments.keeps_statements;
+    bool has_searched_statements = answer->has_all_orders || answer->has_all_stages;
+    if (switches_inside && has_searched_statements) {
+        text_add(&hint, "add --switch statements.\n");
+    } else {
+        text_add(&hint, "leave out statements.\n");
+    }
+    terminal_print_wrapped(stdout, text_string(&hint), 0);
+}
+
+static bool has_fault(const struct explore_answer *answer) {
+    return explore_is_unsafe(answer) || answer->warnings.count > 0;
+}
+
+static void print_hint(const struct explore_command *command, const struct explore_result *focus) {
+    const struct explore_answer *answer = &focus->answer;
+    bool is_settled = explore_is_unsafe(answer) && answer->has_all_stages;
+    if (!answer->is_complete && !is_settled && !explore_runner_is_interrupted()) {
+        print_how_to_complete(command, focus);
+        return;
+    }
+
+    if (command->arguments.fixes) {
+        if (answer->is_complete && !explore_needs_cure(answer) && explore_find(answer, EXPLORE_QUEUE) == NULL) {
+            printf("\nThere is nothing to fix.\n");
+        }
+    } else if (has_fault(answer) && command->arguments.is_sql) {
         terminal_print_wrapped(stdout, "\nAdd --fix to find a cure, or --example N for all steps of a finding.\n", 0);
-    } else if (answer->is_complete && !explore_needs_cure(answer) && explore_find(answer, EXPLORE_QUEUE) == NULL &&
-               arguments->fixes) {
-        printf("\nThere is nothing to fix.\n");
     }
 }
 
@@ -309,42 +377,54 @@ static void print_further_notes(const struct explore_command *command, const str
     }
 }
 
+static void print_lead(const struct explore_arguments *arguments, const struct explore_result *focus) {
+    const struct explore_answer *answer = &focus->answer;
+    bool is_worth_explaining = has_fault(answer) || explore_find(answer, EXPLORE_QUEUE) != NULL || arguments->fixes;
+    bool explains = is_worth_explaining && arguments->example == 0;
+    SCOPED_TEXT(out);
+    explore_show_lead(focus, explains, terminal_width(stdout), &out);
+    fputs(text_string(&out), stdout);
+}
+
+static void print_cures(const struct explore_command *command, const struct explore_result *focus) {
+    if (command->arguments.fixes && explore_needs_cure(&focus->answer)) {
+        struct text out = {0};
+        explore_show_cures(&command->cures, text_string(&command->config.sentence), terminal_width(stdout), &out);
+        print_block(&out);
+    }
+}
+
 static void print_text(struct explore_command *command, const struct explore_result *focus) {
     const struct explore_arguments *arguments = &command->arguments;
-    const struct explore_answer *answer = &focus->answer;
-    size_t width = terminal_width(stdout);
-    struct text out = {0};
-    if (arguments->quiet || command->main_count > 1) {
+    if (arguments->quiet) {
+        print_table(command);
+        print_cures(command, focus);
+        print_further_notes(command, NULL);
+        return;
+    }
+
+    /* A table of algorithms comes before the answer, and a table of levels after it. */
+    if (command->main_count > 1) {
+        print_table(command);
+        printf("\n");
+    }
+    print_lead(arguments, focus);
+    raise_status(command, explore_examples_print(arguments, focus));
+    print_cures(command, focus);
+    if (command->results.count > command->main_count) {
+        printf("\n");
         print_table(command);
     }
-    if (!arguments->quiet) {
-        bool tells = explore_is_unsafe(answer) || answer->warnings.count > 0 ||
-                     explore_find(answer, EXPLORE_QUEUE) != NULL || arguments->fixes;
-        explore_show_lead(focus, tells && arguments->example == 0, width, &out);
-        printf("%s%s", command->main_count > 1 ? "\n" : "", text_string(&out));
-        text_free(&out);
-        raise_status(command, explore_examples_print(arguments, focus));
+
+    struct text out = {0};
+    explore_show_limits(focus, terminal_width(stdout), &out);
+    print_block(&out);
+    explore_files_add_starts(&arguments->files, &out);
+    if (out.length > 0) {
+        play_sessions_print_line(stdout, &out, "");
     }
-    if (arguments->fixes && explore_needs_cure(answer)) {
-        explore_show_cures(&command->cures, text_string(&command->config.sentence), width, &out);
-        print_block(&out);
-    }
-    if (!arguments->quiet) {
-        if (command->results.count > command->main_count) {
-            printf("\n");
-            print_table(command);
-        }
-        explore_show_limits(focus, width, &out);
-        print_block(&out);
-        explore_files_add_starts(&arguments->files, &out);
-        if (out.length > 0) {
-            play_sessions_print_line(stdout, &out, "");
-        }
-        print_further_notes(command, focus);
-        print_hint(command, focus);
-    } else {
-        print_further_notes(command, NULL);
-    }
+    print_further_notes(command, focus);
+    print_hint(command, focus);
 }
 
 static void print_answer(struct explore_command *command, const struct explore_result *focus, const char *saved) {
@@ -354,6 +434,7 @@ static void print_answer(struct explore_command *command, const struct explore_r
         print_text(command, focus);
         explore_server_print_tests(&command->server, command->arguments.quiet);
     }
+
     if (saved != NULL && saved[0] != '\0') {
         printf("\nThese commands play the saved examples:\n%s", saved);
     }
@@ -370,16 +451,24 @@ struct explore_fixer {
 /* Loads the costs with which the cures of `input` are timed. Returns false after it has reported a mistake. */
 static bool load_costs(const struct explore_arguments *arguments, const struct explore_input *input,
                        struct explore_config *config) {
-    const char *command = arguments->play.command, *name = arguments->costs;
+    const char *command = arguments->play.command;
+    const char *name = arguments->costs;
     if (name != NULL && !arguments->is_sql) {
         cli_bad_usage(command, "--costs needs SQL. The cures of a schedule are not timed");
     }
     if (name != NULL && sweep_sql_is_file(name)) {
         cli_bad_usage(command, "--costs: `%s' is SQL, not a config", name);
     }
-    const char *file = name != NULL ? shipped_resolve(command, SHIPPED_EXPERIMENT, name) : NULL;
+    if (!arguments->is_sql) {
+        return true;
+    }
+
+    const char *file = NULL;
+    if (name != NULL) {
+        file = shipped_resolve(command, SHIPPED_EXPERIMENT, name);
+    }
     SCOPED_TEXT(error);
-    bool is_good = !arguments->is_sql || explore_config_load(config, input, file, name, &error);
+    bool is_good = explore_config_load(config, input, file, name, &error);
     fputs(text_string(&error), stderr);
     return is_good;
 }
@@ -394,8 +483,9 @@ static bool search_cure(void *context, const struct explore_input *input, struct
     if (explore_runner_now(fixer->runner) >= until || explore_runner_is_interrupted()) {
         return true;
     }
+
     struct explore_result result = {.label = "a cure", .input = *input, .request = request};
-    result.subject = fixer->arguments->is_sql ? explore_sql_new(input) : explore_schedule_new(input);
+    result.subject = new_subject(fixer->arguments, input);
     explore_runner_run(fixer->runner, &result, 1, until);
     bool is_accepted = !explore_show_is_refused(&result);
     *answer = result.answer;
@@ -407,7 +497,7 @@ static bool search_cure(void *context, const struct explore_input *input, struct
 static void try_cures(const struct explore_arguments *arguments, struct explore_runner *runner,
                       const struct explore_result *result, const struct explore_config *config,
                       struct explore_cures *cures) {
-    struct explore_fixer fixer = {arguments, runner};
+    struct explore_fixer fixer = {.arguments = arguments, .runner = runner};
     explore_cures_find(&result->input, arguments->is_sql, result->request, &result->answer, search_cure, &fixer, cures);
     if (arguments->is_sql && !explore_runner_is_interrupted()) {
         explore_config_measure(config, result->input, cures);
@@ -423,14 +513,16 @@ static void answer(struct explore_command *command) {
     if (focus != NULL && arguments->fixes && explore_needs_cure(&focus->answer)) {
         try_cures(arguments, &command->runner, focus, &command->config, &command->cures);
     }
+
     if (arguments->play.on.word != NULL && !explore_runner_is_interrupted()) {
         raise_status(command, explore_server_run(&command->server, arguments, command->results.items, &command->cures));
-        if (command->status != EXIT_CODE_DONE &&
-            (command->status != EXIT_CODE_INTERRUPTED || command->server.version.length == 0)) {
+        bool has_partial_answer = command->status == EXIT_CODE_INTERRUPTED && command->server.version.length > 0;
+        if (command->status != EXIT_CODE_DONE && !has_partial_answer) {
             return;
         }
         focus = focus_of(command);
     }
+
     SCOPED_TEXT(commands);
     const char *saved = NULL;
     if (focus != NULL && arguments->folder != NULL) {
@@ -438,13 +530,37 @@ static void answer(struct explore_command *command) {
                      explore_examples_save(arguments, focus, &command->cures, &commands, &command->saved_cures));
         saved = text_string(&commands);
     }
-    for (size_t i = 0; arguments->json && i < command->main_count; i++) {
-        print_json(command, &command->results.items[i], &command->results.items[i] == focus ? saved : NULL);
-    }
-    if (focus != NULL && !arguments->json) {
+
+    if (arguments->json) {
+        for (size_t i = 0; i < command->main_count; i++) {
+            const struct explore_result *result = &command->results.items[i];
+            print_json(command, result, result == focus ? saved : NULL);
+        }
+    } else if (focus != NULL) {
         print_answer(command, focus, saved);
     }
     conclude(command);
+}
+
+/* Sets up the searches. Returns false if they cannot start. */
+static bool prepare(struct explore_command *command) {
+    struct explore_arguments *arguments = &command->arguments;
+    if (arguments->play.on.word != NULL) {
+        command->status = explore_server_prepare(arguments, &command->input);
+        if (command->status != EXIT_CODE_DONE) {
+            return false;
+        }
+    }
+    if (!choose_algorithms(command)) {
+        return false;
+    }
+
+    explore_runner_start(&command->runner, arguments->workers, arguments->quiet);
+    add_results(command);
+    if (arguments->fixes) {
+        return load_costs(arguments, &command->results.items[0].input, &command->config);
+    }
+    return true;
 }
 
 int cli_explore(int argc, char **argv) {
@@ -452,19 +568,12 @@ int cli_explore(int argc, char **argv) {
     struct explore_arguments *arguments = &command.arguments;
     explore_arguments_parse(arguments, argc, argv);
     arguments->is_sql = explore_files_read(&arguments->files, &arguments->play, &command.input);
-    command.status =
-        arguments->play.on.word != NULL ? explore_server_prepare(arguments, &command.input) : EXIT_CODE_DONE;
-    if (command.status == EXIT_CODE_DONE && choose_algorithms(&command)) {
-        explore_runner_start(&command.runner, arguments->workers, arguments->quiet);
-        add_results(&command);
-        if (!arguments->fixes || load_costs(arguments, &command.results.items[0].input, &command.config)) {
-            answer(&command);
-        } else {
-            command.status = EXIT_CODE_USAGE;
-        }
+    if (prepare(&command)) {
+        answer(&command);
     } else {
         raise_status(&command, EXIT_CODE_USAGE);
     }
+
     for (size_t i = 0; i < command.results.count; i++) {
         struct explore_result *result = &command.results.items[i];
         explore_answer_free(&result->answer);

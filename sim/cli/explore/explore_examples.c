@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/cli/play/play_sessions.h"
 #include "sim/cli/schedule_input.h"
@@ -20,6 +21,7 @@ static struct play_request request_for(const struct explore_arguments *arguments
                                    .source = "example",
                                    .level = explore_show_level(&result->input)};
     vector_push(&request.algorithms, result->input.algorithm);
+
     for (size_t i = 0; i < own->settings.count; i++) {
         const char *setting = own->settings.items[i];
         if (setting != own->level_setting.bytes && play_request_applies(own, result->input.algorithm, setting)) {
@@ -33,31 +35,46 @@ static struct play_request request_for(const struct explore_arguments *arguments
 
 static int print_example(const struct explore_arguments *arguments, const struct explore_result *result, size_t index) {
     const struct explore_finding *finding = explore_show_at(&result->answer, index);
-    printf("\nThe simplest example of finding %zu%s:\n\n", index + 1, result->answer.is_complete ? "" : " so far");
+    printf("\nThe simplest example of finding %zu", index + 1);
+    if (!result->answer.is_complete) {
+        printf(" so far");
+    }
+    printf(":\n\n");
+
     struct play_request request = request_for(arguments, result);
-    int status =
-        arguments->is_sql ? play_sessions(&request, &finding->example) : play_schedules(&request, &finding->example);
+    int status;
+    if (arguments->is_sql) {
+        status = play_sessions(&request, &finding->example);
+    } else {
+        status = play_schedules(&request, &finding->example);
+    }
     play_request_free(&request);
     return status;
 }
 
 int explore_examples_print(const struct explore_arguments *arguments, const struct explore_result *result) {
-    size_t count = explore_show_count(&result->answer), chosen = arguments->example;
+    size_t chosen = arguments->example;
     if (chosen == 0) {
-        return explore_is_unsafe(&result->answer) && !arguments->fixes && !arguments->is_sql
-                   ? print_example(arguments, result, 0)
-                   : EXIT_CODE_DONE;
+        /* Without --example, only an unsafe schedule shows its first finding. */
+        if (explore_is_unsafe(&result->answer) && !arguments->fixes && !arguments->is_sql) {
+            return print_example(arguments, result, 0);
+        }
+        return EXIT_CODE_DONE;
     }
+
+    size_t count = explore_show_count(&result->answer);
     if (chosen != EXPLORE_ALL_EXAMPLES && chosen > count) {
         fflush(stdout);
         fprintf(stderr, "%s: --example: there is no finding %zu\n", arguments->play.command, chosen);
         return EXIT_CODE_USAGE;
     }
+
     int status = EXIT_CODE_DONE;
     for (size_t i = 0; i < count; i++) {
-        int end =
-            chosen == EXPLORE_ALL_EXAMPLES || chosen == i + 1 ? print_example(arguments, result, i) : EXIT_CODE_DONE;
-        status = end > status ? end : status;
+        if (chosen == EXPLORE_ALL_EXAMPLES || chosen == i + 1) {
+            int end = print_example(arguments, result, i);
+            status = MAX(status, end);
+        }
     }
     return status;
 }
@@ -78,15 +95,34 @@ struct explore_saves {
     size_t count, capacity;
 };
 
+/* Adds the name of the source's file without its folder and extension, or "example" if the source is no file. */
+static void add_stem(const char *source, struct text *out) {
+    if (strcmp(source, "-") == 0 || schedule_input_is_written(source)) {
+        text_add(out, "example");
+        return;
+    }
+
+    const char *slash = strrchr(source, '/');
+    const char *name = slash != NULL ? slash + 1 : source;
+    const char *dot = strrchr(name, '.');
+    size_t length = dot != NULL ? (size_t)(dot - name) : strlen(name);
+    text_add_bytes(out, name, length);
+}
+
 /* Sets `path` to a name such as FOLDER/doctors-1-broken.sql. */
 static void name_file(const struct explore_arguments *arguments, size_t index, const char *word, struct text *path) {
-    const char *source = arguments->play.source, *folder = arguments->folder, *slash = strrchr(source, '/');
-    bool is_file = strcmp(source, "-") != 0 && !schedule_input_is_written(source);
-    const char *stem = !is_file ? "example" : slash != NULL ? slash + 1 : source, *dot = strrchr(stem, '.');
+    const char *folder = arguments->folder;
     text_clear(path);
-    text_add(path, "%s%s%s%.*s-%zu-%s.%s", folder[0] == '-' ? "./" : "", folder,
-             folder[strlen(folder) - 1] == '/' ? "" : "/", (int)(dot != NULL ? (size_t)(dot - stem) : strlen(stem)),
-             stem, index + 1, word, format_of(arguments));
+    if (folder[0] == '-') {
+        text_add(path, "./"); /* a printed command would read the path as a flag */
+    }
+    text_add(path, "%s", folder);
+    if (folder[strlen(folder) - 1] != '/') {
+        text_add(path, "/");
+    }
+
+    add_stem(arguments->play.source, path);
+    text_add(path, "-%zu-%s.%s", index + 1, word, format_of(arguments));
 }
 
 static void add_command(const struct explore_arguments *arguments, const struct explore_result *result,
@@ -108,8 +144,11 @@ static void add_command(const struct explore_arguments *arguments, const struct 
         text_add(out, " --set ");
         text_add_shell_word(out, request.settings.items[i]);
     }
+
+    /* A server cannot follow a pace, because it does not pause inside a statement. */
+    bool has_pace = strstr(text_string(file->content), "\n-- pace: ") != NULL;
     const char *target = arguments->play.on.word;
-    if (target != NULL && strstr(text_string(file->content), "\n-- pace: ") == NULL) {
+    if (target != NULL && !has_pace) {
         text_add(out, " --on ");
         text_add_shell_word(out, strstr(target, "://") != NULL ? "URL" : target); /* never print a URL */
     }
@@ -124,18 +163,16 @@ static int write_file(const char *path, const struct text *example, const char *
         text_add(&content, "\n");
     }
     seal_add(&content, format);
-    int status = (int)ownership_save(path, OWNERSHIP_EXAMPLE, &content);
-    return status;
+    return (int)ownership_save(path, OWNERSHIP_EXAMPLE, &content);
 }
 
 static int write_files(const struct explore_arguments *arguments, const struct explore_result *result,
                        const struct explore_saves *files) {
     fflush(stdout);
     for (size_t i = 0; i < files->count; i++) {
-        struct text error = {0};
+        SCOPED_TEXT(error);
         if (!ownership_allows(files->items[i].path.bytes, OWNERSHIP_EXAMPLE, &error)) {
             fprintf(stderr, "ccsim: %s\n", text_string(&error));
-            text_free(&error);
             return EXIT_CODE_USAGE;
         }
     }
@@ -157,11 +194,14 @@ static int write_files(const struct explore_arguments *arguments, const struct e
     return EXIT_CODE_DONE;
 }
 
+enum example_group { EXAMPLES_OF_FAULTS, EXAMPLES_OF_QUEUES };
+
 static void list_examples(const struct explore_arguments *arguments, const struct explore_result *result,
-                          bool lists_queues, struct text *commands, struct explore_saves *files) {
+                          enum example_group wanted, struct text *commands, struct explore_saves *files) {
     for (size_t i = 0; i < explore_show_count(&result->answer); i++) {
         const struct explore_finding *finding = explore_show_at(&result->answer, i);
-        if ((finding->kind == EXPLORE_QUEUE) != lists_queues) {
+        enum example_group group = finding->kind == EXPLORE_QUEUE ? EXAMPLES_OF_QUEUES : EXAMPLES_OF_FAULTS;
+        if (group != wanted) {
             continue;
         }
 
@@ -178,8 +218,8 @@ int explore_examples_save(const struct explore_arguments *arguments, const struc
     struct explore_saves files = {0};
 
     /* Scripts pair the commands with `findings` and `warnings` of the JSON, so the queues come last. */
-    list_examples(arguments, result, false, example_commands, &files);
-    list_examples(arguments, result, true, example_commands, &files);
+    list_examples(arguments, result, EXAMPLES_OF_FAULTS, example_commands, &files);
+    list_examples(arguments, result, EXAMPLES_OF_QUEUES, example_commands, &files);
     for (size_t i = 0; i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
         const struct explore_cure *cure = &cures->list.items[i];
         struct explore_saved file = {

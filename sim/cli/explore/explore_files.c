@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
@@ -17,8 +18,9 @@ static void read_piece(struct play_request *request, size_t number, struct explo
     const char *argument = request->arguments.items[number];
     bool is_file = access(argument, F_OK) == 0 || play_request_names_sql(argument) || strcmp(argument, "-") == 0;
     if (!is_file || !play_request_open(request, number, &piece->text)) {
+        size_t unexpected = MAX(number, 1); /* the first argument alone would be accepted */
         cli_bad_usage(request->command, "unexpected argument `%s'. Give one schedule in quotes, or files of SQL",
-                      request->arguments.items[number > 0 ? number : 1]);
+                      request->arguments.items[unexpected]);
     }
 
     /* A mistake is reported when the joined text is read. */
@@ -41,7 +43,10 @@ static void add_heading(const char *path, struct text *input) {
     const char *slash = strrchr(path, '/');
     const char *stem = slash != NULL ? slash + 1 : path;
     SCOPED_TEXT(heading);
-    text_add(&heading, "-- transaction %s", isalpha((unsigned char)stem[0]) ? "" : "script_");
+    text_add(&heading, "-- transaction ");
+    if (!isalpha((unsigned char)stem[0])) {
+        text_add(&heading, "script_");
+    }
     for (const char *at = stem; *at != '\0' && *at != '.'; at++) {
         text_add(&heading, "%c", isalnum((unsigned char)*at) ? *at : '_');
     }

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -13,6 +14,7 @@
 #define ALONE_SECONDS 0.1   /* a shorter search is not worth a fork */
 #define BATCH_SECONDS 0.005 /* how long to search before the clock is read again */
 #define ROUND_SECONDS 0.3
+#define PAST_WEIGHT   0.75      /* of the earlier batches in the estimated speed */
 enum { SHARES_PER_WORKER = 4 }; /* a worker whose share ends early takes another one */
 
 struct explore_task {
@@ -55,23 +57,33 @@ double explore_runner_now(const struct explore_runner *runner) {
 /* Whether this process uses a quarter of the memory that it can get. A growing graph doubles its arrays, and workers copy
  * the pages that they change. */
 static bool is_memory_short(void) {
-    char line[128] = "", *resident;
     FILE *file = fopen("/proc/self/statm", "re");
     if (file == NULL) {
         return false;
     }
-    resident = fgets(line, sizeof line, file) != NULL ? strchr(line, ' ') : NULL;
-    fclose(file);
-    uint64_t pages = (uint64_t)sysconf(_SC_PHYS_PAGES);
-    struct rlimit limit;
-    if (getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur / (uint64_t)sysconf(_SC_PAGESIZE) < pages) {
-        pages = limit.rlim_cur / (uint64_t)sysconf(_SC_PAGESIZE);
+    char line[128] = "";
+    const char *resident_pages = NULL; /* the line's second number */
+    if (fgets(line, sizeof line, file) != NULL) {
+        resident_pages = strchr(line, ' ');
     }
-    return resident != NULL && strtoull(resident, NULL, 10) > pages / 4;
+    fclose(file);
+    if (resident_pages == NULL) {
+        return false;
+    }
+
+    uint64_t pages_max = (uint64_t)sysconf(_SC_PHYS_PAGES);
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_AS, &limit) == 0) {
+        uint64_t pages_allowed = limit.rlim_cur / (uint64_t)sysconf(_SC_PAGESIZE);
+        pages_max = MIN(pages_max, pages_allowed);
+    }
+    return strtoull(resident_pages, NULL, 10) > pages_max / 4;
 }
 
 static bool must_stop(struct explore_runner *runner, double until) {
-    runner->is_out_of_memory = runner->is_out_of_memory || is_memory_short();
+    if (!runner->is_out_of_memory) {
+        runner->is_out_of_memory = is_memory_short();
+    }
     return interrupted || runner->is_out_of_memory || explore_runner_now(runner) >= until;
 }
 
@@ -107,30 +119,37 @@ static void play_share(void *context, size_t share, struct text *transcript) {
 static bool take_share(void *context, size_t share, const char *transcript, size_t length) {
     (void)share;
     struct explore_round *round = context;
-    round->has_failed = round->has_failed || !explore_absorb(round->search, transcript, length);
+    if (round->has_failed) {
+        return false;
+    }
+    round->has_failed = !explore_absorb(round->search, transcript, length);
     return !round->has_failed;
 }
 
 static void lose_share(void *context, size_t share, int wait_status) {
-    (void)share, (void)wait_status;
+    (void)share;
+    (void)wait_status;
     ((struct explore_round *)context)->has_failed = true;
 }
 
 /* Lets each worker play about `playouts` playouts. Returns false if workers are of no further use. */
 static bool play_round(const struct explore_runner *runner, struct explore *search, double playouts) {
-    size_t branches = explore_progress(search).branches, shares = (size_t)runner->workers * SHARES_PER_WORKER;
-    shares = branches < shares ? branches : shares;
+    size_t branches = explore_progress(search).branches;
+    size_t shares = MIN(branches, (size_t)runner->workers * SHARES_PER_WORKER);
     if (shares < 2 || !explore_progress(search).may_share) {
         return true;
     }
-    size_t workers = shares < (size_t)runner->workers ? shares : (size_t)runner->workers;
-    struct explore_round round = {search, shares, (uint64_t)(playouts * (double)workers / (double)shares) + 1, false};
+
+    size_t workers = MIN(shares, (size_t)runner->workers);
+    double playouts_per_share = playouts * (double)workers / (double)shares;
+    struct explore_round round = {.search = search, .shares = shares, .playouts = (uint64_t)playouts_per_share + 1};
     struct workers_order order = {.jobs = shares,
                                   .workers = (int)workers,
                                   .context = &round,
                                   .run = play_share,
                                   .done = take_share,
                                   .lost = lose_share};
+
     enum workers_end end = workers_run(&order);
     if (end == WORKERS_INTERRUPTED) {
         interrupted = 1;
@@ -140,31 +159,48 @@ static bool play_round(const struct explore_runner *runner, struct explore *sear
 
 /* ---- Sharing the time ---- */
 
+/* Returns the number of playouts that take about BATCH_SECONDS, but at most twice the last number. */
+static uint64_t next_batch(uint64_t last, double playouts_per_second) {
+    double fitting = playouts_per_second * BATCH_SECONDS;
+    if (fitting < (double)(2 * last)) {
+        return (uint64_t)fitting + 1;
+    }
+    return 2 * last;
+}
+
 static void advance(struct explore_runner *runner, struct explore_task *task, double until) {
-    double began = explore_runner_now(runner), now = began;
+    double began = explore_runner_now(runner);
+    double batch_began = began;
     /* Totals of the batches that this process has played. The latest batches weigh most. */
     double playouts = 0, seconds = 0;
-    bool shares = runner->workers > 1;
+    bool uses_workers = runner->workers > 1;
     uint64_t batch = 1;
     do {
         task->status = explore_advance(task->search, batch);
-        double after = explore_runner_now(runner), left = until - after;
-        playouts = playouts * 0.75 + (double)batch;
-        seconds = seconds * 0.75 + (after - now) + 1e-6;
+        double now = explore_runner_now(runner);
+
+        playouts = playouts * PAST_WEIGHT + (double)batch;
+        seconds = seconds * PAST_WEIGHT + (now - batch_began) + 1e-6; /* never 0, because it is a divisor */
         double rate = playouts / seconds;
-        batch = rate * BATCH_SECONDS < (double)(2 * batch) ? (uint64_t)(rate * BATCH_SECONDS) + 1 : 2 * batch;
-        if (shares && task->status == EXPLORE_GOES_ON && after - began > ALONE_SECONDS && left > 0 && !interrupted) {
-            shares = play_round(runner, task->search, rate * (left < ROUND_SECONDS ? left : ROUND_SECONDS));
+        batch = next_batch(batch, rate);
+
+        double seconds_left = until - now;
+        bool goes_on = task->status == EXPLORE_GOES_ON && seconds_left > 0 && !interrupted;
+        if (uses_workers && goes_on && now - began > ALONE_SECONDS) {
+            uses_workers = play_round(runner, task->search, rate * MIN(seconds_left, ROUND_SECONDS));
         }
+
         show_progress(runner, task);
-        now = explore_runner_now(runner);
+        batch_began = explore_runner_now(runner);
     } while (task->status == EXPLORE_GOES_ON && !must_stop(runner, until));
 }
 
 static size_t count_open(const struct explore_task *tasks, size_t count) {
     size_t open = 0;
     for (size_t i = 0; i < count; i++) {
-        open += tasks[i].status == EXPLORE_GOES_ON;
+        if (tasks[i].status == EXPLORE_GOES_ON) {
+            open++;
+        }
     }
     return open;
 }
@@ -179,18 +215,23 @@ void explore_runner_run(struct explore_runner *runner, struct explore_result *re
             tasks[i].status = EXPLORE_GOES_ON;
         }
     }
+
     do {
         for (size_t i = 0; i < count; i++) {
             if (tasks[i].status == EXPLORE_GOES_ON) {
                 double now = explore_runner_now(runner);
-                advance(runner, &tasks[i], now + (until - now) / (double)count_open(&tasks[i], count - i));
+                size_t open_from_here = count_open(&tasks[i], count - i);
+                double share_seconds = (until - now) / (double)open_from_here;
+                advance(runner, &tasks[i], now + share_seconds);
             }
         }
     } while (count_open(tasks, count) > 0 && !must_stop(runner, until));
+
     progress_clear(&runner->progress);
     if (runner->is_out_of_memory) {
         fprintf(stderr, "ccsim explore: memory ran short, so a search ended early\n");
     }
+
     for (size_t i = 0; i < count; i++) {
         if (tasks[i].status != EXPLORE_REFUSED) {
             explore_conclude(tasks[i].search, &results[i].answer);

@@ -28,8 +28,9 @@ static void report(const struct explore_arguments *arguments, const struct sql_m
 static int check_input(struct explore_arguments *arguments, const struct text *input, enum sql_dialect dialect) {
     struct sql_script script;
     struct sql_mistake mistake = {0};
-    struct sql_place start = {1, 1};
+    struct sql_place start = {.line = 1, .column = 1};
     (void)sql_script_read_verbatim(&script, text_string(input), input->length, dialect, NULL, &mistake);
+
     if (script.is_spec) {
         sql_refuse(&mistake, start, "--on cannot play a spec of the isolation tester");
     } else if (script.steps.count == 0) {
@@ -41,6 +42,7 @@ static int check_input(struct explore_arguments *arguments, const struct text *i
     if (mistake.found) {
         report(arguments, &mistake);
     }
+
     arguments->play.on.connections = script.sessions.count + FURTHER_CONNECTIONS;
     sql_script_free(&script);
     text_free(&mistake.message);
@@ -55,13 +57,19 @@ int explore_server_prepare(struct explore_arguments *arguments, const struct tex
         cli_bad_usage(play->command, "--on needs a file of SQL, but %s is in the short notation",
                       play_request_source(play));
     }
+
     play->on.skips_sync = true;
     play_on_check_algorithm(play, dialect);
     int status = check_input(arguments, input, dialect);
-    if (status == EXIT_CODE_DONE && !is_chosen && sql_is_innodb(dialect) && strchr(play->on.word, ':') != NULL) {
-        struct server_target target; /* ask the server for its product: a mysql:// URL may lead to MariaDB */
+
+    /* Ask the server for its product, because a mysql:// URL may lead to MariaDB. */
+    bool is_product_unknown = sql_is_innodb(dialect) && strchr(play->on.word, ':') != NULL;
+    if (status == EXIT_CODE_DONE && !is_chosen && is_product_unknown) {
+        struct server_target target;
         status = on_flags_open(&target, &play->on);
-        dialect = status == EXIT_CODE_DONE ? target.driver->dialect : dialect;
+        if (status == EXIT_CODE_DONE) {
+            dialect = target.driver->dialect;
+        }
         server_close(&target);
     }
     if (!is_chosen) {
@@ -87,10 +95,13 @@ static bool overrules(struct explore_server *server, struct server_explorer *exp
     struct probe_survey survey;
     server_explore_orders(explorer, input, effort, &survey);
     vector_push(&server->samples, explore_server_describe(&survey, cure));
+
     bool replaces = is_alone || explore_is_unsafe(&survey.answer);
-    explore_answer_free(replaces ? answer : &survey.answer);
     if (replaces) {
+        explore_answer_free(answer);
         *answer = survey.answer;
+    } else {
+        explore_answer_free(&survey.answer);
     }
     text_free(&survey.bounds);
     return replaces;
@@ -123,24 +134,28 @@ static void play_examples(struct explore_server *server, struct server_explorer 
 /* A cure that fails moves to the end of the list, and the next cure is played. */
 static void play_cures(struct explore_server *server, struct server_explorer *explorer,
                        const struct explore_result *result, struct explore_cures *cures) {
-    for (bool fails = true; fails && cures->list.count > 0 && explore_is_cured(&cures->list.items[0].answer);) {
+    while (cures->list.count > 0 && explore_is_cured(&cures->list.items[0].answer)) {
         struct explore_cure cure = cures->list.items[0];
         struct explore_input input = result->input;
         void *options = explore_level_options(&input, cure.level);
         input.bytes = text_string(&cure.source);
         input.length = cure.source.length;
         input.options = options;
-        fails = overrules(server, explorer, &input, text_string(&cure.title), &cure.answer);
-        if (fails) {
-            mem_free(cure.is_new);
-            cure.is_new = mem_new(cure.answer.findings.count, sizeof *cure.is_new);
-            for (size_t i = 0; i < cure.answer.findings.count; i++) {
-                cure.is_new[i] = explore_find(&result->answer, cure.answer.findings.items[i].kind) == NULL;
-            }
-            memmove(cures->list.items, cures->list.items + 1, (cures->list.count - 1) * sizeof cure);
-            cures->list.items[cures->list.count - 1] = cure;
-        }
+        bool fails = overrules(server, explorer, &input, text_string(&cure.title), &cure.answer);
         mem_free(options);
+        if (!fails) {
+            return;
+        }
+
+        /* The cure now has the server's findings. Mark the kinds that the original file does not have. */
+        mem_free(cure.is_new);
+        cure.is_new = mem_new(cure.answer.findings.count, sizeof *cure.is_new);
+        for (size_t i = 0; i < cure.answer.findings.count; i++) {
+            cure.is_new[i] = explore_find(&result->answer, cure.answer.findings.items[i].kind) == NULL;
+        }
+
+        memmove(cures->list.items, cures->list.items + 1, (cures->list.count - 1) * sizeof cure);
+        cures->list.items[cures->list.count - 1] = cure;
     }
 }
 
@@ -154,6 +169,7 @@ static void play_all(struct explore_server *server, struct server_explorer *expl
         explore_cures_free(cures);
         *cures = (struct explore_cures){0};
     }
+
     play_examples(server, explorer, result);
     play_cures(server, explorer, result, cures);
     if (explorer->mistake.found) {
@@ -196,10 +212,12 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
         play_sessions_add_mistake(&request, &refusal, &server->refusal);
         text_clear(&subject->mistake);
     }
+
     struct server_target target;
     struct progress progress;
+    double limit_seconds = MIN(arguments->limit_seconds, 1e9); /* so that the nanoseconds fit into 64 bits */
     struct server_explorer explorer = {
-        .target = &target, .progress = &progress, .limit_ns = (int64_t)(MIN(arguments->limit_seconds, 1e9) * 1e9)};
+        .target = &target, .progress = &progress, .limit_ns = (int64_t)(limit_seconds * 1e9)};
     progress_start(&progress, 0, arguments->quiet);
 
     int status = on_flags_open(&target, &arguments->play.on);
@@ -213,6 +231,7 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
         server->level = explorer.level;
     }
     server_close(&target);
+
     if (explorer.mistake.found) {
         report(arguments, &explorer.mistake);
         text_free(&explorer.mistake.message);

@@ -22,7 +22,7 @@ static const char *limits_of(const struct explore_sample *sample) {
 }
 
 static void add_rounds(uint64_t rounds, struct text *out) {
-    text_add(out, "%" PRIu64 " round%s with the sessions at the same time", rounds, rounds == 1 ? "" : "s");
+    text_add(out, "%" PRIu64 " round%s with the sessions at the same time", rounds, text_plural(rounds));
 }
 
 static void add_sentence(const struct probe_survey *survey, struct text *out) {
@@ -30,18 +30,24 @@ static void add_sentence(const struct probe_survey *survey, struct text *out) {
     if (answer->orders == 0) {
         text_add(out, "no order was played");
     } else if (!explore_is_unsafe(answer)) {
-        text_add(out, "no fault in %s%" PRIu64 " order%s of whole statements",
-                 answer->has_all_orders && answer->orders > 1 ? "all " : "", answer->orders,
-                 answer->orders == 1 ? "" : "s");
+        text_add(out, "no fault in ");
+        if (answer->has_all_orders && answer->orders > 1) {
+            text_add(out, "all ");
+        }
+        text_add(out, "%" PRIu64 " order%s of whole statements", answer->orders, text_plural(answer->orders));
         if (survey->rounds > 0) {
             text_add(out, ", nor in ");
             add_rounds(survey->rounds, out);
         }
     }
+
     for (size_t i = 0; i < explore_show_count(answer); i++) {
-        text_add(out, "%s", out->length > 0 ? "; " : "");
+        if (out->length > 0) {
+            text_add(out, "; ");
+        }
         explore_show_finding(answer, &answer->findings.items[i], out);
     }
+
     if (survey->is_stopped) {
         text_add(out, " (%s)", server_interrupted() ? "interrupted" : "stopped by --time-limit");
     } else if (!answer->has_all_orders) {
@@ -83,17 +89,34 @@ static void print_limits(const struct explore_server *server, bool lacks_cure) {
     } else {
         print_line("The model finds no fault here. ", "Add --save DIR, and play the example to see where they differ.");
     }
+
     if (server->samples.items[0].bounds.length > 0) {
         print_line(server->samples.items[0].bounds.bytes, "");
     }
     print_line(limits_of(&server->samples.items[0]), "");
+
     if (lacks_cure) {
-        print_line(
-            "--fix has no cure, because cures come from the model. Test your own change or another --level with this command.",
-            server->refusal.length > 0
-                ? " To get cures, use only SQL that the model accepts. For example, delete a CREATE TRIGGER, and write the trigger's statements after each statement that fires it."
-                : "");
+        const char *advice = "";
+        if (server->refusal.length > 0) {
+            advice = " To get cures, use only SQL that the model accepts. For example, delete a CREATE TRIGGER, and "
+                     "write the trigger's statements after each statement that fires it.";
+        }
+        print_line("--fix has no cure, because cures come from the model. Test your own change or another --level "
+                   "with this command.",
+                   advice);
     }
+}
+
+static void print_replay(const struct explore_replay *replay, size_t number) {
+    if (replay->played.proof == SERVER_NOT_PLAYED) {
+        return;
+    }
+
+    printf("\nFinding %zu (%s", number, explore_show_kind(replay->finding->kind));
+    if (replay->played.proof != SERVER_CONFIRMED) {
+        printf("; not reproduced in this second play");
+    }
+    printf("), %s", replay->played.steps.bytes);
 }
 
 int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments,
@@ -118,13 +141,13 @@ int explore_server_print_answer(const struct explore_server *server, const struc
         return EXIT_CODE_DONE;
     }
 
-    size_t chosen = arguments->example != 0 ? arguments->example : sample->is_unsafe;
+    size_t chosen = arguments->example;
+    if (chosen == 0 && sample->is_unsafe) {
+        chosen = 1;
+    }
     for (size_t i = 0; i < server->replays.count; i++) {
-        const struct explore_replay *replay = &server->replays.items[i];
-        if (replay->played.proof != SERVER_NOT_PLAYED && (chosen == i + 1 || chosen == EXPLORE_ALL_EXAMPLES)) {
-            printf("\nFinding %zu (%s%s), %s", i + 1, explore_show_kind(replay->finding->kind),
-                   replay->played.proof == SERVER_CONFIRMED ? "" : "; not reproduced in this second play",
-                   replay->played.steps.bytes);
+        if (chosen == i + 1 || chosen == EXPLORE_ALL_EXAMPLES) {
+            print_replay(&server->replays.items[i], i + 1);
         }
     }
 
@@ -144,21 +167,31 @@ int explore_server_print_answer(const struct explore_server *server, const struc
 }
 
 static const char *reason_of(const struct explore_replay *replay) {
-    const struct explore_rules *rules = &replay->finding->rules;
-    if (replay->played.proof != SERVER_NOT_TESTABLE) {
-        return replay->played.proof == SERVER_NOT_REPRODUCED
-                   ? ". Add --save DIR, and play the example to see the difference"
-                   : "";
+    if (replay->played.proof == SERVER_NOT_REPRODUCED) {
+        return ". Add --save DIR, and play the example to see the difference";
     }
-    return rules->purges || rules->variant == EXPLORE_LATE_PURGE ? ", because it needs a purge at the right time"
-           : rules->grain == EXPLORE_WAKES                       ? ", because it needs a certain order of wake-ups"
-                                                                 : ", because it needs a switch inside a statement";
+    if (replay->played.proof != SERVER_NOT_TESTABLE) {
+        return "";
+    }
+
+    const struct explore_rules *rules = &replay->finding->rules;
+    if (rules->purges || rules->variant == EXPLORE_LATE_PURGE) {
+        return ", because it needs a purge at the right time";
+    }
+    if (rules->grain == EXPLORE_WAKES) {
+        return ", because it needs a certain order of wake-ups";
+    }
+    return ", because it needs a switch inside a statement";
 }
 
 void explore_server_print_tests(const struct explore_server *server, bool quiet) {
     if (server->version.length > 0) {
-        printf("%sOn %s:\n", quiet ? "" : "\n", server->version.bytes);
+        if (!quiet) {
+            printf("\n");
+        }
+        printf("On %s:\n", server->version.bytes);
     }
+
     struct text line = {0};
     for (size_t i = 0; i < server->replays.count; i++) {
         const struct explore_replay *replay = &server->replays.items[i];
@@ -171,6 +204,7 @@ void explore_server_print_tests(const struct explore_server *server, bool quiet)
         }
         play_sessions_print_line(stdout, &line, "  ");
     }
+
     for (size_t i = 0; i < server->samples.count; i++) {
         const struct explore_sample *sample = &server->samples.items[i];
         if (sample->is_unsafe) {
@@ -194,6 +228,7 @@ void explore_server_add_json(const struct explore_server *server, json_t *object
         return;
     }
 
+    /* In this order, the three lists match the replays one by one. */
     json_t *findings = json_array();
     json_array_extend(findings, json_object_get(object, "findings"));
     json_array_extend(findings, json_object_get(object, "queues"));
@@ -216,6 +251,7 @@ void explore_server_add_json(const struct explore_server *server, json_t *object
                                         (json_int_t)sample->orders, "rounds", (json_int_t)sample->rounds, "differences",
                                         (json_int_t)sample->differences));
     }
+
     json_object_set_new(object, "server", string_or_null(&server->version));
     if (server->level != NULL) {
         json_object_set_new(object, "level", json_string(server->level));
@@ -223,6 +259,7 @@ void explore_server_add_json(const struct explore_server *server, json_t *object
     json_object_set_new(object, "answered_by", json_string(server->gives_answer ? "server" : "model"));
     json_object_set_new(object, "refusal", string_or_null(&server->refusal));
     json_object_set_new(object, "played", played);
+
     if (server->gives_answer) {
         json_object_set_new(object, "switch", json_string("statements"));
         json_object_set_new(object, "sentence", string_or_null(&server->samples.items[0].sentence));
