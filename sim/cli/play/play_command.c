@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "sim/cli/cli.h"
@@ -63,23 +64,30 @@ static bool can_play(const struct play_request *request, const struct cc_ops *al
     return is_playable;
 }
 
+static bool can_play_all(const struct play_request *request, const struct cc_ops *algorithm,
+                         const struct schedule_book *book) {
+    void *options = play_request_options(request, algorithm);
+    size_t playable = 0;
+    while (playable < book->count && can_play(request, algorithm, options, &book->schedules[playable])) {
+        playable++;
+    }
+    mem_free(options);
+    return playable == book->count;
+}
+
 /* Removes the algorithms that lack an isolation level, a LOCK TABLE or the sites that the schedules need. This is an error
  * unless the user chose `all`. */
 static bool check_algorithms(struct play_request *request, const struct schedule_book *book) {
-    size_t kept = 0, chosen = request->algorithms.count;
+    size_t chosen = request->algorithms.count;
+    size_t kept = 0;
     for (size_t k = 0; k < chosen; k++) {
         const struct cc_ops *algorithm = request->algorithms.items[k];
-        void *options = play_request_options(request, algorithm);
-        bool good = true;
-        for (size_t i = 0; good && i < book->count; i++) {
-            good = can_play(request, algorithm, options, &book->schedules[i]);
-        }
-        mem_free(options);
-        if (good) {
+        if (can_play_all(request, algorithm, book)) {
             request->algorithms.items[kept++] = algorithm;
         }
     }
     request->algorithms.count = kept;
+
     if (kept == 0 && request->algorithms.all) {
         fprintf(stderr, "%s: no algorithm can play this. Name one with --algorithm to see the reason\n",
                 play_request_source(request));
@@ -94,26 +102,35 @@ static bool play_one(struct play_request *request, const struct lesson *lesson, 
     const struct schedule_book *book = lesson->book;
     const struct schedule *schedule = &book->schedules[number];
     struct play_show *show = &request->show;
-    size_t count = 0;
-    struct play *plays = mem_new(request->algorithms.count, sizeof *plays);
     if (play_show_is_text(show) && book->count > 1) {
-        const char *name = request->source == request->argument ? play_request_source(request) : request->argument;
-        printf("%s== %s:%" PRIu32 "\n", number > 0 ? "\n" : "", name, schedule->line);
+        bool is_found_by_name = request->source != request->argument;
+        const char *name = is_found_by_name ? request->argument : play_request_source(request);
+        if (number > 0) {
+            putchar('\n');
+        }
+        printf("== %s:%" PRIu32 "\n", name, schedule->line);
     }
     play_show_comment(show, "", &lesson->remarks[number], "\n");
+
+    struct play *plays = mem_new(request->algorithms.count, sizeof *plays);
+    size_t count = 0;
     for (; count < request->algorithms.count && !show->quit; count++) {
         const struct cc_ops *algorithm = request->algorithms.items[count];
         void *options = play_request_options(request, algorithm);
         play_record(&plays[count], schedule, algorithm, options, play_show_records(show));
-        fputs(count > 0 && play_show_is_text(show) ? "\n" : "", stdout);
+        if (count > 0 && play_show_is_text(show)) {
+            putchar('\n');
+        }
         play_show(show, book, &plays[count]);
         mem_free(options);
     }
+
     if (count > 1 && play_show_is_text(show)) {
         SCOPED_TEXT(out);
         play_comparison(plays, count, &out);
         printf("\n%s", text_string(&out));
     }
+
     bool sound = true;
     for (size_t i = 0; i < count; i++) {
         if (plays[i].lost_wake.length > 0) {
@@ -131,12 +148,16 @@ static int play_all(struct play_request *request, const struct lesson *lesson) {
     bool sound = true;
     play_show_comment(&request->show, "", &lesson->question, "\n");
     for (size_t i = 0; i < lesson->book->count && !request->show.quit; i++) {
-        sound = play_one(request, lesson, i) && sound;
+        if (!play_one(request, lesson, i)) {
+            sound = false;
+        }
     }
     play_show_comment(&request->show, "\n", &lesson->explanation, "");
+
     /* The expectations refer to the file's own rows and predicates. */
-    if (!request->show.quit && request->inits.count + request->predicates.count == 0) {
-        (void)play_show_expectations(&request->show, lesson, play_request_source(request), false);
+    if (!request->show.quit && request->inits.count == 0 && request->predicates.count == 0) {
+        const bool is_alone = false;
+        (void)play_show_expectations(&request->show, lesson, play_request_source(request), is_alone);
     }
     return sound ? EXIT_CODE_DONE : EXIT_CODE_BROKEN;
 }
@@ -148,8 +169,10 @@ static int serve(struct play_request *request, const struct lesson *lesson) {
         if (lesson->expectations.count == 0) {
             cli_bad_usage(request->command, "%s has no `# expect' line", play_request_source(request));
         }
-        return play_show_expectations(&request->show, lesson, play_request_source(request), true);
+        const bool is_alone = true;
+        return play_show_expectations(&request->show, lesson, play_request_source(request), is_alone);
     }
+
     if (!chosen) {
         cli_add_algorithms(request->command, play_request_lesson_algorithms(request, lesson), &request->algorithms);
     }
@@ -160,6 +183,7 @@ static int serve(struct play_request *request, const struct lesson *lesson) {
     if (!check_algorithms(request, lesson->book)) {
         return EXIT_CODE_USAGE;
     }
+
     if (request->html != NULL) {
         struct html_schedule content = {.source = play_request_source(request),
                                         .book = lesson->book,
@@ -192,7 +216,10 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     case KEY_SQL: request->show.sql = true; return 0;
     case KEY_DOT: request->show.dot = true; return 0;
     case KEY_EVENTS: request->show.events = true; return 0;
-    case KEY_STEP: request->show.events = request->show.step = true; return 0;
+    case KEY_STEP:
+        request->show.events = true;
+        request->show.step = true;
+        return 0;
     case KEY_EXPECT: request->expect = true; return 0;
     case KEY_HTML: request->html = html_named(request->command, "--html", argument); return 0;
     case KEY_TESTER: request->as_tester = true; return 0;
@@ -261,23 +288,30 @@ static void check_flags(const struct play_request *request) {
     if (show->json && show->dot) {
         cli_bad_usage(request->command, "use --json or --dot, not both");
     }
-    if (show->sql && (show->dot || request->show_input)) {
+    bool has_no_sql = show->dot || request->show_input;
+    if (show->sql && has_no_sql) {
         cli_bad_usage(request->command, "--dot and --show-input print no SQL. Use --sql without them");
     }
-    if (request->show_input && (show->json || show->dot)) {
+    bool is_for_program = show->json || show->dot;
+    if (request->show_input && is_for_program) {
         cli_bad_usage(request->command, "--show-input plays nothing. Use it without --json and --dot");
     }
-    bool has_form = show->json || show->dot || request->show_input;
+
+    bool has_form = is_for_program || request->show_input;
     if (show->events && has_form) {
         cli_bad_usage(request->command,
                       "--events and --step print sentences. Use them without --json, --dot and --show-input");
     }
-    if (request->html != NULL && (has_form || show->events)) {
+    bool chooses_output = has_form || show->events;
+    if (request->html != NULL && chooses_output) {
         cli_bad_usage(request->command,
                       "--html writes only the page. Use it without --json, --dot, --events, --step and --show-input");
     }
-    if (request->expect && (show->dot || request->show_input || show->events || request->html != NULL ||
-                            request->level != NULL || request->algorithms.count + request->settings.count > 0)) {
+
+    bool shows_more = show->dot || request->show_input || show->events;
+    bool chooses_algorithms = request->level != NULL || request->algorithms.count > 0 || request->settings.count > 0;
+    bool has_other_options = shows_more || chooses_algorithms || request->html != NULL;
+    if (request->expect && has_other_options) {
         cli_bad_usage(request->command,
                       "--expect only checks the file's expectations. Use it without other options, except --json");
     }
@@ -292,6 +326,7 @@ int play_schedules(struct play_request *request, const struct text *input) {
         cli_bad_usage(request->command, "%s needs SQL, but %s is a schedule in the short notation",
                       request->exports ? "--export" : "--isolationtester", play_request_source(request));
     }
+
     struct schedule_book book = {0};
     struct schedule_header header = header_of(request);
     schedule_parse(&book, play_request_source(request), text_string(input), input->length, &header);
@@ -302,25 +337,36 @@ int play_schedules(struct play_request *request, const struct text *input) {
         status = serve(request, &lesson);
         lesson_free(&lesson);
     }
+
     schedule_input_report(&book);
     schedule_book_free(&book);
     return status;
 }
 
-static int play_arguments(struct play_request *request) {
+static int play_only_argument(struct play_request *request) {
+    SCOPED_TEXT(input);
+    bool is_sql = play_request_open(request, 0, &input);
+    if (is_sql) {
+        return play_sessions(request, &input);
+    }
+    return play_schedules(request, &input);
+}
+
+/* Several arguments must all be files of SQL. */
+static int play_several_arguments(struct play_request *request) {
     int status = EXIT_CODE_DONE;
     for (size_t i = 0; i < request->arguments.count && !request->show.quit; i++) {
+        const char *argument = request->arguments.items[i];
+        bool is_file = access(argument, F_OK) == 0 || play_request_names_sql(argument);
         SCOPED_TEXT(input);
-        bool is_alone = request->arguments.count == 1;
-        bool is_sql = (is_alone || access(request->arguments.items[i], F_OK) == 0 ||
-                       play_request_names_sql(request->arguments.items[i])) &&
-                      play_request_open(request, i, &input);
-        if (!is_sql && !is_alone) {
+        if (!is_file || !play_request_open(request, i, &input)) {
+            size_t unexpected = MAX(i, 1); /* the first argument alone would be accepted */
             cli_bad_usage(request->command, "unexpected argument `%s'. Give one schedule at a time, in quotes",
-                          request->arguments.items[i > 0 ? i : 1]);
+                          request->arguments.items[unexpected]);
         }
-        int end = is_sql ? play_sessions(request, &input) : play_schedules(request, &input);
-        status = end > status ? end : status;
+
+        int end = play_sessions(request, &input);
+        status = MAX(status, end);
     }
     return status;
 }
@@ -330,7 +376,15 @@ int cli_play(int argc, char **argv) {
     cli_parse(&cli_play_parser, argc, argv, &request);
     check_flags(&request);
     on_flags_check(&request.on, request.command);
-    int status = request.on.word != NULL ? play_on(&request) : play_arguments(&request);
+
+    int status;
+    if (request.on.word != NULL) {
+        status = play_on(&request);
+    } else if (request.arguments.count == 1) {
+        status = play_only_argument(&request);
+    } else {
+        status = play_several_arguments(&request);
+    }
     play_request_free(&request);
     return status;
 }

@@ -19,28 +19,27 @@ struct play_input {
 };
 
 static void check_flags(const struct play_request *request) {
-    const struct {
-        bool is_given;
-        const char *name;
-    } flags[] = {{request->show.locks, "--locks"},
-                 {request->show.dot, "--dot"},
-                 {request->show.sql, "--sql"},
-                 {request->show.step, "--step"},
-                 {request->html != NULL, "--html"},
-                 {request->exports, "--export"},
-                 {request->as_tester, "--isolationtester"},
-                 {request->expect, "--expect"},
-                 {request->show_input, "--show-input"},
-                 {request->inits.count > 0, "--init"},
-                 {request->predicates.count > 0, "--pred"}};
-    for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
-        if (flags[i].is_given) {
-            cli_bad_usage(request->command, "%s does not work with --on", flags[i].name);
-        }
+    const struct cli_conflict conflicts[] = {
+        {"--locks", request->show.locks},
+        {"--dot", request->show.dot},
+        {"--sql", request->show.sql},
+        {"--step", request->show.step},
+        {"--html", request->html != NULL},
+        {"--export", request->exports},
+        {"--isolationtester", request->as_tester},
+        {"--expect", request->expect},
+        {"--show-input", request->show_input},
+        {"--init", request->inits.count > 0},
+        {"--pred", request->predicates.count > 0},
+        {0},
+    };
+
+    const char *flag = cli_first_given(conflicts);
+    if (flag != NULL) {
+        cli_bad_usage(request->command, "%s does not work with --on", flag);
     }
 }
 
-/* The server behind a mysql:// URL may be MariaDB. */
 void play_on_check_algorithm(struct play_request *request, enum sql_dialect served) {
     if (request->algorithms.count > 1) {
         cli_bad_usage(request->command, "--on takes one algorithm, because the server runs at one level");
@@ -49,11 +48,15 @@ void play_on_check_algorithm(struct play_request *request, enum sql_dialect serv
     if (request->algorithms.count == 0) {
         cli_add_algorithms(request->command, product, &request->algorithms);
     }
+
     const struct cc_ops *algorithm = request->algorithms.items[0];
     enum sql_dialect modelled = product_dialect(algorithm, NULL);
-    if (modelled != served && !(sql_is_innodb(modelled) && sql_is_innodb(served))) {
+    /* The server behind a mysql:// URL may be MariaDB. */
+    bool are_both_innodb = sql_is_innodb(modelled) && sql_is_innodb(served);
+    if (modelled != served && !are_both_innodb) {
         cli_bad_usage(request->command, "--on: %s is no model of this server. Use -a %s", algorithm->name, product);
     }
+
     if (request->level != NULL) {
         play_request_take_level(request);
     }
@@ -71,6 +74,7 @@ static bool read_script(struct server_script *on_server, const struct play_input
     const struct sql_script *script = &on_server->script;
     (void)sql_script_read_verbatim(&on_server->script, text_string(&input->text), input->text.length, dialect, NULL,
                                    &on_server->mistake);
+
     if (script->is_spec) {
         sql_refuse(&on_server->mistake, (struct sql_place){1, 1}, "--on cannot play a spec of the isolation tester");
     } else if (script->steps.count == 0) {
@@ -92,6 +96,7 @@ static void compare_plans(const struct play_input *input, const struct sql_play_
         server_plan_compare(play, on_server, predicted, remarks);
         return;
     }
+
     struct server_script fresh = {.target = on_server->target};
     if (read_script(&fresh, input, dialect) && server_script_load(&fresh, what->algorithm, what->options)) {
         server_plan_compare(play, &fresh, predicted, remarks);
@@ -106,11 +111,14 @@ static void predict(const struct play_request *request, const struct play_input 
     struct sql_play predicted = {0};
     struct sql_mistake refusal = {0};
     what.script = &script;
-    if (sql_script_read(&script, text_string(&input->text), input->text.length, on_server->script.values.dialect,
-                        &refusal) &&
-        sql_play_run(&predicted, &what, &refusal) && predicted.statements.count != play->record.statements.count) {
-        sql_refuse(&refusal, (struct sql_place){0}, "the model splits the file into other steps");
+    enum sql_dialect dialect = on_server->script.values.dialect;
+    if (sql_script_read(&script, text_string(&input->text), input->text.length, dialect, &refusal)) {
+        bool is_played = sql_play_run(&predicted, &what, &refusal);
+        if (is_played && predicted.statements.count != play->record.statements.count) {
+            sql_refuse(&refusal, (struct sql_place){0}, "the model splits the file into other steps");
+        }
     }
+
     if (refusal.found) {
         SCOPED_TEXT(words);
         play_sessions_add_mistake(request, &refusal, &words);
@@ -119,6 +127,7 @@ static void predict(const struct play_request *request, const struct play_input 
         server_compare(&play->record, &predicted, remarks);
         compare_plans(input, &what, on_server, play, &predicted, remarks);
     }
+
     sql_play_free(&predicted);
     sql_script_free(&script);
     text_free(&refusal.message);
@@ -138,8 +147,8 @@ static int play_file(struct play_request *request, const struct play_input *inpu
     struct server_file file = {.path = input->source};
     bool is_admitted = read_script(&on_server, input, product_dialect(algorithm, options)) &&
                        server_script_admit(&on_server, target, &file, 1);
-    if (is_admitted && server_script_load(&on_server, algorithm, options) &&
-        server_play_run(&play, &on_server, algorithm)) {
+    bool is_loaded = is_admitted && server_script_load(&on_server, algorithm, options);
+    if (is_loaded && server_play_run(&play, &on_server, algorithm)) {
         server_script_print_notes(&on_server);
         if (!request->on.existing_tables) {
             remarks.note = NULL;
@@ -153,6 +162,7 @@ static int play_file(struct play_request *request, const struct play_input *inpu
         play_sessions_report(request, algorithm, &on_server.mistake);
         status = on_server.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
     }
+
     sql_play_free(&play.record);
     server_script_free(&on_server);
     mem_free(options);
@@ -168,12 +178,18 @@ static bool take_input(struct play_request *request, size_t number, struct play_
                       play_request_source(request));
     }
     input->source = mem_string(request->source);
+
     struct server_script on_server = {0};
     bool good = read_script(&on_server, input, dialect);
     if (!good) {
         play_sessions_report(request, request->algorithms.items[0], &on_server.mistake);
     }
-    request->on.connections = MAX(request->on.connections, on_server.script.sessions.count + sql_is_innodb(dialect));
+
+    size_t connections = on_server.script.sessions.count;
+    if (sql_is_innodb(dialect)) {
+        connections++; /* for the snapshot that holds purge back */
+    }
+    request->on.connections = MAX(request->on.connections, connections);
     server_script_free(&on_server);
     return good;
 }
@@ -181,13 +197,18 @@ static bool take_input(struct play_request *request, size_t number, struct play_
 static int play_inputs(struct play_request *request, const struct play_input *inputs, bool is_chosen) {
     struct server_target target;
     int status = on_flags_open(&target, &request->on);
-    bool is_open = status == EXIT_CODE_DONE;
-    for (size_t i = 0; is_open && i < request->arguments.count && !server_interrupted(); i++) {
+    if (status != EXIT_CODE_DONE) {
+        server_close(&target);
+        return server_interrupted() ? EXIT_CODE_INTERRUPTED : status;
+    }
+
+    for (size_t i = 0; i < request->arguments.count && !server_interrupted(); i++) {
         request->argument = request->arguments.items[i];
         request->source = inputs[i].source;
-        const struct cc_ops *algorithm =
-            is_chosen ? request->algorithms.items[0]
-                      : play_on_default_algorithm(request, &inputs[i].text, target.driver->dialect);
+        const struct cc_ops *algorithm = request->algorithms.items[0];
+        if (!is_chosen) {
+            algorithm = play_on_default_algorithm(request, &inputs[i].text, target.driver->dialect);
+        }
         int end = play_file(request, &inputs[i], &target, algorithm);
         status = MAX(status, end);
     }
@@ -197,14 +218,21 @@ static int play_inputs(struct play_request *request, const struct play_input *in
 
 int play_on(struct play_request *request) {
     enum sql_dialect dialect = server_order_dialect(&request->on);
-    bool is_chosen = request->algorithms.count > 0, good = true;
+    bool is_chosen = request->algorithms.count > 0;
     check_flags(request);
     play_on_check_algorithm(request, dialect);
+
+    int status = EXIT_CODE_DONE;
     struct play_input *inputs = mem_new(request->arguments.count, sizeof *inputs);
     for (size_t i = 0; i < request->arguments.count; i++) {
-        good = take_input(request, i, &inputs[i], dialect) && good;
+        if (!take_input(request, i, &inputs[i], dialect)) {
+            status = EXIT_CODE_USAGE;
+        }
     }
-    int status = good ? play_inputs(request, inputs, is_chosen) : EXIT_CODE_USAGE;
+    if (status == EXIT_CODE_DONE) {
+        status = play_inputs(request, inputs, is_chosen);
+    }
+
     for (size_t i = 0; i < request->arguments.count; i++) {
         mem_free(inputs[i].source);
         text_free(&inputs[i].text);

@@ -28,49 +28,63 @@ void play_request_free(struct play_request *request) {
 
 /* The first name of `-- algorithms:` in the leading comments, or NULL. */
 static const struct cc_ops *named_in_comments(const struct play_request *request, const struct text *input) {
-    struct text plain = {0};
+    SCOPED_TEXT(plain);
     sql_plain_add(text_string(input), input->length, &plain);
-    const struct cc_ops *named = NULL;
-    char *rest = plain.bytes, *line, name[64];
-    for (unsigned number = 1; (line = strsep(&rest, "\n")) != NULL && strchr("-`", *text_trim(line)) != NULL;
-         number++) {
-        const char *names = sql_plain_after_key(line, "algorithms:");
-        if (names != NULL && sscanf(names, "%63[^, \t]", name) == 1) {
-            spelling_lower(name, strlen(name));
-            named = cc_find(name);
-            if (named == NULL) {
-                fprintf(stderr, "%s:%u: warning: there is no algorithm `%s', so the default is used\n",
-                        play_request_source(request), number, name);
-            }
-            break;
+
+    char *rest = plain.bytes;
+    for (unsigned number = 1; rest != NULL; number++) {
+        char *line = strsep(&rest, "\n");
+        char first = *text_trim(line);
+        bool is_before_sql = first == '\0' || first == '-' || first == '`'; /* empty, a comment or a code fence */
+        if (!is_before_sql) {
+            return NULL;
         }
+
+        const char *names = sql_plain_after_key(line, "algorithms:");
+        char name[64];
+        if (names == NULL || sscanf(names, "%63[^, \t]", name) != 1) {
+            continue;
+        }
+
+        spelling_lower(name, strlen(name));
+        const struct cc_ops *named = cc_find(name);
+        if (named == NULL) {
+            fprintf(stderr, "%s:%u: warning: there is no algorithm `%s', so the default is used\n",
+                    play_request_source(request), number, name);
+        }
+        return named;
     }
-    text_free(&plain);
-    return named;
+    return NULL;
 }
 
 const char *play_request_sql_algorithm(const struct play_request *request, const struct text *input) {
     const struct cc_ops *named = named_in_comments(request, input);
-    if (named != NULL && request->level == NULL && !request->as_tester && !request->exports) {
+    if (request->as_tester) {
+        return sql_host_algorithm(SQL_POSTGRES);
+    }
+    if (named != NULL && request->level == NULL && !request->exports) {
         return named->name;
     }
-    return sql_host_algorithm(request->as_tester ? SQL_POSTGRES
-                                                 : sql_script_dialect(text_string(input), input->length));
+    return sql_host_algorithm(sql_script_dialect(text_string(input), input->length));
 }
 
 const char *play_request_lesson_algorithms(const struct play_request *request, const struct lesson *lesson) {
-    char *copy = mem_string(text_string(&lesson->algorithms)), *rest = copy, *name;
-    bool any = false;
-    while ((name = strsep(&rest, ", ")) != NULL && (name[0] == '\0' || cc_find(name) != NULL)) {
-        any = any || name[0] != '\0';
+    const char *list = text_string(&lesson->algorithms);
+    bool has_name = false;
+    for (char *rest = cli_keep("%s", list); rest != NULL;) {
+        const char *name = strsep(&rest, ", ");
+        if (name[0] == '\0') {
+            continue;
+        }
+
+        if (cc_find(name) == NULL) {
+            fprintf(stderr, "%s:%" PRIu32 ": warning: there is no algorithm `%s', so 2pl is used\n",
+                    play_request_source(request), lesson->algorithms_line, name);
+            return "2pl";
+        }
+        has_name = true;
     }
-    if (name != NULL) {
-        fprintf(stderr, "%s:%" PRIu32 ": warning: there is no algorithm `%s', so 2pl is used\n",
-                play_request_source(request), lesson->algorithms_line, name);
-        any = false;
-    }
-    mem_free(copy);
-    return any ? text_string(&lesson->algorithms) : "2pl";
+    return has_name ? list : "2pl";
 }
 
 /* ---- The algorithms' options ---- */
@@ -90,7 +104,11 @@ static bool set_option(const struct play_request *request, const struct cc_ops *
 
 void *play_request_options(const struct play_request *request, const struct cc_ops *algorithm) {
     void *values = options_new(algorithm->options, NULL);
-    for (size_t i = 0; values != NULL && i < request->settings.count; i++) {
+    if (values == NULL) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < request->settings.count; i++) {
         (void)set_option(request, algorithm, request->settings.items[i], values);
     }
     return values;
@@ -107,7 +125,9 @@ void play_request_check_settings(const struct play_request *request) {
     for (size_t i = 0; i < request->settings.count; i++) {
         bool known = false;
         for (size_t k = 0; k < request->algorithms.count; k++) {
-            known = play_request_applies(request, request->algorithms.items[k], request->settings.items[i]) || known;
+            if (play_request_applies(request, request->algorithms.items[k], request->settings.items[i])) {
+                known = true; /* the other algorithms must still check the value */
+            }
         }
         if (!known) {
             cli_bad_usage(request->command, "--set %s: none of the algorithms has such an option",
@@ -128,11 +148,12 @@ void play_request_take_level(struct play_request *request) {
             cli_bad_usage(request->command, "--level: %s", text_string(&error));
         }
     }
+    request->algorithms.count = kept;
+
     enum level level;
     if (!level_parse(request->level, &level)) {
         cli_bad_usage(request->command, "--level: `%s' is not an isolation level", request->level);
     }
-    request->algorithms.count = kept;
     if (request->level_setting.length == 0) {
         text_add(&request->level_setting, "level=%s", level_names[level]);
         vector_push(&request->settings, text_string(&request->level_setting));
@@ -154,28 +175,31 @@ static void read_source(const struct play_request *request, struct text *out) {
         }
         return;
     }
-    FILE *file = schedule_input_is_written(source) ? NULL : fopen(source, "r");
-    if (file != NULL) {
-        bool good = schedule_input_read(file, out);
-        int problem = errno;
-        fclose(file);
-        if (!good) {
-            cli_bad_usage(request->command, "cannot read %s: %s", source, strerror(problem));
-        }
-    } else if (schedule_input_is_written(source)) {
+    if (schedule_input_is_written(source)) {
         text_add(out, "%s", source);
-    } else {
-        cli_bad_usage(request->command, "%s: %s%s", source, strerror(errno),
-                      play_request_names_sql(source) ? "" : " (a schedule has steps such as r1(x))");
+        return;
+    }
+
+    FILE *file = fopen(source, "r");
+    if (file == NULL) {
+        const char *hint = play_request_names_sql(source) ? "" : " (a schedule has steps such as r1(x))";
+        cli_bad_usage(request->command, "%s: %s%s", source, strerror(errno), hint);
+    }
+
+    bool is_read = schedule_input_read(file, out);
+    int problem = errno;
+    fclose(file);
+    if (!is_read) {
+        cli_bad_usage(request->command, "cannot read %s: %s", source, strerror(problem));
     }
 }
 
 bool play_request_open(struct play_request *request, size_t number, struct text *input) {
     request->argument = request->arguments.items[number];
-    request->source =
-        shipped_resolve(request->command, play_request_names_sql(request->argument) ? SHIPPED_SQL : SHIPPED_SCHEDULE,
-                        request->argument);
+    enum shipped_kind kind = play_request_names_sql(request->argument) ? SHIPPED_SQL : SHIPPED_SCHEDULE;
+    request->source = shipped_resolve(request->command, kind, request->argument);
     read_source(request, input);
+
     bool is_sql = !schedule_input_is_written(request->source) &&
                   sql_script_is_sql(request->source, text_string(input), input->length);
     struct text narrow = {0};

@@ -24,33 +24,40 @@ struct played_file {
     bool is_broken; /* ccsim or the algorithm has a bug */
 };
 
-static void check_flags(const struct play_request *request) {
+/* Checks the flags beside --export or --isolationtester. */
+static void check_spec_flags(const struct play_request *request) {
     const struct play_show *show = &request->show;
-    const char *flag = request->inits.count > 0        ? "--init"
-                       : request->predicates.count > 0 ? "--pred"
-                       : show->sql                     ? "--sql"
-                       : request->expect               ? "--expect"
-                       : request->show_input           ? "--show-input"
-                                                       : NULL;
-    if (flag != NULL) {
-        cli_bad_usage(request->command, "%s is for schedules in the short notation, but %s is SQL", flag,
-                      play_request_source(request));
-    }
-    if (!request->exports && !request->as_tester) {
-        return;
-    }
-    flag = request->exports ? "--export" : "--isolationtester";
-    if (show->json || show->dot || show->locks || show->events || request->html != NULL ||
-        (request->exports && request->as_tester)) {
+    const char *flag = request->exports ? "--export" : "--isolationtester";
+    bool has_other_form = show->json || show->dot || request->html != NULL;
+    bool has_details = show->locks || show->events;
+    bool has_both = request->exports && request->as_tester;
+    if (has_other_form || has_details || has_both) {
         cli_bad_usage(request->command, "%s has a fixed form. Use it without other options for the output", flag);
     }
     if (request->arguments.count > 1 || request->algorithms.count > 1) {
         cli_bad_usage(request->command, "%s takes one file and one algorithm", flag);
     }
+
     const struct cc_ops *algorithm = request->algorithms.items[0];
     if (product_dialect(algorithm, NULL) != SQL_POSTGRES) {
         cli_bad_usage(request->command, "%s is for PostgreSQL, but the algorithm is %s. Add -a postgres", flag,
                       algorithm->name);
+    }
+}
+
+static void check_flags(const struct play_request *request) {
+    const struct cli_conflict conflicts[] = {
+        {"--init", request->inits.count > 0}, {"--pred", request->predicates.count > 0}, {"--sql", request->show.sql},
+        {"--expect", request->expect},        {"--show-input", request->show_input},     {0},
+    };
+    const char *flag = cli_first_given(conflicts);
+    if (flag != NULL) {
+        cli_bad_usage(request->command, "%s is for schedules in the short notation, but %s is SQL", flag,
+                      play_request_source(request));
+    }
+
+    if (request->exports || request->as_tester) {
+        check_spec_flags(request);
     }
 }
 
@@ -69,7 +76,9 @@ void play_sessions_print_title(const struct play_request *request) {
     if (request->arguments.count > 1 && play_show_is_text(&request->show)) {
         struct text line = {0};
         text_add(&line, "== %s", request->argument);
-        fputs(request->argument != request->arguments.items[0] ? "\n" : "", stdout);
+        if (request->argument != request->arguments.items[0]) {
+            putchar('\n');
+        }
         play_sessions_print_line(stdout, &line, "");
     }
 }
@@ -99,6 +108,7 @@ void play_sessions_report(const struct play_request *request, const struct cc_op
         text_add(&line, " (under %s)", algorithm->name);
     }
     sql_mistake_add_offer(mistake, "play", request->argument, &line);
+
     if (request->show.json) {
         print_json(request,
                    json_pack("{ss so}", "algorithm", algorithm->name, "error", sql_show_string(text_string(&line))));
@@ -125,9 +135,12 @@ static void print_steps(struct play_show *show, const struct sql_play *play, con
         .play = play, .remarks = remarks, .as_story = show->events, .width = terminal_width(stdout)};
     SCOPED_TEXT(out);
     sql_show_start(&view, &out);
-    for (size_t i = 0; play_show_chunk(show, &out) && i < play->events.count; i++) {
+    play_show_chunk(show, &out);
+    for (size_t i = 0; i < play->events.count && !show->quit; i++) {
         sql_show_event(&view, i, &out);
+        play_show_chunk(show, &out);
     }
+
     if (!show->quit) {
         sql_show_end(&view, &out);
     }
@@ -172,23 +185,47 @@ void play_sessions_print(struct play_request *request, const struct sql_play *pl
 static void print_permutation(struct played_file *file, const struct sql_tester_run *run, bool is_first) {
     const struct play_show *show = &file->request->show;
     bool is_summary = play_show_is_text(show) && !show->locks && !show->events;
-    SCOPED_TEXT(names);
     struct text line = {0};
-    sql_tester_add_names(run, &names);
     if (is_summary && is_first) {
         text_add(&line, "%s", text_string(&run->play.heading));
         play_sessions_print_line(stdout, &line, "");
+        putchar('\n');
     }
+
+    SCOPED_TEXT(names); /* each name follows a blank */
+    sql_tester_add_names(run, &names);
     if (play_show_is_text(show)) {
+        if (!is_summary && !is_first) {
+            putchar('\n');
+        }
         text_add(&line, "permutation%s", text_string(&names));
-        fputs(is_summary == is_first ? "\n" : "", stdout);
         play_sessions_print_line(stdout, &line, "");
     }
+
     if (is_summary) {
         sql_tester_add_summary(run, &line);
         play_sessions_print_line(stdout, &line, "  ");
     } else {
-        play_sessions_print(file->request, &run->play, text_string(&names) + (names.length > 0), NULL);
+        const char *without_first_blank = names.length > 0 ? names.bytes + 1 : "";
+        play_sessions_print(file->request, &run->play, without_first_blank, NULL);
+    }
+}
+
+/* Shows one played permutation. `deferred` gets the text that is printed after the last permutation. */
+static void show_run(struct played_file *file, struct sql_tester_run *run, bool is_first, struct text *deferred) {
+    const struct play_request *request = file->request;
+    if (request->as_tester) {
+        (void)sql_tester_add_run(run, deferred, &file->mistake);
+        if (is_first) {
+            print_note_on_stderr(&run->play);
+        }
+        return;
+    }
+
+    print_permutation(file, run, is_first);
+    bool needs_note = play_show_is_text(&request->show) && !request->show.locks;
+    if (needs_note && deferred->length == 0) {
+        sql_tester_add_note(run, deferred);
     }
 }
 
@@ -197,30 +234,26 @@ static void play_spec(struct played_file *file, const struct sql_play_request *w
     const struct play_request *request = file->request;
     struct sql_mistake *mistake = &file->mistake;
     SCOPED_TEXT(out);
-    if (sql_tester_complete(what->script, mistake) && request->as_tester) {
+    bool is_complete = sql_tester_complete(what->script, mistake);
+    if (is_complete && request->as_tester) {
         (void)sql_tester_add_start(what->script, &out, mistake);
     }
-    for (size_t i = 0; i < what->script->permutations.count && !mistake->found && !request->show.quit; i++) {
+
+    for (size_t i = 0; i < what->script->permutations.count; i++) {
+        if (mistake->found || request->show.quit) {
+            break;
+        }
         struct sql_tester_run run = {.permutation = &what->script->permutations.items[i]};
         if (sql_tester_play(&run, *what, mistake)) {
-            if (request->as_tester) {
-                (void)sql_tester_add_run(&run, &out, mistake);
-            } else {
-                print_permutation(file, &run, i == 0);
-            }
-            if (request->as_tester && i == 0) {
-                print_note_on_stderr(&run.play);
-            }
-
-            bool is_summary = !request->as_tester && play_show_is_text(&request->show) && !request->show.locks;
-            if (is_summary && out.length == 0) {
-                sql_tester_add_note(&run, &out);
-            }
+            show_run(file, &run, i == 0, &out);
             report_bugs(file, &run.play);
         }
         sql_play_free(&run.play);
     }
-    fputs(mistake->found ? "" : text_string(&out), stdout);
+
+    if (!mistake->found) {
+        fputs(text_string(&out), stdout);
+    }
 }
 
 /* ---- Playing ---- */
@@ -236,15 +269,18 @@ static void play_file(struct played_file *file, const struct text *input) {
         return;
     }
     if (file->script.steps.count == 0) {
-        sql_refuse(&file->mistake, (struct sql_place){1, 1}, SQL_NO_STEPS);
+        sql_refuse(&file->mistake, (struct sql_place){.line = 1, .column = 1}, SQL_NO_STEPS);
         return;
     }
-    if (file->script.is_spec ? request->exports : request->as_tester) {
-        cli_bad_usage(request->command,
-                      request->exports ? "--export: %s is a spec already"
-                                       : "--isolationtester needs a spec. `--export spec' makes one from %s",
+
+    if (request->exports && file->script.is_spec) {
+        cli_bad_usage(request->command, "--export: %s is a spec already", play_request_source(request));
+    }
+    if (request->as_tester && !file->script.is_spec) {
+        cli_bad_usage(request->command, "--isolationtester needs a spec. `--export spec' makes one from %s",
                       play_request_source(request));
     }
+
     if (request->html != NULL) { /* with --html, the file is played only to find its mistakes */
         (void)sql_play_run(&file->play, &what, &file->mistake);
         return;
@@ -253,6 +289,7 @@ static void play_file(struct played_file *file, const struct text *input) {
         play_spec(file, &what);
         return;
     }
+
     if (!sql_play_run(&file->play, &what, &file->mistake)) {
         return;
     }
@@ -267,15 +304,22 @@ static void play_file(struct played_file *file, const struct text *input) {
 
 /* Whether several sessions ran one after the other, and nothing went wrong. */
 static bool is_uneventful(const struct sql_play *play) {
-    size_t blocks = 0;
+    size_t blocks = 0; /* of consecutive statements of one session */
+    const struct sql_play_statement *previous = NULL;
     for (size_t i = 0; i < play->statements.count; i++) {
-        const struct sql_play_statement *statement = &play->statements.items[i];
-        bool begins = i == 0 || statement->statement->session != statement[-1].statement->session;
-        blocks += begins;
-        if (statement->outcome == SQL_PLAY_FAILED || (begins && i > 0 && statement[-1].stays_open)) {
+        const struct sql_play_statement *current = &play->statements.items[i];
+        bool switches_session = previous != NULL && current->statement->session != previous->statement->session;
+        bool interrupts_transaction = switches_session && previous->stays_open;
+        if (current->outcome == SQL_PLAY_FAILED || interrupts_transaction) {
             return false;
         }
+
+        if (previous == NULL || switches_session) {
+            blocks++;
+        }
+        previous = current;
     }
+
     for (size_t i = 0; i < play->events.count; i++) {
         if (play->events.items[i].kind != SQL_PLAY_DONE) {
             return false;
@@ -288,16 +332,23 @@ static int play_algorithms(struct play_request *request, const struct text *inpu
     struct played_file *files = mem_new(request->algorithms.count + 1, sizeof *files);
     VECTOR(const struct sql_play *) plays = {0};
     size_t count = 0, refused = 0;
-    bool is_broken = false,
-         prints_text = play_show_is_text(&request->show) && request->html == NULL && !request->exports;
+    bool is_broken = false;
+    bool prints_text = play_show_is_text(&request->show) && request->html == NULL && !request->exports;
+
     for (; count < request->algorithms.count && !request->show.quit; count++) {
         struct played_file *file = &files[count];
         file->request = request;
         file->algorithm = request->algorithms.items[count];
         file->options = play_request_options(request, file->algorithm);
-        fputs(count > refused && prints_text ? "\n" : "", stdout);
+        bool follows_a_play = count > refused;
+        if (prints_text && follows_a_play) {
+            putchar('\n');
+        }
         play_file(file, input);
-        is_broken = is_broken || file->is_broken;
+
+        if (file->is_broken) {
+            is_broken = true;
+        }
         if (file->mistake.found) {
             play_sessions_report(request, file->algorithm, &file->mistake);
             refused++;
@@ -305,6 +356,7 @@ static int play_algorithms(struct play_request *request, const struct text *inpu
             vector_push(&plays, &file->play);
         }
     }
+
     if (plays.count > 1 && prints_text) {
         SCOPED_TEXT(out);
         sql_show_comparison(plays.items, plays.count, &out);
@@ -314,6 +366,7 @@ static int play_algorithms(struct play_request *request, const struct text *inpu
         terminal_print_wrapped(stdout, "\nThe sessions ran one after the other. `ccsim explore' tries all orders.\n",
                                0);
     }
+
     for (size_t i = 0; i < count; i++) {
         sql_play_free(&files[i].play);
         sql_script_free(&files[i].script);
@@ -322,8 +375,13 @@ static int play_algorithms(struct play_request *request, const struct text *inpu
     }
     vector_free(&plays);
     mem_free(files);
+
+    /* With -a all, it is no error that some algorithms refuse the file. */
     bool is_refused = request->algorithms.all ? refused == count : refused > 0;
-    return is_refused ? EXIT_CODE_USAGE : is_broken ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
+    if (is_refused) {
+        return EXIT_CODE_USAGE;
+    }
+    return is_broken ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
 }
 
 int play_sessions(struct play_request *request, const struct text *input) {
@@ -336,6 +394,7 @@ int play_sessions(struct play_request *request, const struct text *input) {
         play_request_take_level(request);
     }
     play_request_check_settings(request);
+
     play_sessions_print_title(request);
     int status = play_algorithms(request, input);
     if (request->html != NULL && status == EXIT_CODE_DONE) {
@@ -346,6 +405,9 @@ int play_sessions(struct play_request *request, const struct text *input) {
                                         .setting_count = request->settings.count};
         status = html_write_schedule(request->html, &content);
     }
-    request->algorithms.count = is_chosen ? request->algorithms.count : 0;
+
+    if (!is_chosen) {
+        request->algorithms.count = 0; /* the next file has its own default */
+    }
     return status;
 }

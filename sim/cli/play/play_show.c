@@ -2,6 +2,7 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <sys/param.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -12,9 +13,20 @@
 #include "sim/system/jsonout.h"
 
 unsigned play_show_records(const struct play_show *show) {
-    return (show->dot ? 0u : PLAY_RECORD_CHANCES | PLAY_RECORD_DISPLAY) | (show->locks ? PLAY_RECORD_MOMENTS : 0u) |
-           (show->json || show->events ? PLAY_RECORD_STORY : 0u) |
-           (show->json || show->dot ? 0u : PLAY_RECORD_FEW_BLOCKERS);
+    unsigned records = 0;
+    if (!show->dot) {
+        records |= PLAY_RECORD_CHANCES | PLAY_RECORD_DISPLAY;
+    }
+    if (show->locks) {
+        records |= PLAY_RECORD_MOMENTS;
+    }
+    if (show->json || show->events) {
+        records |= PLAY_RECORD_STORY;
+    }
+    if (!show->json && !show->dot) {
+        records |= PLAY_RECORD_FEW_BLOCKERS;
+    }
+    return records;
 }
 
 static void add_json(const struct play_show *show, const struct schedule_book *book, const struct play *play,
@@ -40,10 +52,13 @@ static int read_terminal(const struct termios *usual) {
     raw.c_cc[VMIN] = 1;
     raw.c_cc[VTIME] = 0;
     tcsetattr(STDIN_FILENO, TCSANOW, &raw);
+
     fputs(prompt, stderr);
-    int key = read(STDIN_FILENO, bytes, sizeof bytes) > 0 ? bytes[0] : EOF;
-    fprintf(stderr, "\r%*s\r", (int)sizeof prompt, "");
+    ssize_t count = read(STDIN_FILENO, bytes, sizeof bytes);
+    int key = count > 0 ? bytes[0] : EOF;
+    fprintf(stderr, "\r%*s\r", (int)sizeof prompt, ""); /* erases the prompt */
     tcsetattr(STDIN_FILENO, TCSANOW, usual);
+
     if (key == usual->c_cc[VINTR]) {
         raise(SIGINT);
         return 'q';
@@ -55,7 +70,15 @@ static int read_terminal(const struct termios *usual) {
 static enum play_key wait_for_key(void) {
     struct termios usual;
     fflush(stdout);
-    switch (tcgetattr(STDIN_FILENO, &usual) == 0 ? read_terminal(&usual) : getchar()) {
+    bool is_terminal = tcgetattr(STDIN_FILENO, &usual) == 0;
+    int key;
+    if (is_terminal) {
+        key = read_terminal(&usual);
+    } else {
+        key = getchar();
+    }
+
+    switch (key) {
     case 'q':
     case 'Q': return PLAY_KEY_QUIT;
     case 'c':
@@ -65,7 +88,7 @@ static enum play_key wait_for_key(void) {
     }
 }
 
-bool play_show_chunk(struct play_show *show, struct text *text) {
+void play_show_chunk(struct play_show *show, struct text *text) {
     fputs(text_string(text), stdout);
     text_clear(text);
     if (show->step) {
@@ -73,16 +96,18 @@ bool play_show_chunk(struct play_show *show, struct text *text) {
         show->step = key == PLAY_KEY_NEXT;
         show->quit = key == PLAY_KEY_QUIT;
     }
-    return !show->quit;
 }
 
 /* Prints the events one by one. The closing text stays in `out`, and the caller prints it. */
 static void print_story(struct play_show *show, const struct play *play, struct text *out) {
     size_t width = terminal_width(stdout);
     play_add_start(play, show->sql, width, out);
-    for (size_t i = 0; play_show_chunk(show, out) && i < play->events.count; i++) {
+    play_show_chunk(show, out);
+    for (size_t i = 0; i < play->events.count && !show->quit; i++) {
         play_story_event(play, (int32_t)i, show->sql, width, out);
+        play_show_chunk(show, out);
     }
+
     if (!show->quit) {
         play_story_end(play, width, out);
     }
@@ -110,7 +135,7 @@ void play_show_comment(const struct play_show *show, const char *before, const s
     }
     SCOPED_TEXT(out);
     size_t width = terminal_width(stdout);
-    terminal_add_wrapped(&out, text_string(comment), 0, width < PROSE_WIDTH ? width : PROSE_WIDTH);
+    terminal_add_wrapped(&out, text_string(comment), 0, MIN(width, PROSE_WIDTH));
     printf("%s%s\n%s", before, text_string(&out), after);
 }
 
@@ -123,9 +148,16 @@ int play_show_expectations(const struct play_show *show, const struct lesson *le
                                 "malformed", (json_int_t)score.unusable, "problems",
                                 jsonout_lines(text_string(&problems))));
     } else if (play_show_is_text(show) && score.held + score.failed > 0) {
-        printf("%sexpectations:    %zu of %zu hold\n", is_alone ? "" : "\n", score.held, score.held + score.failed);
+        if (!is_alone) {
+            putchar('\n');
+        }
+        printf("expectations:    %zu of %zu hold\n", score.held, score.held + score.failed);
     }
     fflush(stdout);
     terminal_print_wrapped(stderr, text_string(&problems), 2);
-    return score.unusable > 0 ? EXIT_CODE_USAGE : score.failed > 0 ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
+
+    if (score.unusable > 0) {
+        return EXIT_CODE_USAGE;
+    }
+    return score.failed > 0 ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;
 }

@@ -15,8 +15,8 @@ static inline bool play_show_is_text(const struct play_show *show) { return !sho
 /* The PLAY_RECORD bits that the output needs. */
 unsigned play_show_records(const struct play_show *show);
 void play_show(struct play_show *show, const struct schedule_book *book, const struct play *play);
-/* Prints and clears the text, then waits for a key if --step is on. Returns false if the user quits. */
-bool play_show_chunk(struct play_show *show, struct text *text);
+/* Prints and clears the text, then waits for a key if --step is on. Sets `quit` if the user quits. */
+void play_show_chunk(struct play_show *show, struct text *text);
 /* Prints a comment between `before` and `after`, unless it is empty or the output is not text. */
 void play_show_comment(const struct play_show *show, const char *before, const struct text *comment, const char *after);
 /* Checks the `# expect` lines, and prints the problems on stderr. Returns the exit code for --expect. `is_alone` means
