@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "sim/cli/manual/glossary.h"
 #include "sim/core/base/memory.h"
@@ -78,6 +79,7 @@ void manual_each_option(void (*visit)(const struct manual_option *option, void *
             each_of(manual_section_title(section), NULL, section->options, visit, user);
         }
     }
+
     each_of("algorithm NAME", NULL, &variant_head_options, visit, user);
     each_of("figure NAME", NULL, &figure_options, visit, user);
 }
@@ -87,17 +89,19 @@ void manual_key(const struct manual_option *option, struct text *out) {
 }
 
 void manual_default(const struct option *option, struct text *out) {
-    const char *prefix = (option->flags & OPTION_REQUIRED) != 0   ? "required, for example "
-                         : (option->flags & OPTION_OPTIONAL) != 0 ? "none, for example "
-                                                                  : "";
-    text_add(out, "%s%s", prefix, option->fallback);
+    if ((option->flags & OPTION_REQUIRED) != 0) {
+        text_add(out, "required, for example ");
+    } else if ((option->flags & OPTION_OPTIONAL) != 0) {
+        text_add(out, "none, for example ");
+    }
+    text_add(out, "%s", option->fallback);
 }
 
 void manual_add_paragraph(const char *words, struct text *out) {
     enum { WIDTH_MAX = 78, INDENT = 4 };
     size_t width = terminal_width(stdout);
     text_add(out, "%*s", INDENT, "");
-    terminal_add_wrapped(out, words, INDENT, width < WIDTH_MAX ? width : WIDTH_MAX);
+    terminal_add_wrapped(out, words, INDENT, MIN(width, WIDTH_MAX));
     text_add(out, "\n");
 }
 
@@ -105,8 +109,11 @@ bool manual_same_name(const char *word, const char *name) {
     for (;; word++, name++) {
         word += strspn(word, " -_");
         name += strspn(name, " -_");
-        if (*word == '\0' || strncasecmp(word, name, 1) != 0) {
-            return *word == *name;
+        if (*word == '\0') {
+            return *name == '\0';
+        }
+        if (strncasecmp(word, name, 1) != 0) {
+            return false;
         }
     }
 }
@@ -119,9 +126,13 @@ static void add_option_entry(const struct manual_option *entry, struct text *out
         text_add(out, " (of the workload %s)", entry->owner);
     }
     text_add(out, "\n");
+
     option_type_name(entry->option, &line);
     option_bounds(entry->option, &bounds);
-    text_add(&line, "%s%s; default: ", bounds.length > 0 ? "; " : "", text_string(&bounds));
+    if (bounds.length > 0) {
+        text_add(&line, "; %s", bounds.bytes);
+    }
+    text_add(&line, "; default: ");
     manual_default(entry->option, &line);
     manual_add_paragraph(text_string(&line), out);
     manual_add_paragraph(entry->option->help, out);
@@ -178,10 +189,16 @@ static void find_sections(const char *word, struct text *out) {
             add_table(section->name, NULL, section->options, out);
         }
     }
+
     static const struct workload_section named[] = {
-        {"algorithm", true, &variant_head_options,
-         "a variant: an existing algorithm with other options, under a name that you choose"},
-        {"figure", true, &figure_options, "a figure that is drawn from the results"},
+        {.name = "algorithm",
+         .named = true,
+         .options = &variant_head_options,
+         .help = "a variant: an existing algorithm with other options, under a name that you choose"},
+        {.name = "figure",
+         .named = true,
+         .options = &figure_options,
+         .help = "a figure that is drawn from the results"},
     };
     for (size_t i = 0; i < sizeof named / sizeof named[0]; i++) {
         if (manual_same_name(word, named[i].name)) {
@@ -197,7 +214,8 @@ static void add_promise(const struct cc_ops *ops, struct text *out) {
     }
 
     text_add(out, "It promises %s", level_names[ops->level]);
-    if (ops->product != NULL || (ops->engine != NULL && ops->engine->promise != NULL)) {
+    bool engine_decides = ops->engine != NULL && ops->engine->promise != NULL;
+    if (ops->product != NULL || engine_decides) {
         text_add(out, " with its default options");
     }
     if (ops->unrecoverable != NULL) {
@@ -230,8 +248,10 @@ static void find_algorithms(const char *word, struct text *out) {
 static void add_own_sections(const struct workload_ops *ops, const char *name, struct text *out) {
     for (const struct workload_section *section = ops->config.sections; section != NULL && section->name != NULL;
          section++) {
-        if (name == NULL || manual_same_name(name, section->name)) {
-            text_add(out, "%s", name == NULL ? "\n" : "");
+        if (name == NULL) {
+            text_add(out, "\n");
+            add_named_section(section, out);
+        } else if (manual_same_name(name, section->name)) {
             add_named_section(section, out);
         }
     }
@@ -245,21 +265,25 @@ static void add_workload_example(const struct workload_ops *ops, struct text *ou
     }
 }
 
+static const char *lock_point_sentence(const struct workload_ops *ops) {
+    if (ops->future.tells_last_lock) {
+        return "Its transactions announce their last lock, so 2pl-strict and 2pl-basic can release locks "
+               "before the commit.";
+    }
+    return "Its transactions do not announce their last lock, so 2pl-strict and 2pl-basic hold all "
+           "locks until the commit begins.";
+}
+
 static void find_workloads(const char *word, struct text *out) {
     for (size_t i = 0; i < workload_registry_count; i++) {
         const struct workload_ops *ops = workload_registry[i];
         if (!manual_same_name(word, ops->name)) {
             continue;
         }
+
         text_add(out, "%s, a workload\n", ops->name);
         manual_add_paragraph(ops->summary, out);
-        manual_add_paragraph(
-            ops->future.tells_last_lock
-                ? "Its transactions announce their last lock, so 2pl-strict and 2pl-basic can release locks "
-                  "before the commit."
-                : "Its transactions do not announce their last lock, so 2pl-strict and 2pl-basic hold all "
-                  "locks until the commit begins.",
-            out);
+        manual_add_paragraph(lock_point_sentence(ops), out);
         add_workload_example(ops, out);
         add_table("workload", ops->name, ops->options, out);
         add_own_sections(ops, NULL, out);
@@ -277,10 +301,15 @@ static void find_metrics(const char *word, struct text *out) {
     const struct metric *metrics = metrics_all(&count);
     for (const struct metric *metric = metrics; metric < metrics + count; metric++) {
         if (manual_same_name(word, metric->name)) {
-            text_add(out, "%s, a metric%s%s\n", metric->name, metric->unit[0] != '\0' ? " in " : "", metric->unit);
+            text_add(out, "%s, a metric", metric->name);
+            if (metric->unit[0] != '\0') {
+                text_add(out, " in %s", metric->unit);
+            }
+            text_add(out, "\n");
             manual_add_paragraph(metric->help, out);
         }
     }
+
     for (size_t i = 0; i < manual_column_count; i++) {
         if (manual_same_name(word, manual_columns[i].name)) {
             text_add(out, "%s, a column of runs.csv\n", manual_columns[i].name);
@@ -306,6 +335,7 @@ static void find_errors(const char *word, struct text *out) {
         if (engine == NULL || dialect_table[engine->dialect].errors == searched) {
             continue;
         }
+
         searched = dialect_table[engine->dialect].errors;
         for (const struct engine_error *error = searched; error->reason != REASON_NONE; error++) {
             if (manual_same_name(word, error->code) || manual_same_name(word, error->text)) {
@@ -336,7 +366,10 @@ static bool is_among(const char *word, const char *list, size_t count_max) {
     bool found = false;
     split_names(list, count_max, &names);
     for (size_t i = 0; i < names.count; i++) {
-        found = found || manual_same_name(word, names.items[i]);
+        if (manual_same_name(word, names.items[i])) {
+            found = true;
+            break;
+        }
     }
     catalog_names_free(&names);
     return found;
@@ -360,7 +393,9 @@ static void find_terms(const char *word, struct text *out) {
 
 void manual_glossary(struct text *out) {
     for (size_t i = 0; i < glossary_term_count; i++) {
-        text_add(out, "%s", i > 0 ? "\n" : "");
+        if (i > 0) {
+            text_add(out, "\n");
+        }
         add_term(&glossary_terms[i], out);
     }
 }
@@ -386,10 +421,15 @@ static void find_anomalies(const char *word, struct text *out) {
             add_judged(&property_texts[i], out);
         }
     }
-    for (size_t i = 0; i < manual_anomaly_count && out->length == before; i++) {
+    if (out->length > before) {
+        return;
+    }
+
+    for (size_t i = 0; i < manual_anomaly_count; i++) {
         if (manual_same_name(word, manual_anomalies[i].name)) {
             text_add(out, "%s, an anomaly\n", manual_anomalies[i].name);
             manual_add_paragraph(manual_anomalies[i].sentence, out);
+            return;
         }
     }
 }
@@ -403,18 +443,43 @@ static void find_all(const char *word, struct text *out) {
     for (size_t i = 0; i < sizeof find / sizeof find[0]; i++) {
         SCOPED_TEXT(entry);
         find[i](word, &entry);
+        if (out->length == before) {
+            text_add(out, "%s", text_string(&entry));
+            continue;
+        }
+
         /* Skip repeated text. For example, the entry of the workload `doctors` includes its option `doctors`. */
-        if (out->length == before || strstr(out->bytes + before, text_string(&entry)) == NULL) {
-            text_add(out, "%s%s", out->length > before ? "\n" : "", text_string(&entry));
+        if (strstr(out->bytes + before, text_string(&entry)) == NULL) {
+            text_add(out, "\n%s", text_string(&entry));
         }
     }
 }
 
-bool manual_entry(const char *word, struct text *out) {
+/* If the word has this ending, adds the letters before it to `stem` and returns true. */
+static bool split_ending(const char *word, const char *ending, struct text *stem) {
+    if (strlen(word) <= strlen(ending)) {
+        return false;
+    }
+    size_t stem_length = strlen(word) - strlen(ending);
+    if (strcasecmp(word + stem_length, ending) != 0) {
+        return false;
+    }
+    text_add_bytes(stem, word, stem_length);
+    return true;
+}
+
+static void find_plural(const char *word, struct text *out) {
+    SCOPED_TEXT(singular);
+    if (split_ending(word, "s", &singular)) {
+        find_all(singular.bytes, out);
+    }
+}
+
+/* Finds a column such as throughput_tps_ci95, whose name is a metric with an ending. */
+static void find_derived_metric(const char *word, struct text *out) {
     static const struct {
-        const char *letters, *meaning; /* a suffix; `meaning` is set if it applies only to metrics */
+        const char *letters, *meaning;
     } endings[] = {
-        {"s", NULL},
         {"_ci95", "_ci95: half the width of the 95% confidence interval of the mean."},
         {"_difference", "_difference: the value minus that of the algorithm in compared_to."},
         {"_difference_ci95", "_difference_ci95: half the width of the 95% confidence interval of the difference."},
@@ -422,19 +487,30 @@ bool manual_entry(const char *word, struct text *out) {
         {"_ratio_ci95", "_ratio_ci95: half the width of the 95% confidence interval of the ratio."},
         {"_narrower", "_narrower: the factor by which pairing the runs narrows the confidence interval."},
     };
-    size_t length = strlen(word), before = out->length;
-    find_all(word, out);
-    for (size_t i = 0; i < sizeof endings / sizeof endings[0] && out->length == before; i++) {
-        size_t ending = strlen(endings[i].letters);
-        if (length <= ending || strcasecmp(word + length - ending, endings[i].letters) != 0) {
+
+    size_t before = out->length;
+    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
+        SCOPED_TEXT(stem);
+        if (!split_ending(word, endings[i].letters, &stem)) {
             continue;
         }
-        SCOPED_TEXT(stem);
-        text_add_bytes(&stem, word, length - ending);
-        (endings[i].meaning != NULL ? find_metrics : find_all)(stem.bytes, out);
-        if (out->length > before && endings[i].meaning != NULL) {
+
+        find_metrics(stem.bytes, out);
+        if (out->length > before) {
             manual_add_paragraph(endings[i].meaning, out);
+            return;
         }
+    }
+}
+
+bool manual_entry(const char *word, struct text *out) {
+    size_t before = out->length;
+    find_all(word, out);
+    if (out->length == before) {
+        find_plural(word, out);
+    }
+    if (out->length == before) {
+        find_derived_metric(word, out);
     }
     return out->length > before;
 }
@@ -456,6 +532,7 @@ void manual_titles(struct catalog_names *names) {
     }
     catalog_add_workloads(names);
     manual_each_option(add_full_key, names);
+
     for (size_t i = 0; i < metrics_count; i++) {
         vector_push(names, metrics[i].name);
     }

@@ -14,7 +14,10 @@ enum { LINE_WIDTH = 120 };
 /* A cell of a Markdown table: its bars must be escaped. */
 static void add_cell(const char *cell, struct text *out) {
     for (; *cell != '\0'; cell++) {
-        text_add(out, *cell == '|' ? "\\|" : "%c", *cell);
+        if (*cell == '|') {
+            text_add(out, "\\");
+        }
+        text_add(out, "%c", *cell);
     }
 }
 
@@ -23,10 +26,15 @@ static void add_option_row(const struct option *option, struct text *out) {
     text_add(out, "| `%s` | ", option->name);
     option_type_name(option, &cell);
     add_cell(text_string(&cell), out);
-    text_clear(&cell);
-    bool has_default = (option->flags & (OPTION_REQUIRED | OPTION_OPTIONAL)) == 0;
-    const char *prefix = has_default ? "" : (option->flags & OPTION_REQUIRED) != 0 ? "required: " : "none: ";
-    text_add(out, " | %s`%s` | ", prefix, option->fallback);
+    text_add(out, " | ");
+
+    if ((option->flags & OPTION_REQUIRED) != 0) {
+        text_add(out, "required: ");
+    } else if ((option->flags & OPTION_OPTIONAL) != 0) {
+        text_add(out, "none: ");
+    }
+    text_add(out, "`%s` | ", option->fallback);
+
     add_cell(option->help, out);
     text_add(out, " |\n");
 }
@@ -84,8 +92,10 @@ static void add_algorithms(struct text *out) {
         const struct cc_ops *ops = cc_registry[i];
         text_add(out, "\n## [%s]\n\n%s; %s %s.", ops->name, ops->summary,
                  (ops->flags & CC_NO_CERTIFICATE) != 0 ? "checked against" : "promises", level_names[ops->level]);
-        text_add(out, (ops->flags & CC_RESTART_ADAPTIVE) != 0 ? " Its `restart.delay` is `adaptive` by default.\n\n"
-                                                              : "\n\n");
+        if ((ops->flags & CC_RESTART_ADAPTIVE) != 0) {
+            text_add(out, " Its `restart.delay` is `adaptive` by default.");
+        }
+        text_add(out, "\n\n");
         add_option_table(ops->options, out);
     }
 }
@@ -109,8 +119,10 @@ void manual_options_markdown(struct text *out) {
         "- A *point* is one combination of an algorithm and values of `[sweep]`. An *attempt* is one try of a transaction.\n"
         "- If the column of defaults says `required` or `none`, the value after that word is only an example.\n");
     add_sections(out);
+
     text_add(out, "\n## [figure NAME]\n\n");
     add_option_table(&figure_options, out);
+
     text_add(
         out,
         "\n## [algorithm NAME]\n\n"
@@ -118,8 +130,10 @@ void manual_options_markdown(struct text *out) {
         "options of that algorithm. It also takes any key of `[system]`, `[cost]`, `[restart]` and `[workload]`, such as\n"
         "`restart.delay = adaptive`, which then applies only to this variant. So do the sections of the algorithms below.\n\n");
     add_option_table(&variant_head_options, out);
+
     text_add(out, "\n# Workloads\n");
     add_workloads(out);
+
     text_add(
         out,
         "\n# Algorithms\n\nEach algorithm promises an [isolation level](verdicts.md): read uncommitted (RU), read\n"
@@ -140,6 +154,7 @@ static void add_by_type(const struct metric *metrics, size_t count, struct text 
         }
     }
     text_add(&words, ".\n");
+
     text_add(out, "\n## By type of transaction\n\n");
     terminal_add_wrapped(out, text_string(&words), 0, LINE_WIDTH);
 }
@@ -159,6 +174,7 @@ void manual_metrics_markdown(struct text *out) {
         "In runs.csv, the metrics follow `algorithm`, `workload`, the keys of the sweep, `replication`, `seed` and\n"
         "`sim_seconds`. `ccsim help --metrics-markdown` prints this page.\n\n"
         "| column | unit | meaning |\n|---|---|---|\n");
+
     for (size_t i = 0; i < count; i++) {
         text_add(out, "| `%s` | %s | ", metrics[i].name, metrics[i].unit);
         add_cell(metrics[i].help, out);
@@ -167,10 +183,13 @@ void manual_metrics_markdown(struct text *out) {
     for (size_t i = 0; i < manual_column_count; i++) {
         text_add(out, "| `%s` | | %s |\n", manual_columns[i].name, manual_columns[i].sentence);
     }
+
     add_by_type(metrics, count, out);
+
     text_add(out,
              "\n## Reasons of aborts\n\nEach column `aborts_REASON` above explains one reason. `ccsim play` prints "
              "the same names.\n");
+
     text_add(
         out,
         "\n## Anomalies\n\n"

@@ -10,13 +10,16 @@ enum { QUERY_BYTES_MIN = 2 };
 /* Lower case, with one blank before each word and no punctuation. */
 static struct text words_of(const char *text) {
     struct text words = {0};
-    bool inside = false;
+    bool is_in_word = false;
     for (const unsigned char *at = (const unsigned char *)text; *at != '\0'; at++) {
-        bool letter = isalnum(*at) || *at >= 0x80;
-        if (letter) {
-            text_add(&words, "%s%c", inside ? "" : " ", tolower(*at));
+        bool is_letter = isalnum(*at) || !isascii(*at);
+        if (is_letter && !is_in_word) {
+            text_add(&words, " ");
         }
-        inside = letter;
+        if (is_letter) {
+            text_add(&words, "%c", tolower(*at));
+        }
+        is_in_word = is_letter;
     }
     return words;
 }
@@ -46,20 +49,27 @@ static bool mentions(const char *name, const char *query) {
 }
 
 bool manual_search(const char *word, struct text *out) {
+    struct text query = words_of(word);
+    if (query.length <= QUERY_BYTES_MIN) {
+        text_free(&query);
+        return false;
+    }
+
     struct catalog_names names = {0}, found = {0};
-    struct text query = words_of(word), list = {0};
+    SCOPED_TEXT(list);
     manual_titles(&names);
-    for (size_t i = 0; i < names.count && query.length > QUERY_BYTES_MIN; i++) {
+    for (size_t i = 0; i < names.count; i++) {
         if (!is_listed(&found, names.items[i]) && mentions(names.items[i], query.bytes)) {
             text_add(&list, "%s%s", found.count > 0 ? ", " : "", names.items[i]);
             vector_push(&found, names.items[i]);
         }
     }
+
     bool any = found.count > 0;
     if (any) {
         manual_add_paragraph(list.bytes, out);
     }
-    text_free(&list);
+
     text_free(&query);
     catalog_names_free(&found);
     catalog_names_free(&names);
