@@ -9,15 +9,23 @@
 #include "sim/schedules/homework/exercise.h"
 
 void completion_offer(struct completion *completion, const char *candidate, const char *summary) {
-    /* A candidate may come from a config. Skip it if a shell could interpret it inside quotes. */
-    if (strncmp(candidate, completion->typed, strlen(completion->typed)) != 0 ||
-        strpbrk(candidate, "\t\n'\"`$\\!") != NULL) {
+    if (strncmp(candidate, completion->typed, strlen(completion->typed)) != 0) {
         return;
     }
-    SCOPED_TEXT(start);
-    text_add(&start, "\n%.*s%s\t", (int)(completion->typed - completion->word), completion->word, candidate);
-    if (strstr(completion->lines.bytes, start.bytes) == NULL) {
-        text_add(&completion->lines, "%s%.*s\n", start.bytes + 1, (int)strcspn(summary, "\t\n"), summary);
+    /* A candidate may come from a config. Skip it if a shell could interpret it inside quotes. */
+    if (strpbrk(candidate, "\t\n'\"`$\\!") != NULL) {
+        return;
+    }
+
+    SCOPED_TEXT(whole_word);
+    int kept_length = (int)(completion->typed - completion->word);
+    text_add(&whole_word, "%.*s%s", kept_length, completion->word, candidate);
+
+    SCOPED_TEXT(line_start);
+    text_add(&line_start, "\n%s\t", text_string(&whole_word));
+    bool is_new = strstr(completion->lines.bytes, line_start.bytes) == NULL;
+    if (is_new) {
+        text_add(&completion->lines, "%s\t%.*s\n", text_string(&whole_word), (int)strcspn(summary, "\t\n"), summary);
     }
 }
 
@@ -38,7 +46,7 @@ static void offer_commands(struct completion *completion) {
 }
 
 static void offer_flags(struct completion *completion, const struct argp_option *flag) {
-    for (; flag != NULL && !cli_is_table_end(flag); flag++) {
+    for (; !cli_is_table_end(flag); flag++) {
         if (flag->name == NULL || flag->key == CLI_KEY) {
             continue;
         }
@@ -52,14 +60,19 @@ static void offer_flags(struct completion *completion, const struct argp_option 
 static void offer_placeholder(struct completion *completion, const char *placeholder) {
     static const char *const paths[] = {"CONFIG", "DIR", "FILE", "REPORT"};
     for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
-        completion->wants_files = completion->wants_files || strstr(placeholder, paths[i]) != NULL;
+        if (strstr(placeholder, paths[i]) != NULL) {
+            completion->wants_files = true;
+        }
     }
     if (strchr(placeholder, ',') != NULL) {
         completion_skip_items(completion);
     }
-    char *copy = mem_string(placeholder), *rest = NULL;
+
+    char *copy = mem_string(placeholder);
+    char *rest = NULL;
     for (char *word = strtok_r(copy, "[|,]", &rest); word != NULL; word = strtok_r(NULL, "[|,]", &rest)) {
-        if (word[strspn(word, "abcdefghijklmnopqrstuvwxyz")] == '\0') {
+        bool is_literal = strspn(word, "abcdefghijklmnopqrstuvwxyz") == strlen(word);
+        if (is_literal) {
             completion_offer(completion, word, "");
         }
     }
@@ -86,6 +99,7 @@ static void offer_value(struct completion *completion, const struct argp_option 
         {"vary", completion_offer_numeric_keys},
         {"workload", completion_offer_workloads},
     };
+
     offer_placeholder(completion, flag->arg);
     for (size_t i = 0; i < sizeof sources / sizeof sources[0]; i++) {
         if (strcmp(sources[i].flag, flag->name) == 0) {
@@ -122,13 +136,16 @@ static void offer_argument(struct completion *completion) {
         offer_shipped(completion, SHIPPED_ANY);
         return;
     }
+
     offer_placeholder(completion, placeholder);
     if (command->run == cli_help) {
         offer_entries(completion);
     } else if (strstr(placeholder, "EXPERIMENT") != NULL) {
         offer_shipped(completion, SHIPPED_EXPERIMENT);
+    } else if (command->run == cli_check) {
+        offer_shipped(completion, SHIPPED_SCHEDULE);
     } else if (strstr(placeholder, "SCHEDULE") != NULL) {
-        offer_shipped(completion, SHIPPED_SCHEDULE | (command->run != cli_check ? SHIPPED_SQL : 0));
+        offer_shipped(completion, SHIPPED_SCHEDULE | SHIPPED_SQL);
     }
 }
 
@@ -137,19 +154,31 @@ static void offer_argument(struct completion *completion) {
 /* Removes the quotes and backslashes of the first word, in place. Returns the start of the next word, or NULL if the
  * line ends inside this one. */
 static char *split_word(char *line) {
-    char *out = line, *at = line, quote = '\0';
-    for (; *at != '\0' && (quote != '\0' || strchr(" \t\n", *at) == NULL); at++) {
+    char *out = line;
+    char *next = NULL;
+    char quote = '\0'; /* the quote that is open */
+    for (char *at = line; *at != '\0'; at++) {
+        if (quote == '\0' && strchr(" \t\n", *at) != NULL) {
+            next = at + strspn(at, " \t\n");
+            break;
+        }
+
+        bool is_quote = *at == '\'' || *at == '"';
+        bool is_escape = *at == '\\' && quote != '\'';
         if (*at == quote) {
             quote = '\0';
-        } else if (quote == '\0' && (*at == '\'' || *at == '"')) {
+        } else if (is_quote && quote == '\0') {
             quote = *at;
-        } else if (*at != '\\' || quote == '\'') {
+        } else if (!is_escape) {
             *out++ = *at;
-        } else if (at[1] != '\0' && *++at != '\n') {
-            *out++ = *at;
+        } else if (at[1] != '\0') {
+            at++;
+            if (*at != '\n') { /* an escaped newline only continues the line */
+                *out++ = *at;
+            }
         }
     }
-    char *next = *at != '\0' ? at + strspn(at, " \t\n") : NULL;
+
     *out = '\0';
     return next;
 }
@@ -163,37 +192,38 @@ static void remember_value(struct completion *completion, const struct argp_opti
     }
 }
 
-/* `words` are the words between the command's name and the last word. */
-static void offer_in_command(struct completion *completion, char *const *words, size_t count) {
-    const struct argp *parser = completion->command->parser;
-    const char *command = cli_keep("ccsim %s", completion->command->name);
-    const struct argp_option *pending = NULL;
-    for (size_t i = 0; i < count; i++) {
-        if (pending != NULL && (pending->key != CLI_KEY || words[i][0] != '-')) {
-            remember_value(completion, pending, words[i]);
-            pending = NULL;
-        } else if (strcmp(words[i], "--") == 0) {
-            completion->wants_files = true;
-            return;
-        } else if (words[i][0] != '-') {
-            vector_push(&completion->arguments, words[i]);
-        } else if (strchr(words[i], '=') == NULL) {
-            pending = cli_flag_with_value(parser, command, words[i]);
-        } else {
-            remember_value(completion, cli_flag_with_value(parser, command, words[i]), strchr(words[i], '=') + 1);
-            pending = NULL;
+/* `pending` is the flag of the previous word if it may still get a value, or else NULL. */
+static bool is_value_of(const struct argp_option *pending, const char *word) {
+    if (pending == NULL) {
+        return false;
+    }
+    /* A yes/no key needs no value, so another flag may follow a key. */
+    return pending->key != CLI_KEY || word[0] != '-';
+}
+
+static const struct argp_option *flag_with_value(const struct completion *completion, const char *word) {
+    const struct cli_command *command = completion->command;
+    return cli_flag_with_value(command->parser, cli_keep("ccsim %s", command->name), word);
+}
+
+/* `pending` is the flag that still needs a value, or NULL. `flag` is the previous word. */
+static void offer_last_word(struct completion *completion, const struct argp_option *pending, const char *flag) {
+    /* In --FLAG=VALUE, the last word has both the flag and the value. */
+    const char *word = completion->word;
+    const char *equals = strchr(word, '=');
+    if (pending == NULL && equals != NULL) {
+        pending = flag_with_value(completion, word);
+        if (pending != NULL) {
+            completion->typed = equals + 1;
+            flag = word;
         }
     }
 
-    const char *flag = count > 0 ? words[count - 1] : "";
-    const char *word = completion->word, *equals = strchr(word, '=');
-    if (pending == NULL && equals != NULL && (pending = cli_flag_with_value(parser, command, word)) != NULL) {
-        completion->typed = equals + 1;
-        flag = word;
-    }
+    const struct argp *parser = completion->command->parser;
     bool is_key = pending != NULL && pending->key == CLI_KEY;
     if (is_key && completion->typed[0] != '-') {
-        completion_offer_key_values(completion, cli_keep("%.*s", (int)strcspn(flag + 2, "="), flag + 2));
+        const char *key = flag + strlen("--");
+        completion_offer_key_values(completion, cli_keep("%.*s", (int)strcspn(key, "="), key));
     } else if (pending != NULL && !is_key) {
         offer_value(completion, pending);
     } else if (word[0] == '-') {
@@ -208,23 +238,58 @@ static void offer_in_command(struct completion *completion, char *const *words, 
     }
 }
 
+/* `words` are the words between the command's name and the last word. */
+static void offer_in_command(struct completion *completion, char *const *words, size_t count) {
+    const struct argp_option *pending = NULL;
+    for (size_t i = 0; i < count; i++) {
+        const char *word = words[i];
+        const char *equals = strchr(word, '=');
+        if (is_value_of(pending, word)) {
+            remember_value(completion, pending, word);
+            pending = NULL;
+        } else if (strcmp(word, "--") == 0) {
+            completion->wants_files = true;
+            return;
+        } else if (word[0] != '-') {
+            vector_push(&completion->arguments, word);
+        } else if (equals == NULL) {
+            pending = flag_with_value(completion, word);
+        } else {
+            remember_value(completion, flag_with_value(completion, word), equals + 1);
+            pending = NULL;
+        }
+    }
+
+    const char *previous = count > 0 ? words[count - 1] : "";
+    offer_last_word(completion, pending, previous);
+}
+
 void completion_print(const char *line) {
     VECTOR(char *) words = {0};
-    char *copy = mem_string(line), *last = copy;
+    char *copy = mem_string(line);
+    char *last = copy;
     for (char *next = split_word(last); next != NULL; next = split_word(last)) {
         if (*last != '\0') {
             vector_push(&words, last);
         }
         last = next;
     }
+
     struct completion completion = {.word = last, .typed = last};
     text_add(&completion.lines, "\n");
-    if (words.count < 2) {
+    enum { LEADING_WORDS = 2 }; /* ccsim COMMAND */
+    if (words.count < LEADING_WORDS) {
         offer_commands(&completion);
-        offer_flags(&completion, *last == '-' ? cli_common_options : NULL);
-    } else if ((completion.command = cli_find_command(words.items[1])) != NULL) {
-        offer_in_command(&completion, words.items + 2, words.count - 2);
+        if (*last == '-') {
+            offer_flags(&completion, cli_common_options);
+        }
+    } else {
+        completion.command = cli_find_command(words.items[1]);
+        if (completion.command != NULL) {
+            offer_in_command(&completion, words.items + LEADING_WORDS, words.count - LEADING_WORDS);
+        }
     }
+
     printf("%s\t%.*s%s", completion.wants_files ? "files" : "words", (int)strcspn(last, "\n"), last,
            completion.lines.bytes);
     text_free(&completion.lines);

@@ -76,10 +76,12 @@ static void offer_values(const struct keys *keys, const struct option *option) {
     } else if (option_special_word(option) != NULL) {
         completion_offer(keys->completion, option_special_word(option), "");
     }
+
     for (const char *const *choice = option->choices; choice != NULL && *choice != NULL; choice++) {
-        char *start = mem_string(*choice), *bracket = strchr(start, '(');
+        char *start = mem_string(*choice);
+        char *bracket = strchr(start, '(');
         if (bracket != NULL) {
-            bracket[1] = '\0';
+            bracket[1] = '\0'; /* the user writes the arguments */
             completion_offer(keys->completion, start, *choice);
         } else {
             offer_if_valid(keys, option, start); /* the choice `distribution` is only a placeholder */
@@ -91,17 +93,21 @@ static void offer_values(const struct keys *keys, const struct option *option) {
 /* --- keys --- */
 
 static bool is_numeric(const struct option *option) {
-    return option->choices == NULL && option->type != OPTION_BOOL && option->type != OPTION_TEXT &&
-           option->type != OPTION_NAME && option->type != OPTION_WORDS;
+    bool is_text = option->type == OPTION_TEXT || option->type == OPTION_NAME || option->type == OPTION_WORDS;
+    return !is_text && option->type != OPTION_BOOL && option->choices == NULL;
 }
 
 /* Offers the key's section, the key or its values, depending on how much has been typed. `header` may be "". */
 static void offer_option(const struct keys *keys, const char *header, const struct option *option) {
     SCOPED_TEXT(key);
-    text_add(&key, "%s%s", header, *header != '\0' ? "." : "");
+    text_add(&key, "%s", header);
+    if (*header != '\0') {
+        text_add(&key, ".");
+    }
     for (char *blank = strchr(key.bytes, ' '); blank != NULL; blank = strchr(blank, ' ')) {
         *blank = '.';
     }
+
     if (keys->chosen != NULL) {
         text_add(&key, "%s", option->name);
         if (strcmp(key.bytes, keys->chosen) == 0) {
@@ -110,7 +116,10 @@ static void offer_option(const struct keys *keys, const char *header, const stru
     } else if (strlen(keys->completion->typed) < key.length) {
         completion_offer(keys->completion, key.bytes, "");
     } else {
-        text_add(&key, "%s%s", option->name, keys->is_varied ? "" : "=");
+        text_add(&key, "%s", option->name);
+        if (!keys->is_varied) {
+            text_add(&key, "=");
+        }
         completion_offer(keys->completion, key.bytes, option->help);
     }
 }
@@ -118,7 +127,9 @@ static void offer_option(const struct keys *keys, const char *header, const stru
 static void offer_section(const struct keys *keys, const char *header, const struct option_table *table) {
     for (size_t i = 0; table != NULL && i < table->count; i++) {
         const struct option *option = &table->options[i];
-        if (strstr(option->name, "NAME") == NULL && (!keys->is_varied || is_numeric(option))) {
+        bool is_placeholder = strstr(option->name, "NAME") != NULL;
+        bool suits_flag = !keys->is_varied || is_numeric(option);
+        if (suits_flag && !is_placeholder) {
             offer_option(keys, header, option);
         }
     }
@@ -126,12 +137,18 @@ static void offer_section(const struct keys *keys, const char *header, const str
 
 /* Offers the config's sections of one kind: AREA_FIGURE, AREA_VARIANT or AREA_PROGRAM. */
 static void offer_named_sections(const struct keys *keys, enum area area) {
-    for (size_t i = 0; keys->experiment != NULL && i < keys->experiment->sections.count; i++) {
-        const char *header = keys->experiment->sections.items[i].header, *name;
+    if (keys->experiment == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < keys->experiment->sections.count; i++) {
+        const char *header = keys->experiment->sections.items[i].header;
+        const char *name;
         const struct workload_section *section;
         if (catalog_area(header, &name) != area) {
             continue;
         }
+
         if (area == AREA_FIGURE) {
             offer_section(keys, header, &figure_options);
         } else if (area == AREA_VARIANT) {
@@ -153,6 +170,7 @@ static const struct option *option_of(const struct keys *keys, const char *word)
     if (short_key_names(word, "level")) {
         return option_find(cc_find("postgres")->options, "level");
     }
+
     struct catalog_names meant = {0};
     SCOPED_TEXT(ignored);
     struct target target = {0};
@@ -162,6 +180,21 @@ static const struct option *option_of(const struct keys *keys, const char *word)
     return is_known ? target.option : NULL;
 }
 
+/* Returns --KEY with hyphens, unless the user has typed an underscore. */
+static const char *flag_for(const char *key, const char *typed) {
+    char *flag = cli_keep("--%s", key);
+    if (strchr(typed, '_') == NULL) {
+        for (char *at = strchr(flag, '_'); at != NULL; at = strchr(at, '_')) {
+            *at = '-';
+        }
+    }
+    return flag;
+}
+
+static bool is_of_experiment_section(const struct option *option) {
+    return option_find(&experiment_options, option->name) == option;
+}
+
 /* Offers the keys without a section, as flags or as the start of a flag's value. */
 static void offer_short_keys(const struct keys *keys) {
     struct catalog_names words = {0};
@@ -169,21 +202,17 @@ static void offer_short_keys(const struct keys *keys) {
     for (size_t i = 0; i < words.count; i++) {
         const char *word = words.items[i];
         const struct option *option = option_of(keys, word);
-        bool is_synonym = short_key_alias(word) != NULL && strcmp(word, short_key_usual(short_key_alias(word))) != 0;
+        const char *full_key = short_key_alias(word);
+        bool is_synonym = full_key != NULL && strcmp(word, short_key_usual(full_key)) != 0;
         if (option == NULL || is_synonym) {
             continue;
         }
 
         if (keys->is_flag) {
-            char *flag = cli_keep("--%s", word);
-            bool wants_hyphens = strchr(keys->completion->typed, '_') == NULL;
-            for (char *at = strchr(flag, '_'); wants_hyphens && at != NULL; at = strchr(at, '_')) {
-                *at = '-';
-            }
-            completion_offer(keys->completion, flag, option->help);
+            completion_offer(keys->completion, flag_for(word, keys->completion->typed), option->help);
         } else if (!keys->is_varied) {
             completion_offer(keys->completion, cli_keep("%s=", word), option->help);
-        } else if (is_numeric(option) && option_find(&experiment_options, option->name) != option) {
+        } else if (is_numeric(option) && !is_of_experiment_section(option)) {
             completion_offer(keys->completion, word, option->help);
         }
     }
@@ -196,6 +225,7 @@ static void offer_config_keys(const struct keys *keys) {
     } else if (option_of(keys, keys->chosen) != NULL) {
         offer_values(keys, option_of(keys, keys->chosen));
     }
+
     for (size_t i = 0; i < catalog_section_count; i++) {
         if (!keys->is_varied || catalog_sections[i].area != AREA_EXPERIMENT) {
             offer_section(keys, catalog_sections[i].name, catalog_sections[i].options);
@@ -209,6 +239,7 @@ static void offer_config_keys(const struct keys *keys) {
     for (size_t i = 0; i < cc_registry_count; i++) {
         offer_section(keys, cc_registry[i]->name, cc_registry[i]->options);
     }
+
     offer_named_sections(keys, AREA_VARIANT);
     offer_named_sections(keys, AREA_PROGRAM);
     offer_named_sections(keys, AREA_FIGURE);
@@ -219,6 +250,7 @@ static void offer_swept_keys(const struct keys *keys) {
         offer_config_keys(keys);
         return;
     }
+
     for (size_t i = 0; i < keys->experiment->axes.count; i++) {
         const struct axis *axis = &keys->experiment->axes.items[i];
         if (keys->chosen == NULL) {
@@ -243,6 +275,7 @@ static struct experiment *load_configs(const struct completion *completion) {
     for (size_t i = 0; i < completion->arguments.count; i++) {
         vector_push(&config.names, completion->arguments.items[i]);
     }
+
     const char *workload = completion->workload != NULL ? preset_workload(completion->workload) : NULL;
     if (workload != NULL && workload_find(workload)->config.compile == NULL) {
         vector_push(&config.sets, cli_keep("workload.name=%s", workload));
@@ -256,16 +289,23 @@ static struct experiment *load_configs(const struct completion *completion) {
 
     bool readable = config.names.count > 0;
     for (size_t i = 0; i < config.names.count; i++) {
-        const char *name = config.names.items[i];
-        const char *path =
-            shipped_has_experiment(name) ? shipped_resolve(config.command, SHIPPED_EXPERIMENT, name) : name;
+        const char *path = config.names.items[i];
+        if (shipped_has_experiment(path)) {
+            path = shipped_resolve(config.command, SHIPPED_EXPERIMENT, path);
+        }
         struct stat status;
-        readable = readable && stat(path, &status) == 0 && S_ISREG(status.st_mode);
+        if (stat(path, &status) != 0 || !S_ISREG(status.st_mode)) {
+            readable = false;
+        }
         vector_push(&config.files, path);
     }
+
     struct experiment_request request = cli_request(&config);
     SCOPED_TEXT(errors);
-    struct experiment *experiment = readable ? experiment_load(&request, &errors) : NULL;
+    struct experiment *experiment = NULL;
+    if (readable) {
+        experiment = experiment_load(&request, &errors);
+    }
     cli_config_free(&config);
     return experiment;
 }
@@ -279,7 +319,8 @@ static void offer_with_configs(struct keys keys, void (*offer)(const struct keys
 
 static void offer_stored_figures(struct keys keys, const char *path) {
     struct report_folder folder;
-    keys.experiment = report_folder_open(&folder, path) == EXIT_CODE_DONE ? folder.experiment : NULL;
+    bool is_open = report_folder_open(&folder, path) == EXIT_CODE_DONE;
+    keys.experiment = is_open ? folder.experiment : NULL;
     offer_named_sections(&keys, AREA_FIGURE);
     report_folder_close(&folder);
 }

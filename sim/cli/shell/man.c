@@ -6,17 +6,22 @@
 
 #include "sim/experiments/run/runner.h"
 
-/* Prints the text up to the first character of `stops`, and returns the rest. Hyphens and quotes are escaped, so that
+/* Prints the text up to the first character of `stops`. Hyphens and quotes are escaped, so that
  * a command can be copied from the page. A `quotation' becomes bold. */
-static const char *print_until(const char *text, const char *stops) {
+static void print_until(const char *text, const char *stops) {
+    if (*text == '.') {
+        fputs("\\&", stdout); /* roff reads a line that starts with a dot as a request */
+    }
+
     bool is_bold = false;
-    fputs(*text == '.' ? "\\&" : "", stdout);
-    for (; strchr(stops, *text) == NULL; text++) {
-        if (*text == (is_bold ? '\'' : '`')) {
+    for (; *text != '\0' && strchr(stops, *text) == NULL; text++) {
+        char next_quote = is_bold ? '\'' : '`';
+        if (*text == next_quote) {
             is_bold = !is_bold;
             fputs(is_bold ? "\\fB" : "\\fR", stdout);
             continue;
         }
+
         switch (*text) {
         case '-': fputs("\\-", stdout); break;
         case '\\': fputs("\\e", stdout); break;
@@ -24,7 +29,6 @@ static const char *print_until(const char *text, const char *stops) {
         default: putchar(*text);
         }
     }
-    return text;
 }
 
 static const char example_start[] = "  ccsim ";
@@ -43,7 +47,11 @@ static void print_paragraphs(const char *text) {
         do {
             text = next_line(text);
         } while (is_example(text));
-        puts(*text != '\0' ? "\n.PP" : "");
+
+        putchar('\n');
+        if (*text != '\0') {
+            puts(".PP");
+        }
     }
 }
 
@@ -67,8 +75,10 @@ static void print_options(const struct argp_option *option) {
             putchar('\n');
             continue;
         }
+
         puts(".TP");
-        if (option->key > 0 && option->key <= 'z') {
+        bool has_short_form = option->key > 0 && option->key <= 'z';
+        if (has_short_form) {
             printf("\\fB\\-%c\\fR, ", option->key);
         }
         fputs("\\fB\\-\\-", stdout);
@@ -98,15 +108,26 @@ static void print_examples(const char *doc) {
     puts(".fi");
 }
 
+static void print_synopsis(const struct cli_command *command) {
+    puts(".SH SYNOPSIS");
+    for (char *rest = cli_keep("%s", command->parser->args_doc); rest != NULL;) {
+        const char *form = strsep(&rest, "\n");
+        printf(".B ccsim %s\n[OPTION...]", command->name);
+        if (*form != '\0') {
+            putchar(' ');
+            print_until(form, "");
+        }
+        putchar('\n');
+
+        if (rest != NULL) {
+            puts(".br");
+        }
+    }
+}
+
 void man_print_command(const struct cli_command *command) {
     print_head(command->name, command->summary);
-    puts(".SH SYNOPSIS");
-    const char *forms = command->parser->args_doc;
-    do {
-        printf(".B ccsim %s\n[OPTION...]%s", command->name, *forms != '\0' ? " " : "");
-        forms = print_until(forms, "\n");
-        puts(*forms != '\0' ? "\n.br" : "");
-    } while (*forms++ != '\0');
+    print_synopsis(command);
     puts(".SH DESCRIPTION");
     print_paragraphs(command->parser->doc);
     puts(".SH OPTIONS");
@@ -121,6 +142,7 @@ void man_print_program(void) {
     print_head("", "simulator for the concurrency control of databases");
     puts(".SH SYNOPSIS\n.B ccsim\nCOMMAND [ARGUMENT...]\n.SH DESCRIPTION");
     print_paragraphs(cli_about);
+
     puts(".SH COMMANDS");
     for (size_t i = 0; i < cli_command_count; i++) {
         if (cli_commands[i].group != NULL) {
@@ -130,14 +152,18 @@ void man_print_program(void) {
         printf(".TP\n.BR ccsim\\-%s (1)\n", cli_commands[i].name);
         print_paragraphs(cli_commands[i].summary);
     }
+
     puts(".SH OPTIONS");
     print_options(cli_common_options);
+
     puts(".SH ENVIRONMENT\n.TP\n.B CCSIM_CONFIGS\nA folder that replaces the installed experiments and schedules.");
     puts(".TP\n.B CCSIM_PAGE\nA copy of ccsim.html that replaces the installed web page.");
+
     puts(".SH FILES\n.TP\n.I PREFIX/share/ccsim");
     print_paragraphs("The installed experiments and schedules. `ccsim list experiments' shows their questions.");
     puts(".TP\n.I PREFIX/share/doc/ccsim/docs\nThe manual.\nMessages and configs call this folder docs/.");
     puts(".TP\n.I results/NAME\nThe tables, figures and stored runs of an experiment, in the current folder.");
+
     print_exit_status();
     print_examples(CLI_EXAMPLES);
 }
