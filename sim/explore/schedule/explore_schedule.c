@@ -277,7 +277,7 @@ static void free_subject(struct explore_subject *subject) {
     mem_free(self->options);
     mem_free(self->states);
     text_free(&subject->heading);
-    product_add_caveat(product_name(cc_variant(self->algorithm, self->options), self->options), &subject->note);
+    text_free(&subject->note);
     text_free(&subject->bounds);
     text_free(&subject->mistake);
     mem_free(self);
@@ -326,7 +326,10 @@ static void describe(struct explore_schedule *self, const struct schedule *sched
                  "%sRows that SKIP LOCKED, a limit or a rollback to a savepoint leaves out may not be judged.",
                  has_long_step ? " " : "");
     }
-    driver_add_heading(cc_variant(self->algorithm, self->options), self->options, &subject->heading);
+
+    const struct cc_ops *variant = cc_variant(self->algorithm, self->options);
+    driver_add_heading(variant, self->options, &subject->heading);
+    product_add_caveat(product_name(variant, self->options), &subject->note);
 }
 
 struct explore_subject *explore_schedule_new(const struct explore_input *input) {
