@@ -43,15 +43,18 @@ static const struct server_error {
 
 enum server_verdict server_error_judge(const char *code, const char *message, enum reason *reason) {
     *reason = REASON_NONE;
-    for (const struct server_error *error = errors; error < errors + sizeof errors / sizeof *errors; error++) {
+    for (size_t i = 0; i < sizeof errors / sizeof *errors; i++) {
+        const struct server_error *error = &errors[i];
         if (strcmp(code, error->code) == 0 && strstr(message, error->words) != NULL) {
             *reason = error->reason;
             return error->reason != REASON_NONE ? SERVER_CONFLICT : SERVER_REFUSAL;
         }
     }
-    bool is_constraint =
-        (strlen(code) == 5 && strncmp(code, "23", 2) == 0) || strstr(code, "SQLITE_CONSTRAINT") == code;
-    return is_constraint ? SERVER_REFUSAL : SERVER_MISTAKE;
+
+    /* An SQLSTATE has five characters, and its class 23 holds the violations of constraints. */
+    bool is_postgres_constraint = strlen(code) == 5 && strncmp(code, "23", 2) == 0;
+    bool is_sqlite_constraint = strstr(code, "SQLITE_CONSTRAINT") == code;
+    return is_postgres_constraint || is_sqlite_constraint ? SERVER_REFUSAL : SERVER_MISTAKE;
 }
 
 static const struct server_shortage {

@@ -24,6 +24,7 @@ int ma_pvio_register_callback(my_bool adds, void (*callback)(int is_write, MYSQL
     F(ma_pvio_register_callback) F(mysql_optionsv) F(mysql_get_socket) F(mysql_get_ssl_cipher) F(mysql_errno) \
     F(mysql_error) F(mysql_get_client_version)
 static struct { FUNCTIONS(SERVER_POINTER) } my;
+static const char *const function_names[] = {FUNCTIONS(SERVER_NAME) NULL};
 /* clang-format on */
 
 enum { HEADER_BYTES = 4, GREETING_PROTOCOL = 10, TLS_ERROR = 2026, LIBRARY_3_4 = 30400 };
@@ -90,9 +91,11 @@ static void set_tls(MYSQL *handle, bool encrypts) {
         const char *value = encrypts ? current.login->values[field] : NULL;
         my.mysql_optionsv(handle, tls_options[field], value);
     }
-    bool verifies = encrypts && needs_full_verification(current.login);
-    my.mysql_optionsv(handle, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &(my_bool){(my_bool)verifies});
-    my.mysql_optionsv(handle, MYSQL_OPT_SSL_ENFORCE, &(my_bool){(my_bool)encrypts});
+
+    my_bool enforces = (my_bool)encrypts;
+    my_bool verifies = (my_bool)(encrypts && needs_full_verification(current.login));
+    my.mysql_optionsv(handle, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verifies);
+    my.mysql_optionsv(handle, MYSQL_OPT_SSL_ENFORCE, &enforces);
 
     /* Without a named CA, newer libraries accept a self-signed certificate, for example from a local address. */
     if (verifies && !server_login_has_ca(current.login) && my.mysql_get_client_version() >= LIBRARY_3_4) {
@@ -124,7 +127,9 @@ static void decide(MYSQL *handle, const unsigned char *packet, size_t length) {
 /* ---- The library's hooks ---- */
 
 static void watch_traffic(int is_write, MYSQL *handle, const unsigned char *bytes, size_t count) {
-    if (current.link == NULL || current.is_decided || is_write || (ssize_t)count <= 0) {
+    bool awaits_greeting = current.link != NULL && !current.is_decided;
+    bool has_received = !is_write && (ssize_t)count > 0;
+    if (!awaits_greeting || !has_received) {
         return;
     }
     text_add_bytes(&current.greeting, (const char *)bytes, count);
@@ -132,6 +137,7 @@ static void watch_traffic(int is_write, MYSQL *handle, const unsigned char *byte
         return;
     }
 
+    /* The header begins with the packet's length in three bytes, the lowest first. */
     const unsigned char *header = (const unsigned char *)current.greeting.bytes;
     size_t length = header[0] + 256U * header[1] + 65536U * header[2];
     if (current.greeting.length >= HEADER_BYTES + length) {
@@ -154,7 +160,7 @@ static bool install_hook(struct server_link *link) {
     }
 
     struct server_library library = *link->driver->library;
-    library.names = FUNCTIONS(SERVER_NAME);
+    library.names = function_names;
     library.pointers = &my;
     SCOPED_TEXT(error);
     is_installed = server_library_load(&library, &error);
@@ -202,7 +208,8 @@ bool server_handshake_begin(struct server_link *link, const struct server_login 
 /* Adds nothing if TLS is not at fault. */
 static void explain_failure(MYSQL *handle, const struct server_login *login, struct text *out) {
     unsigned code = my.mysql_errno(handle);
-    bool is_plain = current.lacks_tls || (code == 0 && my.mysql_get_ssl_cipher(handle) == NULL);
+    bool is_connected_plainly = code == 0 && my.mysql_get_ssl_cipher(handle) == NULL;
+    bool is_plain = current.lacks_tls || is_connected_plainly;
     if (is_plain && login->mode >= SERVER_TLS_REQUIRED) {
         text_add(out, "the server offers no TLS, but %s demands it", login->mode_place);
         return;

@@ -1,7 +1,6 @@
 #include "sim/servers/driver/server_library.h"
 
 #include <dlfcn.h>
-#include <stdio.h>
 #include <string.h>
 
 bool server_library_load(const struct server_library *library, struct text *error) {
@@ -11,6 +10,7 @@ bool server_library_load(const struct server_library *library, struct text *erro
                  library->file, library->header_package);
         return false;
     }
+
     void *handle = dlopen(library->file, RTLD_NOW | RTLD_LOCAL);
     if (handle == NULL) {
         const char *reason = dlerror();
@@ -20,16 +20,16 @@ bool server_library_load(const struct server_library *library, struct text *erro
         }
         return false;
     }
-    char *slot = library->pointers;
-    for (const char *at = library->names; *at != '\0'; at = strchr(at, ' ') + 1, slot += sizeof(void *)) {
-        char name[64];
-        snprintf(name, sizeof name, "%.*s", (int)strcspn(at, " "), at);
+
+    char *pointers = library->pointers;
+    for (size_t i = 0; library->names[i] != NULL; i++) {
+        const char *name = library->names[i];
         void *function = dlsym(handle, name);
         if (function == NULL) {
             text_add(error, "%s is too old: it lacks %s", library->file, name);
             return false;
         }
-        memcpy(slot, &function, sizeof function);
+        memcpy(pointers + i * sizeof function, &function, sizeof function);
     }
     return true;
 }

@@ -9,11 +9,11 @@
 #include "sim/servers/driver/server_headers.h"
 
 #define SERVER_POINTER(name) __typeof__(name) *(name);
-#define SERVER_NAME(name)    #name " "
+#define SERVER_NAME(name)    #name,
 
 struct server_library {
     const char *file, *package, *header_package;
-    const char *names; /* the names of the functions; NULL if the library's header was missing at build time */
+    const char *const *names; /* of the functions, up to a NULL. No list: the header was missing at build time */
     void *pointers;
 };
 

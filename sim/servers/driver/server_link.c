@@ -17,8 +17,10 @@ struct server_link *server_link_open(const struct server_driver *driver, const s
                                      struct server_patience patience, struct text *error) {
     struct server_link *link = mem_new(1, sizeof *link);
     link->driver = driver;
-    link->patience = (struct server_patience){server_now_ns() + CONNECT_SECONDS * SERVER_SECOND_NS, patience.cleans_up};
+    link->patience = (struct server_patience){.until_ns = server_now_ns() + CONNECT_SECONDS * SERVER_SECOND_NS,
+                                              .cleans_up = patience.cleans_up};
     signal(SIGPIPE, SIG_IGN); /* otherwise a broken connection would kill a worker process */
+
     driver->open(link, address);
     link->patience = patience;
     if (link->answer.code[0] != '\0') {
@@ -77,11 +79,15 @@ bool server_run(struct server_link *link, const char *sql) {
 bool server_ask(struct server_link *link, const char *pattern, const char *word) {
     SCOPED_TEXT(sql);
     for (const char *at = pattern; *at != '\0'; at++) {
-        bool is_mark = *at == '@' && at[1] != '@' && (at == pattern || at[-1] != '@');
-        text_add_bytes(&sql, is_mark ? word : at, is_mark ? strlen(word) : 1);
+        bool follows_at_sign = at > pattern && at[-1] == '@';
+        bool is_placeholder = *at == '@' && at[1] != '@' && !follows_at_sign;
+        if (is_placeholder) {
+            text_add(&sql, "%s", word);
+        } else {
+            text_add_bytes(&sql, at, 1);
+        }
     }
-    bool good = server_run(link, text_string(&sql));
-    return good;
+    return server_run(link, text_string(&sql));
 }
 
 bool server_link_has_shortage(const struct server_link *link) {
@@ -93,15 +99,16 @@ bool server_link_blames_system(const struct server_link *link) {
 }
 
 void server_add_cell(struct server_answer *answer, const char *value, bool is_number) {
-    vector_push(&answer->cells,
-                ((struct server_cell){.at = value != NULL ? answer->bytes.length : SIZE_MAX, .is_number = is_number}));
+    struct server_cell cell = {.at = SIZE_MAX, .is_number = is_number};
     if (value != NULL) {
+        cell.at = answer->bytes.length;
         text_add_bytes(&answer->bytes, value, strlen(value) + 1);
     }
+    vector_push(&answer->cells, cell);
 }
 
 void server_add_float(struct server_answer *answer, const char *value, double exact, bool is_rounded) {
-    server_add_cell(answer, value, true);
+    server_add_cell(answer, value, /* is_number */ true);
     struct server_cell *cell = &answer->cells.items[answer->cells.count - 1];
     cell->exact = exact;
     cell->is_rounded = is_rounded;
@@ -125,7 +132,10 @@ void server_fail(struct server_answer *answer, const char *code, const char *mes
 }
 
 size_t server_rows(const struct server_answer *answer) {
-    return answer->columns > 0 ? answer->cells.count / answer->columns - 1 : 0;
+    if (answer->columns == 0) {
+        return 0;
+    }
+    return answer->cells.count / answer->columns - 1; /* the first row has the names */
 }
 
 const char *server_cell(const struct server_answer *answer, size_t row, size_t column) {
@@ -137,7 +147,8 @@ const char *server_exact_cell(const struct server_answer *answer, size_t row, si
                               char digits[SERVER_DIGITS_SIZE]) {
     const char *text = server_cell(answer, row, column);
     double exact = answer->cells.items[row * answer->columns + column].exact;
-    if (text == NULL || exact == 0 || !isfinite(exact) || strtod(text, NULL) == exact) {
+    bool has_exact_value = exact != 0 && isfinite(exact);
+    if (text == NULL || !has_exact_value || strtod(text, NULL) == exact) {
         return text;
     }
     snprintf(digits, SERVER_DIGITS_SIZE, "%.16e", exact);
@@ -164,17 +175,20 @@ void server_answer_note_losses(const struct server_answer *answer) {
     static bool has_noted_text;
     static bool has_noted_results;
     static bool has_noted_bits;
+
     if (answer->has_guessed_bits && !has_noted_bits) {
         has_noted_bits = true;
         fputs(
             "ccsim: note: ccsim may misread an expression of the type BIT, because the server sends 1 and 49 alike. Add `+ 0' to it\n",
             stderr);
     }
+
     if (answer->has_cut_text && !has_noted_text) {
         has_noted_text = true;
         fputs("ccsim: note: a text has a zero byte, and ccsim drops the rest of it. Select it as a binary string\n",
               stderr);
     }
+
     if (answer->has_more_results && !has_noted_results) {
         has_noted_results = true;
         fputs("ccsim: note: a statement returns several results, and ccsim keeps only the last one\n", stderr);
@@ -182,16 +196,20 @@ void server_answer_note_losses(const struct server_answer *answer) {
 }
 
 void server_answer_clear(struct server_answer *answer) {
+    answer->code[0] = '\0';
+    text_clear(&answer->message);
+    text_clear(&answer->context);
+    answer->rolled_back = false;
+    answer->is_raised = false;
+    answer->is_unprepared = false;
+
+    answer->count = 0;
+    answer->columns = 0;
+    answer->cells.count = 0;
+    text_clear(&answer->bytes);
     answer->has_cut_text = false;
     answer->has_guessed_bits = false;
     answer->has_more_results = false;
-    answer->code[0] = '\0';
-    answer->count = 0;
-    answer->columns = answer->cells.count = 0;
-    answer->rolled_back = answer->is_raised = answer->is_unprepared = false;
-    text_clear(&answer->message);
-    text_clear(&answer->context);
-    text_clear(&answer->bytes);
 }
 
 void server_answer_free(struct server_answer *answer) {

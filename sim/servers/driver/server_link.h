@@ -92,8 +92,8 @@ struct server_driver {
     const char *version, *own_id;
     /* A query for the ids of the connections that block the connection @; the id 0 stands for an unknown holder. */
     const char *blockers;
-    const char
-        *awaited_table;     /* a query for the table in which the connection @ waits for a lock. Ask `blockers` first */
+    /* A query for the table in which the connection @ waits for a lock. Ask `blockers` first. */
+    const char *awaited_table;
     const char *is_watched; /* a query that has a row if `blockers` can see the connection @. NULL: it sees all */
     /* Lists the ids of the connections that wait for a lock, also those of other programs. Let `sample_ns` pass
      * between an answer and the next question: InnoDB refreshes its list only after a pause. */
@@ -103,8 +103,8 @@ struct server_driver {
     /* Replaces `blockers` and `waiters` in SQLite: whether the running statement sleeps until its next try for a lock.
      * A sleep lasts up to 100 ms, even if the lock is released meanwhile. */
     bool (*is_waiting)(const struct server_link *link);
-    unsigned (*tries)(
-        const struct server_link *link); /* with `is_waiting`: counts the link's failed tries for a lock */
+    /* With `is_waiting`: counts the link's failed tries for a lock. */
+    unsigned (*tries)(const struct server_link *link);
 };
 /* MySQL and MariaDB differ only in their queries. sql_is_innodb(driver->dialect) is true for both. */
 extern const struct server_driver server_postgres, server_mysql, server_mariadb, server_sqlite;
@@ -131,9 +131,10 @@ bool server_answer_lists(const struct server_answer *answer, const char *value);
 /* Prints a note if the cells may differ from what the server means. Each note is printed once. */
 void server_answer_note_losses(const struct server_answer *answer);
 
-/* For drivers. */
-bool server_link_wait(
-    struct server_link *link); /* waits for link->events. If link->patience runs out, the link is lost */
+/* ---- For drivers ---- */
+
+/* Waits for link->events. If link->patience runs out, the link is lost. */
+bool server_link_wait(struct server_link *link);
 void server_add_cell(struct server_answer *answer, const char *value, bool is_number);
 void server_add_float(struct server_answer *answer, const char *value, double exact, bool is_rounded);
 void server_add_binary(struct server_answer *answer, const unsigned char *bytes, size_t length);

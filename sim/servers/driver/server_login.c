@@ -178,7 +178,8 @@ bool server_login_read(struct server_login *login, const char *url, bool reads_f
     }
     imply_mode(login);
 
-    if (reads_files && login->mode != SERVER_TLS_DISABLED && !read_files(login, error)) {
+    bool needs_files = reads_files && login->mode != SERVER_TLS_DISABLED;
+    if (needs_files && !read_files(login, error)) {
         return false;
     }
     imply_mode(login);
@@ -186,7 +187,10 @@ bool server_login_read(struct server_login *login, const char *url, bool reads_f
     if (login->mode == SERVER_TLS_UNSET) {
         login->mode = SERVER_TLS_PREFERRED;
     }
-    return login->mode == SERVER_TLS_DISABLED || check_tls_files(login, error);
+    if (login->mode == SERVER_TLS_DISABLED) {
+        return true;
+    }
+    return check_tls_files(login, error);
 }
 
 void server_login_free(struct server_login *login) {

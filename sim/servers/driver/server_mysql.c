@@ -20,6 +20,7 @@
     F(mysql_more_results) F(mysql_field_count) F(mysql_affected_rows) F(mysql_fetch_field_direct) F(mysql_fetch_row)   \
     F(mysql_fetch_lengths) F(mysql_free_result) F(mariadb_get_infov) F(mysql_character_set_name) F(mysql_sqlstate) F(mysql_close)
 static struct { FUNCTIONS(SERVER_POINTER) } my;
+static const char *const function_names[] = {FUNCTIONS(SERVER_NAME) NULL};
 /* clang-format on */
 
 enum { IDLE, QUERY, STORE, NEXT }; /* the call of the library that is under way */
@@ -27,38 +28,77 @@ enum { RECORD_CHANGED = 1020, DEADLOCK = 1213 };
 enum { CHARSET_BINARY = 63, DEFAULT_PORT = 3306 };
 enum { FIXED_DECIMALS_MAX = 30 }; /* of FLOAT(M, D), which the server compares with D decimals */
 
+/* Turns what the library waits for into the link's events for poll. */
 static void expect(struct server_link *link, int waits) {
-    link->events =
-        (short)(((waits & MYSQL_WAIT_READ) != 0 ? POLLIN : 0) | ((waits & MYSQL_WAIT_WRITE) != 0 ? POLLOUT : 0));
+    link->events = 0;
+    if ((waits & MYSQL_WAIT_READ) != 0) {
+        link->events |= POLLIN;
+    }
+    if ((waits & MYSQL_WAIT_WRITE) != 0) {
+        link->events |= POLLOUT;
+    }
 }
 
+/* Returns the link's events as flags of the library. */
 static int ready(const struct server_link *link) {
-    return ((link->events & POLLIN) != 0 ? MYSQL_WAIT_READ : 0) |
-           ((link->events & POLLOUT) != 0 ? MYSQL_WAIT_WRITE : 0);
+    int flags = 0;
+    if ((link->events & POLLIN) != 0) {
+        flags |= MYSQL_WAIT_READ;
+    }
+    if ((link->events & POLLOUT) != 0) {
+        flags |= MYSQL_WAIT_WRITE;
+    }
+    return flags;
+}
+
+static bool means_lost_connection(unsigned code) {
+    enum { SHUTTING_DOWN = 1053, PACKET_TOO_LARGE = 1153, CONNECTION_KILLED = 1927, IDLE_TIMEOUT = 4031 };
+    enum { LIBRARY_ERROR_MIN = 2000, LIBRARY_ERROR_MAX = 2999 };
+    switch (code) {
+    case SHUTTING_DOWN:
+    case PACKET_TOO_LARGE:
+    case CONNECTION_KILLED:
+    case IDLE_TIMEOUT: return true;
+    default: return code >= LIBRARY_ERROR_MIN && code <= LIBRARY_ERROR_MAX;
+    }
+}
+
+static bool has_status_flag(const struct server_link *link, unsigned flag) {
+    unsigned status = 0;
+    my.mariadb_get_infov(link->handle, MARIADB_CONNECTION_SERVER_STATUS, &status);
+    return (status & flag) != 0;
 }
 
 /* Records the statement's error, and whether a transaction is still open. The server does not report the latter after
  * an error, so it is inferred from the error code. */
 static void take_status(struct server_link *link) {
-    unsigned code = my.mysql_errno(link->handle), status = 0;
-    my.mariadb_get_infov(link->handle, MARIADB_CONNECTION_SERVER_STATUS, &status);
-    link->answer.in_block = code == 0 ? (status & SERVER_STATUS_IN_TRANS) != 0
-                                      : link->answer.in_block && code != DEADLOCK && code != RECORD_CHANGED;
+    struct server_answer *answer = &link->answer;
+    unsigned code = my.mysql_errno(link->handle);
     link->stage = IDLE;
-    if (code != 0) {
-        /* These errors mean a lost connection: the library's own errors, a shutdown, a packet that is too large, a
-         * killed connection, and an idle timeout. */
-        bool is_lost = (code >= 2000 && code < 3000) || code == 1053 || code == 1153 || code == 1927 || code == 4031;
-        link->answer.is_raised |= strncmp(my.mysql_sqlstate(link->handle), "45", 2) == 0;
-        char digits[16];
-        snprintf(digits, sizeof digits, "%u", code);
-        (is_lost ? server_lose : server_fail)(&link->answer, digits, my.mysql_error(link->handle));
+    if (code == 0) {
+        answer->in_block = has_status_flag(link, SERVER_STATUS_IN_TRANS);
+        return;
+    }
+
+    if (code == DEADLOCK || code == RECORD_CHANGED) {
+        answer->in_block = false;
+    }
+    if (strncmp(my.mysql_sqlstate(link->handle), "45", 2) == 0) { /* the class of user-defined exceptions */
+        answer->is_raised = true;
+    }
+
+    char digits[16];
+    snprintf(digits, sizeof digits, "%u", code);
+    if (means_lost_connection(code)) {
+        server_lose(answer, digits, my.mysql_error(link->handle));
+    } else {
+        server_fail(answer, digits, my.mysql_error(link->handle));
     }
 }
 
 static bool check_url(const char *url, struct text *error) {
     struct server_login login;
-    bool good = server_login_read(&login, url, true, error);
+    bool good = server_login_read(&login, url, /* reads_files */ true, error);
     server_login_free(&login);
     return good;
 }
@@ -179,8 +219,9 @@ static bool has_bits_as_digits(struct server_answer *answer, const MYSQL_FIELD *
         return false;
     }
 
+    unsigned long byte_count = (field->length + 7) / 8; /* the field's length counts bits */
     unsigned long bits_of_first_byte = (field->length + 7) % 8 + 1;
-    bool fits_bytes = length == (field->length + 7) / 8 && (unsigned char)value[0] >> bits_of_first_byte == 0;
+    bool fits_bytes = length == byte_count && (unsigned char)value[0] < (1U << bits_of_first_byte);
     if (!fits_bytes) {
         return true;
     }
@@ -188,25 +229,40 @@ static bool has_bits_as_digits(struct server_answer *answer, const MYSQL_FIELD *
     return is_call_with_digits(field->name);
 }
 
+/* Adds the big-endian bytes of a BIT as a decimal number. */
+static void take_bits(struct server_answer *answer, const unsigned char *bytes, size_t length) {
+    unsigned long long number = 0;
+    for (size_t i = 0; i < length; i++) {
+        number = (number << 8) | bytes[i];
+    }
+
+    char digits[24];
+    snprintf(digits, sizeof digits, "%llu", number);
+    server_add_cell(answer, digits, /* is_number */ true);
+}
+
 static void take_cell(struct server_answer *answer, const MYSQL_FIELD *field, const char *value, size_t length) {
-    const unsigned char *bytes = (const unsigned char *)value;
     bool is_bit = field->type == MYSQL_TYPE_BIT;
+    bool has_numeric_type = IS_NUM(field->type) && field->type != MYSQL_TYPE_TIMESTAMP;
+    bool is_number = is_bit || has_numeric_type;
+    if (value == NULL) {
+        server_add_cell(answer, NULL, is_number);
+        return;
+    }
+
+    const unsigned char *bytes = (const unsigned char *)value;
     bool is_binary = field->type >= MYSQL_TYPE_TINY_BLOB && field->charsetnr == CHARSET_BINARY;
-    if (value != NULL && is_bit && !has_bits_as_digits(answer, field, value, length)) {
-        unsigned long long number = 0;
-        for (size_t i = 0; i < length; i++) {
-            number = number << 8 | bytes[i];
-        }
-        char digits[24];
-        snprintf(digits, sizeof digits, "%llu", number);
-        server_add_cell(answer, digits, true);
-    } else if (value != NULL && field->type == MYSQL_TYPE_FLOAT && field->decimals > FIXED_DECIMALS_MAX) {
-        server_add_float(answer, value, strtof(value, NULL), true);
-    } else if (value != NULL && is_binary && !is_readable(bytes, length)) {
+    if (is_bit && !has_bits_as_digits(answer, field, value, length)) {
+        take_bits(answer, bytes, length);
+    } else if (field->type == MYSQL_TYPE_FLOAT && field->decimals > FIXED_DECIMALS_MAX) {
+        server_add_float(answer, value, strtof(value, NULL), /* is_rounded */ true);
+    } else if (is_binary && !is_readable(bytes, length)) {
         server_add_binary(answer, bytes, length);
     } else {
-        answer->has_cut_text |= value != NULL && strlen(value) < length;
-        server_add_cell(answer, value, is_bit || (IS_NUM(field->type) && field->type != MYSQL_TYPE_TIMESTAMP));
+        if (strlen(value) < length) {
+            answer->has_cut_text = true;
+        }
+        server_add_cell(answer, value, is_number);
     }
 }
 
@@ -217,9 +273,10 @@ static void take_rows(struct server_link *link, MYSQL_RES *result) {
     answer->columns = columns;
     answer->cells.count = 0;
     for (unsigned i = 0; i < columns; i++) {
-        server_add_cell(answer, my.mysql_fetch_field_direct(result, i)->name, false);
+        server_add_cell(answer, my.mysql_fetch_field_direct(result, i)->name, /* is_number */ false);
     }
-    for (MYSQL_ROW row; (row = my.mysql_fetch_row(result)) != NULL;) {
+
+    for (MYSQL_ROW row = my.mysql_fetch_row(result); row != NULL; row = my.mysql_fetch_row(result)) {
         const unsigned long *lengths = my.mysql_fetch_lengths(result);
         for (unsigned i = 0; i < columns; i++) {
             take_cell(answer, my.mysql_fetch_field_direct(result, i), row[i], lengths[i]);
@@ -229,27 +286,32 @@ static void take_rows(struct server_link *link, MYSQL_RES *result) {
     my.mysql_free_result(result);
 }
 
-/* `waits` is the return value of the current stage's call. */
+/* Reads results until the library must wait. `waits` is the return value of the current stage's call: the events that
+ * it waits for, or 0 if it has finished. Returns true if the answer is complete. */
 static bool proceed(struct server_link *link, int waits, MYSQL_RES *result) {
     int unused;
     while (waits == 0 && my.mysql_errno(link->handle) == 0) {
-        if (link->stage != STORE && my.mysql_field_count(link->handle) > 0) {
+        bool has_rows_to_fetch = link->stage != STORE && my.mysql_field_count(link->handle) > 0;
+        if (has_rows_to_fetch) {
             link->stage = STORE;
             waits = my.mysql_store_result_start(&result, link->handle);
             continue;
         }
+
         if (result != NULL) {
             take_rows(link, result);
             result = NULL;
         } else if (link->answer.columns == 0) {
             link->answer.count = (int64_t)my.mysql_affected_rows(link->handle);
         }
+
         if (!my.mysql_more_results(link->handle)) { /* CALL has several results */
             break;
         }
         link->stage = NEXT;
         waits = my.mysql_next_result_start(&unused, link->handle);
     }
+
     expect(link, waits);
     if (waits == 0) {
         take_status(link);
@@ -266,7 +328,10 @@ static bool start(struct server_link *link, const char *sql) {
 /* MariaDB reports a deadlock of GET_LOCK like any other, but keeps the transaction open. So an empty statement fetches
  * the state of the transaction. The answer keeps the error. Returns true if the answer is complete. */
 static bool finish(struct server_link *link) {
-    return link->driver != &server_mariadb || my.mysql_errno(link->handle) != DEADLOCK || start(link, "DO 0");
+    if (link->driver == &server_mariadb && my.mysql_errno(link->handle) == DEADLOCK) {
+        return start(link, "DO 0");
+    }
+    return true;
 }
 
 static bool send_text(struct server_link *link, const char *sql) { return start(link, sql) && finish(link); }
@@ -274,10 +339,19 @@ static bool send_text(struct server_link *link, const char *sql) { return start(
 static bool resume(struct server_link *link) {
     int unused;
     MYSQL_RES *result = NULL;
-    int waits = link->stage == QUERY   ? my.mysql_real_query_cont(&unused, link->handle, ready(link))
-                : link->stage == STORE ? my.mysql_store_result_cont(&result, link->handle, ready(link))
-                                       : my.mysql_next_result_cont(&unused, link->handle, ready(link));
-    return proceed(link, waits, result) && finish(link);
+    int waits;
+    if (link->stage == QUERY) {
+        waits = my.mysql_real_query_cont(&unused, link->handle, ready(link));
+    } else if (link->stage == STORE) {
+        waits = my.mysql_store_result_cont(&result, link->handle, ready(link));
+    } else {
+        waits = my.mysql_next_result_cont(&unused, link->handle, ready(link));
+    }
+
+    if (!proceed(link, waits, result)) {
+        return false;
+    }
+    return finish(link);
 }
 
 static void close_link(struct server_link *link) {
@@ -288,17 +362,19 @@ static void close_link(struct server_link *link) {
 }
 
 static const char *backslash_setting(const struct server_link *link) {
-    unsigned status = 0;
-    my.mariadb_get_infov(link->handle, MARIADB_CONNECTION_SERVER_STATUS, &status);
-    return (status & SERVER_STATUS_NO_BACKSLASH_ESCAPES) != 0                  ? "NO_BACKSLASH_ESCAPES"
-           : strstr(my.mysql_character_set_name(link->handle), "utf8") == NULL ? "an encoding other than UTF-8"
-                                                                               : NULL;
+    if (has_status_flag(link, SERVER_STATUS_NO_BACKSLASH_ESCAPES)) {
+        return "NO_BACKSLASH_ESCAPES";
+    }
+    if (strstr(my.mysql_character_set_name(link->handle), "utf8") == NULL) {
+        return "an encoding other than UTF-8";
+    }
+    return NULL;
 }
 
 #define CALLS                                                                                            \
     .check_url = check_url, .open = open_link, .send = send_text, .resume = resume, .close = close_link, \
     .backslash_setting = backslash_setting,
-#define SYMBOLS .names = FUNCTIONS(SERVER_NAME), .pointers = &my
+#define SYMBOLS .names = function_names, .pointers = &my
 #else
 #define CALLS
 #define SYMBOLS

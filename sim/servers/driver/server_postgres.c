@@ -22,13 +22,15 @@
     F(PQputCopyData) F(PQputCopyEnd) F(PQnotifies) F(PQfreemem) F(PQclear) F(PQpass) F(PQparameterStatus)           \
     F(PQhost) F(PQport) F(PQsendPrepare) F(PQsendQueryPrepared)
 static struct { FUNCTIONS(SERVER_POINTER) } pq;
+static const char *const function_names[] = {FUNCTIONS(SERVER_NAME) NULL};
 /* clang-format on */
 
 enum { BOOLEAN = 16, INT8 = 20, INT2 = 21, INT4 = 23, FLOAT4 = 700, FLOAT8 = 701, NUMERIC = 1700 }; /* pg_type.oid */
-enum { DEFAULT_PORT = 5432 };
+enum { DEFAULT_PORT = 5432, NAME_LETTERS = 16 };
 
 static void ignore(void *context, const char *notice) { (void)context, (void)notice; }
 
+/* Marks the connection as lost. Returns true, because the answer is then complete. */
 static bool lose(struct server_link *link) {
     server_lose(&link->answer, "08006", pq.PQerrorMessage(link->handle));
     return true;
@@ -105,21 +107,23 @@ static bool translate_url(const char *text, struct text *out, struct text *error
 
     struct server_url url = server_url_split(text);
     enum server_tls_mode strictest = SERVER_TLS_UNSET;
-    bool good = true;
-    for (size_t i = 0; good && i < url.parameters.count; i++) {
-        good = translate_parameter(&url.parameters.items[i], out, &strictest, error);
+    for (size_t i = 0; i < url.parameters.count; i++) {
+        if (!translate_parameter(&url.parameters.items[i], out, &strictest, error)) {
+            server_url_free(&url);
+            return false;
+        }
     }
+    server_url_free(&url);
+
     if (strictest != SERVER_TLS_UNSET) {
         text_add(out, "sslmode=%s", modes[strictest]);
     }
-    server_url_free(&url);
-    return good;
+    return true;
 }
 
 static bool check_url(const char *url, struct text *error) {
     SCOPED_TEXT(translated);
-    bool good = translate_url(url, &translated, error);
-    return good;
+    return translate_url(url, &translated, error);
 }
 
 static PGconn *start_connection(const struct server_address *address) {
@@ -131,22 +135,23 @@ static PGconn *start_connection(const struct server_address *address) {
     /* The first dbname is expanded as a URL, and later keys override it. */
     const char *keys[] = {"dbname", "application_name", "client_encoding", "dbname", "password", NULL};
     const char *values[] = {url.bytes, address->name, "UTF8", address->database, address->password, NULL};
-    PGconn *connection = pq.PQconnectStartParams(keys, values, 1);
-    return connection;
+    return pq.PQconnectStartParams(keys, values, 1);
 }
 
 static void open_link(struct server_link *link, const struct server_address *address) {
     PGconn *connection = start_connection(address);
     link->handle = connection;
     pq.PQsetNoticeProcessor(connection, ignore, NULL);
+
     PostgresPollingStatusType state = PGRES_POLLING_WRITING;
-    for (; state != PGRES_POLLING_OK; state = pq.PQconnectPoll(connection)) {
+    while (state != PGRES_POLLING_OK) {
         link->descriptor = pq.PQsocket(connection);
         link->events = state == PGRES_POLLING_READING ? POLLIN : POLLOUT;
         if (pq.PQstatus(connection) == CONNECTION_BAD || !server_link_wait(link)) {
             lose(link);
             return;
         }
+        state = pq.PQconnectPoll(connection);
     }
     pq.PQsetnonblocking(connection, 1);
 
@@ -161,11 +166,17 @@ static void open_link(struct server_link *link, const struct server_address *add
 static bool flush(struct server_link *link) {
     int rest = pq.PQflush(link->handle);
     link->events = rest > 0 ? POLLIN | POLLOUT : POLLIN;
-    return rest < 0 && lose(link);
+    if (rest < 0) {
+        return lose(link);
+    }
+    return false;
 }
 
 static bool send_text(struct server_link *link, const char *sql) {
-    return pq.PQsendQuery(link->handle, sql) ? flush(link) : lose(link);
+    if (!pq.PQsendQuery(link->handle, sql)) {
+        return lose(link);
+    }
+    return flush(link);
 }
 
 static bool is_prepared(const struct server_link *link, uint64_t key) {
@@ -177,13 +188,19 @@ static bool is_prepared(const struct server_link *link, uint64_t key) {
     return false;
 }
 
+/* The name of a prepared statement spells its key, with one letter for four bits. */
+static void spell_key(uint64_t key, char name[NAME_LETTERS + 1]) {
+    for (int i = 0; i < NAME_LETTERS; i++) {
+        name[i] = (char)('a' + key % 16);
+        key /= 16;
+    }
+    name[NAME_LETTERS] = '\0';
+}
+
 /* Preparing can wait for a table lock that another client of this process holds, so it must not block either. */
 static bool send_call(struct server_link *link, const struct server_call *call) {
-    enum { LETTER_BITS = 4, LETTERS = 16 };
-    char name[LETTERS + 1] = "";
-    for (int i = 0; i < LETTERS; i++) {
-        name[i] = (char)('a' + (call->key >> (i * LETTER_BITS)) % (1 << LETTER_BITS));
-    }
+    char name[NAME_LETTERS + 1];
+    spell_key(call->key, name);
 
     int count = (int)call->types.count;
     bool is_sent;
@@ -193,7 +210,11 @@ static bool send_call(struct server_link *link, const struct server_call *call) 
         link->preparing = call;
         is_sent = pq.PQsendPrepare(link->handle, name, call->sql, count, call->types.items);
     }
-    return is_sent ? flush(link) : lose(link);
+
+    if (!is_sent) {
+        return lose(link);
+    }
+    return flush(link);
 }
 
 static void take_cell(struct server_answer *answer, const PGresult *result, int row, int column) {
@@ -203,7 +224,7 @@ static void take_cell(struct server_answer *answer, const PGresult *result, int 
         value = pq.PQgetvalue(result, row, column);
     }
     if (value != NULL && type == FLOAT4) { /* the server compares it with a literal in double precision */
-        server_add_float(answer, value, strtof(value, NULL), false);
+        server_add_float(answer, value, strtof(value, NULL), /* is_rounded */ false);
         return;
     }
 
@@ -218,10 +239,11 @@ static void take_rows(struct server_answer *answer, PGresult *result) {
     int rows = pq.PQntuples(result);
     answer->count = strtoll(pq.PQcmdTuples(result), NULL, 10);
     answer->rolled_back = strcmp(pq.PQcmdStatus(result), "ROLLBACK") == 0;
+
     answer->columns = (size_t)columns;
     answer->cells.count = 0;
     for (int column = 0; column < columns; column++) {
-        server_add_cell(answer, pq.PQfname(result, column), false);
+        server_add_cell(answer, pq.PQfname(result, column), /* is_number */ false);
     }
     for (int row = 0; row < rows; row++) {
         for (int column = 0; column < columns; column++) {
@@ -265,9 +287,12 @@ static void take(struct server_link *link, PGresult *result) {
 
 /* Handles the end of the server's results. Returns whether the answer is complete. */
 static bool take_end(struct server_link *link) {
-    for (PGnotify *notification; (notification = pq.PQnotifies(link->handle)) != NULL;) {
+    PGnotify *notification = pq.PQnotifies(link->handle);
+    while (notification != NULL) {
         pq.PQfreemem(notification);
+        notification = pq.PQnotifies(link->handle);
     }
+
     link->answer.in_block = pq.PQtransactionStatus(link->handle) != PQTRANS_IDLE;
     if (pq.PQstatus(link->handle) != CONNECTION_OK) {
         return lose(link);
@@ -290,6 +315,7 @@ static bool resume(struct server_link *link) {
     if (!pq.PQconsumeInput(link->handle)) {
         return lose(link);
     }
+
     while (!link->answer.is_lost && !pq.PQisBusy(link->handle)) {
         PGresult *result = pq.PQgetResult(link->handle);
         if (result == NULL) {
@@ -297,7 +323,11 @@ static bool resume(struct server_link *link) {
         }
         take(link, result);
     }
-    return link->answer.is_lost || flush(link);
+
+    if (link->answer.is_lost) {
+        return true;
+    }
+    return flush(link);
 }
 
 static void close_link(struct server_link *link) { pq.PQfinish(link->handle); }
@@ -308,15 +338,19 @@ static bool has_setting(const struct server_link *link, const char *name, const 
 }
 
 static const char *backslash_setting(const struct server_link *link) {
-    return !has_setting(link, "standard_conforming_strings", "on") ? "standard_conforming_strings = off"
-           : !has_setting(link, "client_encoding", "UTF8")         ? "an encoding other than UTF-8"
-                                                                   : NULL;
+    if (!has_setting(link, "standard_conforming_strings", "on")) {
+        return "standard_conforming_strings = off";
+    }
+    if (!has_setting(link, "client_encoding", "UTF8")) {
+        return "an encoding other than UTF-8";
+    }
+    return NULL;
 }
 
 #define CALLS                                                                                          \
     .check_url = check_url, .open = open_link, .send = send_text, .resume = resume, .call = send_call, \
     .close = close_link, .backslash_setting = backslash_setting,
-#define SYMBOLS .names = FUNCTIONS(SERVER_NAME), .pointers = &pq
+#define SYMBOLS .names = function_names, .pointers = &pq
 #else
 #define CALLS
 #define SYMBOLS

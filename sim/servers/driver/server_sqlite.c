@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -26,6 +27,7 @@
     F(sqlite3_extended_errcode) F(sqlite3_errmsg) F(sqlite3_get_autocommit) F(sqlite3_close)                         \
     F(sqlite3_column_blob) F(sqlite3_column_bytes) F(sqlite3_column_double)
 static struct { FUNCTIONS(SERVER_POINTER) } lite;
+static const char *const function_names[] = {FUNCTIONS(SERVER_NAME) NULL};
 /* clang-format on */
 
 enum { INSTRUCTIONS_PER_GLANCE = 100000 };
@@ -46,18 +48,24 @@ static bool is_stopped(const struct server_thread *self, int within_ms) {
 
 static int on_progress(void *self) { return is_stopped(self, 0); }
 
-/* Sleeps as SQLite's own handler does. */
+/* Sleeps as SQLite's own handler does. Returns 0 to give up. */
 static int on_busy(void *context, int tries) {
     static const int delays_ms[] = {1, 2, 5, 10, 15, 20, 25, 25, 25, 50, 50, 100};
+    enum { LAST_DELAY = sizeof delays_ms / sizeof *delays_ms - 1 };
     struct server_thread *self = context;
-    self->slept_ms = tries == 0 ? 0 : self->slept_ms;
-    int delay_ms = delays_ms[tries < 11 ? tries : 11], rest_ms = self->timeout_ms - self->slept_ms;
+    if (tries == 0) {
+        self->slept_ms = 0;
+    }
+    int rest_ms = self->timeout_ms - self->slept_ms;
     if (rest_ms <= 0) {
         return 0;
     }
-    delay_ms = delay_ms < rest_ms ? delay_ms : rest_ms;
+
+    int delay_ms = delays_ms[MIN(tries, LAST_DELAY)];
+    delay_ms = MIN(delay_ms, rest_ms);
     self->slept_ms += delay_ms;
     self->tries++;
+
     self->is_waiting = true;
     bool goes_on = !is_stopped(self, delay_ms);
     self->is_waiting = false;
@@ -72,13 +80,23 @@ static void take_error(struct server_thread *self) {
         CODE(BUSY_SNAPSHOT), CODE(CONSTRAINT_CHECK), CODE(CONSTRAINT_FOREIGNKEY), CODE(CONSTRAINT_NOTNULL),
         CODE(CONSTRAINT_PRIMARYKEY), CODE(CONSTRAINT_TRIGGER), CODE(CONSTRAINT_UNIQUE)};
     /* clang-format on */
-    int code = lite.sqlite3_extended_errcode(self->database), kind = code & 0xff;
+    int code = lite.sqlite3_extended_errcode(self->database);
+    int primary_code = code & 0xff;
+
+    /* The last match counts, because the extended codes come last in the list. */
     const char *name = "SQLITE_ERROR";
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) { /* an extended code follows its kind */
-        name = names[i].code == code || names[i].code == kind ? names[i].name : name;
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (names[i].code == code || names[i].code == primary_code) {
+            name = names[i].name;
+        }
     }
-    bool is_lost = kind == SQLITE_CANTOPEN || kind == SQLITE_NOMEM;
-    (is_lost ? server_lose : server_fail)(&self->answer, name, lite.sqlite3_errmsg(self->database));
+
+    const char *message = lite.sqlite3_errmsg(self->database);
+    if (primary_code == SQLITE_CANTOPEN || primary_code == SQLITE_NOMEM) {
+        server_lose(&self->answer, name, message);
+    } else {
+        server_fail(&self->answer, name, message);
+    }
 }
 
 static void take_cell(struct server_answer *answer, sqlite3_stmt *statement, int column) {
@@ -88,7 +106,8 @@ static void take_cell(struct server_answer *answer, sqlite3_stmt *statement, int
         server_add_binary(answer, bytes, (size_t)lite.sqlite3_column_bytes(statement, column));
     } else if (type == SQLITE_FLOAT) { /* its text has only 15 digits */
         double exact = lite.sqlite3_column_double(statement, column);
-        server_add_float(answer, (const char *)lite.sqlite3_column_text(statement, column), exact, false);
+        server_add_float(answer, (const char *)lite.sqlite3_column_text(statement, column), exact,
+                         /* is_rounded */ false);
     } else {
         const char *text = (const char *)lite.sqlite3_column_text(statement, column);
         answer->has_cut_text |= text != NULL && strlen(text) < (size_t)lite.sqlite3_column_bytes(statement, column);
@@ -100,12 +119,14 @@ static void run_statement(struct server_thread *self, sqlite3_stmt *statement) {
     struct server_answer *answer = &self->answer;
     int changes = lite.sqlite3_total_changes(self->database);
     int status = lite.sqlite3_step(statement);
+
     int columns = lite.sqlite3_column_count(statement);
     answer->columns = (size_t)columns;
     answer->cells.count = 0;
     for (int i = 0; i < columns; i++) {
-        server_add_cell(answer, lite.sqlite3_column_name(statement, i), false);
+        server_add_cell(answer, lite.sqlite3_column_name(statement, i), /* is_number */ false);
     }
+
     for (; status == SQLITE_ROW; status = lite.sqlite3_step(statement)) {
         for (int i = 0; i < columns; i++) {
             take_cell(answer, statement, i);
@@ -114,6 +135,7 @@ static void run_statement(struct server_thread *self, sqlite3_stmt *statement) {
     if (status != SQLITE_DONE) {
         take_error(self);
     }
+
     bool has_changed = lite.sqlite3_total_changes(self->database) != changes;
     answer->count = has_changed ? lite.sqlite3_changes(self->database) : (int64_t)server_rows(answer);
 }
@@ -125,6 +147,7 @@ static void run_text(struct server_thread *self, const char *sql) {
     if (names_timeout) {
         lite.sqlite3_busy_timeout(self->database, self->timeout_ms);
     }
+
     while (*sql != '\0' && self->answer.code[0] == '\0') {
         if (lite.sqlite3_prepare_v2(self->database, sql, -1, &statement, &sql) != SQLITE_OK) {
             take_error(self);
@@ -133,6 +156,7 @@ static void run_text(struct server_thread *self, const char *sql) {
             lite.sqlite3_finalize(statement);
         }
     }
+
     if (names_timeout) {
         lite.sqlite3_prepare_v2(self->database, "PRAGMA busy_timeout", -1, &statement, NULL);
         lite.sqlite3_step(statement);
@@ -144,10 +168,12 @@ static void run_text(struct server_thread *self, const char *sql) {
 
 static void *serve(void *context) {
     struct server_thread *self = context;
-    for (char byte; recv(self->socket, &byte, 1, 0) == 1; send(self->socket, &byte, 1, MSG_NOSIGNAL)) {
+    char byte;
+    while (recv(self->socket, &byte, 1, 0) == 1) {
         server_answer_clear(&self->answer);
         run_text(self, text_string(&self->sql));
         self->answer.in_block = !lite.sqlite3_get_autocommit(self->database);
+        send(self->socket, &byte, 1, MSG_NOSIGNAL);
     }
     return NULL;
 }
@@ -163,25 +189,35 @@ static void release(struct server_link *link, struct server_thread *self) {
 
 static void open_link(struct server_link *link, const struct server_address *address) {
     static unsigned opened;
-    int sockets[2], failure = 0;
+    int sockets[2];
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) {
         server_lose(&link->answer, "ccsim", strerror(errno));
         return;
     }
+
     struct server_thread *self = mem_new(1, sizeof *self);
     link->descriptor = sockets[0];
     link->events = POLLIN;
     self->socket = sockets[1];
+
     int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX;
-    if (lite.sqlite3_open_v2(address->url, &self->database, flags, NULL) != SQLITE_OK ||
-        (failure = pthread_create(&self->thread, NULL, serve, self)) != 0) {
-        server_lose(&link->answer, "ccsim", failure != 0 ? strerror(failure) : lite.sqlite3_errmsg(self->database));
+    if (lite.sqlite3_open_v2(address->url, &self->database, flags, NULL) != SQLITE_OK) {
+        server_lose(&link->answer, "ccsim", lite.sqlite3_errmsg(self->database));
         release(link, self);
         return;
     }
+
+    int failure = pthread_create(&self->thread, NULL, serve, self);
+    if (failure != 0) {
+        server_lose(&link->answer, "ccsim", strerror(failure));
+        release(link, self);
+        return;
+    }
+
     lite.sqlite3_busy_handler(self->database, on_busy, self);
     lite.sqlite3_progress_handler(self->database, INSTRUCTIONS_PER_GLANCE, on_progress, self);
-    snprintf(link->id, sizeof link->id, "%u", ++opened);
+    opened++;
+    snprintf(link->id, sizeof link->id, "%u", opened);
     link->handle = self;
 }
 
@@ -227,7 +263,7 @@ static unsigned tries_of(const struct server_link *link) {
 #define CALLS                                                                                              \
     .open = open_link, .send = send_text, .resume = resume, .close = close_link, .is_waiting = is_waiting, \
     .tries = tries_of,
-#define SYMBOLS .names = FUNCTIONS(SERVER_NAME), .pointers = &lite
+#define SYMBOLS .names = function_names, .pointers = &lite
 #else
 #define CALLS
 #define SYMBOLS

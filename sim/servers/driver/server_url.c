@@ -30,6 +30,20 @@ static char *decode(char *text) {
 
 /* ---- Passwords ---- */
 
+/* Whether an equals sign follows the key anywhere in the text. */
+static bool assigns_key(const char *text, const char *key) {
+    const char *found = strcasestr(text, key);
+    while (found != NULL) {
+        const char *rest = found + strlen(key);
+        rest += strspn(rest, " ");
+        if (*rest == '=') {
+            return true;
+        }
+        found = strcasestr(rest, key);
+    }
+    return false;
+}
+
 /* Whether the text contains `password=` or the like. NULL is allowed. */
 static bool assigns_password(const char *text) {
     static const char *const keys[] = {"password",      "passwd",     "passphrase", "pwd",
@@ -38,16 +52,15 @@ static bool assigns_password(const char *text) {
         return false;
     }
 
-    bool found = false;
-    char *plain = decode(mem_string(text));
+    SCOPED_TEXT(copy);
+    text_add_bytes(&copy, text, strlen(text));
+    const char *plain = decode(copy.bytes);
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
-        for (const char *key = strcasestr(plain, keys[i]); key != NULL && !found; key = strcasestr(key, keys[i])) {
-            key += strlen(keys[i]);
-            found = key[strspn(key, " ")] == '=';
+        if (assigns_key(plain, keys[i])) {
+            return true;
         }
     }
-    mem_free(plain);
-    return found;
+    return false;
 }
 
 bool server_url_has_password(const char *text) {
@@ -141,18 +154,20 @@ static bool has_stray_password(const struct server_url *url) {
 static bool is_port(const char *text) {
     char *end;
     long port = strtol(text, &end, 10);
-    return port >= 1 && port <= UINT16_MAX && (*end == '\0' || *end == ',');
+    bool is_number = *end == '\0' || *end == ',';
+    return is_number && port >= 1 && port <= UINT16_MAX;
 }
 
 bool server_url_check(const char *text, struct text *error) {
     const char *rest = behind_scheme(text);
     const char *last_at = strrchr(rest, '@');
     struct server_url url = server_url_split(text);
+    bool has_misplaced_at = last_at != NULL && last_at != rest + strcspn(rest, "@/?");
     size_t length = error->length;
 
     if (strpbrk(text, "\r\n") != NULL) {
         text_add(error, "the URL has a line break in it");
-    } else if (last_at != NULL && last_at != rest + strcspn(rest, "@/?")) {
+    } else if (has_misplaced_at) {
         text_add(error, "the URL is ambiguous. In a name or a password, write @ as %%40, / as %%2F and ? as %%3F");
     } else if (has_stray_password(&url)) {
         text_add(

@@ -59,8 +59,10 @@ bool server_interrupted(void) {
 }
 
 static bool lasts(struct server_patience patience) {
-    return (patience.cleans_up || !server_interrupted()) &&
-           (patience.until_ns == 0 || server_now_ns() < patience.until_ns);
+    if (!patience.cleans_up && server_interrupted()) {
+        return false;
+    }
+    return patience.until_ns == 0 || server_now_ns() < patience.until_ns;
 }
 
 bool server_wait(int descriptor, short events, struct server_patience patience) {
