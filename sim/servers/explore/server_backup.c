@@ -57,69 +57,143 @@ static bool run(const struct server_backup *backup, size_t object, size_t column
 
 static bool probe(const struct server_backup *backup, size_t object, uint64_t *digest) {
     const struct text *bytes = &backup->link->answer.bytes;
-    bool good = true;
     *digest = 0;
-    for (size_t column = PROBE; good && column <= SECOND_PROBE; column++) {
-        good = run(backup, object, column);
+    for (size_t column = PROBE; column <= SECOND_PROBE; column++) {
+        if (!run(backup, object, column)) {
+            return false;
+        }
         for (size_t i = 0; i < bytes->length; i++) {
             *digest = digest_add(*digest, (unsigned char)bytes->bytes[i]);
         }
     }
-    return good;
+    return true;
 }
 
-static bool restore(const struct server_backup *backup, size_t object) {
-    struct server_link *link = backup->link;
-    bool good = server_cell(&backup->objects, object, RESTORE) != NULL && run(backup, object, TRIGGERS);
-    struct server_answer names = take_answer(link);
-    VECTOR(struct server_answer) triggers = {0};
-    for (size_t row = 1; good && row <= server_rows(&names); row++) {
-        good = server_ask(link, "SHOW CREATE TRIGGER `@`", server_cell(&names, row, 0));
-        vector_push(&triggers, take_answer(link));
-        good = good && server_ask(link, "DROP TRIGGER `@`", server_cell(&names, row, 0));
+/* The triggers of one table of MySQL. */
+struct server_triggers {
+    struct server_answer names;
+    VECTOR(struct server_answer) definitions; /* the answers to SHOW CREATE TRIGGER */
+};
+
+static bool drop_triggers(struct server_link *link, struct server_triggers *triggers) {
+    for (size_t row = 1; row <= server_rows(&triggers->names); row++) {
+        const char *name = server_cell(&triggers->names, row, 0);
+        if (!server_ask(link, "SHOW CREATE TRIGGER `@`", name)) {
+            return false;
+        }
+        vector_push(&triggers->definitions, take_answer(link));
+
+        if (!server_ask(link, "DROP TRIGGER `@`", name)) {
+            return false;
+        }
     }
-    for (size_t column = RESTORE; good && column < backup->objects.columns; column++) {
-        good = run(backup, object, column);
+    return true;
+}
+
+static bool create_triggers(struct server_link *link, const struct server_triggers *triggers) {
+    enum { MODE_COLUMN = 1, STATEMENT_COLUMN = 2 };
+    for (size_t i = 0; i < triggers->definitions.count; i++) {
+        const struct server_answer *definition = &triggers->definitions.items[i];
+        if (!server_ask(link, "SET sql_mode = '@'", server_cell(definition, 1, MODE_COLUMN))) {
+            return false;
+        }
+        if (!server_run(link, server_cell(definition, 1, STATEMENT_COLUMN))) {
+            return false;
+        }
+        if (!server_run(link, innodb_settings)) {
+            return false;
+        }
     }
-    for (size_t i = 0; i < triggers.count; i++) {
-        good = good && server_ask(link, "SET sql_mode = '@'", server_cell(&triggers.items[i], 1, 1)) &&
-               server_run(link, server_cell(&triggers.items[i], 1, 2)) && server_run(link, innodb_settings);
-        server_answer_free(&triggers.items[i]);
+    return true;
+}
+
+static void free_triggers(struct server_triggers *triggers) {
+    for (size_t i = 0; i < triggers->definitions.count; i++) {
+        server_answer_free(&triggers->definitions.items[i]);
     }
-    vector_free(&triggers);
-    server_answer_free(&names);
-    return good && probe(backup, object, &backup->digests[object]);
+    vector_free(&triggers->definitions);
+    server_answer_free(&triggers->names);
+}
+
+static bool restore_without_triggers(const struct server_backup *backup, size_t object,
+                                     struct server_triggers *triggers) {
+    if (!drop_triggers(backup->link, triggers)) {
+        return false;
+    }
+    for (size_t column = RESTORE; column < backup->objects.columns; column++) {
+        if (!run(backup, object, column)) {
+            return false;
+        }
+    }
+    return create_triggers(backup->link, triggers);
+}
+
+static bool restore_if_changed(const struct server_backup *backup, size_t object) {
+    uint64_t digest;
+    if (!probe(backup, object, &digest)) {
+        return false;
+    }
+    if (digest == backup->digests[object]) {
+        return true;
+    }
+
+    bool can_be_restored = server_cell(&backup->objects, object, RESTORE) != NULL;
+    if (!can_be_restored || !run(backup, object, TRIGGERS)) {
+        return false;
+    }
+
+    struct server_triggers triggers = {.names = take_answer(backup->link)};
+    bool is_restored = restore_without_triggers(backup, object, &triggers);
+    free_triggers(&triggers);
+    if (!is_restored) {
+        return false;
+    }
+    return probe(backup, object, &backup->digests[object]);
+}
+
+static bool save_objects(struct server_backup *backup, const struct server_target *target) {
+    bool is_postgres = target->driver == &server_postgres;
+    if (!is_postgres && !server_run(backup->link, innodb_settings)) {
+        return false;
+    }
+    if (!server_ask(backup->link, is_postgres ? postgres_objects : innodb_objects, target->scratch)) {
+        return false;
+    }
+
+    backup->objects = take_answer(backup->link);
+    backup->digests = mem_new(server_rows(&backup->objects) + 1, sizeof *backup->digests);
+    for (size_t object = 1; object <= server_rows(&backup->objects); object++) {
+        if (!run(backup, object, SAVE) || !probe(backup, object, &backup->digests[object])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 void server_backup_take(struct server_backup *backup, struct server_script *live) {
     const struct server_target *target = live->target;
-    if (target->driver == &server_sqlite || target->is_schema ||
-        (backup->link = server_script_connect_own(live)) == NULL) {
+    if (target->driver == &server_sqlite || target->is_schema) {
         return;
     }
-    bool is_postgres = target->driver == &server_postgres;
-    bool good = (is_postgres || server_run(backup->link, innodb_settings)) &&
-                server_ask(backup->link, is_postgres ? postgres_objects : innodb_objects, target->scratch);
-    backup->objects = take_answer(backup->link);
-    backup->digests = mem_new(server_rows(&backup->objects) + 1, sizeof *backup->digests);
-    for (size_t object = 1; good && object <= server_rows(&backup->objects); object++) {
-        good = run(backup, object, SAVE) && probe(backup, object, &backup->digests[object]);
-    }
-    if (!good) {
+
+    backup->link = server_script_connect_own(live);
+    if (backup->link != NULL && !save_objects(backup, target)) {
         server_backup_free(backup);
     }
 }
 
 bool server_backup_restore(struct server_backup *backup) {
-    bool good = backup->link != NULL;
-    for (size_t object = 1; good && object <= server_rows(&backup->objects); object++) {
-        uint64_t digest;
-        good = probe(backup, object, &digest) && (digest == backup->digests[object] || restore(backup, object));
+    if (backup->link == NULL) {
+        return false;
     }
-    if (!good) {
-        server_backup_free(backup);
+
+    for (size_t object = 1; object <= server_rows(&backup->objects); object++) {
+        if (!restore_if_changed(backup, object)) {
+            server_backup_free(backup);
+            return false;
+        }
     }
-    return good;
+    return true;
 }
 
 void server_backup_free(struct server_backup *backup) {

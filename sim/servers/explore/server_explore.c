@@ -27,14 +27,19 @@ static bool open_script(const struct server_explorer *explorer, const struct exp
                         size_t length, struct server_script *live) {
     enum sql_dialect dialect = product_dialect(input->algorithm, input->options);
     *live = (struct server_script){.target = explorer->target, .skips_statistics = !sql_is_innodb(dialect)};
-    bool good = sql_script_read_verbatim(&live->script, bytes, length, dialect, NULL, &live->mistake) &&
-                !explorer->mistake.found && !server_interrupted() &&
-                server_script_load(live, input->algorithm, input->options);
-    if (good) {
-        server_routines_mark_steps(live);
+    if (!sql_script_read_verbatim(&live->script, bytes, length, dialect, NULL, &live->mistake)) {
+        return false;
     }
+    if (explorer->mistake.found || server_interrupted()) {
+        return false;
+    }
+    if (!server_script_load(live, input->algorithm, input->options)) {
+        return false;
+    }
+
+    server_routines_mark_steps(live);
     live->until_ns = server_now_ns() + explorer->limit_ns;
-    return good;
+    return true;
 }
 
 static void close_script(struct server_explorer *explorer, struct server_script *live) {
@@ -134,25 +139,40 @@ struct server_search {
     struct sql_arena arena; /* has the steps of all plays, because the interpreter knows a statement by its address */
 };
 
+/* Orders by kind, and then by name. */
+static int compare_to_fact(const struct explore_finding *finding, const struct server_fact *fact) {
+    if (finding->kind != fact->kind) {
+        return (int)finding->kind - (int)fact->kind;
+    }
+    return strcmp(finding->name, fact->name);
+}
+
 /* Adds the finding if it is new. The findings stay sorted. */
 static struct explore_finding *finding_of(struct explore_findings *findings, const struct server_fact *fact) {
     size_t at = 0;
-    for (; at < findings->count; at++) {
-        struct explore_finding *known = &findings->items[at];
-        int order = known->kind != fact->kind ? (int)known->kind - (int)fact->kind : strcmp(known->name, fact->name);
-        if (order == 0) {
-            return known;
-        }
-        if (order > 0) {
-            break;
-        }
+    while (at < findings->count && compare_to_fact(&findings->items[at], fact) < 0) {
+        at++;
     }
+    if (at < findings->count && compare_to_fact(&findings->items[at], fact) == 0) {
+        return &findings->items[at];
+    }
+
     struct explore_finding finding = {
         .kind = fact->kind, .name = mem_string(fact->name), .types = mem_string(""), .switches = UINT32_MAX};
+    size_t later_count = findings->count - at;
     vector_push(findings, finding);
-    memmove(&findings->items[at + 1], &findings->items[at], (findings->count - 1 - at) * sizeof finding);
+    memmove(&findings->items[at + 1], &findings->items[at], later_count * sizeof finding);
     findings->items[at] = finding;
     return &findings->items[at];
+}
+
+/* If a session changes the schema, a name may be unknown in only some orders. That is then a finding, not a typing
+ * mistake, except in the first session of the first order. */
+static bool must_know_names(const struct server_search *search, const struct server_fact *fact) {
+    if (!search->orders.has_ddl) {
+        return true;
+    }
+    return search->survey->answer.orders == 0 && fact->step->statement->session == 0;
 }
 
 static void count_play(struct server_search *search, struct sql_play *play, uint32_t switches) {
@@ -161,17 +181,19 @@ static void count_play(struct server_search *search, struct sql_play *play, uint
     bool has_kind[EXPLORE_KINDS] = {0};
     for (size_t i = 0; i < facts.count; i++) {
         const struct server_fact *fact = &facts.items[i];
-        /* If a session changes the schema, a name may be unknown in only some orders. That is then a finding, not a
-         * typing mistake. */
-        if (server_facts_is_typo(fact, !search->orders.has_ddl ||
-                                           (answer->orders == 0 && fact->step->statement->session == 0))) {
+        if (server_facts_is_typo(fact, must_know_names(search, fact))) {
             sql_refuse(&search->live.mistake, fact->step->statement->place, "the server says: %s %s", fact->name,
                        fact->step->message);
         }
+
         struct explore_finding *finding = finding_of(&answer->findings, fact);
         finding->orders++;
-        answer->orders_with[fact->kind] += !has_kind[fact->kind];
-        has_kind[fact->kind] = true;
+        if (!has_kind[fact->kind]) {
+            has_kind[fact->kind] = true;
+            answer->orders_with[fact->kind]++;
+        }
+
+        /* The order with the fewest switches becomes the example. */
         if (explore_kind_is_listed(fact->kind) && switches < finding->switches) {
             finding->switches = switches;
             finding->is_serial = switches == 0;
@@ -186,12 +208,15 @@ static void count_play(struct server_search *search, struct sql_play *play, uint
         SCOPED_TEXT(example);
         play->was_patient = false; /* this example must keep the order of the record */
         server_facts_add_example(play, &example);
-        search->survey->differences += !server_facts_are_predicted(play, search->input, &example);
+        if (!server_facts_are_predicted(play, search->input, &example)) {
+            search->survey->differences++;
+        }
     }
 }
 
 static bool play_order(struct server_search *search, struct server_interleaving *order) {
-    struct sql_script *script = &search->live.script, written = *script;
+    struct sql_script *script = &search->live.script;
+    const struct sql_script written = *script; /* the order replaces its sessions and steps during the play */
     struct server_play play = {.is_explored = true,
                                .skips_tables = !search->compares,
                                .is_ddl = explore_ddl_is_migration,
@@ -200,40 +225,60 @@ static bool play_order(struct server_search *search, struct server_interleaving 
     search->values.digits = order->seed + order->plays * STRIDE;
     search->values.combinations = 1;
     server_orders_arrange(&search->orders, order, &search->arena);
+
     bool good = server_play_run(&play, &search->live, search->input->algorithm);
     if (good) {
         order->plays++;
         order->combinations = MAX(order->combinations, search->values.combinations);
         count_play(search, &play.record, order->switches);
     }
+
     sql_play_free(&play.record);
     script->sessions = written.sessions;
     script->steps = written.steps;
     return good;
 }
 
-static void play_orders(struct server_search *search, size_t most, struct progress *progress) {
+/* Whether the time limit allows another order. After a fault, no time is reserved for rounds. */
+static bool may_play_order(const struct server_search *search) {
+    bool needs_rounds = !explore_is_unsafe(&search->survey->answer);
+    if (needs_rounds && server_now_ns() >= search->live.until_ns - search->reserved_ns) {
+        return false;
+    }
+    return server_script_goes_on(&search->live);
+}
+
+static bool restore_rows(struct server_search *search, struct server_backup *backup) {
+    bool is_fresh = search->survey->answer.orders == 0;
+    if (is_fresh || server_backup_restore(backup)) {
+        return true;
+    }
+    return server_script_load(&search->live, search->input->algorithm, search->input->options);
+}
+
+static void play_orders(struct server_search *search, size_t orders_max, struct progress *progress) {
     struct explore_answer *answer = &search->survey->answer;
     struct server_script *live = &search->live;
     struct server_backup backup = {0};
-    if (live->script.setup.count > SHORT_SETUP && !search->orders.has_ddl && most > 1) {
+    if (live->script.setup.count > SHORT_SETUP && !search->orders.has_ddl && orders_max > 1) {
         server_backup_take(&backup, live);
     }
-    struct server_interleaving *order;
-    bool good = true;
-    while ((order = server_orders_next(&search->orders)) != NULL && good && answer->orders < most) {
+
+    search->survey->is_stopped = false;
+    struct server_interleaving *order = server_orders_next(&search->orders);
+    while (order != NULL && answer->orders < orders_max) {
         if (progress_begin_line(progress)) {
             fprintf(stderr, "%s: order %" PRIu64 " of at most %zu", text_string(&live->target->version),
-                    answer->orders + 1, most);
+                    answer->orders + 1, orders_max);
         }
-        bool leaves_time = explore_is_unsafe(answer) || server_now_ns() < live->until_ns - search->reserved_ns;
-        good = leaves_time && server_script_goes_on(live) &&
-               (answer->orders == 0 || server_backup_restore(&backup) ||
-                server_script_load(live, search->input->algorithm, search->input->options)) &&
-               play_order(search, order);
+        if (!may_play_order(search) || !restore_rows(search, &backup) || !play_order(search, order)) {
+            search->survey->is_stopped = true;
+            break;
+        }
+        order = server_orders_next(&search->orders);
     }
+
     answer->has_all_orders = order == NULL && !search->orders.is_cut;
-    search->survey->is_stopped = !good;
     progress_clear(progress);
     server_backup_free(&backup);
 }
@@ -285,6 +330,21 @@ static void print_notes(const struct server_script *live) {
     }
 }
 
+static void describe_bounds(const struct server_search *search, struct text *out) {
+    if (search->orders.types.count > 2) {
+        text_add(out, "Transaction types run in pairs, and different ones in threes.");
+    } else if (search->orders.types.count > 0) {
+        text_add(out, "Transaction types run in pairs.");
+    }
+
+    if (search->values.words.length > 0) {
+        if (out->length > 0) {
+            text_add(out, " ");
+        }
+        text_add(out, "Values: %s.", search->values.words.bytes + strlen("; "));
+    }
+}
+
 void server_explore_orders(struct server_explorer *explorer, const struct explore_input *input,
                            struct server_effort most, struct probe_survey *survey) {
     struct server_search search = {.input = input, .compares = most.compares, .survey = survey};
@@ -292,6 +352,7 @@ void server_explore_orders(struct server_explorer *explorer, const struct explor
         search.reserved_ns = explorer->limit_ns / 4;
     }
     search.values.count = input->values > 0 ? input->values : EXPLORE_VALUES_DEFAULT;
+
     *survey = (struct probe_survey){.is_stopped = true};
     if (open_script(explorer, input, input->bytes, input->length, &search.live)) {
         if (explorer->level == NULL) {
@@ -303,13 +364,8 @@ void server_explore_orders(struct server_explorer *explorer, const struct explor
         play_orders(&search, most.orders, explorer->progress);
         play_rounds(&search, most.rounds, explorer->progress);
     }
-    if (search.orders.types.count > 0) {
-        text_add(&survey->bounds, "Transaction types run in pairs%s.",
-                 search.orders.types.count > 2 ? ", and different ones in threes" : "");
-    }
-    if (search.values.words.length > 0) {
-        text_add(&survey->bounds, "%sValues:%s.", survey->bounds.length > 0 ? " " : "", search.values.words.bytes + 1);
-    }
+    describe_bounds(&search, &survey->bounds);
+
     close_script(explorer, &search.live);
     server_orders_free(&search.orders);
     vector_free(&search.values.keys);

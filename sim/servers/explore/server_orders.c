@@ -19,37 +19,70 @@ static bool begins_with(const struct sql_statement *statement, const char *words
 /* Whether the statement is the last one of a turn. A SET with brackets is, because MySQL's SET can run a query or a
  * function. */
 static bool ends_turn(const struct sql_statement *statement) {
-    return !sql_command_is_client(statement->command) && statement->command != SQL_BEGIN &&
-           !(begins_with(statement, "set|pragma") && strchr(statement->text, '(') == NULL);
+    if (sql_command_is_client(statement->command) || statement->command == SQL_BEGIN) {
+        return false;
+    }
+    bool is_plain_setting = begins_with(statement, "set|pragma") && strchr(statement->text, '(') == NULL;
+    return !is_plain_setting;
+}
+
+static void divide_into_turns(struct sql_script *script, struct server_role *role) {
+    for (size_t i = 0; i < role->statements.count; i++) {
+        if (ends_turn(role->statements.items[i])) {
+            sql_push(&script->arena, &role->ends, i + 1);
+        }
+    }
+
+    /* The last turn takes the rest, such as \endif. */
+    if (role->ends.count > 0) {
+        role->ends.count--;
+    }
+    sql_push(&script->arena, &role->ends, role->statements.count);
+}
+
+static uint8_t twin_of(const struct server_orders *orders, size_t role) {
+    return (uint8_t)(role + orders->script->sessions.count);
+}
+
+/* Counts the sessions and their twins. */
+static size_t role_count(const struct server_orders *orders) { return 2 * orders->script->sessions.count; }
+
+static void add_twin(struct server_orders *orders, size_t number) {
+    struct server_role *twin = &orders->roles[twin_of(orders, number)];
+    *twin = orders->roles[number];
+
+    SCOPED_TEXT(name);
+    text_add(&name, "%s_2", twin->session.name);
+    twin->session.name = sql_arena_string(&orders->script->arena, name.bytes, name.length);
 }
 
 static void add_role(struct server_orders *orders, size_t number) {
     struct sql_script *script = orders->script;
-    struct server_role *role = &orders->roles[number], *twin = role + script->sessions.count;
-    bool has_ddl = false;
+    struct server_role *role = &orders->roles[number];
     role->session = script->sessions.items[number];
+
+    bool sends_ddl = false;
     for (size_t i = 0; i < script->steps.count; i++) {
         struct sql_statement *statement = script->steps.items[i];
-        if (statement->session == (int)number) {
-            has_ddl |= begins_with(statement, "create|alter|drop|rename");
-            orders->has_ddl |= statement->inner.has_ddl;
-            sql_push(&script->arena, &role->statements, statement);
-            if (ends_turn(statement)) {
-                sql_push(&script->arena, &role->ends, role->statements.count);
-            }
+        if (statement->session != (int)number) {
+            continue;
+        }
+
+        sql_push(&script->arena, &role->statements, statement);
+        if (begins_with(statement, "create|alter|drop|rename")) {
+            sends_ddl = true;
+        }
+        if (sends_ddl || statement->inner.has_ddl) {
+            orders->has_ddl = true;
         }
     }
-    role->ends.count -= role->ends.count > 0; /* the last turn takes the rest, such as \endif */
-    sql_push(&script->arena, &role->ends, role->statements.count);
-    orders->has_ddl |= has_ddl;
+    divide_into_turns(script, role);
+
     if (role->session.is_type) {
         vector_push(&orders->types, (uint8_t)number);
-    }
-    if (role->session.is_type && !has_ddl) {
-        SCOPED_TEXT(name);
-        text_add(&name, "%s_2", role->session.name);
-        *twin = *role;
-        twin->session.name = sql_arena_string(&script->arena, name.bytes, name.length);
+        if (!sends_ddl) {
+            add_twin(orders, number);
+        }
     }
 }
 
@@ -57,54 +90,93 @@ static void add_role(struct server_orders *orders, size_t number) {
 
 /* The roles that take part in an order. */
 struct server_group {
-    size_t left[2 * SQL_SESSIONS_MAX]; /* for each role: the number of its turns that are not yet in `path` */
+    size_t left[SERVER_ROLES_MAX]; /* for each role: the number of its turns that are not yet in `path` */
     uint8_t *path;
     struct server_interleaving order; /* the fields that all orders of the group share */
 };
+
+/* Lists the complete path as an order. */
+static void add_order(struct server_orders *orders, const struct server_group *group) {
+    struct server_interleaving order = group->order;
+    order.first = orders->turns.count;
+    order.seed = digest_add(digest_add(0, order.first), 0) >> 1;
+    vector_push(&orders->list, order);
+
+    for (size_t i = 0; i < order.count; i++) {
+        vector_push(&orders->turns, group->path[i]);
+    }
+}
+
+/* A switch can follow the latest turn if its role is unfinished, and each further turn except a role's last one. */
+static size_t possible_switches(const struct server_orders *orders, const struct server_group *group,
+                                bool is_unfinished) {
+    size_t count = is_unfinished ? 1 : 0;
+    for (size_t role = 0; role < role_count(orders); role++) {
+        if (group->left[role] > 0) {
+            count += group->left[role] - 1;
+        }
+    }
+    return count;
+}
 
 /* Lists the orders that begin with `length` turns of the path, and have exactly `switches` further switches. */
 /* NOLINTNEXTLINE(misc-no-recursion): SQL_STEPS_MAX limits the depth */
 static void extend(struct server_orders *orders, struct server_group *group, size_t length, uint32_t switches) {
     if (length == group->order.count && switches == 0) {
-        struct server_interleaving order = group->order;
-        order.first = orders->turns.count;
-        order.seed = digest_add(digest_add(0, order.first), 0) >> 1;
-        vector_push(&orders->list, order);
-        for (size_t i = 0; i < length; i++) {
-            vector_push(&orders->turns, group->path[i]);
-        }
+        add_order(orders, group);
     }
-    size_t roles = 2 * orders->script->sessions.count, possible = 0;
-    bool is_unfinished = length > 0 && group->left[group->path[length - 1]] > 0;
-    for (size_t i = 0; i < roles; i++) {
-        possible += group->left[i] - (group->left[i] > 0);
+
+    size_t latest_role = length > 0 ? group->path[length - 1] : 0;
+    bool is_unfinished = length > 0 && group->left[latest_role] > 0;
+    if (switches > possible_switches(orders, group, is_unfinished)) {
+        return;
     }
-    for (size_t i = 0; i < roles && switches <= possible + is_unfinished; i++) {
-        bool is_switch = is_unfinished && group->path[length - 1] != i;
-        if (orders->turns.count - group->order.first > TURNS_MAX) {
+
+    for (size_t role = 0; role < role_count(orders); role++) {
+        size_t listed_turns = orders->turns.count - group->order.first;
+        if (listed_turns > TURNS_MAX) {
             orders->is_cut = true;
-        } else if (group->left[i] > 0 && (switches > 0 || !is_switch)) {
-            group->path[length] = (uint8_t)i;
-            group->left[i]--;
-            extend(orders, group, length + 1, switches - is_switch);
-            group->left[i]++;
+            return;
         }
+
+        bool is_switch = is_unfinished && role != latest_role;
+        bool is_switch_too_many = is_switch && switches == 0;
+        if (group->left[role] == 0 || is_switch_too_many) {
+            continue;
+        }
+
+        group->path[length] = (uint8_t)role;
+        group->left[role]--;
+        extend(orders, group, length + 1, is_switch ? switches - 1 : switches);
+        group->left[role]++;
     }
 }
 
-/* Lists the orders of one group of transaction types. Each further switch makes an order eight times less often played,
- * and so does a third type. A serial order counts as two switches. */
+/* Each further switch makes an order eight times less often played, and so does a third type. A serial order counts as
+ * two switches. */
+static uint64_t weight_of(uint32_t switches, size_t type_count) {
+    enum { SERIAL_RANK = 2, SWITCHES_MAX = 10, BITS_PER_RANK = 3 };
+    unsigned rank = switches == 0 ? SERIAL_RANK : MIN(switches, SWITCHES_MAX);
+    if (type_count > 2) {
+        rank++;
+    }
+    return UINT64_C(1) << (BITS_PER_RANK * rank);
+}
+
+/* Lists the orders of one group of transaction types. */
 static void add_group(struct server_orders *orders, const uint8_t *types, size_t count, uint32_t switches) {
-    unsigned rank = (switches == 0 ? 2 : MIN(switches, 10)) + (count > 2);
-    struct server_group group = {
-        .order = {
-            .first = orders->turns.count, .switches = switches, .weight = UINT64_C(1) << 3 * rank, .combinations = 1}};
-    for (size_t i = 0; i < 2 * orders->script->sessions.count; i++) {
-        if (!orders->roles[i].session.is_type || memchr(types, (int)i, count) != NULL) {
+    struct server_group group = {.order = {.first = orders->turns.count,
+                                           .switches = switches,
+                                           .weight = weight_of(switches, count),
+                                           .combinations = 1}};
+    for (size_t i = 0; i < role_count(orders); i++) {
+        bool is_chosen_type = memchr(types, (int)i, count) != NULL;
+        if (!orders->roles[i].session.is_type || is_chosen_type) {
             group.left[i] = orders->roles[i].ends.count;
             group.order.count += group.left[i];
         }
     }
+
     group.path = mem_new(group.order.count + 1, 1);
     extend(orders, &group, 0, switches);
     mem_free(group.path);
@@ -116,11 +188,13 @@ static void add_groups(struct server_orders *orders, uint32_t switches, size_t m
     if (count == 0) {
         add_group(orders, (uint8_t[]){0}, 0, switches);
     }
+
+    size_t limit_for_triples = 8 * most;
     for (size_t a = 0; a < count; a++) {
-        add_group(orders, (uint8_t[]){types[a], (uint8_t)(types[a] + orders->script->sessions.count)}, 2, switches);
+        add_group(orders, (uint8_t[]){types[a], twin_of(orders, types[a])}, 2, switches);
         for (size_t b = a + 1; b < count; b++) {
             add_group(orders, (uint8_t[]){types[a], types[b]}, 2, switches);
-            for (size_t c = b + 1; c < count && orders->list.count <= 8 * most; c++) {
+            for (size_t c = b + 1; c < count && orders->list.count <= limit_for_triples; c++) {
                 add_group(orders, (uint8_t[]){types[a], types[b], types[c]}, 3, switches);
             }
         }
@@ -132,11 +206,14 @@ void server_orders_init(struct server_orders *orders, struct sql_script *script,
     for (size_t i = 0; i < script->sessions.count; i++) {
         add_role(orders, i);
     }
-    size_t before = SIZE_MAX;
-    for (uint32_t switches = 0; orders->list.count != before && (switches < 2 || orders->list.count <= most);
-         switches++) {
-        before = orders->list.count;
+
+    /* The orders with one switch are listed even if the serial ones fill the list. */
+    for (uint32_t switches = 0; switches <= 1 || orders->list.count <= most; switches++) {
+        size_t count_before = orders->list.count;
         add_groups(orders, switches, most);
+        if (orders->list.count == count_before) {
+            break;
+        }
     }
     orders->is_cut |= orders->list.count > most;
 }
@@ -152,39 +229,55 @@ void server_orders_free(struct server_orders *orders) {
 /* The very first order is a serial one, because it shows the mistakes of the file. */
 struct server_interleaving *server_orders_next(const struct server_orders *orders) {
     struct server_interleaving *best = NULL;
-    uint64_t lowest = 0;
+    uint64_t best_cost = 0;
     for (size_t i = 0; i < orders->list.count; i++) {
         struct server_interleaving *order = &orders->list.items[i];
-        uint64_t cost = order->weight * (order->plays + (i > 0));
-        if (order->plays < order->combinations &&
-            (best == NULL || cost < lowest || (cost == lowest && order->seed < best->seed))) {
+        if (order->plays >= order->combinations) {
+            continue;
+        }
+
+        /* Only the first order starts with the cost 0. */
+        uint64_t counted_plays = i == 0 ? order->plays : order->plays + 1;
+        uint64_t cost = order->weight * counted_plays;
+        bool wins_tie = best != NULL && cost == best_cost && order->seed < best->seed;
+        if (best == NULL || cost < best_cost || wins_tie) {
             best = order;
-            lowest = cost;
+            best_cost = cost;
         }
     }
     return best;
 }
 
+static void add_turn(struct sql_script *script, const struct server_role *role, size_t turn, int session,
+                     struct sql_arena *arena) {
+    size_t start = turn > 0 ? role->ends.items[turn - 1] : 0;
+    for (size_t i = start; i < role->ends.items[turn]; i++) {
+        struct sql_statement *copy = sql_arena_copy(arena, role->statements.items[i], sizeof *copy);
+        copy->session = session;
+        sql_push(arena, &script->steps, copy);
+    }
+}
+
 void server_orders_arrange(const struct server_orders *orders, const struct server_interleaving *order,
                            struct sql_arena *arena) {
     struct sql_script *script = orders->script;
-    size_t turns[2 * SQL_SESSIONS_MAX] = {0};
-    int sessions[2 * SQL_SESSIONS_MAX] = {0};
+    const uint8_t *role_of_turn = &orders->turns.items[order->first];
+
+    int session_of_role[SERVER_ROLES_MAX] = {0};
     memset(&script->sessions, 0, sizeof script->sessions);
-    script->steps = (struct sql_statements){0};
-    for (int i = 0; i < 2 * SQL_SESSIONS_MAX; i++) {
-        if (memchr(&orders->turns.items[order->first], i, order->count) != NULL) {
-            sessions[i] = (int)script->sessions.count;
-            sql_push(arena, &script->sessions, orders->roles[i].session);
+    for (int role = 0; role < SERVER_ROLES_MAX; role++) {
+        bool takes_part = memchr(role_of_turn, role, order->count) != NULL;
+        if (takes_part) {
+            session_of_role[role] = (int)script->sessions.count;
+            sql_push(arena, &script->sessions, orders->roles[role].session);
         }
     }
+
+    size_t next_turn[SERVER_ROLES_MAX] = {0};
+    script->steps = (struct sql_statements){0};
     for (size_t i = 0; i < order->count; i++) {
-        size_t number = orders->turns.items[order->first + i], turn = turns[number]++;
-        const struct server_role *role = &orders->roles[number];
-        for (size_t k = turn > 0 ? role->ends.items[turn - 1] : 0; k < role->ends.items[turn]; k++) {
-            struct sql_statement *copy = sql_arena_copy(arena, role->statements.items[k], sizeof *copy);
-            copy->session = sessions[number];
-            sql_push(arena, &script->steps, copy);
-        }
+        size_t role = role_of_turn[i];
+        add_turn(script, &orders->roles[role], next_turn[role], session_of_role[role], arena);
+        next_turn[role]++;
     }
 }

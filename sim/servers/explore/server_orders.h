@@ -14,6 +14,8 @@
 #include "sim/core/base/memory.h"
 #include "sim/sql/read/sql_script.h"
 
+enum { SERVER_ROLES_MAX = 2 * SQL_SESSIONS_MAX };
+
 struct server_interleaving {
     size_t first, count; /* the order's range in server_orders.turns */
     uint32_t switches;   /* how often the order switches away from an unfinished session */
@@ -33,7 +35,7 @@ struct server_orders {
         struct {
             SQL_LIST(size_t);
         } ends; /* where each turn ends in `statements` */
-    } roles[2 * SQL_SESSIONS_MAX];
+    } roles[SERVER_ROLES_MAX];
     VECTOR(uint8_t) types, turns; /* indices into `roles`: the transaction types, and the turns of all listed orders */
     VECTOR(struct server_interleaving) list;
     bool has_ddl;

@@ -10,6 +10,7 @@
 #define ROUND_NS (SERVER_SECOND_NS / 5) /* the rounds end after `most` times this duration */
 
 enum { HEAD_START_PERIOD = 3 }; /* each third round plays its first steps in order */
+enum { OVERLAP_MIN = 2 };       /* steps */
 enum server_choice { CHOICE_ORDER, CHOICE_VALUES, CHOICE_HEAD_START };
 
 /* A number that looks random, but depends only on the round. */
@@ -59,15 +60,23 @@ static bool is_backup_stale(struct server_rounds *rounds) {
 /* Returns whether a further round is needed. */
 static bool play_round(struct server_rounds *rounds) {
     size_t overlapping_steps = rounds->live->script.steps.count;
-    if ((rounds->count + 1) % HEAD_START_PERIOD == 0 && overlapping_steps > 2) {
-        overlapping_steps = 2 + (size_t)(choose(rounds, CHOICE_HEAD_START) % (overlapping_steps - 2));
+    bool has_head_start = (rounds->count + 1) % HEAD_START_PERIOD == 0;
+    if (has_head_start && overlapping_steps > OVERLAP_MIN) {
+        size_t choices = overlapping_steps - OVERLAP_MIN;
+        overlapping_steps = OVERLAP_MIN + (size_t)(choose(rounds, CHOICE_HEAD_START) % choices);
     }
 
     struct server_play play;
-    bool goes_on = play_steps(rounds, overlapping_steps, &play);
-    if (goes_on && rounds->backup.link != NULL && has_fault(&play) && is_backup_stale(rounds)) {
+    if (!play_steps(rounds, overlapping_steps, &play)) {
+        sql_play_free(&play.record);
+        return false;
+    }
+
+    /* A fault that comes from the backup does not count. The round is then repeated after a fresh set-up. */
+    bool goes_on = true;
+    if (rounds->backup.link != NULL && has_fault(&play) && is_backup_stale(rounds)) {
         server_backup_free(&rounds->backup);
-    } else if (goes_on) {
+    } else {
         rounds->count++;
         goes_on = !rounds->judge(rounds, &play.record);
     }

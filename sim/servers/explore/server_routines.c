@@ -75,8 +75,10 @@ static void collect(struct server_routines *routines, const struct sql_statement
 /* DDL on a temporary table blocks no other session. */
 static bool is_shared_ddl(const struct server_routines *routines, const struct server_words *words) {
     if (!SERVER_HAS(words, 0, "create", "alter", "drop", "rename", "truncate", "reindex", "cluster", "refresh",
-                    "optimize") ||
-        SERVER_HAS(words, 0, "drop prepare")) {
+                    "optimize")) {
+        return false;
+    }
+    if (SERVER_HAS(words, 0, "drop prepare")) {
         return false;
     }
 
@@ -94,8 +96,8 @@ static bool is_shared_ddl(const struct server_routines *routines, const struct s
 static void read_timeout(const struct server_words *words, int64_t *timeout_ns) {
     int64_t unit_ns = sql_is_innodb(words->dialect) ? SERVER_SECOND_NS : SERVER_SECOND_NS / 1000;
     for (size_t at = 0; at < words->count; at++) {
-        if (!SERVER_HAS(words, at + 1, "=", "to", ",") ||
-            !server_words_is_among(words, at, SERVER_PHRASES("lock_timeout", "lock_wait_timeout"))) {
+        bool is_assignment = SERVER_HAS(words, at + 1, "=", "to", ",");
+        if (!is_assignment || !server_words_is_among(words, at, SERVER_PHRASES("lock_timeout", "lock_wait_timeout"))) {
             continue;
         }
 
