@@ -94,7 +94,7 @@ static bool read_objects(struct server_catalog *catalog, struct server_link *lin
 
 bool server_catalog_read(struct server_catalog *catalog, const struct server_target *target, struct text *error) {
     *catalog = (struct server_catalog){0};
-    struct server_link *link = server_connect_aside(target, false, error);
+    struct server_link *link = server_connect_aside(target, /* cleans_up */ false, error);
     if (link == NULL) {
         return false;
     }

@@ -124,7 +124,8 @@ static bool drops(const struct server_catalog *catalog, const struct server_part
         return alter_drops(catalog, part);
     }
     if (SERVER_HAS(words, 0, "create or replace table", "create or replace sequence")) { /* MariaDB drops the old one */
-        return part->is_template || may_exist(catalog, words, skip_qualifiers(words, 4));
+        size_t name = skip_qualifiers(words, server_words_object_kind(words) + 1);
+        return part->is_template || may_exist(catalog, words, name);
     }
     if (SERVER_HAS(words, 0, "truncate")) {
         return part->is_template || lists_existing(catalog, words, 1);
@@ -167,7 +168,8 @@ static bool writes(const struct server_part *part) {
 
 static bool calls(const struct server_words *words, const char *routine) {
     for (size_t at = 0; at < words->count; at++) {
-        bool is_called = server_words_is_call(words, at) || (SERVER_HAS(words, 0, "call") && at + 1 == words->count);
+        bool is_call_without_brackets = SERVER_HAS(words, 0, "call") && at + 1 == words->count;
+        bool is_called = server_words_is_call(words, at) || is_call_without_brackets;
         if (is_called && strcasecmp(server_words_text(words, at), routine) == 0) {
             return true;
         }

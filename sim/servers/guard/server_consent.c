@@ -36,14 +36,15 @@ static void print_sql(const struct server_words *words) {
     bool follows_blank = false;
 
     for (const char *at = words->items[0].start; at < end; at++) {
-        bool begins_character = ((unsigned char)*at & 0xc0) != 0x80;
+        bool begins_character = ((unsigned char)*at & 0xc0) != 0x80; /* no continuation byte of UTF-8 */
         if (shown >= SHOWN_BYTES && begins_character) {
             fputs("...", stderr);
             break;
         }
 
         bool is_blank = (unsigned char)*at <= ' ';
-        if (!is_blank || !follows_blank) {
+        bool repeats_blank = is_blank && follows_blank;
+        if (!repeats_blank) {
             fputc(is_blank ? ' ' : *at, stderr);
             shown++;
         }
@@ -188,15 +189,16 @@ static void list_skipped(const struct server_consent *consent, const struct serv
         return;
     }
 
-    const char *plural = skipped.count == 1 ? "" : "s";
+    const char *plural = text_plural(skipped.count);
     if (has_steps(consent, file)) {
         fprintf(stderr, "It skips the set-up in %s: %zu statement%s up to line %u.\n", file->path, skipped.count,
                 plural, line_in_file(consent, skipped.last));
         return;
     }
 
-    bool looks_like_script = !skipped.defines && (skipped.draws || !skipped.loads);
-    if (looks_like_script) {
+    bool loads_fixed_rows = skipped.loads && !skipped.draws;
+    bool looks_like_setup = skipped.defines || loads_fixed_rows;
+    if (!looks_like_setup) {
         sql_refuse(
             consent->mistake, skipped.first,
             "this looks like a script, but the first file is the set-up, which --existing-tables skips. To run it, "
@@ -309,7 +311,7 @@ bool server_consent_obtain(struct server_consent *consent) {
         fprintf(stderr,
                 "ccsim: skipped %zu statement%s of the set-up about rights and owners (GRANT, REVOKE, "
                 "ALTER DEFAULT PRIVILEGES, OWNER TO)\n",
-                skipped, skipped == 1 ? "" : "s");
+                skipped, text_plural(skipped));
     }
     target->is_admitted = true;
     return true;

@@ -69,14 +69,17 @@ static bool is_known_to_mysql(const struct server_words *words) {
     if (SERVER_HAS(words, 0, "xa commit")) {
         return SERVER_HAS(words, words->count - 2, "one phase");
     }
-    if (!SERVER_HAS(words, 0, "create", "alter", "drop") || SERVER_FIND(words, 0, "soname") < words->count) {
+
+    bool loads_library = SERVER_FIND(words, 0, "soname") < words->count;
+    if (!SERVER_HAS(words, 0, "create", "alter", "drop") || loads_library) {
         return false;
     }
 
     size_t kind = server_words_object_kind(words);
     size_t engine = SERVER_FIND(words, kind, "engine");
     bool is_column = SERVER_HAS(words, engine - 1, "add", "column", "drop", "modify", "change", "after");
-    if (SERVER_HAS(words, kind, "table") && engine < words->count && !is_column) {
+    bool chooses_engine = engine < words->count && !is_column;
+    if (SERVER_HAS(words, kind, "table") && chooses_engine) {
         return server_words_is_among(words, SERVER_SKIP(words, engine + 1, "="), local_engines);
     }
     return server_words_match(words, kind, schema_objects) > 0 || SERVER_HAS(words, kind, "event");
@@ -129,32 +132,45 @@ static bool is_known_to_postgres(const struct server_words *words, bool has_neig
         size_t direction = SERVER_FIND(words, 1, "from", "to");
         return SERVER_HAS(words, direction, "from") && !SERVER_HAS(words, direction + 1, "program");
     }
-    return !has_neighbours && (SERVER_HAS(words, 0, "reindex") || server_words_is_local_right(words));
+
+    bool stays_in_database = SERVER_HAS(words, 0, "reindex") || server_words_is_local_right(words);
+    return stays_in_database && !has_neighbours;
+}
+
+static bool is_known_statement(const struct server_words *words, bool has_neighbours) {
+    if (server_words_match(words, 0, common_statements) > 0) {
+        return true;
+    }
+    if (words->dialect == SQL_POSTGRES) {
+        return is_known_to_postgres(words, has_neighbours);
+    }
+    return is_known_to_mysql(words);
 }
 
 static const char *doubt_of_form(const struct server_part *part, bool has_neighbours) {
     const struct server_words *words = &part->words;
     bool is_postgres = words->dialect == SQL_POSTGRES;
     if (part->kind == SERVER_PART_UNREADABLE) {
-        return is_postgres || has_neighbours ? "code that ccsim cannot read" : NULL;
+        bool needs_consent = is_postgres || has_neighbours;
+        return needs_consent ? "code that ccsim cannot read" : NULL;
     }
-    if (has_neighbours && (part->is_template || (is_postgres && part->is_dynamic))) {
+
+    bool is_in_postgres_execute = is_postgres && part->is_dynamic;
+    bool is_built_at_run_time = part->is_template || is_in_postgres_execute;
+    if (has_neighbours && is_built_at_run_time) {
         return "SQL that is built at run time";
     }
     if (part->kind == SERVER_PART_EXPRESSION) {
         return NULL;
     }
+
     if (has_neighbours && is_postgres && SERVER_HAS(words, 0, "do")) {
         return "a DO block";
     }
-
-    bool is_known = server_words_match(words, 0, common_statements) > 0;
-    if (!is_known && is_postgres) {
-        is_known = is_known_to_postgres(words, has_neighbours);
-    } else if (!is_known) {
-        is_known = is_known_to_mysql(words);
+    if (!is_known_statement(words, has_neighbours)) {
+        return "a statement that may act outside the scratch";
     }
-    return is_known ? NULL : "a statement that may act outside the scratch";
+    return NULL;
 }
 
 /* ---- The names in a statement ---- */
@@ -252,7 +268,8 @@ static const char *doubt_of_name(const struct server_target *target, const struc
 static struct server_doubt doubt_of_part(const struct server_target *target, const struct server_catalog *catalog,
                                          const struct server_part *part) {
     const struct server_words *words = &part->words;
-    struct server_doubt doubt = {doubt_of_form(part, catalog->has_neighbours), words->items[0].place, *words};
+    struct server_doubt doubt = {
+        .reason = doubt_of_form(part, catalog->has_neighbours), .place = words->items[0].place, .words = *words};
     if (catalog->is_published && SERVER_HAS(words, 0, "create table")) {
         doubt.reason = "a table that the database would publish to its subscribers";
     }

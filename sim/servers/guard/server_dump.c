@@ -40,9 +40,11 @@ static void blank_definer(const struct server_words *words) {
     }
 }
 
+enum { OWNER_WORDS = 3 }; /* OWNER TO name */
+
 static bool changes_owner(const struct server_words *words, size_t at) {
     bool renames = SERVER_HAS(words, at - 1, "rename", "column", "constraint", "attribute", "index", "key");
-    bool ends_action = at + 3 == words->count || SERVER_HAS(words, at + 3, ",");
+    bool ends_action = at + OWNER_WORDS == words->count || SERVER_HAS(words, at + OWNER_WORDS, ",");
     return SERVER_HAS(words, at, "owner to") && ends_action && !renames;
 }
 
@@ -52,16 +54,21 @@ static bool blank_rights(const struct sql_statement *statement, const struct ser
         blank_statement(statement);
         return true;
     }
+    if (!SERVER_HAS(words, 0, "alter")) {
+        return false;
+    }
 
-    for (size_t at = 2; SERVER_HAS(words, 0, "alter") && at < words->count; at++) {
+    for (size_t at = 2; at < words->count; at++) {
         if (!changes_owner(words, at)) {
             continue;
         }
 
+        /* If there are other actions, one comma must go too. */
+        size_t end = at + OWNER_WORDS;
         if (SERVER_HAS(words, at - 1, ",")) {
-            blank_words(words, at - 1, at + 3);
-        } else if (SERVER_HAS(words, at + 3, ",")) {
-            blank_words(words, at, at + 4);
+            blank_words(words, at - 1, end);
+        } else if (SERVER_HAS(words, end, ",")) {
+            blank_words(words, at, end + 1);
         } else {
             blank_statement(statement);
         }
@@ -78,26 +85,34 @@ static bool switches_role(const struct server_words *words) {
     return SERVER_HAS(words, 0, "select", "perform") && SERVER_FIND(words, 1, "set_config ( 'role'") < words->count;
 }
 
+/* A return to the own role does not count. */
+static bool has_role_switch(const struct server_words *statement) {
+    struct server_parts parts = server_parts_of(statement);
+    for (size_t i = 0; i < parts.count; i++) {
+        const struct server_words *part = &parts.items[i].words;
+        if (switches_role(part) && !SERVER_HAS(part, part->count - 1, "default", "none")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the first statement that switches to another role, or NULL. */
 static const struct sql_statement *find_role_switch(const struct server_target *target, struct sql_script *script) {
     struct sql_statements sent = server_fence_sent(target, script);
-    const struct sql_statement *found = NULL;
-    for (size_t i = 0; i < sent.count && found == NULL; i++) {
+    for (size_t i = 0; i < sent.count; i++) {
         struct sql_arena arena = {0};
         const struct sql_statement *statement = sent.items[i];
         struct server_words words =
             server_words_split(&arena, statement->text, statement->place, script->values.dialect);
-
-        struct server_parts parts = server_parts_of(&words);
-        for (size_t k = 0; k < parts.count; k++) {
-            const struct server_words *part = &parts.items[k].words;
-            if (switches_role(part) && !SERVER_HAS(part, part->count - 1, "default", "none")) {
-                found = statement;
-            }
-        }
+        bool is_switch = has_role_switch(&words);
         sql_arena_free(&arena);
+
+        if (is_switch) {
+            return statement;
+        }
     }
-    return found;
+    return NULL;
 }
 
 /* ---- The dumped database ---- */
@@ -144,7 +159,8 @@ static bool adapt(const struct sql_statement *statement, const struct server_wor
     }
 
     bool alters_local_object = SERVER_HAS(words, 0, "alter") && !SERVER_HAS(words, 1, "database", "tablespace");
-    if (keeps_rights && (alters_local_object || server_words_is_local_right(words))) {
+    bool is_local = alters_local_object || server_words_is_local_right(words);
+    if (keeps_rights && is_local) {
         return false;
     }
     return blank_rights(statement, words);
@@ -161,7 +177,8 @@ size_t server_dump_adapt(const struct server_target *target, struct sql_script *
         const struct sql_statement *statement = script->setup.items[i];
         struct server_words words =
             server_words_split(&arena, statement->text, statement->place, script->values.dialect);
-        if (adapt(statement, &words, script->dumped_database, keeps_rights) && !target->order.existing_tables) {
+        bool has_lost_rights = adapt(statement, &words, script->dumped_database, keeps_rights);
+        if (has_lost_rights && !target->order.existing_tables) {
             skipped++;
         }
         sql_arena_free(&arena);
@@ -178,14 +195,22 @@ size_t server_dump_adapt(const struct server_target *target, struct sql_script *
 
 /* The database that the statement creates or drops, depending on `verb`. Otherwise NULL. */
 static const char *database_after(const struct server_words *words, const char *verb) {
-    bool is_database =
-        SERVER_HAS(words, 1, "database") || (sql_is_innodb(words->dialect) && SERVER_HAS(words, 1, "schema"));
+    bool is_mysql_schema = sql_is_innodb(words->dialect) && SERVER_HAS(words, 1, "schema");
+    bool is_database = SERVER_HAS(words, 1, "database") || is_mysql_schema;
+    if (!SERVER_HAS(words, 0, verb) || !is_database) {
+        return NULL;
+    }
+
     size_t name = SERVER_SKIP(words, 2, "if not exists", "if exists");
     bool is_one_command = SERVER_FIND(words, 0, ";") == words->count;
-    if (!SERVER_HAS(words, 0, verb) || !is_database || !is_one_command || !server_words_is_name(words, name)) {
+    if (!is_one_command || !server_words_is_name(words, name)) {
         return NULL;
     }
     return server_words_text(words, name);
+}
+
+static bool is_use_of(const struct server_words *words, const char *database) {
+    return words->count == 2 && SERVER_HAS(words, 0, "use") && strcmp(server_words_text(words, 1), database) == 0;
 }
 
 static void blank_database(const struct server_target *target, struct sql_script *script,
@@ -199,8 +224,8 @@ static void blank_database(const struct server_target *target, struct sql_script
             server_words_split(&arena, statement->text, statement->place, script->values.dialect);
         const char *dropped = database_after(&words, "drop");
         bool makes_room = !is_created && dropped != NULL && strcmp(dropped, database) == 0;
-        bool enters = statement->session < 0 && words.count == 2 && SERVER_HAS(&words, 0, "use") &&
-                      strcmp(server_words_text(&words, 1), database) == 0;
+        bool is_in_setup = statement->session < 0;
+        bool enters = is_in_setup && is_use_of(&words, database);
 
         if (statement == creation || makes_room || enters) {
             blank_statement(statement);

@@ -27,27 +27,47 @@ static const char *const before_object[] = {
 /* Whether the statement is one call of set_config with plain values. */
 static bool only_calls_set_config(const struct server_words *words) {
     size_t at = server_words_match(words, 0, SERVER_PHRASES("select set_config (", "select pg_catalog . set_config ("));
-    return at > 0 && SERVER_HAS(words, at + 1, ",") && SERVER_HAS(words, at + 3, ", false )") && words->count == at + 6;
+    if (at == 0) {
+        return false;
+    }
+
+    /* Six words must follow: NAME , VALUE , false ) */
+    return SERVER_HAS(words, at + 1, ",") && SERVER_HAS(words, at + 3, ", false )") && words->count == at + 6;
+}
+
+/* Whether the statement makes a setting that stays with its connection. */
+static bool is_lasting_setting(const struct server_words *words) {
+    if (SERVER_HAS(words, 0, "set transaction", "set constraints", "set statement", "pragma user_version",
+                   "pragma application_id", "pragma wal_checkpoint", "pragma optimize")) {
+        return false;
+    }
+
+    if (words->dialect == SQL_POSTGRES) {
+        if (SERVER_HAS(words, 0, "set local")) {
+            return false;
+        }
+        if (SERVER_HAS(words, 0, "reset", "discard") || only_calls_set_config(words)) {
+            return true;
+        }
+    }
+
+    if (SERVER_HAS(words, 0, "pragma")) {
+        size_t behind_name = SERVER_HAS(words, 2, ".") ? 4 : 2; /* PRAGMA schema.name, or PRAGMA name */
+        return SERVER_HAS(words, behind_name, "=", "(");
+    }
+    return SERVER_HAS(words, 0, "set");
 }
 
 enum server_kind server_fence_kind(const struct sql_statement *statement, enum sql_dialect dialect) {
     struct sql_arena arena = {0};
     struct server_words words = server_words_split(&arena, statement->text, statement->place, dialect);
-    size_t sign = SERVER_HAS(&words, 2, ".") ? 4 : 2;
-    bool sets_pragma = SERVER_HAS(&words, 0, "pragma") && SERVER_HAS(&words, sign, "=", "(");
-    bool is_setting = SERVER_HAS(&words, 0, "set") || sets_pragma;
-    bool is_brief = SERVER_HAS(&words, 0, "set transaction", "set constraints", "set statement", "pragma user_version",
-                               "pragma application_id", "pragma wal_checkpoint", "pragma optimize");
-    if (dialect == SQL_POSTGRES) {
-        is_setting = is_setting || SERVER_HAS(&words, 0, "reset", "discard") || only_calls_set_config(&words);
-        is_brief = is_brief || SERVER_HAS(&words, 0, "set local");
-    }
+    bool is_setting = is_lasting_setting(&words);
     sql_arena_free(&arena);
 
     if (words.count == 0) {
         return SERVER_BLANK;
     }
-    return is_setting && !is_brief ? SERVER_SETTING : SERVER_ORDINARY;
+    return is_setting ? SERVER_SETTING : SERVER_ORDINARY;
 }
 
 bool server_fence_skips(const struct server_target *target, const struct sql_statement *statement) {
@@ -88,7 +108,8 @@ struct sql_statements server_fence_sent(const struct server_target *target, stru
 bool server_fence_is_other(const struct server_target *target, const struct server_words *words, size_t at) {
     const char *name = server_words_text(words, at);
     bool writes = SERVER_HAS(words, 0, "update", "truncate", "delete", "insert");
-    if (strcasecmp(name, "information_schema") == 0 || (strcasecmp(name, "performance_schema") == 0 && !writes)) {
+    bool reads_statistics = strcasecmp(name, "performance_schema") == 0 && !writes;
+    if (strcasecmp(name, "information_schema") == 0 || reads_statistics) {
         return false;
     }
     return server_names_has(&target->others, name);
@@ -99,8 +120,11 @@ static bool follows_in_list_of_tables(const struct server_words *words, size_t a
         return false;
     }
 
+    /* Walk back to the keyword that begins the list, without leaving the present brackets. */
     int depth = 0;
-    for (size_t i = at - 1; i < words->count && depth >= 0; i--) {
+    size_t i = at;
+    while (i > 0 && depth >= 0) {
+        i--;
         if (SERVER_HAS(words, i, ")")) {
             depth++;
         } else if (SERVER_HAS(words, i, "(")) {
@@ -150,7 +174,10 @@ static void check_name(const struct server_target *target, const struct server_w
     if (!has_dot && !SERVER_HAS(words, at - 1, "schema")) {
         return;
     }
-    if (!server_fence_is_other(target, words, at) || (has_dot && !server_fence_is_qualifier(words, at))) {
+    if (!server_fence_is_other(target, words, at)) {
+        return;
+    }
+    if (has_dot && !server_fence_is_qualifier(words, at)) {
         return;
     }
 
@@ -262,26 +289,33 @@ static bool is_quoted_body(const struct server_words *words, size_t at) {
     if (words->dialect != SQL_POSTGRES || !server_words_is_string(words, at)) {
         return false;
     }
-    return SERVER_HAS(words, 0, "do") || (SERVER_HAS(words, 0, "create") && SERVER_HAS(words, at - 1, "as"));
+    bool is_routine_body = SERVER_HAS(words, 0, "create") && SERVER_HAS(words, at - 1, "as");
+    return SERVER_HAS(words, 0, "do") || is_routine_body;
+}
+
+static void check_commands_and_bodies(const struct server_target *target, const struct server_words *words,
+                                      struct sql_mistake *mistake) {
+    for (size_t at = 0; at < words->count; at++) {
+        bool begins_statement = at == 0 || SERVER_HAS(words, at - 1, ";");
+        if (begins_statement && server_words_match(words, at, server_commands) > 0) {
+            refuse_command(target, words, at, mistake);
+        }
+        if (is_quoted_body(words, at)) {
+            struct server_words body = server_words_in_string(words, at);
+            check_words(target, &body, mistake);
+        }
+    }
 }
 
 static void check_statement(const struct server_target *target, const struct sql_statement *statement,
                             struct sql_mistake *mistake) {
     struct sql_arena arena = {0};
     struct server_words words = server_words_split(&arena, statement->text, statement->place, target->driver->dialect);
+
     bool is_kept_right = statement->session < 0 && server_words_is_local_right(&words); /* see server_dump.h */
-
-    for (size_t at = 0; at < words.count && !is_kept_right; at++) {
-        bool begins_statement = at == 0 || SERVER_HAS(&words, at - 1, ";");
-        if (begins_statement && server_words_match(&words, at, server_commands) > 0) {
-            refuse_command(target, &words, at, mistake);
-        }
-        if (is_quoted_body(&words, at)) {
-            struct server_words body = server_words_in_string(&words, at);
-            check_words(target, &body, mistake);
-        }
+    if (!is_kept_right) {
+        check_commands_and_bodies(target, &words, mistake);
     }
-
     check_words(target, &words, mistake);
     sql_arena_free(&arena);
 }

@@ -94,7 +94,7 @@ static void add_assigned_texts(const struct server_words *body, const struct sql
 static size_t find_dynamic_sql(const struct server_code *code, const struct server_words *words) {
     if (sql_is_innodb(words->dialect)) {
         if (SERVER_HAS(words, 0, "prepare")) {
-            return 3;
+            return 3; /* behind PREPARE name FROM */
         }
         return server_words_match(words, 0, SERVER_PHRASES("execute immediate"));
     }
@@ -142,7 +142,8 @@ static bool divide_dynamic_sql(const struct server_code *code, const struct serv
 
     struct server_code dynamic = *code;
     dynamic.is_dynamic = true;
-    dynamic.is_template = code->is_template || !is_one_word || !server_words_is_string(words, at);
+    bool is_literal = is_one_word && server_words_is_string(words, at);
+    dynamic.is_template = code->is_template || !is_literal;
     divide_inner(&dynamic, inner);
     return true;
 }
@@ -205,7 +206,8 @@ static size_t find_inner_statement(const struct server_words *words) {
         return skip_characteristics(words, SERVER_FIND(words, kind, "for each row") + 3);
     }
 
-    size_t behind_parameters = SERVER_FIND(words, SERVER_FIND(words, kind, "(") + 1, ")") + 1;
+    size_t parameters = SERVER_FIND(words, kind, "(") + 1;
+    size_t behind_parameters = SERVER_FIND(words, parameters, ")") + 1;
     if (SERVER_HAS(words, kind, "procedure")) {
         return skip_characteristics(words, behind_parameters);
     }
@@ -239,7 +241,8 @@ static size_t control_length(const struct server_words *words) {
         return SERVER_FIND(words, 1, "then") + 1;
     }
     if (SERVER_HAS(words, 0, "while", "for", "foreach")) {
-        return SERVER_FIND(words, 1, sql_is_innodb(words->dialect) ? "do" : "loop") + 1;
+        const char *last_word = sql_is_innodb(words->dialect) ? "do" : "loop";
+        return SERVER_FIND(words, 1, last_word) + 1;
     }
     if (SERVER_HAS(words, 0, "declare") && SERVER_HAS(words, 2, "handler for")) {
         return skip_handler_conditions(words, 4);
@@ -284,7 +287,9 @@ static size_t take_part(struct server_code *code, const struct server_words *wor
     if (dynamic_sql > 0 && !divide_dynamic_sql(code, &part, dynamic_sql)) {
         add(code, SERVER_PART_UNREADABLE, part);
     }
-    if (part.dialect == SQL_POSTGRES && (SERVER_HAS(&part, 0, "do") || defines_routine(&part))) {
+
+    bool has_body = SERVER_HAS(&part, 0, "do") || defines_routine(&part);
+    if (part.dialect == SQL_POSTGRES && has_body) {
         divide_quoted_body(code, &part);
     }
     return length;

@@ -32,7 +32,8 @@ static void add_tokens(struct server_words *words, struct sql_lexer lexer) {
         if (is_executable && sql_is_innodb(lexer.dialect)) {
             const char *version = strchr(token.start, '!') + 1;
             const char *text = version + strspn(version, "0123456789");
-            add_tokens(words, (struct sql_lexer){text, token.start + token.length - 2, token.place, lexer.dialect});
+            const char *end = token.start + token.length - strlen("*/");
+            add_tokens(words, (struct sql_lexer){text, end, token.place, lexer.dialect});
         }
     }
 }
@@ -155,8 +156,7 @@ const char *server_words_opening(const struct server_words *words, size_t at) {
         text_add(&text, " %s", server_words_text(words, i));
     }
 
-    const char *opening = sql_arena_string(words->arena, text.bytes, text.length);
-    return opening;
+    return sql_arena_string(words->arena, text.bytes, text.length);
 }
 
 /* ---- Forms of statements ---- */
@@ -166,7 +166,7 @@ static bool touches_previous(const struct server_words *words, size_t at) {
 }
 
 size_t server_words_skip_definer(const struct server_words *words, size_t at) {
-    size_t end = at + 3;
+    size_t end = at + 3; /* behind DEFINER = user */
     while (touches_previous(words, end)) {
         end++;
     }
