@@ -10,6 +10,7 @@
 #include "sim/experiments/preload/result_pipe.h"
 #include "sim/system/shared_memory.h"
 
+enum { READ_END, WRITE_END };
 enum { PIPE_BYTES = 1 << 20 }; /* a whole report fits, so the driver need not wait for the reader */
 
 static size_t shared_bytes(const struct server_drivers *drivers) {
@@ -22,21 +23,21 @@ static bool fork_driver(struct server_drivers *drivers, size_t number, void (*dr
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return false;
     }
-    fcntl(ends[1], F_SETPIPE_SZ, PIPE_BYTES);
+    fcntl(ends[WRITE_END], F_SETPIPE_SZ, PIPE_BYTES);
 
     pid_t parent = getpid();
     process->id = fork();
     if (process->id == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
-        process->reports = ends[1];
+        process->reports = ends[WRITE_END];
         if (getppid() == parent) {
             drive(context, number);
         }
         _exit(0);
     }
 
-    close(ends[1]);
-    process->reports = ends[0];
+    close(ends[WRITE_END]);
+    process->reports = ends[READ_END];
     process->has_ended = process->id < 0;
     return process->id > 0;
 }

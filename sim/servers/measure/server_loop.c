@@ -6,11 +6,12 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
 #include <sys/timerfd.h>
 
 #include "sim/servers/measure/server_bench.h"
 
-enum { EVENTS_MAX = 256 };
+enum { EVENTS_MAX = 256, NO_EVENTS = 0, NO_TIMEOUT = -1 };
 
 _Static_assert(POLLIN == EPOLLIN && POLLOUT == EPOLLOUT && POLLPRI == EPOLLPRI, "a link's events suit epoll too");
 
@@ -60,13 +61,12 @@ void server_loop_open(struct server_bench *bench) {
 
 /* ---- Timers ---- */
 
-static int64_t earlier(int64_t a_ns, int64_t b_ns) { return a_ns < b_ns ? a_ns : b_ns; }
-
 static int64_t next_due_ns(const struct server_bench *bench) {
-    int64_t due_ns = earlier(bench->end_ns, earlier(bench->due_ns, bench->sampler.due_ns));
-    due_ns = earlier(due_ns, bench->tally.interval_end_ns); /* a stalled run has no other event */
+    int64_t due_ns = MIN(bench->end_ns, bench->due_ns);
+    due_ns = MIN(due_ns, bench->sampler.due_ns);
+    due_ns = MIN(due_ns, bench->tally.interval_end_ns); /* a stalled run has no other event */
     if (bench->free != NULL) {
-        due_ns = earlier(due_ns, bench->arrival_ns);
+        due_ns = MIN(due_ns, bench->arrival_ns);
     }
     return due_ns;
 }
@@ -97,7 +97,7 @@ static void fire_timers(struct server_bench *bench, int64_t now_ns) {
             }
             server_user_advance(bench, user);
         }
-        bench->due_ns = earlier(bench->due_ns, user->due_ns);
+        bench->due_ns = MIN(bench->due_ns, user->due_ns);
     }
 }
 
@@ -107,7 +107,7 @@ static void serve_connection(struct server_bench *bench, struct server_connectio
     struct server_link *link = connection->link;
     if (!connection->is_busy) {
         /* The server has sent a notice or has closed the connection. The next statement will find that. */
-        subscribe(bench, &connection->source, link->descriptor, 0);
+        subscribe(bench, &connection->source, link->descriptor, NO_EVENTS);
         return;
     }
     if (!link->driver->resume(link)) {
@@ -122,11 +122,11 @@ static void serve_connection(struct server_bench *bench, struct server_connectio
 
 static void serve(struct server_bench *bench, const struct epoll_event *events, int count) {
     struct server_sampler *sampler = &bench->sampler;
-    bool has_sample = false;
+    bool is_sampler_ready = false;
     for (int i = 0; i < count; i++) {
         struct server_source *source = events[i].data.ptr;
         if (source == &sampler->source) {
-            has_sample = true;
+            is_sampler_ready = true;
         } else if (source == &bench->loop.wake_up_source) {
             server_bench_await_wake_up(bench);
             server_sampler_charge(bench);
@@ -142,9 +142,10 @@ static void serve(struct server_bench *bench, const struct epoll_event *events, 
     server_users_admit(bench);
     server_tally_catch_up(bench, now_ns);
 
-    if (has_sample && !sampler->is_busy) {
-        subscribe(bench, &sampler->source, sampler->link->descriptor, 0);
-    } else if (has_sample || sampler->due_ns <= now_ns) {
+    if (is_sampler_ready && !sampler->is_busy) {
+        /* No query is under way, so this is a notice or a lost connection. */
+        subscribe(bench, &sampler->source, sampler->link->descriptor, NO_EVENTS);
+    } else if (is_sampler_ready || sampler->due_ns <= now_ns) {
         server_sampler_advance(bench);
     }
 }
@@ -160,7 +161,8 @@ void server_loop_run(struct server_bench *bench) {
         int64_t due_ns = next_due_ns(bench);
         if (due_ns > now_ns) {
             set_alarm(bench, due_ns);
-            timeout_ms = bench->live.mistake.found ? 0 : -1;
+            bool has_alarm = !bench->live.mistake.found;
+            timeout_ms = has_alarm ? NO_TIMEOUT : 0;
         }
 
         struct epoll_event events[EVENTS_MAX];

@@ -82,8 +82,12 @@ static double ticks_if_other_program(const char *proc, const char *process) {
     char line[1024];
     bool is_read = fgets(line, sizeof line, file) != NULL;
     fclose(file);
+    if (!is_read) {
+        return 0;
+    }
 
-    const char *name_end = is_read ? strrchr(line, ')') : NULL;
+    /* The line begins with "PID (NAME) R", where R is one letter for the state. */
+    const char *name_end = strrchr(line, ')');
     if (name_end == NULL || strlen(name_end) < strlen(") R")) {
         return 0;
     }

@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "sim/core/base/digest.h"
@@ -35,13 +36,13 @@ size_t server_measure_connections(const struct run_spec *spec) {
     if (demand.is_open) {
         return (size_t)(mpl != OPTION_UNLIMITED ? mpl : demand.clients + SERVER_OPEN_CONNECTIONS);
     }
-    return (size_t)(mpl < demand.clients ? mpl : demand.clients);
+    return (size_t)MIN(mpl, demand.clients);
 }
 
 size_t server_measure_drivers(const struct run_spec *spec) {
-    size_t wanted = spec->system.drivers > 1 ? (size_t)spec->system.drivers : 1;
+    size_t wanted = (size_t)MAX(spec->system.drivers, 1);
     size_t connections = server_measure_connections(spec);
-    return wanted < connections ? wanted : connections;
+    return MIN(wanted, connections);
 }
 
 /* ---- Collecting the drivers' reports ---- */
@@ -56,7 +57,8 @@ struct server_collector {
 
 static void fail_driver(struct server_script *live, const char *reason) {
     if (!live->mistake.found) {
-        live->is_lost = live->has_shortage = true;
+        live->is_lost = true;
+        live->has_shortage = true;
         sql_refuse(&live->mistake, (struct sql_place){0}, "a driver has failed: %s", reason);
     }
 }
@@ -93,9 +95,12 @@ static bool take_reports(struct server_collector *collector) {
     for (size_t i = 0; i < count && !mistake->found; i++) {
         take_report(collector, i);
     }
+    if (!drivers->shared->is_stopped) {
+        return !mistake->found;
+    }
 
     /* A driver that has failed stops the others, and its mistake may come in a later report than their ends. */
-    for (size_t i = 0; i < count && drivers->shared->is_stopped; i++) {
+    for (size_t i = 0; i < count; i++) {
         while (!drivers->processes.items[i].has_ended && !mistake->found) {
             take_report(collector, i);
         }
@@ -116,7 +121,8 @@ static void collect(struct server_collector *collector) {
         if (!take_reports(collector)) {
             return;
         }
-        if (server_total_close_interval(&collector->total, &collector->first) && remarks->observe != NULL) {
+        bool has_new_sample = server_total_close_interval(&collector->total, &collector->first);
+        if (has_new_sample && remarks->observe != NULL) {
             remarks->observe(remarks->observer, collector->total.result);
         }
     }
@@ -124,7 +130,8 @@ static void collect(struct server_collector *collector) {
     /* SQLite has no server, so its clients always run on its own CPUs. */
     const struct server_link *control = collector->bench->live.target->control;
     struct server_machine after = server_machine_read("/proc");
-    remarks->disturbances = server_machine_judge(&before, &after, control != NULL && !server_is_remote(control));
+    bool is_server_local = control != NULL && !server_is_remote(control);
+    remarks->disturbances = server_machine_judge(&before, &after, is_server_local);
     remarks->driver_cpu_share = collector->total.driver_cpu_share;
     server_total_add_warnings(&collector->total, &remarks->warnings);
 }
@@ -239,8 +246,11 @@ static void audit(struct server_script *live, struct run_result *result) {
     for (size_t i = 0; i < live->script.invariants.count && !live->mistake.found; i++) {
         const struct sql_invariant *invariant = &live->script.invariants.items[i];
         if (!server_script_holds(live, invariant)) {
-            const char *excuse = live->starts_false[i] ? " It was false from the start, before any client ran." : "";
-            text_add(message, "the invariant `%s` does not hold.%s\n", invariant->name, excuse);
+            text_add(message, "the invariant `%s` does not hold.", invariant->name);
+            if (live->starts_false[i]) {
+                text_add(message, " It was false from the start, before any client ran.");
+            }
+            text_add(message, "\n");
         }
         result->audit = message->length > 0 ? RUN_AUDIT_BROKEN : RUN_AUDIT_OK;
     }

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/core/base/sort.h"
 #include "sim/servers/driver/server_innodb.h"
 
 void server_sampler_open(struct server_bench *bench) {
@@ -44,7 +45,9 @@ void server_sampler_open(struct server_bench *bench) {
     if (driver->fallback_waiters != NULL && !server_run(sampler->link, driver->waiters)) {
         sampler->query = driver->fallback_waiters;
     }
-    sampler->probes = sql_is_innodb(driver->dialect) && server_innodb_begin(sampler->link);
+    if (sql_is_innodb(driver->dialect)) {
+        sampler->probes = server_innodb_begin(sampler->link);
+    }
 }
 
 static bool has_ended_since_question(const struct server_bench *bench, const struct server_execution *execution) {
@@ -83,7 +86,11 @@ void server_sampler_charge(struct server_bench *bench) {
     int64_t now_ns = server_bench_now_ns(bench);
     for (size_t i = 0; i < bench->connection_count; i++) {
         const struct server_connection *connection = &bench->connections[i];
-        const struct server_execution *waiter = is_waiting(connection) ? find_waiter(bench, connection, now_ns) : NULL;
+        if (!is_waiting(connection)) {
+            continue;
+        }
+
+        const struct server_execution *waiter = find_waiter(bench, connection, now_ns);
         if (waiter != NULL) {
             server_tally_wait(bench, waiter, bench->sampler.previous_ns, now_ns);
         }
@@ -117,22 +124,17 @@ static bool ask(struct server_bench *bench) {
     }
 
     bench->drivers.shared->asked_ns = server_bench_now_ns(bench);
+    if (sampler->link == NULL) { /* SQLite needs no query */
+        return true;
+    }
     if (!sampler->probes) {
-        return sampler->link == NULL || server_send(sampler->link, sampler->query);
+        return server_send(sampler->link, sampler->query);
     }
 
     SCOPED_TEXT(probe);
     server_innodb_add_probe(&probe);
     snprintf(sampler->probing_query, sizeof sampler->probing_query, "%s UNION %s", probe.bytes, sampler->query);
     return server_send(sampler->link, sampler->probing_query);
-}
-
-static int by_id(const void *left, const void *right) {
-    int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
-    if (a == b) {
-        return 0;
-    }
-    return a < b ? -1 : 1;
 }
 
 static void publish_waiters(const struct server_bench *bench) {
@@ -143,11 +145,11 @@ static void publish_waiters(const struct server_bench *bench) {
         const char *cell = server_cell(answer, i + 1, 0);
         ids[i] = cell != NULL ? strtoll(cell, NULL, 10) : -1;
     }
-    qsort(ids, count, sizeof *ids, by_id);
+    qsort(ids, count, sizeof *ids, sort_by_int64);
 
     for (size_t i = 0; i < bench->drivers.connection_count; i++) {
         struct server_shared_connection *connection = &bench->drivers.shared->connections[i];
-        bool is_listed = bsearch(&connection->id, ids, count, sizeof *ids, by_id) != NULL;
+        bool is_listed = bsearch(&connection->id, ids, count, sizeof *ids, sort_by_int64) != NULL;
         atomic_store_explicit(&connection->is_waiting, is_listed, memory_order_release);
     }
     mem_free(ids);
@@ -184,8 +186,8 @@ void server_sampler_advance(struct server_bench *bench) {
     server_sampler_charge(bench);
 
     int64_t pause_ns = bench->live.target->driver->sample_ns;
-    sampler->due_ns =
-        sampler->previous_ns + pause_ns + (int64_t)stream_below(&sampler->stream, (uint64_t)pause_ns / 2 + 1);
+    int64_t jitter_ns = (int64_t)stream_below(&sampler->stream, (uint64_t)pause_ns / 2 + 1);
+    sampler->due_ns = sampler->previous_ns + pause_ns + jitter_ns;
 }
 
 void server_sampler_finish(struct server_bench *bench) {

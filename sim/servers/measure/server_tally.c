@@ -1,6 +1,7 @@
 /* server_tally.c - counts what the clients of one driver do, and reports the counts of each interval. */
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "sim/core/base/digest.h"
@@ -20,9 +21,9 @@ static struct run_result *result_of(struct server_bench *bench, size_t type, int
 }
 
 static int64_t in_window_ns(const struct server_bench *bench, int64_t from_ns, int64_t to_ns) {
-    from_ns = from_ns > bench->start_ns ? from_ns : bench->start_ns;
-    to_ns = to_ns < bench->end_ns ? to_ns : bench->end_ns;
-    return to_ns > from_ns ? to_ns - from_ns : 0;
+    from_ns = MAX(from_ns, bench->start_ns);
+    to_ns = MIN(to_ns, bench->end_ns);
+    return MAX(to_ns - from_ns, 0);
 }
 
 /* ---- Reports ---- */
@@ -94,6 +95,18 @@ static struct blame_entry *blame_of(struct server_bench *bench, enum blame_kind 
     return entry;
 }
 
+/* The caller frees the text. */
+static char *describe_cause(enum reason reason, const char *message) {
+    struct text cause = {0};
+    if (reason != REASON_NONE) {
+        encoding_add_short(reason_texts[reason].name, CAUSE_BYTES_MAX, &cause);
+    } else {
+        text_add(&cause, "errors such as: ");
+        encoding_add_short(message, CAUSE_BYTES_MAX, &cause);
+    }
+    return cause.bytes;
+}
+
 /* A server's message may name a value, so each statement keeps only its first one. */
 void server_tally_error(struct server_bench *bench, const struct server_user *user, const char *message,
                         int64_t now_ns) {
@@ -101,17 +114,19 @@ void server_tally_error(struct server_bench *bench, const struct server_user *us
     if (!server_bench_counts(bench, now_ns)) {
         return;
     }
+
     bool is_abort = user->reason != REASON_NONE;
-    struct blame_entry *entry =
-        blame_of(bench, is_abort ? BLAME_FAILURE : BLAME_ROLLBACK, server_user_statement(bench, user), user->reason);
-    if (entry->count++ == 0) {
-        struct text cause = {0};
-        text_add(&cause, "%s", is_abort ? "" : "errors such as: ");
-        encoding_add_short(is_abort ? reason_texts[user->reason].name : message, CAUSE_BYTES_MAX, &cause);
-        entry->words[BLAME_CAUSE] = cause.bytes;
+    enum blame_kind kind = is_abort ? BLAME_FAILURE : BLAME_ROLLBACK;
+    struct blame_entry *entry = blame_of(bench, kind, server_user_statement(bench, user), user->reason);
+    if (entry->count == 0) {
+        entry->words[BLAME_CAUSE] = describe_cause(user->reason, message);
     }
-    for (int i = 0; is_abort && i < result_count(bench); i++) {
-        result_of(bench, user->type, i)->aborts_by_reason[user->reason]++;
+    entry->count++;
+
+    if (is_abort) {
+        for (int i = 0; i < result_count(bench); i++) {
+            result_of(bench, user->type, i)->aborts_by_reason[user->reason]++;
+        }
     }
 }
 
@@ -135,6 +150,7 @@ void server_tally_arrival(struct server_bench *bench, size_t type, int64_t at_ns
 static void count_end(const struct server_bench *bench, const struct server_user *user, enum server_end end,
                       int64_t now_ns, struct run_result *result) {
     int64_t response_ns = now_ns - user->submitted_ns;
+    bool is_first_half = now_ns - bench->start_ns < bench->end_ns - now_ns;
     if (user->terminal == 0) {
         result->live_change--;
     }
@@ -142,7 +158,7 @@ static void count_end(const struct server_bench *bench, const struct server_user
     switch (end) {
     case SERVER_COMMITTED:
         result->commits++;
-        if (now_ns - bench->start_ns < bench->end_ns - now_ns) {
+        if (is_first_half) {
             result->commits_first_half++;
         }
         result->response_sum_ns += (double)response_ns;
@@ -188,14 +204,17 @@ void server_tally_wait(struct server_bench *bench, const struct server_execution
     struct server_user *user = waiter->user;
     int64_t counted_ns = in_window_ns(bench, from_ns, to_ns);
     server_tally_catch_up(bench, to_ns);
-    if (user->number == waiter->number && user->phase != SERVER_RESTING) {
+
+    bool is_still_running = user->number == waiter->number && user->phase != SERVER_RESTING;
+    if (is_still_running) {
         user->wait_ns += to_ns - from_ns;
     } else {
         add_wait(bench, (size_t)waiter->statement->session, counted_ns);
     }
+
     if (counted_ns > 0) {
         struct blame_entry *entry = blame_of(bench, BLAME_STATEMENT, waiter->statement, 0);
-        entry->count = (double)NAN;
+        entry->count = (double)NAN; /* samples do not tell the number of waits */
         entry->wait_ns += (double)counted_ns;
         for (int i = 0; i < result_count(bench); i++) {
             result_of(bench, (size_t)waiter->statement->session, i)->blocked_area_ns += (double)counted_ns;
@@ -232,7 +251,11 @@ static void count_unfinished(struct server_bench *bench) {
 static void count_fairness(struct server_bench *bench) {
     struct run_result *counts = &bench->tally.report.counts;
     counts->terminals = bench->demand.is_open ? 0 : bench->users.count;
-    for (size_t i = 0; i < bench->users.count && !bench->demand.has_own; i++) {
+    if (bench->demand.has_own) {
+        return;
+    }
+
+    for (size_t i = 0; i < bench->users.count; i++) {
         double commits = (double)bench->users.items[i]->commits;
         counts->fairness_sum += commits;
         counts->fairness_sum_of_squares += commits * commits;

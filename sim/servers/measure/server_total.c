@@ -1,6 +1,7 @@
 #include "sim/servers/measure/server_total.h"
 
 #include <math.h>
+#include <sys/param.h>
 
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/stats/trend.h"
@@ -17,7 +18,7 @@ static int64_t next_series_ns(const struct run_spec *spec, int64_t after_ns) {
         return INT64_MAX;
     }
     int64_t next_ns = (after_ns / spec->series_ns + 1) * spec->series_ns;
-    return next_ns < spec->duration_ns ? next_ns : spec->duration_ns;
+    return MIN(next_ns, spec->duration_ns);
 }
 
 static int64_t next_batch_ns(const struct run_spec *spec, int64_t after_ns) {
@@ -32,8 +33,8 @@ static int64_t next_batch_ns(const struct run_spec *spec, int64_t after_ns) {
 int64_t server_total_interval_end_ns(const struct run_spec *spec, int64_t start_ns) {
     int64_t series_ns = next_series_ns(spec, start_ns);
     int64_t batch_ns = next_batch_ns(spec, start_ns);
-    int64_t sample_ns = series_ns < batch_ns ? series_ns : batch_ns;
-    return sample_ns < spec->duration_ns ? sample_ns : spec->duration_ns;
+    int64_t sample_ns = MIN(series_ns, batch_ns);
+    return MIN(sample_ns, spec->duration_ns);
 }
 
 /* ---- Sums ---- */
@@ -133,7 +134,8 @@ static struct run_sample take_sample(const struct run_result *result, int64_t ti
 
 static void forget_waits(struct run_samples *samples) {
     for (size_t i = 0; i < samples->count; i++) {
-        samples->items[i].wait_sum_ns = samples->items[i].blocked_area_ns = (double)NAN;
+        samples->items[i].wait_sum_ns = (double)NAN;
+        samples->items[i].blocked_area_ns = (double)NAN;
     }
 }
 
@@ -141,14 +143,17 @@ static void complete(const struct run_spec *spec, const struct server_report_hea
     result->is_measured = true;
     result->sim_seconds = (double)head->measured_ns / 1e9;
     result->warmup_seconds = (double)spec->warmup_ns / 1e9;
-    result->live_area_ns = result->versions_area_ns = result->versions_dead_area_ns = (double)NAN;
+    result->live_area_ns = (double)NAN;
+    result->versions_area_ns = (double)NAN;
+    result->versions_dead_area_ns = (double)NAN;
     for (int cause = 0; cause < TIME_CAUSES; cause++) {
         result->time_ns[cause] = (double)NAN;
     }
 
     /* The time after the last sample is assumed to have had as many waiters as the time before it. */
     if (head->lacks_waits) {
-        result->wait_sum_ns = result->blocked_area_ns = (double)NAN;
+        result->wait_sum_ns = (double)NAN;
+        result->blocked_area_ns = (double)NAN;
         forget_waits(&result->samples);
         forget_waits(&result->batches);
     } else if (head->is_last) {
@@ -162,7 +167,8 @@ bool server_total_close_interval(struct server_total *total, const struct server
     int64_t end_ns = head->interval_end_ns;
 
     struct run_sample sample = take_sample(result, end_ns);
-    if (next_batch_ns(spec, end_ns - 1) == end_ns) {
+    bool ends_batch = next_batch_ns(spec, end_ns - 1) == end_ns;
+    if (ends_batch) {
         vector_push(&result->batches, sample);
     }
     bool is_in_series = next_series_ns(spec, end_ns - 1) == end_ns;
@@ -192,7 +198,8 @@ void server_total_add_warnings(const struct server_total *total, struct text *wa
     trend_add_warnings(total->spec, result, warnings);
 
     double response_ns = result->response_sum_ns + result->rollback_response_sum_ns;
-    if (result->gave_up == 0 && response_ns < (1 - UNFINISHED_SHARE) * result->active_area_ns) {
+    bool has_much_unfinished_time = response_ns < (1 - UNFINISHED_SHARE) * result->active_area_ns;
+    if (result->gave_up == 0 && has_much_unfinished_time) {
         bool mostly_aborts = count_aborts(result) > result->commits;
         text_add(warnings,
                  "the response and wait times are too low, because they omit the transactions that were "

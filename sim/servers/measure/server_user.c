@@ -2,6 +2,7 @@
  *
  * The random streams have the keys of the simulator's (sim/core/exec/traffic.c), so both send the same transactions. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/exec/backoff.h"
 #include "sim/servers/driver/server_error.h"
@@ -10,7 +11,12 @@
 
 static void open_stream(const struct server_bench *bench, struct stream *stream, enum stream_purpose purpose,
                         uint64_t owner, uint64_t number) {
-    stream_open(stream, &(struct stream_key){bench->spec->seed, bench->spec->replication, purpose, owner, number});
+    struct stream_key key = {.seed = bench->spec->seed,
+                             .replication = bench->spec->replication,
+                             .purpose = purpose,
+                             .owner = owner,
+                             .number = number};
+    stream_open(stream, &key);
 }
 
 static size_t latest_step(const struct server_bench *bench, const struct server_user *user) {
@@ -57,8 +63,11 @@ static void give_connection(struct server_bench *bench, struct server_user *user
     if (user->connection == NULL) {
         return;
     }
+
     if (is_pooled(bench, user)) {
-        bench->free_since_ns = bench->free == NULL ? now_ns : bench->free_since_ns;
+        if (bench->free == NULL) {
+            bench->free_since_ns = now_ns;
+        }
         user->connection->next = bench->free;
         bench->free = user->connection;
     }
@@ -72,9 +81,14 @@ static void ask_for_connection(struct server_bench *bench, struct server_user *u
         take_connection(bench, user, now_ns);
         return;
     }
+
     pause_user(user, SERVER_QUEUING, SERVER_NEVER);
     user->next = NULL;
-    *(bench->queue_first == NULL ? &bench->queue_first : &bench->queue_last->next) = user;
+    if (bench->queue_first == NULL) {
+        bench->queue_first = user;
+    } else {
+        bench->queue_last->next = user;
+    }
     bench->queue_last = user;
 }
 
@@ -101,11 +115,18 @@ static void submit(struct server_bench *bench, struct server_user *user, uint64_
     if (bench->client_id != SIZE_MAX) {
         session->variables[bench->client_id] = session->number;
     }
+
     user->number = number;
-    user->submitted_ns = user->queued_ns = at_ns;
-    user->admission_ns = user->wait_ns = 0;
-    user->aborts = user->position = session->branches.count = 0;
-    user->has_rolled_back = session->has_retried = false;
+    user->position = 0;
+    user->aborts = 0;
+    user->has_rolled_back = false;
+    user->submitted_ns = at_ns;
+    user->queued_ns = at_ns;
+    user->admission_ns = 0;
+    user->wait_ns = 0;
+
+    session->branches.count = 0;
+    session->has_retried = false;
     sql_bookmark_set(&user->bookmark, session, 0);
     collect(bench);
 }
@@ -115,14 +136,19 @@ static void finish(struct server_bench *bench, struct server_user *user, enum se
     server_tally_end(bench, user, end, now_ns);
     give_connection(bench, user, now_ns);
     pause_user(user, SERVER_RESTING, SERVER_NEVER);
+
     if (user->terminal == 0) {
         user->next = bench->idle;
         bench->idle = user;
-    } else if (!system_is_burst(&bench->spec->system)) {
-        pause_user(user, SERVER_RESTING,
-                   now_ns + (distribution_is_zero(think) ? 0 : distribution_draw(think, &user->think)));
-    } else if (--bench->burst_left == 0) {
-        bench->end_ns = now_ns + 1;
+    } else if (system_is_burst(&bench->spec->system)) {
+        bench->burst_left--;
+        if (bench->burst_left == 0) {
+            bench->end_ns = now_ns + 1; /* the window includes this instant */
+        }
+    } else if (distribution_is_zero(think)) {
+        user->due_ns = now_ns;
+    } else {
+        user->due_ns = now_ns + distribution_draw(think, &user->think);
     }
 }
 
@@ -146,17 +172,24 @@ static void recover(struct server_bench *bench, struct server_user *user, int64_
         user->repeats_as_text = false;
         user->position = sql_bookmark_restore(&user->bookmark, &user->session);
         pause_user(user, SERVER_RUNNING, now_ns);
-    } else if (user->reason == REASON_NONE) {
-        finish(bench, user, SERVER_ROLLED_BACK, now_ns);
-    } else if (++user->aborts >= (uint64_t)bench->spec->restart.max_attempts) {
-        finish(bench, user, SERVER_GAVE_UP, now_ns);
-    } else {
-        user->position = sql_bookmark_restore(&user->bookmark, &user->session);
-        if (!bench->spec->restart.keeps_slot) {
-            give_connection(bench, user, now_ns);
-        }
-        pause_user(user, SERVER_BACKING_OFF, now_ns + restart_delay_ns(bench, user, now_ns));
+        return;
     }
+    if (user->reason == REASON_NONE) {
+        finish(bench, user, SERVER_ROLLED_BACK, now_ns);
+        return;
+    }
+
+    user->aborts++;
+    if (user->aborts >= (uint64_t)bench->spec->restart.max_attempts) {
+        finish(bench, user, SERVER_GAVE_UP, now_ns);
+        return;
+    }
+
+    user->position = sql_bookmark_restore(&user->bookmark, &user->session);
+    if (!bench->spec->restart.keeps_slot) {
+        give_connection(bench, user, now_ns);
+    }
+    pause_user(user, SERVER_BACKING_OFF, now_ns + restart_delay_ns(bench, user, now_ns));
 }
 
 /* ---- Statements ---- */
@@ -180,8 +213,10 @@ static void fail(struct server_bench *bench, struct server_user *user, int64_t n
     }
 
     /* MySQL's errors do not say whether a transaction is open, and a failed CALL may have begun one. */
-    if (answer->in_block || (answer->code[0] != '\0' && sql_is_innodb(user->connection->link->driver->dialect))) {
-        await_answer(bench, user, server_send(user->connection->link, "ROLLBACK"), SERVER_UNDOING, now_ns);
+    bool is_mysql_error = answer->code[0] != '\0' && sql_is_innodb(user->connection->link->driver->dialect);
+    if (answer->in_block || is_mysql_error) {
+        bool is_answered = server_send(user->connection->link, "ROLLBACK");
+        await_answer(bench, user, is_answered, SERVER_UNDOING, now_ns);
     } else {
         recover(bench, user, now_ns);
     }
@@ -204,17 +239,17 @@ static void take_error(struct server_bench *bench, struct server_user *user, int
         return;
     }
 
-    bool is_mistake = server_error_judge(answer->code, text_string(&answer->message), &user->reason) == SERVER_MISTAKE;
-    bool is_conflict = !is_mistake && user->reason != REASON_NONE;
-    if (answer->is_unprepared && !is_conflict) {
+    enum server_verdict verdict = server_error_judge(answer->code, text_string(&answer->message), &user->reason);
+    if (answer->is_unprepared && verdict != SERVER_CONFLICT) {
         bench->prepared.uses[latest_step(bench, user)].needs_text = true;
         user->repeats_as_text = true;
-    } else if (is_mistake && !answer->is_raised) {
+    } else if (verdict == SERVER_MISTAKE && !answer->is_raised) {
         stop_run(bench, user);
         return;
     }
 
-    if (strcmp(answer->code, "1205") == 0 && strcasestr(server_user_statement(bench, user)->text, "nowait") != NULL) {
+    bool is_lock_wait_timeout = strcmp(answer->code, "1205") == 0;
+    if (is_lock_wait_timeout && strcasestr(server_user_statement(bench, user)->text, "nowait") != NULL) {
         user->reason = REASON_NOWAIT; /* MariaDB reports it as a timeout */
     }
     fail(bench, user, now_ns);
@@ -241,7 +276,9 @@ static void take_answer(struct server_bench *bench, struct server_user *user, in
 static void note_outcome(struct server_user *user, const struct sql_statement *statement) {
     const struct server_link *link = user->connection->link;
     if (statement->command == SQL_COMMIT || statement->command == SQL_ROLLBACK) {
-        user->has_rolled_back = link->answer.in_block ? statement->command == SQL_ROLLBACK : user->has_rolled_back;
+        if (link->answer.in_block) {
+            user->has_rolled_back = statement->command == SQL_ROLLBACK;
+        }
     } else if (user->has_rolled_back) {
         user->has_rolled_back = server_fence_kind(statement, link->driver->dialect) == SERVER_SETTING;
     }
@@ -249,7 +286,8 @@ static void note_outcome(struct server_user *user, const struct sql_statement *s
 
 static void begin_execution(struct server_user *user, const struct sql_statement *statement, int64_t now_ns) {
     note_outcome(user, statement);
-    user->connection->latest = (struct server_execution){statement, user, user->number, now_ns, 0};
+    user->connection->latest =
+        (struct server_execution){.statement = statement, .user = user, .number = user->number, .sent_ns = now_ns};
     user->connection->link->skips_rows = statement->gset == NULL;
 }
 
@@ -270,17 +308,19 @@ static void run_next(struct server_bench *bench, struct server_user *user, int64
     if (prepares &&
         server_prepared_bind(&bench->prepared, latest_step(bench, user), &user->session, &connection->call)) {
         begin_execution(user, statement, now_ns);
-        await_answer(bench, user, server_send_call(connection->link, &connection->call), SERVER_AWAITING, now_ns);
+        bool is_answered = server_send_call(connection->link, &connection->call);
+        await_answer(bench, user, is_answered, SERVER_AWAITING, now_ns);
         return;
     }
 
     switch (server_client_start(&user->session, statement, connection->link, &connection->sql)) {
     case SERVER_SLEEPS: pause_user(user, SERVER_RUNNING, now_ns + user->session.sleep_ns); break;
-    case SERVER_SENDS:
+    case SERVER_SENDS: {
         begin_execution(user, statement, now_ns);
-        await_answer(bench, user, server_send(connection->link, text_string(&connection->sql)), SERVER_AWAITING,
-                     now_ns);
+        bool is_answered = server_send(connection->link, text_string(&connection->sql));
+        await_answer(bench, user, is_answered, SERVER_AWAITING, now_ns);
         break;
+    }
     case SERVER_RETRIES:
         user->reason = REASON_VALIDATION;
         sql_bookmark_rewind(&user->bookmark);
@@ -346,18 +386,24 @@ static struct server_user *add_user(struct server_bench *bench, uint64_t termina
 
 /* An arrival starts with the variables of the set-up. */
 static struct server_user *take_arrival(struct server_bench *bench, int64_t now_ns) {
-    struct server_user *user = bench->idle != NULL ? bench->idle : add_user(bench, 0);
+    struct server_user *user = bench->idle;
+    if (user != NULL) {
+        bench->idle = user->next;
+    } else {
+        user = add_user(bench, /* terminal */ 0);
+    }
+
     const struct sql_server *server = &bench->live.server;
     int64_t at_ns = bench->arrival_ns;
-    bench->idle = user->next;
     memcpy(user->session.variables, server->variables, server->script->variables.count * sizeof(int64_t));
     user->only_type = bench->arrivals.only_type;
-    submit(bench, user, ++bench->arrivals.number, at_ns);
+    bench->arrivals.number++;
+    submit(bench, user, bench->arrivals.number, at_ns);
     open_stream(bench, &user->restart, STREAM_RESTART, 0, user->number);
 
     server_tally_arrival(bench, user->type, at_ns);
     if (server_bench_counts(bench, at_ns)) {
-        int64_t due_ns = at_ns > bench->free_since_ns ? at_ns : bench->free_since_ns;
+        int64_t due_ns = MAX(at_ns, bench->free_since_ns);
         bench->tally.report.head.late_ns += (double)(now_ns - due_ns);
     }
 
@@ -367,7 +413,8 @@ static struct server_user *take_arrival(struct server_bench *bench, int64_t now_
 
 size_t server_users_skip_arrival(struct server_bench *bench) {
     struct stream stream;
-    open_stream(bench, &stream, STREAM_PROGRAM, 0, ++bench->arrivals.number);
+    bench->arrivals.number++;
+    open_stream(bench, &stream, STREAM_PROGRAM, 0, bench->arrivals.number);
     size_t type = sql_load_draw_type(&bench->options->types, bench->arrivals.only_type, &stream);
 
     bench->arrival_ns = arrivals_next_ns(&bench->arrivals, bench->arrival_ns);
@@ -388,10 +435,16 @@ bool server_users_claim_arrival(struct server_bench *bench) {
 void server_users_admit(struct server_bench *bench) {
     while (bench->free != NULL && !bench->live.mistake.found) {
         struct server_user *user = bench->queue_first;
-        int64_t now_ns = user != NULL || bench->arrival_ns != SERVER_NEVER ? server_bench_now_ns(bench) : SERVER_NEVER;
-        if (now_ns >= bench->end_ns || (user == NULL && bench->arrival_ns > now_ns)) {
+        if (user == NULL && bench->arrival_ns == SERVER_NEVER) {
+            return; /* without reading the clock */
+        }
+
+        int64_t now_ns = server_bench_now_ns(bench);
+        bool has_waiter = user != NULL || bench->arrival_ns <= now_ns;
+        if (!has_waiter || now_ns >= bench->end_ns) {
             return;
         }
+
         if (user != NULL && user->queued_ns <= bench->arrival_ns) {
             bench->queue_first = user->next;
         } else if (server_users_claim_arrival(bench)) {
@@ -445,13 +498,15 @@ void server_users_start(struct server_bench *bench) {
 
     size_t clients = server_bench_share(bench, (size_t)bench->demand.clients);
     size_t kept = clients_keep_connections(bench) ? clients : 0;
-    for (size_t i = bench->connection_count; i-- > kept;) {
-        bench->connections[i].next = bench->free;
-        bench->free = &bench->connections[i];
+    for (size_t i = bench->connection_count; i > kept; i--) {
+        struct server_connection *pooled = &bench->connections[i - 1];
+        pooled->next = bench->free;
+        bench->free = pooled;
     }
 
     for (size_t i = 0; i < clients; i++) {
-        struct server_user *user = add_user(bench, 1 + i * server_bench_driver_count(bench) + bench->driver);
+        uint64_t terminal = 1 + i * server_bench_driver_count(bench) + bench->driver; /* the drivers take turns */
+        struct server_user *user = add_user(bench, terminal);
         user->only_type = demand_type_of_client(bench->spec, (int64_t)user->terminal);
         open_stream(bench, &user->think, STREAM_THINK, user->terminal, 0);
         open_stream(bench, &user->restart, STREAM_RESTART, user->terminal, 0);

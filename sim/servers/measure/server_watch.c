@@ -3,6 +3,7 @@
 #include <math.h>
 #include <poll.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 enum { VALUES_MIN = 20, PERIOD_MIN_NS = 50000000, MILLISECOND_NS = 1000000 };
 
@@ -14,7 +15,7 @@ static int64_t period_ns(const struct run_spec *spec) {
     if (short_ns < PERIOD_MIN_NS) {
         return PERIOD_MIN_NS;
     }
-    return short_ns < SERVER_SECOND_NS ? short_ns : SERVER_SECOND_NS;
+    return MIN(short_ns, SERVER_SECOND_NS);
 }
 
 static const char *make_query(struct server_watch *watch, const struct sql_invariant *mark) {
@@ -104,30 +105,47 @@ static void take_answer(struct server_watch *watch, int64_t now_ns) {
     }
 }
 
+/* Sends the next query, or reads more of its answer. */
+static void advance(struct server_watch *watch, int64_t start_ns) {
+    bool is_answered;
+    if (watch->is_busy) {
+        is_answered = watch->link->driver->resume(watch->link);
+    } else {
+        const char *query = make_query(watch, &watch->live->script.watches.items[watch->next]);
+        is_answered = server_send(watch->link, query);
+    }
+
+    watch->is_busy = !is_answered;
+    if (is_answered) {
+        take_answer(watch, server_now_ns() - start_ns);
+    }
+}
+
 void server_watch_until_readable(struct server_watch *watch, int descriptor, int64_t start_ns) {
-    struct server_link *link = watch->link;
-    while (link != NULL && watch->due_ns < watch->spec->duration_ns) {
-        struct pollfd awaited[] = {{.fd = descriptor, .events = POLLIN},
-                                   {.fd = link->descriptor, .events = link->events}};
+    enum { CALLER, LINK };
+    enum { NO_TIMEOUT = -1, TIMEOUT_MAX_MS = 1000 };
+    const struct server_link *link = watch->link;
+    if (link == NULL) {
+        return;
+    }
+
+    while (watch->due_ns < watch->spec->duration_ns) {
+        struct pollfd awaited[] = {
+            [CALLER] = {.fd = descriptor, .events = POLLIN}, [LINK] = {.fd = link->descriptor, .events = link->events}};
         int64_t pause_ns = start_ns + watch->due_ns - server_now_ns();
         if (watch->is_busy) {
-            poll(awaited, 2, -1);
+            poll(awaited, 2, NO_TIMEOUT);
         } else if (pause_ns > 0) {
-            poll(awaited, 1, (int)fmin(1000, ceil((double)pause_ns / MILLISECOND_NS)));
+            double pause_ms = ceil((double)pause_ns / MILLISECOND_NS);
+            poll(&awaited[CALLER], 1, (int)fmin(TIMEOUT_MAX_MS, pause_ms));
         }
-        if (awaited[0].revents != 0) {
+        if (awaited[CALLER].revents != 0) {
             return;
         }
 
-        if (awaited[1].revents != 0) {
-            watch->is_busy = !link->driver->resume(link);
-        } else if (!watch->is_busy && pause_ns <= 0) {
-            watch->is_busy = !server_send(link, make_query(watch, &watch->live->script.watches.items[watch->next]));
-        } else {
-            continue;
-        }
-        if (!watch->is_busy) {
-            take_answer(watch, server_now_ns() - start_ns);
+        bool is_query_due = !watch->is_busy && pause_ns <= 0;
+        if (is_query_due || awaited[LINK].revents != 0) {
+            advance(watch, start_ns);
         }
     }
 }
