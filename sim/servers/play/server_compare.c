@@ -28,25 +28,39 @@ struct server_comparison {
     bool is_cut;    /* the model went on after a timeout for which the player did not wait */
 };
 
+/* Adds nothing if there are no words. */
 static void add_remark(struct sql_play *measured, struct sql_remarks *remarks, struct sql_remark remark,
-                       struct text *words) {
-    remark.words = sql_arena_string(&measured->arena, text_string(words), words->length);
+                       const struct text *words) {
+    if (words->length == 0) {
+        return;
+    }
+
+    remark.words = sql_arena_string(&measured->arena, words->bytes, words->length);
     sql_push(&measured->arena, remarks, remark);
-    remarks->differences += !remark.is_plan;
-    text_free(words);
+    if (!remark.is_plan) {
+        remarks->differences++;
+    }
 }
 
-void server_compare_remark(struct sql_play *measured, struct sql_remarks *remarks, uint32_t step, bool is_plan,
-                           struct text *words) {
+static uint32_t last_event(const struct sql_play *play, uint32_t step) {
     uint32_t last = SQL_PLAY_NONE;
-    for (uint32_t i = 0; i < measured->events.count && step != SQL_PLAY_NONE; i++) {
-        const struct sql_play_event *event = &measured->events.items[i];
-        last = event->statement == step && event->kind != SQL_PLAY_BROKEN ? i : last;
+    for (uint32_t i = 0; i < play->events.count; i++) {
+        const struct sql_play_event *event = &play->events.items[i];
+        if (event->statement == step && event->kind != SQL_PLAY_BROKEN) {
+            last = i;
+        }
     }
-    if (words->length > 0) {
-        add_remark(measured, remarks, (struct sql_remark){.is_plan = is_plan, .event = last}, words);
-    }
-    text_free(words);
+    return last;
+}
+
+/* The remark stands below the event, or at the end for SQL_PLAY_NONE. */
+static void add_difference(struct server_comparison *comparison, uint32_t event, const struct text *words) {
+    add_remark(comparison->measured, comparison->remarks, (struct sql_remark){.event = event}, words);
+}
+
+void server_compare_add_plan_remark(struct sql_play *measured, struct sql_remarks *remarks, uint32_t step,
+                                    const struct text *words) {
+    add_remark(measured, remarks, (struct sql_remark){.is_plan = true, .event = last_event(measured, step)}, words);
 }
 
 /* ---- Values ---- */
@@ -72,8 +86,10 @@ static unsigned chance_of(const struct sql_token *token, bool is_call) {
                      {"uuid_generate_v4", CHANCE_UUID, true},
                      {"rand", CHANCE_RANDOM, true},
                      {"random", CHANCE_RANDOM, true}};
+
     for (size_t i = 0; i < sizeof functions / sizeof functions[0]; i++) {
-        if ((is_call || !functions[i].needs_call) && sql_token_is(token, functions[i].name)) {
+        bool has_right_form = is_call || !functions[i].needs_call;
+        if (has_right_form && sql_token_is(token, functions[i].name)) {
             return functions[i].chance;
         }
     }
@@ -84,10 +100,16 @@ static unsigned chance_of(const struct sql_token *token, bool is_call) {
 static unsigned chances_of(const struct sql_statements *statements, enum sql_dialect dialect) {
     unsigned found = 0;
     for (size_t i = 0; i < statements->count; i++) {
-        const char *text = statements->items[i]->command == SQL_NOTHING ? statements->items[i]->text : "";
-        struct sql_lexer lexer = {text, text + strlen(text), {0}, dialect};
-        for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
-            found |= chance_of(&token, *lexer.at == '(');
+        if (statements->items[i]->command != SQL_NOTHING) {
+            continue;
+        }
+
+        const char *text = statements->items[i]->text;
+        struct sql_lexer lexer = {.at = text, .end = text + strlen(text), .dialect = dialect};
+        for (struct sql_token token = sql_token_next(&lexer); token.kind != SQL_TOKEN_END;
+             token = sql_token_next(&lexer)) {
+            bool is_call = *lexer.at == '(';
+            found |= chance_of(&token, is_call);
         }
     }
     return found;
@@ -95,35 +117,68 @@ static unsigned chances_of(const struct sql_statements *statements, enum sql_dia
 
 /* Returns the length of a timestamp without its time zone and without the zeros at the end of its fraction. */
 static size_t moment_length(const char *text) {
-    size_t day = strlen("2000-01-01"), length = day + strspn(text + day, " 0123456789:.");
+    size_t date_length = strlen("2000-01-01");
+    size_t length = date_length + strspn(text + date_length, " 0123456789:.");
     bool has_fraction = memchr(text, '.', length) != NULL;
-    while (has_fraction && text[length - 1] == '0') {
+    if (!has_fraction) {
+        return length;
+    }
+
+    while (text[length - 1] == '0') {
         length--;
     }
-    return length - (text[length - 1] == '.');
+    if (text[length - 1] == '.') {
+        length--;
+    }
+    return length;
+}
+
+static bool is_moment(const char *text) {
+    bool begins_with_date = fnmatch("[0-9][0-9][0-9][0-9]-[01][0-9]-[0-3][0-9]*", text, 0) == 0;
+    return begins_with_date && strspn(text, "-+:. 0123456789") == strlen(text);
+}
+
+/* The unpredictable sources from which such a value can come. */
+static unsigned possible_chances(const struct text *value) {
+    unsigned chances = CHANCE_RANDOM;
+    if (is_moment(text_string(value))) {
+        chances |= CHANCE_CLOCK;
+    }
+    if (value->length == UUID_LENGTH && strspn(value->bytes, "-0123456789abcdef") == UUID_LENGTH) {
+        chances |= CHANCE_UUID;
+    }
+    return chances;
 }
 
 static void add_normal(const struct server_comparison *comparison, const struct sql_values *values, int64_t value,
                        struct text *out) {
     SCOPED_TEXT(plain);
     sql_value_add(values, value, SQL_UNKNOWN, &plain);
-    const char *text = text_string(&plain);
-    bool is_moment = fnmatch("[0-9][0-9][0-9][0-9]-[01][0-9]-[0-3][0-9]*", text, 0) == 0 &&
-                     text[strspn(text, "-+:. 0123456789")] == '\0';
-    bool is_uuid = plain.length == UUID_LENGTH && strspn(text, "-0123456789abcdef") == UUID_LENGTH;
-    json_t *document = *text == '{' || *text == '[' ? json_loads(text, 0, NULL) : NULL;
-    if ((comparison->chances & (CHANCE_RANDOM | (is_moment ? CHANCE_CLOCK : 0) | (is_uuid ? CHANCE_UUID : 0))) != 0) {
+    if ((comparison->chances & possible_chances(&plain)) != 0) {
         text_add(out, "any,");
-    } else if (value == SQL_NULL) {
+        return;
+    }
+    if (value == SQL_NULL) {
         text_add(out, "null,");
-    } else if (document != NULL) { /* the server changes the blanks of JSON, and the order of its keys */
+        return;
+    }
+
+    const char *text = text_string(&plain);
+    json_t *document = NULL;
+    if (*text == '{' || *text == '[') {
+        document = json_loads(text, 0, NULL);
+    }
+
+    if (document != NULL) { /* the server changes the blanks of JSON, and the order of its keys */
         jsonout_add(document, JSON_COMPACT | JSON_SORT_KEYS, out);
+        json_decref(document);
     } else if (sql_kind_of(values, value) == SQL_DECIMAL && strchr(text, '.') != NULL) {
         text_add(out, "'%.15g',", strtod(text, NULL)); /* the server rounds floats in binary */
+    } else if (is_moment(text)) {
+        text_add(out, "'%.*s',", (int)moment_length(text), text);
     } else {
-        text_add(out, "'%.*s',", (int)(is_moment ? moment_length(text) : plain.length), text);
+        text_add(out, "'%s',", text);
     }
-    json_decref(document);
 }
 
 /* Adds the bytes of a binary string as hexadecimal digits. The model keeps the spelling of the user's literal. */
@@ -141,7 +196,8 @@ static void add_bytes(const struct sql_values *values, const char *text, struct 
         unsigned long byte = (unsigned char)*at;
         bool is_escape = *at == '\\' && values->dialect == SQL_POSTGRES;
         if (is_escape && strspn(at + 1, "01234567") >= 3) {
-            byte = strtoul((char[]){at[1], at[2], at[3], '\0'}, NULL, 8);
+            char octal[] = {at[1], at[2], at[3], '\0'};
+            byte = strtoul(octal, NULL, 8);
             at += 3;
         } else if (is_escape && at[1] == '\\') {
             at++;
@@ -153,7 +209,11 @@ static void add_bytes(const struct sql_values *values, const char *text, struct 
 /* ---- Rows ---- */
 
 static bool is_binary_column(const struct sql_values *values, const struct sql_play_rows *real, size_t column) {
-    for (size_t row = 0; row < real->count && column < real->columns.count; row++) {
+    if (column >= real->columns.count) {
+        return false;
+    }
+
+    for (size_t row = 0; row < real->count; row++) {
         int64_t value = real->values[row * real->columns.count + column];
         if (sql_kind_of(values, value) == SQL_TEXT && sql_bits_is_hex(sql_text_of(values, value))) {
             return true;
@@ -172,13 +232,15 @@ static int by_text(const void *a, const void *b) {
                   text_string(&((const struct server_row *)b)->normal));
 }
 
+/* Returns the normal form of each row. The server's rows, `real`, show which columns are binary. */
 static struct server_row *normal_rows(const struct server_comparison *comparison, const struct sql_play *play,
                                       const struct sql_play_rows *rows, const struct sql_play_rows *real) {
     const struct sql_values *values = &play->script->values;
     struct server_row *list = mem_new(rows->count + 1, sizeof *list);
+    bool compares_values = (comparison->chances & CHANCE_RANDOM) == 0;
+
     for (size_t column = 0; column < rows->columns.count; column++) {
-        bool is_binary = (comparison->chances & CHANCE_RANDOM) == 0 &&
-                         is_binary_column(&comparison->measured->script->values, real, column);
+        bool is_binary = compares_values && is_binary_column(&comparison->measured->script->values, real, column);
         for (size_t i = 0; i < rows->count; i++) {
             int64_t value = rows->values[i * rows->columns.count + column];
             list[i].number = i;
@@ -200,34 +262,54 @@ static void free_rows(struct server_row *list, size_t count) {
     mem_free(list);
 }
 
+static bool are_equal(const struct server_row *left, const struct server_row *right, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        if (by_text(&left[i], &right[i]) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Adds the first predicted rows that the server lacks. Both lists must be sorted. */
+static void add_missing_rows(const struct sql_play *predicted, const struct sql_play_rows *model,
+                             const struct server_row *wanted, const struct server_row *seen, size_t seen_count,
+                             struct text *out) {
+    size_t next_seen = 0;
+    size_t shown = 0;
+    for (size_t i = 0; i < model->count && shown < ROWS_SHOWN; i++) {
+        while (next_seen < seen_count && by_text(&seen[next_seen], &wanted[i]) < 0) {
+            next_seen++;
+        }
+        if (next_seen < seen_count && by_text(&seen[next_seen], &wanted[i]) == 0) {
+            next_seen++;
+            continue;
+        }
+
+        text_add(out, "%s", shown == 0 ? ", with " : "; ");
+        sql_words_add_row(predicted, model, wanted[i].number, out);
+        shown++;
+    }
+}
+
 /* Adds nothing if the rows agree. Otherwise it adds the predicted count, and the first rows that the server lacks. */
 static void add_row_difference(const struct server_comparison *comparison, const struct sql_play_rows *real,
                                const struct sql_play_rows *model, bool is_ordered, struct text *out) {
     struct server_row *seen = normal_rows(comparison, comparison->measured, real, real);
     struct server_row *wanted = normal_rows(comparison, comparison->predicted, model, real);
-    bool has_same_order = true;
-    for (size_t i = 0; i < real->count && i < model->count; i++) {
-        has_same_order &= by_text(&seen[i], &wanted[i]) == 0;
-    }
+    bool has_same_count = real->count == model->count;
+    bool has_same_order = has_same_count && are_equal(seen, wanted, model->count);
+
     qsort(seen, real->count, sizeof *seen, by_text);
     qsort(wanted, model->count, sizeof *wanted, by_text);
-    SCOPED_TEXT(missing);
-    for (size_t i = 0, k = 0, lacks = 0; i < model->count; i++) {
-        while (k < real->count && by_text(&seen[k], &wanted[i]) < 0) {
-            k++;
-        }
-        if (k < real->count && by_text(&seen[k], &wanted[i]) == 0) {
-            k++;
-        } else if (lacks++ < ROWS_SHOWN) {
-            text_add(&missing, "%s", lacks > 1 ? "; " : ", with ");
-            sql_words_add_row(comparison->predicted, model, wanted[i].number, &missing);
-        }
-    }
-    if (missing.length > 0 || real->count != model->count) {
-        text_add(out, "%zu row%s%s", model->count, text_plural(model->count), text_string(&missing));
+    bool has_same_rows = has_same_count && are_equal(seen, wanted, model->count);
+    if (!has_same_rows) {
+        text_add(out, "%zu row%s", model->count, text_plural(model->count));
+        add_missing_rows(comparison->predicted, model, wanted, seen, real->count, out);
     } else if (is_ordered && !has_same_order) {
         text_add(out, "these rows in another order");
     }
+
     free_rows(seen, real->count);
     free_rows(wanted, model->count);
 }
@@ -250,40 +332,82 @@ static const struct sql_play_wait *wait_of(const struct sql_play *play, uint32_t
 
 /* Servers list different parts of a queue, and some name no blocker. So one common blocker is enough. */
 static bool share_blocker(const struct sql_play_wait *real, const struct sql_play_wait *model) {
-    bool found = real->blockers.count == 0 || model->blockers.count == 0;
+    if (real->blockers.count == 0 || model->blockers.count == 0) {
+        return true;
+    }
+
     for (size_t i = 0; i < real->blockers.count; i++) {
         for (size_t k = 0; k < model->blockers.count; k++) {
-            found |= real->blockers.items[i].session == model->blockers.items[k].session;
+            if (real->blockers.items[i].session == model->blockers.items[k].session) {
+                return true;
+            }
         }
     }
-    return found;
+    return false;
+}
+
+/* Adds the predicted wait, if it differs from the real one. NULL stands for no wait. */
+static void add_wait_difference(const struct sql_play *predicted, const struct sql_play_wait *real,
+                                const struct sql_play_wait *model, struct text *out) {
+    if (real == NULL && model == NULL) {
+        return;
+    }
+
+    if (model == NULL) {
+        text_add(out, "no wait");
+    } else if (real == NULL || !share_blocker(real, model)) {
+        text_add(out, "waits for ");
+        sql_words_add_blockers(predicted, model, out);
+    }
 }
 
 static void compare_waits(struct server_comparison *comparison, uint32_t step) {
-    struct sql_play *measured = comparison->measured;
+    const struct sql_play *measured = comparison->measured;
     const struct sql_play *predicted = comparison->predicted;
-    uint32_t event = first_wait(measured, step), resumed_after = sql_words_statement(predicted, step)->resumed_after;
-    const struct sql_play_wait *real = wait_of(measured, event);
+    uint32_t wait_event = first_wait(measured, step);
+    const struct sql_play_wait *real = wait_of(measured, wait_event);
     const struct sql_play_wait *model = wait_of(predicted, first_wait(predicted, step));
-    struct text words = {0};
-    if (model == NULL) {
-        text_add(&words, "%s", real != NULL ? "no wait" : "");
-    } else if (real == NULL || !share_blocker(real, model)) {
-        text_add(&words, "waits for ");
-        sql_words_add_blockers(predicted, model, &words);
+
+    /* The remark stands below the real wait. Without one, it stands below the step's last event. */
+    SCOPED_TEXT(words);
+    add_wait_difference(predicted, real, model, &words);
+    if (real != NULL) {
+        add_difference(comparison, wait_event, &words);
+        text_clear(&words);
     }
-    if (real != NULL && words.length > 0) {
-        add_remark(measured, comparison->remarks, (struct sql_remark){.event = event}, &words);
-    }
+
     uint32_t real_after = sql_words_statement(measured, step)->resumed_after;
-    if (real_after != SQL_PLAY_NONE && resumed_after != SQL_PLAY_NONE && real_after != resumed_after) {
-        text_add(&words, "resumes after step %" PRIu32, resumed_after + 1);
+    uint32_t model_after = sql_words_statement(predicted, step)->resumed_after;
+    bool both_resume = real_after != SQL_PLAY_NONE && model_after != SQL_PLAY_NONE;
+    if (both_resume && real_after != model_after) {
+        text_add(&words, "resumes after step %" PRIu32, model_after + 1);
     }
-    server_compare_remark(measured, comparison->remarks, step, false, &words);
+    add_difference(comparison, last_event(measured, step), &words);
 }
 
 static bool has_ended(const struct sql_play_statement *step) {
     return step->outcome != SQL_PLAY_HANGS && step->outcome != SQL_PLAY_NOT_RUN;
+}
+
+static bool has_same_outcome(const struct sql_play_statement *real, const struct sql_play_statement *model) {
+    if (real->outcome != model->outcome) {
+        return false;
+    }
+    return real->code == NULL || strcmp(real->code, model->code) == 0;
+}
+
+/* Compares all but the rows. */
+static bool has_same_result(const struct sql_play_statement *real, const struct sql_play_statement *model) {
+    if (!has_same_outcome(real, model)) {
+        return false;
+    }
+    if (real->has_count && model->has_count && real->count != model->count) {
+        return false;
+    }
+    if (model->statement->command == SQL_COMMIT && real->code == NULL) {
+        return real->rolls_back == model->rolls_back;
+    }
+    return true;
 }
 
 static void compare_step(struct server_comparison *comparison, uint32_t step) {
@@ -292,72 +416,92 @@ static void compare_step(struct server_comparison *comparison, uint32_t step) {
     if (comparison->is_cut && !has_ended(real)) {
         return;
     }
-    bool is_same = real->outcome == model->outcome && (real->code == NULL || strcmp(real->code, model->code) == 0);
+
     /* The moment of a timeout depends on the speed of the machine. */
-    if (comparison->has_waits && (!is_same || model->failure.reason != REASON_TIMEOUT)) {
+    bool both_time_out = has_same_outcome(real, model) && model->failure.reason == REASON_TIMEOUT;
+    if (comparison->has_waits && !both_time_out) {
         compare_waits(comparison, step);
     }
-    struct text words = {0};
-    if (!is_same || (real->has_count && model->has_count && real->count != model->count) ||
-        (model->statement->command == SQL_COMMIT && real->code == NULL && real->rolls_back != model->rolls_back)) {
+
+    SCOPED_TEXT(words);
+    if (!has_same_result(real, model)) {
         sql_words_add_result(model, &words);
     } else if (real->rows.columns.count > 0 && model->rows.columns.count > 0) {
         bool is_ordered = model->program != NULL && model->program->query->order.count > 0;
         add_row_difference(comparison, &real->rows, &model->rows, is_ordered, &words);
     }
-    server_compare_remark(comparison->measured, comparison->remarks, step, false, &words);
+    add_difference(comparison, last_event(comparison->measured, step), &words);
 }
 
 /* ---- The end ---- */
 
+/* Of several tables with the relation's name, it prefers the one in the same schema. */
 static const struct sql_play_table *find_table(const struct sql_play *play, const struct sql_relation *relation) {
+    const char *schema = relation->schema != NULL ? relation->schema : "public";
     const struct sql_play_table *found = NULL;
-    for (const struct sql_play_table *table = play->tables.items; table < play->tables.items + play->tables.count;
-         table++) {
-        const char *schema = relation->schema != NULL ? relation->schema : "public";
-        if (sql_same_name(table->relation->name, relation->name) &&
-            (found == NULL || sql_same_name(table->relation->schema, schema))) {
+    for (size_t i = 0; i < play->tables.count; i++) {
+        const struct sql_play_table *table = &play->tables.items[i];
+        if (!sql_same_name(table->relation->name, relation->name)) {
+            continue;
+        }
+        if (found == NULL || sql_same_name(table->relation->schema, schema)) {
             found = table;
         }
     }
     return found;
 }
 
-static void compare_end(struct server_comparison *comparison) {
+static void compare_tables(struct server_comparison *comparison) {
     const struct sql_play *predicted = comparison->predicted;
-    struct text words = {0}, rows = {0};
     for (size_t i = 0; i < predicted->tables.count; i++) {
         const struct sql_play_table *model = &predicted->tables.items[i];
         const struct sql_play_table *real = find_table(comparison->measured, model->relation);
         /* The model does not load a table that no statement needs. */
-        if (real != NULL && sql_rows_of(model->relation)->table != NULL) {
-            add_row_difference(comparison, &real->rows, &model->rows, false, &rows);
+        if (real == NULL || sql_rows_of(model->relation)->table == NULL) {
+            continue;
         }
+
+        SCOPED_TEXT(rows);
+        add_row_difference(comparison, &real->rows, &model->rows, /* is_ordered */ false, &rows);
         if (rows.length > 0) {
-            text_add(&words, "%s has %s", model->relation->name, text_string(&rows));
+            SCOPED_TEXT(words);
+            text_add(&words, "%s has %s", model->relation->name, rows.bytes);
+            add_difference(comparison, SQL_PLAY_NONE, &words);
         }
-        server_compare_remark(comparison->measured, comparison->remarks, SQL_PLAY_NONE, false, &words);
-        text_free(&rows);
     }
-    for (size_t i = 0; i < predicted->script->invariants.count; i++) {
-        bool holds = sql_words_breaker(predicted, i) == SQL_PLAY_NONE;
-        if (holds != (sql_words_breaker(comparison->measured, i) == SQL_PLAY_NONE)) {
-            text_add(&words, "\"%s\" %s", predicted->script->invariants.items[i].name, holds ? "holds" : "is broken");
+}
+
+static void compare_invariants(struct server_comparison *comparison) {
+    const struct sql_script *script = comparison->predicted->script;
+    for (size_t i = 0; i < script->invariants.count; i++) {
+        bool holds_in_model = sql_words_breaker(comparison->predicted, i) == SQL_PLAY_NONE;
+        bool holds_on_server = sql_words_breaker(comparison->measured, i) == SQL_PLAY_NONE;
+        if (holds_in_model != holds_on_server) {
+            SCOPED_TEXT(words);
+            text_add(&words, "\"%s\" %s", script->invariants.items[i].name, holds_in_model ? "holds" : "is broken");
+            add_difference(comparison, SQL_PLAY_NONE, &words);
         }
-        server_compare_remark(comparison->measured, comparison->remarks, SQL_PLAY_NONE, false, &words);
     }
+}
+
+static bool hangs(const struct sql_play *play, uint32_t step) {
+    return step < play->statements.count && sql_words_statement(play, step)->outcome == SQL_PLAY_HANGS;
 }
 
 /* Whether a timer of the model ends a wait after the last step, while the statement still waits on the server. */
 static bool is_cut(const struct sql_play *measured, const struct sql_play *predicted) {
-    bool has_timer = false, found = false;
+    bool follows_timer = false;
     for (size_t i = 0; i < predicted->events.count; i++) {
         const struct sql_play_event *event = &predicted->events.items[i];
-        has_timer |= event->kind == SQL_PLAY_TIMER && event->during + 1 == predicted->step_count;
-        found |= has_timer && event->kind == SQL_PLAY_RESUMED && event->statement < measured->statements.count &&
-                 sql_words_statement(measured, event->statement)->outcome == SQL_PLAY_HANGS;
+        bool is_after_last_step = event->during + 1 == predicted->step_count;
+        if (event->kind == SQL_PLAY_TIMER && is_after_last_step) {
+            follows_timer = true;
+        }
+        if (follows_timer && event->kind == SQL_PLAY_RESUMED && hangs(measured, event->statement)) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 static void compare(struct sql_play *measured, const struct sql_play *predicted, bool has_waits,
@@ -368,6 +512,7 @@ static void compare(struct sql_play *measured, const struct sql_play *predicted,
     comparison.chances =
         chances_of(&script->setup, script->values.dialect) | chances_of(&script->steps, script->values.dialect);
     comparison.is_cut = is_cut(measured, predicted);
+
     for (uint32_t step = 0; step < measured->statements.count; step++) {
         compare_step(&comparison, step);
     }
@@ -376,20 +521,22 @@ static void compare(struct sql_play *measured, const struct sql_play *predicted,
         remarks->note = "the model goes on after a timeout. ccsim did not wait for it, so the end is not compared";
         return;
     }
-    compare_end(&comparison);
-    if (comparison.chances != 0) {
-        remarks->note = (comparison.chances & CHANCE_RANDOM) != 0
-                            ? "the file draws random numbers, so ccsim compares the number of rows, but no values"
-                            : "values of the clock and new UUIDs are not compared";
+
+    compare_tables(&comparison);
+    compare_invariants(&comparison);
+    if ((comparison.chances & CHANCE_RANDOM) != 0) {
+        remarks->note = "the file draws random numbers, so ccsim compares the number of rows, but no values";
+    } else if (comparison.chances != 0) {
+        remarks->note = "values of the clock and new UUIDs are not compared";
     }
 }
 
 void server_compare(struct sql_play *measured, const struct sql_play *predicted, struct sql_remarks *remarks) {
-    compare(measured, predicted, true, remarks);
+    compare(measured, predicted, /* has_waits */ true, remarks);
 }
 
 bool server_compare_results(struct sql_play *measured, const struct sql_play *predicted) {
     struct sql_remarks remarks = {0};
-    compare(measured, predicted, false, &remarks);
+    compare(measured, predicted, /* has_waits */ false, &remarks);
     return remarks.differences == 0;
 }

@@ -8,8 +8,8 @@
 void server_compare(struct sql_play *measured, const struct sql_play *predicted, struct sql_remarks *remarks);
 /* Whether the results of the steps and the final rows agree. Waits may differ. */
 bool server_compare_results(struct sql_play *measured, const struct sql_play *predicted);
-/* Adds a remark below the last event of a step, or at the end for SQL_PLAY_NONE. It frees `words`. */
-void server_compare_remark(struct sql_play *measured, struct sql_remarks *remarks, uint32_t step, bool is_plan,
-                           struct text *words);
+/* Adds a remark about a step's plan below its last event, unless `words` is empty. It counts as no difference. */
+void server_compare_add_plan_remark(struct sql_play *measured, struct sql_remarks *remarks, uint32_t step,
+                                    const struct text *words);
 
 #endif

@@ -14,40 +14,67 @@ struct server_plan_check {
 };
 
 static bool is_index(const struct sql_index *index, const char *name) {
-    return strcmp(name, "PRIMARY") == 0                ? index->primary || index->is_internal
-           : strstr(name, "sqlite_autoindex_") == name ? index->unique
-                                                       : sql_same_name(index->name, name);
+    if (strcmp(name, "PRIMARY") == 0) {
+        return index->primary || index->is_internal;
+    }
+    if (strstr(name, "sqlite_autoindex_") == name) {
+        return index->unique;
+    }
+    return sql_same_name(index->name, name);
+}
+
+static bool reads_table(const struct sql_loop *loop, const char *table) {
+    const struct sql_relation *relation = loop->source->relation;
+    if (relation == NULL) {
+        return false;
+    }
+    return sql_same_name(loop->source->alias, table) || sql_same_name(relation->name, table);
+}
+
+/* In InnoDB and SQLite, a walk along the primary key is a scan of the table. */
+static bool reads_like_server(const struct sql_loop *loop, const char *index) {
+    if (loop->way == SQL_BY_ALL) {
+        return index == NULL || is_index(sql_rows_of(loop->source->relation), index);
+    }
+    if (index == NULL) {
+        return loop->way == SQL_BY_ORDER && sql_holds_rows(loop->index);
+    }
+    return is_index(loop->index, index);
+}
+
+static void describe_difference(const struct sql_loop *loop, const char *index, struct text *out) {
+    const char *name = loop->source->relation->name;
+    if (index == NULL) {
+        text_add(out, "the server scans all of %s", name);
+    } else {
+        text_add(out, "the server reads %s through %s", name, index);
+    }
+
+    if (loop->way == SQL_BY_ALL) {
+        text_add(out, ", but ccsim scans the table");
+    } else {
+        text_add(out, ", but ccsim uses ");
+        sql_words_add_index(loop->index, out);
+    }
 }
 
 /* The server reads a table through `index`, or all of it if that is NULL. `table` may be an alias. */
 static void check_scan(struct server_plan_check *check, const char *table, const char *index) {
-    const struct sql_loop *other = NULL;
+    const struct sql_loop *differing = NULL;
     for (size_t i = 0; i < check->program->loops.count; i++) {
         const struct sql_loop *loop = check->program->loops.items[i];
-        const struct sql_relation *relation = loop->source->relation;
-        if (relation == NULL || !(sql_same_name(loop->source->alias, table) || sql_same_name(relation->name, table))) {
+        if (!reads_table(loop, table)) {
             continue;
         }
-        /* In InnoDB and SQLite, a walk along the primary key is a scan of the table. */
-        const struct sql_index *used = loop->way != SQL_BY_ALL ? loop->index : sql_rows_of(relation);
-        bool reads_all = loop->way == SQL_BY_ALL || (loop->way == SQL_BY_ORDER && sql_holds_rows(used));
-        if (index == NULL ? reads_all : is_index(used, index)) {
+        if (reads_like_server(loop, index)) {
             return;
         }
-        other = loop;
+        differing = loop;
     }
-    if (other == NULL || check->words.length > 0) {
-        return;
-    }
-    const char *name = other->source->relation->name;
-    if (index == NULL) {
-        text_add(&check->words, "the server scans all of %s, but ccsim ", name);
-    } else {
-        text_add(&check->words, "the server reads %s through %s, but ccsim ", name, index);
-    }
-    text_add(&check->words, other->way == SQL_BY_ALL ? "scans the table" : "uses ");
-    if (other->way != SQL_BY_ALL) {
-        sql_words_add_index(other->index, &check->words);
+
+    bool is_first_difference = differing != NULL && check->words.length == 0;
+    if (is_first_difference) {
+        describe_difference(differing, index, &check->words);
     }
 }
 
@@ -56,11 +83,19 @@ static const char *member(const json_t *node, const char *key) { return json_str
 /* `table` is that of the nearest scan above the node. A bitmap names its index below its table. */
 /* NOLINTNEXTLINE(misc-no-recursion): Jansson limits the depth */
 static void check_postgres_node(struct server_plan_check *check, const json_t *node, const char *table) {
-    const char *index = member(node, "Index Name"), *type = member(node, "Node Type");
-    table = member(node, "Relation Name") != NULL ? member(node, "Relation Name") : table;
-    if (table != NULL && (index != NULL || (type != NULL && strcmp(type, "Seq Scan") == 0))) {
+    const char *own_table = member(node, "Relation Name");
+    if (own_table != NULL) {
+        table = own_table;
+    }
+
+    const char *index = member(node, "Index Name");
+    const char *type = member(node, "Node Type");
+    bool is_sequential = type != NULL && strcmp(type, "Seq Scan") == 0;
+    bool is_scan = index != NULL || is_sequential;
+    if (table != NULL && is_scan) {
         check_scan(check, table, index);
     }
+
     const json_t *children = json_object_get(node, "Plans");
     for (size_t i = 0; i < json_array_size(children); i++) {
         check_postgres_node(check, json_array_get(children, i), table);
@@ -84,24 +119,42 @@ static const char *cell_named(const struct server_answer *answer, size_t row, co
 
 static void check_innodb(struct server_plan_check *check, const struct server_answer *answer) {
     for (size_t row = 1; row <= server_rows(answer); row++) {
-        const char *table = cell_named(answer, row, "table"), *type = cell_named(answer, row, "type");
-        const char *kind = cell_named(answer, row, "select_type"), *index = cell_named(answer, row, "key");
-        if (table != NULL && type != NULL && strcmp(kind, "INSERT") != 0 && strcmp(kind, "REPLACE") != 0) {
-            bool reads_all = index == NULL || (strcmp(type, "index") == 0 && strcmp(index, "PRIMARY") == 0);
-            check_scan(check, table, reads_all ? NULL : index);
+        const char *table = cell_named(answer, row, "table");
+        const char *type = cell_named(answer, row, "type");
+        if (table == NULL || type == NULL) {
+            continue;
         }
+        const char *kind = cell_named(answer, row, "select_type");
+        if (strcmp(kind, "INSERT") == 0 || strcmp(kind, "REPLACE") == 0) {
+            continue;
+        }
+
+        const char *index = cell_named(answer, row, "key");
+        bool walks_primary_key = index != NULL && strcmp(type, "index") == 0 && strcmp(index, "PRIMARY") == 0;
+        check_scan(check, table, walks_primary_key ? NULL : index);
     }
 }
 
 /* A line is "SCAN t", or "SEARCH t USING INDEX by_name (name=?)". */
 static void check_sqlite(struct server_plan_check *check, const struct server_answer *answer) {
     for (size_t row = 1; row <= server_rows(answer); row++) {
-        const char *line = server_cell(answer, row, answer->columns - 1), *named = strstr(line, " INDEX ");
-        char table[128], index[128] = "PRIMARY";
-        if (sscanf(line, "SCAN %127s", table) == 1 || sscanf(line, "SEARCH %127s", table) == 1) {
-            bool has_index = named != NULL ? sscanf(named, " INDEX %127[^ (]", index) == 1 : line[1] == 'E';
-            check_scan(check, table, has_index ? index : NULL);
+        const char *line = server_cell(answer, row, answer->columns - 1);
+        char table[128];
+        bool is_scan = sscanf(line, "SCAN %127s", table) == 1;
+        bool is_search = sscanf(line, "SEARCH %127s", table) == 1;
+        if (!is_scan && !is_search) {
+            continue;
         }
+
+        const char *index_clause = strstr(line, " INDEX ");
+        if (index_clause == NULL) {
+            check_scan(check, table, is_search ? "PRIMARY" : NULL);
+            continue;
+        }
+
+        char index[128];
+        bool has_name = sscanf(index_clause, " INDEX %127[^ (]", index) == 1;
+        check_scan(check, table, has_name ? index : NULL);
     }
 }
 
@@ -123,25 +176,43 @@ void server_plan_follow_hint(const struct server_script *live, struct server_lin
     (void)server_run(link, sets.bytes); /* after an error, the rollback undoes the SET */
 }
 
+/* EXPLAIN fails for a statement that needs a table or a variable of its session. Such a step gets no remark. */
+static void check_plan(struct server_plan_check *check, struct server_link *link, enum sql_dialect dialect,
+                       const char *sql) {
+    if (dialect == SQL_POSTGRES) {
+        if (server_ask(link, "EXPLAIN (FORMAT JSON) @", sql) && server_rows(&link->answer) > 0) {
+            check_postgres(check, &link->answer);
+        }
+    } else if (dialect == SQL_SQLITE) {
+        if (server_ask(link, "EXPLAIN QUERY PLAN @", sql)) {
+            check_sqlite(check, &link->answer);
+        }
+    } else if (server_ask(link, "EXPLAIN FORMAT=TRADITIONAL @", sql)) {
+        check_innodb(check, &link->answer);
+    }
+}
+
+static bool needs_check(const struct sql_play *predicted, const struct sql_play_statement *model,
+                        const struct sql_remarks *remarks) {
+    if (model->program == NULL || model->program->loops.count == 0) {
+        return false;
+    }
+    return remarks->differences > 0 || sql_notes_plan_matters(predicted, model);
+}
+
 void server_plan_compare(struct server_play *play, struct server_script *live, const struct sql_play *predicted,
                          struct sql_remarks *remarks) {
-    enum sql_dialect dialect = live->script.values.dialect;
-    const char *explain = dialect == SQL_POSTGRES ? "EXPLAIN (FORMAT JSON) @"
-                          : dialect == SQL_SQLITE ? "EXPLAIN QUERY PLAN @"
-                                                  : "EXPLAIN FORMAT=TRADITIONAL @";
     for (uint32_t step = 0; step < predicted->statements.count && !server_interrupted(); step++) {
         const struct sql_play_statement *model = sql_words_statement(predicted, step);
-        struct server_plan_check check = {.program = model->program};
-        server_plan_follow_hint(live, live->link, play->sent[step], true);
-        /* EXPLAIN fails for a statement that needs a table or a variable of its session. Such a step gets no remark. */
-        if (model->program != NULL && model->program->loops.count > 0 && play->sent[step] != NULL &&
-            (remarks->differences > 0 || sql_notes_plan_matters(predicted, model)) &&
-            server_ask(live->link, explain, play->sent[step]) && server_rows(&live->link->answer) > 0) {
-            (dialect == SQL_POSTGRES ? check_postgres
-             : dialect == SQL_SQLITE ? check_sqlite
-                                     : check_innodb)(&check, &live->link->answer);
-            server_compare_remark(&play->record, remarks, step, true, &check.words);
+        const char *sql = play->sent[step];
+
+        server_plan_follow_hint(live, live->link, sql, /* begins */ true);
+        if (sql != NULL && needs_check(predicted, model, remarks)) {
+            struct server_plan_check check = {.program = model->program};
+            check_plan(&check, live->link, live->script.values.dialect, sql);
+            server_compare_add_plan_remark(&play->record, remarks, step, &check.words);
+            text_free(&check.words);
         }
-        server_plan_follow_hint(live, live->link, play->sent[step], false);
+        server_plan_follow_hint(live, live->link, sql, /* begins */ false);
     }
 }

@@ -19,15 +19,23 @@
 #define TIMEOUT_PATIENCE_NS INT64_C(60000000000)
 #define OVERLAP_PATIENCE_NS INT64_C(50000000) /* after this time without an answer, the sessions may be blocked */
 
-enum { SHORT_SHIFT = 8, LOCAL_SHIFT = 16, SHORT_BITS = 0xff << SHORT_SHIFT };
+static const char *const timeout_names[] = {"lock_timeout", "statement_timeout", "innodb_lock_wait_timeout",
+                                            "lock_wait_timeout", "busy_timeout"};
+enum { TIMEOUT_NAMES = sizeof timeout_names / sizeof *timeout_names };
+
+enum server_timeout { TIMEOUT_OFF, TIMEOUT_SHORT, TIMEOUT_LONG };
+
+/* What the file has set for each of `timeout_names`. */
+struct server_timeouts {
+    enum server_timeout of_session[TIMEOUT_NAMES];
+    enum server_timeout of_transaction[TIMEOUT_NAMES]; /* PostgreSQL's SET LOCAL */
+};
 
 struct server_participant {
     struct sql_session session;
     uint32_t current; /* the step that was sent and is not recorded yet, or SQL_PLAY_NONE */
     uint64_t named;   /* the blockers that the session's latest event has named */
-    /* A bit for each of `timeout_names` that is set, and one from SHORT_SHIFT on if it is short. SET LOCAL uses the bits
-     * from LOCAL_SHIFT on. */
-    unsigned timeouts;
+    struct server_timeouts timeouts;
     bool has_savepoint, has_given_up;
 };
 
@@ -55,44 +63,62 @@ static struct sql_play_event *note(struct server_player *player, enum sql_play_e
 
 /* ---- Timeouts ---- */
 
-static const char *const timeout_names[] = {"lock_timeout", "statement_timeout", "innodb_lock_wait_timeout",
-                                            "lock_wait_timeout", "busy_timeout"};
-
 /* Whether the first number of the text is a short timeout. Without a unit, it counts `unit_ns`. */
 static bool is_short(const struct server_player *player, const char *text, int64_t unit_ns) {
-    int64_t most_ns = player->is_explored ? SERVER_SECOND_NS - 1 : SQL_SHORT_TIMEOUT_NS;
-    char value[32] = {0};
-    int64_t number = 0;
+    char value[32];
     text += strcspn(text, "0123456789");
-    size_t length = strcspn(text, "',;)");
-    memcpy(value, text, length < sizeof value ? length : sizeof value - 1);
-    return text_parse_integer(text_trim(value), &number) ? number <= most_ns / unit_ns
-                                                         : !text_parse_duration(value, &number) || number <= most_ns;
+    snprintf(value, sizeof value, "%.*s", (int)strcspn(text, "',;)"), text);
+
+    int64_t max_ns = player->is_explored ? SERVER_SECOND_NS - 1 : SQL_SHORT_TIMEOUT_NS;
+    int64_t units = 0;
+    if (text_parse_integer(text_trim(value), &units)) {
+        return units <= max_ns / unit_ns;
+    }
+    int64_t duration_ns = 0;
+    if (text_parse_duration(value, &duration_ns)) {
+        return duration_ns <= max_ns;
+    }
+    return true;
 }
 
-/* Follows `SET lock_timeout = '1s'` and the like. The value 0 or DEFAULT switches a timeout off. */
-static void note_timeouts(const struct server_player *player, const char *text, unsigned *timeouts) {
-    struct sql_lexer lexer = {text, text + strlen(text), {0}, player->live->script.values.dialect};
-    struct sql_token token = sql_token_next(&lexer);
-    bool sets = sql_token_is(&token, "set") || sql_token_is(&token, "reset") || sql_token_is(&token, "pragma");
-    for (size_t shift = 0; sets && (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
-        shift = lexer.dialect == SQL_POSTGRES && sql_token_is(&token, "local") ? LOCAL_SHIFT : shift;
-        for (size_t i = 0; i < sizeof timeout_names / sizeof timeout_names[0]; i++) {
+/* `text` follows the name of a timeout in a SET. The value 0 or DEFAULT switches the timeout off. */
+static enum server_timeout read_timeout(const struct server_player *player, const char *text) {
+    size_t assignment_length = strcspn(text, ",");
+    bool has_nonzero_digit = strcspn(text, "123456789") < assignment_length;
+    if (!has_nonzero_digit) {
+        return TIMEOUT_OFF;
+    }
+
+    int64_t unit_ns = sql_is_innodb(player->live->script.values.dialect) ? SERVER_SECOND_NS : SERVER_SECOND_NS / 1000;
+    return is_short(player, text, unit_ns) ? TIMEOUT_SHORT : TIMEOUT_LONG;
+}
+
+/* Follows `SET lock_timeout = '1s'` and the like. */
+static void note_timeouts(const struct server_player *player, const char *text, struct server_timeouts *timeouts) {
+    struct sql_lexer lexer = {.at = text, .end = text + strlen(text), .dialect = player->live->script.values.dialect};
+    struct sql_token verb = sql_token_next(&lexer);
+    bool is_setting = sql_token_is(&verb, "set") || sql_token_is(&verb, "reset") || sql_token_is(&verb, "pragma");
+    if (!is_setting) {
+        return;
+    }
+
+    enum server_timeout *scope = timeouts->of_session;
+    for (struct sql_token token = sql_token_next(&lexer); token.kind != SQL_TOKEN_END; token = sql_token_next(&lexer)) {
+        if (lexer.dialect == SQL_POSTGRES && sql_token_is(&token, "local")) {
+            scope = timeouts->of_transaction;
+        }
+        for (size_t i = 0; i < TIMEOUT_NAMES; i++) {
             if (sql_token_is(&token, timeout_names[i])) {
-                bool is_on = strcspn(lexer.at, "123456789") < strcspn(lexer.at, ",");
-                unsigned both = 1u | 1u << SHORT_SHIFT;
-                unsigned bits =
-                    is_short(player, lexer.at, sql_is_innodb(lexer.dialect) ? 1000000000 : 1000000) ? both : 1u;
-                *timeouts = (*timeouts & ~(both << (i + shift))) | (is_on ? bits : 0) << (i + shift);
+                scope[i] = read_timeout(player, lexer.at);
             }
         }
     }
 }
 
 /* Returns the timeouts that the set-up has given to each session. */
-static unsigned inherited_timeouts(const struct server_player *player) {
+static struct server_timeouts inherited_timeouts(const struct server_player *player) {
     const struct server_script *live = player->live;
-    unsigned timeouts = 0;
+    struct server_timeouts timeouts = {0};
 
     /* Only PostgreSQL tells that a timeout was set to the value that it already had. */
     if (live->target->driver != &server_postgres) {
@@ -101,7 +127,7 @@ static unsigned inherited_timeouts(const struct server_player *player) {
         }
     }
 
-    for (size_t i = 0; i < sizeof timeout_names / sizeof timeout_names[0]; i++) {
+    for (size_t i = 0; i < TIMEOUT_NAMES; i++) {
         const char *value = server_state_value(&live->inherited, timeout_names[i]);
         if (value != NULL) {
             SCOPED_TEXT(sql);
@@ -112,8 +138,21 @@ static unsigned inherited_timeouts(const struct server_player *player) {
     return timeouts;
 }
 
+static bool waits_with_timeout(const struct server_participant *client, enum server_timeout length) {
+    if (client->current == SQL_PLAY_NONE) {
+        return false;
+    }
+
+    for (size_t i = 0; i < TIMEOUT_NAMES; i++) {
+        if (client->timeouts.of_session[i] == length || client->timeouts.of_transaction[i] == length) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool may_time_out(const struct server_participant *client) {
-    return client->current != SQL_PLAY_NONE && client->timeouts != 0;
+    return waits_with_timeout(client, TIMEOUT_SHORT) || waits_with_timeout(client, TIMEOUT_LONG);
 }
 
 /* ---- Invariants ---- */
@@ -123,14 +162,16 @@ static bool may_time_out(const struct server_participant *client) {
  * timeout. */
 static void prepare_test(struct server_script *live, bool is_patient) {
     enum sql_dialect dialect = live->script.values.dialect;
-    const char *setting = dialect == SQL_POSTGRES
-                              ? "SET default_transaction_isolation = 'read committed'; SET lock_timeout = @"
-                          : dialect == SQL_SQLITE ? "PRAGMA busy_timeout = @"
-                                                  : "SET lock_wait_timeout = @, innodb_lock_wait_timeout = @";
-    if (sql_is_innodb(dialect)) {
+    const char *timeout = is_patient ? "60000" : "1";
+    if (dialect == SQL_POSTGRES) {
+        (void)server_ask(live->link, "SET default_transaction_isolation = 'read committed'; SET lock_timeout = @",
+                         timeout);
+    } else if (dialect == SQL_SQLITE) {
+        (void)server_ask(live->link, "PRAGMA busy_timeout = @", timeout);
+    } else {
         (void)server_run(live->link, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
+        (void)server_ask(live->link, "SET lock_wait_timeout = @, innodb_lock_wait_timeout = @", timeout);
     }
-    (void)server_ask(live->link, setting, is_patient ? "60000" : "1");
 }
 
 /* Tests the invariants. During the play, a query that fails is ignored. The last test runs when no session holds a
@@ -145,24 +186,35 @@ static void test_invariants(struct server_player *player, bool is_last) {
             text_clear(&live->mistake.message);
             continue;
         }
+
         if (sql_truth_record(player->play, i, holds) && player->committer != SQL_PLAY_NONE) {
-            note(player, SQL_PLAY_BROKEN, player->committer)->first = i;
+            struct sql_play_event *event = note(player, SQL_PLAY_BROKEN, player->committer);
+            event->first = i;
         }
     }
 }
 
 /* ---- Giving up after a conflict. PostgreSQL enforces that itself ---- */
 
+static bool is_conflict(const struct sql_play_statement *step) {
+    enum reason unused;
+    return step->code != NULL && server_error_judge(step->code, step->message, &unused) == SERVER_CONFLICT;
+}
+
 static void note_conflict(struct server_player *player, const struct sql_play_statement *step) {
     const struct sql_statement *statement = step->statement;
     struct server_participant *client = &player->clients[statement->session];
+    if (!step->stays_open) {
+        client->has_savepoint = false;
+    } else if (strncasecmp(statement->text, "savepoint", strlen("savepoint")) == 0) {
+        client->has_savepoint = true;
+    }
+
     bool was_open = player->play->is_open[statement->session] || statement->command == SQL_BEGIN;
-    enum reason reason;
-    client->has_savepoint =
-        step->stays_open && (client->has_savepoint || strcasestr(statement->text, "savepoint") == statement->text);
-    client->has_given_up = player->is_explored && player->live->target->driver != &server_postgres && was_open &&
-                           statement->command != SQL_COMMIT && !client->has_savepoint && step->code != NULL &&
-                           server_error_judge(step->code, step->message, &reason) == SERVER_CONFLICT;
+    bool is_mid_transaction = was_open && statement->command != SQL_COMMIT;
+    bool may_give_up =
+        player->is_explored && player->live->target->driver != &server_postgres && !client->has_savepoint;
+    client->has_given_up = may_give_up && is_mid_transaction && is_conflict(step);
 }
 
 /* ---- Events ---- */
@@ -183,10 +235,11 @@ static void note_wait(struct server_player *player, int session) {
     struct sql_play_wait wait = {.session = session, .statement = client->current};
     client->named = player->seats.items[session].blockers;
     for (size_t i = 0; i < player->seats.count; i++) {
-        if ((client->named >> i & 1) != 0) {
+        if (server_seat_waits_for(&player->seats.items[session], i)) {
             sql_push(&play->arena, &wait.blockers, (struct sql_play_blocker){.session = (int)i});
         }
     }
+
     const struct server_link *link = player->seats.items[session].link;
     if (link->driver == &server_mariadb && wait.blockers.count > 1 && !player->is_explored) {
         note_doubtful_blockers();
@@ -194,7 +247,8 @@ static void note_wait(struct server_player *player, int session) {
     wait.hidden_table = server_waits_hidden_table(player->live, link, player->sent[client->current], &play->arena);
 
     play->statements.items[client->current].waited = true;
-    note(player, SQL_PLAY_WAITS, client->current)->first = (uint32_t)play->waits.count;
+    struct sql_play_event *event = note(player, SQL_PLAY_WAITS, client->current);
+    event->first = (uint32_t)play->waits.count;
     sql_push(&play->arena, &play->waits, wait);
 }
 
@@ -209,19 +263,31 @@ static bool note_answer(struct server_player *player, int session) {
         server_script_take_error(player->live, link, step->statement->place);
         return false;
     }
+
     server_client_store(&client->session, step->statement, &link->answer);
     server_record_answer(player->play, step, &link->answer);
-    server_plan_follow_hint(player->live, link, player->sent[number], false);
+    server_plan_follow_hint(player->live, link, player->sent[number], /* begins */ false);
+
     note_conflict(player, step);
     if (step->outcome == SQL_PLAY_OK) {
         note_timeouts(player, step->statement->text, &client->timeouts);
     }
-    client->timeouts &= step->stays_open ? ~0u : (1u << LOCAL_SHIFT) - 1;
+    if (!step->stays_open) {
+        memset(client->timeouts.of_transaction, 0, sizeof client->timeouts.of_transaction);
+    }
     player->play->is_open[session] = step->stays_open;
-    step->resumed_after = step->waited ? player->now : SQL_PLAY_NONE;
-    note(player, step->waited ? SQL_PLAY_RESUMED : SQL_PLAY_DONE, number);
+
+    if (step->waited) {
+        step->resumed_after = player->now;
+        note(player, SQL_PLAY_RESUMED, number);
+    } else {
+        note(player, SQL_PLAY_DONE, number);
+    }
+
     bool commits = step->outcome == SQL_PLAY_OK && !step->stays_open && !step->rolls_back;
-    player->committer = commits ? number : player->committer;
+    if (commits) {
+        player->committer = number;
+    }
     return commits;
 }
 
@@ -236,54 +302,90 @@ static void settle(struct server_player *player, int first) {
         if (client->current == SQL_PLAY_NONE) {
             continue;
         }
+
+        bool is_first_wait = !player->play->statements.items[client->current].waited;
+        bool has_new_blocker = (seat->blockers & ~client->named) != 0;
         if (!seat->is_running) {
             has_commit |= note_answer(player, session);
-        } else if (!player->play->statements.items[client->current].waited || (seat->blockers & ~client->named) != 0) {
+        } else if (is_first_wait || has_new_blocker) {
             note_wait(player, session);
         }
     }
+
     if (has_commit) {
-        test_invariants(player, false);
+        test_invariants(player, /* is_last */ false);
     }
 }
 
 /* ---- Steps ---- */
+
+static void send_step(struct server_player *player, uint32_t number, const struct text *text) {
+    struct sql_play *play = player->play;
+    struct sql_play_statement *step = &play->statements.items[number];
+    int session = step->statement->session;
+    struct server_seat *seat = &player->seats.items[session];
+
+    const char *sql = sql_arena_string(&play->arena, text_string(text), text->length);
+    player->sent[number] = sql;
+    player->clients[session].current = number;
+    step->outcome = SQL_PLAY_HANGS; /* until its answer is recorded */
+
+    if (step->statement->inner.timeout_ns > 0) {
+        step->table_timeout_ns = step->statement->inner.timeout_ns;
+    } else if (player->is_ddl != NULL && player->is_ddl(play->script, step->statement)) {
+        step->table_timeout_ns = server_waits_table_timeout_ns(seat->link, sql);
+    }
+
+    server_plan_follow_hint(player->live, seat->link, sql, /* begins */ true);
+    seat->link->copy_data = step->statement->setting;
+    bool is_answered = server_send(seat->link, sql);
+    seat->is_running = !is_answered;
+}
+
+/* Completes a command of the client, or a step that is skipped. */
+static void finish_unsent_step(struct server_player *player, uint32_t number, enum server_yield yield) {
+    struct sql_play *play = player->play;
+    struct sql_play_statement *step = &play->statements.items[number];
+    int session = step->statement->session;
+    struct server_participant *client = &player->clients[session];
+
+    step->outcome = SQL_PLAY_SKIPPED;
+    if (yield != SERVER_SKIPPED) {
+        sql_play_take_result(play, step, &client->session);
+    }
+    if (yield == SERVER_RETRIES && play->is_open[session]) {
+        step->rolls_back = server_run(player->seats.items[session].link, "ROLLBACK");
+        play->is_open[session] = false;
+    }
+    step->stays_open = play->is_open[session];
+    note(player, SQL_PLAY_DONE, number);
+
+    if (yield == SERVER_SLEEPS) {
+        (void)server_seats_pause(&player->seats, client->session.sleep_ns, /* until_answer */ false);
+    }
+}
 
 static void start(struct server_player *player, uint32_t number) {
     struct sql_play *play = player->play;
     struct sql_play_statement *step = &play->statements.items[number];
     int session = step->statement->session;
     struct server_participant *client = &player->clients[session];
-    struct server_seat *seat = &player->seats.items[session];
+
+    if (!sql_session_skips(&client->session)) {
+        step->is_dropped = sql_play_drops(play, step, play->is_open[session], &client->has_given_up);
+    }
+    if (step->is_dropped) {
+        finish_unsent_step(player, number, SERVER_SKIPPED);
+        return;
+    }
+
     SCOPED_TEXT(sql);
-    step->is_dropped = !sql_session_skips(&client->session) &&
-                       sql_play_drops(play, step, play->is_open[session], &client->has_given_up);
-    enum server_yield yield =
-        step->is_dropped ? SERVER_SKIPPED : server_client_start(&client->session, step->statement, seat->link, &sql);
+    const struct server_link *link = player->seats.items[session].link;
+    enum server_yield yield = server_client_start(&client->session, step->statement, link, &sql);
     if (yield == SERVER_SENDS) {
-        player->sent[number] = sql_arena_string(&play->arena, text_string(&sql), sql.length);
-        step->outcome = SQL_PLAY_HANGS;
-        client->current = number;
-        if (step->statement->inner.timeout_ns > 0) {
-            step->table_timeout_ns = step->statement->inner.timeout_ns;
-        } else if (player->is_ddl != NULL && player->is_ddl(play->script, step->statement)) {
-            step->table_timeout_ns = server_waits_table_timeout_ns(seat->link, player->sent[number]);
-        }
-        server_plan_follow_hint(player->live, seat->link, player->sent[number], true);
-        seat->link->copy_data = step->statement->setting;
-        seat->is_running = !server_send(seat->link, player->sent[number]);
+        send_step(player, number, &sql);
     } else {
-        step->outcome = SQL_PLAY_SKIPPED;
-        if (yield != SERVER_SKIPPED) {
-            sql_play_take_result(play, step, &client->session);
-        }
-        if (yield == SERVER_RETRIES && play->is_open[session]) {
-            step->rolls_back = server_run(seat->link, "ROLLBACK");
-            play->is_open[session] = false;
-        }
-        step->stays_open = play->is_open[session];
-        note(player, SQL_PLAY_DONE, number);
-        (void)server_seats_pause(&player->seats, yield == SERVER_SLEEPS ? client->session.sleep_ns : 0, false);
+        finish_unsent_step(player, number, yield);
     }
 }
 
@@ -294,7 +396,8 @@ static bool can_start(const struct server_player *player, const struct sql_play_
 /* Starts the steps that are issued and whose sessions are free, the earliest first. */
 static void run_issued(struct server_player *player) {
     const struct sql_play *play = player->play;
-    for (uint32_t i = 0; i < play->statements.count && goes_on(player);) {
+    uint32_t i = 0;
+    while (i < play->statements.count && goes_on(player)) {
         struct sql_play_statement *step = &play->statements.items[i];
         if (!can_start(player, step)) {
             i++;
@@ -306,18 +409,18 @@ static void run_issued(struct server_player *player) {
         }
         start(player, i);
         settle(player, step->statement->session);
-        i = 0;
+        i = 0; /* this step may have freed the session of an earlier one */
     }
 }
 
 /* Waits for the next timeout. If none comes, the client's timeout does not apply to this wait, or is very long. */
 static void let_time_pass(struct server_player *player, struct server_participant *client) {
-    if (server_seats_pause(&player->seats, TIMEOUT_PATIENCE_NS, true)) {
+    if (server_seats_pause(&player->seats, TIMEOUT_PATIENCE_NS, /* until_answer */ true)) {
         note(player, SQL_PLAY_TIMER, SQL_PLAY_NONE);
         settle(player, 0);
         run_issued(player);
     } else {
-        client->timeouts = 0;
+        client->timeouts = (struct server_timeouts){0};
     }
 }
 
@@ -336,13 +439,18 @@ static void add_step(struct server_player *player, const struct sql_statement *s
 static void issue(struct server_player *player, const struct sql_statement *statement) {
     struct sql_play *play = player->play;
     struct server_participant *client = &player->clients[statement->session];
+
     /* Let a short lock timeout expire before the session's next step. SQLite is an exception, because a file sets
      * busy_timeout in order to wait, not to give up. */
-    while (may_time_out(client) && ((client->timeouts | client->timeouts >> LOCAL_SHIFT) & SHORT_BITS) != 0 &&
-           play->script->values.dialect != SQL_SQLITE && goes_on(player)) {
-        let_time_pass(player, client);
+    if (play->script->values.dialect != SQL_SQLITE) {
+        while (waits_with_timeout(client, TIMEOUT_SHORT) && goes_on(player)) {
+            let_time_pass(player, client);
+        }
     }
-    play->was_patient |= player->is_explored && may_time_out(client);
+    if (player->is_explored && may_time_out(client)) {
+        play->was_patient = true;
+    }
+
     add_step(player, statement);
     if (client->current != SQL_PLAY_NONE) {
         note(player, SQL_PLAY_POSTPONED, player->now);
@@ -395,7 +503,8 @@ static void run_overlapping(struct server_player *player) {
         if (feed_sessions(player)) {
             continue;
         }
-        if (has_running_session(player) && server_seats_pause(&player->seats, OVERLAP_PATIENCE_NS, true)) {
+        if (has_running_session(player) &&
+            server_seats_pause(&player->seats, OVERLAP_PATIENCE_NS, /* until_answer */ true)) {
             continue;
         }
 
@@ -408,6 +517,17 @@ static void run_overlapping(struct server_player *player) {
 
 /* ---- The whole play ---- */
 
+static bool may_set_level(const struct sql_statements *steps) {
+    for (size_t i = 0; i < steps->count; i++) {
+        const char *text = steps->items[i]->text;
+        bool resets_all = strcasestr(text, "reset all") != NULL || strcasestr(text, "discard all") != NULL;
+        if (resets_all || strcasestr(text, "isolation") != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void begin_record(struct server_play *play, struct server_script *live, const struct cc_ops *algorithm) {
     struct sql_play *record = &play->record;
     *record = (struct sql_play){.script = &live->script,
@@ -416,51 +536,74 @@ static void begin_record(struct server_play *play, struct server_script *live, c
                                 .server = text_string(&live->target->version),
                                 .level = (int)live->level};
 
-    bool sets_level = false;
-    for (size_t i = 0; i < live->script.steps.count && !sets_level; i++) {
-        const char *text = live->script.steps.items[i]->text;
-        sets_level = strcasestr(text, "isolation") != NULL || strcasestr(text, "reset all") != NULL ||
-                     strcasestr(text, "discard all") != NULL;
+    text_add(&record->heading, "measured on %s at %s", record->server, level_sql_names[record->level]);
+    if (may_set_level(&live->script.steps)) {
+        text_add(&record->heading, " by default");
     }
-    text_add(&record->heading, "measured on %s at %s%s", record->server, level_sql_names[record->level],
-             sets_level ? " by default" : "");
+
     record->is_open = sql_arena_new(&record->arena, live->script.sessions.count + 1, sizeof *record->is_open);
     play->sent = sql_arena_new(&record->arena, live->script.steps.count + 1, sizeof *play->sent);
 }
 
-bool server_play_run(struct server_play *play, struct server_script *live, const struct cc_ops *algorithm) {
-    const struct sql_script *script = &live->script;
-    begin_record(play, live, algorithm);
-    struct server_player player = {.live = live, .play = &play->record, .sent = play->sent, .committer = SQL_PLAY_NONE};
-    player.is_explored = play->is_explored;
-    player.is_ddl = play->is_ddl;
-    sql_truth_begin(&play->record, live->starts_false);
-    unsigned timeouts = inherited_timeouts(&player);
-    for (size_t i = 0; i < script->sessions.count; i++) {
-        player.clients[i] = (struct server_participant){.current = SQL_PLAY_NONE, .timeouts = timeouts};
-        sql_session_init(&player.clients[i].session, &live->server, (int)i);
-        player.clients[i].session.draws = play->draws;
-        player.clients[i].session.host = play->host;
+static void open_sessions(struct server_player *player, const struct server_play *play) {
+    struct server_timeouts timeouts = inherited_timeouts(player);
+    for (size_t i = 0; i < player->live->script.sessions.count; i++) {
+        struct server_participant *client = &player->clients[i];
+        *client = (struct server_participant){.current = SQL_PLAY_NONE, .timeouts = timeouts};
+        sql_session_init(&client->session, &player->live->server, (int)i);
+        client->session.draws = play->draws;
+        client->session.host = play->host;
     }
-    server_seats_open(&player.seats, live);
-    for (size_t i = 0; i < script->steps.count && goes_on(&player); i++) {
-        if (i + play->overlapping_steps < script->steps.count) {
-            issue(&player, script->steps.items[i]);
+    server_seats_open(&player->seats, player->live);
+}
+
+static void close_sessions(struct server_player *player) {
+    server_seats_close(&player->seats);
+    for (size_t i = 0; i < player->live->script.sessions.count; i++) {
+        sql_session_free(&player->clients[i].session);
+    }
+}
+
+static void play_steps(struct server_player *player, size_t overlapping_steps) {
+    const struct sql_statements *steps = &player->live->script.steps;
+    for (size_t i = 0; i < steps->count && goes_on(player); i++) {
+        size_t steps_left = steps->count - i;
+        if (steps_left > overlapping_steps) {
+            issue(player, steps->items[i]);
         } else {
-            add_step(&player, script->steps.items[i]);
+            add_step(player, steps->items[i]);
         }
     }
-    if (play->overlapping_steps > 0) {
-        run_overlapping(&player);
+
+    if (overlapping_steps > 0) {
+        run_overlapping(player);
     }
-    for (struct server_participant *client; (client = first_to_time_out(&player)) != NULL && goes_on(&player);) {
-        let_time_pass(&player, client);
+}
+
+static void await_timeouts(struct server_player *player) {
+    struct server_participant *client = first_to_time_out(player);
+    while (client != NULL && goes_on(player)) {
+        let_time_pass(player, client);
+        client = first_to_time_out(player);
     }
-    server_seats_close(&player.seats);
-    for (size_t i = 0; i < script->sessions.count; i++) {
-        sql_session_free(&player.clients[i].session);
-    }
-    test_invariants(&player, true);
+}
+
+bool server_play_run(struct server_play *play, struct server_script *live, const struct cc_ops *algorithm) {
+    begin_record(play, live, algorithm);
+    sql_truth_begin(&play->record, live->starts_false);
+    struct server_player player = {.live = live,
+                                   .play = &play->record,
+                                   .sent = play->sent,
+                                   .is_explored = play->is_explored,
+                                   .is_ddl = play->is_ddl,
+                                   .committer = SQL_PLAY_NONE};
+
+    open_sessions(&player, play);
+    play_steps(&player, play->overlapping_steps);
+    await_timeouts(&player);
+    close_sessions(&player);
+
+    test_invariants(&player, /* is_last */ true);
     sql_truth_end(&play->record);
     if (goes_on(&player) && !play->skips_tables && !live->target->order.existing_tables) {
         server_record_tables(&play->record, live);

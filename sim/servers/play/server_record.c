@@ -8,44 +8,68 @@ static const char *copy(struct sql_play *play, const char *words) {
     return sql_arena_string(&play->arena, words, strlen(words));
 }
 
+static bool is_boolean(const struct server_answer *answer, size_t row, size_t column) {
+    return answer->cells.items[row * answer->columns + column].is_boolean;
+}
+
+static int64_t value_of(struct sql_play *play, const struct server_answer *answer, size_t row, size_t column) {
+    const char *cell = server_cell(answer, row, column);
+    if (cell != NULL && is_boolean(answer, row, column)) {
+        return *cell == 't' ? 1 : 0;
+    }
+    bool is_number = answer->cells.items[row * answer->columns + column].is_number;
+    return server_client_value(&play->script->values, cell, is_number);
+}
+
 static struct sql_play_rows rows_of(struct sql_play *play, const struct server_answer *answer) {
     struct sql_play_rows rows = {.count = server_rows(answer)};
     int64_t *values = sql_arena_new(&play->arena, rows.count * answer->columns + 1, sizeof *values);
+    rows.values = values;
+
     for (size_t column = 0; column < answer->columns; column++) {
         struct sql_play_column head = {.name = copy(play, server_cell(answer, 0, column))};
         for (size_t row = 0; row < rows.count; row++) {
-            const struct server_cell *facts = &answer->cells.items[(row + 1) * answer->columns + column];
-            const char *cell = server_cell(answer, row + 1, column);
-            values[row * answer->columns + column] =
-                cell != NULL && facts->is_boolean ? *cell == 't'
-                                                  : server_client_value(&play->script->values, cell, facts->is_number);
-            head.type.kind = facts->is_boolean ? SQL_BOOLEAN : head.type.kind;
+            size_t answer_row = row + 1; /* row 0 has the names */
+            values[row * answer->columns + column] = value_of(play, answer, answer_row, column);
+            if (is_boolean(answer, answer_row, column)) {
+                head.type.kind = SQL_BOOLEAN;
+            }
         }
         sql_push(&play->arena, &rows.columns, head);
     }
-    rows.values = values;
+
     server_answer_note_losses(answer);
     return rows;
 }
 
 /* ---- Statements ---- */
 
+static bool is_writing_verb(const struct sql_token *token) {
+    return sql_phrase_at(token, "insert|update|delete|replace|merge") > 0;
+}
+
 /* The verb is the first word. After WITH, it is the first verb outside of brackets. */
 static bool changes_rows(const struct sql_play *play, const char *text) {
-    struct sql_lexer lexer = {text, text + strlen(text), {0}, play->script->values.dialect};
-    struct sql_token token;
-    do {
+    struct sql_lexer lexer = {.at = text, .end = text + strlen(text), .dialect = play->script->values.dialect};
+    struct sql_token token = sql_token_next(&lexer);
+    while (token.kind == SQL_TOKEN_COMMENT) {
         token = sql_token_next(&lexer);
-    } while (token.kind == SQL_TOKEN_COMMENT);
-    bool has_with = sql_token_is(&token, "with");
-    for (int depth = 0; token.kind != SQL_TOKEN_END; token = sql_token_next(&lexer)) {
-        if (depth == 0 && sql_phrase_at(&token, "insert|update|delete|replace|merge") > 0) {
+    }
+    if (!sql_token_is(&token, "with")) {
+        return token.kind != SQL_TOKEN_END && is_writing_verb(&token);
+    }
+
+    int depth = 0;
+    for (; token.kind != SQL_TOKEN_END; token = sql_token_next(&lexer)) {
+        if (sql_token_is(&token, "(")) {
+            depth++;
+        } else if (sql_token_is(&token, ")")) {
+            depth--;
+        } else if (depth == 0 && is_writing_verb(&token)) {
             return true;
+        } else if (depth == 0 && sql_token_is(&token, "select")) {
+            return false;
         }
-        if (!has_with || (depth == 0 && sql_token_is(&token, "select"))) {
-            break;
-        }
-        depth += sql_token_is(&token, "(") - sql_token_is(&token, ")");
     }
     return false;
 }
@@ -59,9 +83,11 @@ void server_record_answer(struct sql_play *play, struct sql_play_statement *step
         step->detail = answer->context.length > 0 ? copy(play, answer->context.bytes) : NULL;
         return;
     }
+
     enum sql_command command = step->statement->command;
     step->outcome = SQL_PLAY_OK;
-    step->rolls_back = command == SQL_ROLLBACK || (command == SQL_COMMIT && answer->rolled_back);
+    bool is_refused_commit = command == SQL_COMMIT && answer->rolled_back;
+    step->rolls_back = command == SQL_ROLLBACK || is_refused_commit;
     step->has_count = changes_rows(play, step->statement->text);
     step->count = answer->count;
     step->rows = rows_of(play, answer);
@@ -87,20 +113,30 @@ static const char *table_list(const struct server_target *target) {
 
 void server_record_tables(struct sql_play *play, struct server_script *live) {
     struct server_link *link = live->link;
+    if (!server_ask(link, table_list(live->target), live->target->scratch)) {
+        server_script_take_error(live, link, (struct sql_place){0});
+        return;
+    }
+
     struct sql_names quoted = {0};
-    bool good = server_ask(link, table_list(live->target), live->target->scratch);
-    for (size_t row = 1; good && row <= server_rows(&link->answer); row++) {
+    for (size_t row = 1; row <= server_rows(&link->answer); row++) {
         struct sql_relation *relation = sql_arena_new(&play->arena, 1, sizeof *relation);
         relation->schema = copy(play, server_cell(&link->answer, row, 0));
         relation->name = copy(play, server_cell(&link->answer, row, 1));
         sql_push(&play->arena, &play->tables, (struct sql_play_table){.relation = relation});
         sql_push(&play->arena, &quoted, copy(play, server_cell(&link->answer, row, 2)));
     }
-    for (size_t i = 0; good && i < quoted.count; i++) {
-        /* Some types, such as PostgreSQL's json, have no order. */
-        good = server_ask(link, "SELECT * FROM @ ORDER BY 1", quoted.items[i]) ||
-               server_ask(link, "SELECT * FROM @", quoted.items[i]);
+
+    for (size_t i = 0; i < quoted.count; i++) {
+        bool is_read = server_ask(link, "SELECT * FROM @ ORDER BY 1", quoted.items[i]);
+        if (!is_read) { /* some types, such as PostgreSQL's json, have no order */
+            is_read = server_ask(link, "SELECT * FROM @", quoted.items[i]);
+        }
+
         play->tables.items[i].rows = rows_of(play, &link->answer);
+        if (!is_read) {
+            server_script_take_error(live, link, (struct sql_place){0});
+            return;
+        }
     }
-    server_script_take_error(live, link, (struct sql_place){0});
 }

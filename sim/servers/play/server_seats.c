@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "sim/servers/driver/server_innodb.h"
 
@@ -68,7 +69,12 @@ static void choose_query(struct server_seats *seats) {
     }
 
     seats->hides_blockers = !watches_all(seats);
-    if (seats->hides_blockers && ask_server(live, driver->waiters, live->link) && !has_noted) {
+    if (!seats->hides_blockers) {
+        return;
+    }
+
+    bool shows_waiters = ask_server(live, driver->waiters, live->link);
+    if (shows_waiters && !has_noted) {
         has_noted = true;
         fputs("ccsim: note: waits are shown without their blockers, because performance_schema is off or denied\n",
               stderr);
@@ -117,7 +123,7 @@ void server_seats_open(struct server_seats *seats, struct server_script *live) {
 
 static bool blocks_another(const struct server_seats *seats, size_t session) {
     for (size_t i = 0; i < seats->count; i++) {
-        if (seats->items[i].is_running && (seats->items[i].blockers >> session & 1) != 0) {
+        if (seats->items[i].is_running && server_seat_waits_for(&seats->items[i], session)) {
             return true;
         }
     }
@@ -159,9 +165,11 @@ static void release_locks(struct server_link *link) {
 
 /* A waiter must end before its blocker. Otherwise it could go on, and commit. */
 void server_seats_close(struct server_seats *seats) {
-    for (struct server_seat *seat; (seat = last_waiter(seats)) != NULL; seat->is_running = false) {
+    for (struct server_seat *seat = last_waiter(seats); seat != NULL; seat = last_waiter(seats)) {
         server_end(seats->live->target, &seat->link, 1);
+        seat->is_running = false;
     }
+
     for (size_t i = 0; i < seats->count; i++) {
         if (goes_on(seats)) {
             release_locks(seats->items[i].link);
@@ -181,8 +189,12 @@ static bool take_answers(struct server_seats *seats, int timeout_ms) {
         descriptors[i] =
             (struct pollfd){.fd = seat->is_running ? seat->link->descriptor : -1, .events = seat->link->events};
     }
-    bool has_answer = false, has_bytes = poll(descriptors, seats->count, timeout_ms) > 0;
-    for (size_t i = 0; has_bytes && i < seats->count; i++) {
+    if (poll(descriptors, seats->count, timeout_ms) <= 0) {
+        return false;
+    }
+
+    bool has_answer = false;
+    for (size_t i = 0; i < seats->count; i++) {
         struct server_seat *seat = &seats->items[i];
         if (descriptors[i].revents != 0 && seat->link->driver->resume(seat->link)) {
             *seat = (struct server_seat){.link = seat->link};
@@ -196,6 +208,7 @@ static void ask_blockers(struct server_seats *seats, struct server_seat *seat) {
     const struct server_link *link = seats->live->link;
     seat->blockers = 0;
     if (link->driver->is_waiting != NULL) {
+        /* The first try that was counted after the latest move may have begun before it, so two are needed. */
         seat->is_blocked = link->driver->is_waiting(seat->link) && link->driver->tries(seat->link) > seat->tries + 1;
         return;
     }
@@ -221,43 +234,76 @@ static void ask_blockers(struct server_seats *seats, struct server_seat *seat) {
 
 /* Removes the sessions that wait for no remaining session. Only cycles and their waiters are left. */
 static bool has_cycle(const struct server_seats *seats) {
-    uint64_t left = UINT64_MAX, before;
-    do {
-        before = left;
-        left = 0;
+    uint64_t remaining = UINT64_MAX;
+    while (true) {
+        uint64_t waiters = 0;
         for (size_t i = 0; i < seats->count; i++) {
-            left |= (uint64_t)((seats->items[i].blockers & before) != 0) << i;
+            if ((seats->items[i].blockers & remaining) != 0) {
+                waiters |= UINT64_C(1) << i;
+            }
         }
-    } while (left != before);
-    return left != 0;
+
+        if (waiters == remaining) {
+            return remaining != 0;
+        }
+        remaining = waiters;
+    }
 }
 
-/* Asks the server about each running session. Returns whether all wait, and have done so long enough. */
-static bool looks_quiet(struct server_seats *seats, int64_t moved_ns, bool *has_changed) {
-    bool all_wait = true, has_unknown = false;
-    for (struct server_seat *seat = seats->items; seat < seats->items + seats->count; seat++) {
-        if (seat->is_running) {
-            struct server_seat before = *seat;
-            ask_blockers(seats, seat);
-            *has_changed |= seat->is_blocked != before.is_blocked || seat->blockers != before.blockers;
-            all_wait &= seat->is_blocked;
-            has_unknown |= seat->blockers == 0;
+/* Asks the server about each running session. Returns whether a wait has changed. */
+static bool update_waits(struct server_seats *seats) {
+    bool has_changed = false;
+    for (size_t i = 0; i < seats->count; i++) {
+        struct server_seat *seat = &seats->items[i];
+        if (!seat->is_running) {
+            continue;
+        }
+
+        struct server_seat before = *seat;
+        ask_blockers(seats, seat);
+        if (seat->is_blocked != before.is_blocked || seat->blockers != before.blockers) {
+            has_changed = true;
         }
     }
+    return has_changed;
+}
+
+/* Whether all running sessions wait, and have done so long enough. The header gives the reasons for the times. */
+static bool looks_quiet(const struct server_seats *seats, int64_t moved_ns) {
     int64_t now_ns = server_now_ns();
-    seats->changed_ns = *has_changed ? now_ns : seats->changed_ns;
-    return all_wait &&
-           now_ns - seats->changed_ns >= seats->search_ns + has_cycle(seats) * (CYCLE_MS * MILLISECOND_NS) &&
-           now_ns - moved_ns >= has_unknown * (WAKE_MS * MILLISECOND_NS);
+    bool is_move_recent = now_ns - moved_ns < WAKE_MS * MILLISECOND_NS;
+    for (size_t i = 0; i < seats->count; i++) {
+        const struct server_seat *seat = &seats->items[i];
+        if (!seat->is_running) {
+            continue;
+        }
+
+        bool may_be_waking = seat->blockers == 0 && is_move_recent;
+        if (!seat->is_blocked || may_be_waking) {
+            return false;
+        }
+    }
+
+    int64_t needed_ns = seats->search_ns;
+    if (has_cycle(seats)) {
+        needed_ns += CYCLE_MS * MILLISECOND_NS;
+    }
+    return now_ns - seats->changed_ns >= needed_ns;
 }
 
 /* Notes that a session may have released a lock just now. Returns the number of running sessions. */
 static int note_move(struct server_seats *seats, int64_t *moved_ns) {
     int running = 0;
-    for (struct server_seat *seat = seats->items; seat < seats->items + seats->count; seat++) {
-        seat->tries = seat->link->driver->tries != NULL ? seat->link->driver->tries(seat->link) : 0;
-        running += seat->is_running;
+    for (size_t i = 0; i < seats->count; i++) {
+        struct server_seat *seat = &seats->items[i];
+        if (seat->link->driver->tries != NULL) {
+            seat->tries = seat->link->driver->tries(seat->link);
+        }
+        if (seat->is_running) {
+            running++;
+        }
     }
+
     *moved_ns = server_now_ns();
     return running;
 }
@@ -266,24 +312,36 @@ static int note_move(struct server_seats *seats, int64_t *moved_ns) {
 void server_seats_settle(struct server_seats *seats) {
     int64_t moved_ns;
     int running = note_move(seats, &moved_ns);
-    for (int looks = 0; looks < running && looks < 2 && goes_on(seats);) {
-        bool has_changed = false;
+    int quiet_looks = 0;
+    while (quiet_looks < MIN(running, 2) && goes_on(seats)) {
         if (take_answers(seats, LOOK_MS)) {
             running = note_move(seats, &moved_ns);
-            looks = 0;
+            quiet_looks = 0;
+            continue;
+        }
+
+        if (update_waits(seats)) {
+            seats->changed_ns = server_now_ns();
+            quiet_looks = 0;
+        }
+        if (looks_quiet(seats, moved_ns)) {
+            quiet_looks++;
         } else {
-            looks = !looks_quiet(seats, moved_ns, &has_changed) ? 0 : has_changed ? 1 : looks + 1;
+            quiet_looks = 0;
         }
     }
 }
 
 bool server_seats_pause(struct server_seats *seats, int64_t duration_ns, bool until_answer) {
-    for (int64_t start_ns = server_now_ns(), left_ns = duration_ns; left_ns > 0 && goes_on(seats);
-         left_ns = duration_ns - (server_now_ns() - start_ns)) {
-        if (take_answers(seats, left_ns < SLICE_MS * MILLISECOND_NS ? (int)(left_ns / MILLISECOND_NS) + 1 : SLICE_MS) &&
-            until_answer) {
+    int64_t start_ns = server_now_ns();
+    int64_t left_ns = duration_ns;
+    while (left_ns > 0 && goes_on(seats)) {
+        int timeout_ms = (int)MIN(left_ns / MILLISECOND_NS + 1, SLICE_MS);
+        bool has_answer = take_answers(seats, timeout_ms);
+        if (has_answer && until_answer) {
             return true;
         }
+        left_ns = duration_ns - (server_now_ns() - start_ns);
     }
     return false;
 }

@@ -19,15 +19,18 @@ struct server_seat {
     unsigned tries;    /* SQLite: the number of failed tries for a lock at the time when another session last moved */
 };
 
+static inline bool server_seat_waits_for(const struct server_seat *seat, size_t blocker) {
+    return (seat->blockers & (UINT64_C(1) << blocker)) != 0;
+}
+
 struct server_seats {
     struct server_script *live;
     struct server_seat items[SQL_SESSIONS_MAX];
     size_t count;
-    bool hides_blockers; /* the server shows only which sessions wait */
-    struct server_link
-        *keeper;        /* a connection whose snapshot holds InnoDB's purge back, as the model assumes; or NULL */
-    int64_t search_ns;  /* this long after a wait begins, the server has checked it for a deadlock */
-    int64_t changed_ns; /* when a wait last began or changed its blockers */
+    bool hides_blockers;        /* the server shows only which sessions wait */
+    struct server_link *keeper; /* its snapshot holds InnoDB's purge back, as the model assumes; or NULL */
+    int64_t search_ns;          /* this long after a wait begins, the server has checked it for a deadlock */
+    int64_t changed_ns;         /* when a wait last began or changed its blockers */
 };
 
 /* Connects the script's sessions. Close the seats also after a mistake. */
