@@ -11,15 +11,29 @@
 
 /* ---- Values become SQL ---- */
 
+/* Writes the digits from right to left. */
 static void add_integer(int64_t value, struct text *sql) {
-    char digits[24], *end = digits + sizeof digits, *at = end;
-    for (uint64_t rest = value < 0 ? -(uint64_t)value : (uint64_t)value; rest > 0 || at == end; rest /= 10) {
-        *--at = (char)('0' + rest % 10);
-    }
+    char digits[24];
+    size_t start = sizeof digits;
+    uint64_t rest = value < 0 ? -(uint64_t)value : (uint64_t)value;
+    do {
+        start--;
+        digits[start] = (char)('0' + rest % 10);
+        rest /= 10;
+    } while (rest > 0);
+
     if (value < 0) {
-        *--at = '-';
+        start--;
+        digits[start] = '-';
     }
-    text_add_bytes(sql, at, (size_t)(end - at));
+    text_add_bytes(sql, digits + start, sizeof digits - start);
+}
+
+static void insert_blank(struct text *sql, size_t at) {
+    size_t rest_length = sql->length - at;
+    text_add_bytes(sql, " ", 1);
+    memmove(sql->bytes + at + 1, sql->bytes + at, rest_length);
+    sql->bytes[at] = ' ';
 }
 
 void server_client_add_plain(const struct sql_values *values, int64_t value, struct text *out) {
@@ -39,26 +53,35 @@ static void add_number(const struct sql_values *values, int64_t value, bool is_c
     } else {
         sql_value_add(values, value, SQL_DECIMAL, sql);
     }
+    if (!is_code) {
+        return;
+    }
 
     /* Only a DOUBLE can be this long. Without an exponent, MySQL would read it as a DECIMAL, and cut off digits. */
     enum { DECIMAL_LENGTH_MAX = 67 };
-    if (is_code && sql_is_innodb(values->dialect) && sql->length - start > DECIMAL_LENGTH_MAX) {
+    if (sql_is_innodb(values->dialect) && sql->length - start > DECIMAL_LENGTH_MAX) {
         text_add(sql, "e0");
     }
 
-    if (is_code && start > 0 && sql->bytes[start] == '-' && strchr("-=<>~!@#%^&|", sql->bytes[start - 1]) != NULL) {
-        text_add_bytes(sql, " ", 1);
-        memmove(sql->bytes + start + 1, sql->bytes + start, sql->length - start - 1);
-        sql->bytes[start] = ' ';
+    bool is_negative = sql->bytes[start] == '-';
+    if (is_negative && start > 0 && strchr("-=<>~!@#%^&|", sql->bytes[start - 1]) != NULL) {
+        insert_blank(sql, start);
     }
 }
 
+/* Doubles each quote, and with `escapes` each backslash too. */
 static void add_escaped(const char *text, bool escapes, struct text *sql) {
-    for (size_t length; *text != '\0'; text += length) {
-        length = strcspn(text, escapes ? "'\\" : "'");
-        length += text[length] != '\0';
+    const char *special = escapes ? "'\\" : "'";
+    while (*text != '\0') {
+        size_t length = strcspn(text, special);
         text_add_bytes(sql, text, length);
-        text_add_bytes(sql, text + length - 1, text[length - 1] == '\'' || (escapes && text[length - 1] == '\\'));
+        text += length;
+
+        if (*text != '\0') {
+            char doubled[] = {*text, *text};
+            text_add_bytes(sql, doubled, sizeof doubled);
+            text++;
+        }
     }
 }
 
@@ -68,20 +91,24 @@ static void add_quoted(const struct sql_values *values, int64_t value, enum sql_
     SCOPED_TEXT(plain);
     sql_value_add(values, value, sql_kind_of(values, value), &plain);
     const char *text = text_string(&plain);
+
     if (form == SQL_SPLICE_IN_STRING || form == SQL_SPLICE_IN_ESCAPES) {
         add_escaped(text, form == SQL_SPLICE_IN_ESCAPES, sql);
     } else if (values->dialect != SQL_POSTGRES && sql_kind_of(values, value) == SQL_OPAQUE && sql_bits_is_hex(text)) {
         text_add(sql, " x'%s'", text + 2); /* a binary string that \gset has read */
     } else {
         bool has_prefix = values->dialect == SQL_POSTGRES && strchr(text, '\\') != NULL;
-        text_add(sql, "%s'", has_prefix ? " E" : "");
+        text_add(sql, "%s", has_prefix ? " E'" : "'");
         add_escaped(text, has_prefix || sql_is_innodb(values->dialect), sql);
         text_add_bytes(sql, "'", 1);
     }
 }
 
 static bool is_number_value(const struct sql_values *values, int64_t value) {
-    return sql_is_integer(value) || (value != SQL_NULL && sql_kind_is_number(sql_kind_of(values, value)));
+    if (sql_is_integer(value)) {
+        return true;
+    }
+    return value != SQL_NULL && sql_kind_is_number(sql_kind_of(values, value));
 }
 
 /* A cast binds more tightly than a minus sign. */
@@ -90,27 +117,42 @@ static bool precedes_cast(const struct sql_statement *statement, const struct sq
     return strncmp(rest + strspn(rest, " \t\n"), "::", 2) == 0;
 }
 
+/* Whether the variable stands inside a longer text or name. */
+static bool is_embedded(const struct sql_splice *splice) {
+    return !sql_splice_is_psql(splice) && splice->form != SQL_SPLICE_USER;
+}
+
+static void add_spliced_number(struct sql_values *values, int64_t value, const struct sql_statement *statement,
+                               const struct sql_splice *splice, struct text *sql) {
+    bool is_code = !is_embedded(splice) || splice->form == SQL_SPLICE_IN_CODE;
+    bool needs_brackets = is_code && precedes_cast(statement, splice) && sql_compare(values, value, 0) < 0;
+    if (needs_brackets) {
+        text_add(sql, "(");
+        add_number(values, value, is_code, sql);
+        text_add(sql, ")");
+    } else {
+        add_number(values, value, is_code, sql);
+    }
+}
+
 static void add_value(const struct sql_session *session, const struct sql_statement *statement,
                       const struct sql_splice *splice, struct text *sql) {
-    const struct sql_values *values = sql_values_of(session);
+    struct sql_values *values = sql_values_of(session);
     int64_t value = session->variables[splice->variable];
-    bool is_inside = !sql_splice_is_psql(splice) && splice->form != SQL_SPLICE_USER;
     if (is_number_value(values, value) && splice->form != SQL_SPLICE_TEXT) {
-        bool is_code = !is_inside || splice->form == SQL_SPLICE_IN_CODE;
-        if (is_code && precedes_cast(statement, splice) && sql_compare(sql_values_of(session), value, 0) < 0) {
-            text_add(sql, "(");
-            add_number(values, value, is_code, sql);
-            text_add(sql, ")");
-        } else {
-            add_number(values, value, is_code, sql);
-        }
-    } else if (splice->form == SQL_SPLICE_IN_CODE || (is_inside && value == SQL_NULL)) {
-        sql_refuse(session->server->mistake, statement->place, "the variable %s is %s",
-                   session->server->script->variables.items[splice->variable],
-                   value == SQL_NULL ? "NULL, so it cannot be a part of a text or a name"
-                                     : "no number, so it cannot be a part of a name or stand in dollar quotes");
+        add_spliced_number(values, value, statement, splice, sql);
+        return;
+    }
+
+    const char *name = session->server->script->variables.items[splice->variable];
+    if (value == SQL_NULL && is_embedded(splice)) {
+        sql_refuse(session->server->mistake, statement->place,
+                   "the variable %s is NULL, so it cannot be a part of a text or a name", name);
     } else if (value == SQL_NULL) {
         text_add_bytes(sql, "NULL", strlen("NULL"));
+    } else if (splice->form == SQL_SPLICE_IN_CODE) {
+        sql_refuse(session->server->mistake, statement->place,
+                   "the variable %s is no number, so it cannot be a part of a name or stand in dollar quotes", name);
     } else {
         add_quoted(values, value, splice->form, sql);
     }
@@ -148,9 +190,15 @@ static void substitute(const struct sql_session *session, const struct sql_state
  * the end of a string at another place, and run a part of a value as SQL. */
 static void check_backslashes(const struct sql_session *session, const struct sql_statement *statement,
                               const struct server_link *link, const char *sql) {
-    bool matters = link->driver->backslash_setting != NULL && strchr(sql, '\\') != NULL;
-    const char *setting = matters ? link->driver->backslash_setting(link) : NULL;
-    for (size_t i = 0; setting != NULL && i < statement->splices.count; i++) {
+    if (link->driver->backslash_setting == NULL || strchr(sql, '\\') == NULL) {
+        return;
+    }
+    const char *setting = link->driver->backslash_setting(link);
+    if (setting == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < statement->splices.count; i++) {
         size_t variable = statement->splices.items[i].variable;
         int64_t value = session->variables[variable];
         if (value != SQL_UNSET && value != SQL_NULL && !is_number_value(sql_values_of(session), value)) {
@@ -163,32 +211,46 @@ static void check_backslashes(const struct sql_session *session, const struct sq
 
 /* ---- Commands of the client ---- */
 
-static enum server_yield run_command(struct sql_session *session, const struct sql_statement *statement) {
+/* PostgreSQL takes no number for a boolean. So a boolean from \set becomes a text, as \gset would get it. */
+static void store_boolean_as_text(struct sql_session *session, const struct sql_statement *statement) {
     const struct sql_result *result = &session->result;
+    if (statement->command != SQL_ASSIGN || result->rows.count != 1 || sql_dialect_of(session) != SQL_POSTGRES) {
+        return;
+    }
+
+    int64_t value = result->rows.items[0];
+    bool is_boolean = result->program->query->items.items[0].expr->type.kind == SQL_BOOLEAN;
+    if (is_boolean && value != SQL_NULL) {
+        session->variables[statement->stores.items[0]] = sql_text(sql_values_of(session), value != 0 ? "t" : "f", 1);
+    }
+}
+
+static enum server_yield run_command(struct sql_session *session, const struct sql_statement *statement) {
     struct step unused;
-    enum sql_yield yield;
-    bool sleeps = false;
-    sql_session_start(session, statement, false);
-    while ((yield = sql_session_next(session, NULL, &unused)) == SQL_YIELD_SLEEP) {
-        sleeps = true;
+    sql_session_start(session, statement, /* has_sequel */ false);
+    enum sql_yield yield = sql_session_next(session, NULL, &unused);
+    bool sleeps = yield == SQL_YIELD_SLEEP;
+    while (yield == SQL_YIELD_SLEEP) {
+        yield = sql_session_next(session, NULL, &unused);
     }
     CHECK(yield == SQL_YIELD_DONE); /* the reader refuses a command that needs the server */
-    if (result->code != NULL) {
-        if (session->server->is_timed || statement->session < 0) {
-            sql_refuse(session->server->mistake, statement->place, "this statement fails: %s",
-                       text_string(&result->message));
-        }
-    } else if (statement->command == SQL_ASSIGN && result->rows.count == 1 && sql_dialect_of(session) == SQL_POSTGRES &&
-               result->program->query->items.items[0].expr->type.kind == SQL_BOOLEAN &&
-               result->rows.items[0] != SQL_NULL) {
-        /* PostgreSQL takes no number for a boolean. The text has the form in which \gset gets one. */
-        session->variables[statement->stores.items[0]] =
-            sql_text(sql_values_of(session), result->rows.items[0] ? "t" : "f", 1);
+
+    const struct sql_result *result = &session->result;
+    bool is_in_setup = statement->session < 0;
+    if (result->code == NULL) {
+        store_boolean_as_text(session, statement);
+    } else if (session->server->is_timed || is_in_setup) {
+        sql_refuse(session->server->mistake, statement->place, "this statement fails: %s",
+                   text_string(&result->message));
     }
-    return result->skipped                   ? SERVER_SKIPPED
-           : statement->command == SQL_RETRY ? SERVER_RETRIES
-           : sleeps                          ? SERVER_SLEEPS
-                                             : SERVER_DONE;
+
+    if (result->skipped) {
+        return SERVER_SKIPPED;
+    }
+    if (statement->command == SQL_RETRY) {
+        return SERVER_RETRIES;
+    }
+    return sleeps ? SERVER_SLEEPS : SERVER_DONE;
 }
 
 enum server_yield server_client_start(struct sql_session *session, const struct sql_statement *statement,
@@ -210,9 +272,16 @@ int64_t server_client_value(struct sql_values *values, const char *cell, bool is
     if (cell == NULL) {
         return SQL_NULL;
     }
-    int64_t number = is_number ? sql_number(values, cell, strlen(cell)) : SQL_NULL;
+
+    int64_t number = SQL_NULL;
+    if (is_number) {
+        number = sql_number(values, cell, strlen(cell));
+    }
     values->failure = (struct sql_failure){0};
-    return number != SQL_NULL ? number : sql_text(values, cell, strlen(cell));
+    if (number != SQL_NULL) {
+        return number;
+    }
+    return sql_text(values, cell, strlen(cell));
 }
 
 static void note_rounding(const char *column) {
@@ -265,7 +334,12 @@ static void store_last_row(struct sql_session *session, const char *prefix, cons
 
 static void explain_unset(const struct sql_session *session, const struct sql_statement *statement,
                           struct server_answer *answer) {
-    for (size_t i = 0; i < statement->splices.count && strstr(text_string(&answer->message), "\":\"") != NULL; i++) {
+    bool blames_colon = strstr(text_string(&answer->message), "\":\"") != NULL;
+    if (!blames_colon) {
+        return;
+    }
+
+    for (size_t i = 0; i < statement->splices.count; i++) {
         const struct sql_splice *splice = &statement->splices.items[i];
         if (sql_splice_is_psql(splice) && session->variables[splice->variable] == SQL_UNSET) {
             text_add(&answer->message, ": the variable %s has no value",
@@ -275,22 +349,40 @@ static void explain_unset(const struct sql_session *session, const struct sql_st
     }
 }
 
+/* \aset takes any number of rows. Without a row, MySQL's variables keep their values. */
+static void store_gset(struct sql_session *session, const struct sql_statement *statement,
+                       struct server_answer *answer) {
+    size_t rows = server_rows(answer);
+    bool needs_row = !statement->is_aset && !sql_is_innodb(session->server->script->values.dialect);
+    if (rows > 1 && !statement->is_aset) {
+        server_fail(answer, "psql", "more than one row returned for \\gset");
+    } else if (rows > 0) {
+        store_last_row(session, statement->name, answer);
+    } else if (needs_row) {
+        server_fail(answer, "psql", "no rows returned for \\gset");
+    }
+}
+
+static int64_t row_count_of(const struct sql_statement *statement, const struct server_answer *answer) {
+    if (answer->code[0] != '\0') {
+        return 0;
+    }
+    if (answer->columns > 0) {
+        return (int64_t)server_rows(answer);
+    }
+    return statement->command == SQL_NOTHING ? answer->count : 0;
+}
+
 void server_client_store(struct sql_session *session, const struct sql_statement *statement,
                          struct server_answer *answer) {
-    const struct sql_script *script = session->server->script;
-    size_t rows = server_rows(answer);
     if (answer->code[0] != '\0') {
         explain_unset(session, statement, answer);
-    } else if (statement->gset != NULL && rows > 0 && (rows == 1 || statement->is_aset)) {
-        store_last_row(session, statement->name, answer);
-    } else if (statement->gset != NULL && !statement->is_aset) {
-        if (rows > 0 || !sql_is_innodb(script->values.dialect)) { /* in MySQL, the variables keep their values */
-            server_fail(answer, "psql",
-                        rows == 0 ? "no rows returned for \\gset" : "more than one row returned for \\gset");
-        }
+    } else if (statement->gset != NULL) {
+        store_gset(session, statement, answer);
     }
+
+    const struct sql_script *script = session->server->script;
     if (script->row_count != SIZE_MAX) {
-        int64_t count = answer->columns > 0 ? (int64_t)rows : statement->command == SQL_NOTHING ? answer->count : 0;
-        session->variables[script->row_count] = answer->code[0] == '\0' ? count : 0;
+        session->variables[script->row_count] = row_count_of(statement, answer);
     }
 }

@@ -34,21 +34,64 @@ static bool try_option(struct server_script *live, const char *sql) {
     return good;
 }
 
+/* Returns -1 if the duration is no whole number of units. */
+static int64_t whole_units(int64_t duration_ns, int64_t unit_ns) {
+    if (duration_ns / unit_ns > INT32_MAX) {
+        return INT32_MAX;
+    }
+    if (duration_ns % unit_ns != 0) {
+        return -1;
+    }
+    return duration_ns / unit_ns;
+}
+
 /* Returns the value in the server's unit, or -1 if it is no whole number. `detect = wait` becomes the shortest delay. */
 static int64_t value_of(const struct server_option *setting, const struct option *option, const void *options) {
     const void *field = (const char *)options + option->offset;
     if (option->type == OPTION_BOOL) {
         return *(const bool *)field;
     }
-    int64_t value_ns =
-        option->type == OPTION_CALL ? ((const struct option_call *)field)->integer[0] : *(const int64_t *)field;
-    if (option->type == OPTION_CALL &&
-        strcmp(option->choices[((const struct option_call *)field)->choice], "wait") == 0) {
+    if (option->type != OPTION_CALL) {
+        return whole_units(*(const int64_t *)field, setting->unit_ns);
+    }
+
+    const struct option_call *call = field;
+    if (strcmp(option->choices[call->choice], "wait") == 0) {
         return 1;
     }
-    return value_ns / setting->unit_ns > INT32_MAX ? INT32_MAX
-           : value_ns % setting->unit_ns != 0      ? -1
-                                                   : value_ns / setting->unit_ns;
+    return whole_units(call->integer[0], setting->unit_ns);
+}
+
+/* ccsim changes a global variable only on its own temporary server. */
+static bool may_set(const struct server_target *target, const struct server_option *setting) {
+    if (setting->sql == NULL) {
+        return false;
+    }
+    bool is_global = strstr(setting->sql, "GLOBAL") != NULL;
+    return !is_global || target->server.process != 0;
+}
+
+/* Returns why the server cannot take the option, or NULL. */
+static const char *set_on_server(struct server_script *live, const struct server_option *setting,
+                                 const struct option *option, const void *options) {
+    if (!may_set(live->target, setting)) {
+        return "it is a setting of the whole server";
+    }
+
+    int64_t value = value_of(setting, option, options);
+    bool is_mysql_duration = live->target->driver == &server_mysql && setting->unit_ns > 0;
+    int64_t value_min = is_mysql_duration ? 1 : 0;
+    if (value < value_min) {
+        return setting->unit_ns == MS ? "the server takes whole milliseconds"
+                                      : "the server takes whole seconds, and MySQL at least 1";
+    }
+
+    SCOPED_TEXT(sql);
+    text_add(&sql, "%s%" PRId64, setting->sql, value);
+    if (!try_option(live, sql.bytes)) {
+        return text_string(&live->link->answer.message);
+    }
+    return NULL;
 }
 
 static void apply(struct server_script *live, const struct server_option *setting, const struct cc_ops *algorithm,
@@ -57,17 +100,8 @@ static void apply(struct server_script *live, const struct server_option *settin
     if (option == NULL) {
         return;
     }
-    SCOPED_TEXT(sql);
-    const char *problem = NULL;
-    if (setting->sql == NULL || (strstr(setting->sql, "GLOBAL") != NULL && live->target->server.process == 0)) {
-        problem = "it is a setting of the whole server";
-    } else if (value_of(setting, option, options) < (live->target->driver == &server_mysql && setting->unit_ns > 0)) {
-        problem = setting->unit_ns == MS ? "the server takes whole milliseconds"
-                                         : "the server takes whole seconds, and MySQL at least 1";
-    } else {
-        text_add(&sql, "%s%" PRId64, setting->sql, value_of(setting, option, options));
-        problem = try_option(live, sql.bytes) ? NULL : text_string(&live->link->answer.message);
-    }
+
+    const char *problem = set_on_server(live, setting, option, options);
     if (problem != NULL && !option_is(algorithm->options, options, option->name, option->fallback)) {
         sql_refuse(&live->mistake, (struct sql_place){0}, "cannot set %s.%s on %s: %s", algorithm->name, option->name,
                    text_string(&live->target->version), problem);
@@ -94,6 +128,7 @@ void server_options_apply(struct server_script *live, const struct cc_ops *algor
             apply(live, &settings[i], algorithm, values);
         }
     }
+
     if (driver == &server_sqlite && live->target->order.skips_sync) {
         (void)try_option(live, "PRAGMA synchronous = off");
     }

@@ -52,9 +52,10 @@ static bool may_name_column(const char *text, size_t at) {
 
 /* A quoted text gets its type from its place, so each use needs a parameter of its own. */
 static size_t parameter_of(struct server_prepared_statement *prepared, const struct sql_splice *splice) {
-    for (size_t i = 0; i < prepared->parameters.count && splice->form != SQL_SPLICE_TEXT; i++) {
+    for (size_t i = 0; i < prepared->parameters.count; i++) {
         const struct sql_splice *known = prepared->parameters.items[i];
-        if (known->variable == splice->variable && known->form == splice->form) {
+        bool is_same = known->variable == splice->variable && known->form == splice->form;
+        if (is_same && splice->form != SQL_SPLICE_TEXT) {
             return i + 1;
         }
     }

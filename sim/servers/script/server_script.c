@@ -18,19 +18,20 @@
 
 void server_script_take_error(struct server_script *live, const struct server_link *link, struct sql_place place) {
     const char *code = link->answer.code;
-    if (code[0] != '\0' && !live->mistake.found) {
-        live->is_lost = server_link_blames_system(link);
-        live->has_shortage = server_link_has_shortage(link);
-        sql_refuse(&live->mistake, place, "%s: %s %s",
-                   link->answer.is_lost ? "the connection is lost" : "the server says", code,
-                   text_string(&link->answer.message));
+    if (code[0] == '\0' || live->mistake.found) {
+        return;
+    }
 
-        bool misses_type_or_function = strcmp(code, "42704") == 0 || strcmp(code, "42883") == 0;
-        if (misses_type_or_function && live->target->is_schema) {
-            text_add(&live->mistake.message,
-                     ". A scratch schema does not see the extensions and functions of its database. To use "
-                     "one of them, get the right CREATEDB");
-        }
+    live->is_lost = server_link_blames_system(link);
+    live->has_shortage = server_link_has_shortage(link);
+    sql_refuse(&live->mistake, place, "%s: %s %s", link->answer.is_lost ? "the connection is lost" : "the server says",
+               code, text_string(&link->answer.message));
+
+    bool misses_type_or_function = strcmp(code, "42704") == 0 || strcmp(code, "42883") == 0;
+    if (misses_type_or_function && live->target->is_schema) {
+        text_add(&live->mistake.message,
+                 ". A scratch schema does not see the extensions and functions of its database. To use "
+                 "one of them, get the right CREATEDB");
     }
 }
 
@@ -46,7 +47,7 @@ static struct server_link *connect_bare(struct server_script *live) {
         return NULL;
     }
 
-    struct server_link *link = server_connect(live->target, true, &live->mistake.message);
+    struct server_link *link = server_connect(live->target, /* in_scratch */ true, &live->mistake.message);
     if (link == NULL) {
         live->mistake.found = true;
         live->is_lost = true;
@@ -114,11 +115,13 @@ static void run_setup(struct server_script *live, struct server_memo *memo) {
     if (live->setup_seed != 0) {
         stream_open(&session.stream, &(struct stream_key){.seed = live->setup_seed, .purpose = STREAM_PROGRAM});
     }
+
     for (size_t i = 0; i < script->setup.count && !live->mistake.found; i++) {
         set_up(live, &session, script->setup.items[i], memo);
     }
     memcpy(live->server.variables, session.variables, script->variables.count * sizeof(int64_t));
     sql_session_free(&session);
+
     if (live->link->answer.in_block) {
         run_own(live, live->link, "COMMIT");
     }
@@ -169,9 +172,12 @@ static void update_statistics(struct server_script *live) {
 /* Fills the scratch, and learns the variables and settings of the set-up. It leaves no connection open. */
 static void fill_scratch(struct server_script *live, const struct cc_ops *algorithm, const void *options) {
     struct server_memo memo = {0};
-    memo.replays = live->template_key != 0 && server_template_restore(live->target, live->template_key, &memo.bytes);
+    if (live->template_key != 0) {
+        memo.replays = server_template_restore(live->target, live->template_key, &memo.bytes);
+    }
     if (!memo.replays && !server_scratch_reset(live->target, &live->mistake.message)) {
-        live->mistake.found = live->is_lost = true;
+        live->mistake.found = true;
+        live->is_lost = true;
     }
 
     int64_t start_ns = server_now_ns();
@@ -213,7 +219,8 @@ static void prepare_audit(struct server_script *live) {
 
 bool server_script_admit(struct server_script *live, struct server_target *target, const struct server_file *files,
                          size_t file_count) {
-    struct server_consent consent = {target, &live->script, files, file_count, &live->mistake, false};
+    struct server_consent consent = {
+        .target = target, .script = &live->script, .files = files, .file_count = file_count, .mistake = &live->mistake};
     bool is_admitted = !live->mistake.found && server_consent_obtain(&consent);
     live->is_lost = consent.is_lost;
     return is_admitted;
@@ -264,13 +271,16 @@ static void unload(struct server_script *live) {
 }
 
 bool server_script_load(struct server_script *live, const struct cc_ops *algorithm, const void *options) {
-    enum sql_dialect written = live->script.values.dialect, served = live->target->driver->dialect;
     unload(live);
     create_model(live);
     if (live->script.is_spec) {
         sql_refuse(&live->mistake, (struct sql_place){0}, "--on does not take a spec of the isolation tester");
     }
-    if (written != served && !(sql_is_innodb(written) && sql_is_innodb(served))) {
+
+    enum sql_dialect written = live->script.values.dialect;
+    enum sql_dialect served = live->target->driver->dialect;
+    bool are_both_innodb = sql_is_innodb(written) && sql_is_innodb(served);
+    if (written != served && !are_both_innodb) {
         sql_refuse(&live->mistake, (struct sql_place){0}, "%s is no model of %s. Choose the algorithm %s",
                    algorithm->name, text_string(&live->target->version), server_algorithm(live->target));
     }
@@ -287,7 +297,10 @@ bool server_script_load(struct server_script *live, const struct cc_ops *algorit
 /* ---- After the set-up ---- */
 
 bool server_script_goes_on(const struct server_script *live) {
-    return !live->mistake.found && !server_interrupted() && (live->until_ns == 0 || server_now_ns() < live->until_ns);
+    if (live->mistake.found || server_interrupted()) {
+        return false;
+    }
+    return live->until_ns == 0 || server_now_ns() < live->until_ns;
 }
 
 struct server_link *server_script_connect(struct server_script *live) {
@@ -321,22 +334,40 @@ void server_script_print_notes(const struct server_script *live) {
     }
 }
 
+static bool is_true(const char *cell) {
+    if (cell == NULL) {
+        return false;
+    }
+    bool is_zero = strspn(cell, "-0.") == strlen(cell);
+    return !is_zero && strcmp(cell, "f") != 0;
+}
+
+/* An error and an answer without rows count as false. */
+static bool is_all_true(const struct server_answer *answer) {
+    if (answer->code[0] != '\0' || server_rows(answer) == 0) {
+        return false;
+    }
+
+    for (size_t row = 1; row <= server_rows(answer); row++) {
+        for (size_t column = 0; column < answer->columns; column++) {
+            if (!is_true(server_cell(answer, row, column))) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 bool server_script_holds(struct server_script *live, const struct sql_invariant *invariant) {
     struct sql_session session;
     SCOPED_TEXT(sql);
     sql_session_init(&session, &live->server, 0);
-    bool holds = server_client_start(&session, invariant->statement, live->link, &sql) == SERVER_SENDS;
-    if (holds) {
+    bool is_sent = server_client_start(&session, invariant->statement, live->link, &sql) == SERVER_SENDS;
+    if (is_sent) {
         send_alone(live, &session, invariant->statement, text_string(&sql));
     }
     sql_session_free(&session);
-    const struct server_answer *answer = &live->link->answer;
-    holds &= answer->code[0] == '\0' && server_rows(answer) > 0;
-    for (size_t i = answer->columns; i < answer->cells.count; i++) {
-        const char *cell = server_cell(answer, 0, i);
-        holds &= cell != NULL && strcmp(cell, "f") != 0 && cell[strspn(cell, "-0.")] != '\0';
-    }
-    return holds;
+    return is_sent && is_all_true(&live->link->answer);
 }
 
 void server_script_free(struct server_script *live) {

@@ -59,25 +59,35 @@ static bool add_assignment(struct server_link *link, const char *variable, struc
 
 /* The name of a variable may consist of several tokens, as in @`a b` and @a.b. */
 static size_t variable_length(const struct sql_token *first, struct sql_lexer behind) {
-    const char *end = first->start + first->length;
-    for (struct sql_token next; (next = sql_token_next(&behind)).start == end; end += next.length) {
-        if (end == first->start + 1 && (next.kind == SQL_TOKEN_NAME || next.kind == SQL_TOKEN_STRING)) {
-            return 1 + next.length;
+    size_t length = first->length;
+    while (true) {
+        struct sql_token next = sql_token_next(&behind);
+        bool is_adjacent = next.start == first->start + length;
+        if (!is_adjacent) {
+            return length;
         }
-        if (next.kind != SQL_TOKEN_WORD && next.kind != SQL_TOKEN_NUMBER && !sql_token_is(&next, ".")) {
-            break;
+
+        bool is_quoted = next.kind == SQL_TOKEN_NAME || next.kind == SQL_TOKEN_STRING;
+        if (is_quoted && length == strlen("@")) {
+            return length + next.length;
         }
+
+        bool continues_name = next.kind == SQL_TOKEN_WORD || next.kind == SQL_TOKEN_NUMBER || sql_token_is(&next, ".");
+        if (!continues_name) {
+            return length;
+        }
+        length += next.length;
     }
-    return (size_t)(end - first->start);
 }
 
 static void read_user_variables(struct server_link *link, const char *text, struct server_state *changes) {
-    struct sql_lexer lexer = {text, strchr(text, '\0'), {0}, SQL_MYSQL};
-    for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
+    struct sql_lexer lexer = {.at = text, .end = text + strlen(text), .dialect = SQL_MYSQL};
+    for (struct sql_token token = sql_token_next(&lexer); token.kind != SQL_TOKEN_END; token = sql_token_next(&lexer)) {
         if (strncmp(token.start, "/*!", 3) == 0 || strncmp(token.start, "/*M!", 4) == 0) {
             lexer.at = strchr(token.start, '!') + 1; /* the server runs the text of this comment */
         }
-        if (token.start[0] != '@' || token.start[1] == '@') {
+        bool is_user_variable = token.start[0] == '@' && token.start[1] != '@';
+        if (!is_user_variable) {
             continue;
         }
 
@@ -125,8 +135,12 @@ static void add_system_variable(struct server_link *link, const struct server_se
 static bool read_system_changes(struct server_link *link, const struct server_state *start,
                                 struct server_state *changes) {
     struct server_state end = {0};
-    bool good = read_system(link, &end);
-    for (size_t i = 0; good && i < end.count; i++) {
+    if (!read_system(link, &end)) {
+        server_state_free(&end);
+        return false;
+    }
+
+    for (size_t i = 0; i < end.count; i++) {
         const struct server_setting *setting = &end.items[i];
         if (server_state_has(start, setting) || is_running_clock(link, setting)) {
             continue;
@@ -138,18 +152,22 @@ static bool read_system_changes(struct server_link *link, const struct server_st
         }
     }
     server_state_free(&end);
-    return good;
+    return true;
 }
 
 static bool read_changes(struct server_link *link, const struct sql_script *script, const struct server_state *start,
                          struct server_state *changes) {
+    if (!server_run(link, "UNLOCK TABLES") || !server_run(link, "SET autocommit = 1")) {
+        return false;
+    }
     struct server_state changed = {0};
-    bool good = server_run(link, "UNLOCK TABLES") && server_run(link, "SET autocommit = 1") &&
-                read_system_changes(link, start, &changed);
+    if (!read_system_changes(link, start, &changed)) {
+        return false;
+    }
 
     /* Skip the variables that no session can set, such as counters. All values must be read before this test, because
      * setting a character set also resets the collation. */
-    for (size_t i = 0; good && i < changed.count; i++) {
+    for (size_t i = 0; i < changed.count; i++) {
         const struct server_setting *setting = &changed.items[i];
         if (server_run(link, setting->sql)) {
             server_state_add(changes, setting->name, setting->value, setting->sql);
@@ -157,11 +175,10 @@ static bool read_changes(struct server_link *link, const struct sql_script *scri
     }
     server_state_free(&changed);
 
-    const char *text;
-    for (size_t i = 0; good && (text = server_state_script_text(script, i)) != NULL; i++) {
-        read_user_variables(link, text, changes);
+    for (size_t i = 0; server_state_script_text(script, i) != NULL; i++) {
+        read_user_variables(link, server_state_script_text(script, i), changes);
     }
-    return good && !link->answer.is_lost;
+    return !link->answer.is_lost;
 }
 
 const struct server_state_reader server_state_mysql = {read_system, read_changes};

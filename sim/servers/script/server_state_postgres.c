@@ -31,19 +31,19 @@ static bool read_rows(struct server_link *link, const char *query, const char *w
 }
 
 static bool is_in_name(char letter) {
-    return isalnum((unsigned char)letter) || !isascii(letter) || (letter != '\0' && strchr("_$.\"", letter) != NULL);
+    bool is_allowed_sign = letter != '\0' && strchr("_$.\"", letter) != NULL;
+    return isalnum((unsigned char)letter) || !isascii(letter) || is_allowed_sign;
 }
 
 /* Adds each name with a dot, also from strings and the bodies of routines. A blank follows each name. */
 static void add_dotted_names(const char *text, struct text *names) {
-    struct text name = {0};
     while (*text != '\0') {
         if (!is_in_name(*text)) {
             text++;
             continue;
         }
 
-        text_clear(&name);
+        SCOPED_TEXT(name);
         for (; is_in_name(*text); text++) {
             if (*text != '"') {
                 text_add(&name, "%c", tolower((unsigned char)*text));
@@ -53,22 +53,23 @@ static void add_dotted_names(const char *text, struct text *names) {
             text_add(names, "%s ", name.bytes);
         }
     }
-    text_free(&name);
 }
 
 /* No view lists the custom settings. So the server is asked about each name in a statement that may use one, through
  * SET, set_config, current_setting or SHOW. */
 static bool read_custom(struct server_link *link, const struct sql_script *script, struct server_state *state) {
     SCOPED_TEXT(names);
-    const char *text;
-    for (size_t i = 0; (text = server_state_script_text(script, i)) != NULL; i++) {
+    for (size_t i = 0; server_state_script_text(script, i) != NULL; i++) {
+        const char *text = server_state_script_text(script, i);
         if (strcasestr(text, "set") != NULL || strcasestr(text, "show") != NULL) {
             add_dotted_names(text, &names);
         }
     }
 
-    bool good = names.length == 0 || read_rows(link, custom_query, names.bytes, state);
-    return good;
+    if (names.length == 0) {
+        return true;
+    }
+    return read_rows(link, custom_query, names.bytes, state);
 }
 
 /* The options were tried on this connection, but they are no settings of the set-up. */
@@ -77,22 +78,40 @@ static bool read_start(struct server_link *link, struct server_state *start) {
            read_rows(link, restrictions_query, "", start);
 }
 
+/* Reads the restrictions, lifts them, and then reads the other settings that the set-up has made. */
+static bool read_end(struct server_link *link, const struct sql_script *script, struct server_state *restrictions,
+                     struct server_state *made) {
+    if (!read_rows(link, restrictions_query, "", restrictions)) {
+        return false;
+    }
+    if (!server_run(link, "SET statement_timeout = 0; RESET work_mem; RESET SESSION AUTHORIZATION; RESET ROLE")) {
+        return false;
+    }
+    if (!read_rows(link, session_query, "", made)) {
+        return false;
+    }
+    return read_custom(link, script, made);
+}
+
+static void find_permitted(struct server_link *link, const struct server_state *made, struct server_state *permitted) {
+    for (size_t i = 0; i < made->count; i++) {
+        const struct server_setting *setting = &made->items[i];
+        if (server_run(link, setting->sql)) {
+            server_state_add(permitted, setting->name, setting->value, setting->sql);
+        }
+    }
+}
+
 static bool read_changes(struct server_link *link, const struct sql_script *script, const struct server_state *start,
                          struct server_state *changes) {
     struct server_state restrictions = {0};
     struct server_state made = {0};
-    bool good =
-        read_rows(link, restrictions_query, "", &restrictions) &&
-        server_run(link, "SET statement_timeout = 0; RESET work_mem; RESET SESSION AUTHORIZATION; RESET ROLE") &&
-        read_rows(link, session_query, "", &made) && read_custom(link, script, &made);
+    bool good = read_end(link, script, &restrictions, &made);
 
     /* A setting that the user may not make needs the rights of the set-up's role, so it follows the role. */
     struct server_state permitted = {0};
-    for (size_t i = 0; good && i < made.count; i++) {
-        const struct server_setting *setting = &made.items[i];
-        if (server_run(link, setting->sql)) {
-            server_state_add(&permitted, setting->name, setting->value, setting->sql);
-        }
+    if (good) {
+        find_permitted(link, &made, &permitted);
     }
     server_state_add_changes(changes, start, &permitted);
     server_state_add_changes(changes, start, &restrictions);
