@@ -137,7 +137,9 @@ struct server_names server_claim_leftovers(const struct server_target *target, b
     struct server_names suspects = look(target, query, NULL);
     bool are_all_local = true;
     for (size_t i = 0; i < suspects.count; i++) {
-        are_all_local = are_all_local && is_local(target, suspects.items[i]);
+        if (!is_local(target, suspects.items[i])) {
+            are_all_local = false;
+        }
     }
     if (are_all_local) {
         return suspects;

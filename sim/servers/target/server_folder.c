@@ -26,57 +26,93 @@ static int open_folder(int parent, const char *name) {
     return openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 }
 
-static bool suits_server(const char *base) {
-    char path[SERVER_BASE_MAX + 1];
-    bool suits = strlen(base) <= SERVER_BASE_MAX && base[strspn(base, PLAIN)] == '\0';
-    snprintf(path, sizeof path, "%.*s", SERVER_BASE_MAX, base);
-    for (char *slash; suits && geteuid() == 0 && (slash = strrchr(path, '/')) != NULL; *slash = '\0') {
+/* Whether every user may enter the folder and its parents. The path is absolute. */
+static bool is_open_to_all(const char *folder) {
+    SCOPED_TEXT(path);
+    text_add(&path, "%s", folder);
+    for (char *slash = strrchr(path.bytes, '/'); slash != NULL; slash = strrchr(path.bytes, '/')) {
         struct stat facts;
-        suits = stat(path, &facts) == 0 && (facts.st_mode & S_IXOTH) != 0;
+        if (stat(path.bytes, &facts) != 0 || (facts.st_mode & S_IXOTH) == 0) {
+            return false;
+        }
+        *slash = '\0';
     }
-    return suits;
+    return true;
+}
+
+static bool suits_server(const char *base) {
+    size_t length = strlen(base);
+    if (length > SERVER_BASE_MAX || strspn(base, PLAIN) < length) {
+        return false;
+    }
+    bool runs_as_nobody = geteuid() == 0;
+    return !runs_as_nobody || is_open_to_all(base);
+}
+
+/* Locks the new folder, and creates its mark and its subfolder. Returns false with errno set. */
+static bool lock_and_fill(int folder, bool for_server) {
+    if (flock(folder, LOCK_EX) != 0) {
+        return false;
+    }
+    if (mkdirat(folder, MARK, 0700) != 0 || mkdirat(folder, "work", 0700) != 0) {
+        return false;
+    }
+    if (for_server && geteuid() == 0) {
+        return fchownat(folder, "work", SERVER_NOBODY, SERVER_NOBODY, 0) == 0 && fchmod(folder, 0711) == 0;
+    }
+    return true;
 }
 
 bool server_folder_create(struct server_folder *folder, bool for_server, struct text *error) {
     char resolved[PATH_MAX];
     const char *base = realpath(user_base(), resolved);
-    if (base != NULL && for_server && !suits_server(base)) {
+    if (base == NULL) {
+        text_add(error, "cannot create a folder in %s: %s", user_base(), strerror(errno));
+        return false;
+    }
+    if (for_server && !suits_server(base)) {
         fprintf(stderr, "ccsim: the server's files go to /tmp. TMPDIR is too long, has special characters, or is "
                         "closed to the server's user\n");
         base = "/tmp";
     }
-    text_add(&folder->path, "%s/" PREFIX "XXXXXX", base != NULL ? base : "");
-    if (base == NULL || mkdtemp(folder->path.bytes) == NULL) {
-        text_add(error, "cannot create a folder in %s: %s", base != NULL ? base : user_base(), strerror(errno));
+
+    text_add(&folder->path, "%s/" PREFIX "XXXXXX", base);
+    if (mkdtemp(folder->path.bytes) == NULL) {
+        text_add(error, "cannot create a folder in %s: %s", base, strerror(errno));
         text_free(&folder->path);
         return false;
     }
+
     text_add(&folder->work, "%s/work", folder->path.bytes);
-    int lock = folder->lock = open_folder(AT_FDCWD, folder->path.bytes);
-    bool good = flock(lock, LOCK_EX) == 0 && mkdirat(lock, MARK, 0700) == 0 && mkdirat(lock, "work", 0700) == 0;
-    if (good && for_server && geteuid() == 0) {
-        good = fchownat(lock, "work", SERVER_NOBODY, SERVER_NOBODY, 0) == 0 && fchmod(lock, 0711) == 0;
-    }
-    if (!good) {
+    folder->lock = open_folder(AT_FDCWD, folder->path.bytes);
+    if (!lock_and_fill(folder->lock, for_server)) {
         text_add(error, "%s: %s", folder->path.bytes, strerror(errno));
+        return false;
     }
-    return good;
+    return true;
 }
 
 /* Deletes the folder's contents. It follows no symbolic link, even if another process changes the folder meanwhile. */
 static void empty(int parent, const char *name) {
     int descriptor = open_folder(parent, name);
-    DIR *entries = descriptor >= 0 ? fdopendir(descriptor) : NULL;
-    for (const struct dirent *entry; entries != NULL && (entry = readdir(entries)) != NULL;) {
-        if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0 &&
-            unlinkat(descriptor, entry->d_name, 0) != 0) {
+    if (descriptor < 0) {
+        return;
+    }
+    DIR *entries = fdopendir(descriptor);
+    if (entries == NULL) {
+        return;
+    }
+
+    for (const struct dirent *entry = readdir(entries); entry != NULL; entry = readdir(entries)) {
+        if (strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0) {
+            continue;
+        }
+        if (unlinkat(descriptor, entry->d_name, 0) != 0) { /* it may be a folder */
             empty(descriptor, entry->d_name);
             unlinkat(descriptor, entry->d_name, AT_REMOVEDIR);
         }
     }
-    if (entries != NULL) {
-        closedir(entries);
-    }
+    closedir(entries);
 }
 
 void server_folder_empty(const struct server_folder *folder) { empty(folder->lock, "work"); }
@@ -96,27 +132,45 @@ void server_folder_remove(struct server_folder *folder) {
     text_free(&folder->work);
 }
 
+/* Returns the locked descriptor of the entry if it is a leftover folder of this user, and otherwise -1. */
+static int lock_leftover(int parent, const char *name) {
+    if (strncmp(name, PREFIX, strlen(PREFIX)) != 0) {
+        return -1;
+    }
+    int folder = open_folder(parent, name);
+    if (folder < 0) {
+        return -1;
+    }
+
+    struct stat facts;
+    bool is_own = fstat(folder, &facts) == 0 && facts.st_uid == geteuid();
+    bool has_own_mark = is_own && faccessat(folder, MARK, F_OK, 0) == 0;
+    if (has_own_mark && flock(folder, LOCK_EX | LOCK_NB) == 0) {
+        return folder;
+    }
+    close(folder);
+    return -1;
+}
+
 static void sweep(const char *base, void (*stop)(const char *work)) {
     DIR *entries = opendir(base);
-    for (const struct dirent *entry; entries != NULL && (entry = readdir(entries)) != NULL;) {
-        int lock =
-            strncmp(entry->d_name, PREFIX, strlen(PREFIX)) == 0 ? open_folder(dirfd(entries), entry->d_name) : -1;
-        struct stat facts;
-        if (lock >= 0 && fstat(lock, &facts) == 0 && facts.st_uid == geteuid() && faccessat(lock, MARK, F_OK, 0) == 0 &&
-            flock(lock, LOCK_EX | LOCK_NB) == 0) {
-            struct server_folder folder = {.lock = lock};
-            text_add(&folder.path, "%s/%s", base, entry->d_name);
-            text_add(&folder.work, "%s/work", folder.path.bytes);
-            fprintf(stderr, "ccsim: removing %s, which a killed ccsim left behind\n", folder.path.bytes);
-            stop(folder.work.bytes);
-            server_folder_remove(&folder);
-        } else if (lock >= 0) {
-            close(lock);
+    if (entries == NULL) {
+        return;
+    }
+
+    for (const struct dirent *entry = readdir(entries); entry != NULL; entry = readdir(entries)) {
+        struct server_folder folder = {.lock = lock_leftover(dirfd(entries), entry->d_name)};
+        if (folder.lock < 0) {
+            continue;
         }
+
+        text_add(&folder.path, "%s/%s", base, entry->d_name);
+        text_add(&folder.work, "%s/work", folder.path.bytes);
+        fprintf(stderr, "ccsim: removing %s, which a killed ccsim left behind\n", folder.path.bytes);
+        stop(folder.work.bytes);
+        server_folder_remove(&folder);
     }
-    if (entries != NULL) {
-        closedir(entries);
-    }
+    closedir(entries);
 }
 
 void server_folder_sweep(void (*stop)(const char *work)) {

@@ -40,6 +40,7 @@ static const struct server_schemes *product_of_url(const char *url) {
     if (starts(url, "jdbc:")) {
         url += strlen("jdbc:");
     }
+
     size_t length = strcspn(url, "+:");
     for (size_t i = 0; i < sizeof products / sizeof *products; i++) {
         for (size_t k = 0; k < SCHEMES_MAX && products[i].schemes[k] != NULL; k++) {
@@ -65,6 +66,7 @@ static const struct server_driver *driver_of(const char *word) {
         const struct server_schemes *product = product_of_url(word);
         return product != NULL ? product->driver : NULL;
     }
+
     for (size_t i = 0; i < sizeof temporary / sizeof *temporary; i++) {
         if (strcmp(word, temporary[i].name) == 0) {
             return temporary[i].driver;
@@ -75,6 +77,10 @@ static const struct server_driver *driver_of(const char *word) {
 
 bool server_is_target(const char *word) {
     return scheme_length(word) > 0 || starts(word, "env:") || driver_of(word) != NULL;
+}
+
+static bool is_quoted(const char *word, size_t length) {
+    return length >= 2 && strchr("'\"`", word[0]) != NULL && word[length - 1] == word[0];
 }
 
 /* Returns a copy of the target without the blanks and quotes that pasting adds, or NULL if its variable is not set. */
@@ -94,13 +100,14 @@ static char *resolve(const struct server_order *order) {
         } else if (isspace((unsigned char)word[0])) {
             word++;
             length--;
-        } else if (length >= 2 && strchr("'\"`", word[0]) != NULL && word[length - 1] == word[0]) {
+        } else if (is_quoted(word, length)) {
             word++;
             length -= 2;
         } else {
             break;
         }
     }
+
     char *copy = mem_string(word);
     copy[length] = '\0';
     return copy;
@@ -109,6 +116,7 @@ static char *resolve(const struct server_order *order) {
 /* ---- The check ---- */
 
 static void explain_unknown_target(const char *word, struct text *error) {
+    bool begins_with_assignment = word[strcspn(word, "=@?")] == '=';
     if (starts(word, "sqlite") || starts(word, "jdbc:sqlite") || starts(word, "file:")) {
         text_add(error,
                  "write sqlite without a file. ccsim uses a temporary file, so that it overwrites none of yours");
@@ -119,7 +127,7 @@ static void explain_unknown_target(const char *word, struct text *error) {
                  word);
     } else if (strstr(word, "://") != NULL) {
         text_add(error, "remove the text before the URL's scheme, such as psql, DATABASE_URL= or a quote");
-    } else if (word[strcspn(word, "=@?")] == '=') {
+    } else if (begins_with_assignment) {
         text_add(error,
                  "a list of KEY=VALUE is no target. Write a URL: postgresql://USER@HOST:PORT/DATABASE or mysql://...");
     } else if (strchr(word, '@') != NULL) {

@@ -6,7 +6,7 @@ enum { RETRY_MS = 200 };
 
 static bool accepts_connection(const struct server_target *target) {
     SCOPED_TEXT(ignored);
-    struct server_link *link = server_connect_aside(target, false, &ignored);
+    struct server_link *link = server_connect_aside(target, /* cleans_up */ false, &ignored);
     bool is_accepted = link != NULL;
     server_disconnect(link);
     return is_accepted;

@@ -42,14 +42,20 @@ static bool run_each(struct server_link *link, const char *query, const char *wo
 /* Ends the connections that the query lists, until it lists none. PostgreSQL's query does the ending itself. */
 static void end_listed(const struct server_target *target, struct server_link *link, const char *query,
                        const char *word) {
-    for (size_t count = 1; count > 0;) {
+    enum { RETRY_MS = 2 };
+    do {
         struct server_names ids = server_names_ask(link, query, word);
-        for (size_t i = 0; i < ids.count && is_mysql(target); i++) {
-            server_ask(link, "KILL @", ids.items[i]);
+        if (ids.count == 0) {
+            return;
         }
-        count = ids.count > 0 && server_pause(2, link->patience) ? ids.count : 0;
+
+        if (is_mysql(target)) {
+            for (size_t i = 0; i < ids.count; i++) {
+                server_ask(link, "KILL @", ids.items[i]);
+            }
+        }
         server_names_free(&ids);
-    }
+    } while (server_pause(RETRY_MS, link->patience));
 }
 
 /* Only the login role may end its connections. A superuser also ends those of visitors, which block DROP DATABASE. */
@@ -71,7 +77,7 @@ static void end_ids(const struct server_target *target, const char *ids) {
     static const char mysql_query[] = "SELECT id FROM information_schema.processlist WHERE id IN (@)";
 
     SCOPED_TEXT(ignored);
-    struct server_link *link = server_connect_aside(target, true, &ignored);
+    struct server_link *link = server_connect_aside(target, /* cleans_up */ true, &ignored);
     if (link != NULL) {
         end_listed(target, link, is_mysql(target) ? mysql_query : postgres_query, ids);
     }
@@ -80,9 +86,14 @@ static void end_ids(const struct server_target *target, const char *ids) {
 
 /* The id of a connection that the server has closed may belong to another connection by now. */
 static bool is_connected(const struct server_link *link) {
-    struct pollfd descriptor = {.fd = link->descriptor, .events = POLLRDHUP};
-    return link->handle != NULL && (!link->answer.is_lost || strcmp(link->answer.code, "ccsim") == 0) &&
-           poll(&descriptor, 1, 0) == 0;
+    /* With the code "ccsim", only ccsim has given the link up. */
+    bool is_broken = link->answer.is_lost && strcmp(link->answer.code, "ccsim") != 0;
+    if (link->handle == NULL || is_broken) {
+        return false;
+    }
+
+    struct pollfd hangup = {.fd = link->descriptor, .events = POLLRDHUP};
+    return poll(&hangup, 1, 0) == 0;
 }
 
 /* All statements are stopped before any link is closed, because closing releases locks. */
@@ -93,12 +104,16 @@ void server_end(const struct server_target *target, struct server_link *const *l
         if (is_open && target->driver == &server_sqlite) {
             shutdown(links[i]->descriptor, SHUT_RDWR);
         } else if (is_open) {
-            text_add(&ids, "%s%s", ids.length > 0 ? ", " : "", links[i]->id);
+            if (ids.length > 0) {
+                text_add(&ids, ", ");
+            }
+            text_add(&ids, "%s", links[i]->id);
         }
     }
     if (ids.length > 0) {
         end_ids(target, ids.bytes);
     }
+
     for (size_t i = 0; i < count; i++) {
         if (links[i] != NULL && links[i]->handle != NULL) {
             target->driver->close(links[i]);
@@ -119,8 +134,7 @@ static bool drop(const struct server_target *target, struct server_link *link, c
 static bool copy_database(struct server_link *link, const char *original, const char *copy) {
     SCOPED_TEXT(sql);
     text_add(&sql, "CREATE DATABASE %s TEMPLATE %s ALLOW_CONNECTIONS false", copy, original);
-    bool is_copied = server_run(link, sql.bytes);
-    return is_copied;
+    return server_run(link, sql.bytes);
 }
 
 /* Monitors connect to each new database. The connection of another user would block DROP DATABASE. */
@@ -171,6 +185,8 @@ static bool create_in_mysql(struct server_target *target) {
     if (!server_run(link, "SELECT current_user()")) {
         return false;
     }
+
+    /* A database has no owner in MySQL, so its name ends with a digest of the user's name. */
     size_t length = strlen(target->scratch);
     char *suffix = target->scratch + length;
     snprintf(suffix, sizeof target->scratch - length, "_%08" PRIx32,
@@ -179,9 +195,15 @@ static bool create_in_mysql(struct server_target *target) {
         return list_others(target,
                            "SELECT schema_name FROM information_schema.schemata WHERE schema_name <> database()");
     }
-    sweep(target, false);
-    return list_others(target, "SELECT schema_name FROM information_schema.schemata") &&
-           server_ask(link, "DO get_lock('@', 0)", target->scratch) && create_first(target);
+
+    sweep(target, /* are_schemas */ false);
+    if (!list_others(target, "SELECT schema_name FROM information_schema.schemata")) {
+        return false;
+    }
+    if (!server_ask(link, "DO get_lock('@', 0)", target->scratch)) {
+        return false;
+    }
+    return create_first(target);
 }
 
 bool server_scratch_create(struct server_target *target) {
@@ -191,24 +213,48 @@ bool server_scratch_create(struct server_target *target) {
     if (target->driver == &server_sqlite || target->order.existing_tables) {
         return true;
     }
-    sweep(target, false);
-    sweep(target, true);
+
+    sweep(target, /* are_schemas */ false);
+    sweep(target, /* are_schemas */ true);
     if (create_first(target)) {
         return true;
     }
-    target->is_schema = strcmp(target->control->answer.code, "42501") == 0; /* no privilege */
-    return target->is_schema && list_others(target, "SELECT nspname FROM pg_namespace WHERE nspname !~ '^pg_'") &&
-           create_first(target);
+    bool lacks_privilege = strcmp(target->control->answer.code, "42501") == 0;
+    if (!lacks_privilege) {
+        return false;
+    }
+
+    target->is_schema = true;
+    if (!list_others(target, "SELECT nspname FROM pg_namespace WHERE nspname !~ '^pg_'")) {
+        return false;
+    }
+    return create_first(target);
 }
 
 /* Returns false if something may be left. Before PostgreSQL 15, only a superuser can drop the schema public. */
 static bool empty_in_place(const struct server_target *target) {
     SCOPED_TEXT(ignored);
-    struct server_link *link = server_connect(target, true, &ignored);
+    struct server_link *link = server_connect(target, /* in_scratch */ true, &ignored);
     bool good =
         link != NULL && run_each(link, postgres_contents, target->scratch) && server_run(link, postgres_is_empty);
     server_disconnect(link);
     return good;
+}
+
+static bool make_empty(const struct server_target *target, struct server_link *link) {
+    if (target->order.existing_tables) {
+        return true;
+    }
+
+    bool is_postgres_database = !is_mysql(target) && !target->is_schema;
+    if (is_postgres_database && empty_in_place(target)) {
+        return true;
+    }
+
+    if (!drop(target, link, target->scratch, target->is_schema)) {
+        return false;
+    }
+    return create(target, link);
 }
 
 bool server_scratch_reset(const struct server_target *target, struct text *error) {
@@ -216,13 +262,13 @@ bool server_scratch_reset(const struct server_target *target, struct text *error
         server_folder_empty(&target->folder);
         return true;
     }
-    struct server_link *link = server_connect_aside(target, false, error);
+    struct server_link *link = server_connect_aside(target, /* cleans_up */ false, error);
     if (link == NULL) {
         return false;
     }
+
     end_clients(target, link, target->scratch);
-    bool good = target->order.existing_tables || (!is_mysql(target) && !target->is_schema && empty_in_place(target)) ||
-                (drop(target, link, target->scratch, target->is_schema) && create(target, link));
+    bool good = make_empty(target, link);
     if (!good) {
         text_add(error, "cannot empty the scratch database: %s %s", link->answer.code,
                  text_string(&link->answer.message));
@@ -233,7 +279,7 @@ bool server_scratch_reset(const struct server_target *target, struct text *error
 
 /* The connection has a client's name, so the end of ccsim also ends a copy that is under way. */
 static struct server_link *connect_for_copy(const struct server_target *target, struct text *error) {
-    struct server_link *link = server_connect_aside(target, false, error);
+    struct server_link *link = server_connect_aside(target, /* cleans_up */ false, error);
     if (link != NULL) {
         end_clients(target, link, target->scratch);
         server_ask(link, "SET application_name = '@ client'", target->scratch);
@@ -267,21 +313,31 @@ bool server_scratch_replace(const struct server_target *target, const char *orig
     return is_replaced;
 }
 
+static void report_leftover(const struct server_target *target, const struct text *reason) {
+    fprintf(stderr, "ccsim: %s is left on the server, and the next --on drops it: %s\n", target->scratch,
+            text_string(reason));
+}
+
 /* Uses a new connection, because the control connection may be lost, or may still be creating the scratch database. */
 void server_scratch_drop(const struct server_target *target) {
     SCOPED_TEXT(error);
     if (target->control->answer.is_lost && is_connected(target->control)) {
         end_ids(target, target->control->id);
     }
-    struct server_link *link = server_connect_aside(target, true, &error);
-    if (link != NULL && !target->is_created) {
+
+    struct server_link *link = server_connect_aside(target, /* cleans_up */ true, &error);
+    if (link == NULL) {
+        if (target->is_created) {
+            report_leftover(target, &error);
+        }
+        return;
+    }
+
+    if (!target->is_created) {
         end_clients(target, link, target->scratch);
-    } else if (target->is_created && (link == NULL || !drop(target, link, target->scratch, target->is_schema))) {
-        fprintf(stderr, "ccsim: %s is left on the server, and the next --on drops it: %s\n", target->scratch,
-                text_string(link != NULL ? &link->answer.message : &error));
+    } else if (!drop(target, link, target->scratch, target->is_schema)) {
+        report_leftover(target, &link->answer.message);
     }
-    if (link != NULL) {
-        server_templates_drop(target, link);
-    }
+    server_templates_drop(target, link);
     server_disconnect(link);
 }

@@ -56,13 +56,19 @@ static bool update_in_postgres(struct server_link *link, const struct server_ans
         return false;
     }
     bool has_empty_partition = server_rows(&link->answer) > 0;
-    return has_empty_partition || server_ask(link, "ANALYZE @", name);
+    if (has_empty_partition) {
+        return true;
+    }
+    return server_ask(link, "ANALYZE @", name);
 }
 
 static bool update_in_mysql(struct server_link *link, const struct server_answer *tables, size_t row) {
     const char *name = server_cell(tables, row, TABLE_NAME);
     bool is_empty = server_ask(link, first_row, name) && server_rows(&link->answer) == 0;
-    return is_empty || server_ask(link, "ANALYZE TABLE @", name);
+    if (is_empty) {
+        return true;
+    }
+    return server_ask(link, "ANALYZE TABLE @", name);
 }
 
 static bool update_each(struct server_link *link, const char *query, const char *scratch,
@@ -75,12 +81,14 @@ static bool update_each(struct server_link *link, const char *query, const char 
     struct server_answer tables = link->answer;
     link->answer = (struct server_answer){0};
 
-    bool good = true;
-    for (size_t row = 1; good && row <= server_rows(&tables); row++) {
-        good = update(link, &tables, row);
+    for (size_t row = 1; row <= server_rows(&tables); row++) {
+        if (!update(link, &tables, row)) {
+            server_answer_free(&tables);
+            return false;
+        }
     }
     server_answer_free(&tables);
-    return good;
+    return true;
 }
 
 bool server_statistics_update(const struct server_target *target, struct server_link *link) {

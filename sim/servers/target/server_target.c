@@ -23,10 +23,15 @@ static struct server_link *open_link(const struct server_target *target, const c
     char name[64];
     snprintf(name, sizeof name, "%s%s", target->scratch, role);
     const char *password = target->control != NULL ? target->control->password : NULL;
-    struct server_address address = {text_string(&target->url), database, name, password, target->server.process != 0};
+    struct server_address address = {.url = text_string(&target->url),
+                                     .database = database,
+                                     .name = name,
+                                     .password = password,
+                                     .is_temporary = target->server.process != 0};
     return server_link_open(target->driver, &address, patience, error);
 }
 
+/* Runs a statement on a new link, which may be NULL. Returns the link, or closes it and returns NULL after an error. */
 static struct server_link *prepared(const struct server_target *target, struct server_link *link, const char *sql,
                                     struct text *error) {
     if (link != NULL && !server_ask(link, sql, target->scratch)) {
@@ -79,7 +84,11 @@ static struct server_link *prepared_aside(const struct server_target *target, st
 }
 
 struct server_link *server_connect_aside(const struct server_target *target, bool cleans_up, struct text *error) {
-    struct server_patience patience = {cleans_up ? server_now_ns() + CLEANUP_SECONDS * SERVER_SECOND_NS : 0, cleans_up};
+    struct server_patience patience = {.cleans_up = cleans_up};
+    if (cleans_up) {
+        patience.until_ns = server_now_ns() + CLEANUP_SECONDS * SERVER_SECOND_NS;
+    }
+
     struct server_link *link = open_link(target, NULL, "", patience, error);
     return prepared_aside(target, link, error);
 }
@@ -107,54 +116,75 @@ static bool fail(const struct server_target *target, const char *what, struct te
     return false;
 }
 
+static bool ask_limits(const struct server_target *target) {
+    if (target->driver == &server_postgres) {
+        bool uses_database_of_url = target->is_schema || target->order.existing_tables;
+        return server_ask(target->control, postgres_limits, uses_database_of_url ? "true" : "false");
+    }
+    const char *schema = target->driver == &server_mysql ? "performance_schema" : "information_schema";
+    return server_ask(target->control, mysql_limits, schema);
+}
+
 static bool has_room(struct server_target *target, struct text *error) {
-    const struct server_answer *answer = &target->control->answer;
-    bool stays = target->is_schema || target->order.existing_tables;
-    if (!(target->driver == &server_postgres
-              ? server_ask(target->control, postgres_limits, stays ? "true" : "false")
-              : server_ask(target->control, mysql_limits,
-                           target->driver == &server_mysql ? "performance_schema" : "information_schema"))) {
+    enum { NAME_COLUMN, LIMIT_COLUMN, TAKEN_COLUMN };
+    if (!ask_limits(target)) {
         return fail(target, "read the limits on connections", error);
     }
+
+    const struct server_answer *answer = &target->control->answer;
     for (size_t row = 1; row <= server_rows(answer); row++) {
-        int64_t limit = strtoll(server_cell(answer, row, 1), NULL, 10),
-                taken = strtoll(server_cell(answer, row, 2), NULL, 10);
+        int64_t limit = strtoll(server_cell(answer, row, LIMIT_COLUMN), NULL, 10);
+        int64_t taken = strtoll(server_cell(answer, row, TAKEN_COLUMN), NULL, 10);
         int64_t room = limit - taken - SERVER_SPARE_CONNECTIONS;
-        target->room = row == 1 || room < target->room ? room : target->room;
+        if (row == 1 || room < target->room) {
+            target->room = room;
+        }
+
         if ((int64_t)target->order.connections > room) {
             text_add(error,
                      "too many connections: the clients need %zu and ccsim %d more, but %s is %" PRId64
                      ", with %" PRId64 " in use or reserved. Use fewer clients, or raise the limit",
-                     target->order.connections, SERVER_SPARE_CONNECTIONS, server_cell(answer, row, 0), limit, taken);
+                     target->order.connections, SERVER_SPARE_CONNECTIONS, server_cell(answer, row, NAME_COLUMN), limit,
+                     taken);
             return false;
         }
     }
     return true;
 }
 
-/* Identifies the server, and refuses a connection pooler. A pooler is recognised because it reports another connection
- * id than the server does. */
+/* A pooler reports another connection id than the server does. */
+static bool is_pooler(struct server_link *link) {
+    if (link->driver->own_id == NULL || !server_run(link, link->driver->own_id)) {
+        return false;
+    }
+    return server_rows(&link->answer) != 1 || strcmp(server_cell(&link->answer, 1, 0), link->id) != 0;
+}
+
+/* Identifies the server, and refuses a connection pooler. */
 static bool identify(struct server_target *target, struct text *error) {
     struct server_link *link = target->control;
     const struct server_driver *driver = target->driver;
-    if (driver->own_id != NULL && server_run(link, driver->own_id) &&
-        (server_rows(&link->answer) != 1 || strcmp(server_cell(&link->answer, 1, 0), link->id) != 0)) {
+    if (is_pooler(link)) {
         text_add(error, "this is a connection pooler, such as PgBouncer. Give the address of the server itself");
         target->is_bad_usage = true;
         return false;
     }
+
     if (!server_run(link, driver->version) || server_rows(&link->answer) != 1) {
         return fail(target, "read the server's version", error);
     }
     text_add(&target->version, "%s", server_cell(&link->answer, 1, 0));
+
     if (sql_is_innodb(driver->dialect)) {
-        link->driver = target->driver =
-            strstr(target->version.bytes, "MariaDB") != NULL ? &server_mariadb : &server_mysql;
+        bool is_mariadb = strstr(target->version.bytes, "MariaDB") != NULL;
+        target->driver = is_mariadb ? &server_mariadb : &server_mysql;
+        link->driver = target->driver;
     }
     if (target->server.process != 0 && target->driver != driver) {
         text_add(error, "the installed server is %s. Write --on %s", target->version.bytes, server_algorithm(target));
         return false;
     }
+
     if (!server_settings_read(link, &target->settings)) {
         return fail(target, "read the server's settings", error);
     }
@@ -169,13 +199,16 @@ static bool locate(struct server_target *target, struct text *error) {
         target->is_bad_usage = !target->driver->check_url(target->url.bytes, error);
         return !target->is_bad_usage;
     }
-    if (!server_folder_create(&target->folder, target->driver != &server_sqlite, error)) {
+
+    bool needs_server = target->driver != &server_sqlite;
+    if (!server_folder_create(&target->folder, needs_server, error)) {
         return false;
     }
     if (target->driver == &server_sqlite) {
         text_add(&target->url, "%s/scratch.db", target->folder.work.bytes);
         return true;
     }
+
     target->server = (struct server_process){
         .driver = target->driver, .folder = target->folder.work.bytes, .skips_sync = target->order.skips_sync};
     size_t connections = target->order.connections + SERVER_SPARE_CONNECTIONS + RESERVED_CONNECTIONS;
@@ -251,11 +284,13 @@ void server_close(struct server_target *target) {
         (void)server_outage_wait(target, SERVER_OUTAGE_CLOSE_SECONDS);
         server_scratch_drop(target);
     }
+
     server_templates_close(target);
     server_disconnect(target->control);
     server_process_stop(&target->server);
     server_folder_remove(&target->folder);
     server_claim_release(target);
+
     server_names_free(&target->others);
     text_free(&target->url);
     text_free(&target->version);

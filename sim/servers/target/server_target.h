@@ -47,8 +47,8 @@ struct server_target {
     int claim;                  /* the socket of server_claim.h, or -1 */
     int64_t room;               /* the most clients that the limits on connections admit; 0 for SQLite */
     struct server_names others; /* the names of schemas or databases that the SQL must not reach */
-    struct server_link
-        *control; /* the owning process's connection, which marks the scratch as in use; NULL for SQLite */
+    /* The owning process's connection, which marks the scratch as in use; NULL for SQLite. */
+    struct server_link *control;
     struct server_folder folder; /* the folder of SQLite's file or of a temporary server */
     struct server_process server;
     struct server_templates *templates; /* server_template.h */

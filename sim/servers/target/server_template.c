@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/sendfile.h>
 #include <unistd.h>
 
@@ -66,7 +67,11 @@ static const char *name_of(const struct server_target *target, size_t number, ch
 }
 
 void server_templates_drop(const struct server_target *target, struct server_link *link) {
-    for (size_t i = 0; target->templates != NULL && i < target->templates->count; i++) {
+    if (target->templates == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < target->templates->count; i++) {
         char name[NAME_SIZE];
         if (!server_ask(link, "DROP DATABASE IF EXISTS @", name_of(target, i, name))) {
             fprintf(stderr, "ccsim: %s is left on the server, and the next --on drops it: %s\n", name,
@@ -79,7 +84,7 @@ void server_templates_drop(const struct server_target *target, struct server_lin
 static bool copy_bytes(int from, off_t start, off_t end, int to) {
     enum { STEP_BYTES = 1 << 30 };
     while (start < end) {
-        size_t bytes = end - start < STEP_BYTES ? (size_t)(end - start) : STEP_BYTES;
+        size_t bytes = (size_t)MIN(end - start, STEP_BYTES);
         if (sendfile(to, from, &start, bytes) <= 0) {
             return false;
         }
@@ -112,8 +117,11 @@ static bool save(const struct server_target *target, uint64_t key, const struct 
     saved->database_at = saved->memo_at + (off_t)memo->length;
 
     bool is_sqlite = target->driver == &server_sqlite;
-    bool has_memo = write(file, memo->bytes, memo->length) == (ssize_t)memo->length;
-    if (!has_memo || (is_sqlite && !append_sqlite(target, file))) {
+    bool is_written = write(file, memo->bytes, memo->length) == (ssize_t)memo->length;
+    if (is_written && is_sqlite) {
+        is_written = append_sqlite(target, file);
+    }
+    if (!is_written) {
         text_add(error, "%s", strerror(errno));
         if (ftruncate(file, saved->memo_at) != 0) {
             text_add(error, ", and the incomplete copy stays until ccsim ends");
@@ -123,8 +131,11 @@ static bool save(const struct server_target *target, uint64_t key, const struct 
 
     char name[NAME_SIZE];
     saved->end = lseek(file, 0, SEEK_END);
-    saved->is_complete = is_sqlite || server_scratch_copy(target, name_of(target, number, name), error);
-    return saved->is_complete;
+    if (!is_sqlite && !server_scratch_copy(target, name_of(target, number, name), error)) {
+        return false;
+    }
+    saved->is_complete = true;
+    return true;
 }
 
 void server_template_offer(const struct server_target *target, uint64_t key, const struct text *memo,
