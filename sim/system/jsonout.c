@@ -11,7 +11,10 @@ json_t *jsonout_string(const char *words) {
     if (value == NULL) {
         char *plain = mem_string(words);
         for (char *p = plain; *p != '\0'; p++) {
-            *p = (unsigned char)*p < 0x80 ? *p : '?';
+            bool is_ascii = (unsigned char)*p < 0x80;
+            if (!is_ascii) {
+                *p = '?';
+            }
         }
         value = json_string(plain);
         mem_free(plain);
@@ -22,7 +25,8 @@ json_t *jsonout_string(const char *words) {
 
 json_t *jsonout_lines(const char *lines) {
     json_t *list = json_array();
-    char *copy = mem_string(lines), *rest = NULL;
+    char *copy = mem_string(lines);
+    char *rest = NULL;
     for (char *line = strtok_r(copy, "\n", &rest); line != NULL; line = strtok_r(NULL, "\n", &rest)) {
         json_array_append_new(list, jsonout_string(line));
     }
@@ -47,7 +51,10 @@ void jsonout_print(json_t *value) {
 }
 
 void jsonout_files_open(struct jsonout_files *files, bool as_json) {
-    files->stream = as_json ? open_memstream(&files->bytes, &files->length) : stdout;
+    files->stream = stdout;
+    if (as_json) {
+        files->stream = open_memstream(&files->bytes, &files->length);
+    }
     CHECK(files->stream != NULL);
 }
 

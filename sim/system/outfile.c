@@ -32,16 +32,21 @@ void outfile_sweep(const char *folder) {
     if (list == NULL) {
         return;
     }
+
     for (const struct dirent *entry = readdir(list); entry != NULL; entry = readdir(list)) {
-        int descriptor = fnmatch(".ccsim-[0-9]*-[0-9]*.tmp", entry->d_name, 0) == 0
-                             ? openat(dirfd(list), entry->d_name, O_RDWR | O_NOFOLLOW | O_CLOEXEC)
-                             : -1;
-        if (descriptor >= 0) {
-            if (flock(descriptor, LOCK_EX | LOCK_NB) == 0) {
-                unlinkat(dirfd(list), entry->d_name, 0);
-            }
-            close(descriptor);
+        if (fnmatch(".ccsim-[0-9]*-[0-9]*.tmp", entry->d_name, 0) != 0) {
+            continue;
         }
+        int descriptor = openat(dirfd(list), entry->d_name, O_RDWR | O_NOFOLLOW | O_CLOEXEC);
+        if (descriptor < 0) {
+            continue;
+        }
+
+        bool is_abandoned = flock(descriptor, LOCK_EX | LOCK_NB) == 0;
+        if (is_abandoned) {
+            unlinkat(dirfd(list), entry->d_name, 0);
+        }
+        close(descriptor);
     }
     closedir(list);
 }
@@ -64,16 +69,21 @@ static int create_locked(struct outfile *file) {
 bool outfile_open(struct outfile *file, const char *folder, const char *name) {
     static unsigned number;
     const char *extension = strrchr(name, '.');
+    if (extension == NULL) {
+        extension = "";
+    }
     struct text temporary = {0};
     *file = (struct outfile){.path = joined(folder, name)};
     outfile_sweep(folder);
+
     do {
+        number++;
         text_clear(&temporary);
-        text_add(&temporary, "%s/.ccsim-%ld-%u%.5s.tmp", folder, (long)getpid(), ++number,
-                 extension != NULL ? extension : "");
+        text_add(&temporary, "%s/.ccsim-%ld-%u%.5s.tmp", folder, (long)getpid(), number, extension);
         file->temporary = temporary.bytes;
         file->error = create_locked(file);
     } while (file->error == EEXIST);
+
     if (file->error != 0) {
         text_free(&temporary);
         file->temporary = NULL;
@@ -81,30 +91,50 @@ bool outfile_open(struct outfile *file, const char *folder, const char *name) {
     return file->error == 0;
 }
 
-void outfile_resolve(const char *path, struct text *out) {
+/* Extends a resolved path by one name. If the result does not exist, . and .. are applied to the text. */
+static void resolve_step(struct text *path, const char *name) {
+    SCOPED_TEXT(before);
+    text_add(&before, "%s", text_string(path));
+    text_add(path, "/%s", name);
+
     char resolved[PATH_MAX];
-    text_add(out, "%s", *path != '/' && realpath(".", resolved) != NULL ? resolved : "/");
-    for (const char *at = path + strspn(path, "/"); *at != '\0'; at += strspn(at, "/")) {
-        int length = (int)strcspn(at, "/");
-        char *before = mem_string(text_string(out));
-        text_add(out, "/%.*s", length, at);
-        const char *known = realpath(text_string(out), resolved);
-        if (known == NULL && length <= 2 && strncmp(at, "..", (size_t)length) == 0) {
-            known = length == 2 ? dirname(before) : before;
-        }
-        if (known != NULL) {
-            text_clear(out);
-            text_add(out, "%s", known);
-        }
-        mem_free(before);
-        at += length;
+    const char *simpler = NULL;
+    if (realpath(path->bytes, resolved) != NULL) {
+        simpler = resolved;
+    } else if (strcmp(name, ".") == 0) {
+        simpler = before.bytes;
+    } else if (strcmp(name, "..") == 0) {
+        simpler = dirname(before.bytes);
     }
+
+    if (simpler != NULL) {
+        text_clear(path);
+        text_add(path, "%s", simpler);
+    }
+}
+
+void outfile_resolve(const char *path, struct text *out) {
+    char current[PATH_MAX];
+    bool is_relative = *path != '/';
+    if (is_relative && realpath(".", current) != NULL) {
+        text_add(out, "%s", current);
+    } else {
+        text_add(out, "/");
+    }
+
+    char *names = mem_string(path);
+    char *rest = NULL;
+    for (const char *name = strtok_r(names, "/", &rest); name != NULL; name = strtok_r(NULL, "/", &rest)) {
+        resolve_step(out, name);
+    }
+    mem_free(names);
 }
 
 bool outfile_open_path(struct outfile *file, const char *path) {
     char resolved[PATH_MAX];
     const char *target = realpath(path, resolved) != NULL ? resolved : path;
-    char *folder = mem_string(target), *name = mem_string(target);
+    char *folder = mem_string(target);
+    char *name = mem_string(target);
     bool good = outfile_open(file, dirname(folder), basename(name));
     mem_free(folder);
     mem_free(name);
@@ -123,10 +153,12 @@ uint64_t outfile_digest(const char *path) {
     if (file == NULL) {
         return 0;
     }
+
     uint64_t digest = 0;
     char block[BUFSIZ];
     while (!feof(file) && !ferror(file)) {
-        digest = outfile_digest_bytes(digest, block, fread(block, 1, sizeof block, file));
+        size_t count = fread(block, 1, sizeof block, file);
+        digest = outfile_digest_bytes(digest, block, count);
     }
     fclose(file);
     return digest;
@@ -150,7 +182,10 @@ bool outfile_write(struct outfile *file, const char *bytes, size_t count) {
     text_add_bytes(&file->buffer, bytes, count);
     file->size += count;
     file->digest = outfile_digest_bytes(file->digest, bytes, count);
-    return file->buffer.length < BUFFER_BYTES ? file->error == 0 : flush(file);
+    if (file->buffer.length >= BUFFER_BYTES) {
+        return flush(file);
+    }
+    return file->error == 0;
 }
 
 bool outfile_read(struct outfile *file, uint64_t offset, char *bytes, size_t count) {
@@ -158,6 +193,7 @@ bool outfile_read(struct outfile *file, uint64_t offset, char *bytes, size_t cou
     if (file->error != 0 || !flush(file)) {
         return false;
     }
+
     size_t done = 0;
     while (done < count) {
         ssize_t got = pread(file->descriptor, bytes + done, count - done, (off_t)(offset + done));
@@ -196,6 +232,7 @@ bool outfile_commit(struct outfile *file) {
     if (file->error != 0) {
         return false;
     }
+
     mem_free(file->temporary);
     file->temporary = NULL;
     close(file->descriptor);
@@ -231,48 +268,61 @@ bool outfile_lock(int descriptor) {
     return true;
 }
 
+/* Creates the folder that the first `length` bytes of the path name, unless it exists. Returns 0 or an errno. */
+static int make_prefix(const char *path, size_t length, bool *created) {
+    SCOPED_TEXT(prefix);
+    text_add_bytes(&prefix, path, length);
+    *created = mkdir(prefix.bytes, FOLDER_MODE) == 0;
+    if (*created || errno == EEXIST) {
+        return 0;
+    }
+    return errno;
+}
+
 bool outfile_make_folder(const char *folder, bool *created) {
-    char *path = mem_string(folder);
-    int failure = 0;
+    size_t length = strlen(folder);
     *created = false;
-    for (char *p = path; failure == 0 && *p != '\0'; p++) {
-        bool is_end = p[1] == '\0';
-        if (!is_end && (p == path || *p != '/')) {
+    for (size_t end = 1; end <= length; end++) {
+        bool ends_parent = folder[end] == '/' && end + 1 < length;
+        if (!ends_parent && end < length) {
             continue;
         }
-        char kept = *p;
-        *p = is_end ? kept : '\0';
-        *created = mkdir(path, FOLDER_MODE) == 0;
-        if (!*created && errno != EEXIST) {
-            failure = errno;
+
+        int failure = make_prefix(folder, end, created);
+        if (failure != 0) {
+            errno = failure;
+            return false;
         }
-        *p = kept;
     }
-    mem_free(path);
+
     struct stat facts;
-    if (failure == 0 && stat(folder, &facts) != 0) {
-        failure = errno;
-    } else if (failure == 0 && !S_ISDIR(facts.st_mode)) {
-        failure = ENOTDIR;
+    if (stat(folder, &facts) != 0) {
+        return false;
     }
-    errno = failure;
-    return failure == 0;
+    bool is_folder = S_ISDIR(facts.st_mode);
+    errno = is_folder ? 0 : ENOTDIR;
+    return is_folder;
 }
 
 /* Creates the next free folder set-aside/N. mkdir fails if the folder exists, so two processes never get the same N. */
 static bool make_place(const char *folder, int length, struct text *place) {
     text_add(place, "%.*s/set-aside", length, folder);
-    bool made = mkdir(text_string(place), FOLDER_MODE) == 0 || errno == EEXIST;
-    for (unsigned number = 1; made; number++) {
-        text_clear(place);
+    bool has_parent = mkdir(text_string(place), FOLDER_MODE) == 0 || errno == EEXIST;
+    text_clear(place);
+    if (!has_parent) {
+        return false;
+    }
+
+    for (unsigned number = 1;; number++) {
         text_add(place, "%.*s/set-aside/%u", length, folder, number);
         if (mkdir(text_string(place), FOLDER_MODE) == 0) {
             return true;
         }
-        made = errno == EEXIST;
+        text_clear(place);
+        if (errno != EEXIST) {
+            return false;
+        }
     }
-    text_clear(place);
-    return false;
 }
 
 bool outfile_set_aside(const char *path, struct text *place) {
@@ -288,33 +338,49 @@ bool outfile_set_aside(const char *path, struct text *place) {
     return failure == 0;
 }
 
+/* Returns 0 or an errno. */
+static int read_to_end(int descriptor, struct text *content) {
+    enum { CHUNK_BYTES = 65536 };
+    char *chunk = mem_new(CHUNK_BYTES, 1);
+    int failure = 0;
+    while (true) {
+        ssize_t got = read(descriptor, chunk, CHUNK_BYTES);
+        if (got > 0) {
+            text_add_bytes(content, chunk, (size_t)got);
+        } else if (got == 0) {
+            break;
+        } else if (errno != EINTR) {
+            failure = errno;
+            break;
+        }
+    }
+
+    mem_free(chunk);
+    return failure;
+}
+
 bool outfile_load_bytes(const char *path, struct text *content) {
     int descriptor = open(path, O_RDONLY | O_CLOEXEC);
     if (descriptor < 0) {
         return false;
     }
-    enum { CHUNK = 65536 };
-    char *chunk = mem_new(CHUNK, 1);
-    ssize_t got;
-    while ((got = read(descriptor, chunk, CHUNK)) > 0 || (got < 0 && errno == EINTR)) {
-        text_add_bytes(content, chunk, got > 0 ? (size_t)got : 0);
-    }
-    int failure = got < 0 ? errno : 0;
+
+    int failure = read_to_end(descriptor, content);
     close(descriptor);
-    mem_free(chunk);
-    text_add_bytes(content, "", 0);
     if (failure != 0) {
         text_free(content);
         errno = failure;
+        return false;
     }
-    return failure == 0;
+
+    text_add_bytes(content, "", 0); /* an empty file gives an empty string, not NULL */
+    return true;
 }
 
 bool outfile_exists(const char *folder, const char *name) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s", folder, name);
-    bool exists = access(text_string(&path), F_OK) == 0;
-    return exists;
+    return access(text_string(&path), F_OK) == 0;
 }
 
 char *outfile_load(const char *path) {

@@ -4,6 +4,7 @@
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "sim/core/base/memory.h"
@@ -41,10 +42,12 @@ static bool has_mark(const char *path, size_t size, const struct ownership_mark 
     if (file == NULL) {
         return false;
     }
-    size = size < mark->reach ? size : mark->reach;
+
+    size = MIN(size, mark->reach);
     char *bytes = mem_new(size + 1, 1);
     size = fread(bytes, 1, size, file);
     fclose(file);
+
     bool found = strncmp(bytes, mark->start, strlen(mark->start)) == 0 &&
                  memmem(bytes, size, mark->inside, strlen(mark->inside)) != NULL;
     mem_free(bytes);
@@ -65,16 +68,19 @@ bool ownership_holds(const char *path, enum ownership_kind kind) {
     if (stat(path, &facts) != 0 || !S_ISREG(facts.st_mode)) {
         return false;
     }
+
     if (kind == OWNERSHIP_MANIFEST) {
         return has_mark(path, (size_t)facts.st_size, &damaged) || is_manifest(path);
     }
     if (kind == OWNERSHIP_EXAMPLE) {
         return seal_is_intact(path);
     }
+
     for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
         if (marks[i].kind == kind && has_mark(path, (size_t)facts.st_size, &marks[i])) {
             /* Users edit calibrations and sheets, so only an intact seal proves that the content is ccsim's. */
-            return (kind != OWNERSHIP_CALIBRATION && kind != OWNERSHIP_SHEET) || seal_is_intact(path);
+            bool needs_seal = kind == OWNERSHIP_CALIBRATION || kind == OWNERSHIP_SHEET;
+            return !needs_seal || seal_is_intact(path);
         }
     }
     return false;
@@ -90,8 +96,15 @@ bool ownership_refuse(const char *path, struct text *error) {
 
 bool ownership_allows(const char *path, enum ownership_kind kind, struct text *error) {
     struct stat facts;
-    return lstat(path, &facts) != 0 || (S_ISREG(facts.st_mode) && facts.st_size == 0) || ownership_holds(path, kind) ||
-           ownership_refuse(path, error);
+    if (lstat(path, &facts) != 0) {
+        return true;
+    }
+
+    bool is_empty_file = S_ISREG(facts.st_mode) && facts.st_size == 0;
+    if (is_empty_file || ownership_holds(path, kind)) {
+        return true;
+    }
+    return ownership_refuse(path, error);
 }
 
 bool ownership_check(const char *folder, const char *name, enum ownership_kind kind) {
@@ -106,12 +119,12 @@ bool ownership_check(const char *folder, const char *name, enum ownership_kind k
 }
 
 enum exit_code ownership_save(const char *path, enum ownership_kind kind, const struct text *content) {
-    struct text error = {0};
+    SCOPED_TEXT(error);
     if (!ownership_allows(path, kind, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
-        text_free(&error);
         return EXIT_CODE_USAGE;
     }
+
     struct outfile file;
     bool saved = outfile_open_path(&file, path) && outfile_write(&file, content->bytes, content->length) &&
                  outfile_finish(&file) && outfile_commit(&file);
@@ -124,5 +137,8 @@ enum exit_code ownership_save(const char *path, enum ownership_kind kind, const 
 
 bool ownership_same_file(const char *one, const char *other) {
     struct stat a, b;
-    return stat(one, &a) == 0 && stat(other, &b) == 0 && a.st_dev == b.st_dev && a.st_ino == b.st_ino;
+    if (stat(one, &a) != 0 || stat(other, &b) != 0) {
+        return false;
+    }
+    return a.st_dev == b.st_dev && a.st_ino == b.st_ino;
 }

@@ -28,7 +28,8 @@ static void print_duration(double seconds) {
 }
 
 bool progress_begin_line(struct progress *progress) {
-    if (!progress->on || (progress->shown && progress_seconds_since(&progress->last) < SHOW_EVERY_SECONDS)) {
+    bool is_recent = progress->shown && progress_seconds_since(&progress->last) < SHOW_EVERY_SECONDS;
+    if (!progress->on || is_recent) {
         return false;
     }
     fprintf(stderr, "\r\033[K");
@@ -37,24 +38,43 @@ bool progress_begin_line(struct progress *progress) {
     return true;
 }
 
+static double estimate_rest_seconds(const struct progress *progress, double elapsed_seconds) {
+    if (progress->run_seconds > 0) { /* the time counts down also during a run */
+        double run_seconds = progress->run_seconds;
+        if (progress->settled > 0) {
+            run_seconds = progress->settled_seconds / (double)progress->settled;
+        }
+        return run_seconds * (double)progress->total - elapsed_seconds;
+    }
+    if (progress->settled == 0) {
+        return 0;
+    }
+
+    double done_share = (double)progress->settled / (double)progress->total;
+    if (progress->work_done > 0) {
+        done_share = progress->work_done / progress->work;
+    }
+    return elapsed_seconds / done_share - elapsed_seconds;
+}
+
 void progress_show(struct progress *progress, size_t settled) {
     if (!progress_begin_line(progress)) {
         return;
     }
+
     double seconds = progress_seconds_since(&progress->began);
-    fprintf(stderr, "%zu of %zu runs%s%s (%zu%%)", settled, progress->total, progress->verb != NULL ? " " : "",
-            progress->verb != NULL ? progress->verb : "", 100 * settled / progress->total);
     if (settled != progress->settled) {
         progress->settled = settled;
         progress->settled_seconds = seconds;
     }
-    double share =
-        progress->work_done > 0 ? progress->work_done / progress->work : (double)settled / (double)progress->total;
-    double rest = settled > 0 ? seconds / share - seconds : 0;
-    if (progress->run_seconds > 0) { /* the time counts down also during a run */
-        double each = settled > 0 ? progress->settled_seconds / (double)settled : progress->run_seconds;
-        rest = each * (double)progress->total - seconds;
+
+    fprintf(stderr, "%zu of %zu runs", settled, progress->total);
+    if (progress->verb != NULL) {
+        fprintf(stderr, " %s", progress->verb);
     }
+    fprintf(stderr, " (%zu%%)", 100 * settled / progress->total);
+
+    double rest = estimate_rest_seconds(progress, seconds);
     if (settled > 0 || rest > 0) {
         fprintf(stderr, ", about ");
         print_duration(rest > 0 ? rest : 0);

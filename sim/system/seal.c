@@ -10,12 +10,30 @@
 
 enum { SEALED_BYTES_MAX = 256 << 20 };
 
-static const char png_end[] = "\0\0\0\0IEND\xae\x42\x60\x82", svg_end[] = "</svg>";
+static const char png_end[] = "\0\0\0\0IEND\xae\x42\x60\x82";
+static const char svg_end[] = "</svg>";
 
 static void add_big_endian(uint32_t number, struct text *out) {
     for (int shift = 24; shift >= 0; shift -= 8) {
-        text_add_bytes(out, &(char){(char)(number >> shift)}, 1);
+        char byte = (char)(number >> shift);
+        text_add_bytes(out, &byte, 1);
     }
+}
+
+static uint32_t crc32_of(const char *bytes, size_t count) {
+    const uint32_t polynomial = 0xedb88320U;
+    uint32_t crc = UINT32_MAX;
+    for (size_t i = 0; i < count; i++) {
+        crc ^= (unsigned char)bytes[i];
+        for (int bit = 0; bit < 8; bit++) {
+            bool is_odd = (crc & 1) != 0;
+            crc >>= 1;
+            if (is_odd) {
+                crc ^= polynomial;
+            }
+        }
+    }
+    return ~crc;
 }
 
 /* A chunk is its length, its type, its data, and the CRC-32 of the type and the data. */
@@ -25,19 +43,13 @@ static void add_png_comment(const struct text *words, struct text *out) {
     size_t from = out->length;
     text_add_bytes(out, start, sizeof start);
     text_add_bytes(out, words->bytes, words->length);
-    uint32_t crc = UINT32_MAX;
-    for (size_t i = from; i < out->length; i++) {
-        crc ^= (unsigned char)out->bytes[i];
-        for (int bit = 0; bit < 8; bit++) {
-            crc = crc >> 1 ^ ((crc & 1) != 0 ? 0xedb88320U : 0);
-        }
-    }
-    add_big_endian(~crc, out);
+    add_big_endian(crc32_of(out->bytes + from, out->length - from), out);
 }
 
 static void add_tail(const char *format, const char *body, size_t length, struct text *out) {
     SCOPED_TEXT(words);
     text_add(&words, "ccsim checksum %016" PRIx64, outfile_digest_bytes(0, body, length));
+
     if (strcmp(format, "png") == 0) {
         add_png_comment(&words, out);
         text_add_bytes(out, png_end, sizeof png_end - 1);
@@ -45,12 +57,14 @@ static void add_tail(const char *format, const char *body, size_t length, struct
         text_add(out, "<!-- %s -->\n%s\n", words.bytes, svg_end);
     } else if (strcmp(format, "html") == 0) {
         text_add(out, "<!-- %s -->\n", words.bytes);
+    } else if (strcmp(format, "pdf") == 0) {
+        text_add(out, "%% %s\n", words.bytes);
+    } else if (strcmp(format, "sql") == 0) {
+        text_add(out, "\n-- %s\n", words.bytes);
+    } else if (strcmp(format, "txt") == 0) {
+        text_add(out, "\n# %s\n", words.bytes);
     } else {
-        const char *comment = strcmp(format, "pdf") == 0   ? "%"
-                              : strcmp(format, "sql") == 0 ? "\n--"
-                              : strcmp(format, "txt") == 0 ? "\n#"
-                                                           : "\n;";
-        text_add(out, "%s %s\n", comment, words.bytes);
+        text_add(out, "\n; %s\n", words.bytes);
     }
 }
 
@@ -65,9 +79,14 @@ static size_t length_before(const struct text *content, const char *end, size_t 
 }
 
 void seal_add(struct text *content, const char *format) {
-    size_t length = strcmp(format, "png") == 0   ? length_before(content, png_end, sizeof png_end - 1)
-                    : strcmp(format, "svg") == 0 ? length_before(content, svg_end, sizeof svg_end - 1)
-                                                 : content->length;
+    /* The tails of PNG and SVG bring their own end marker. */
+    size_t length = content->length;
+    if (strcmp(format, "png") == 0) {
+        length = length_before(content, png_end, sizeof png_end - 1);
+    } else if (strcmp(format, "svg") == 0) {
+        length = length_before(content, svg_end, sizeof svg_end - 1);
+    }
+
     struct text sealed = {0};
     text_add_bytes(&sealed, text_string(content), length);
     add_tail(format, text_string(content), length, &sealed);
@@ -78,23 +97,31 @@ void seal_add(struct text *content, const char *format) {
 static bool has_tail(const struct text *content, const char *format) {
     SCOPED_TEXT(tail);
     add_tail(format, "", 0, &tail); /* only to learn the length of the tail */
-    bool found = content->length > tail.length;
-    if (found) {
-        size_t length = content->length - tail.length;
-        text_clear(&tail);
-        add_tail(format, content->bytes, length, &tail);
-        found = memcmp(content->bytes + length, tail.bytes, tail.length) == 0;
+    if (content->length <= tail.length) {
+        return false;
     }
-    return found;
+
+    size_t body_length = content->length - tail.length;
+    text_clear(&tail);
+    add_tail(format, content->bytes, body_length, &tail);
+    return memcmp(content->bytes + body_length, tail.bytes, tail.length) == 0;
 }
 
 bool seal_is_intact(const char *path) {
+    static const char *const formats[] = {"svg", "png", "pdf", "ini", "sql", "txt", "html"};
     struct stat facts;
+    if (stat(path, &facts) != 0 || !S_ISREG(facts.st_mode) || facts.st_size > SEALED_BYTES_MAX) {
+        return false;
+    }
     SCOPED_TEXT(content);
-    bool intact = stat(path, &facts) == 0 && S_ISREG(facts.st_mode) && facts.st_size <= SEALED_BYTES_MAX &&
-                  outfile_load_bytes(path, &content) &&
-                  (has_tail(&content, "svg") || has_tail(&content, "png") || has_tail(&content, "pdf") ||
-                   has_tail(&content, "ini") || has_tail(&content, "sql") || has_tail(&content, "txt") ||
-                   has_tail(&content, "html"));
-    return intact;
+    if (!outfile_load_bytes(path, &content)) {
+        return false;
+    }
+
+    for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
+        if (has_tail(&content, formats[i])) {
+            return true;
+        }
+    }
+    return false;
 }

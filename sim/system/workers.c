@@ -18,6 +18,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -27,6 +28,7 @@
 #include "sim/core/base/memory.h"
 
 enum { BATCH_MAX = 32, BATCHES_AHEAD = 8, TICK_MS = 200, READ_BYTES = 65536 };
+enum { READ_END, WRITE_END };
 
 struct batch {
     size_t first, count;
@@ -64,11 +66,12 @@ static void note_interruption(int signal_number) {
 static bool write_all(int descriptor, const char *bytes, size_t count) {
     while (count > 0) {
         ssize_t written = write(descriptor, bytes, count);
-        if (written < 0 && errno != EINTR) {
+        if (written >= 0) {
+            bytes += written;
+            count -= (size_t)written;
+        } else if (errno != EINTR) {
             return false;
         }
-        bytes += written > 0 ? written : 0;
-        count -= written > 0 ? (size_t)written : 0;
     }
     return true;
 }
@@ -77,11 +80,12 @@ static bool write_all(int descriptor, const char *bytes, size_t count) {
 static bool read_all(int descriptor, char *bytes, size_t count) {
     while (count > 0) {
         ssize_t got = read(descriptor, bytes, count);
-        if (got == 0 || (got < 0 && errno != EINTR)) {
+        if (got > 0) {
+            bytes += got;
+            count -= (size_t)got;
+        } else if (got == 0 || errno != EINTR) {
             return false;
         }
-        bytes += got > 0 ? got : 0;
-        count -= got > 0 ? (size_t)got : 0;
     }
     return true;
 }
@@ -95,6 +99,7 @@ static _Noreturn void worker_main(const struct workers_order *order, int orders,
             struct message_head head = {.job = job};
             text_add_bytes(&answer, (const char *)&head, sizeof head);
             order->run(order->context, job, &answer);
+
             head.length = answer.length - sizeof head;
             memcpy(answer.bytes, &head, sizeof head);
             if (!write_all(answers, answer.bytes, answer.length)) {
@@ -112,11 +117,13 @@ static void worker_settle_in(struct crew *crew, const struct worker *self, pid_t
     if (getppid() != parent) {
         _exit(0);
     }
+
     for (size_t i = 0; i < INTERRUPTION_COUNT; i++) {
         signal(interruptions[i], SIG_IGN);
     }
     signal(SIGPIPE, SIG_DFL);
     sigprocmask(SIG_SETMASK, &crew->waiting_mask, NULL);
+
     for (int i = 0; i < crew->order->workers; i++) { /* an inherited pipe would keep another worker from exiting */
         const struct worker *other = &crew->workers[i];
         if (other != self && other->process != 0) {
@@ -135,30 +142,34 @@ static void worker_start(struct crew *crew, struct worker *worker) {
     }
     if (pipe2(answers, O_CLOEXEC) != 0) {
         crew->failure = errno;
-        close(orders[0]);
-        close(orders[1]);
+        close(orders[READ_END]);
+        close(orders[WRITE_END]);
         return;
     }
+
     fflush(NULL);
-    pid_t parent = getpid(), process = fork();
+    pid_t parent = getpid();
+    pid_t process = fork();
     if (process == 0) {
         worker_settle_in(crew, worker, parent);
-        close(orders[1]);
-        close(answers[0]);
-        worker_main(crew->order, orders[0], answers[1]);
+        close(orders[WRITE_END]);
+        close(answers[READ_END]);
+        worker_main(crew->order, orders[READ_END], answers[WRITE_END]);
     }
+
     int failure = process < 0 ? errno : 0;
-    close(orders[0]);
-    close(answers[1]);
+    close(orders[READ_END]);
+    close(answers[WRITE_END]);
     if (failure != 0) {
         crew->failure = failure;
-        close(orders[1]);
-        close(answers[0]);
+        close(orders[WRITE_END]);
+        close(answers[READ_END]);
         return;
     }
+
     worker->process = process;
-    worker->orders = orders[1];
-    worker->answers = answers[0];
+    worker->orders = orders[WRITE_END];
+    worker->answers = answers[READ_END];
     worker->batch = (struct batch){0};
     text_clear(&worker->inbox);
 }
@@ -168,7 +179,11 @@ static int worker_end(struct worker *worker) {
     int status = 0;
     close(worker->orders);
     close(worker->answers);
-    while (waitpid(worker->process, &status, 0) < 0 && errno == EINTR) {}
+    while (waitpid(worker->process, &status, 0) < 0) {
+        if (errno != EINTR) {
+            break;
+        }
+    }
     worker->process = 0;
     return status;
 }
@@ -176,12 +191,15 @@ static int worker_end(struct worker *worker) {
 /* Returns the next batch. Batches shrink towards the end, so that the workers finish at about the same time. */
 static struct batch next_batch(struct crew *crew) {
     if (crew->returned.count > 0) {
-        return crew->returned.items[--crew->returned.count];
+        crew->returned.count--;
+        return crew->returned.items[crew->returned.count];
     }
+
     size_t left = crew->order->jobs - crew->next_job;
     size_t fair = left / ((size_t)crew->order->workers * BATCHES_AHEAD);
-    size_t count = fair < 1 ? 1 : fair > BATCH_MAX ? BATCH_MAX : fair;
-    struct batch batch = {crew->next_job, count < left ? count : left};
+    size_t count = MAX(fair, 1);
+    count = MIN(count, BATCH_MAX);
+    struct batch batch = {.first = crew->next_job, .count = MIN(count, left)};
     crew->next_job += batch.count;
     return batch;
 }
@@ -202,17 +220,23 @@ static void take_answers(struct crew *crew, struct worker *worker) {
     struct message_head head;
     while (!crew->stopped && worker->inbox.length - at >= sizeof head) {
         memcpy(&head, worker->inbox.bytes + at, sizeof head);
-        if (worker->inbox.length - at - sizeof head < head.length) {
+        size_t body_at = at + sizeof head;
+        if (worker->inbox.length - body_at < head.length) {
             break;
         }
+
         CHECK(worker->batch.count > 0 && head.job == worker->batch.first);
         worker->batch.first++;
         worker->batch.count--;
         crew->settled++;
-        crew->stopped = !crew->order->done(crew->order->context, (size_t)head.job,
-                                           worker->inbox.bytes + at + sizeof head, (size_t)head.length);
-        at += sizeof head + (size_t)head.length;
+
+        const char *body = worker->inbox.bytes + body_at;
+        bool goes_on = crew->order->done(crew->order->context, (size_t)head.job, body, (size_t)head.length);
+        crew->stopped = !goes_on;
+        at = body_at + (size_t)head.length;
     }
+
+    /* Keep the rest, with the text's terminator. */
     memmove(worker->inbox.bytes, worker->inbox.bytes + at, worker->inbox.length - at + 1);
     worker->inbox.length -= at;
 }
@@ -223,7 +247,7 @@ static void replace_dead(struct crew *crew, struct worker *worker) {
     if (worker->batch.count > 0) {
         size_t job = worker->batch.first;
         if (worker->batch.count > 1) {
-            vector_push(&crew->returned, ((struct batch){job + 1, worker->batch.count - 1}));
+            vector_push(&crew->returned, ((struct batch){.first = job + 1, .count = worker->batch.count - 1}));
         }
         worker->batch.count = 0;
         crew->settled++;
@@ -245,28 +269,47 @@ static void listen_to(struct crew *crew, struct worker *worker) {
     }
 }
 
-/* Sends batches and collects answers until the jobs are done, the work is stopped, or no worker is left. */
-static void work(struct crew *crew) {
-    int workers = crew->order->workers;
-    struct pollfd *descriptors = mem_new((size_t)workers, sizeof *descriptors);
-    bool able = true;
-    while (able && !interrupted && !crew->stopped && crew->settled < crew->order->jobs) {
-        able = false;
-        for (int i = 0; i < workers; i++) {
-            give_orders(crew, &crew->workers[i]);
-            bool alive = crew->workers[i].process != 0;
-            descriptors[i] = (struct pollfd){.fd = alive ? crew->workers[i].answers : -1, .events = POLLIN};
-            able = able || alive;
+/* Waits for answers, a signal or the next tick. `descriptors` has room for all workers. Returns false if none runs. */
+static bool poll_workers(struct crew *crew, struct pollfd *descriptors) {
+    int count = crew->order->workers;
+    bool has_worker = false;
+    for (int i = 0; i < count; i++) {
+        descriptors[i] = (struct pollfd){.fd = -1, .events = POLLIN};
+        if (crew->workers[i].process != 0) {
+            descriptors[i].fd = crew->workers[i].answers;
+            has_worker = true;
         }
-        struct timespec patience = {.tv_nsec = TICK_MS * 1000000L};
-        int ready = able ? ppoll(descriptors, (nfds_t)workers, &patience, &crew->waiting_mask) : 0;
-        for (int i = 0; ready > 0 && i < workers; i++) {
+    }
+    if (!has_worker) {
+        return false;
+    }
+
+    struct timespec timeout = {.tv_nsec = TICK_MS * 1000000L};
+    if (ppoll(descriptors, (nfds_t)count, &timeout, &crew->waiting_mask) > 0) {
+        for (int i = 0; i < count; i++) {
             if (descriptors[i].revents != 0) {
                 listen_to(crew, &crew->workers[i]);
             }
         }
-        if (crew->order->tick != NULL) {
-            crew->order->tick(crew->order->context);
+    }
+    return true;
+}
+
+/* Sends batches and collects answers until the jobs are done, the work is stopped, or no worker is left. */
+static void work(struct crew *crew) {
+    const struct workers_order *order = crew->order;
+    struct pollfd *descriptors = mem_new((size_t)order->workers, sizeof *descriptors);
+    while (!interrupted && !crew->stopped && crew->settled < order->jobs) {
+        for (int i = 0; i < order->workers; i++) {
+            give_orders(crew, &crew->workers[i]);
+        }
+
+        bool has_worker = poll_workers(crew, descriptors);
+        if (order->tick != NULL) {
+            order->tick(order->context);
+        }
+        if (!has_worker) {
+            break;
         }
     }
     mem_free(descriptors);
@@ -275,10 +318,14 @@ static void work(struct crew *crew) {
 /* Reads the answers that remain in a dead worker's pipe. */
 static void hear_out(struct crew *crew, struct worker *worker) {
     char chunk[READ_BYTES];
-    ssize_t got;
-    while (!crew->stopped && ((got = read(worker->answers, chunk, sizeof chunk)) > 0 || (got < 0 && errno == EINTR))) {
-        text_add_bytes(&worker->inbox, chunk, got > 0 ? (size_t)got : 0);
-        take_answers(crew, worker);
+    while (!crew->stopped) {
+        ssize_t got = read(worker->answers, chunk, sizeof chunk);
+        if (got > 0) {
+            text_add_bytes(&worker->inbox, chunk, (size_t)got);
+            take_answers(crew, worker);
+        } else if (got == 0 || errno != EINTR) {
+            return;
+        }
     }
 }
 
@@ -305,11 +352,13 @@ struct signal_state {
 static void signals_take(struct signal_state *before, sigset_t *waiting_mask) {
     sigset_t ours;
     sigemptyset(&ours);
-    struct sigaction noting = {.sa_handler = note_interruption}, ignoring = {.sa_handler = SIG_IGN};
+    struct sigaction noting = {.sa_handler = note_interruption};
+    struct sigaction ignoring = {.sa_handler = SIG_IGN};
     for (int i = 0; i < INTERRUPTION_COUNT; i++) {
         sigaddset(&ours, interruptions[i]);
         sigaction(interruptions[i], NULL, &before->interruptions[i]);
     }
+
     interrupted = 0;
     sigprocmask(SIG_BLOCK, &ours, &before->mask);
     *waiting_mask = before->mask;
@@ -331,20 +380,29 @@ static void signals_give_back(const struct signal_state *before) {
     sigprocmask(SIG_SETMASK, &before->mask, NULL);
 }
 
+static enum workers_end end_of(const struct crew *crew) {
+    if (crew->stopped) {
+        return WORKERS_STOPPED;
+    }
+    if (crew->settled == crew->order->jobs) {
+        return WORKERS_DONE;
+    }
+    return interrupted ? WORKERS_INTERRUPTED : WORKERS_NO_PROCESS;
+}
+
 enum workers_end workers_run(const struct workers_order *order) {
     CHECK(order->workers >= 1);
     struct crew crew = {.order = order, .workers = mem_new((size_t)order->workers, sizeof(struct worker))};
     struct signal_state before;
     signals_take(&before, &crew.waiting_mask);
+
     for (int i = 0; crew.failure == 0 && i < order->workers && (size_t)i < order->jobs; i++) {
         worker_start(&crew, &crew.workers[i]); /* a failure is tolerated while one worker runs */
     }
     work(&crew);
     dismiss(&crew, interrupted || crew.stopped);
-    enum workers_end end = crew.stopped                  ? WORKERS_STOPPED
-                           : crew.settled == order->jobs ? WORKERS_DONE
-                           : interrupted                 ? WORKERS_INTERRUPTED
-                                                         : WORKERS_NO_PROCESS;
+
+    enum workers_end end = end_of(&crew);
     signals_give_back(&before);
     errno = crew.failure;
     return end;
@@ -352,6 +410,9 @@ enum workers_end workers_run(const struct workers_order *order) {
 
 int workers_default(void) {
     cpu_set_t allowed;
-    int count = sched_getaffinity(0, sizeof allowed, &allowed) == 0 ? CPU_COUNT(&allowed) : 1;
-    return count > 0 ? count : 1;
+    if (sched_getaffinity(0, sizeof allowed, &allowed) != 0) {
+        return 1;
+    }
+    int count = CPU_COUNT(&allowed);
+    return MAX(count, 1);
 }

@@ -23,15 +23,23 @@ const struct canvas canvas_default = {.width = 1280,
  * It is smaller only if the graph would otherwise have no room. */
 static struct canvas canvas_of(double width, double height, bool is_print) {
     double scale = sqrt(width * height / (canvas_default.width * canvas_default.height));
-    scale = fmin(fmax(scale, is_print ? 0.5 : 0.64), fmin(width / UNITS_WIDE_MIN, height / UNITS_HIGH_MIN));
-    return (struct canvas){.width = width / scale,
-                           .height = height / scale,
-                           .font = is_print ? PRINT_FONT : canvas_default.font,
-                           .svg_pixels = scale,
-                           .png_pixels = is_print ? scale * PRINT_DOTS_PER_INCH / PIXELS_PER_INCH : scale,
-                           .pdf_inches = scale / PIXELS_PER_INCH,
-                           .has_title = true,
-                           .has_caption = true};
+    double scale_min = is_print ? 0.5 : 0.64;
+    double scale_max = fmin(width / UNITS_WIDE_MIN, height / UNITS_HIGH_MIN);
+    scale = fmin(fmax(scale, scale_min), scale_max);
+
+    struct canvas canvas = {.width = width / scale,
+                            .height = height / scale,
+                            .font = canvas_default.font,
+                            .svg_pixels = scale,
+                            .png_pixels = scale,
+                            .pdf_inches = scale / PIXELS_PER_INCH,
+                            .has_title = true,
+                            .has_caption = true};
+    if (is_print) {
+        canvas.font = PRINT_FONT;
+        canvas.png_pixels = scale * PRINT_DOTS_PER_INCH / PIXELS_PER_INCH;
+    }
+    return canvas;
 }
 
 /* Removes the unit from a length. Returns the pixels per unit, or `otherwise` if the length has no unit. */
@@ -50,30 +58,46 @@ static double unit_cut(char *length, double otherwise) {
     return otherwise;
 }
 
-static bool pixels_parse(const char *size, double *width, double *height, bool *is_print) {
-    char *first = mem_string(size), *cross = strstr(first, "×");
-    size_t cross_length = cross != NULL ? strlen("×") : 1;
-    cross = cross != NULL ? cross : strchr(first, 'x');
-    if (cross != NULL && cross > first && cross[-1] == 'p') {
+/* Ends the text after its width, and returns the height, or NULL. The x of the unit px does not separate the two. */
+static char *cut_at_times_sign(char *size) {
+    const char *sign = strstr(size, "×") != NULL ? "×" : "x";
+    char *cross = strstr(size, sign);
+    bool is_in_unit = cross != NULL && cross > size && cross[-1] == 'p';
+    if (is_in_unit) {
         cross = strchr(cross + 1, 'x');
     }
-    bool good = cross != NULL;
-    if (good) {
-        *cross = '\0';
-        double height_unit = unit_cut(cross + cross_length, 1), width_unit = unit_cut(first, height_unit);
-        good = text_parse_number(first, width) && text_parse_number(cross + cross_length, height);
-        *width *= width_unit;
-        *height *= height_unit;
-        *is_print = height_unit > 1;
+    if (cross == NULL) {
+        return NULL;
     }
-    mem_free(first);
-    return good;
+
+    *cross = '\0';
+    return cross + strlen(sign);
+}
+
+static bool pixels_parse(const char *size, double *width, double *height, bool *is_print) {
+    SCOPED_TEXT(copy);
+    text_add_bytes(&copy, size, strlen(size));
+    char *width_text = copy.bytes;
+    char *height_text = cut_at_times_sign(width_text);
+    if (height_text == NULL) {
+        return false;
+    }
+
+    /* A width without a unit has that of the height, as in 12x8cm. */
+    double height_unit = unit_cut(height_text, 1);
+    double width_unit = unit_cut(width_text, height_unit);
+    if (!text_parse_number(width_text, width) || !text_parse_number(height_text, height)) {
+        return false;
+    }
+
+    *width *= width_unit;
+    *height *= height_unit;
+    *is_print = height_unit > 1;
+    return true;
 }
 
 bool canvas_parse(const char *size, struct canvas *canvas, struct text *error) {
     static const char *const names[] = {"slide", "paper"};
-    double width = 0, height = 0;
-    bool is_print = false;
     if (strcmp(size, "slide") == 0) {
         *canvas = canvas_default;
         canvas->height = 720;
@@ -81,19 +105,27 @@ bool canvas_parse(const char *size, struct canvas *canvas, struct text *error) {
         canvas->is_slide = true;
         canvas->png_pixels = 1.5;
         canvas->pdf_inches = 1.0 / PIXELS_PER_INCH;
-    } else if (strcmp(size, "paper") == 0) {
-        *canvas = canvas_of(320, 256, true);
-    } else if (!pixels_parse(size, &width, &height, &is_print)) {
+        return true;
+    }
+    if (strcmp(size, "paper") == 0) {
+        *canvas = canvas_of(320, 256, /* is_print */ true);
+        return true;
+    }
+
+    double width = 0, height = 0;
+    bool is_print = false;
+    if (!pixels_parse(size, &width, &height, &is_print)) {
         char suggestion[64];
         text_add(error, "`%s' is not slide, paper or a size such as 1600x900 or 12x8cm%s", size,
                  text_suggestion(suggestion, sizeof suggestion, size, names, sizeof names / sizeof names[0]));
         return false;
-    } else if (fmin(width, height) < PIXELS_MIN || fmax(width, height) > PIXELS_MAX) {
+    }
+    if (fmin(width, height) < PIXELS_MIN || fmax(width, height) > PIXELS_MAX) {
         text_add(error, "`%s' is out of range. Give each side %d to %d pixels, or 4 to 105 cm as in 12x8cm", size,
                  PIXELS_MIN, PIXELS_MAX);
         return false;
-    } else {
-        *canvas = canvas_of(width, height, is_print);
     }
+
+    *canvas = canvas_of(width, height, is_print);
     return true;
 }

@@ -28,13 +28,27 @@ static double character_width(const struct character *character) {
     if (character->columns != 1) {
         return 0.51 * (double)character->columns;
     }
-    return is_in(character, " iljI.,:;'|")             ? 0.3
-           : is_in(character, "frt()[]-/!")            ? 0.39
-           : is_in(character, "mwMW%@=+<>")            ? 0.92
-           : is_between(character->code, 'A', 'Z')     ? 0.7
-           : is_between(character->code, 0xB80, 0xDFF) ? 0.95 /* Tamil to Sinhala */
-           : character->code >= 0x370                  ? 0.66
-                                                       : 0.61;
+
+    if (is_in(character, " iljI.,:;'|")) {
+        return 0.3;
+    }
+    if (is_in(character, "frt()[]-/!")) {
+        return 0.39;
+    }
+    if (is_in(character, "mwMW%@=+<>")) {
+        return 0.92;
+    }
+
+    if (is_between(character->code, 'A', 'Z')) {
+        return 0.7;
+    }
+    if (is_between(character->code, 0xB80, 0xDFF)) { /* Tamil to Sinhala */
+        return 0.95;
+    }
+    if (character->code >= 0x370) { /* Greek, and all later scripts */
+        return 0.66;
+    }
+    return 0.61;
 }
 
 double canvas_text_width(const char *text, double font) {
@@ -46,68 +60,107 @@ double canvas_text_width(const char *text, double font) {
     return width * font;
 }
 
-/* Whether two characters must stay on one line. The blocks from Devanagari to Malayalam have their vowel signs and
- * their virama, which joins consonants, at the same offsets. */
+/* The blocks from Devanagari to Malayalam have their vowel signs and their virama, which joins consonants, at the same
+ * offsets. */
+static bool are_one_syllable(unsigned left, unsigned right) {
+    enum { DEVANAGARI_FIRST = 0x900, MALAYALAM_LAST = 0xD7F, BLOCK_SIZE = 0x80, VIRAMA = 0x4D };
+    if (!is_between(right, DEVANAGARI_FIRST, MALAYALAM_LAST)) {
+        return false;
+    }
+
+    unsigned offset = right % BLOCK_SIZE;
+    bool is_sign = offset <= 3 || is_between(offset, 0x3A, 0x57);
+    return is_sign || left % BLOCK_SIZE == VIRAMA;
+}
+
+/* Whether two characters must stay on one line. */
 static bool are_joined(const struct character *left, const struct character *right) {
-    unsigned offset = right->code % 0x80;
-    bool is_syllable = is_between(right->code, 0x900, 0xD7F) &&
-                       (offset <= 3 || is_between(offset, 0x3A, 0x57) || left->code % 0x80 == 0x4D);
-    return is_syllable || right->columns == 0 || left->code == 0x200D || is_in(left, "(（「『《【“เแโใไ") ||
-           is_in(right, ",.:;!?)，。、：；！？）」』》】”ーะาำ");
+    enum { ZERO_WIDTH_JOINER = 0x200D };
+    bool cannot_end_line = left->code == ZERO_WIDTH_JOINER || is_in(left, "(（「『《【“เแโใไ");
+    bool cannot_begin_line = right->columns == 0 || is_in(right, ",.:;!?)，。、：；！？）」』》】”ーะาำ");
+    return cannot_end_line || cannot_begin_line || are_one_syllable(left->code, right->code);
 }
 
 /* Returns the end of the first line. Lines end at a blank or beside a Chinese or Japanese character. A word is split
  * only if it is wider than the line. */
 static const char *line_end(const char *start, double width) {
-    const char *at = start, *between_words = NULL, *in_word = NULL;
+    const char *between_words = NULL; /* these two are the latest places for a break */
+    const char *in_word = NULL;
+    const char *at = start;
     struct character left = character_read(&at);
-    for (double used = character_width(&left); *at != '\0' && *at != '\n';) {
+    double used = character_width(&left);
+
+    while (*at != '\0' && *at != '\n') {
         const char *here = at;
         struct character right = character_read(&at);
         if (right.code == ' ') {
             between_words = here;
         } else if (left.code != ' ' && !are_joined(&left, &right)) {
             in_word = here;
-            between_words = left.columns == 2 || right.columns == 2 ? here : between_words;
+            if (left.columns == 2 || right.columns == 2) {
+                between_words = here;
+            }
         }
+
         used += character_width(&right);
-        if (used > width && (between_words != NULL || in_word != NULL)) {
-            return between_words != NULL ? between_words : in_word;
+        const char *best_break = between_words != NULL ? between_words : in_word;
+        if (used > width && best_break != NULL) {
+            return best_break;
         }
         left = right;
     }
     return at;
 }
 
+/* The scripts from Hebrew to Arabic, and their presentation forms. */
+static bool is_right_to_left_letter(unsigned code) {
+    return is_between(code, 0x590, 0x8FF) || is_between(code, 0xFB1D, 0xFDFF) || is_between(code, 0xFE70, 0xFEFC);
+}
+
+/* A rough test, which leaves out the large blocks of punctuation and symbols. */
+static bool is_letter(unsigned code) {
+    bool is_ascii_letter = is_between(code, 'a', 'z') || is_between(code, 'A', 'Z');
+    return is_ascii_letter || is_between(code, 0xC0, 0x1FFF) || code >= 0x3040;
+}
+
 /* Whether the first letter or most letters run from right to left. An Arabic title may start with "2PL". */
 static bool is_right_to_left(const char *words) {
-    int lead = 0;
-    bool is_first = true;
+    int right_to_left = 0, left_to_right = 0;
     while (*words != '\0') {
         unsigned code = font_next_character(&words);
-        if (is_between(code, 0x590, 0x8FF) || is_between(code, 0xFB1D, 0xFDFF) || is_between(code, 0xFE70, 0xFEFC)) {
-            if (is_first) {
+        if (is_right_to_left_letter(code)) {
+            if (left_to_right == 0) {
                 return true;
             }
-            lead++;
-        } else if (is_between(code | 0x20, 'a', 'z') || is_between(code, 0xC0, 0x1FFF) || code >= 0x3040) {
-            is_first = false;
-            lead--;
+            right_to_left++;
+        } else if (is_letter(code)) {
+            left_to_right++;
         }
     }
-    return lead > 0;
+    return right_to_left > left_to_right;
 }
 
 int canvas_wrap(const char *words, double font, double width, struct text *out) {
     /* U+202B and U+202C. Without them, SVG viewers order the parts of a mixed line from left to right. */
-    static const char embed[] = {'\xE2', '\x80', '\xAB', 0}, pop[] = {'\xE2', '\x80', '\xAC', 0};
+    static const char embed[] = {'\xE2', '\x80', '\xAB', 0};
+    static const char pop[] = {'\xE2', '\x80', '\xAC', 0};
     bool is_reversed = is_right_to_left(words);
+
     int lines = 0;
     words += strspn(words, "\n");
     while (*words != '\0') {
+        if (lines > 0) {
+            text_add(out, "\n");
+        }
+        lines++;
+
         const char *end = line_end(words, width / font);
-        text_add(out, "%s%s%.*s%s", lines++ > 0 ? "\n" : "", is_reversed ? embed : "", (int)(end - words), words,
-                 is_reversed ? pop : "");
+        int length = (int)(end - words);
+        if (is_reversed) {
+            text_add(out, "%s%.*s%s", embed, length, words, pop);
+        } else {
+            text_add(out, "%.*s", length, words);
+        }
         words = end + strspn(end, " \n");
     }
     return lines;

@@ -42,16 +42,39 @@ static const char *package_of(unsigned code) {
     return ranges[i].package;
 }
 
+static bool is_continuation(unsigned byte) { return (byte & 0xC0) == 0x80; }
+
+/* The number of bytes that follow the first byte of a character outside ASCII. */
+static unsigned continuation_count(unsigned lead) {
+    if (lead >= 0xF0) {
+        return 3;
+    }
+    return lead >= 0xE0 ? 2 : 1;
+}
+
 unsigned font_next_character(const char **at) {
-    unsigned lead = (unsigned char)*(*at)++;
-    if (lead < 0xC0) {
-        return lead < 0x80 ? lead : 0xFFFD;
+    enum { ASCII_MAX = 0x7F, REPLACEMENT_CHARACTER = 0xFFFD };
+    unsigned lead = (unsigned char)**at;
+    (*at)++;
+    if (lead <= ASCII_MAX) {
+        return lead;
     }
-    unsigned more = lead >= 0xF0 ? 3 : lead >= 0xE0 ? 2 : 1, code = lead & (0x3FU >> more);
-    for (; more > 0 && ((unsigned char)**at & 0xC0) == 0x80; more--) {
-        code = code << 6 | ((unsigned char)*(*at)++ & 0x3FU);
+    if (is_continuation(lead)) {
+        return REPLACEMENT_CHARACTER;
     }
-    return more == 0 && code < CODE_POINTS ? code : 0xFFFD;
+
+    /* The first byte gives 5, 4 or 3 bits of the code, and each further byte gives 6. */
+    unsigned count = continuation_count(lead);
+    unsigned code = lead & (0x3FU >> count);
+    for (unsigned i = 0; i < count; i++) {
+        unsigned byte = (unsigned char)**at;
+        if (!is_continuation(byte)) {
+            return REPLACEMENT_CHARACTER;
+        }
+        code = (code << 6) | (byte & 0x3FU);
+        (*at)++;
+    }
+    return code < CODE_POINTS ? code : REPLACEMENT_CHARACTER;
 }
 
 /* Marks the characters of all installed fonts. fc-list prints them in hexadecimal: `20-7e a0-17f 192`. */
@@ -61,10 +84,15 @@ static bool coverage_read(bool *covered) {
     if (list == NULL) {
         return false;
     }
+
     char word[32];
     while (fscanf(list, "%31s", word) == 1) {
         char *end;
-        unsigned long first = strtoul(word, &end, 16), last = *end == '-' ? strtoul(end + 1, NULL, 16) : first;
+        unsigned long first = strtoul(word, &end, 16);
+        unsigned long last = first;
+        if (*end == '-') {
+            last = strtoul(end + 1, NULL, 16);
+        }
         for (unsigned long code = first; code <= last && code < CODE_POINTS; code++) {
             covered[code] = true;
         }
@@ -78,22 +106,30 @@ static bool covers_script(bool *covered, const char *script, struct text *error)
     SCOPED_TEXT(packages);
     size_t missing = 0;
     for (const char *at = script; *at != '\0';) {
-        if (*at == '#' && (at == script || at[-1] == '\n')) {
+        bool begins_line = at == script || at[-1] == '\n';
+        if (begins_line && *at == '#') {
             at += strcspn(at, "\n");
             continue;
         }
+
         const char *start = at;
         unsigned code = font_next_character(&at);
-        const char *package = covered[code] ? NULL : package_of(code);
-        covered[code] = true;
-        if (package != NULL && ++missing <= CHARACTERS_NAMED) {
-            text_add(error, "%s %.*s (U+%04X)", missing == 1 ? "no installed font covers" : ",", (int)(at - start),
-                     start, code);
+        const char *package = package_of(code);
+        if (covered[code] || package == NULL) {
+            continue;
         }
-        if (package != NULL && strstr(text_string(&packages), package) == NULL) {
+
+        covered[code] = true;
+        missing++;
+        if (missing <= CHARACTERS_NAMED) {
+            const char *before = missing == 1 ? "no installed font covers" : ",";
+            text_add(error, "%s %.*s (U+%04X)", before, (int)(at - start), start, code);
+        }
+        if (strstr(text_string(&packages), package) == NULL) {
             text_add(&packages, " %s", package);
         }
     }
+
     if (missing > CHARACTERS_NAMED) {
         text_add(error, " and %zu more", missing - CHARACTERS_NAMED);
     }

@@ -29,20 +29,27 @@ struct canvas picture_canvas(const struct picture_style *style) {
     return canvas;
 }
 
+static bool has_format(unsigned formats, unsigned format) { return (formats & (1U << format)) != 0; }
+
 void picture_add_flags(const struct picture_style *style, struct text *out) {
     const char *before = " --format ";
     for (unsigned i = 0; i < PICTURE_FORMATS; i++) {
-        if ((style->formats >> i & 1) != 0) {
+        if (has_format(style->formats, i)) {
             text_add(out, "%s%s", before, picture_formats[i]);
             before = ",";
         }
     }
+
     if (style->size != NULL) {
         text_add(out, " --size ");
         text_add_shell_word(out, style->size);
     }
-    text_add(out, style->no_title ? " --no-title" : "");
-    text_add(out, style->no_caption ? " --no-caption" : "");
+    if (style->no_title) {
+        text_add(out, " --no-title");
+    }
+    if (style->no_caption) {
+        text_add(out, " --no-caption");
+    }
 }
 
 /* gnuplot cannot scale an SVG picture as a whole, so svg_resize adds the size afterwards. */
@@ -54,7 +61,10 @@ static const char data_note[] = "if (!exists('data')) data = '";
 /* The factors cancel the differences between gnuplot's terminals. Cairo draws text a third larger than SVG does, and
  * PDF lines half as wide. Its dashes are shorter, and its points do not grow with the font. */
 static void add_terminals(const struct canvas *canvas, struct text *out) {
-    double svg = canvas->svg_pixels, png = canvas->png_pixels, pdf = 72 * canvas->pdf_inches;
+    double svg = canvas->svg_pixels;
+    double png = canvas->png_pixels;
+    double pdf = 72 * canvas->pdf_inches; /* in points */
+
     if (!canvas->is_elastic) {
         text_add(out, "%s%.0f %.0f\n", svg_size_note, canvas->width * svg, canvas->height * svg);
     }
@@ -102,8 +112,7 @@ bool picture_write(const char *folder, const char *file_name, const struct text 
 static char *file_load(const char *folder, const char *name) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s", folder, name);
-    char *content = outfile_load(text_string(&path));
-    return content;
+    return outfile_load(text_string(&path));
 }
 
 /* Whether NAME.gp is edited and reads the copy. */
@@ -116,22 +125,31 @@ static bool is_named(const char *folder, const char *name, const struct text *co
     return found;
 }
 
-bool picture_write_data(const char *folder, const char *name, const char *source, const struct text *content) {
-    SCOPED_TEXT(file_name);
-    SCOPED_TEXT(path);
-    text_add(&file_name, "%s.csv", source);
-    char *original = file_load(folder, text_string(&file_name));
-    text_clear(&file_name);
-    text_add(&file_name, PICTURE_DATA_NAME, name);
-    text_add(&path, "%s/%s", folder, text_string(&file_name));
-    bool good = true;
-    if (original == NULL || (strcmp(original, text_string(content)) == 0 && !is_named(folder, name, &file_name))) {
-        unlink(text_string(&path));
-    } else {
-        good = picture_write(folder, text_string(&file_name), content);
+static bool needs_copy(const char *folder, const char *name, const char *source, const struct text *copy_name,
+                       const struct text *content) {
+    SCOPED_TEXT(source_name);
+    text_add(&source_name, "%s.csv", source);
+    char *original = file_load(folder, source_name.bytes);
+    if (original == NULL) {
+        return false;
     }
+
+    bool differs = strcmp(original, text_string(content)) != 0;
     mem_free(original);
-    return good;
+    return differs || is_named(folder, name, copy_name);
+}
+
+bool picture_write_data(const char *folder, const char *name, const char *source, const struct text *content) {
+    SCOPED_TEXT(copy_name);
+    text_add(&copy_name, PICTURE_DATA_NAME, name);
+    if (needs_copy(folder, name, source, &copy_name, content)) {
+        return picture_write(folder, copy_name.bytes, content);
+    }
+
+    SCOPED_TEXT(path);
+    text_add(&path, "%s/%s", folder, copy_name.bytes);
+    unlink(path.bytes);
+    return true;
 }
 
 bool picture_is_unsealed(const char *path) {
@@ -142,43 +160,49 @@ bool picture_is_unsealed(const char *path) {
 static bool folder_holds(const char *folder, const char *name, enum ownership_kind kind) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s", folder, name);
-    bool found = ownership_holds(text_string(&path), kind);
-    return found;
+    return ownership_holds(text_string(&path), kind);
 }
 
 /* Whether ccsim may have drawn the picture: the folder holds results, a trace, or ccsim's script of the figure. */
 static bool has_origin(const char *folder, const char *file_name) {
+    if (folder_holds(folder, "manifest.json", OWNERSHIP_MANIFEST) ||
+        folder_holds(folder, "trace.csv", OWNERSHIP_TRACE_TABLE)) {
+        return true;
+    }
+
     SCOPED_TEXT(script);
-    text_add(&script, "%s/%.*s.gp", folder, (int)(strrchr(file_name, '.') - file_name), file_name);
-    bool found = folder_holds(folder, "manifest.json", OWNERSHIP_MANIFEST) ||
-                 folder_holds(folder, "trace.csv", OWNERSHIP_TRACE_TABLE) ||
-                 (access(text_string(&script), F_OK) == 0 && !picture_is_edited(text_string(&script)));
-    return found;
+    int stem_length = (int)(strrchr(file_name, '.') - file_name);
+    text_add(&script, "%s/%.*s.gp", folder, stem_length, file_name);
+    return access(script.bytes, F_OK) == 0 && !picture_is_edited(script.bytes);
 }
 
 bool picture_allows(const char *folder, const char *file_name, struct text *error) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s", folder, file_name);
-    bool good =
-        seal_is_intact(path.bytes) ||
-        (ownership_allows(path.bytes, OWNERSHIP_PICTURE, error) &&
-         (!picture_is_unsealed(path.bytes) || has_origin(folder, file_name) || ownership_refuse(path.bytes, error)));
-    return good;
+    if (seal_is_intact(path.bytes)) {
+        return true;
+    }
+
+    if (!ownership_allows(path.bytes, OWNERSHIP_PICTURE, error)) {
+        return false;
+    }
+    if (picture_is_unsealed(path.bytes) && !has_origin(folder, file_name)) {
+        return ownership_refuse(path.bytes, error);
+    }
+    return true;
 }
 
 bool picture_may_draw(const char *folder, const char *name, unsigned formats) {
-    SCOPED_TEXT(file_name);
-    SCOPED_TEXT(error);
-    bool good = true;
-    for (unsigned i = 0; good && i < PICTURE_FORMATS; i++) {
-        text_clear(&file_name);
+    for (unsigned i = 0; i < PICTURE_FORMATS; i++) {
+        SCOPED_TEXT(file_name);
+        SCOPED_TEXT(error);
         text_add(&file_name, "%s.%s", name, picture_formats[i]);
-        good = (formats >> i & 1) == 0 || picture_allows(folder, text_string(&file_name), &error);
+        if (has_format(formats, i) && !picture_allows(folder, file_name.bytes, &error)) {
+            fprintf(stderr, "ccsim: %s\n", text_string(&error));
+            return false;
+        }
     }
-    if (!good) {
-        fprintf(stderr, "ccsim: %s\n", text_string(&error));
-    }
-    return good;
+    return true;
 }
 
 /* A script of ccsim writes to the file that `picture` names, also after a user has edited it. */
@@ -189,21 +213,28 @@ static bool is_foreign_script(const char *path) {
     return is_foreign;
 }
 
+static void note_own_file(const char *path, const char *figure) {
+    fprintf(stderr, "ccsim: note: %s is your own file, and stays as it is. Rename it to get the figure `%s`.\n", path,
+            figure);
+}
+
 bool picture_name_is_free(const char *folder, const char *name, unsigned formats) {
-    SCOPED_TEXT(path);
-    text_add(&path, "%s/%s.gp", folder, name);
-    bool is_taken = is_foreign_script(path.bytes);
-    for (unsigned i = 0; !is_taken && i < PICTURE_FORMATS; i++) {
-        text_clear(&path);
-        text_add(&path, "%s/%s.%s", folder, name, picture_formats[i]);
-        is_taken = (formats >> i & 1) != 0 && picture_is_unsealed(path.bytes);
+    SCOPED_TEXT(script);
+    text_add(&script, "%s/%s.gp", folder, name);
+    if (is_foreign_script(script.bytes)) {
+        note_own_file(script.bytes, name);
+        return false;
     }
 
-    if (is_taken) {
-        fprintf(stderr, "ccsim: note: %s is your own file, and stays as it is. Rename it to get the figure `%s`.\n",
-                path.bytes, name);
+    for (unsigned i = 0; i < PICTURE_FORMATS; i++) {
+        SCOPED_TEXT(picture);
+        text_add(&picture, "%s/%s.%s", folder, name, picture_formats[i]);
+        if (has_format(formats, i) && picture_is_unsealed(picture.bytes)) {
+            note_own_file(picture.bytes, name);
+            return false;
+        }
     }
-    return !is_taken;
+    return true;
 }
 
 /* Appends the digest line. Its wording must not change, or existing scripts would count as edited. */
@@ -217,6 +248,8 @@ bool picture_is_edited(const char *path) {
     if (content == NULL) {
         return errno == EACCES;
     }
+
+    /* Signing the text before the last comment again gives an unedited script back. */
     char *last = strrchr(content, '#');
     SCOPED_TEXT(rest);
     if (last != NULL) {
@@ -235,8 +268,7 @@ static bool find_copy(const char *folder, const char *script_name, struct text *
     text_add(&name, "%.*s", (int)(strrchr(script_name, '.') - script_name), script_name);
     text_add(out, PICTURE_DATA_NAME, text_string(&name));
     text_add(&path, "%s/%s", folder, text_string(out));
-    bool exists = access(text_string(&path), F_OK) == 0;
-    return exists;
+    return access(text_string(&path), F_OK) == 0;
 }
 
 /* Makes the script read the copy also when the user runs it. */
@@ -255,16 +287,15 @@ static void name_copy(const char *folder, const char *file_name, struct text *sc
 bool picture_write_script(const char *folder, const char *file_name, struct text *script) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s", folder, file_name);
-    bool edited = picture_is_edited(text_string(&path)), good = true;
-    if (edited) {
+    if (picture_is_edited(text_string(&path))) {
         fprintf(stderr, "ccsim: %s was edited and is used unchanged. Delete it to get a new script.\n",
                 text_string(&path));
-    } else {
-        name_copy(folder, file_name, script);
-        sign(script);
-        good = picture_write(folder, file_name, script);
+        return true;
     }
-    return good;
+
+    name_copy(folder, file_name, script);
+    sign(script);
+    return picture_write(folder, file_name, script);
 }
 
 enum { STATUS_NOT_FOUND = 127 };
@@ -300,36 +331,83 @@ static int run(enum picture_program program, const char *folder, const char *scr
         }
         _exit(EXIT_FAILURE);
     }
+    if (child < 0) {
+        return -1;
+    }
+
     int status = -1;
-    while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR) {}
-    return child > 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    while (waitpid(child, &status, 0) < 0) {
+        if (errno != EINTR) {
+            return -1;
+        }
+    }
+    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+}
+
+static const char *end_marker(const char *format) {
+    if (strcmp(format, "svg") == 0) {
+        return "</svg>";
+    }
+    if (strcmp(format, "png") == 0) {
+        return "IEND";
+    }
+    return "%%EOF";
 }
 
 /* Checks that the picture has the end marker of its format. Not every drawing program reports a full disk. */
 static bool is_whole(const char *path, const char *format) {
-    const char *ending = strcmp(format, "svg") == 0 ? "</svg>" : strcmp(format, "png") == 0 ? "IEND" : "%%EOF";
+    FILE *file = fopen(path, "rb");
+    if (file == NULL) {
+        return false;
+    }
+
     enum { TAIL = 64 };
     char tail[TAIL + 1] = "";
-    FILE *file = fopen(path, "rb");
-    bool good = file != NULL && fseek(file, -(long)TAIL, SEEK_END) == 0 && fread(tail, 1, TAIL, file) == TAIL;
-    if (file != NULL) {
-        fclose(file);
+    bool is_read = fseek(file, -(long)TAIL, SEEK_END) == 0 && fread(tail, 1, TAIL, file) == TAIL;
+    fclose(file);
+
+    const char *marker = end_marker(format);
+    return is_read && memmem(tail, TAIL, marker, strlen(marker)) != NULL;
+}
+
+/* Returns false if the script names no size. */
+static bool read_svg_size(const char *folder, const char *script_name, long *width, long *height) {
+    char *script = file_load(folder, script_name);
+    if (script == NULL) {
+        return false;
     }
-    return good && memmem(tail, TAIL, ending, strlen(ending)) != NULL;
+
+    const char *note = strstr(script, svg_size_note);
+    bool has_size = note != NULL;
+    if (has_size) {
+        char *rest;
+        *width = strtol(note + strlen(svg_size_note), &rest, 10);
+        *height = strtol(rest, NULL, 10);
+    }
+    mem_free(script);
+    return has_size;
 }
 
 /* Gives a drawn SVG file the size that its script names, if any. */
 static void svg_resize(const char *folder, const char *script_name, struct text *svg) {
-    char *script = file_load(folder, script_name), *note = script != NULL ? strstr(script, svg_size_note) : NULL;
-    const char *start = text_string(svg), *box = note != NULL ? strstr(start, "viewBox") : NULL;
-    if (box != NULL && memmem(start, (size_t)(box - start), "width=", strlen("width=")) == NULL) {
-        struct text sized = {0};
-        long width = strtol(note + strlen(svg_size_note), &note, 10), height = strtol(note, NULL, 10);
-        text_add(&sized, "%.*swidth=\"%ld\" height=\"%ld\" %s", (int)(box - start), start, width, height, box);
-        text_free(svg);
-        *svg = sized;
+    const char *start = text_string(svg);
+    const char *view_box = strstr(start, "viewBox");
+    if (view_box == NULL) {
+        return;
     }
-    mem_free(script);
+
+    size_t head_length = (size_t)(view_box - start);
+    bool has_width = memmem(start, head_length, "width=", strlen("width=")) != NULL;
+    long width = 0, height = 0;
+    if (has_width || !read_svg_size(folder, script_name, &width, &height)) {
+        return;
+    }
+
+    struct text sized = {0};
+    text_add_bytes(&sized, start, head_length);
+    text_add(&sized, "width=\"%ld\" height=\"%ld\" %s", width, height, view_box);
+    text_free(svg);
+    *svg = sized;
 }
 
 /* Rewrites the drawn file with its size and its seal. */
@@ -367,11 +445,13 @@ static bool has_fonts(enum picture_program program, const char *folder, const ch
     if (strcmp(format, "svg") == 0) {
         return true;
     }
+
     SCOPED_TEXT(path);
     SCOPED_TEXT(error);
     text_add(&path, "%s/%s.%s", folder, name, programs[program].ending);
     char *script = outfile_load(text_string(&path));
     enum font_coverage coverage = font_check(script != NULL ? script : "", &error);
+
     if (coverage == FONT_MISSING) {
         fprintf(stderr, "ccsim: %s/%s.%s was not drawn: %s; then: %s\n", folder, name, format, text_string(&error),
                 again);
@@ -387,10 +467,9 @@ static bool has_fonts(enum picture_program program, const char *folder, const ch
 
 /* Replaces `file` by a copy under the path `output`, which may be on another file system. */
 static bool move_to(struct outfile *file, const char *output) {
-    struct text content = {0};
+    SCOPED_TEXT(content);
     if (!outfile_load_bytes(file->temporary, &content)) {
         file->error = errno;
-        text_free(&content);
         return false;
     }
     outfile_close(file);
@@ -401,45 +480,63 @@ static bool move_to(struct outfile *file, const char *output) {
     outfile_make_folder(dirname(folder), &is_new);
     mem_free(folder);
 
-    bool good =
-        outfile_open_path(file, output) && outfile_write(file, content.bytes, content.length) && outfile_finish(file);
-    text_free(&content);
-    return good;
+    return outfile_open_path(file, output) && outfile_write(file, content.bytes, content.length) &&
+           outfile_finish(file);
+}
+
+/* Checks and seals the drawn file, and gives it its final name. */
+static bool publish(const struct picture_job *job, const char *script, struct outfile *file) {
+    if (!is_whole(file->temporary, job->format) || !complete(job->folder, script, job->format, file)) {
+        return false;
+    }
+    if (job->output != NULL && !move_to(file, job->output)) {
+        return false;
+    }
+    if (!make_room(file)) {
+        return false;
+    }
+    return outfile_commit(file);
+}
+
+static void report_failure(const struct picture_job *job, const char *script, const struct outfile *file, int status) {
+    const char *program = programs[job->program].name;
+    if (status == STATUS_NOT_FOUND) {
+        fprintf(stderr,
+                "ccsim: %s is not installed, so %s was not drawn. The CSV files are not affected. run, merge and "
+                "trace accept --no-plot. Install the program (Debian: apt-get install %s); then: %s\n",
+                program, file->path, programs[job->program].package, job->again);
+    } else if (file->error != 0) {
+        fprintf(stderr, "ccsim: %s: %s; then: %s\n", file->path, strerror(file->error), job->again);
+    } else {
+        fprintf(stderr, "ccsim: %s could not draw %s/%s; then: %s\n", program, job->folder, script, job->again);
+    }
 }
 
 bool picture_draw(const struct picture_job *job) {
     if (!has_fonts(job->program, job->folder, job->name, job->format, job->again)) {
         return false;
     }
+
     SCOPED_TEXT(script);
     SCOPED_TEXT(file_name);
-    struct outfile file;
     text_add(&script, "%s.%s", job->name, programs[job->program].ending);
     text_add(&file_name, "%s.%s", job->name, job->format);
-    int status =
-        outfile_open(&file, job->folder, text_string(&file_name))
-            ? run(job->program, job->folder, text_string(&script), job->format, strrchr(file.temporary, '/') + 1)
-            : -1;
-    bool good = status == 0 && is_whole(file.temporary, job->format) &&
-                complete(job->folder, text_string(&script), job->format, &file);
-    if (good && job->output != NULL) {
-        good = move_to(&file, job->output);
-    }
-    good = good && make_room(&file) && outfile_commit(&file);
 
-    if (good && job->list != NULL) {
+    struct outfile file;
+    int status = -1;
+    if (outfile_open(&file, job->folder, file_name.bytes)) {
+        const char *temporary_name = strrchr(file.temporary, '/') + 1;
+        status = run(job->program, job->folder, script.bytes, job->format, temporary_name);
+    }
+    if (status != 0 || !publish(job, script.bytes, &file)) {
+        report_failure(job, script.bytes, &file, status);
+        outfile_close(&file);
+        return false;
+    }
+
+    if (job->list != NULL) {
         fprintf(job->list, "%s\n", job->output != NULL ? job->output : file.path);
-    } else if (status == STATUS_NOT_FOUND) {
-        fprintf(stderr,
-                "ccsim: %s is not installed, so %s was not drawn. The CSV files are not affected. run, merge and "
-                "trace accept --no-plot. Install the program (Debian: apt-get install %s); then: %s\n",
-                programs[job->program].name, file.path, programs[job->program].package, job->again);
-    } else if (file.error != 0) {
-        fprintf(stderr, "ccsim: %s: %s; then: %s\n", file.path, strerror(file.error), job->again);
-    } else if (!good) {
-        fprintf(stderr, "ccsim: %s could not draw %s/%s; then: %s\n", programs[job->program].name, job->folder,
-                text_string(&script), job->again);
     }
     outfile_close(&file);
-    return good;
+    return true;
 }
