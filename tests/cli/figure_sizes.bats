@@ -29,7 +29,7 @@ png_size() { od -An -j16 -N8 -tu4 --endian=big "$1" | xargs; }
 }
 
 @test "wrong sizes and formats are refused before anything runs" {
-    for flag in --size={papr,,800,800x,12x8,-800x600,9999x600,nanxnan,8x6ft} --format={svg\,gif,\,}; do
+    for flag in --size={papr,,800,800x,12x8,-800x600,9999x600,nanxnan,8x6ft,8p×x} --format={svg\,gif,\,}; do
         run small "$flag"
         [ "$status" -eq 2 ]
         [[ "$output" == *"${flag%%=*}: "* ]]

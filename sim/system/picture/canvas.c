@@ -64,7 +64,8 @@ static char *cut_at_times_sign(char *size) {
     char *cross = strstr(size, sign);
     bool is_in_unit = cross != NULL && cross > size && cross[-1] == 'p';
     if (is_in_unit) {
-        cross = strchr(cross + 1, 'x');
+        sign = "x";
+        cross = strstr(cross + 1, sign);
     }
     if (cross == NULL) {
         return NULL;
