@@ -44,7 +44,7 @@ struct worker {
     struct text inbox;  /* the answers read so far; the last may be incomplete */
 };
 
-struct crew {
+struct worker_pool {
     const struct workers_order *order;
     struct worker *workers;
     size_t next_job, settled;
@@ -112,7 +112,7 @@ static _Noreturn void worker_main(const struct workers_order *order, int orders,
 
 /* Prepares a new worker process. It dies with its parent. It leaves interrupting signals to the parent, because a
  * terminal, timeout or Slurm sends them to the whole process group. */
-static void worker_settle_in(struct crew *crew, const struct worker *self, pid_t parent) {
+static void worker_prepare(struct worker_pool *pool, const struct worker *self, pid_t parent) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent) {
         _exit(0);
@@ -122,10 +122,10 @@ static void worker_settle_in(struct crew *crew, const struct worker *self, pid_t
         signal(interruptions[i], SIG_IGN);
     }
     signal(SIGPIPE, SIG_DFL);
-    sigprocmask(SIG_SETMASK, &crew->waiting_mask, NULL);
+    sigprocmask(SIG_SETMASK, &pool->waiting_mask, NULL);
 
-    for (int i = 0; i < crew->order->workers; i++) { /* an inherited pipe would keep another worker from exiting */
-        const struct worker *other = &crew->workers[i];
+    for (int i = 0; i < pool->order->workers; i++) { /* an inherited pipe would keep another worker from exiting */
+        const struct worker *other = &pool->workers[i];
         if (other != self && other->process != 0) {
             close(other->orders);
             close(other->answers);
@@ -133,15 +133,15 @@ static void worker_settle_in(struct crew *crew, const struct worker *self, pid_t
     }
 }
 
-/* Starts a worker. On failure, worker->process stays 0 and crew->failure holds errno. */
-static void worker_start(struct crew *crew, struct worker *worker) {
+/* Starts a worker. On failure, worker->process stays 0 and pool->failure holds errno. */
+static void worker_start(struct worker_pool *pool, struct worker *worker) {
     int orders[2], answers[2];
     if (pipe2(orders, O_CLOEXEC) != 0) {
-        crew->failure = errno;
+        pool->failure = errno;
         return;
     }
     if (pipe2(answers, O_CLOEXEC) != 0) {
-        crew->failure = errno;
+        pool->failure = errno;
         close(orders[READ_END]);
         close(orders[WRITE_END]);
         return;
@@ -151,17 +151,17 @@ static void worker_start(struct crew *crew, struct worker *worker) {
     pid_t parent = getpid();
     pid_t process = fork();
     if (process == 0) {
-        worker_settle_in(crew, worker, parent);
+        worker_prepare(pool, worker, parent);
         close(orders[WRITE_END]);
         close(answers[READ_END]);
-        worker_main(crew->order, orders[READ_END], answers[WRITE_END]);
+        worker_main(pool->order, orders[READ_END], answers[WRITE_END]);
     }
 
     int failure = process < 0 ? errno : 0;
     close(orders[READ_END]);
     close(answers[WRITE_END]);
     if (failure != 0) {
-        crew->failure = failure;
+        pool->failure = failure;
         close(orders[WRITE_END]);
         close(answers[READ_END]);
         return;
@@ -189,36 +189,38 @@ static int worker_end(struct worker *worker) {
 }
 
 /* Returns the next batch. Batches shrink towards the end, so that the workers finish at about the same time. */
-static struct batch next_batch(struct crew *crew) {
-    if (crew->returned.count > 0) {
-        crew->returned.count--;
-        return crew->returned.items[crew->returned.count];
+static struct batch next_batch(struct worker_pool *pool) {
+    if (pool->returned.count > 0) {
+        pool->returned.count--;
+        return pool->returned.items[pool->returned.count];
     }
 
-    size_t left = crew->order->jobs - crew->next_job;
-    size_t fair = left / ((size_t)crew->order->workers * BATCHES_AHEAD);
+    size_t left = pool->order->jobs - pool->next_job;
+    size_t fair = left / ((size_t)pool->order->workers * BATCHES_AHEAD);
     size_t count = MAX(fair, 1);
     count = MIN(count, BATCH_MAX);
-    struct batch batch = {.first = crew->next_job, .count = MIN(count, left)};
-    crew->next_job += batch.count;
+    struct batch batch = {.first = pool->next_job, .count = MIN(count, left)};
+    pool->next_job += batch.count;
     return batch;
 }
 
-static bool has_work(const struct crew *crew) { return crew->returned.count > 0 || crew->next_job < crew->order->jobs; }
+static bool has_work(const struct worker_pool *pool) {
+    return pool->returned.count > 0 || pool->next_job < pool->order->jobs;
+}
 
 /* Sends a batch to the worker if it is idle. A write error is ignored, because poll detects a dead worker. */
-static void give_orders(struct crew *crew, struct worker *worker) {
-    if (worker->process != 0 && worker->batch.count == 0 && has_work(crew)) {
-        worker->batch = next_batch(crew);
+static void assign_batch(struct worker_pool *pool, struct worker *worker) {
+    if (worker->process != 0 && worker->batch.count == 0 && has_work(pool)) {
+        worker->batch = next_batch(pool);
         write_all(worker->orders, (const char *)&worker->batch, sizeof worker->batch);
     }
 }
 
 /* Passes each complete message in the worker's inbox to order->done. */
-static void take_answers(struct crew *crew, struct worker *worker) {
+static void take_answers(struct worker_pool *pool, struct worker *worker) {
     size_t at = 0;
     struct message_head head;
-    while (!crew->stopped && worker->inbox.length - at >= sizeof head) {
+    while (!pool->stopped && worker->inbox.length - at >= sizeof head) {
         memcpy(&head, worker->inbox.bytes + at, sizeof head);
         size_t body_at = at + sizeof head;
         if (worker->inbox.length - body_at < head.length) {
@@ -228,11 +230,11 @@ static void take_answers(struct crew *crew, struct worker *worker) {
         CHECK(worker->batch.count > 0 && head.job == worker->batch.first);
         worker->batch.first++;
         worker->batch.count--;
-        crew->settled++;
+        pool->settled++;
 
         const char *body = worker->inbox.bytes + body_at;
-        bool goes_on = crew->order->done(crew->order->context, (size_t)head.job, body, (size_t)head.length);
-        crew->stopped = !goes_on;
+        bool goes_on = pool->order->done(pool->order->context, (size_t)head.job, body, (size_t)head.length);
+        pool->stopped = !goes_on;
         at = body_at + (size_t)head.length;
     }
 
@@ -242,41 +244,41 @@ static void take_answers(struct crew *crew, struct worker *worker) {
 }
 
 /* Replaces a dead worker. Its current job is lost, and the rest of its batch is reassigned. */
-static void replace_dead(struct crew *crew, struct worker *worker) {
+static void replace_dead(struct worker_pool *pool, struct worker *worker) {
     int status = worker_end(worker);
     if (worker->batch.count > 0) {
         size_t job = worker->batch.first;
         if (worker->batch.count > 1) {
-            vector_push(&crew->returned, ((struct batch){.first = job + 1, .count = worker->batch.count - 1}));
+            vector_push(&pool->returned, ((struct batch){.first = job + 1, .count = worker->batch.count - 1}));
         }
         worker->batch.count = 0;
-        crew->settled++;
-        crew->order->lost(crew->order->context, job, status);
+        pool->settled++;
+        pool->order->lost(pool->order->context, job, status);
     }
-    if (has_work(crew)) {
-        worker_start(crew, worker);
+    if (has_work(pool)) {
+        worker_start(pool, worker);
     }
 }
 
-static void listen_to(struct crew *crew, struct worker *worker) {
+static void read_answers(struct worker_pool *pool, struct worker *worker) {
     char chunk[READ_BYTES];
     ssize_t got = read(worker->answers, chunk, sizeof chunk);
     if (got > 0) {
         text_add_bytes(&worker->inbox, chunk, (size_t)got);
-        take_answers(crew, worker);
+        take_answers(pool, worker);
     } else if (got == 0 || errno != EINTR) {
-        replace_dead(crew, worker);
+        replace_dead(pool, worker);
     }
 }
 
 /* Waits for answers, a signal or the next tick. `descriptors` has room for all workers. Returns false if none runs. */
-static bool poll_workers(struct crew *crew, struct pollfd *descriptors) {
-    int count = crew->order->workers;
+static bool poll_workers(struct worker_pool *pool, struct pollfd *descriptors) {
+    int count = pool->order->workers;
     bool has_worker = false;
     for (int i = 0; i < count; i++) {
         descriptors[i] = (struct pollfd){.fd = -1, .events = POLLIN};
-        if (crew->workers[i].process != 0) {
-            descriptors[i].fd = crew->workers[i].answers;
+        if (pool->workers[i].process != 0) {
+            descriptors[i].fd = pool->workers[i].answers;
             has_worker = true;
         }
     }
@@ -285,10 +287,10 @@ static bool poll_workers(struct crew *crew, struct pollfd *descriptors) {
     }
 
     struct timespec timeout = {.tv_nsec = TICK_MS * 1000000L};
-    if (ppoll(descriptors, (nfds_t)count, &timeout, &crew->waiting_mask) > 0) {
+    if (ppoll(descriptors, (nfds_t)count, &timeout, &pool->waiting_mask) > 0) {
         for (int i = 0; i < count; i++) {
             if (descriptors[i].revents != 0) {
-                listen_to(crew, &crew->workers[i]);
+                read_answers(pool, &pool->workers[i]);
             }
         }
     }
@@ -296,15 +298,15 @@ static bool poll_workers(struct crew *crew, struct pollfd *descriptors) {
 }
 
 /* Sends batches and collects answers until the jobs are done, the work is stopped, or no worker is left. */
-static void work(struct crew *crew) {
-    const struct workers_order *order = crew->order;
+static void work(struct worker_pool *pool) {
+    const struct workers_order *order = pool->order;
     struct pollfd *descriptors = mem_new((size_t)order->workers, sizeof *descriptors);
-    while (!interrupted && !crew->stopped && crew->settled < order->jobs) {
+    while (!interrupted && !pool->stopped && pool->settled < order->jobs) {
         for (int i = 0; i < order->workers; i++) {
-            give_orders(crew, &crew->workers[i]);
+            assign_batch(pool, &pool->workers[i]);
         }
 
-        bool has_worker = poll_workers(crew, descriptors);
+        bool has_worker = poll_workers(pool, descriptors);
         if (order->tick != NULL) {
             order->tick(order->context);
         }
@@ -316,32 +318,32 @@ static void work(struct crew *crew) {
 }
 
 /* Reads the answers that remain in a dead worker's pipe. */
-static void hear_out(struct crew *crew, struct worker *worker) {
+static void drain_answers(struct worker_pool *pool, struct worker *worker) {
     char chunk[READ_BYTES];
-    while (!crew->stopped) {
+    while (!pool->stopped) {
         ssize_t got = read(worker->answers, chunk, sizeof chunk);
         if (got > 0) {
             text_add_bytes(&worker->inbox, chunk, (size_t)got);
-            take_answers(crew, worker);
+            take_answers(pool, worker);
         } else if (got == 0 || errno != EINTR) {
             return;
         }
     }
 }
 
-static void dismiss(struct crew *crew, bool at_once) {
-    for (int i = 0; i < crew->order->workers; i++) {
-        if (crew->workers[i].process != 0) {
+static void end_workers(struct worker_pool *pool, bool at_once) {
+    for (int i = 0; i < pool->order->workers; i++) {
+        if (pool->workers[i].process != 0) {
             if (at_once) {
-                kill(crew->workers[i].process, SIGKILL);
-                hear_out(crew, &crew->workers[i]);
+                kill(pool->workers[i].process, SIGKILL);
+                drain_answers(pool, &pool->workers[i]);
             }
-            worker_end(&crew->workers[i]);
+            worker_end(&pool->workers[i]);
         }
-        text_free(&crew->workers[i].inbox);
+        text_free(&pool->workers[i].inbox);
     }
-    mem_free(crew->workers);
-    vector_free(&crew->returned);
+    mem_free(pool->workers);
+    vector_free(&pool->returned);
 }
 
 struct signal_state {
@@ -349,7 +351,7 @@ struct signal_state {
     sigset_t mask;
 };
 
-static void signals_take(struct signal_state *before, sigset_t *waiting_mask) {
+static void signals_install(struct signal_state *before, sigset_t *waiting_mask) {
     sigset_t ours;
     sigemptyset(&ours);
     struct sigaction noting = {.sa_handler = note_interruption};
@@ -372,7 +374,7 @@ static void signals_take(struct signal_state *before, sigset_t *waiting_mask) {
     sigaction(SIGPIPE, &ignoring, &before->broken_pipe);
 }
 
-static void signals_give_back(const struct signal_state *before) {
+static void signals_restore(const struct signal_state *before) {
     for (int i = 0; i < INTERRUPTION_COUNT; i++) {
         sigaction(interruptions[i], &before->interruptions[i], NULL);
     }
@@ -380,11 +382,11 @@ static void signals_give_back(const struct signal_state *before) {
     sigprocmask(SIG_SETMASK, &before->mask, NULL);
 }
 
-static enum workers_end end_of(const struct crew *crew) {
-    if (crew->stopped) {
+static enum workers_end end_of(const struct worker_pool *pool) {
+    if (pool->stopped) {
         return WORKERS_STOPPED;
     }
-    if (crew->settled == crew->order->jobs) {
+    if (pool->settled == pool->order->jobs) {
         return WORKERS_DONE;
     }
     return interrupted ? WORKERS_INTERRUPTED : WORKERS_NO_PROCESS;
@@ -392,19 +394,19 @@ static enum workers_end end_of(const struct crew *crew) {
 
 enum workers_end workers_run(const struct workers_order *order) {
     CHECK(order->workers >= 1);
-    struct crew crew = {.order = order, .workers = mem_new((size_t)order->workers, sizeof(struct worker))};
+    struct worker_pool pool = {.order = order, .workers = mem_new((size_t)order->workers, sizeof(struct worker))};
     struct signal_state before;
-    signals_take(&before, &crew.waiting_mask);
+    signals_install(&before, &pool.waiting_mask);
 
-    for (int i = 0; crew.failure == 0 && i < order->workers && (size_t)i < order->jobs; i++) {
-        worker_start(&crew, &crew.workers[i]); /* a failure is tolerated while one worker runs */
+    for (int i = 0; pool.failure == 0 && i < order->workers && (size_t)i < order->jobs; i++) {
+        worker_start(&pool, &pool.workers[i]); /* a failure is tolerated while one worker runs */
     }
-    work(&crew);
-    dismiss(&crew, interrupted || crew.stopped);
+    work(&pool);
+    end_workers(&pool, interrupted || pool.stopped);
 
-    enum workers_end end = end_of(&crew);
-    signals_give_back(&before);
-    errno = crew.failure;
+    enum workers_end end = end_of(&pool);
+    signals_restore(&before);
+    errno = pool.failure;
     return end;
 }
 

@@ -14,15 +14,15 @@
 enum { CONNECT_SECONDS = 20 };
 
 struct server_link *server_link_open(const struct server_driver *driver, const struct server_address *address,
-                                     struct server_patience patience, struct text *error) {
+                                     struct server_deadline deadline, struct text *error) {
     struct server_link *link = mem_new(1, sizeof *link);
     link->driver = driver;
-    link->patience = (struct server_patience){.until_ns = server_now_ns() + CONNECT_SECONDS * SERVER_SECOND_NS,
-                                              .cleans_up = patience.cleans_up};
+    link->deadline = (struct server_deadline){.until_ns = server_now_ns() + CONNECT_SECONDS * SERVER_SECOND_NS,
+                                              .cleans_up = deadline.cleans_up};
     signal(SIGPIPE, SIG_IGN); /* otherwise a broken connection would kill a worker process */
 
     driver->open(link, address);
-    link->patience = patience;
+    link->deadline = deadline;
     if (link->answer.code[0] != '\0') {
         text_add(error, "cannot connect: %s", text_string(&link->answer.message));
         server_disconnect(link);
@@ -60,10 +60,10 @@ bool server_send_call(struct server_link *link, const struct server_call *call) 
 }
 
 bool server_link_wait(struct server_link *link) {
-    if (server_wait(link->descriptor, link->events, link->patience)) {
+    if (server_wait(link->descriptor, link->events, link->deadline)) {
         return true;
     }
-    bool is_interrupted = !link->patience.cleans_up && server_interrupted();
+    bool is_interrupted = !link->deadline.cleans_up && server_interrupted();
     server_lose(&link->answer, "ccsim", is_interrupted ? "interrupted" : "the server does not answer");
     return false;
 }

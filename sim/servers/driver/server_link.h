@@ -59,7 +59,7 @@ struct server_link {
     unsigned port;                   /* the port that it has reached; 0 for the product's usual port */
     const char *password;            /* PostgreSQL: this connection's password, valid until it closes */
     bool begins_immediate;           /* SQLite: a plain BEGIN takes the write lock */
-    struct server_patience patience; /* limits how long server_run waits */
+    struct server_deadline deadline; /* limits how long server_run waits */
     struct server_answer answer;
     bool skips_rows;           /* the caller needs only the number of rows, so the driver may leave out the cells */
     VECTOR(uint64_t) prepared; /* the keys of the statements that this connection has prepared */
@@ -78,7 +78,7 @@ struct server_driver {
     enum sql_dialect dialect;
     const struct server_library *library;
     bool (*check_url)(const char *url, struct text *error); /* `open` gets only URLs that have passed */
-    /* Connects within link->patience, and sets the id. A failure goes into the answer. */
+    /* Connects within link->deadline, and sets the id. A failure goes into the answer. */
     void (*open)(struct server_link *link, const struct server_address *address);
     /* Both return true when the answer is complete. The text must stay valid until then. */
     bool (*send)(struct server_link *link, const char *sql);
@@ -111,7 +111,7 @@ extern const struct server_driver server_postgres, server_mysql, server_mariadb,
 
 /* The driver's library must be loaded. Returns NULL after a failure. */
 struct server_link *server_link_open(const struct server_driver *driver, const struct server_address *address,
-                                     struct server_patience patience, struct text *error);
+                                     struct server_deadline deadline, struct text *error);
 void server_disconnect(struct server_link *link); /* NULL is allowed */
 bool server_send(struct server_link *link, const char *sql);
 bool server_send_call(struct server_link *link, const struct server_call *call);
@@ -133,7 +133,7 @@ void server_answer_note_losses(const struct server_answer *answer);
 
 /* ---- For drivers ---- */
 
-/* Waits for link->events. If link->patience runs out, the link is lost. */
+/* Waits for link->events. If link->deadline passes, the link is lost. */
 bool server_link_wait(struct server_link *link);
 void server_add_cell(struct server_answer *answer, const char *value, bool is_number);
 void server_add_float(struct server_answer *answer, const char *value, double exact, bool is_rounded);

@@ -29,7 +29,7 @@ enum { CHARSET_BINARY = 63, DEFAULT_PORT = 3306 };
 enum { FIXED_DECIMALS_MAX = 30 }; /* of FLOAT(M, D), which the server compares with D decimals */
 
 /* Turns what the library waits for into the link's events for poll. */
-static void expect(struct server_link *link, int waits) {
+static void set_events(struct server_link *link, int waits) {
     link->events = 0;
     if ((waits & MYSQL_WAIT_READ) != 0) {
         link->events |= POLLIN;
@@ -40,7 +40,7 @@ static void expect(struct server_link *link, int waits) {
 }
 
 /* Returns the link's events as flags of the library. */
-static int ready(const struct server_link *link) {
+static int ready_flags(const struct server_link *link) {
     int flags = 0;
     if ((link->events & POLLIN) != 0) {
         flags |= MYSQL_WAIT_READ;
@@ -135,11 +135,11 @@ static void connect_to(struct server_link *link, const struct server_login *logi
                                             login->values[SERVER_LOGIN_SOCKET], CLIENT_MULTI_RESULTS);
     while (waits != 0) {
         link->descriptor = my.mysql_get_socket(link->handle);
-        expect(link, waits);
+        set_events(link, waits);
         if (!server_link_wait(link)) {
             break;
         }
-        waits = my.mysql_real_connect_cont(&connected, link->handle, ready(link));
+        waits = my.mysql_real_connect_cont(&connected, link->handle, ready_flags(link));
     }
 
     server_handshake_end();
@@ -312,7 +312,7 @@ static bool proceed(struct server_link *link, int waits, MYSQL_RES *result) {
         waits = my.mysql_next_result_start(&unused, link->handle);
     }
 
-    expect(link, waits);
+    set_events(link, waits);
     if (waits == 0) {
         take_status(link);
     }
@@ -341,11 +341,11 @@ static bool resume(struct server_link *link) {
     MYSQL_RES *result = NULL;
     int waits;
     if (link->stage == QUERY) {
-        waits = my.mysql_real_query_cont(&unused, link->handle, ready(link));
+        waits = my.mysql_real_query_cont(&unused, link->handle, ready_flags(link));
     } else if (link->stage == STORE) {
-        waits = my.mysql_store_result_cont(&result, link->handle, ready(link));
+        waits = my.mysql_store_result_cont(&result, link->handle, ready_flags(link));
     } else {
-        waits = my.mysql_next_result_cont(&unused, link->handle, ready(link));
+        waits = my.mysql_next_result_cont(&unused, link->handle, ready_flags(link));
     }
 
     if (!proceed(link, waits, result)) {

@@ -30,7 +30,7 @@ static struct { FUNCTIONS(SERVER_POINTER) } lite;
 static const char *const function_names[] = {FUNCTIONS(SERVER_NAME) NULL};
 /* clang-format on */
 
-enum { INSTRUCTIONS_PER_GLANCE = 100000 };
+enum { INSTRUCTIONS_PER_CHECK = 100000 };
 
 struct server_thread {
     pthread_t thread;
@@ -215,7 +215,7 @@ static void open_link(struct server_link *link, const struct server_address *add
     }
 
     lite.sqlite3_busy_handler(self->database, on_busy, self);
-    lite.sqlite3_progress_handler(self->database, INSTRUCTIONS_PER_GLANCE, on_progress, self);
+    lite.sqlite3_progress_handler(self->database, INSTRUCTIONS_PER_CHECK, on_progress, self);
     opened++;
     snprintf(link->id, sizeof link->id, "%u", opened);
     link->handle = self;

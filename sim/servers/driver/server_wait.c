@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <time.h>
 
-enum { GLANCE_MS = 50 };
+enum { SIGNAL_CHECK_MS = 50 };
 
 static sigset_t held, mask_before;
 static void (*broken_pipe_before)(int);
@@ -58,23 +58,23 @@ bool server_interrupted(void) {
            sigismember(&pending, SIGHUP);
 }
 
-static bool lasts(struct server_patience patience) {
-    if (!patience.cleans_up && server_interrupted()) {
+static bool may_wait(struct server_deadline deadline) {
+    if (!deadline.cleans_up && server_interrupted()) {
         return false;
     }
-    return patience.until_ns == 0 || server_now_ns() < patience.until_ns;
+    return deadline.until_ns == 0 || server_now_ns() < deadline.until_ns;
 }
 
-bool server_wait(int descriptor, short events, struct server_patience patience) {
-    while (lasts(patience)) {
-        if (poll(&(struct pollfd){.fd = descriptor, .events = events}, 1, GLANCE_MS) > 0) {
+bool server_wait(int descriptor, short events, struct server_deadline deadline) {
+    while (may_wait(deadline)) {
+        if (poll(&(struct pollfd){.fd = descriptor, .events = events}, 1, SIGNAL_CHECK_MS) > 0) {
             return true;
         }
     }
     return false;
 }
 
-bool server_pause(int milliseconds, struct server_patience patience) {
+bool server_pause(int milliseconds, struct server_deadline deadline) {
     poll(NULL, 0, milliseconds);
-    return lasts(patience);
+    return may_wait(deadline);
 }

@@ -11,7 +11,7 @@
 #define SERVER_SECOND_NS INT64_C(1000000000)
 
 /* Limits a wait. {0} waits until an interruption. */
-struct server_patience {
+struct server_deadline {
     int64_t until_ns; /* the deadline on the clock of server_now_ns; 0: no limit */
     bool cleans_up;   /* an interruption does not end the wait */
 };
@@ -22,8 +22,8 @@ void server_release_signals(void); /* discards the pending signals */
 /* Whether one of the signals has arrived. The answer stays valid after server_release_signals. It costs a system call. */
 bool server_interrupted(void);
 /* The next two functions return false if the deadline has passed, or if an interruption has ended the wait. */
-bool server_wait(int descriptor, short events, struct server_patience patience);
-bool server_pause(int milliseconds, struct server_patience patience);
+bool server_wait(int descriptor, short events, struct server_deadline deadline);
+bool server_pause(int milliseconds, struct server_deadline deadline);
 
 /* For a forked process that starts another program: undoes all calls of server_hold_signals. */
 void server_restore_signals(void);

@@ -170,13 +170,13 @@ static bool save_objects(struct server_backup *backup, const struct server_targe
     return true;
 }
 
-void server_backup_take(struct server_backup *backup, struct server_script *live) {
-    const struct server_target *target = live->target;
+void server_backup_take(struct server_backup *backup, struct server_script *instance) {
+    const struct server_target *target = instance->target;
     if (target->driver == &server_sqlite || target->is_schema) {
         return;
     }
 
-    backup->link = server_script_connect_own(live);
+    backup->link = server_script_connect_own(instance);
     if (backup->link != NULL && !save_objects(backup, target)) {
         server_backup_free(backup);
     }

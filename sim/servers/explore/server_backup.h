@@ -13,7 +13,7 @@ struct server_backup {
     uint64_t *digests;            /* a hash of each object's state after the set-up */
 };
 
-void server_backup_take(struct server_backup *backup, struct server_script *live);
+void server_backup_take(struct server_backup *backup, struct server_script *instance);
 /* Restores the changed tables. After a failure, it frees the backup and returns false. */
 bool server_backup_restore(struct server_backup *backup);
 void server_backup_free(struct server_backup *backup);

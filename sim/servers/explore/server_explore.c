@@ -24,30 +24,30 @@ enum { SHORT_SETUP = 20 }; /* a set-up of at most this many statements runs agai
 /* ---- The script ---- */
 
 static bool open_script(const struct server_explorer *explorer, const struct explore_input *input, const char *bytes,
-                        size_t length, struct server_script *live) {
+                        size_t length, struct server_script *instance) {
     enum sql_dialect dialect = product_dialect(input->algorithm, input->options);
-    *live = (struct server_script){.target = explorer->target, .skips_statistics = !sql_is_innodb(dialect)};
-    if (!sql_script_read_verbatim(&live->script, bytes, length, dialect, NULL, &live->mistake)) {
+    *instance = (struct server_script){.target = explorer->target, .skips_statistics = !sql_is_innodb(dialect)};
+    if (!sql_script_read_verbatim(&instance->script, bytes, length, dialect, NULL, &instance->mistake)) {
         return false;
     }
     if (explorer->mistake.found || server_interrupted()) {
         return false;
     }
-    if (!server_script_load(live, input->algorithm, input->options)) {
+    if (!server_script_load(instance, input->algorithm, input->options)) {
         return false;
     }
 
-    server_routines_mark_steps(live);
-    live->until_ns = server_now_ns() + explorer->limit_ns;
+    server_routines_mark_steps(instance);
+    instance->until_ns = server_now_ns() + explorer->limit_ns;
     return true;
 }
 
-static void close_script(struct server_explorer *explorer, struct server_script *live) {
-    if (live->mistake.found && !explorer->mistake.found && !server_interrupted()) {
-        sql_refuse(&explorer->mistake, live->mistake.place, "%s", text_string(&live->mistake.message));
-        explorer->is_lost = live->is_lost;
+static void close_script(struct server_explorer *explorer, struct server_script *instance) {
+    if (instance->mistake.found && !explorer->mistake.found && !server_interrupted()) {
+        sql_refuse(&explorer->mistake, instance->mistake.place, "%s", text_string(&instance->mistake.message));
+        explorer->is_lost = instance->is_lost;
     }
-    server_script_free(live);
+    server_script_free(instance);
 }
 
 /* ---- One example ---- */
@@ -84,7 +84,7 @@ static bool seek_in_round(const struct server_rounds *rounds, struct sql_play *p
 /* A real server cannot pause inside a statement, as the example may demand. The whole statements may still show the
  * finding, or a round may meet the right moment. */
 struct server_replay server_explore_example(struct server_explorer *explorer, const struct explore_input *input,
-                                            const struct explore_finding *finding, uint64_t most_rounds) {
+                                            const struct explore_finding *finding, uint64_t rounds_max) {
     struct server_replay replay = {.proof = SERVER_NOT_PLAYED};
     if (finding->round > 0) { /* a round cannot be repeated */
         replay = (struct server_replay){.proof = SERVER_CONFIRMED, .rounds = finding->round};
@@ -92,22 +92,22 @@ struct server_replay server_explore_example(struct server_explorer *explorer, co
         return replay;
     }
 
-    struct server_script live;
+    struct server_script instance;
     struct server_play play = {
         .is_explored = true, .skips_tables = finding->kind != EXPLORE_UNSERIAL, .is_ddl = explore_ddl_is_migration};
-    if (open_script(explorer, input, text_string(&finding->example), finding->example.length, &live) &&
-        server_play_run(&play, &live, input->algorithm)) {
+    if (open_script(explorer, input, text_string(&finding->example), finding->example.length, &instance) &&
+        server_play_run(&play, &instance, input->algorithm)) {
         add_steps(&play.record, &replay.steps);
         struct server_sought sought = {.finding = finding, .is_shown = shows(&play.record, input, finding)};
-        bool is_paced = live.script.paces.count > 0 || live.script.purges;
+        bool is_paced = instance.script.paces.count > 0 || instance.script.purges;
 
         /* A round holds the purge back, and does not see a short wait. */
         bool suits_rounds = finding->rules.variant != EXPLORE_LATE_PURGE && finding->kind != EXPLORE_QUEUE;
         if (!sought.is_shown && is_paced && suits_rounds) {
-            struct server_rounds rounds = {.live = &live,
+            struct server_rounds rounds = {.instance = &instance,
                                            .input = input,
                                            .progress = explorer->progress,
-                                           .most = most_rounds,
+                                           .rounds_max = rounds_max,
                                            .reads_tables = !play.skips_tables,
                                            .judge = seek_in_round,
                                            .context = &sought};
@@ -122,7 +122,7 @@ struct server_replay server_explore_example(struct server_explorer *explorer, co
         }
     }
     sql_play_free(&play.record);
-    close_script(explorer, &live);
+    close_script(explorer, &instance);
     return replay;
 }
 
@@ -133,7 +133,7 @@ struct server_search {
     bool compares;
     int64_t reserved_ns; /* the end of the time limit that is kept for the rounds */
     struct probe_survey *survey;
-    struct server_script live;
+    struct server_script instance;
     struct server_orders orders;
     struct server_values values;
     struct sql_arena arena; /* has the steps of all plays, because the interpreter knows a statement by its address */
@@ -182,7 +182,7 @@ static void count_play(struct server_search *search, struct sql_play *play, uint
     for (size_t i = 0; i < facts.count; i++) {
         const struct server_fact *fact = &facts.items[i];
         if (server_facts_is_typo(fact, must_know_names(search, fact))) {
-            sql_refuse(&search->live.mistake, fact->step->statement->place, "the server says: %s %s", fact->name,
+            sql_refuse(&search->instance.mistake, fact->step->statement->place, "the server says: %s %s", fact->name,
                        fact->step->message);
         }
 
@@ -215,7 +215,7 @@ static void count_play(struct server_search *search, struct sql_play *play, uint
 }
 
 static bool play_order(struct server_search *search, struct server_interleaving *order) {
-    struct sql_script *script = &search->live.script;
+    struct sql_script *script = &search->instance.script;
     const struct sql_script written = *script; /* the order replaces its sessions and steps during the play */
     struct server_play play = {.is_explored = true,
                                .skips_tables = !search->compares,
@@ -226,7 +226,7 @@ static bool play_order(struct server_search *search, struct server_interleaving 
     search->values.combinations = 1;
     server_orders_arrange(&search->orders, order, &search->arena);
 
-    bool good = server_play_run(&play, &search->live, search->input->algorithm);
+    bool good = server_play_run(&play, &search->instance, search->input->algorithm);
     if (good) {
         order->plays++;
         order->combinations = MAX(order->combinations, search->values.combinations);
@@ -242,10 +242,10 @@ static bool play_order(struct server_search *search, struct server_interleaving 
 /* Whether the time limit allows another order. After a fault, no time is reserved for rounds. */
 static bool may_play_order(const struct server_search *search) {
     bool needs_rounds = !explore_is_unsafe(&search->survey->answer);
-    if (needs_rounds && server_now_ns() >= search->live.until_ns - search->reserved_ns) {
+    if (needs_rounds && server_now_ns() >= search->instance.until_ns - search->reserved_ns) {
         return false;
     }
-    return server_script_goes_on(&search->live);
+    return server_script_goes_on(&search->instance);
 }
 
 static bool restore_rows(struct server_search *search, struct server_backup *backup) {
@@ -253,22 +253,22 @@ static bool restore_rows(struct server_search *search, struct server_backup *bac
     if (is_fresh || server_backup_restore(backup)) {
         return true;
     }
-    return server_script_load(&search->live, search->input->algorithm, search->input->options);
+    return server_script_load(&search->instance, search->input->algorithm, search->input->options);
 }
 
 static void play_orders(struct server_search *search, size_t orders_max, struct progress *progress) {
     struct explore_answer *answer = &search->survey->answer;
-    struct server_script *live = &search->live;
+    struct server_script *instance = &search->instance;
     struct server_backup backup = {0};
-    if (live->script.setup.count > SHORT_SETUP && !search->orders.has_ddl && orders_max > 1) {
-        server_backup_take(&backup, live);
+    if (instance->script.setup.count > SHORT_SETUP && !search->orders.has_ddl && orders_max > 1) {
+        server_backup_take(&backup, instance);
     }
 
     search->survey->is_stopped = false;
     struct server_interleaving *order = server_orders_next(&search->orders);
     while (order != NULL && answer->orders < orders_max) {
         if (progress_begin_line(progress)) {
-            fprintf(stderr, "%s: order %" PRIu64 " of at most %zu", text_string(&live->target->version),
+            fprintf(stderr, "%s: order %" PRIu64 " of at most %zu", text_string(&instance->target->version),
                     answer->orders + 1, orders_max);
         }
         if (!may_play_order(search) || !restore_rows(search, &backup) || !play_order(search, order)) {
@@ -300,32 +300,32 @@ static bool count_round(const struct server_rounds *rounds, struct sql_play *pla
     return explore_is_unsafe(answer);
 }
 
-static void play_rounds(struct server_search *search, uint64_t most, struct progress *progress) {
+static void play_rounds(struct server_search *search, uint64_t rounds_max, struct progress *progress) {
     struct probe_survey *survey = search->survey;
-    bool has_rivals = search->live.script.sessions.count > 1 || search->orders.types.count > 0;
+    bool has_rivals = search->instance.script.sessions.count > 1 || search->orders.types.count > 0;
     if (!has_rivals || survey->answer.orders == 0 || explore_is_unsafe(&survey->answer)) {
         return;
     }
 
-    struct server_rounds rounds = {.live = &search->live,
+    struct server_rounds rounds = {.instance = &search->instance,
                                    .input = search->input,
                                    .orders = &search->orders,
                                    .values = &search->values,
                                    .progress = progress,
-                                   .most = most,
+                                   .rounds_max = rounds_max,
                                    .judge = count_round,
                                    .context = &survey->answer};
     server_rounds_play(&rounds);
     survey->rounds = rounds.count;
-    survey->is_stopped |= rounds.count < most && !server_script_goes_on(&search->live);
+    survey->is_stopped |= rounds.count < rounds_max && !server_script_goes_on(&search->instance);
 }
 
-static void print_notes(const struct server_script *live) {
-    server_script_print_notes(live);
-    for (size_t i = 0; i < live->script.invariants.count; i++) {
-        if (live->starts_false[i]) {
+static void print_notes(const struct server_script *instance) {
+    server_script_print_notes(instance);
+    for (size_t i = 0; i < instance->script.invariants.count; i++) {
+        if (instance->starts_false[i]) {
             fprintf(stderr, "ccsim: note: on the server, the invariant \"%s\" is already false after the set-up.\n",
-                    live->script.invariants.items[i].name);
+                    instance->script.invariants.items[i].name);
         }
     }
 }
@@ -346,27 +346,27 @@ static void describe_bounds(const struct server_search *search, struct text *out
 }
 
 void server_explore_orders(struct server_explorer *explorer, const struct explore_input *input,
-                           struct server_effort most, struct probe_survey *survey) {
-    struct server_search search = {.input = input, .compares = most.compares, .survey = survey};
-    if (most.rounds > 0) {
+                           struct server_effort effort, struct probe_survey *survey) {
+    struct server_search search = {.input = input, .compares = effort.compares, .survey = survey};
+    if (effort.rounds > 0) {
         search.reserved_ns = explorer->limit_ns / 4;
     }
     search.values.count = input->values > 0 ? input->values : EXPLORE_VALUES_DEFAULT;
 
     *survey = (struct probe_survey){.is_stopped = true};
-    if (open_script(explorer, input, input->bytes, input->length, &search.live)) {
+    if (open_script(explorer, input, input->bytes, input->length, &search.instance)) {
         if (explorer->level == NULL) {
-            explorer->level = level_sql_names[search.live.level];
-            print_notes(&search.live);
+            explorer->level = level_sql_names[search.instance.level];
+            print_notes(&search.instance);
         }
-        server_orders_init(&search.orders, &search.live.script, most.orders);
-        server_values_read_keys(&search.values, &search.live);
-        play_orders(&search, most.orders, explorer->progress);
-        play_rounds(&search, most.rounds, explorer->progress);
+        server_orders_init(&search.orders, &search.instance.script, effort.orders);
+        server_values_read_keys(&search.values, &search.instance);
+        play_orders(&search, effort.orders, explorer->progress);
+        play_rounds(&search, effort.rounds, explorer->progress);
     }
     describe_bounds(&search, &survey->bounds);
 
-    close_script(explorer, &search.live);
+    close_script(explorer, &search.instance);
     server_orders_free(&search.orders);
     vector_free(&search.values.keys);
     text_free(&search.values.words);

@@ -42,9 +42,9 @@ struct server_replay {
 };
 
 void server_explore_orders(struct server_explorer *explorer, const struct explore_input *input,
-                           struct server_effort most, struct probe_survey *survey);
-/* Plays the example of a finding in `input`. If the finding depends on timing, up to `most_rounds` rounds follow. */
+                           struct server_effort effort, struct probe_survey *survey);
+/* Plays the example of a finding in `input`. If the finding depends on timing, up to `rounds_max` rounds follow. */
 struct server_replay server_explore_example(struct server_explorer *explorer, const struct explore_input *input,
-                                            const struct explore_finding *finding, uint64_t most_rounds);
+                                            const struct explore_finding *finding, uint64_t rounds_max);
 
 #endif

@@ -182,14 +182,14 @@ static void add_group(struct server_orders *orders, const uint8_t *types, size_t
     mem_free(group.path);
 }
 
-static void add_groups(struct server_orders *orders, uint32_t switches, size_t most) {
+static void add_groups(struct server_orders *orders, uint32_t switches, size_t orders_max) {
     const uint8_t *types = orders->types.items;
     size_t count = orders->types.count;
     if (count == 0) {
         add_group(orders, (uint8_t[]){0}, 0, switches);
     }
 
-    size_t limit_for_triples = 8 * most;
+    size_t limit_for_triples = 8 * orders_max;
     for (size_t a = 0; a < count; a++) {
         add_group(orders, (uint8_t[]){types[a], twin_of(orders, types[a])}, 2, switches);
         for (size_t b = a + 1; b < count; b++) {
@@ -201,21 +201,21 @@ static void add_groups(struct server_orders *orders, uint32_t switches, size_t m
     }
 }
 
-void server_orders_init(struct server_orders *orders, struct sql_script *script, size_t most) {
+void server_orders_init(struct server_orders *orders, struct sql_script *script, size_t orders_max) {
     *orders = (struct server_orders){.script = script};
     for (size_t i = 0; i < script->sessions.count; i++) {
         add_role(orders, i);
     }
 
     /* The orders with one switch are listed even if the serial ones fill the list. */
-    for (uint32_t switches = 0; switches <= 1 || orders->list.count <= most; switches++) {
+    for (uint32_t switches = 0; switches <= 1 || orders->list.count <= orders_max; switches++) {
         size_t count_before = orders->list.count;
-        add_groups(orders, switches, most);
+        add_groups(orders, switches, orders_max);
         if (orders->list.count == count_before) {
             break;
         }
     }
-    orders->is_cut |= orders->list.count > most;
+    orders->is_cut |= orders->list.count > orders_max;
 }
 
 void server_orders_free(struct server_orders *orders) {

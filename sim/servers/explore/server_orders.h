@@ -42,8 +42,8 @@ struct server_orders {
     bool is_cut; /* the list lacks some orders */
 };
 
-/* Lists orders until the list has more than `most`, or no order is left. The script must be read verbatim. */
-void server_orders_init(struct server_orders *orders, struct sql_script *script, size_t most);
+/* Lists orders until the list has more than `orders_max`, or no order is left. The script must be read verbatim. */
+void server_orders_init(struct server_orders *orders, struct sql_script *script, size_t orders_max);
 void server_orders_free(struct server_orders *orders);
 /* Returns the order to play next, or NULL if each order was played with all its combinations of values. */
 struct server_interleaving *server_orders_next(const struct server_orders *orders);

@@ -7,7 +7,7 @@
 #include "sim/explore/sql/explore_ddl.h"
 #include "sim/servers/explore/server_facts.h"
 
-#define ROUND_NS (SERVER_SECOND_NS / 5) /* the rounds end after `most` times this duration */
+#define ROUND_NS (SERVER_SECOND_NS / 5) /* the rounds end after `rounds_max` times this duration */
 
 enum { HEAD_START_PERIOD = 3 }; /* each third round plays its first steps in order */
 enum { OVERLAP_MIN = 2 };       /* steps */
@@ -29,7 +29,7 @@ static bool has_ddl(const struct sql_script *script) {
 
 static bool restore_rows(struct server_rounds *rounds) {
     return server_backup_restore(&rounds->backup) ||
-           server_script_load(rounds->live, rounds->input->algorithm, rounds->input->options);
+           server_script_load(rounds->instance, rounds->input->algorithm, rounds->input->options);
 }
 
 static bool play_steps(struct server_rounds *rounds, size_t overlapping_steps, struct server_play *play) {
@@ -40,7 +40,7 @@ static bool play_steps(struct server_rounds *rounds, size_t overlapping_steps, s
         play->host = rounds->values;
         rounds->values->digits = choose(rounds, CHOICE_VALUES);
     }
-    return server_play_run(play, rounds->live, rounds->input->algorithm);
+    return server_play_run(play, rounds->instance, rounds->input->algorithm);
 }
 
 static bool has_fault(struct server_play *play) {
@@ -59,7 +59,7 @@ static bool is_backup_stale(struct server_rounds *rounds) {
 
 /* Returns whether a further round is needed. */
 static bool play_round(struct server_rounds *rounds) {
-    size_t overlapping_steps = rounds->live->script.steps.count;
+    size_t overlapping_steps = rounds->instance->script.steps.count;
     bool has_head_start = (rounds->count + 1) % HEAD_START_PERIOD == 0;
     if (has_head_start && overlapping_steps > OVERLAP_MIN) {
         size_t choices = overlapping_steps - OVERLAP_MIN;
@@ -85,7 +85,7 @@ static bool play_round(struct server_rounds *rounds) {
 }
 
 static bool arrange_and_play(struct server_rounds *rounds) {
-    struct sql_script *script = &rounds->live->script;
+    struct sql_script *script = &rounds->instance->script;
     const struct sql_script written = *script;
     if (rounds->orders != NULL) {
         size_t order = (size_t)(choose(rounds, CHOICE_ORDER) % rounds->orders->list.count);
@@ -99,22 +99,22 @@ static bool arrange_and_play(struct server_rounds *rounds) {
 }
 
 void server_rounds_play(struct server_rounds *rounds) {
-    struct server_script *live = rounds->live;
-    if (rounds->most == 0 || !server_script_goes_on(live) || !restore_rows(rounds)) {
+    struct server_script *instance = rounds->instance;
+    if (rounds->rounds_max == 0 || !server_script_goes_on(instance) || !restore_rows(rounds)) {
         return;
     }
-    if (!has_ddl(&live->script)) {
-        server_backup_take(&rounds->backup, live);
+    if (!has_ddl(&instance->script)) {
+        server_backup_take(&rounds->backup, instance);
     }
 
-    int64_t until_ns = server_now_ns() + (int64_t)rounds->most * ROUND_NS;
-    while (arrange_and_play(rounds) && rounds->count < rounds->most) {
-        if (server_now_ns() >= until_ns || !server_script_goes_on(live) || !restore_rows(rounds)) {
+    int64_t until_ns = server_now_ns() + (int64_t)rounds->rounds_max * ROUND_NS;
+    while (arrange_and_play(rounds) && rounds->count < rounds->rounds_max) {
+        if (server_now_ns() >= until_ns || !server_script_goes_on(instance) || !restore_rows(rounds)) {
             break;
         }
         if (progress_begin_line(rounds->progress)) {
-            fprintf(stderr, "%s: round %" PRIu64 " of at most %" PRIu64, text_string(&live->target->version),
-                    rounds->count + 1, rounds->most);
+            fprintf(stderr, "%s: round %" PRIu64 " of at most %" PRIu64, text_string(&instance->target->version),
+                    rounds->count + 1, rounds->rounds_max);
         }
     }
     progress_clear(rounds->progress);

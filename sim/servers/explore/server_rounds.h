@@ -17,12 +17,12 @@
 
 struct server_rounds {
     /* The caller sets these. */
-    struct server_script *live;
+    struct server_script *instance;
     const struct explore_input *input;
     const struct server_orders *orders; /* each round takes one of them. NULL: it takes the script as it is written */
     struct server_values *values;       /* only with `orders` */
     struct progress *progress;
-    uint64_t most;
+    uint64_t rounds_max;
     bool reads_tables; /* the records get the final rows */
     /* Gets the record of each round. Returns true if no further round is needed. */
     bool (*judge)(const struct server_rounds *rounds, struct sql_play *play);
@@ -32,7 +32,7 @@ struct server_rounds {
     struct server_backup backup;
 };
 
-/* Plays up to `most` rounds, and fewer if they are slow. */
+/* Plays up to `rounds_max` rounds, and fewer if they are slow. */
 void server_rounds_play(struct server_rounds *rounds);
 
 #endif

@@ -153,8 +153,8 @@ static void follow(struct server_routines *routines, const struct server_parts *
     }
 }
 
-void server_routines_mark_steps(struct server_script *live) {
-    struct sql_script *script = &live->script;
+void server_routines_mark_steps(struct server_script *instance) {
+    struct sql_script *script = &instance->script;
     struct server_routines routines = {.dialect = script->values.dialect};
     collect(&routines, &script->setup);
     collect(&routines, &script->steps);
@@ -167,7 +167,7 @@ void server_routines_mark_steps(struct server_script *live) {
     }
 
     if (routines.unreadable != NULL) {
-        text_add(&live->notes,
+        text_add(&instance->notes,
                  "line %" PRIu32
                  " runs SQL that ccsim cannot read. If that is DDL, a queue behind it gets no warning\n",
                  routines.unreadable->place.line);

@@ -7,6 +7,6 @@
 #include "sim/servers/script/server_script.h"
 
 /* Sets `inner` in each step. Adds a note if a step runs SQL that the file does not show. */
-void server_routines_mark_steps(struct server_script *live);
+void server_routines_mark_steps(struct server_script *instance);
 
 #endif

@@ -9,9 +9,9 @@
 #include "sim/explore/sql/explore_range.h"
 #include "sim/servers/play/server_record.h"
 
-void server_values_read_keys(struct server_values *values, struct server_script *live) {
-    struct sql_play play = {.script = &live->script};
-    server_record_tables(&play, live);
+void server_values_read_keys(struct server_values *values, struct server_script *instance) {
+    struct sql_play play = {.script = &instance->script};
+    server_record_tables(&play, instance);
     for (size_t i = 0; i < play.tables.count; i++) {
         const struct sql_play_rows *rows = &play.tables.items[i].rows;
         for (size_t k = 0; k < rows->count; k++) {

@@ -18,7 +18,7 @@ struct server_values {
     struct text words;     /* "; id is 1 or 2" for each variable so far */
 };
 
-void server_values_read_keys(struct server_values *values, struct server_script *live);
+void server_values_read_keys(struct server_values *values, struct server_script *instance);
 /* Chooses the value of a random function. It serves as the callback `draws` of a session whose `host` is a struct
  * server_values. */
 int64_t server_values_draw(struct sql_session *session, int64_t low, int64_t high);

@@ -67,7 +67,7 @@ static bool user_agrees(const struct server_target *target) {
 
     char reply[64] = "";
     fprintf(stderr, "Continue? [y/N] ");
-    if (!server_wait(STDIN_FILENO, POLLIN, (struct server_patience){0}) ||
+    if (!server_wait(STDIN_FILENO, POLLIN, (struct server_deadline){0}) ||
         read(STDIN_FILENO, reply, sizeof reply - 1) <= 0) {
         return false;
     }

@@ -16,7 +16,7 @@ static void connect_all(struct server_bench *bench) {
 
     for (size_t i = 0; i < bench->connection_count; i++) {
         struct server_connection *connection = &bench->connections[i];
-        connection->link = server_script_connect(&bench->live);
+        connection->link = server_script_connect(&bench->instance);
         if (connection->link == NULL) {
             return;
         }
@@ -32,7 +32,7 @@ static void disconnect_all(struct server_bench *bench) {
     for (size_t i = 0; i < bench->connection_count; i++) {
         vector_push(&links, bench->connections[i].link);
     }
-    server_end(bench->live.target, links.items, links.count);
+    server_end(bench->instance.target, links.items, links.count);
     vector_free(&links);
     server_disconnect(bench->sampler.link);
 }
@@ -53,7 +53,7 @@ void server_bench_drive(void *context, size_t number) {
     server_loop_open(bench);
     server_tally_open(bench);
 
-    if (!bench->live.mistake.found) {
+    if (!bench->instance.mistake.found) {
         server_users_start(bench);
         server_tally_report_ready(bench);
         server_bench_await_wake_up(bench);
@@ -61,7 +61,7 @@ void server_bench_drive(void *context, size_t number) {
         server_loop_run(bench);
     }
 
-    if (bench->live.mistake.found) {
+    if (bench->instance.mistake.found) {
         server_drivers_stop(&bench->drivers);
     }
     server_tally_close(bench);

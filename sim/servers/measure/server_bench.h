@@ -103,7 +103,7 @@ struct server_tally {
 };
 
 struct server_bench {
-    struct server_script live;
+    struct server_script instance;
     const struct run_spec *spec;
     struct demand demand;
     const struct sql_load_options *options;

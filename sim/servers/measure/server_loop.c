@@ -16,9 +16,9 @@ enum { EVENTS_MAX = 256, NO_EVENTS = 0, NO_TIMEOUT = -1 };
 _Static_assert(POLLIN == EPOLLIN && POLLOUT == EPOLLOUT && POLLPRI == EPOLLPRI, "a link's events suit epoll too");
 
 static void fail(struct server_bench *bench) {
-    bench->live.is_lost = true;
-    bench->live.has_shortage = true;
-    sql_refuse(&bench->live.mistake, (struct sql_place){0}, "the driver cannot wait for its connections: %s",
+    bench->instance.is_lost = true;
+    bench->instance.has_shortage = true;
+    sql_refuse(&bench->instance.mistake, (struct sql_place){0}, "the driver cannot wait for its connections: %s",
                strerror(errno));
 }
 
@@ -151,7 +151,7 @@ static void serve(struct server_bench *bench, const struct epoll_event *events, 
 }
 
 void server_loop_run(struct server_bench *bench) {
-    while (!bench->live.mistake.found && !bench->drivers.shared->is_stopped) {
+    while (!bench->instance.mistake.found && !bench->drivers.shared->is_stopped) {
         int64_t now_ns = server_bench_now_ns(bench);
         if (now_ns >= bench->end_ns) {
             return;
@@ -161,7 +161,7 @@ void server_loop_run(struct server_bench *bench) {
         int64_t due_ns = next_due_ns(bench);
         if (due_ns > now_ns) {
             set_alarm(bench, due_ns);
-            bool has_alarm = !bench->live.mistake.found;
+            bool has_alarm = !bench->instance.mistake.found;
             timeout_ms = has_alarm ? NO_TIMEOUT : 0;
         }
 

@@ -55,19 +55,19 @@ struct server_collector {
     struct server_report_head first; /* of the first driver's latest report */
 };
 
-static void fail_driver(struct server_script *live, const char *reason) {
-    if (!live->mistake.found) {
-        live->is_lost = true;
-        live->has_shortage = true;
-        sql_refuse(&live->mistake, (struct sql_place){0}, "a driver has failed: %s", reason);
+static void fail_driver(struct server_script *instance, const char *reason) {
+    if (!instance->mistake.found) {
+        instance->is_lost = true;
+        instance->has_shortage = true;
+        sql_refuse(&instance->mistake, (struct sql_place){0}, "a driver has failed: %s", reason);
     }
 }
 
 static void take_report(struct server_collector *collector, size_t driver) {
-    struct server_script *live = &collector->bench->live;
+    struct server_script *instance = &collector->bench->instance;
     struct server_report report;
     if (!server_drivers_receive(&collector->bench->drivers, driver, &report)) {
-        fail_driver(live, "its process has died");
+        fail_driver(instance, "its process has died");
         return;
     }
 
@@ -76,9 +76,9 @@ static void take_report(struct server_collector *collector, size_t driver) {
         text_add(&collector->remarks->warnings, "%s", message);
         server_total_add(&collector->total, &report);
     } else {
-        live->is_lost = report.head.is_lost;
-        live->has_shortage = report.head.has_shortage;
-        sql_refuse(&live->mistake, report.head.place, "%s", message);
+        instance->is_lost = report.head.is_lost;
+        instance->has_shortage = report.head.has_shortage;
+        sql_refuse(&instance->mistake, report.head.place, "%s", message);
     }
 
     if (driver == 0) {
@@ -90,7 +90,7 @@ static void take_report(struct server_collector *collector, size_t driver) {
 /* Takes one report from each driver. Returns false after a mistake. */
 static bool take_reports(struct server_collector *collector) {
     const struct server_drivers *drivers = &collector->bench->drivers;
-    const struct sql_mistake *mistake = &collector->bench->live.mistake;
+    const struct sql_mistake *mistake = &collector->bench->instance.mistake;
     size_t count = drivers->processes.count;
     for (size_t i = 0; i < count && !mistake->found; i++) {
         take_report(collector, i);
@@ -128,7 +128,7 @@ static void collect(struct server_collector *collector) {
     }
 
     /* SQLite has no server, so its clients always run on its own CPUs. */
-    const struct server_link *control = collector->bench->live.target->control;
+    const struct server_link *control = collector->bench->instance.target->control;
     struct server_machine after = server_machine_read("/proc");
     bool is_server_local = control != NULL && !server_is_remote(control);
     remarks->disturbances = server_machine_judge(&before, &after, is_server_local);
@@ -142,17 +142,17 @@ static void drive(struct server_bench *bench, struct run_result *result, struct 
         .bench = bench,
         .remarks = remarks,
         .total = {.spec = spec, .result = result},
-        .watch = {.live = &bench->live, .spec = spec, .result = result, .warnings = &remarks->warnings}};
+        .watch = {.instance = &bench->instance, .spec = spec, .result = result, .warnings = &remarks->warnings}};
 
     /* A forked process must not inherit an open file of SQLite. */
-    server_script_disconnect(&bench->live);
+    server_script_disconnect(&bench->instance);
     if (!server_drivers_start(&bench->drivers, server_measure_drivers(spec), server_measure_connections(spec),
                               server_bench_drive, bench)) {
-        fail_driver(&bench->live, strerror(errno));
+        fail_driver(&bench->instance, strerror(errno));
     } else if (take_reports(&collector)) {
         server_watch_open(&collector.watch);
     }
-    if (!bench->live.mistake.found) {
+    if (!bench->instance.mistake.found) {
         collect(&collector);
     }
 
@@ -178,18 +178,18 @@ static uint64_t template_key(const struct run_spec *spec) {
 
 static bool load(struct server_bench *bench) {
     const struct run_spec *spec = bench->spec;
-    struct server_script *live = &bench->live;
-    const struct server_order *order = &live->target->order;
+    struct server_script *instance = &bench->instance;
+    const struct server_order *order = &instance->target->order;
     if (order->existing_tables) { /* the set-up may draw a prefix for the keys */
-        live->setup_seed = digest_add(spec->seed, spec->replication);
+        instance->setup_seed = digest_add(spec->seed, spec->replication);
     } else if (!order->reloads && !order->has_one_run) {
-        live->template_key = template_key(spec);
+        instance->template_key = template_key(spec);
     }
 
-    struct sql_script *script = &live->script;
+    struct sql_script *script = &instance->script;
     sql_bundle_read(bench->options->bundle, product_dialect(spec->algorithm, spec->algorithm_options),
-                    &bench->options->variables, script, &live->mistake);
-    if (!server_script_load(live, spec->algorithm, spec->algorithm_options)) {
+                    &bench->options->variables, script, &instance->mistake);
+    if (!server_script_load(instance, spec->algorithm, spec->algorithm_options)) {
         return false;
     }
 
@@ -206,7 +206,7 @@ static bool load(struct server_bench *bench) {
 /* Writes such a sentence as "11 of 12 statements were prepared; app.sql:31 was sent as text." */
 static void describe_prepared(const struct server_bench *bench, struct runner_remarks *remarks) {
     enum { PLACES_MAX = 5 };
-    const struct sql_statements *steps = &bench->live.script.steps;
+    const struct sql_statements *steps = &bench->instance.script.steps;
     SCOPED_TEXT(places);
     size_t sent = 0, as_text = 0;
     for (size_t i = 0; i < steps->count; i++) {
@@ -237,17 +237,17 @@ static void describe_prepared(const struct server_bench *bench, struct runner_re
              sent, text_string(&places));
 }
 
-static void audit(struct server_script *live, struct run_result *result) {
-    if (live->script.invariants.count > 0) {
-        live->link = server_script_connect_own(live);
+static void audit(struct server_script *instance, struct run_result *result) {
+    if (instance->script.invariants.count > 0) {
+        instance->link = server_script_connect_own(instance);
     }
 
     struct text *message = &result->audit_message;
-    for (size_t i = 0; i < live->script.invariants.count && !live->mistake.found; i++) {
-        const struct sql_invariant *invariant = &live->script.invariants.items[i];
-        if (!server_script_holds(live, invariant)) {
+    for (size_t i = 0; i < instance->script.invariants.count && !instance->mistake.found; i++) {
+        const struct sql_invariant *invariant = &instance->script.invariants.items[i];
+        if (!server_script_holds(instance, invariant)) {
             text_add(message, "the invariant `%s` does not hold.", invariant->name);
-            if (live->starts_false[i]) {
+            if (instance->starts_false[i]) {
                 text_add(message, " It was false from the start, before any client ran.");
             }
             text_add(message, "\n");
@@ -256,11 +256,11 @@ static void audit(struct server_script *live, struct run_result *result) {
     }
 }
 
-static void report_settings(const struct server_script *live, struct runner_remarks *remarks) {
-    snprintf(remarks->settings, sizeof remarks->settings, "%s", text_string(&live->settings));
-    text_add(&remarks->warnings, "%s", text_string(&live->notes));
+static void report_settings(const struct server_script *instance, struct runner_remarks *remarks) {
+    snprintf(remarks->settings, sizeof remarks->settings, "%s", text_string(&instance->settings));
+    text_add(&remarks->warnings, "%s", text_string(&instance->notes));
 
-    const char *commits = server_state_value(&live->inherited, "synchronous_commit");
+    const char *commits = server_state_value(&instance->inherited, "synchronous_commit");
     if (commits != NULL && strcmp(commits, "off") == 0) {
         text_add(&remarks->warnings, "the clients inherit synchronous_commit = off from the set-up, so their commits "
                                      "do not wait for the disk. A simulation ignores this setting.\n");
@@ -270,45 +270,45 @@ static void report_settings(const struct server_script *live, struct runner_rema
 
 /* The lost run waits for a server that restarts, so that the next run finds it again. */
 static void report_failure(struct server_bench *bench, struct run_result *result, struct runner_remarks *remarks) {
-    struct server_script *live = &bench->live;
+    struct server_script *instance = &bench->instance;
     result->status = RUN_WORKLOAD_MISTAKE;
-    sql_bundle_tell(bench->options->bundle, &live->mistake, &result->message);
+    sql_bundle_tell(bench->options->bundle, &instance->mistake, &result->message);
 
-    remarks->is_lost = live->is_lost;
-    if (!live->is_lost) {
+    remarks->is_lost = instance->is_lost;
+    if (!instance->is_lost) {
         return;
     }
 
-    if (!server_outage_wait(live->target, SERVER_OUTAGE_RUN_SECONDS)) {
+    if (!server_outage_wait(instance->target, SERVER_OUTAGE_RUN_SECONDS)) {
         remarks->outage = RUNNER_OUTAGE_LASTS;
         text_add(&result->message, "\nccsim: the server did not come back within %d s", SERVER_OUTAGE_RUN_SECONDS);
-    } else if (!live->has_shortage) {
+    } else if (!instance->has_shortage) {
         remarks->outage = RUNNER_OUTAGE_OVER;
     }
 }
 
 void server_measure(const void *target, const struct run_spec *spec, struct run_result *result,
                     struct runner_remarks *remarks) {
-    struct server_bench bench = {.live.target = target,
+    struct server_bench bench = {.instance.target = target,
                                  .spec = spec,
                                  .demand = demand_of(spec),
                                  .options = spec->workload_options,
                                  .start_ns = spec->warmup_ns,
                                  .end_ns = spec->warmup_ns + spec->duration_ns};
-    struct server_script *live = &bench.live;
+    struct server_script *instance = &bench.instance;
     signal(SIGPIPE, SIG_IGN);
 
     if (load(&bench)) {
-        report_settings(live, remarks);
+        report_settings(instance, remarks);
         drive(&bench, result, remarks);
-        audit(live, result);
+        audit(instance, result);
     }
 
-    if (live->mistake.found) {
+    if (instance->mistake.found) {
         report_failure(&bench, result, remarks);
     } else {
         text_add(&remarks->warnings, "%s", text_string(&result->audit_message));
-        if (live->target->order.prepares) {
+        if (instance->target->order.prepares) {
             describe_prepared(&bench, remarks);
         }
     }
@@ -317,7 +317,7 @@ void server_measure(const void *target, const struct run_spec *spec, struct run_
         vector_free(&bench.types[i]);
     }
     server_prepared_free(&bench.prepared);
-    server_script_free(live);
+    server_script_free(instance);
 }
 
 void server_measure_with_retry(const void *target, const struct run_spec *spec, struct run_result *result,

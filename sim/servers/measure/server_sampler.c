@@ -16,7 +16,7 @@
 
 void server_sampler_open(struct server_bench *bench) {
     struct server_sampler *sampler = &bench->sampler;
-    const struct server_driver *driver = bench->live.target->driver;
+    const struct server_driver *driver = bench->instance.target->driver;
     *sampler = (struct server_sampler){.works = true, .query = driver->waiters};
     stream_open(&sampler->stream, &(struct stream_key){.seed = bench->spec->seed, .purpose = STREAM_SERVICE});
     if (driver->is_waiting != NULL) {
@@ -28,7 +28,7 @@ void server_sampler_open(struct server_bench *bench) {
         return;
     }
 
-    sampler->link = server_script_connect_own(&bench->live);
+    sampler->link = server_script_connect_own(&bench->instance);
     if (sampler->link == NULL) {
         return;
     }
@@ -39,7 +39,7 @@ void server_sampler_open(struct server_bench *bench) {
         settings = "RESET SESSION AUTHORIZATION; SET ROLE NONE";
     }
     if (!server_run(sampler->link, settings)) {
-        server_script_take_error(&bench->live, sampler->link, (struct sql_place){0});
+        server_script_take_error(&bench->instance, sampler->link, (struct sql_place){0});
     }
 
     if (driver->fallback_waiters != NULL && !server_run(sampler->link, driver->waiters)) {
@@ -102,7 +102,7 @@ static void give_up(struct server_bench *bench) {
     const struct server_answer *answer = &bench->sampler.link->answer;
     bench->sampler.works = false;
     if (answer->is_lost) {
-        server_script_take_error(&bench->live, bench->sampler.link, (struct sql_place){0});
+        server_script_take_error(&bench->instance, bench->sampler.link, (struct sql_place){0});
     } else {
         text_add(
             &bench->tally.report.counts.message,
@@ -185,7 +185,7 @@ void server_sampler_advance(struct server_bench *bench) {
     }
     server_sampler_charge(bench);
 
-    int64_t pause_ns = bench->live.target->driver->sample_ns;
+    int64_t pause_ns = bench->instance.target->driver->sample_ns;
     int64_t jitter_ns = (int64_t)stream_below(&sampler->stream, (uint64_t)pause_ns / 2 + 1);
     sampler->due_ns = sampler->previous_ns + pause_ns + jitter_ns;
 }

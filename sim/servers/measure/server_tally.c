@@ -263,17 +263,17 @@ static void count_fairness(struct server_bench *bench) {
 }
 
 void server_tally_close(struct server_bench *bench) {
-    const struct server_script *live = &bench->live;
+    const struct server_script *instance = &bench->instance;
     struct server_report *report = &bench->tally.report;
     int64_t end_ns = bench->start_ns + bench->spec->duration_ns;
 
-    if (live->mistake.found) {
-        report->head.place = live->mistake.place;
-        report->head.is_lost = live->is_lost;
-        report->head.has_shortage = live->has_shortage;
+    if (instance->mistake.found) {
+        report->head.place = instance->mistake.place;
+        report->head.is_lost = instance->is_lost;
+        report->head.has_shortage = instance->has_shortage;
         report->counts.status = RUN_WORKLOAD_MISTAKE;
         text_clear(&report->counts.message);
-        text_add(&report->counts.message, "%s", text_string(&live->mistake.message));
+        text_add(&report->counts.message, "%s", text_string(&instance->mistake.message));
     } else if (!bench->drivers.shared->is_stopped) {
         double cpu_share = (double)(cpu_time_ns() - bench->tally.cpu_before_ns) / (double)server_bench_now_ns(bench);
         server_tally_catch_up(bench, end_ns);

@@ -24,7 +24,7 @@ static size_t latest_step(const struct server_bench *bench, const struct server_
 }
 
 const struct sql_statement *server_user_statement(const struct server_bench *bench, const struct server_user *user) {
-    return bench->live.script.steps.items[latest_step(bench, user)];
+    return bench->instance.script.steps.items[latest_step(bench, user)];
 }
 
 static void pause_user(struct server_user *user, enum server_phase phase, int64_t due_ns) {
@@ -59,7 +59,7 @@ static void take_connection(struct server_bench *bench, struct server_user *user
     server_tally_active(bench, 1, now_ns);
 }
 
-static void give_connection(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+static void release_connection(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
     if (user->connection == NULL) {
         return;
     }
@@ -95,9 +95,9 @@ static void ask_for_connection(struct server_bench *bench, struct server_user *u
 /* ---- Transactions ---- */
 
 /* Frees the texts of earlier answers that no variable holds. */
-static void collect(struct server_bench *bench) {
+static void collect_garbage(struct server_bench *bench) {
     enum { GARBAGE_BYTES = 128 << 10 };
-    struct sql_values *values = &bench->live.script.values;
+    struct sql_values *values = &bench->instance.script.values;
     if (values->bytes > 2 * bench->kept_bytes + GARBAGE_BYTES) {
         sql_values_unmark(values);
         for (size_t i = 0; i < bench->users.count; i++) {
@@ -128,13 +128,13 @@ static void submit(struct server_bench *bench, struct server_user *user, uint64_
     session->branches.count = 0;
     session->has_retried = false;
     sql_bookmark_set(&user->bookmark, session, 0);
-    collect(bench);
+    collect_garbage(bench);
 }
 
 static void finish(struct server_bench *bench, struct server_user *user, enum server_end end, int64_t now_ns) {
     const struct distribution *think = &bench->spec->system.think_time;
     server_tally_end(bench, user, end, now_ns);
-    give_connection(bench, user, now_ns);
+    release_connection(bench, user, now_ns);
     pause_user(user, SERVER_RESTING, SERVER_NEVER);
 
     if (user->terminal == 0) {
@@ -187,7 +187,7 @@ static void recover(struct server_bench *bench, struct server_user *user, int64_
 
     user->position = sql_bookmark_restore(&user->bookmark, &user->session);
     if (!bench->spec->restart.keeps_slot) {
-        give_connection(bench, user, now_ns);
+        release_connection(bench, user, now_ns);
     }
     pause_user(user, SERVER_BACKING_OFF, now_ns + restart_delay_ns(bench, user, now_ns));
 }
@@ -224,9 +224,9 @@ static void fail(struct server_bench *bench, struct server_user *user, int64_t n
 
 static void stop_run(struct server_bench *bench, const struct server_user *user) {
     const struct server_answer *answer = &user->connection->link->answer;
-    bench->live.is_lost = server_link_blames_system(user->connection->link);
-    bench->live.has_shortage = server_link_has_shortage(user->connection->link);
-    sql_refuse(&bench->live.mistake, server_user_statement(bench, user)->place, "%s: %s %s",
+    bench->instance.is_lost = server_link_blames_system(user->connection->link);
+    bench->instance.has_shortage = server_link_has_shortage(user->connection->link);
+    sql_refuse(&bench->instance.mistake, server_user_statement(bench, user)->place, "%s: %s %s",
                answer->is_lost ? "the connection was lost" : "this statement fails", answer->code,
                text_string(&answer->message));
 }
@@ -295,7 +295,7 @@ static void run_next(struct server_bench *bench, struct server_user *user, int64
     struct server_connection *connection = user->connection;
     if (user->position == bench->types[user->type].count) {
         if (connection->link->answer.in_block) {
-            sql_refuse(&bench->live.mistake, server_user_statement(bench, user)->place,
+            sql_refuse(&bench->instance.mistake, server_user_statement(bench, user)->place,
                        "the type ends in an open transaction. Add a COMMIT");
         }
         finish(bench, user, user->has_rolled_back ? SERVER_ROLLED_BACK : SERVER_COMMITTED, now_ns);
@@ -304,7 +304,7 @@ static void run_next(struct server_bench *bench, struct server_user *user, int64
 
     user->position++;
     const struct sql_statement *statement = server_user_statement(bench, user);
-    bool prepares = bench->live.target->order.prepares;
+    bool prepares = bench->instance.target->order.prepares;
     if (prepares &&
         server_prepared_bind(&bench->prepared, latest_step(bench, user), &user->session, &connection->call)) {
         begin_execution(user, statement, now_ns);
@@ -358,7 +358,7 @@ static void take_step(struct server_bench *bench, struct server_user *user, int6
 
 void server_user_advance(struct server_bench *bench, struct server_user *user) {
     int64_t now_ns = server_bench_now_ns(bench);
-    while (!bench->live.mistake.found && user->due_ns <= now_ns && now_ns < bench->end_ns) {
+    while (!bench->instance.mistake.found && user->due_ns <= now_ns && now_ns < bench->end_ns) {
         /* A type may send nothing, so the clock must move between two transactions. */
         bool starts_transaction = user->phase == SERVER_RESTING;
         take_step(bench, user, now_ns);
@@ -378,7 +378,7 @@ static struct server_user *add_user(struct server_bench *bench, uint64_t termina
     struct server_user *user = mem_new(1, sizeof *user);
     user->terminal = terminal;
     size_t client_id = bench->users.count * server_bench_driver_count(bench) + bench->driver;
-    sql_session_init(&user->session, &bench->live.server, (int)client_id);
+    sql_session_init(&user->session, &bench->instance.server, (int)client_id);
     sql_bookmark_init(&user->bookmark, &user->session);
     vector_push(&bench->users, user);
     return user;
@@ -393,7 +393,7 @@ static struct server_user *take_arrival(struct server_bench *bench, int64_t now_
         user = add_user(bench, /* terminal */ 0);
     }
 
-    const struct sql_server *server = &bench->live.server;
+    const struct sql_server *server = &bench->instance.server;
     int64_t at_ns = bench->arrival_ns;
     memcpy(user->session.variables, server->variables, server->script->variables.count * sizeof(int64_t));
     user->only_type = bench->arrivals.only_type;
@@ -433,7 +433,7 @@ bool server_users_claim_arrival(struct server_bench *bench) {
 }
 
 void server_users_admit(struct server_bench *bench) {
-    while (bench->free != NULL && !bench->live.mistake.found) {
+    while (bench->free != NULL && !bench->instance.mistake.found) {
         struct server_user *user = bench->queue_first;
         if (user == NULL && bench->arrival_ns == SERVER_NEVER) {
             return; /* without reading the clock */
@@ -493,8 +493,8 @@ void server_users_start(struct server_bench *bench) {
     bench->due_ns = 0;
     bench->arrival_ns = SERVER_NEVER;
     bench->burst_left = system->terminals;
-    bench->live.server.is_timed = true;
-    bench->live.script.values.use = SQL_USED;
+    bench->instance.server.is_timed = true;
+    bench->instance.script.values.use = SQL_USED;
 
     size_t clients = server_bench_share(bench, (size_t)bench->demand.clients);
     size_t kept = clients_keep_connections(bench) ? clients : 0;

@@ -20,7 +20,7 @@ static int64_t period_ns(const struct run_spec *spec) {
 
 static const char *make_query(struct server_watch *watch, const struct sql_invariant *mark) {
     struct sql_session session;
-    sql_session_init(&session, &watch->live->server, 0);
+    sql_session_init(&session, &watch->instance->server, 0);
     server_client_start(&session, mark->statement, watch->link, &watch->sql);
     sql_session_free(&session);
     return text_string(&watch->sql);
@@ -44,20 +44,20 @@ static const char *read_value(const struct server_answer *answer, double *value)
 }
 
 void server_watch_open(struct server_watch *watch) {
-    struct server_script *live = watch->live;
-    if (live->script.watches.count == 0 || live->target->order.skips_watches) {
+    struct server_script *instance = watch->instance;
+    if (instance->script.watches.count == 0 || instance->target->order.skips_watches) {
         return;
     }
 
-    watch->link = server_script_connect_own(live);
+    watch->link = server_script_connect_own(instance);
     if (watch->link != NULL && watch->link->driver == &server_sqlite) {
         server_run(watch->link, "PRAGMA busy_timeout = 5000"); /* a commit locks out readers */
     }
 
-    for (size_t i = 0; i < live->script.watches.count && !live->mistake.found; i++) {
-        const struct sql_invariant *mark = &live->script.watches.items[i];
+    for (size_t i = 0; i < instance->script.watches.count && !instance->mistake.found; i++) {
+        const struct sql_invariant *mark = &instance->script.watches.items[i];
         const char *query = make_query(watch, mark);
-        if (live->mistake.found) {
+        if (instance->mistake.found) {
             return;
         }
 
@@ -65,8 +65,8 @@ void server_watch_open(struct server_watch *watch) {
         server_run(watch->link, query);
         const char *fault = read_value(&watch->link->answer, &value);
         if (fault != NULL) {
-            live->is_lost = server_link_blames_system(watch->link);
-            sql_refuse(&live->mistake, mark->statement->place, "the watch `%s` fails: %s", mark->name, fault);
+            instance->is_lost = server_link_blames_system(watch->link);
+            sql_refuse(&instance->mistake, mark->statement->place, "the watch `%s` fails: %s", mark->name, fault);
         }
     }
 }
@@ -75,13 +75,13 @@ static void note_gap(struct server_watch *watch, const char *reason) {
     watch->result->lacks_watched_values = true;
     if (!watch->has_warned) {
         text_add(watch->warnings, "the watch `%s` lacks values: %s.\n",
-                 watch->live->script.watches.items[watch->next].name, reason);
+                 watch->instance->script.watches.items[watch->next].name, reason);
         watch->has_warned = true;
     }
 }
 
 static void take_answer(struct server_watch *watch, int64_t now_ns) {
-    const struct sql_script *script = &watch->live->script;
+    const struct sql_script *script = &watch->instance->script;
     struct run_watched watched = {.time_ns = watch->due_ns};
     snprintf(watched.name, sizeof watched.name, "%s", script->watches.items[watch->next].name);
 
@@ -111,7 +111,7 @@ static void advance(struct server_watch *watch, int64_t start_ns) {
     if (watch->is_busy) {
         is_answered = watch->link->driver->resume(watch->link);
     } else {
-        const char *query = make_query(watch, &watch->live->script.watches.items[watch->next]);
+        const char *query = make_query(watch, &watch->instance->script.watches.items[watch->next]);
         is_answered = server_send(watch->link, query);
     }
 
@@ -156,7 +156,7 @@ void server_watch_close(struct server_watch *watch) {
         if (misses_last_quarter) {
             note_gap(watch, "its query did not finish");
         }
-        server_end(watch->live->target, &watch->link, 1);
+        server_end(watch->instance->target, &watch->link, 1);
     }
     server_disconnect(watch->link);
     text_free(&watch->sql);

@@ -9,7 +9,7 @@
 
 struct server_watch {
     /* The caller sets these four. */
-    struct server_script *live;
+    struct server_script *instance;
     const struct run_spec *spec;
     struct run_result *result;
     struct text *warnings;

@@ -116,7 +116,7 @@ static unsigned chances_of(const struct sql_statements *statements, enum sql_dia
 }
 
 /* Returns the length of a timestamp without its time zone and without the zeros at the end of its fraction. */
-static size_t moment_length(const char *text) {
+static size_t timestamp_length(const char *text) {
     size_t date_length = strlen("2000-01-01");
     size_t length = date_length + strspn(text + date_length, " 0123456789:.");
     bool has_fraction = memchr(text, '.', length) != NULL;
@@ -133,7 +133,7 @@ static size_t moment_length(const char *text) {
     return length;
 }
 
-static bool is_moment(const char *text) {
+static bool is_timestamp(const char *text) {
     bool begins_with_date = fnmatch("[0-9][0-9][0-9][0-9]-[01][0-9]-[0-3][0-9]*", text, 0) == 0;
     return begins_with_date && strspn(text, "-+:. 0123456789") == strlen(text);
 }
@@ -141,7 +141,7 @@ static bool is_moment(const char *text) {
 /* The unpredictable sources from which such a value can come. */
 static unsigned possible_chances(const struct text *value) {
     unsigned chances = CHANCE_RANDOM;
-    if (is_moment(text_string(value))) {
+    if (is_timestamp(text_string(value))) {
         chances |= CHANCE_CLOCK;
     }
     if (value->length == UUID_LENGTH && strspn(value->bytes, "-0123456789abcdef") == UUID_LENGTH) {
@@ -174,8 +174,8 @@ static void add_normal(const struct server_comparison *comparison, const struct 
         json_decref(document);
     } else if (sql_kind_of(values, value) == SQL_DECIMAL && strchr(text, '.') != NULL) {
         text_add(out, "'%.15g',", strtod(text, NULL)); /* the server rounds floats in binary */
-    } else if (is_moment(text)) {
-        text_add(out, "'%.*s',", (int)moment_length(text), text);
+    } else if (is_timestamp(text)) {
+        text_add(out, "'%.*s',", (int)timestamp_length(text), text);
     } else {
         text_add(out, "'%s',", text);
     }

@@ -158,7 +158,8 @@ static void check_sqlite(struct server_plan_check *check, const struct server_an
     }
 }
 
-void server_plan_follow_hint(const struct server_script *live, struct server_link *link, const char *sql, bool begins) {
+void server_plan_follow_hint(const struct server_script *instance, struct server_link *link, const char *sql,
+                             bool begins) {
     static const char *const switches[] = {"enable_indexscan", "enable_bitmapscan"};
     if (sql == NULL || link->driver != &server_postgres) {
         return;
@@ -170,7 +171,7 @@ void server_plan_follow_hint(const struct server_script *live, struct server_lin
 
     SCOPED_TEXT(sets);
     for (size_t i = 0; i < sizeof switches / sizeof *switches; i++) {
-        const char *value = begins ? "off" : server_state_value(&live->inherited, switches[i]);
+        const char *value = begins ? "off" : server_state_value(&instance->inherited, switches[i]);
         text_add(&sets, "SET %s = %s;", switches[i], value != NULL ? value : "DEFAULT");
     }
     (void)server_run(link, sets.bytes); /* after an error, the rollback undoes the SET */
@@ -200,19 +201,19 @@ static bool needs_check(const struct sql_play *predicted, const struct sql_play_
     return remarks->differences > 0 || sql_notes_plan_matters(predicted, model);
 }
 
-void server_plan_compare(struct server_play *play, struct server_script *live, const struct sql_play *predicted,
+void server_plan_compare(struct server_play *play, struct server_script *instance, const struct sql_play *predicted,
                          struct sql_remarks *remarks) {
     for (uint32_t step = 0; step < predicted->statements.count && !server_interrupted(); step++) {
         const struct sql_play_statement *model = sql_words_statement(predicted, step);
         const char *sql = play->sent[step];
 
-        server_plan_follow_hint(live, live->link, sql, /* begins */ true);
+        server_plan_follow_hint(instance, instance->link, sql, /* begins */ true);
         if (sql != NULL && needs_check(predicted, model, remarks)) {
             struct server_plan_check check = {.program = model->program};
-            check_plan(&check, live->link, live->script.values.dialect, sql);
+            check_plan(&check, instance->link, instance->script.values.dialect, sql);
             server_compare_add_plan_remark(&play->record, remarks, step, &check.words);
             text_free(&check.words);
         }
-        server_plan_follow_hint(live, live->link, sql, /* begins */ false);
+        server_plan_follow_hint(instance, instance->link, sql, /* begins */ false);
     }
 }

@@ -1,6 +1,6 @@
 /* server_play.c - issues the steps of a play on a real server, and notes their events (server_play.h).
  *
- * Invariant: between two steps that do not overlap, the sessions are quiet (server_seats.h), and each complete answer is in the record. */
+ * Invariant: between two steps that do not overlap, the sessions are quiet (server_backends.h), and each complete answer is in the record. */
 #include "sim/servers/play/server_play.h"
 
 #include <stdio.h>
@@ -8,16 +8,16 @@
 
 #include "sim/core/cc/cc.h"
 #include "sim/servers/driver/server_error.h"
+#include "sim/servers/play/server_backends.h"
 #include "sim/servers/play/server_plan.h"
 #include "sim/servers/play/server_record.h"
-#include "sim/servers/play/server_seats.h"
 #include "sim/servers/play/server_waits.h"
 #include "sim/sql/play/sql_truth.h"
 #include "sim/sql/read/sql_token.h"
 #include "sim/sql/session/sql_stage.h"
 
-#define TIMEOUT_PATIENCE_NS INT64_C(60000000000)
-#define OVERLAP_PATIENCE_NS INT64_C(50000000) /* after this time without an answer, the sessions may be blocked */
+#define TIMEOUT_WAIT_MAX_NS INT64_C(60000000000)
+#define OVERLAP_WAIT_MAX_NS INT64_C(50000000) /* after this time without an answer, the sessions may be blocked */
 
 static const char *const timeout_names[] = {"lock_timeout", "statement_timeout", "innodb_lock_wait_timeout",
                                             "lock_wait_timeout", "busy_timeout"};
@@ -40,18 +40,18 @@ struct server_participant {
 };
 
 struct server_player {
-    struct server_script *live;
+    struct server_script *instance;
     struct sql_play *play;
     const char **sent;
     bool is_explored;
     bool (*is_ddl)(const struct sql_script *script, const struct sql_statement *statement);
-    struct server_seats seats;
+    struct server_backends backends;
     struct server_participant clients[SQL_SESSIONS_MAX];
     uint32_t now;       /* the latest step issued */
     uint32_t committer; /* the latest step that may have committed, or SQL_PLAY_NONE */
 };
 
-static bool goes_on(const struct server_player *player) { return server_script_goes_on(player->live); }
+static bool goes_on(const struct server_player *player) { return server_script_goes_on(player->instance); }
 
 static struct sql_play_event *note(struct server_player *player, enum sql_play_event_kind kind, uint32_t step) {
     struct sql_play *play = player->play;
@@ -89,13 +89,15 @@ static enum server_timeout read_timeout(const struct server_player *player, cons
         return TIMEOUT_OFF;
     }
 
-    int64_t unit_ns = sql_is_innodb(player->live->script.values.dialect) ? SERVER_SECOND_NS : SERVER_SECOND_NS / 1000;
+    int64_t unit_ns =
+        sql_is_innodb(player->instance->script.values.dialect) ? SERVER_SECOND_NS : SERVER_SECOND_NS / 1000;
     return is_short(player, text, unit_ns) ? TIMEOUT_SHORT : TIMEOUT_LONG;
 }
 
 /* Follows `SET lock_timeout = '1s'` and the like. */
 static void note_timeouts(const struct server_player *player, const char *text, struct server_timeouts *timeouts) {
-    struct sql_lexer lexer = {.at = text, .end = text + strlen(text), .dialect = player->live->script.values.dialect};
+    struct sql_lexer lexer = {
+        .at = text, .end = text + strlen(text), .dialect = player->instance->script.values.dialect};
     struct sql_token verb = sql_token_next(&lexer);
     bool is_setting = sql_token_is(&verb, "set") || sql_token_is(&verb, "reset") || sql_token_is(&verb, "pragma");
     if (!is_setting) {
@@ -117,18 +119,18 @@ static void note_timeouts(const struct server_player *player, const char *text, 
 
 /* Returns the timeouts that the set-up has given to each session. */
 static struct server_timeouts inherited_timeouts(const struct server_player *player) {
-    const struct server_script *live = player->live;
+    const struct server_script *instance = player->instance;
     struct server_timeouts timeouts = {0};
 
     /* Only PostgreSQL tells that a timeout was set to the value that it already had. */
-    if (live->target->driver != &server_postgres) {
-        for (size_t i = 0; i < live->script.setup.count; i++) {
-            note_timeouts(player, live->script.setup.items[i]->text, &timeouts);
+    if (instance->target->driver != &server_postgres) {
+        for (size_t i = 0; i < instance->script.setup.count; i++) {
+            note_timeouts(player, instance->script.setup.items[i]->text, &timeouts);
         }
     }
 
     for (size_t i = 0; i < TIMEOUT_NAMES; i++) {
-        const char *value = server_state_value(&live->inherited, timeout_names[i]);
+        const char *value = server_state_value(&instance->inherited, timeout_names[i]);
         if (value != NULL) {
             SCOPED_TEXT(sql);
             text_add(&sql, "SET %s = %s", timeout_names[i], value);
@@ -160,30 +162,30 @@ static bool may_time_out(const struct server_participant *client) {
 /* Prepares the connection that tests the invariants. Its query must read committed rows, and must not take part in a
  * serializable session's conflicts. During the play it must not queue behind a lock, so it gets the server's shortest
  * timeout. */
-static void prepare_test(struct server_script *live, bool is_patient) {
-    enum sql_dialect dialect = live->script.values.dialect;
+static void prepare_test(struct server_script *instance, bool is_patient) {
+    enum sql_dialect dialect = instance->script.values.dialect;
     const char *timeout = is_patient ? "60000" : "1";
     if (dialect == SQL_POSTGRES) {
-        (void)server_ask(live->link, "SET default_transaction_isolation = 'read committed'; SET lock_timeout = @",
+        (void)server_ask(instance->link, "SET default_transaction_isolation = 'read committed'; SET lock_timeout = @",
                          timeout);
     } else if (dialect == SQL_SQLITE) {
-        (void)server_ask(live->link, "PRAGMA busy_timeout = @", timeout);
+        (void)server_ask(instance->link, "PRAGMA busy_timeout = @", timeout);
     } else {
-        (void)server_run(live->link, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
-        (void)server_ask(live->link, "SET lock_wait_timeout = @, innodb_lock_wait_timeout = @", timeout);
+        (void)server_run(instance->link, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
+        (void)server_ask(instance->link, "SET lock_wait_timeout = @, innodb_lock_wait_timeout = @", timeout);
     }
 }
 
 /* Tests the invariants. During the play, a query that fails is ignored. The last test runs when no session holds a
  * lock. */
 static void test_invariants(struct server_player *player, bool is_last) {
-    struct server_script *live = player->live;
-    for (uint32_t i = 0; i < live->script.invariants.count && goes_on(player); i++) {
-        prepare_test(live, is_last);
-        bool holds = server_script_holds(live, &live->script.invariants.items[i]);
-        if (live->mistake.found && !is_last && !live->is_lost) {
-            live->mistake.found = false;
-            text_clear(&live->mistake.message);
+    struct server_script *instance = player->instance;
+    for (uint32_t i = 0; i < instance->script.invariants.count && goes_on(player); i++) {
+        prepare_test(instance, is_last);
+        bool holds = server_script_holds(instance, &instance->script.invariants.items[i]);
+        if (instance->mistake.found && !is_last && !instance->is_lost) {
+            instance->mistake.found = false;
+            text_clear(&instance->mistake.message);
             continue;
         }
 
@@ -213,7 +215,7 @@ static void note_conflict(struct server_player *player, const struct sql_play_st
     bool was_open = player->play->is_open[statement->session] || statement->command == SQL_BEGIN;
     bool is_mid_transaction = was_open && statement->command != SQL_COMMIT;
     bool may_give_up =
-        player->is_explored && player->live->target->driver != &server_postgres && !client->has_savepoint;
+        player->is_explored && player->instance->target->driver != &server_postgres && !client->has_savepoint;
     client->has_given_up = may_give_up && is_mid_transaction && is_conflict(step);
 }
 
@@ -233,18 +235,18 @@ static void note_wait(struct server_player *player, int session) {
     struct sql_play *play = player->play;
     struct server_participant *client = &player->clients[session];
     struct sql_play_wait wait = {.session = session, .statement = client->current};
-    client->named = player->seats.items[session].blockers;
-    for (size_t i = 0; i < player->seats.count; i++) {
-        if (server_seat_waits_for(&player->seats.items[session], i)) {
+    client->named = player->backends.items[session].blockers;
+    for (size_t i = 0; i < player->backends.count; i++) {
+        if (server_backend_waits_for(&player->backends.items[session], i)) {
             sql_push(&play->arena, &wait.blockers, (struct sql_play_blocker){.session = (int)i});
         }
     }
 
-    const struct server_link *link = player->seats.items[session].link;
+    const struct server_link *link = player->backends.items[session].link;
     if (link->driver == &server_mariadb && wait.blockers.count > 1 && !player->is_explored) {
         note_doubtful_blockers();
     }
-    wait.hidden_table = server_waits_hidden_table(player->live, link, player->sent[client->current], &play->arena);
+    wait.hidden_table = server_waits_hidden_table(player->instance, link, player->sent[client->current], &play->arena);
 
     play->statements.items[client->current].waited = true;
     struct sql_play_event *event = note(player, SQL_PLAY_WAITS, client->current);
@@ -255,18 +257,18 @@ static void note_wait(struct server_player *player, int session) {
 /* Returns whether the statement may have committed. */
 static bool note_answer(struct server_player *player, int session) {
     struct server_participant *client = &player->clients[session];
-    struct server_link *link = player->seats.items[session].link;
+    struct server_link *link = player->backends.items[session].link;
     uint32_t number = client->current;
     struct sql_play_statement *step = &player->play->statements.items[number];
     client->current = SQL_PLAY_NONE;
     if (server_link_blames_system(link)) {
-        server_script_take_error(player->live, link, step->statement->place);
+        server_script_take_error(player->instance, link, step->statement->place);
         return false;
     }
 
     server_client_store(&client->session, step->statement, &link->answer);
     server_record_answer(player->play, step, &link->answer);
-    server_plan_follow_hint(player->live, link, player->sent[number], /* begins */ false);
+    server_plan_follow_hint(player->instance, link, player->sent[number], /* begins */ false);
 
     note_conflict(player, step);
     if (step->outcome == SQL_PLAY_OK) {
@@ -294,18 +296,18 @@ static bool note_answer(struct server_player *player, int session) {
 /* Waits until the sessions are quiet, and notes what they did, beginning with the session `first`. */
 static void settle(struct server_player *player, int first) {
     bool has_commit = false;
-    server_seats_settle(&player->seats);
-    for (size_t i = 0; i < player->seats.count && goes_on(player); i++) {
-        int session = (int)(((size_t)first + i) % player->seats.count);
+    server_backends_settle(&player->backends);
+    for (size_t i = 0; i < player->backends.count && goes_on(player); i++) {
+        int session = (int)(((size_t)first + i) % player->backends.count);
         const struct server_participant *client = &player->clients[session];
-        const struct server_seat *seat = &player->seats.items[session];
+        const struct server_backend *backend = &player->backends.items[session];
         if (client->current == SQL_PLAY_NONE) {
             continue;
         }
 
         bool is_first_wait = !player->play->statements.items[client->current].waited;
-        bool has_new_blocker = (seat->blockers & ~client->named) != 0;
-        if (!seat->is_running) {
+        bool has_new_blocker = (backend->blockers & ~client->named) != 0;
+        if (!backend->is_running) {
             has_commit |= note_answer(player, session);
         } else if (is_first_wait || has_new_blocker) {
             note_wait(player, session);
@@ -323,7 +325,7 @@ static void send_step(struct server_player *player, uint32_t number, const struc
     struct sql_play *play = player->play;
     struct sql_play_statement *step = &play->statements.items[number];
     int session = step->statement->session;
-    struct server_seat *seat = &player->seats.items[session];
+    struct server_backend *backend = &player->backends.items[session];
 
     const char *sql = sql_arena_string(&play->arena, text_string(text), text->length);
     player->sent[number] = sql;
@@ -333,13 +335,13 @@ static void send_step(struct server_player *player, uint32_t number, const struc
     if (step->statement->inner.timeout_ns > 0) {
         step->table_timeout_ns = step->statement->inner.timeout_ns;
     } else if (player->is_ddl != NULL && player->is_ddl(play->script, step->statement)) {
-        step->table_timeout_ns = server_waits_table_timeout_ns(seat->link, sql);
+        step->table_timeout_ns = server_waits_table_timeout_ns(backend->link, sql);
     }
 
-    server_plan_follow_hint(player->live, seat->link, sql, /* begins */ true);
-    seat->link->copy_data = step->statement->setting;
-    bool is_answered = server_send(seat->link, sql);
-    seat->is_running = !is_answered;
+    server_plan_follow_hint(player->instance, backend->link, sql, /* begins */ true);
+    backend->link->copy_data = step->statement->setting;
+    bool is_answered = server_send(backend->link, sql);
+    backend->is_running = !is_answered;
 }
 
 /* Completes a command of the client, or a step that is skipped. */
@@ -354,14 +356,14 @@ static void finish_unsent_step(struct server_player *player, uint32_t number, en
         sql_play_take_result(play, step, &client->session);
     }
     if (yield == SERVER_RETRIES && play->is_open[session]) {
-        step->rolls_back = server_run(player->seats.items[session].link, "ROLLBACK");
+        step->rolls_back = server_run(player->backends.items[session].link, "ROLLBACK");
         play->is_open[session] = false;
     }
     step->stays_open = play->is_open[session];
     note(player, SQL_PLAY_DONE, number);
 
     if (yield == SERVER_SLEEPS) {
-        (void)server_seats_pause(&player->seats, client->session.sleep_ns, /* until_answer */ false);
+        (void)server_backends_pause(&player->backends, client->session.sleep_ns, /* until_answer */ false);
     }
 }
 
@@ -380,7 +382,7 @@ static void start(struct server_player *player, uint32_t number) {
     }
 
     SCOPED_TEXT(sql);
-    const struct server_link *link = player->seats.items[session].link;
+    const struct server_link *link = player->backends.items[session].link;
     enum server_yield yield = server_client_start(&client->session, step->statement, link, &sql);
     if (yield == SERVER_SENDS) {
         send_step(player, number, &sql);
@@ -415,7 +417,7 @@ static void run_issued(struct server_player *player) {
 
 /* Waits for the next timeout. If none comes, the client's timeout does not apply to this wait, or is very long. */
 static void let_time_pass(struct server_player *player, struct server_participant *client) {
-    if (server_seats_pause(&player->seats, TIMEOUT_PATIENCE_NS, /* until_answer */ true)) {
+    if (server_backends_pause(&player->backends, TIMEOUT_WAIT_MAX_NS, /* until_answer */ true)) {
         note(player, SQL_PLAY_TIMER, SQL_PLAY_NONE);
         settle(player, 0);
         run_issued(player);
@@ -459,7 +461,7 @@ static void issue(struct server_player *player, const struct sql_statement *stat
 }
 
 static struct server_participant *first_to_time_out(struct server_player *player) {
-    for (size_t i = 0; i < player->seats.count; i++) {
+    for (size_t i = 0; i < player->backends.count; i++) {
         if (may_time_out(&player->clients[i])) {
             return &player->clients[i];
         }
@@ -471,8 +473,8 @@ static struct server_participant *first_to_time_out(struct server_player *player
 
 /* Records the complete answers, and lets each free session send its next statement. Returns whether a step began. */
 static bool feed_sessions(struct server_player *player) {
-    for (size_t i = 0; i < player->seats.count && goes_on(player); i++) {
-        if (player->clients[i].current != SQL_PLAY_NONE && !player->seats.items[i].is_running) {
+    for (size_t i = 0; i < player->backends.count && goes_on(player); i++) {
+        if (player->clients[i].current != SQL_PLAY_NONE && !player->backends.items[i].is_running) {
             (void)note_answer(player, (int)i);
         }
     }
@@ -488,8 +490,8 @@ static bool feed_sessions(struct server_player *player) {
 }
 
 static bool has_running_session(const struct server_player *player) {
-    for (size_t i = 0; i < player->seats.count; i++) {
-        if (player->seats.items[i].is_running) {
+    for (size_t i = 0; i < player->backends.count; i++) {
+        if (player->backends.items[i].is_running) {
             return true;
         }
     }
@@ -504,7 +506,7 @@ static void run_overlapping(struct server_player *player) {
             continue;
         }
         if (has_running_session(player) &&
-            server_seats_pause(&player->seats, OVERLAP_PATIENCE_NS, /* until_answer */ true)) {
+            server_backends_pause(&player->backends, OVERLAP_WAIT_MAX_NS, /* until_answer */ true)) {
             continue;
         }
 
@@ -528,44 +530,44 @@ static bool may_set_level(const struct sql_statements *steps) {
     return false;
 }
 
-static void begin_record(struct server_play *play, struct server_script *live, const struct cc_ops *algorithm) {
+static void begin_record(struct server_play *play, struct server_script *instance, const struct cc_ops *algorithm) {
     struct sql_play *record = &play->record;
-    *record = (struct sql_play){.script = &live->script,
+    *record = (struct sql_play){.script = &instance->script,
                                 .algorithm = algorithm,
                                 .product = product_name(algorithm, NULL),
-                                .server = text_string(&live->target->version),
-                                .level = (int)live->level};
+                                .server = text_string(&instance->target->version),
+                                .level = (int)instance->level};
 
     text_add(&record->heading, "measured on %s at %s", record->server, level_sql_names[record->level]);
-    if (may_set_level(&live->script.steps)) {
+    if (may_set_level(&instance->script.steps)) {
         text_add(&record->heading, " by default");
     }
 
-    record->is_open = sql_arena_new(&record->arena, live->script.sessions.count + 1, sizeof *record->is_open);
-    play->sent = sql_arena_new(&record->arena, live->script.steps.count + 1, sizeof *play->sent);
+    record->is_open = sql_arena_new(&record->arena, instance->script.sessions.count + 1, sizeof *record->is_open);
+    play->sent = sql_arena_new(&record->arena, instance->script.steps.count + 1, sizeof *play->sent);
 }
 
 static void open_sessions(struct server_player *player, const struct server_play *play) {
     struct server_timeouts timeouts = inherited_timeouts(player);
-    for (size_t i = 0; i < player->live->script.sessions.count; i++) {
+    for (size_t i = 0; i < player->instance->script.sessions.count; i++) {
         struct server_participant *client = &player->clients[i];
         *client = (struct server_participant){.current = SQL_PLAY_NONE, .timeouts = timeouts};
-        sql_session_init(&client->session, &player->live->server, (int)i);
+        sql_session_init(&client->session, &player->instance->server, (int)i);
         client->session.draws = play->draws;
         client->session.host = play->host;
     }
-    server_seats_open(&player->seats, player->live);
+    server_backends_open(&player->backends, player->instance);
 }
 
 static void close_sessions(struct server_player *player) {
-    server_seats_close(&player->seats);
-    for (size_t i = 0; i < player->live->script.sessions.count; i++) {
+    server_backends_close(&player->backends);
+    for (size_t i = 0; i < player->instance->script.sessions.count; i++) {
         sql_session_free(&player->clients[i].session);
     }
 }
 
 static void play_steps(struct server_player *player, size_t overlapping_steps) {
-    const struct sql_statements *steps = &player->live->script.steps;
+    const struct sql_statements *steps = &player->instance->script.steps;
     for (size_t i = 0; i < steps->count && goes_on(player); i++) {
         size_t steps_left = steps->count - i;
         if (steps_left > overlapping_steps) {
@@ -588,10 +590,10 @@ static void await_timeouts(struct server_player *player) {
     }
 }
 
-bool server_play_run(struct server_play *play, struct server_script *live, const struct cc_ops *algorithm) {
-    begin_record(play, live, algorithm);
-    sql_truth_begin(&play->record, live->starts_false);
-    struct server_player player = {.live = live,
+bool server_play_run(struct server_play *play, struct server_script *instance, const struct cc_ops *algorithm) {
+    begin_record(play, instance, algorithm);
+    sql_truth_begin(&play->record, instance->starts_false);
+    struct server_player player = {.instance = instance,
                                    .play = &play->record,
                                    .sent = play->sent,
                                    .is_explored = play->is_explored,
@@ -605,8 +607,8 @@ bool server_play_run(struct server_play *play, struct server_script *live, const
 
     test_invariants(&player, /* is_last */ true);
     sql_truth_end(&play->record);
-    if (goes_on(&player) && !play->skips_tables && !live->target->order.existing_tables) {
-        server_record_tables(&play->record, live);
+    if (goes_on(&player) && !play->skips_tables && !instance->target->order.existing_tables) {
+        server_record_tables(&play->record, instance);
     }
     return goes_on(&player);
 }

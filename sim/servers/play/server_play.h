@@ -28,6 +28,6 @@ struct server_play {
 
 /* Plays the script, which must be freshly loaded with the algorithm.
  * Returns false unless server_script_goes_on. Free the record in either case. */
-bool server_play_run(struct server_play *play, struct server_script *live, const struct cc_ops *algorithm);
+bool server_play_run(struct server_play *play, struct server_script *instance, const struct cc_ops *algorithm);
 
 #endif

@@ -111,10 +111,10 @@ static const char *table_list(const struct server_target *target) {
            "FROM information_schema.tables WHERE table_schema = '@' AND table_type = 'BASE TABLE' ORDER BY 2";
 }
 
-void server_record_tables(struct sql_play *play, struct server_script *live) {
-    struct server_link *link = live->link;
-    if (!server_ask(link, table_list(live->target), live->target->scratch)) {
-        server_script_take_error(live, link, (struct sql_place){0});
+void server_record_tables(struct sql_play *play, struct server_script *instance) {
+    struct server_link *link = instance->link;
+    if (!server_ask(link, table_list(instance->target), instance->target->scratch)) {
+        server_script_take_error(instance, link, (struct sql_place){0});
         return;
     }
 
@@ -135,7 +135,7 @@ void server_record_tables(struct sql_play *play, struct server_script *live) {
 
         play->tables.items[i].rows = rows_of(play, &link->answer);
         if (!is_read) {
-            server_script_take_error(live, link, (struct sql_place){0});
+            server_script_take_error(instance, link, (struct sql_place){0});
             return;
         }
     }

@@ -6,6 +6,6 @@
 
 void server_record_answer(struct sql_play *play, struct sql_play_statement *step, const struct server_answer *answer);
 /* Reads all tables of the scratch database. */
-void server_record_tables(struct sql_play *play, struct server_script *live);
+void server_record_tables(struct sql_play *play, struct server_script *instance);
 
 #endif

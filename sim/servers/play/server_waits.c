@@ -39,13 +39,13 @@ int64_t server_waits_table_timeout_ns(struct server_link *link, const char *sql)
     return ask_timeout_ns(link, "SELECT concat(@@lock_wait_timeout, 's')");
 }
 
-const char *server_waits_hidden_table(struct server_script *live, const struct server_link *waiter, const char *sql,
+const char *server_waits_hidden_table(struct server_script *instance, const struct server_link *waiter, const char *sql,
                                       struct sql_arena *arena) {
     const char *query = waiter->driver->awaited_table;
-    if (query == NULL || !server_ask(live->link, query, waiter->id) || server_rows(&live->link->answer) == 0) {
+    if (query == NULL || !server_ask(instance->link, query, waiter->id) || server_rows(&instance->link->answer) == 0) {
         return NULL;
     }
-    const char *table = server_cell(&live->link->answer, 1, 0);
+    const char *table = server_cell(&instance->link->answer, 1, 0);
     if (table == NULL) {
         return NULL;
     }

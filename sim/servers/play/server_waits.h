@@ -8,7 +8,7 @@
 int64_t server_waits_table_timeout_ns(struct server_link *link, const char *sql);
 /* The table in which `waiter` needs a lock, if only a trigger, a routine or a foreign key leads from `sql` to it.
  * Otherwise NULL. */
-const char *server_waits_hidden_table(struct server_script *live, const struct server_link *waiter, const char *sql,
+const char *server_waits_hidden_table(struct server_script *instance, const struct server_link *waiter, const char *sql,
                                       struct sql_arena *arena);
 
 #endif

@@ -7,23 +7,24 @@
 
 /* ---- Settings for the load ---- */
 
-static bool is(const struct server_setting *setting, const char *name, const char *value) {
+static bool has_value(const struct server_setting *setting, const char *name, const char *value) {
     return strcmp(setting->name, name) == 0 && strcmp(setting->value, value) == 0;
 }
 
 /* The model's sessions do not inherit the first two settings either. */
-static bool is_never_inherited(const struct server_script *live, const struct server_setting *setting) {
-    bool leaves_scratch = live->target->is_schema && strcmp(setting->name, "search_path") == 0;
-    return is(setting, "foreign_key_checks", "OFF") || is(setting, "lock_timeout", "0") || leaves_scratch;
+static bool is_never_inherited(const struct server_script *instance, const struct server_setting *setting) {
+    bool leaves_scratch = instance->target->is_schema && strcmp(setting->name, "search_path") == 0;
+    return has_value(setting, "foreign_key_checks", "OFF") || has_value(setting, "lock_timeout", "0") || leaves_scratch;
 }
 
 /* Each output of pg_dump has these settings, so they are not worth a note. */
-static bool is_routine(const struct server_setting *setting) {
-    return is(setting, "check_function_bodies", "off") || is(setting, "idle_in_transaction_session_timeout", "0");
+static bool is_in_every_dump(const struct server_setting *setting) {
+    return has_value(setting, "check_function_bodies", "off") ||
+           has_value(setting, "idle_in_transaction_session_timeout", "0");
 }
 
 /* Whether dumps and seeds make this setting in order to load their rows. */
-static bool serves_load(const struct server_script *live, const struct server_setting *setting) {
+static bool serves_load(const struct server_script *instance, const struct server_setting *setting) {
     static const struct {
         const char *name;
         const char *value;
@@ -37,7 +38,7 @@ static bool serves_load(const struct server_script *live, const struct server_se
                  {"locking_mode", "exclusive"},
                  {"writable_schema", "1"}};
     for (size_t i = 0; i < sizeof usual / sizeof *usual; i++) {
-        if (is(setting, usual[i].name, usual[i].value)) {
+        if (has_value(setting, usual[i].name, usual[i].value)) {
             return true;
         }
     }
@@ -45,10 +46,10 @@ static bool serves_load(const struct server_script *live, const struct server_se
     if (strcmp(setting->name, "sql_mode") == 0) {
         return strstr(setting->value, "NO_AUTO_VALUE_ON_ZERO") != NULL && strstr(setting->value, "STRICT") == NULL;
     }
-    if (is(setting, "sql_log_bin", "OFF")) { /* changes of real tables must reach the replicas */
-        return live->target->order.existing_tables;
+    if (has_value(setting, "sql_log_bin", "OFF")) { /* changes of real tables must reach the replicas */
+        return instance->target->order.existing_tables;
     }
-    return is_routine(setting);
+    return is_in_every_dump(setting);
 }
 
 /* A setting that no loading follows must be meant for the clients. */
@@ -69,17 +70,17 @@ static bool is_set_after_load(const struct sql_script *script, const char *name)
     return false;
 }
 
-void server_inherit_choose(struct server_script *live, const struct server_state *changes) {
+void server_inherit_choose(struct server_script *instance, const struct server_state *changes) {
     for (size_t i = 0; i < changes->count; i++) {
         const struct server_setting *setting = &changes->items[i];
-        if (is_never_inherited(live, setting)) {
+        if (is_never_inherited(instance, setting)) {
             continue;
         }
 
-        if (!serves_load(live, setting) || is_set_after_load(&live->script, setting->name)) {
-            server_state_add(&live->inherited, setting->name, setting->value, setting->sql);
-        } else if (!is_routine(setting)) {
-            text_add(&live->notes,
+        if (!serves_load(instance, setting) || is_set_after_load(&instance->script, setting->name)) {
+            server_state_add(&instance->inherited, setting->name, setting->value, setting->sql);
+        } else if (!is_in_every_dump(setting)) {
+            text_add(&instance->notes,
                      "%s = %s applies only to the set-up. If the clients need it, set it at the end of the set-up.\n",
                      setting->name, setting->value);
         }
@@ -109,19 +110,19 @@ static enum level level_of(const struct server_state *state, enum level otherwis
     return otherwise;
 }
 
-static void note_level(struct server_script *live, const struct server_state *of_url) {
-    const char *name = level_sql_names[live->level];
-    enum level asked = live->server.level == LEVEL_SI ? LEVEL_RR : live->server.level;
-    if (live->level != asked) {
-        text_add(&live->notes, "the set-up sets the level, so the clients run at %s and not at %s.\n", name,
+static void note_level(struct server_script *instance, const struct server_state *of_url) {
+    const char *name = level_sql_names[instance->level];
+    enum level asked = instance->server.level == LEVEL_SI ? LEVEL_RR : instance->server.level;
+    if (instance->level != asked) {
+        text_add(&instance->notes, "the set-up sets the level, so the clients run at %s and not at %s.\n", name,
                  level_sql_names[asked]);
     }
 
     /* The clients differ from the product's usual level only if the user has asked for that. */
-    enum level usual = live->target->driver == &server_postgres ? LEVEL_RC : LEVEL_RR;
+    enum level usual = instance->target->driver == &server_postgres ? LEVEL_RC : LEVEL_RR;
     enum level configured = level_of(of_url, usual);
-    if (configured != usual && configured != live->level) {
-        text_add(&live->notes,
+    if (configured != usual && configured != instance->level) {
+        text_add(&instance->notes,
                  "the server's default level for this user and database is %s, but the clients run at %s. "
                  "Choose their level with --level.\n",
                  level_sql_names[configured], name);
@@ -129,14 +130,14 @@ static void note_level(struct server_script *live, const struct server_state *of
 }
 
 /* ALTER DATABASE SET does not apply to the scratch database. */
-static void note_database_settings(struct server_script *live, const struct server_state *of_url,
+static void note_database_settings(struct server_script *instance, const struct server_state *of_url,
                                    const struct server_state *of_client, const struct text *defaults) {
     struct server_state of_scratch = parse_lines(defaults);
     for (size_t i = 0; i < of_url->count; i++) {
         const struct server_setting *setting = &of_url->items[i];
         bool is_missing = !server_state_has(&of_scratch, setting) && !server_state_has(of_client, setting);
         if (is_missing && strcmp(setting->name, SERVER_LEVEL_SETTING) != 0) {
-            text_add(&live->notes,
+            text_add(&instance->notes,
                      "the database of the URL has %s = %s, but the clients in the scratch database have %s. "
                      "Add a SET to the set-up.\n",
                      setting->name, setting->value, server_state_value(of_client, setting->name));
@@ -145,9 +146,9 @@ static void note_database_settings(struct server_script *live, const struct serv
     server_state_free(&of_scratch);
 }
 
-static void note_collation(struct server_script *live, struct server_link *client) {
-    const struct text *of_url = &live->target->collation;
-    bool is_temporary = live->target->folder.path.length > 0;
+static void note_collation(struct server_script *instance, struct server_link *client) {
+    const struct text *of_url = &instance->target->collation;
+    bool is_temporary = instance->target->folder.path.length > 0;
     if (is_temporary || of_url->length == 0) {
         return;
     }
@@ -156,41 +157,41 @@ static void note_collation(struct server_script *live, struct server_link *clien
     server_settings_read_collation(client, &of_scratch);
     if (of_scratch.length > 0 && strcmp(of_scratch.bytes, of_url->bytes) != 0) {
         text_add(
-            &live->notes,
+            &instance->notes,
             "the database of the URL has the collation %s, but the scratch database has %s. Name the collation in CREATE TABLE.\n",
             of_url->bytes, of_scratch.bytes);
     }
 }
 
 /* server_error.c tells some errors of PostgreSQL apart by their English words. */
-static void note_language(struct server_script *live, struct server_link *client) {
+static void note_language(struct server_script *instance, struct server_link *client) {
     const char *query = "SELECT 1 WHERE current_setting('lc_messages') !~* '^(c$|c[.]|posix|en|$)'";
     if (server_run(client, query) && server_rows(&client->answer) > 0) {
         text_add(
-            &live->notes,
+            &instance->notes,
             "lc_messages is not English, so ccsim may name a wrong reason for a timeout or a serialization failure\n");
     }
 }
 
-void server_inherit_read_back(struct server_script *live, struct server_link *client, const struct text *defaults) {
-    if (!server_settings_read(client, &live->settings)) {
-        server_script_take_error(live, client, (struct sql_place){0});
+void server_inherit_read_back(struct server_script *instance, struct server_link *client, const struct text *defaults) {
+    if (!server_settings_read(client, &instance->settings)) {
+        server_script_take_error(instance, client, (struct sql_place){0});
         return;
     }
 
-    const struct server_target *target = live->target;
-    struct server_state of_client = parse_lines(&live->settings);
+    const struct server_target *target = instance->target;
+    struct server_state of_client = parse_lines(&instance->settings);
     struct server_state of_url = parse_lines(&target->settings);
-    live->level = level_of(&of_client, live->server.level);
+    instance->level = level_of(&of_client, instance->server.level);
     if (target->driver != &server_sqlite) {
-        note_level(live, &of_url);
-        note_collation(live, client);
+        note_level(instance, &of_url);
+        note_collation(instance, client);
     }
     if (target->driver == &server_postgres) {
-        note_language(live, client);
+        note_language(instance, client);
     }
     if (target->driver == &server_postgres && !target->is_schema && !target->order.existing_tables) {
-        note_database_settings(live, &of_url, &of_client, defaults);
+        note_database_settings(instance, &of_url, &of_client, defaults);
     }
     server_state_free(&of_client);
     server_state_free(&of_url);

@@ -4,10 +4,10 @@
 
 #include "sim/servers/script/server_script.h"
 
-/* Adds the set-up's changes to live->inherited, except those that only serve to load the rows. */
-void server_inherit_choose(struct server_script *live, const struct server_state *changes);
-/* Reads live->settings and live->level from a client's connection. Adds a note for each difference that the user may
+/* Adds the set-up's changes to instance->inherited, except those that only serve to load the rows. */
+void server_inherit_choose(struct server_script *instance, const struct server_state *changes);
+/* Reads instance->settings and instance->level from a client's connection. Adds a note for each difference that the user may
  * not expect. `defaults` has the recorded settings of a connection to the scratch that has set nothing. */
-void server_inherit_read_back(struct server_script *live, struct server_link *client, const struct text *defaults);
+void server_inherit_read_back(struct server_script *instance, struct server_link *client, const struct text *defaults);
 
 #endif

@@ -26,10 +26,10 @@ static const struct server_option {
     {&server_sqlite, "busy_timeout", "PRAGMA busy_timeout = ", MS},
 };
 
-static bool try_option(struct server_script *live, const char *sql) {
-    bool good = server_run(live->link, sql);
+static bool try_option(struct server_script *instance, const char *sql) {
+    bool good = server_run(instance->link, sql);
     if (good) {
-        vector_push(&live->options, mem_string(sql));
+        vector_push(&instance->options, mem_string(sql));
     }
     return good;
 }
@@ -72,14 +72,14 @@ static bool may_set(const struct server_target *target, const struct server_opti
 }
 
 /* Returns why the server cannot take the option, or NULL. */
-static const char *set_on_server(struct server_script *live, const struct server_option *setting,
+static const char *set_on_server(struct server_script *instance, const struct server_option *setting,
                                  const struct option *option, const void *options) {
-    if (!may_set(live->target, setting)) {
+    if (!may_set(instance->target, setting)) {
         return "it is a setting of the whole server";
     }
 
     int64_t value = value_of(setting, option, options);
-    bool is_mysql_duration = live->target->driver == &server_mysql && setting->unit_ns > 0;
+    bool is_mysql_duration = instance->target->driver == &server_mysql && setting->unit_ns > 0;
     int64_t value_min = is_mysql_duration ? 1 : 0;
     if (value < value_min) {
         return setting->unit_ns == MS ? "the server takes whole milliseconds"
@@ -88,54 +88,56 @@ static const char *set_on_server(struct server_script *live, const struct server
 
     SCOPED_TEXT(sql);
     text_add(&sql, "%s%" PRId64, setting->sql, value);
-    if (!try_option(live, sql.bytes)) {
-        return text_string(&live->link->answer.message);
+    if (!try_option(instance, sql.bytes)) {
+        return text_string(&instance->link->answer.message);
     }
     return NULL;
 }
 
-static void apply(struct server_script *live, const struct server_option *setting, const struct cc_ops *algorithm,
+static void apply(struct server_script *instance, const struct server_option *setting, const struct cc_ops *algorithm,
                   const void *options) {
     const struct option *option = option_find(algorithm->options, setting->name);
     if (option == NULL) {
         return;
     }
 
-    const char *problem = set_on_server(live, setting, option, options);
+    const char *problem = set_on_server(instance, setting, option, options);
     if (problem != NULL && !option_is(algorithm->options, options, option->name, option->fallback)) {
-        sql_refuse(&live->mistake, (struct sql_place){0}, "cannot set %s.%s on %s: %s", algorithm->name, option->name,
-                   text_string(&live->target->version), problem);
+        sql_refuse(&instance->mistake, (struct sql_place){0}, "cannot set %s.%s on %s: %s", algorithm->name,
+                   option->name, text_string(&instance->target->version), problem);
     }
 }
 
 /* The set-up's connection gets the level too, so that it shows if the set-up returns to the server's default. */
-static void apply_level(struct server_script *live) {
-    enum level level = live->server.level == LEVEL_SI ? LEVEL_RR : live->server.level;
-    const char *words = live->target->driver == &server_postgres ? "CHARACTERISTICS AS " : "";
+static void apply_level(struct server_script *instance) {
+    enum level level = instance->server.level == LEVEL_SI ? LEVEL_RR : instance->server.level;
+    const char *words = instance->target->driver == &server_postgres ? "CHARACTERISTICS AS " : "";
     SCOPED_TEXT(sql);
     text_add(&sql, "SET SESSION %sTRANSACTION ISOLATION LEVEL %s", words, level_sql_names[level]);
-    if (!try_option(live, sql.bytes)) {
-        server_script_take_error(live, live->link, (struct sql_place){0});
+    if (!try_option(instance, sql.bytes)) {
+        server_script_take_error(instance, instance->link, (struct sql_place){0});
     }
 }
 
-void server_options_apply(struct server_script *live, const struct cc_ops *algorithm, const void *options) {
-    const struct server_driver *driver = live->target->driver == &server_mariadb ? &server_mysql : live->target->driver;
+void server_options_apply(struct server_script *instance, const struct cc_ops *algorithm, const void *options) {
+    const struct server_driver *driver =
+        instance->target->driver == &server_mariadb ? &server_mysql : instance->target->driver;
     void *values = options_new(algorithm->options, options);
-    sql_host_adapt(&live->server, algorithm, values);
+    sql_host_adapt(&instance->server, algorithm, values);
     for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++) {
         if (settings[i].driver == driver) {
-            apply(live, &settings[i], algorithm, values);
+            apply(instance, &settings[i], algorithm, values);
         }
     }
 
-    if (driver == &server_sqlite && live->target->order.skips_sync) {
-        (void)try_option(live, "PRAGMA synchronous = off");
+    if (driver == &server_sqlite && instance->target->order.skips_sync) {
+        (void)try_option(instance, "PRAGMA synchronous = off");
     }
     if (driver != &server_sqlite) {
-        apply_level(live);
+        apply_level(instance);
     } else if (strcmp(algorithm->name, "sqlite-wal") == 0 || product_mode(algorithm, values) != NULL) {
-        server_run(live->link, "PRAGMA journal_mode = wal"); /* the database file keeps this mode for all connections */
+        server_run(instance->link,
+                   "PRAGMA journal_mode = wal"); /* the database file keeps this mode for all connections */
     }
     mem_free(values);
 }

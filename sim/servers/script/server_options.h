@@ -4,8 +4,8 @@
 
 #include "sim/servers/script/server_script.h"
 
-/* Tries each setting on live->link, and adds it to live->options. An option that the server cannot take is a mistake,
+/* Tries each setting on instance->link, and adds it to instance->options. An option that the server cannot take is a mistake,
  * unless it has its default: then the server's own setting stays. */
-void server_options_apply(struct server_script *live, const struct cc_ops *algorithm, const void *options);
+void server_options_apply(struct server_script *instance, const struct cc_ops *algorithm, const void *options);
 
 #endif

@@ -16,41 +16,42 @@
 #include "sim/servers/target/server_template.h"
 #include "sim/sql/session/sql_stage.h"
 
-void server_script_take_error(struct server_script *live, const struct server_link *link, struct sql_place place) {
+void server_script_take_error(struct server_script *instance, const struct server_link *link, struct sql_place place) {
     const char *code = link->answer.code;
-    if (code[0] == '\0' || live->mistake.found) {
+    if (code[0] == '\0' || instance->mistake.found) {
         return;
     }
 
-    live->is_lost = server_link_blames_system(link);
-    live->has_shortage = server_link_has_shortage(link);
-    sql_refuse(&live->mistake, place, "%s: %s %s", link->answer.is_lost ? "the connection is lost" : "the server says",
-               code, text_string(&link->answer.message));
+    instance->is_lost = server_link_blames_system(link);
+    instance->has_shortage = server_link_has_shortage(link);
+    sql_refuse(&instance->mistake, place, "%s: %s %s",
+               link->answer.is_lost ? "the connection is lost" : "the server says", code,
+               text_string(&link->answer.message));
 
     bool misses_type_or_function = strcmp(code, "42704") == 0 || strcmp(code, "42883") == 0;
-    if (misses_type_or_function && live->target->is_schema) {
-        text_add(&live->mistake.message,
+    if (misses_type_or_function && instance->target->is_schema) {
+        text_add(&instance->mistake.message,
                  ". A scratch schema does not see the extensions and functions of its database. To use "
                  "one of them, get the right CREATEDB");
     }
 }
 
-static void run_own(struct server_script *live, struct server_link *link, const char *sql) {
-    if (!live->mistake.found && !server_run(link, sql)) {
-        server_script_take_error(live, link, (struct sql_place){0});
+static void run_own(struct server_script *instance, struct server_link *link, const char *sql) {
+    if (!instance->mistake.found && !server_run(link, sql)) {
+        server_script_take_error(instance, link, (struct sql_place){0});
     }
 }
 
 /* A client may think or rest in the pool for longer than the server's idle timeout, and ccsim does not reconnect. */
-static struct server_link *connect_bare(struct server_script *live) {
-    if (live->mistake.found) {
+static struct server_link *connect_bare(struct server_script *instance) {
+    if (instance->mistake.found) {
         return NULL;
     }
 
-    struct server_link *link = server_connect(live->target, /* in_scratch */ true, &live->mistake.message);
+    struct server_link *link = server_connect(instance->target, /* in_scratch */ true, &instance->mistake.message);
     if (link == NULL) {
-        live->mistake.found = true;
-        live->is_lost = true;
+        instance->mistake.found = true;
+        instance->is_lost = true;
         return NULL;
     }
     server_settings_allow_idling(link);
@@ -58,141 +59,141 @@ static struct server_link *connect_bare(struct server_script *live) {
 }
 
 /* The set-up's settings override the options, as in the model. */
-static void make_client(struct server_script *live, struct server_link *link) {
-    link->begins_immediate = live->server.begins_immediate;
-    for (size_t i = 0; i < live->options.count; i++) {
-        run_own(live, link, live->options.items[i]);
+static void make_client(struct server_script *instance, struct server_link *link) {
+    link->begins_immediate = instance->server.begins_immediate;
+    for (size_t i = 0; i < instance->options.count; i++) {
+        run_own(instance, link, instance->options.items[i]);
     }
-    for (size_t i = 0; i < live->inherited.count; i++) {
-        run_own(live, link, live->inherited.items[i].sql);
+    for (size_t i = 0; i < instance->inherited.count; i++) {
+        run_own(instance, link, instance->inherited.items[i].sql);
     }
 }
 
 /* ---- The set-up ---- */
 
-static void send_alone(struct server_script *live, struct sql_session *session, const struct sql_statement *statement,
-                       const char *sql) {
-    live->link->copy_data = statement->setting;
-    server_run(live->link, sql);
-    live->link->copy_data = NULL;
-    server_client_store(session, statement, &live->link->answer);
-    server_script_take_error(live, live->link, statement->place);
+static void send_alone(struct server_script *instance, struct sql_session *session,
+                       const struct sql_statement *statement, const char *sql) {
+    instance->link->copy_data = statement->setting;
+    server_run(instance->link, sql);
+    instance->link->copy_data = NULL;
+    server_client_store(session, statement, &instance->link->answer);
+    server_script_take_error(instance, instance->link, statement->place);
 }
 
 /* With existing tables, only the settings run, and the queries that set variables. */
-static void set_up(struct server_script *live, struct sql_session *session, const struct sql_statement *statement,
+static void set_up(struct server_script *instance, struct sql_session *session, const struct sql_statement *statement,
                    struct server_memo *memo) {
-    enum server_kind kind = server_fence_kind(statement, live->script.values.dialect);
+    enum server_kind kind = server_fence_kind(statement, instance->script.values.dialect);
     bool is_blank = kind == SERVER_BLANK && !sql_command_is_client(statement->command);
-    if (is_blank || server_fence_skips(live->target, statement)) {
+    if (is_blank || server_fence_skips(instance->target, statement)) {
         return;
     }
 
     SCOPED_TEXT(sql);
-    if (server_client_start(session, statement, live->link, &sql) != SERVER_SENDS) {
+    if (server_client_start(session, statement, instance->link, &sql) != SERVER_SENDS) {
         return;
     }
 
     if (memo->replays) {
-        server_memo_read_answer(memo, &live->link->answer);
-        server_client_store(session, statement, &live->link->answer);
-    } else if (kind == SERVER_SETTING || !live->target->order.existing_tables) {
-        send_alone(live, session, statement, text_string(&sql));
-        server_memo_write_answer(memo, &live->link->answer);
+        server_memo_read_answer(memo, &instance->link->answer);
+        server_client_store(session, statement, &instance->link->answer);
+    } else if (kind == SERVER_SETTING || !instance->target->order.existing_tables) {
+        send_alone(instance, session, statement, text_string(&sql));
+        server_memo_write_answer(memo, &instance->link->answer);
     } else {
-        run_own(live, live->link, "START TRANSACTION READ ONLY");
-        if (!live->mistake.found) {
-            send_alone(live, session, statement, text_string(&sql));
+        run_own(instance, instance->link, "START TRANSACTION READ ONLY");
+        if (!instance->mistake.found) {
+            send_alone(instance, session, statement, text_string(&sql));
         }
-        run_own(live, live->link, "ROLLBACK");
+        run_own(instance, instance->link, "ROLLBACK");
     }
 }
 
-static void run_setup(struct server_script *live, struct server_memo *memo) {
-    struct sql_script *script = &live->script;
+static void run_setup(struct server_script *instance, struct server_memo *memo) {
+    struct sql_script *script = &instance->script;
     struct sql_session session;
-    sql_session_init(&session, &live->server, 0);
-    if (live->setup_seed != 0) {
-        stream_open(&session.stream, &(struct stream_key){.seed = live->setup_seed, .purpose = STREAM_PROGRAM});
+    sql_session_init(&session, &instance->server, 0);
+    if (instance->setup_seed != 0) {
+        stream_open(&session.stream, &(struct stream_key){.seed = instance->setup_seed, .purpose = STREAM_PROGRAM});
     }
 
-    for (size_t i = 0; i < script->setup.count && !live->mistake.found; i++) {
-        set_up(live, &session, script->setup.items[i], memo);
+    for (size_t i = 0; i < script->setup.count && !instance->mistake.found; i++) {
+        set_up(instance, &session, script->setup.items[i], memo);
     }
-    memcpy(live->server.variables, session.variables, script->variables.count * sizeof(int64_t));
+    memcpy(instance->server.variables, session.variables, script->variables.count * sizeof(int64_t));
     sql_session_free(&session);
 
-    if (live->link->answer.in_block) {
-        run_own(live, live->link, "COMMIT");
+    if (instance->link->answer.in_block) {
+        run_own(instance, instance->link, "COMMIT");
     }
 }
 
-static void run_setup_and_inherit(struct server_script *live, struct server_memo *memo) {
-    const struct server_state_reader *reader = server_state_reader_of(live->link);
+static void run_setup_and_inherit(struct server_script *instance, struct server_memo *memo) {
+    const struct server_state_reader *reader = server_state_reader_of(instance->link);
     struct server_state start = {0};
     struct server_state changes = {0};
-    if (!reader->read_start(live->link, &start)) {
-        server_script_take_error(live, live->link, (struct sql_place){0});
+    if (!reader->read_start(instance->link, &start)) {
+        server_script_take_error(instance, instance->link, (struct sql_place){0});
     }
 
-    run_setup(live, memo);
-    if (live->mistake.found) {
+    run_setup(instance, memo);
+    if (instance->mistake.found) {
         server_state_free(&start);
         return;
     }
 
     if (memo->replays) {
         server_memo_read_settings(memo, &changes);
-    } else if (reader->read_changes(live->link, &live->script, &start, &changes)) {
+    } else if (reader->read_changes(instance->link, &instance->script, &start, &changes)) {
         server_memo_write_settings(memo, &changes);
     } else {
-        server_script_take_error(live, live->link, (struct sql_place){0});
+        server_script_take_error(instance, instance->link, (struct sql_place){0});
     }
-    server_inherit_choose(live, &changes);
+    server_inherit_choose(instance, &changes);
     server_state_free(&start);
     server_state_free(&changes);
 }
 
-static void update_statistics(struct server_script *live) {
-    if (live->skips_statistics || live->target->order.existing_tables) {
+static void update_statistics(struct server_script *instance) {
+    if (instance->skips_statistics || instance->target->order.existing_tables) {
         return;
     }
 
-    struct server_link *link = connect_bare(live);
+    struct server_link *link = connect_bare(instance);
     if (link == NULL) {
         return;
     }
     server_settings_lift_timeouts(link);
-    if (!server_statistics_update(live->target, link)) {
-        server_script_take_error(live, link, (struct sql_place){0});
+    if (!server_statistics_update(instance->target, link)) {
+        server_script_take_error(instance, link, (struct sql_place){0});
     }
     server_disconnect(link);
 }
 
 /* Fills the scratch, and learns the variables and settings of the set-up. It leaves no connection open. */
-static void fill_scratch(struct server_script *live, const struct cc_ops *algorithm, const void *options) {
+static void fill_scratch(struct server_script *instance, const struct cc_ops *algorithm, const void *options) {
     struct server_memo memo = {0};
-    if (live->template_key != 0) {
-        memo.replays = server_template_restore(live->target, live->template_key, &memo.bytes);
+    if (instance->template_key != 0) {
+        memo.replays = server_template_restore(instance->target, instance->template_key, &memo.bytes);
     }
-    if (!memo.replays && !server_scratch_reset(live->target, &live->mistake.message)) {
-        live->mistake.found = true;
-        live->is_lost = true;
+    if (!memo.replays && !server_scratch_reset(instance->target, &instance->mistake.message)) {
+        instance->mistake.found = true;
+        instance->is_lost = true;
     }
 
     int64_t start_ns = server_now_ns();
-    live->link = connect_bare(live);
-    if (live->link != NULL) {
-        server_options_apply(live, algorithm, options);
-        live->is_lost = live->link->answer.is_lost;
-        run_setup_and_inherit(live, &memo);
-        server_script_disconnect(live);
+    instance->link = connect_bare(instance);
+    if (instance->link != NULL) {
+        server_options_apply(instance, algorithm, options);
+        instance->is_lost = instance->link->answer.is_lost;
+        run_setup_and_inherit(instance, &memo);
+        server_script_disconnect(instance);
     }
 
     if (!memo.replays) {
-        update_statistics(live);
-        if (live->template_key != 0 && !live->mistake.found) {
-            server_template_offer(live->target, live->template_key, &memo.bytes, server_now_ns() - start_ns);
+        update_statistics(instance);
+        if (instance->template_key != 0 && !instance->mistake.found) {
+            server_template_offer(instance->target, instance->template_key, &memo.bytes, server_now_ns() - start_ns);
         }
     }
     text_free(&memo.bytes);
@@ -200,136 +201,140 @@ static void fill_scratch(struct server_script *live, const struct cc_ops *algori
 
 /* The set-up may leave locks and settings in its connection, so the invariants get a new one. It is a client's
  * connection without the timeouts. */
-static void prepare_audit(struct server_script *live) {
-    live->link = connect_bare(live);
-    if (live->link == NULL) {
+static void prepare_audit(struct server_script *instance) {
+    instance->link = connect_bare(instance);
+    if (instance->link == NULL) {
         return;
     }
 
     SCOPED_TEXT(defaults);
-    server_settings_lift_timeouts(live->link);
-    if (!server_settings_read(live->link, &defaults)) {
-        server_script_take_error(live, live->link, (struct sql_place){0});
+    server_settings_lift_timeouts(instance->link);
+    if (!server_settings_read(instance->link, &defaults)) {
+        server_script_take_error(instance, instance->link, (struct sql_place){0});
     }
 
-    make_client(live, live->link);
-    server_settings_lift_timeouts(live->link);
-    server_inherit_read_back(live, live->link, &defaults);
+    make_client(instance, instance->link);
+    server_settings_lift_timeouts(instance->link);
+    server_inherit_read_back(instance, instance->link, &defaults);
 }
 
-bool server_script_admit(struct server_script *live, struct server_target *target, const struct server_file *files,
+bool server_script_admit(struct server_script *instance, struct server_target *target, const struct server_file *files,
                          size_t file_count) {
-    struct server_consent consent = {
-        .target = target, .script = &live->script, .files = files, .file_count = file_count, .mistake = &live->mistake};
-    bool is_admitted = !live->mistake.found && server_consent_obtain(&consent);
-    live->is_lost = consent.is_lost;
+    struct server_consent consent = {.target = target,
+                                     .script = &instance->script,
+                                     .files = files,
+                                     .file_count = file_count,
+                                     .mistake = &instance->mistake};
+    bool is_admitted = !instance->mistake.found && server_consent_obtain(&consent);
+    instance->is_lost = consent.is_lost;
     return is_admitted;
 }
 
-static bool passes_fence(struct server_script *live) {
-    CHECK(live->target->is_admitted);
-    server_dump_skip_database(live->target, &live->script);
-    server_dump_adapt(live->target, &live->script, &live->mistake);
-    server_fence_check(live->target, &live->script, &live->mistake);
-    return !live->mistake.found;
+static bool passes_fence(struct server_script *instance) {
+    CHECK(instance->target->is_admitted);
+    server_dump_skip_database(instance->target, &instance->script);
+    server_dump_adapt(instance->target, &instance->script, &instance->mistake);
+    server_fence_check(instance->target, &instance->script, &instance->mistake);
+    return !instance->mistake.found;
 }
 
 /* A query that fails is no mistake yet, because it may need a table or a row that a session creates. */
-static void find_false_invariants(struct server_script *live) {
-    struct sql_script *script = &live->script;
-    live->starts_false = sql_arena_new(&script->arena, script->invariants.count + 1, sizeof *live->starts_false);
-    for (size_t i = 0; i < script->invariants.count && !live->mistake.found; i++) {
-        bool holds = server_script_holds(live, &script->invariants.items[i]);
-        if (!live->mistake.found) {
-            live->starts_false[i] = !holds;
-        } else if (!live->is_lost) {
-            live->mistake.found = false;
-            text_clear(&live->mistake.message);
+static void find_false_invariants(struct server_script *instance) {
+    struct sql_script *script = &instance->script;
+    instance->starts_false =
+        sql_arena_new(&script->arena, script->invariants.count + 1, sizeof *instance->starts_false);
+    for (size_t i = 0; i < script->invariants.count && !instance->mistake.found; i++) {
+        bool holds = server_script_holds(instance, &script->invariants.items[i]);
+        if (!instance->mistake.found) {
+            instance->starts_false[i] = !holds;
+        } else if (!instance->is_lost) {
+            instance->mistake.found = false;
+            text_clear(&instance->mistake.message);
         }
     }
 }
 
-static void create_model(struct server_script *live) {
-    struct sql_script *script = &live->script;
-    live->schema = (struct sql_schema){.values = &script->values};
-    live->server = sql_server_without_tables(script, &live->schema, &live->mistake);
+static void create_model(struct server_script *instance) {
+    struct sql_script *script = &instance->script;
+    instance->schema = (struct sql_schema){.values = &script->values};
+    instance->server = sql_server_without_tables(script, &instance->schema, &instance->mistake);
 }
 
-static void unload(struct server_script *live) {
-    for (size_t i = 0; i < live->options.count; i++) {
-        mem_free(live->options.items[i]);
+static void unload(struct server_script *instance) {
+    for (size_t i = 0; i < instance->options.count; i++) {
+        mem_free(instance->options.items[i]);
     }
-    vector_free(&live->options);
-    server_state_free(&live->inherited);
-    text_free(&live->settings);
-    text_free(&live->notes);
-    server_script_disconnect(live);
-    if (live->server.script != NULL) {
-        sql_server_free(&live->server);
+    vector_free(&instance->options);
+    server_state_free(&instance->inherited);
+    text_free(&instance->settings);
+    text_free(&instance->notes);
+    server_script_disconnect(instance);
+    if (instance->server.script != NULL) {
+        sql_server_free(&instance->server);
     }
-    sql_arena_free(&live->schema.arena);
+    sql_arena_free(&instance->schema.arena);
 }
 
-bool server_script_load(struct server_script *live, const struct cc_ops *algorithm, const void *options) {
-    unload(live);
-    create_model(live);
-    if (live->script.is_spec) {
-        sql_refuse(&live->mistake, (struct sql_place){0}, "--on does not take a spec of the isolation tester");
+bool server_script_load(struct server_script *instance, const struct cc_ops *algorithm, const void *options) {
+    unload(instance);
+    create_model(instance);
+    if (instance->script.is_spec) {
+        sql_refuse(&instance->mistake, (struct sql_place){0}, "--on does not take a spec of the isolation tester");
     }
 
-    enum sql_dialect written = live->script.values.dialect;
-    enum sql_dialect served = live->target->driver->dialect;
+    enum sql_dialect written = instance->script.values.dialect;
+    enum sql_dialect served = instance->target->driver->dialect;
     bool are_both_innodb = sql_is_innodb(written) && sql_is_innodb(served);
     if (written != served && !are_both_innodb) {
-        sql_refuse(&live->mistake, (struct sql_place){0}, "%s is no model of %s. Choose the algorithm %s",
-                   algorithm->name, text_string(&live->target->version), server_algorithm(live->target));
+        sql_refuse(&instance->mistake, (struct sql_place){0}, "%s is no model of %s. Choose the algorithm %s",
+                   algorithm->name, text_string(&instance->target->version), server_algorithm(instance->target));
     }
-    if (!passes_fence(live)) {
+    if (!passes_fence(instance)) {
         return false;
     }
 
-    fill_scratch(live, algorithm, options);
-    prepare_audit(live);
-    find_false_invariants(live);
-    return !live->mistake.found;
+    fill_scratch(instance, algorithm, options);
+    prepare_audit(instance);
+    find_false_invariants(instance);
+    return !instance->mistake.found;
 }
 
 /* ---- After the set-up ---- */
 
-bool server_script_goes_on(const struct server_script *live) {
-    if (live->mistake.found || server_interrupted()) {
+bool server_script_goes_on(const struct server_script *instance) {
+    if (instance->mistake.found || server_interrupted()) {
         return false;
     }
-    return live->until_ns == 0 || server_now_ns() < live->until_ns;
+    return instance->until_ns == 0 || server_now_ns() < instance->until_ns;
 }
 
-struct server_link *server_script_connect(struct server_script *live) {
-    struct server_link *link = connect_bare(live);
+struct server_link *server_script_connect(struct server_script *instance) {
+    struct server_link *link = connect_bare(instance);
     if (link != NULL) {
-        make_client(live, link);
+        make_client(instance, link);
     }
-    if (live->mistake.found) {
+    if (instance->mistake.found) {
         server_disconnect(link);
         return NULL;
     }
     return link;
 }
 
-struct server_link *server_script_connect_own(struct server_script *live) {
-    struct server_link *link = server_script_connect(live);
+struct server_link *server_script_connect_own(struct server_script *instance) {
+    struct server_link *link = server_script_connect(instance);
     if (link != NULL) {
         server_settings_lift_timeouts(link);
     }
     return link;
 }
 
-void server_script_disconnect(struct server_script *live) {
-    server_disconnect(live->link);
-    live->link = NULL;
+void server_script_disconnect(struct server_script *instance) {
+    server_disconnect(instance->link);
+    instance->link = NULL;
 }
 
-void server_script_print_notes(const struct server_script *live) {
-    for (const char *line = text_string(&live->notes); *line != '\0'; line = strchr(line, '\n') + 1) {
+void server_script_print_notes(const struct server_script *instance) {
+    for (const char *line = text_string(&instance->notes); *line != '\0'; line = strchr(line, '\n') + 1) {
         fprintf(stderr, "ccsim: note: %.*s\n", (int)strcspn(line, "\n"), line);
     }
 }
@@ -358,20 +363,20 @@ static bool is_all_true(const struct server_answer *answer) {
     return true;
 }
 
-bool server_script_holds(struct server_script *live, const struct sql_invariant *invariant) {
+bool server_script_holds(struct server_script *instance, const struct sql_invariant *invariant) {
     struct sql_session session;
     SCOPED_TEXT(sql);
-    sql_session_init(&session, &live->server, 0);
-    bool is_sent = server_client_start(&session, invariant->statement, live->link, &sql) == SERVER_SENDS;
+    sql_session_init(&session, &instance->server, 0);
+    bool is_sent = server_client_start(&session, invariant->statement, instance->link, &sql) == SERVER_SENDS;
     if (is_sent) {
-        send_alone(live, &session, invariant->statement, text_string(&sql));
+        send_alone(instance, &session, invariant->statement, text_string(&sql));
     }
     sql_session_free(&session);
-    return is_sent && is_all_true(&live->link->answer);
+    return is_sent && is_all_true(&instance->link->answer);
 }
 
-void server_script_free(struct server_script *live) {
-    unload(live);
-    sql_script_free(&live->script);
-    text_free(&live->mistake.message);
+void server_script_free(struct server_script *instance) {
+    unload(instance);
+    sql_script_free(&instance->script);
+    text_free(&instance->mistake.message);
 }

@@ -9,6 +9,7 @@
 
 struct cc_ops;
 
+/* An *instance* of a script: its statements, and the state that they have on one target. */
 struct server_script {
     /* The caller sets these six. It reads the script verbatim. */
     const struct server_target *target;
@@ -35,20 +36,20 @@ struct server_script {
 };
 
 /* Calls server_consent_obtain. A command must admit the user's script before it loads that script or a variant of it. */
-bool server_script_admit(struct server_script *live, struct server_target *target, const struct server_file *files,
+bool server_script_admit(struct server_script *instance, struct server_target *target, const struct server_file *files,
                          size_t file_count);
 /* Empties the scratch, and runs the set-up, or restores its template. It may be called again. */
-bool server_script_load(struct server_script *live, const struct cc_ops *algorithm, const void *options);
+bool server_script_load(struct server_script *instance, const struct cc_ops *algorithm, const void *options);
 /* False after a mistake, an interruption or `until_ns`. */
-bool server_script_goes_on(const struct server_script *live);
-void server_script_free(struct server_script *live);
-struct server_link *server_script_connect(struct server_script *live); /* connects a client; NULL after a mistake */
+bool server_script_goes_on(const struct server_script *instance);
+void server_script_free(struct server_script *instance);
+struct server_link *server_script_connect(struct server_script *instance); /* connects a client; NULL after a mistake */
 /* Connects like a client, but without timeouts. For ccsim's own work. */
-struct server_link *server_script_connect_own(struct server_script *live);
-void server_script_disconnect(struct server_script *live); /* closes live->link */
-void server_script_print_notes(const struct server_script *live);
-bool server_script_holds(struct server_script *live, const struct sql_invariant *invariant);
-/* If the link's latest answer is an error, records it in live->mistake. */
-void server_script_take_error(struct server_script *live, const struct server_link *link, struct sql_place place);
+struct server_link *server_script_connect_own(struct server_script *instance);
+void server_script_disconnect(struct server_script *instance); /* closes instance->link */
+void server_script_print_notes(const struct server_script *instance);
+bool server_script_holds(struct server_script *instance, const struct sql_invariant *invariant);
+/* If the link's latest answer is an error, records it in instance->mistake. */
+void server_script_take_error(struct server_script *instance, const struct server_link *link, struct sql_place place);
 
 #endif

@@ -146,7 +146,7 @@ struct server_names server_claim_leftovers(const struct server_target *target, b
     }
 
     struct server_names leftovers = {0};
-    if (server_pause(SECOND_LOOK_MS, (struct server_patience){0})) {
+    if (server_pause(SECOND_LOOK_MS, (struct server_deadline){0})) {
         leftovers = look(target, query, &suspects);
     }
     server_names_free(&suspects);

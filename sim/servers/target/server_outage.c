@@ -17,9 +17,9 @@ bool server_outage_wait(const struct server_target *target, int seconds) {
         return true;
     }
 
-    struct server_patience patience = {.until_ns = server_now_ns() + seconds * SERVER_SECOND_NS};
+    struct server_deadline deadline = {.until_ns = server_now_ns() + seconds * SERVER_SECOND_NS};
     while (!accepts_connection(target)) {
-        if (!server_pause(RETRY_MS, patience)) {
+        if (!server_pause(RETRY_MS, deadline)) {
             return false;
         }
     }

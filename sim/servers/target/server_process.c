@@ -148,7 +148,7 @@ static bool redirect_to_log(void) {
 
 /* Changing the user clears the signal that a child gets when its parent dies. So that signal is set after the
  * change. */
-static _Noreturn void become(const struct server_process *server, pid_t parent, char **words) {
+static _Noreturn void exec_in_child(const struct server_process *server, pid_t parent, char **words) {
     if (!drop_root() || chdir(server->folder) != 0 || !redirect_to_log()) {
         perror("ccsim: the server's user cannot work in its folder");
         _exit(1);
@@ -209,7 +209,7 @@ static bool spawn(struct server_process *server, char *program, const char *comm
     pid_t parent = getpid();
     pid_t process = fork();
     if (process == 0) {
-        become(server, parent, words);
+        exec_in_child(server, parent, words);
     }
     server->process = MAX(process, 0);
     return process > 0;
@@ -258,7 +258,7 @@ static void explain_failure(const struct server_process *server, const char *pro
 static bool is_ready(const struct server_process *server, const char *url) {
     SCOPED_TEXT(error);
     struct server_address address = {.url = url, .is_temporary = true};
-    struct server_link *link = server_link_open(server->driver, &address, (struct server_patience){0}, &error);
+    struct server_link *link = server_link_open(server->driver, &address, (struct server_deadline){0}, &error);
     if (link != NULL) {
         server_disconnect(link);
         return true;
@@ -284,18 +284,18 @@ static void make_url(const struct server_process *server, struct text *url) {
              server->folder);
 }
 
-static bool await_success(struct server_process *server, struct server_patience patience) {
+static bool await_success(struct server_process *server, struct server_deadline deadline) {
     int status = 1;
     while (!has_ended(server, &status)) {
-        if (!server_pause(EXIT_POLL_MS, patience)) {
+        if (!server_pause(EXIT_POLL_MS, deadline)) {
             return false;
         }
     }
     return status == 0;
 }
 
-static bool await_readiness(struct server_process *server, const char *url, struct server_patience patience) {
-    while (!has_ended(server, NULL) && server_pause(READY_POLL_MS, patience)) {
+static bool await_readiness(struct server_process *server, const char *url, struct server_deadline deadline) {
+    while (!has_ended(server, NULL) && server_pause(READY_POLL_MS, deadline)) {
         if (is_ready(server, url)) {
             return true;
         }
@@ -311,13 +311,13 @@ bool server_process_start(struct server_process *server, size_t connections, str
     }
     make_url(server, url);
 
-    struct server_patience patience = {.until_ns = server_now_ns() + START_SECONDS * SERVER_SECOND_NS};
-    if (!spawn(server, prepare, product->prepare, 0) || !await_success(server, patience)) {
+    struct server_deadline deadline = {.until_ns = server_now_ns() + START_SECONDS * SERVER_SECOND_NS};
+    if (!spawn(server, prepare, product->prepare, 0) || !await_success(server, deadline)) {
         explain_failure(server, prepare, error);
         return false;
     }
 
-    if (!spawn(server, serve, product->serve, connections) || !await_readiness(server, url->bytes, patience)) {
+    if (!spawn(server, serve, product->serve, connections) || !await_readiness(server, url->bytes, deadline)) {
         explain_failure(server, serve, error);
         return false;
     }
@@ -336,16 +336,16 @@ void server_process_stop(struct server_process *server) {
     bool has_group = kill(group, 0) == 0;
     kill(has_group ? group : leader, products[server->driver->dialect].stop_signal);
 
-    struct server_patience patience = {.until_ns = server_now_ns() + STOP_SECONDS * SERVER_SECOND_NS,
+    struct server_deadline deadline = {.until_ns = server_now_ns() + STOP_SECONDS * SERVER_SECOND_NS,
                                        .cleans_up = true};
     while (!has_ended(server, NULL)) {
-        if (!server_pause(STOP_POLL_MS, patience)) {
+        if (!server_pause(STOP_POLL_MS, deadline)) {
             kill(leader, SIGKILL);
         }
     }
 
     while (waitpid(group, NULL, WNOHANG) >= 0) {
-        if (!server_pause(STOP_POLL_MS, patience)) {
+        if (!server_pause(STOP_POLL_MS, deadline)) {
             break;
         }
     }
@@ -375,10 +375,10 @@ static void stop_orphan(const char *folder, const struct server_product *product
 
     pid_t orphan = find_listener(probe, &address);
     if (orphan > 0) {
-        struct server_patience patience = {.until_ns = server_now_ns() + ORPHAN_SECONDS * SERVER_SECOND_NS};
+        struct server_deadline deadline = {.until_ns = server_now_ns() + ORPHAN_SECONDS * SERVER_SECOND_NS};
         kill(orphan, product->stop_signal);
         while (kill(orphan, 0) == 0) { /* it still exists */
-            if (!server_pause(EXIT_POLL_MS, patience)) {
+            if (!server_pause(EXIT_POLL_MS, deadline)) {
                 break;
             }
         }

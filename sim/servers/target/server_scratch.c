@@ -55,7 +55,7 @@ static void end_listed(const struct server_target *target, struct server_link *l
             }
         }
         server_names_free(&ids);
-    } while (server_pause(RETRY_MS, link->patience));
+    } while (server_pause(RETRY_MS, link->deadline));
 }
 
 /* Only the login role may end its connections. A superuser also ends those of visitors, which block DROP DATABASE. */

@@ -19,7 +19,7 @@ enum { CLEANUP_SECONDS = 30, RESERVED_CONNECTIONS = 8 };
 /* ---- Connections ---- */
 
 static struct server_link *open_link(const struct server_target *target, const char *database, const char *role,
-                                     struct server_patience patience, struct text *error) {
+                                     struct server_deadline deadline, struct text *error) {
     char name[64];
     snprintf(name, sizeof name, "%s%s", target->scratch, role);
     const char *password = target->control != NULL ? target->control->password : NULL;
@@ -28,12 +28,12 @@ static struct server_link *open_link(const struct server_target *target, const c
                                      .name = name,
                                      .password = password,
                                      .is_temporary = target->server.process != 0};
-    return server_link_open(target->driver, &address, patience, error);
+    return server_link_open(target->driver, &address, deadline, error);
 }
 
 /* Runs a statement on a new link, which may be NULL. Returns the link, or closes it and returns NULL after an error. */
-static struct server_link *prepared(const struct server_target *target, struct server_link *link, const char *sql,
-                                    struct text *error) {
+static struct server_link *run_or_close(const struct server_target *target, struct server_link *link, const char *sql,
+                                        struct text *error) {
     if (link != NULL && !server_ask(link, sql, target->scratch)) {
         text_add(error, "cannot connect: %s %s", link->answer.code, text_string(&link->answer.message));
         server_disconnect(link);
@@ -51,46 +51,46 @@ static const char postgres_basics[] =
 struct server_link *server_connect(const struct server_target *target, bool in_scratch, struct text *error) {
     in_scratch = in_scratch && !target->order.existing_tables;
     const char *database = in_scratch && !target->is_schema ? target->scratch : NULL;
-    struct server_link *link = open_link(target, database, " client", (struct server_patience){0}, error);
+    struct server_link *link = open_link(target, database, " client", (struct server_deadline){0}, error);
     if (target->driver == &server_postgres) {
-        link = prepared(target, link, postgres_basics, error);
+        link = run_or_close(target, link, postgres_basics, error);
     }
     if (in_scratch && target->is_schema) {
-        return prepared(target, link, "SET search_path = @", error);
+        return run_or_close(target, link, "SET search_path = @", error);
     }
     if (!sql_is_innodb(target->driver->dialect)) {
         return link;
     }
 
-    link = prepared(target, link, mysql_basics, error);
+    link = run_or_close(target, link, mysql_basics, error);
     if (in_scratch) {
         return link;
     }
 
     /* A connection outside the scratch database takes a named lock, by which ccsim can recognise it later. The lock has
      * a side effect: MySQL then reports some deadlocks of table locks, which it otherwise resolves by a retry. */
-    return prepared(target, link, "DO get_lock(concat('@_', connection_id()), 0)", error);
+    return run_or_close(target, link, "DO get_lock(concat('@_', connection_id()), 0)", error);
 }
 
-static struct server_link *prepared_aside(const struct server_target *target, struct server_link *link,
-                                          struct text *error) {
+static struct server_link *prepare_aside(const struct server_target *target, struct server_link *link,
+                                         struct text *error) {
     if (target->driver == &server_postgres) {
-        return prepared(target, link, "SET statement_timeout = 0; SET lock_timeout = 0", error);
+        return run_or_close(target, link, "SET statement_timeout = 0; SET lock_timeout = 0", error);
     }
     if (sql_is_innodb(target->driver->dialect)) {
-        return prepared(target, link, mysql_basics, error);
+        return run_or_close(target, link, mysql_basics, error);
     }
     return link;
 }
 
 struct server_link *server_connect_aside(const struct server_target *target, bool cleans_up, struct text *error) {
-    struct server_patience patience = {.cleans_up = cleans_up};
+    struct server_deadline deadline = {.cleans_up = cleans_up};
     if (cleans_up) {
-        patience.until_ns = server_now_ns() + CLEANUP_SECONDS * SERVER_SECOND_NS;
+        deadline.until_ns = server_now_ns() + CLEANUP_SECONDS * SERVER_SECOND_NS;
     }
 
-    struct server_link *link = open_link(target, NULL, "", patience, error);
-    return prepared_aside(target, link, error);
+    struct server_link *link = open_link(target, NULL, "", deadline, error);
+    return prepare_aside(target, link, error);
 }
 
 /* ---- Opening and closing ---- */
@@ -224,12 +224,12 @@ static void allow_many_files(void) {
 
 /* A pooler would hand a connection with changed settings to the application. So the server is identified first. */
 static bool open_control(struct server_target *target, struct text *error) {
-    target->control = open_link(target, NULL, "", (struct server_patience){0}, error);
+    target->control = open_link(target, NULL, "", (struct server_deadline){0}, error);
     if (target->control == NULL || !identify(target, error)) {
         return false;
     }
 
-    target->control = prepared_aside(target, target->control, error);
+    target->control = prepare_aside(target, target->control, error);
     return target->control != NULL;
 }
 
