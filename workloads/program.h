@@ -36,12 +36,10 @@ static inline void step_update(struct step *step, struct table *table, int64_t k
 
 /* Fills a plain read, or an update that adds 1. Needs no branch, which the CPU would often mispredict. */
 static inline void step_read_or_increment(struct step *step, struct table *table, int64_t key, bool increment) {
-    *step = (struct step){.kind = increment ? STEP_UPDATE : STEP_SELECT,
-                          .table = table,
-                          .first = key,
-                          .last = key,
-                          .value = increment ? VALUE_ADD : VALUE_SET,
-                          .operand = increment};
+    enum step_kind kind = increment ? STEP_UPDATE : STEP_SELECT;
+    enum step_value value = increment ? VALUE_ADD : VALUE_SET;
+    int64_t operand = increment ? 1 : 0;
+    *step = (struct step){.kind = kind, .table = table, .first = key, .last = key, .value = value, .operand = operand};
 }
 
 /* `think` must outlive the transaction, so keep it in the workload's state. */
@@ -52,6 +50,9 @@ static inline void step_think(struct step *step, const struct distribution *thin
 static inline void step_end(struct step *step, bool rollback) {
     *step = (struct step){.kind = rollback ? STEP_ROLLBACK : STEP_COMMIT};
 }
+
+static inline void step_end_commit(struct step *step) { *step = (struct step){.kind = STEP_COMMIT}; }
+static inline void step_end_rollback(struct step *step) { *step = (struct step){.kind = STEP_ROLLBACK}; }
 
 /* Returns the value of the reply's only row. */
 static inline int64_t reply_value(const struct reply *reply) {
@@ -88,13 +89,23 @@ static inline uint64_t stream_whole(struct stream *stream) { return stream_bits(
 static inline uint64_t chance_limit(double probability) {
     double limit = probability * 0x1p53;
     int64_t whole = (int64_t)limit;
-    return (uint64_t)(whole + ((double)whole < limit));
+    if ((double)whole < limit) {
+        whole++;
+    }
+    return (uint64_t)whole;
 }
 
 /* ---- Helpers for audits ---- */
 
 static inline const struct record *dense_record(const struct table *table, int64_t key) {
     return (const struct record *)(const void *)(table->dense + (size_t)(key - table->first_key) * table->stride);
+}
+
+/* Call it before you add a finding to the message. It puts a semicolon behind an earlier finding. */
+static inline void audit_separate_finding(struct workload_audit *audit) {
+    if (audit->message.length > 0) {
+        text_add(&audit->message, "; ");
+    }
 }
 
 /* Audits a table of counters that start at 0: their sum must equal the number of committed increments. `level` is
@@ -106,6 +117,7 @@ static inline void audit_increments(struct workload_audit *audit, const struct t
     audit->lost_updates_known = true;
     audit->lost_updates = missing > 0 ? (uint64_t)missing : 0;
     audit->verdict = missing == 0 ? AUDIT_OK : AUDIT_BROKEN;
+
     if (missing > 0) {
         text_add(&audit->message,
                  "%" PRId64 " of %" PRIu64 " committed increments were lost: the rows of %s add up to %" PRId64,

@@ -95,8 +95,9 @@ static void bank_load(void *memory, const void *values, struct store *store, str
     (void)stream;
     struct bank_state *state = memory;
     state->options = *(const struct bank_options *)values;
+
     int64_t rows = state->options.rows;
-    state->accounts = store_add_table(store, "accounts", PROGRAM_FIRST_KEY, rows, INITIAL_BALANCE, false);
+    state->accounts = store_add_table(store, "accounts", PROGRAM_FIRST_KEY, rows, INITIAL_BALANCE, /* absent */ false);
     state->ledger.total = rows * INITIAL_BALANCE;
     if (state->options.theta > 0) {
         zipf_init(&state->zipf, (uint64_t)rows, state->options.theta);
@@ -110,6 +111,7 @@ static void draw_pair(const struct bank_state *state, struct stream *stream, uin
         stream_distinct(stream, (uint64_t)state->options.rows, pair, 2);
         return;
     }
+
     pair[0] = zipf_draw(&state->zipf, stream);
     for (int i = 0; i < UNLUCKY_DRAWS_MAX; i++) {
         pair[1] = zipf_draw(&state->zipf, stream);
@@ -117,21 +119,30 @@ static void draw_pair(const struct bank_state *state, struct stream *stream, uin
             return;
         }
     }
-    pair[1] = pair[0] == 0;
+    pair[1] = pair[0] == 0 ? 1 : 0;
 }
 
 static void bank_draw(void *memory, const struct draw *draw, void *values) {
     const struct bank_state *state = memory;
     const struct bank_options *o = &state->options;
     struct bank_arguments *a = values;
+
     uint64_t pair[2]; /* the payer's and the payee's account */
     draw_pair(state, draw->stream, pair);
     a->amount = (int8_t)(1 + stream_below(draw->stream, AMOUNT_MAX));
     a->rollback = stream_chance(draw->stream, o->rollback);
     a->is_audit = stream_chance(draw->stream, o->audit_fraction);
-    a->source = o->order == ORDER_BY_ID && pair[0] > pair[1];
-    for (int i = 0; i < 2; i++) {
-        a->account[i] = (uint32_t)(pair[i ^ a->source] + PROGRAM_FIRST_KEY);
+
+    uint32_t payer = (uint32_t)(pair[0] + PROGRAM_FIRST_KEY);
+    uint32_t payee = (uint32_t)(pair[1] + PROGRAM_FIRST_KEY);
+    if (o->order == ORDER_BY_ID && payee < payer) {
+        a->account[0] = payee;
+        a->account[1] = payer;
+        a->source = 1;
+    } else {
+        a->account[0] = payer;
+        a->account[1] = payee;
+        a->source = 0;
     }
 }
 
@@ -183,7 +194,7 @@ static void decide(const struct bank_state *state, const struct bank_arguments *
                    struct step *step) {
     const struct bank_options *o = &state->options;
     if (o->overdraft == OVERDRAFT_REFUSED && r->seen[a->source] < a->amount) {
-        step_end(step, true);
+        step_end_rollback(step);
     } else if (!distribution_is_zero(&o->app_time)) {
         r->stage = STAGE_WRITE;
         step_think(step, &o->app_time);
@@ -196,18 +207,21 @@ static void decide(const struct bank_state *state, const struct bank_arguments *
 /* Whether the last update skipped the payer's account because its balance was too low. */
 static bool was_refused(const struct bank_state *state, const struct bank_arguments *a, int which,
                         const struct reply *reply) {
-    return state->options.access == ACCESS_INCREMENT && state->options.overdraft == OVERDRAFT_REFUSED &&
-           which == a->source && reply->count == 0;
+    const struct bank_options *o = &state->options;
+    bool tests_balance = o->access == ACCESS_INCREMENT && o->overdraft == OVERDRAFT_REFUSED && which == a->source;
+    return tests_balance && reply->count == 0;
 }
 
 static void bank_next(void *memory, const void *values, void *registers, const struct reply *reply, struct step *step) {
     const struct bank_state *state = memory;
     const struct bank_arguments *a = values;
     struct bank_registers *r = registers;
+
     if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
-        step_end(step, true);
+        step_end_rollback(step);
         return;
     }
+
     switch ((enum stage)r->stage) {
     case STAGE_BEGIN: begin(state, a, r, step); break;
     case STAGE_READ:
@@ -225,7 +239,7 @@ static void bank_next(void *memory, const void *values, void *registers, const s
         break;
     case STAGE_WRITE_NEXT:
         if (was_refused(state, a, 0, reply)) {
-            step_end(step, true);
+            step_end_rollback(step);
             break;
         }
         r->stage = STAGE_END;
@@ -243,6 +257,7 @@ static uint64_t bank_remaining(const void *memory, const void *values, const voi
     const struct bank_state *state = memory;
     const struct bank_arguments *a = values;
     const struct bank_registers *r = registers;
+
     switch ((enum stage)r->stage) {
     case STAGE_BEGIN: return a->is_audit ? (uint64_t)state->options.rows : 2;
     case STAGE_READ:
@@ -276,6 +291,7 @@ static size_t bank_footprint(const void *memory, const void *values, struct foot
     const struct bank_state *state = memory;
     const struct bank_arguments *a = values;
     struct footprint footprint = {.items = out, .capacity = most};
+
     if (a->is_audit) {
         footprint_add(&footprint, (struct footprint_item){.table = state->accounts,
                                                           .key = PROGRAM_FIRST_KEY,
@@ -283,6 +299,7 @@ static size_t bank_footprint(const void *memory, const void *values, struct foot
                                                           .scan = true});
         return footprint.count;
     }
+
     for (int i = 0; i < 2; i++) {
         footprint_add_row(&footprint, state->accounts, a->account[i], FOOTPRINT_WRITE);
     }
@@ -302,8 +319,8 @@ static void bank_committed(void *memory, const void *values, const void *registe
 static void bank_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
     (void)store;
     const struct bank_state *state = memory;
-    ledger_audit(&state->ledger, state->accounts->committed_sum,
-                 state->options.access == ACCESS_INCREMENT ? LEVEL_RC : LEVEL_SI, "audits", audit);
+    enum level transfer_level = state->options.access == ACCESS_INCREMENT ? LEVEL_RC : LEVEL_SI;
+    ledger_audit(&state->ledger, state->accounts->committed_sum, (int)transfer_level, "audits", audit);
 }
 
 const struct workload_ops workload_bank = {

@@ -19,6 +19,7 @@
 #include "sim/core/base/memory.h"
 
 enum { DOCTORS_MAX = 1000, SHIFTS_MAX = 1000000 };
+enum { OFF_CALL = 0, ON_CALL = 1 }; /* the values of a doctor's row */
 
 enum access { ACCESS_READ, ACCESS_FOR_UPDATE };
 
@@ -74,8 +75,10 @@ static void doctors_load(void *memory, const void *values, struct store *store, 
     (void)stream;
     struct doctors_state *state = memory;
     state->options = *(const struct doctors_options *)values;
-    int64_t shifts = state->options.shifts, rows = shifts * state->options.doctors;
-    state->doctors = store_add_table(store, "doctors", PROGRAM_FIRST_KEY, rows, 1, false);
+
+    int64_t shifts = state->options.shifts;
+    int64_t rows = shifts * state->options.doctors;
+    state->doctors = store_add_table(store, "doctors", PROGRAM_FIRST_KEY, rows, ON_CALL, /* absent */ false);
     zipf_init(&state->zipf, (uint64_t)shifts, state->options.theta);
     state->off_call = mem_new((size_t)rows, sizeof *state->off_call);
     state->absent = mem_new((size_t)shifts, sizeof *state->absent);
@@ -101,11 +104,11 @@ static int64_t first_of_shift(const struct doctors_state *state, const struct do
     return PROGRAM_FIRST_KEY + a->shift * state->options.doctors;
 }
 
-static void put_on_call(const struct doctors_state *state, const struct doctors_arguments *a, bool on_call,
-                        struct doctors_registers *r, struct step *step) {
-    step_update(step, state->doctors, first_of_shift(state, a) + a->doctor, VALUE_SET, on_call);
-    if (on_call) {
-        step->condition = (struct condition){.operator= CONDITION_EQ, .constant = 0};
+static void write_doctor(const struct doctors_state *state, const struct doctors_arguments *a, int64_t status,
+                         struct doctors_registers *r, struct step *step) {
+    step_update(step, state->doctors, first_of_shift(state, a) + a->doctor, VALUE_SET, status);
+    if (status == ON_CALL) {
+        step->condition = (struct condition){.operator= CONDITION_EQ, .constant = OFF_CALL};
     }
     step->last_lock = true;
     r->stage = STAGE_END;
@@ -114,9 +117,10 @@ static void put_on_call(const struct doctors_state *state, const struct doctors_
 static void begin(const struct doctors_state *state, const struct doctors_arguments *a, struct doctors_registers *r,
                   struct step *step) {
     if (!a->leaves) {
-        put_on_call(state, a, true, r, step);
+        write_doctor(state, a, ON_CALL, r, step);
         return;
     }
+
     bool locked = state->options.access == ACCESS_FOR_UPDATE;
     step_select(step, state->doctors, first_of_shift(state, a), locked ? LOCKING_UPDATE : LOCKING_NONE);
     step->last += state->options.doctors - 1;
@@ -127,22 +131,23 @@ static void begin(const struct doctors_state *state, const struct doctors_argume
 /* Whether this doctor and at least one other doctor are on call. */
 static bool may_leave(const struct doctors_state *state, const struct doctors_arguments *a, const struct reply *reply) {
     int64_t key = first_of_shift(state, a) + a->doctor;
-    bool on_call = false;
     for (int64_t i = 0; i < reply->count; i++) {
-        on_call |= reply->rows[i].key == key && reply->rows[i].value == 1;
+        if (reply->rows[i].key == key && reply->rows[i].value == ON_CALL) {
+            return reply_sum(reply) > 1;
+        }
     }
-    return on_call && reply_sum(reply) > 1;
+    return false;
 }
 
 static void decide(const struct doctors_state *state, const struct doctors_arguments *a, struct doctors_registers *r,
                    const struct reply *reply, struct step *step) {
     if (!may_leave(state, a, reply)) {
-        step_end(step, true);
+        step_end_rollback(step);
     } else if (!distribution_is_zero(&state->options.app_time)) {
         r->stage = STAGE_WRITE;
         step_think(step, &state->options.app_time);
     } else {
-        put_on_call(state, a, false, r, step);
+        write_doctor(state, a, OFF_CALL, r, step);
     }
 }
 
@@ -151,14 +156,16 @@ static void doctors_next(void *memory, const void *values, void *registers, cons
     const struct doctors_state *state = memory;
     const struct doctors_arguments *a = values;
     struct doctors_registers *r = registers;
+
     if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
-        step_end(step, true);
+        step_end_rollback(step);
         return;
     }
+
     switch ((enum stage)r->stage) {
     case STAGE_BEGIN: begin(state, a, r, step); break;
     case STAGE_DECIDE: decide(state, a, r, reply, step); break;
-    case STAGE_WRITE: put_on_call(state, a, false, r, step); break;
+    case STAGE_WRITE: write_doctor(state, a, OFF_CALL, r, step); break;
     case STAGE_END: step_end(step, a->rollback || reply->count == 0); break;
     }
 }
@@ -166,7 +173,9 @@ static void doctors_next(void *memory, const void *values, void *registers, cons
 static uint64_t doctors_remaining(const void *memory, const void *values, const void *registers) {
     const struct doctors_state *state = memory;
     const struct doctors_arguments *a = values;
-    switch ((enum stage)((const struct doctors_registers *)registers)->stage) {
+    const struct doctors_registers *r = registers;
+
+    switch ((enum stage)r->stage) {
     case STAGE_BEGIN: return a->leaves ? (uint64_t)state->options.doctors : 1;
     case STAGE_DECIDE:
     case STAGE_WRITE: return 1;
@@ -197,6 +206,7 @@ static size_t doctors_footprint(const void *memory, const void *values, struct f
     const struct doctors_state *state = memory;
     const struct doctors_arguments *a = values;
     struct footprint footprint = {.items = out, .capacity = most};
+
     int64_t first = first_of_shift(state, a);
     if (a->leaves) {
         bool locked = state->options.access == ACCESS_FOR_UPDATE;
@@ -214,12 +224,20 @@ static void doctors_committed(void *memory, const void *values, const void *regi
     (void)registers;
     struct doctors_state *state = memory;
     const struct doctors_arguments *a = values;
+
     int64_t doctors = state->options.doctors;
     bool *off_call = &state->off_call[a->shift * doctors + a->doctor];
-    state->absent[a->shift] += a->leaves - *off_call;
+    if (a->leaves && !*off_call) {
+        state->absent[a->shift]++;
+    } else if (!a->leaves && *off_call) {
+        state->absent[a->shift]--;
+    }
     *off_call = a->leaves;
+
     if (a->leaves && state->absent[a->shift] == doctors) {
-        state->first = state->abandoned == 0 ? a->shift : state->first;
+        if (state->abandoned == 0) {
+            state->first = a->shift;
+        }
         state->abandoned++;
     }
 }

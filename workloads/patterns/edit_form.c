@@ -104,7 +104,8 @@ static void edit_form_load(void *memory, const void *values, struct store *store
     (void)stream;
     struct edit_form_state *state = memory;
     state->options = *(const struct edit_form_options *)values;
-    state->documents = store_add_table(store, "documents", PROGRAM_FIRST_KEY, state->options.rows, 0, false);
+    state->documents =
+        store_add_table(store, "documents", PROGRAM_FIRST_KEY, state->options.rows, 0, /* absent */ false);
     zipf_init(&state->zipf, (uint64_t)state->options.rows, state->options.theta);
 }
 
@@ -129,14 +130,24 @@ static void edit_form_draw(void *memory, const struct draw *draw, void *values) 
     const struct edit_form_options *o = &state->options;
     struct edit_form_arguments *a = values;
     const struct user *user = user_of(state, draw->terminal);
+
     uint64_t rank;
     draw_distinct(&state->zipf, draw->stream, &rank, 1);
     a->shift = (uint32_t)stream_below(draw->stream, (uint64_t)o->contents - 1);
     a->rollback = stream_chance(draw->stream, o->rollback);
+
     a->terminal = (uint32_t)draw->terminal;
     a->row = user->next == NEXT_ANOTHER ? (uint32_t)(rank + PROGRAM_FIRST_KEY) : user->row;
     a->seen = user->seen;
-    a->kind = draw->terminal == 0 || is_whole(o) ? KIND_EDIT : user->next == NEXT_SAVE ? KIND_SAVE : KIND_READ;
+
+    bool is_arrival = draw->terminal == 0;
+    if (is_arrival || is_whole(o)) {
+        a->kind = KIND_EDIT;
+    } else if (user->next == NEXT_SAVE) {
+        a->kind = KIND_SAVE;
+    } else {
+        a->kind = KIND_READ;
+    }
 }
 
 /* ---- The program ---- */
@@ -152,9 +163,11 @@ static void read_document(const struct edit_form_state *state, const struct edit
 static void save_document(const struct edit_form_state *state, const struct edit_form_arguments *a,
                           struct edit_form_registers *r, struct step *step) {
     const struct edit_form_options *o = &state->options;
-    int64_t version = r->seen / o->contents, content = r->seen % o->contents;
-    step_update(step, state->documents, a->row, VALUE_SET,
-                (version + 1) * o->contents + (content + 1 + a->shift) % o->contents);
+    int64_t version = r->seen / o->contents;
+    int64_t content = r->seen % o->contents;
+    int64_t new_content = (content + 1 + a->shift) % o->contents;
+    step_update(step, state->documents, a->row, VALUE_SET, (version + 1) * o->contents + new_content);
+
     if (o->protection == PROTECTION_VERSION) {
         step->condition = (struct condition){.operator= CONDITION_EQ, .constant = r->seen};
     } else if (o->protection == PROTECTION_COMPARE) {
@@ -166,8 +179,16 @@ static void save_document(const struct edit_form_state *state, const struct edit
 
 static void end_save(const struct edit_form_arguments *a, struct edit_form_registers *r, bool found,
                      struct step *step) {
-    r->outcome = !found ? OUTCOME_CONFLICT : a->rollback ? OUTCOME_CANCELLED : OUTCOME_OPEN;
-    step_end(step, r->outcome != OUTCOME_OPEN);
+    if (!found) {
+        r->outcome = OUTCOME_CONFLICT;
+        step_end_rollback(step);
+    } else if (a->rollback) {
+        r->outcome = OUTCOME_CANCELLED;
+        step_end_rollback(step);
+    } else {
+        r->outcome = OUTCOME_OPEN;
+        step_end_commit(step);
+    }
 }
 
 static void edit_form_next(void *memory, const void *values, void *registers, const struct reply *reply,
@@ -175,11 +196,13 @@ static void edit_form_next(void *memory, const void *values, void *registers, co
     const struct edit_form_state *state = memory;
     const struct edit_form_arguments *a = values;
     struct edit_form_registers *r = registers;
+
     if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
         r->outcome = OUTCOME_OPEN;
-        step_end(step, true);
+        step_end_rollback(step);
         return;
     }
+
     switch ((enum stage)r->stage) {
     case STAGE_BEGIN:
         if (a->kind == KIND_SAVE) {
@@ -192,7 +215,7 @@ static void edit_form_next(void *memory, const void *values, void *registers, co
     case STAGE_READ:
         r->seen = reply_value(reply);
         if (a->kind == KIND_READ) {
-            step_end(step, false);
+            step_end_commit(step);
         } else {
             r->stage = STAGE_EDITED;
             step_think(step, &state->options.editing);
@@ -207,7 +230,8 @@ static uint64_t edit_form_remaining(const void *memory, const void *values, cons
     (void)memory;
     const struct edit_form_arguments *a = values;
     const struct edit_form_registers *r = registers;
-    return r->stage == STAGE_BEGIN || (a->kind == KIND_EDIT && r->stage != STAGE_SAVED);
+    bool will_save = a->kind == KIND_EDIT && r->stage != STAGE_SAVED;
+    return r->stage == STAGE_BEGIN || will_save ? 1 : 0;
 }
 
 static enum declaration edit_form_declares(const void *memory, const void *values) {
@@ -246,7 +270,9 @@ static void edit_form_committed(void *memory, const void *values, const void *re
     (void)registers;
     struct edit_form_state *state = memory;
     const struct edit_form_arguments *a = values;
-    state->edits += a->kind != KIND_READ;
+    if (a->kind != KIND_READ) {
+        state->edits++;
+    }
 }
 
 /* Sets the user's next action. After a conflict, the user reads the same document again. A save that failed for
@@ -257,14 +283,15 @@ static const struct distribution *edit_form_ended(void *memory, const void *valu
     const struct edit_form_arguments *a = values;
     const struct edit_form_registers *r = registers;
     struct user *user = user_of(state, a->terminal);
-    bool over = committed || r->outcome == OUTCOME_CANCELLED;
+
     user->row = a->row;
     if (a->kind == KIND_READ && committed) {
         user->seen = r->seen;
         user->next = NEXT_SAVE;
         return &state->options.editing;
     }
-    if (over) {
+
+    if (committed || r->outcome == OUTCOME_CANCELLED) {
         user->next = NEXT_ANOTHER;
     } else if (a->kind != KIND_SAVE || r->outcome == OUTCOME_CONFLICT) {
         user->next = NEXT_AGAIN;
@@ -296,10 +323,12 @@ static int64_t add_up_versions(const struct edit_form_state *state) {
 static void edit_form_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
     (void)store;
     const struct edit_form_state *state = memory;
+
     int64_t missing = (int64_t)state->edits - add_up_versions(state);
     audit->verdict = missing == 0 ? AUDIT_OK : AUDIT_BROKEN;
     audit->level = LEVEL_RC;
     audit->lost_updates_known = true;
+
     if (missing > 0) {
         audit->level = (int)level_that_protects(&state->options);
         audit->lost_updates = (uint64_t)missing;

@@ -36,6 +36,8 @@
 #include "sim/core/base/memory.h"
 #include "workloads/program.h"
 
+#include <sys/param.h>
+
 enum claim { CLAIM_FOR_UPDATE, CLAIM_SKIP_LOCKED, CLAIM_NOWAIT, CLAIM_UPDATE_RETURNING, CLAIM_OPTIMISTIC };
 enum work { WORK_INSIDE, WORK_OUTSIDE };
 
@@ -89,7 +91,7 @@ struct job_queue_registers {
  * it is still flagged at the next check. A token is odd if its worker will crash. Only the audit uses that bit, to
  * count the jobs that were taken from live workers. */
 #define SEEN (INT64_C(1) << 62)
-enum { TERMINAL_BITS = 20 };
+enum { TERMINAL_BITS = 20, TOKEN_CRASHES = 1 };
 
 static const char *const claim_names[] = {"for_update",       "skip_locked", "nowait",
                                           "update_returning", "optimistic",  NULL};
@@ -131,10 +133,12 @@ static const struct option_table option_table = OPTION_TABLE(options, struct job
 static bool job_queue_check(const void *values, struct text *error) {
     const struct job_queue_options *o = values;
     bool leases = !distribution_is_zero(&o->lease);
+
     if (o->work == WORK_INSIDE && leases) {
         text_add(error, "lease has no effect with work = inside. Remove lease or set work = outside");
         return false;
     }
+
     if (o->work == WORK_OUTSIDE && o->crash > 0 && !leases) {
         text_add(error, "crash with work = outside needs a lease, or crashed jobs stay claimed forever. Set lease");
         return false;
@@ -146,7 +150,7 @@ static void job_queue_load(void *memory, const void *values, struct store *store
     (void)stream;
     struct job_queue_state *state = memory;
     state->options = *(const struct job_queue_options *)values;
-    state->jobs = store_add_table(store, "jobs", PROGRAM_FIRST_KEY, state->options.jobs, 0, false);
+    state->jobs = store_add_table(store, "jobs", PROGRAM_FIRST_KEY, state->options.jobs, 0, /* absent */ false);
     state->store = store;
     state->first_left = PROGRAM_FIRST_KEY;
     state->next_id = PROGRAM_FIRST_KEY + state->options.jobs;
@@ -181,24 +185,44 @@ static enum kind kind_of_terminal(const struct job_queue_options *o, uint64_t te
     return worker->job != 0 ? KIND_FINISH : KIND_CLAIM;
 }
 
+/* Returns a token that no other claim has. */
+static int64_t new_token(const struct draw *draw, bool crashes) {
+    uint64_t claim_id = draw->number << TERMINAL_BITS | draw->terminal;
+    int64_t token = (int64_t)(claim_id << 1);
+    return crashes ? token | TOKEN_CRASHES : token;
+}
+
 static void job_queue_draw(void *memory, const struct draw *draw, void *values) {
     struct job_queue_state *state = memory;
     const struct job_queue_options *o = &state->options;
     struct job_queue_arguments *a = values;
+
     bool arrives_to_post = stream_chance(draw->stream, o->post_fraction);
     bool crash = stream_chance(draw->stream, o->crash);
     const struct job_worker *worker = worker_of(state, draw->terminal);
-    enum kind kind = draw->terminal > 0 ? kind_of_terminal(o, draw->terminal, worker)
-                     : arrives_to_post  ? KIND_POST
-                                        : KIND_WORK;
+
+    bool is_client = draw->terminal > 0;
+    enum kind kind = KIND_WORK;
+    if (is_client) {
+        kind = kind_of_terminal(o, draw->terminal, worker);
+    } else if (arrives_to_post) {
+        kind = KIND_POST;
+    }
+    bool claims_job = kind == KIND_WORK || kind == KIND_CLAIM;
+
     CHECK(draw->terminal < UINT64_C(1) << TERMINAL_BITS);
     a->terminal = (uint32_t)draw->terminal;
     a->kind = (uint8_t)kind;
-    a->crash = crash && (kind == KIND_WORK || kind == KIND_CLAIM);
-    a->refill = draw->terminal > 0 && o->producers == 0;
-    a->job = kind == KIND_FINISH ? worker->job : 0;
-    a->token = kind == KIND_FINISH ? worker->token
-                                   : (int64_t)((draw->number << TERMINAL_BITS | draw->terminal) << 1 | a->crash);
+    a->crash = crash && claims_job;
+    a->refill = is_client && o->producers == 0;
+
+    if (kind == KIND_FINISH) {
+        a->job = worker->job;
+        a->token = worker->token;
+    } else {
+        a->job = 0;
+        a->token = new_token(draw, a->crash);
+    }
 }
 
 /* ---- Statements ---- */
@@ -207,10 +231,12 @@ static const struct condition waits = {.operator= CONDITION_EQ, .constant = 0};
 
 /* Returns the lowest id in the table, committed or not. Scans start there, as they would in an index. */
 static int64_t find_head(struct job_queue_state *state) {
-    int64_t head, behind = PROGRAM_FIRST_KEY + state->options.jobs;
+    int64_t head;
     store_next(state->store, state->jobs, state->first_left, NULL, &head);
+
     /* Do not advance first_left beyond the initial jobs, because later jobs may be inserted out of id order. */
-    state->first_left = head < behind ? head : behind;
+    int64_t first_later_job = PROGRAM_FIRST_KEY + state->options.jobs;
+    state->first_left = MIN(head, first_later_job);
     return head != INT64_MAX ? head : state->first_left;
 }
 
@@ -227,21 +253,26 @@ static void step_all(struct step *step, struct job_queue_state *state, enum step
 /* Fills the statement that claims the first waiting job. */
 static void claim_first(struct job_queue_state *state, const struct job_queue_arguments *a,
                         struct job_queue_registers *r, struct step *step) {
-    static const enum step_patience patiences[] = {[CLAIM_FOR_UPDATE] = PATIENCE_BLOCK,
-                                                   [CLAIM_SKIP_LOCKED] = PATIENCE_SKIP_LOCKED,
-                                                   [CLAIM_NOWAIT] = PATIENCE_NOWAIT,
-                                                   [CLAIM_UPDATE_RETURNING] = PATIENCE_BLOCK,
-                                                   [CLAIM_OPTIMISTIC] = PATIENCE_BLOCK};
-    enum claim claim = (enum claim)state->options.claim;
-    step_all(step, state, claim == CLAIM_UPDATE_RETURNING ? STEP_UPDATE : STEP_SELECT, waits);
+    step_all(step, state, STEP_SELECT, waits);
     step->limit = 1;
-    step->patience = patiences[claim];
-    r->stage = claim == CLAIM_OPTIMISTIC ? STAGE_FOUND : STAGE_TAKEN;
-    if (claim == CLAIM_UPDATE_RETURNING) {
+    r->stage = STAGE_TAKEN;
+
+    switch ((enum claim)state->options.claim) {
+    case CLAIM_FOR_UPDATE: step->locking = LOCKING_UPDATE; break;
+    case CLAIM_SKIP_LOCKED:
+        step->locking = LOCKING_UPDATE;
+        step->patience = PATIENCE_SKIP_LOCKED;
+        break;
+    case CLAIM_NOWAIT:
+        step->locking = LOCKING_UPDATE;
+        step->patience = PATIENCE_NOWAIT;
+        break;
+    case CLAIM_UPDATE_RETURNING:
+        step->kind = STEP_UPDATE;
         step->operand = a->token;
         step->last_lock = a->kind == KIND_CLAIM;
-    } else if (claim != CLAIM_OPTIMISTIC) {
-        step->locking = LOCKING_UPDATE;
+        break;
+    case CLAIM_OPTIMISTIC: r->stage = STAGE_FOUND; break;
     }
 }
 
@@ -298,15 +329,37 @@ static void begin(struct job_queue_state *state, const struct job_queue_argument
     }
 }
 
-/* Chooses the next step after a successful claim. */
-static void taken(const struct job_queue_state *state, const struct job_queue_arguments *a,
-                  struct job_queue_registers *r, struct step *step) {
+/* Tries to claim the job that the optimistic read has found. */
+static void after_optimistic_read(const struct job_queue_state *state, const struct job_queue_arguments *a,
+                                  struct job_queue_registers *r, const struct reply *reply, struct step *step) {
+    if (reply->count == 0) {
+        r->empty = true;
+        step_end_rollback(step);
+        return;
+    }
+
+    r->job = reply->rows[0].key;
+    r->stage = STAGE_TAKEN;
+    mark(state, a, r, step);
+    step->condition = waits;
+}
+
+static void after_claim(const struct job_queue_state *state, const struct job_queue_arguments *a,
+                        struct job_queue_registers *r, const struct reply *reply, struct step *step) {
+    if (reply->count == 0) {
+        /* If an optimistic read has found a job, the queue was not empty: another worker was faster. */
+        r->empty = r->job == 0;
+        step_end_rollback(step);
+        return;
+    }
+
+    r->job = reply->rows[0].key;
     bool is_marked = state->options.claim == CLAIM_UPDATE_RETURNING || state->options.claim == CLAIM_OPTIMISTIC;
     if (a->kind == KIND_WORK) {
         r->stage = STAGE_WORKED;
         step_think(step, &state->options.work_time);
     } else if (is_marked) {
-        step_end(step, false);
+        step_end_commit(step);
     } else {
         r->stage = STAGE_MARKED;
         mark(state, a, r, step);
@@ -317,7 +370,9 @@ static void taken(const struct job_queue_state *state, const struct job_queue_ar
 static int64_t count_alive(const struct reply *reply) {
     int64_t alive = 0;
     for (int64_t i = 0; i < reply->count; i++) {
-        alive += (reply->rows[i].value & 1) == 0;
+        if ((reply->rows[i].value & TOKEN_CRASHES) == 0) {
+            alive++;
+        }
     }
     return alive;
 }
@@ -327,36 +382,20 @@ static void job_queue_next(void *memory, const void *values, void *registers, co
     struct job_queue_state *state = memory;
     const struct job_queue_arguments *a = values;
     struct job_queue_registers *r = registers;
+
     if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
-        step_end(step, true);
+        step_end_rollback(step);
         return;
     }
+
     switch ((enum stage)r->stage) {
     case STAGE_BEGIN: begin(state, a, r, step); break;
-    case STAGE_FOUND:
-        if (reply->count == 0) {
-            r->empty = true;
-            step_end(step, true);
-            break;
-        }
-        r->job = reply->rows[0].key;
-        r->stage = STAGE_TAKEN;
-        mark(state, a, r, step);
-        step->condition = waits;
-        break;
-    case STAGE_TAKEN:
-        if (reply->count == 0) { /* no job waits, or another worker won the optimistic claim */
-            r->empty = r->job == 0;
-            step_end(step, true);
-            break;
-        }
-        r->job = reply->rows[0].key;
-        taken(state, a, r, step);
-        break;
-    case STAGE_MARKED: step_end(step, reply->count == 0); break;
+    case STAGE_FOUND: after_optimistic_read(state, a, r, reply, step); break;
+    case STAGE_TAKEN: after_claim(state, a, r, reply, step); break;
+    case STAGE_MARKED: step_end(step, /* rollback */ reply->count == 0); break;
     case STAGE_WORKED:
         if (a->crash) {
-            step_end(step, true);
+            step_end_rollback(step);
         } else {
             remove_job(state, a, r, step);
         }
@@ -366,14 +405,14 @@ static void job_queue_next(void *memory, const void *values, void *registers, co
         if (a->refill && r->count > 0) {
             post(state, r, step);
         } else {
-            step_end(step, false);
+            step_end_commit(step);
         }
         break;
     case STAGE_SEEN:
         r->count = count_alive(reply);
         mark_as_seen(state, r, step);
         break;
-    case STAGE_END: step_end(step, false); break;
+    case STAGE_END: step_end_commit(step); break;
     }
 }
 
@@ -383,8 +422,9 @@ static bool job_queue_writes_again(const void *memory, const void *values, const
     (void)memory;
     (void)table;
     (void)key;
-    return ((const struct job_queue_arguments *)values)->kind == KIND_WORK &&
-           ((const struct job_queue_registers *)registers)->stage == STAGE_TAKEN;
+    const struct job_queue_arguments *a = values;
+    const struct job_queue_registers *r = registers;
+    return a->kind == KIND_WORK && r->stage == STAGE_TAKEN;
 }
 
 /* Counts the rows that the transaction still has to access. A job is included until it is deleted or marked as
@@ -393,16 +433,19 @@ static uint64_t job_queue_remaining(const void *memory, const void *values, cons
     const struct job_queue_state *state = memory;
     const struct job_queue_arguments *a = values;
     const struct job_queue_registers *r = registers;
-    bool begins = r->stage == STAGE_BEGIN;
+    enum stage stage = (enum stage)r->stage;
+    if (stage == STAGE_END) {
+        return 0;
+    }
+
+    uint64_t new_jobs = a->refill ? 1 : 0;
+    uint64_t all_jobs = (uint64_t)state->jobs->committed_rows;
     switch ((enum kind)a->kind) {
     case KIND_WORK:
-    case KIND_FINISH: return r->stage == STAGE_END ? 0 : r->stage == STAGE_REMOVED ? a->refill : 1U + a->refill;
-    case KIND_CLAIM: return begins || r->stage == STAGE_FOUND || r->stage == STAGE_TAKEN;
-    case KIND_POST: return begins;
-    case KIND_GIVE_BACK:
-        return begins                   ? 2 * (uint64_t)state->jobs->committed_rows
-               : r->stage == STAGE_SEEN ? (uint64_t)state->jobs->committed_rows
-                                        : 0;
+    case KIND_FINISH: return stage == STAGE_REMOVED ? new_jobs : 1 + new_jobs;
+    case KIND_CLAIM: return stage == STAGE_MARKED ? 0 : 1;
+    case KIND_POST: return 1;
+    case KIND_GIVE_BACK: return stage == STAGE_BEGIN ? 2 * all_jobs : all_jobs;
     case KIND_COUNT: break;
     }
     return 0;
@@ -432,13 +475,20 @@ static void job_queue_committed(void *memory, const void *values, const void *re
     struct job_queue_state *state = memory;
     const struct job_queue_arguments *a = values;
     const struct job_queue_registers *r = registers;
-    if (a->kind == KIND_WORK || a->kind == KIND_FINISH) {
-        state->done += r->count > 0;
-        state->repeated += r->count == 0;
-        state->posted += a->refill && r->count > 0;
+
+    bool did_work = a->kind == KIND_WORK || a->kind == KIND_FINISH;
+    if (did_work && r->count == 0) {
+        state->repeated++;
+    } else if (did_work) {
+        state->done++;
+        if (a->refill) {
+            state->posted++;
+        }
+    } else if (a->kind == KIND_POST) {
+        state->posted++;
+    } else if (a->kind == KIND_GIVE_BACK) {
+        state->taken_away += (uint64_t)r->count;
     }
-    state->posted += a->kind == KIND_POST;
-    state->taken_away += a->kind == KIND_GIVE_BACK ? (uint64_t)r->count : 0;
 }
 
 /* Remembers the claimed job for the finish transaction. A worker that crashes forgets the job. */
@@ -453,18 +503,21 @@ static const struct distribution *job_queue_ended(void *memory, const void *valu
     struct job_queue_state *state = memory;
     const struct job_queue_arguments *a = values;
     const struct job_queue_registers *r = registers;
+
     if (a->kind == KIND_POST) {
         return &state->options.post_every;
     }
     if (a->kind == KIND_GIVE_BACK) {
         return &state->options.lease;
     }
+
     if (a->kind == KIND_CLAIM && committed) {
         return end_claim(state, a, r);
     }
     if (a->kind == KIND_FINISH && committed) {
         worker_of(state, a->terminal)->job = 0;
     }
+
     if (committed || r->stage == STAGE_WORKED) { /* the worker finished or crashed: no pause */
         return NULL;
     }
@@ -477,16 +530,21 @@ static void job_queue_audit(const void *memory, const struct store *store, struc
     int64_t removed = state->options.jobs + (int64_t)state->posted - state->jobs->committed_rows;
     audit->verdict = AUDIT_OK;
     audit->level = LEVEL_RC;
+
     if (removed != (int64_t)state->done) {
         audit->verdict = AUDIT_BROKEN;
         text_add(&audit->message, "%" PRId64 " jobs left the queue, but %" PRIu64 " were done", removed, state->done);
     }
+
     if (state->repeated > 0) {
         bool by_lease = audit->verdict == AUDIT_OK && state->repeated <= state->taken_away;
         audit->verdict = AUDIT_BROKEN;
-        audit->level = by_lease ? LEVEL_COUNT : LEVEL_RC; /* no level prevents an expired lease */
-        text_add(&audit->message, "%s%" PRIu64 " jobs were worked on twice%s", audit->message.length > 0 ? "; " : "",
-                 state->repeated, by_lease ? ": their lease ended before their work did" : "");
+        audit_separate_finding(audit);
+        text_add(&audit->message, "%" PRIu64 " jobs were worked on twice", state->repeated);
+        if (by_lease) {
+            audit->level = LEVEL_COUNT; /* no level prevents an expired lease */
+            text_add(&audit->message, ": their lease ended before their work did");
+        }
     }
 }
 

@@ -13,9 +13,14 @@ struct ledger {
 
 static inline void ledger_count_sum(struct ledger *ledger, int64_t sum) {
     ledger->sums++;
-    if (sum != ledger->total && ledger->wrong_sums++ == 0) {
+    if (sum == ledger->total) {
+        return;
+    }
+
+    if (ledger->wrong_sums == 0) {
         ledger->first_wrong_sum = sum;
     }
+    ledger->wrong_sums++;
 }
 
 /* `held` is the sum of the accounts at the end. `transfer_level` is the weakest isolation level at which the transfers
@@ -25,15 +30,16 @@ static inline void ledger_audit(const struct ledger *ledger, int64_t held, int t
     bool has_changed = held != ledger->total;
     audit->verdict = has_changed || ledger->wrong_sums > 0 ? AUDIT_BROKEN : AUDIT_OK;
     audit->level = has_changed ? transfer_level : LEVEL_SI;
+
     if (has_changed) {
         text_add(&audit->message, "the accounts hold %" PRId64 " in all instead of %" PRId64, held, ledger->total);
     }
     if (ledger->wrong_sums > 0) {
+        audit_separate_finding(audit);
         text_add(&audit->message,
-                 "%s%" PRIu64 " of %" PRIu64 " committed %s saw a wrong total, the first one %" PRId64
+                 "%" PRIu64 " of %" PRIu64 " committed %s saw a wrong total, the first one %" PRId64
                  " instead of %" PRId64,
-                 has_changed ? "; " : "", ledger->wrong_sums, ledger->sums, readers, ledger->first_wrong_sum,
-                 ledger->total);
+                 ledger->wrong_sums, ledger->sums, readers, ledger->first_wrong_sum, ledger->total);
     }
 }
 

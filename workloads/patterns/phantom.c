@@ -82,7 +82,8 @@ static void phantom_load(void *memory, const void *values, struct store *store, 
     struct phantom_state *state = memory;
     state->options = *(const struct phantom_options *)values;
     const struct phantom_options *o = &state->options;
-    state->items = store_add_table(store, "items", PROGRAM_FIRST_KEY, o->groups * o->keys, VALUE_MAX / 2, false);
+    state->items =
+        store_add_table(store, "items", PROGRAM_FIRST_KEY, o->groups * o->keys, VALUE_MAX / 2, /* absent */ false);
     zipf_init(&state->zipf, (uint64_t)o->groups, o->theta);
 }
 
@@ -90,13 +91,21 @@ static void phantom_draw(void *memory, const struct draw *draw, void *values) {
     const struct phantom_state *state = memory;
     const struct phantom_options *o = &state->options;
     struct phantom_arguments *a = values;
+
     a->group = (uint32_t)zipf_draw(&state->zipf, draw->stream);
     a->item = (uint32_t)stream_below(draw->stream, (uint64_t)o->keys);
     a->value = (uint8_t)(1 + stream_below(draw->stream, VALUE_MAX));
     a->rollback = stream_chance(draw->stream, o->rollback);
+
     bool sums = stream_chance(draw->stream, o->sum_fraction);
     bool inserts = stream_chance(draw->stream, o->insert_fraction);
-    a->type = sums ? TYPE_SUM : inserts ? TYPE_INSERT : TYPE_DELETE;
+    if (sums) {
+        a->type = TYPE_SUM;
+    } else if (inserts) {
+        a->type = TYPE_INSERT;
+    } else {
+        a->type = TYPE_DELETE;
+    }
 }
 
 static int64_t first_of_group(const struct phantom_state *state, const struct phantom_arguments *a) {
@@ -121,6 +130,7 @@ static void begin(const struct phantom_state *state, const struct phantom_argume
         add_up(state, a, r, step);
         return;
     }
+
     step_update(step, state->items, first_of_group(state, a) + a->item, VALUE_SET, a->value);
     step->kind = a->type == TYPE_INSERT ? STEP_INSERT : STEP_DELETE;
     step->last_lock = true;
@@ -142,10 +152,12 @@ static void phantom_next(void *memory, const void *values, void *registers, cons
     const struct phantom_state *state = memory;
     const struct phantom_arguments *a = values;
     struct phantom_registers *r = registers;
+
     if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
-        step_end(step, true);
+        step_end_rollback(step);
         return;
     }
+
     switch ((enum stage)r->stage) {
     case STAGE_BEGIN: begin(state, a, r, step); break;
     case STAGE_AGAIN:
@@ -171,7 +183,7 @@ static uint64_t phantom_remaining(const void *memory, const void *values, const 
     if (a->type == TYPE_SUM) {
         return (uint64_t)((state->options.repeats - r->times) * state->options.keys);
     }
-    return r->stage == STAGE_BEGIN;
+    return r->stage == STAGE_BEGIN ? 1 : 0;
 }
 
 static enum declaration phantom_declares(const void *memory, const void *values) {
@@ -200,6 +212,7 @@ static size_t phantom_footprint(const void *memory, const void *values, struct f
     const struct phantom_state *state = memory;
     const struct phantom_arguments *a = values;
     struct footprint footprint = {.items = out, .capacity = most};
+
     int64_t first = first_of_group(state, a);
     if (a->type == TYPE_SUM) {
         footprint_add(&footprint,
@@ -216,8 +229,13 @@ static void phantom_committed(void *memory, const void *values, const void *regi
     struct phantom_state *state = memory;
     const struct phantom_arguments *a = values;
     const struct phantom_registers *r = registers;
-    state->sums += a->type == TYPE_SUM;
-    state->changed_sums += r->changed;
+
+    if (a->type == TYPE_SUM) {
+        state->sums++;
+    }
+    if (r->changed) {
+        state->changed_sums++;
+    }
 }
 
 static void phantom_audit(const void *memory, const struct store *store, struct workload_audit *audit) {

@@ -20,6 +20,8 @@
 #include "workloads/patterns/ledger.h"
 #include "workloads/program.h"
 
+#include <sys/param.h>
+
 enum { INITIAL_BALANCE = 1000, AMOUNT_MAX = 100 };
 enum { TYPE_UPDATE, TYPE_REPORT, TYPE_COUNT };
 
@@ -89,7 +91,7 @@ static void report_load(void *memory, const void *values, struct store *store, s
     struct report_state *state = memory;
     state->options = *(const struct report_options *)values;
     int64_t rows = state->options.rows;
-    state->accounts = store_add_table(store, "accounts", PROGRAM_FIRST_KEY, rows, INITIAL_BALANCE, false);
+    state->accounts = store_add_table(store, "accounts", PROGRAM_FIRST_KEY, rows, INITIAL_BALANCE, /* absent */ false);
     state->ledger.total = rows * INITIAL_BALANCE;
     zipf_init(&state->zipf, (uint64_t)rows, state->options.theta);
 }
@@ -98,21 +100,28 @@ static void report_draw(void *memory, const struct draw *draw, void *values) {
     const struct report_state *state = memory;
     const struct report_options *o = &state->options;
     struct report_arguments *a = values;
+
     uint64_t pair[2]; /* payer, payee */
     draw_distinct(&state->zipf, draw->stream, pair, 2);
     int amount = (int)(1 + stream_below(draw->stream, AMOUNT_MAX));
     bool payer_first = pair[0] < pair[1];
-    a->account[0] = (uint32_t)(pair[!payer_first] + PROGRAM_FIRST_KEY);
-    a->account[1] = (uint32_t)(pair[payer_first] + PROGRAM_FIRST_KEY);
+    a->account[0] = (uint32_t)(MIN(pair[0], pair[1]) + PROGRAM_FIRST_KEY);
+    a->account[1] = (uint32_t)(MAX(pair[0], pair[1]) + PROGRAM_FIRST_KEY);
     a->gain = (int8_t)(payer_first ? -amount : amount);
+
     a->rollback = stream_chance(draw->stream, o->rollback);
     bool arrives_as_report = stream_chance(draw->stream, o->report_fraction);
-    a->is_report = draw->terminal > 0 ? draw->terminal <= (uint64_t)o->reporters : arrives_as_report;
+    if (draw->terminal > 0) {
+        a->is_report = draw->terminal <= (uint64_t)o->reporters;
+    } else {
+        a->is_report = arrives_as_report;
+    }
 }
 
 /* Returns the last key of the next chunk, after `read` accounts have been read. */
 static int64_t last_of_chunk(const struct report_options *o, int64_t read) {
-    return PROGRAM_FIRST_KEY - 1 + (o->rows - read <= o->chunk ? o->rows : read + o->chunk);
+    int64_t size = MIN(o->chunk, o->rows - read);
+    return PROGRAM_FIRST_KEY + read + size - 1;
 }
 
 static void read_on(const struct report_state *state, struct report_registers *r, struct step *step) {
@@ -122,6 +131,7 @@ static void read_on(const struct report_state *state, struct report_registers *r
                           .first = PROGRAM_FIRST_KEY + r->read,
                           .last = last,
                           .scan = true};
+
     r->read = last - PROGRAM_FIRST_KEY + 1;
     step->last_lock = r->read == state->options.rows;
     r->stage = STAGE_READ;
@@ -138,10 +148,12 @@ static void report_next(void *memory, const void *values, void *registers, const
     const struct report_state *state = memory;
     const struct report_arguments *a = values;
     struct report_registers *r = registers;
+
     if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
-        step_end(step, true);
+        step_end_rollback(step);
         return;
     }
+
     switch ((enum stage)r->stage) {
     case STAGE_BEGIN:
         if (a->is_report) {
@@ -178,13 +190,19 @@ static uint64_t report_remaining(const void *memory, const void *values, const v
     if (a->is_report) {
         return (uint64_t)(state->options.rows - r->read);
     }
-    return r->stage == STAGE_BEGIN ? 2 : r->stage == STAGE_SECOND ? 1 : 0;
+    if (r->stage == STAGE_BEGIN) {
+        return 2;
+    }
+    return r->stage == STAGE_SECOND ? 1 : 0;
 }
 
 static enum declaration report_declares(const void *memory, const void *values) {
     const struct report_state *state = memory;
     const struct report_arguments *a = values;
-    return !a->is_report ? DECLARES_NOTHING : state->options.deferrable ? DECLARES_DEFERRABLE : DECLARES_READ_ONLY;
+    if (!a->is_report) {
+        return DECLARES_NOTHING;
+    }
+    return state->options.deferrable ? DECLARES_DEFERRABLE : DECLARES_READ_ONLY;
 }
 
 static size_t report_type_count(const void *values) {
@@ -206,14 +224,21 @@ static size_t report_footprint(const void *memory, const void *values, struct fo
     const struct report_state *state = memory;
     const struct report_arguments *a = values;
     struct footprint footprint = {.items = out, .capacity = most};
-    for (int64_t read = 0, last; a->is_report && read < state->options.rows; read = last - PROGRAM_FIRST_KEY + 1) {
-        last = last_of_chunk(&state->options, read);
-        footprint_add(&footprint,
-                      (struct footprint_item){
-                          .table = state->accounts, .key = PROGRAM_FIRST_KEY + read, .last = last, .scan = true});
+
+    if (!a->is_report) {
+        footprint_add_row(&footprint, state->accounts, a->account[0], FOOTPRINT_WRITE);
+        footprint_add_row(&footprint, state->accounts, a->account[1], FOOTPRINT_WRITE);
+        return footprint.count;
     }
-    for (int i = 0; !a->is_report && i < 2; i++) {
-        footprint_add_row(&footprint, state->accounts, a->account[i], FOOTPRINT_WRITE);
+
+    int64_t listed = 0;
+    while (listed < state->options.rows) {
+        struct footprint_item chunk = {.table = state->accounts,
+                                       .key = PROGRAM_FIRST_KEY + listed,
+                                       .last = last_of_chunk(&state->options, listed),
+                                       .scan = true};
+        footprint_add(&footprint, chunk);
+        listed += chunk.last - chunk.key + 1;
     }
     return footprint.count;
 }

@@ -19,9 +19,12 @@
  * RR, which prevents a write between the read and the write. For the other methods RC is enough. */
 #include "workloads/program.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/memory.h"
 
 enum { VERSION_BITS = 20, SEATS_MAX = (1 << VERSION_BITS) - 1, TRAINS_MAX = 1000000, STALE_READS_MAX = 5 };
+enum { ONE_VERSION = 1 << VERSION_BITS }; /* added to a row, it raises the version by 1 */
 
 enum booking { BOOKING_READ_WRITE, BOOKING_CONDITIONAL, BOOKING_FOR_UPDATE, BOOKING_VERSION };
 
@@ -80,7 +83,8 @@ static void seats_load(void *memory, const void *values, struct store *store, st
     struct seats_state *state = memory;
     state->options = *(const struct seats_options *)values;
     int64_t trains = state->options.trains;
-    state->trains = store_add_table(store, "trains", PROGRAM_FIRST_KEY, trains, state->options.seats, false);
+    state->trains =
+        store_add_table(store, "trains", PROGRAM_FIRST_KEY, trains, state->options.seats, /* absent */ false);
     zipf_init(&state->zipf, (uint64_t)trains, state->options.theta);
     state->asked = mem_new((size_t)trains, sizeof *state->asked);
     state->sold = mem_new((size_t)trains, sizeof *state->sold);
@@ -98,7 +102,9 @@ static void seats_draw(void *memory, const struct draw *draw, void *values) {
     struct seats_arguments *a = values;
     a->train = (uint32_t)zipf_draw(&state->zipf, draw->stream);
     a->rollback = stream_chance(draw->stream, o->rollback);
-    a->late = state->asked[a->train]++ >= o->seats;
+
+    state->asked[a->train]++;
+    a->late = state->asked[a->train] > o->seats;
 }
 
 static int64_t seats_left(const struct seats_state *state, int64_t row) {
@@ -118,6 +124,7 @@ static void write_train(const struct seats_state *state, const struct seats_argu
                         struct step *step) {
     int64_t key = a->train + PROGRAM_FIRST_KEY;
     r->stage = STAGE_END;
+
     switch ((enum booking)state->options.booking) {
     case BOOKING_READ_WRITE:
     case BOOKING_FOR_UPDATE:
@@ -130,7 +137,7 @@ static void write_train(const struct seats_state *state, const struct seats_argu
         step->last_lock = true;
         break;
     case BOOKING_VERSION:
-        step_update(step, state->trains, key, VALUE_SET, r->seen - 1 + (INT64_C(1) << VERSION_BITS));
+        step_update(step, state->trains, key, VALUE_SET, r->seen - 1 + ONE_VERSION);
         step->condition = (struct condition){.operator= CONDITION_EQ, .constant = r->seen};
         break;
     }
@@ -139,7 +146,7 @@ static void write_train(const struct seats_state *state, const struct seats_argu
 static void decide(const struct seats_state *state, const struct seats_arguments *a, struct seats_registers *r,
                    struct step *step) {
     if (seats_left(state, r->seen) < 1) {
-        step_end(step, true);
+        step_end_rollback(step);
     } else if (!distribution_is_zero(&state->options.app_time)) {
         r->stage = STAGE_WRITE;
         step_think(step, &state->options.app_time);
@@ -153,14 +160,20 @@ static void seats_next(void *memory, const void *values, void *registers, const 
     const struct seats_state *state = memory;
     const struct seats_arguments *a = values;
     struct seats_registers *r = registers;
+
     if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
-        step_end(step, true);
+        step_end_rollback(step);
         return;
     }
+
     switch ((enum stage)r->stage) {
     case STAGE_BEGIN: read_train(state, a, r, step); break;
     case STAGE_DECIDE:
-        r->stale_reads = reply_value(reply) == r->seen ? r->stale_reads + 1 : 0;
+        if (reply_value(reply) == r->seen) {
+            r->stale_reads++;
+        } else {
+            r->stale_reads = 0;
+        }
         r->seen = reply_value(reply);
         decide(state, a, r, step);
         break;
@@ -178,7 +191,8 @@ static void seats_next(void *memory, const void *values, void *registers, const 
 static uint64_t seats_remaining(const void *memory, const void *values, const void *registers) {
     (void)memory;
     (void)values;
-    return ((const struct seats_registers *)registers)->stage != STAGE_END;
+    const struct seats_registers *r = registers;
+    return r->stage == STAGE_END ? 0 : 1;
 }
 
 static size_t seats_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
@@ -215,29 +229,43 @@ static void seats_committed(void *memory, const void *values, const void *regist
     state->bookings++;
 }
 
+/* The number of bookings according to the rows. */
+static int64_t seats_taken(const struct seats_state *state) {
+    const struct seats_options *o = &state->options;
+    int64_t change = state->trains->committed_sum - o->trains * o->seats;
+    int64_t change_per_booking = o->booking == BOOKING_VERSION ? ONE_VERSION - 1 : -1;
+    return change / change_per_booking;
+}
+
 static void seats_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
     (void)store;
     const struct seats_state *state = memory;
     const struct seats_options *o = &state->options;
-    bool versions = o->booking == BOOKING_VERSION;
-    int64_t each = versions ? (INT64_C(1) << VERSION_BITS) - 1 : -1, oversold = 0, trains = 0;
+
+    int64_t oversold_seats = 0, oversold_trains = 0;
     for (int64_t i = 0; i < o->trains; i++) {
-        oversold += state->sold[i] > o->seats ? state->sold[i] - o->seats : 0;
-        trains += state->sold[i] > o->seats;
+        if (state->sold[i] > o->seats) {
+            oversold_seats += state->sold[i] - o->seats;
+            oversold_trains++;
+        }
     }
-    /* The number of bookings according to the rows. */
-    int64_t off = (state->trains->committed_sum - o->trains * o->seats) / each;
-    audit->verdict = oversold == 0 && off == state->bookings ? AUDIT_OK : AUDIT_BROKEN;
+
+    int64_t taken = seats_taken(state);
+    audit->verdict = AUDIT_OK;
     audit->level = o->booking == BOOKING_READ_WRITE ? LEVEL_RR : LEVEL_RC;
     audit->lost_updates_known = true;
-    audit->lost_updates = off < state->bookings ? (uint64_t)(state->bookings - off) : 0;
-    if (oversold > 0) {
+    audit->lost_updates = (uint64_t)MAX(state->bookings - taken, 0);
+
+    if (oversold_seats > 0) {
+        audit->verdict = AUDIT_BROKEN;
         text_add(&audit->message, "%" PRId64 " of %" PRId64 " trains sold %" PRId64 " seats more than they have",
-                 trains, o->trains, oversold);
+                 oversold_trains, o->trains, oversold_seats);
     }
-    if (off != state->bookings) {
-        text_add(&audit->message, "%s%" PRId64 " bookings were committed, but %" PRId64 " seats are taken",
-                 oversold > 0 ? "; " : "", state->bookings, off);
+    if (taken != state->bookings) {
+        audit->verdict = AUDIT_BROKEN;
+        audit_separate_finding(audit);
+        text_add(&audit->message, "%" PRId64 " bookings were committed, but %" PRId64 " seats are taken",
+                 state->bookings, taken);
     }
 }
 
