@@ -27,7 +27,9 @@ struct acl87_state {
     uint64_t increments;
 };
 
-/* Each entry of `accesses` is key << 1, plus 1 if the transaction also writes that page. */
+/* Each entry of `accesses` is a shifted key, plus ACCESS_WRITES if the transaction also writes that page. */
+enum { ACCESS_WRITES = 1, ACCESS_KEY_SHIFT = 1 };
+
 struct acl87_arguments {
     uint8_t reads, writes;
     uint8_t writes_end; /* 1 + the index of the last page to write; 0: no writes */
@@ -72,37 +74,41 @@ static void acl87_load(void *memory, const void *values, struct store *store, st
     (void)stream;
     struct acl87_state *state = memory;
     state->options = *(const struct acl87_options *)values;
-    state->pages = store_add_table(store, "pages", PROGRAM_FIRST_KEY, state->options.rows, 0, false);
+    state->pages = store_add_table(store, "pages", PROGRAM_FIRST_KEY, state->options.rows, 0, /* absent */ false);
 }
 
 static void acl87_draw(void *memory, const struct draw *draw, void *values) {
     const struct acl87_state *state = memory;
     const struct acl87_options *o = &state->options;
     struct acl87_arguments *a = values;
+
     uint64_t rows[READS_LIMIT];
     uint64_t reads = (uint64_t)o->reads_min + stream_below(draw->stream, (uint64_t)(o->reads_max - o->reads_min + 1));
     stream_distinct(draw->stream, (uint64_t)o->rows, rows, reads);
     a->rollback = stream_chance(draw->stream, o->rollback);
     a->reads = (uint8_t)reads;
-    a->writes = a->writes_end = 0;
+
+    a->writes = 0;
+    a->writes_end = 0;
     for (size_t i = 0; i < reads; i++) {
-        bool writes = stream_chance(draw->stream, o->write_probability);
-        a->accesses[i] = (uint32_t)(rows[i] + PROGRAM_FIRST_KEY) << 1 | writes;
-        if (writes) {
+        a->accesses[i] = (uint32_t)(rows[i] + PROGRAM_FIRST_KEY) << ACCESS_KEY_SHIFT;
+        if (stream_chance(draw->stream, o->write_probability)) {
+            a->accesses[i] |= ACCESS_WRITES;
             a->writes++;
             a->writes_end = (uint8_t)(i + 1);
         }
     }
 }
 
-static int64_t access_key(uint32_t access) { return access >> 1; }
-static bool access_writes(uint32_t access) { return (access & 1) != 0; }
+static int64_t access_key(uint32_t access) { return access >> ACCESS_KEY_SHIFT; }
+static bool access_writes(uint32_t access) { return (access & ACCESS_WRITES) != 0; }
 
 /* Skips the pages that are only read; false if no write is left. */
 static bool next_write(const struct acl87_state *state, const struct acl87_arguments *a, struct acl87_registers *r,
                        struct step *step) {
     while (r->at - a->reads < a->writes_end) {
-        uint64_t i = r->at++ - a->reads;
+        uint64_t i = r->at - a->reads;
+        r->at++;
         if (access_writes(a->accesses[i])) {
             step_update(step, state->pages, access_key(a->accesses[i]), VALUE_SET, r->seen[i] + 1);
             step->last_lock = i + 1 == a->writes_end;
@@ -117,13 +123,17 @@ static void acl87_next(void *memory, const void *values, void *registers, const 
     const struct acl87_state *state = memory;
     const struct acl87_arguments *a = values;
     struct acl87_registers *r = registers;
+
     if (r->at > 0 && reply->status == REPLY_ERROR) {
-        step_end(step, true);
+        step_end_rollback(step);
         return;
     }
-    if (r->at > 0 && r->at <= a->reads) {
+
+    bool follows_read = r->at > 0 && r->at <= a->reads;
+    if (follows_read) {
         r->seen[r->at - 1] = reply_value(reply);
     }
+
     if (r->at < a->reads) {
         step_select(step, state->pages, access_key(a->accesses[r->at]), LOCKING_NONE);
         r->at++;
@@ -138,9 +148,14 @@ static uint64_t acl87_remaining(const void *memory, const void *values, const vo
     (void)memory;
     const struct acl87_arguments *a = values;
     const struct acl87_registers *r = registers;
+
     uint64_t remaining = 0;
     for (size_t i = 0; i < a->reads; i++) {
-        remaining += i >= r->at || (access_writes(a->accesses[i]) && a->reads + i >= r->at);
+        bool will_read = i >= r->at;
+        bool will_write = access_writes(a->accesses[i]) && a->reads + i >= r->at;
+        if (will_read || will_write) {
+            remaining++;
+        }
     }
     return remaining;
 }

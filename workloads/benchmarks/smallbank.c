@@ -28,6 +28,7 @@ enum {
     COUNT_BITS = 26,
     CUSTOMERS_MAX = 1000000,
     STATEMENTS_MAX = 5,
+    OVERDRAFT_PENALTY = 1,
     UNLUCKY_DRAWS_MAX = 1000
 };
 #define UNIT (INT64_C(1) << COUNT_BITS) /* adding UNIT to a row's value raises its balance by 1 */
@@ -129,6 +130,7 @@ static bool smallbank_check(const void *values, struct text *error) {
         text_add(error, "balances, deposits, transacts, amalgamates and checks are all 0. Set at least one above 0");
         return false;
     }
+
     if (o->hot_customers > o->customers) {
         text_add(error, "hot_customers = %" PRId64 " is more than customers = %" PRId64, o->hot_customers,
                  o->customers);
@@ -143,10 +145,13 @@ static void smallbank_load(void *memory, const void *values, struct store *store
     struct smallbank_state *state = memory;
     state->options = *(const struct smallbank_options *)values;
     const struct smallbank_options *o = &state->options;
+
     for (int i = 0; i < ACCOUNTS; i++) {
-        state->tables[i] = store_add_table(store, names[i], PROGRAM_FIRST_KEY, o->customers, o->balance * UNIT, false);
+        state->tables[i] =
+            store_add_table(store, names[i], PROGRAM_FIRST_KEY, o->customers, o->balance * UNIT, /* absent */ false);
         state->expected[i] = o->customers * o->balance * UNIT;
     }
+
     for (int type = 0; type < TYPE_COUNT; type++) {
         state->weight += (uint64_t)o->weights[type];
     }
@@ -162,37 +167,51 @@ static uint32_t draw_customer(const struct smallbank_options *o, struct stream *
     if (o->hot_customers == 0 || o->hot_customers == o->customers) {
         return (uint32_t)stream_below(stream, (uint64_t)o->customers);
     }
-    return (uint32_t)(hot ? stream_below(stream, (uint64_t)o->hot_customers)
-                          : (uint64_t)o->hot_customers +
-                                stream_below(stream, (uint64_t)(o->customers - o->hot_customers)));
+    if (hot) {
+        return (uint32_t)stream_below(stream, (uint64_t)o->hot_customers);
+    }
+
+    uint64_t cold_customers = (uint64_t)(o->customers - o->hot_customers);
+    return (uint32_t)((uint64_t)o->hot_customers + stream_below(stream, cold_customers));
 }
 
 /* Draws two different customers. If the second draw keeps hitting the first customer, takes the next customer by
  * number. */
 static void draw_pair(const struct smallbank_options *o, struct stream *stream, uint32_t pair[2]) {
-    pair[0] = pair[1] = draw_customer(o, stream);
-    for (int i = 0; pair[1] == pair[0] && i < UNLUCKY_DRAWS_MAX; i++) {
+    pair[0] = draw_customer(o, stream);
+    for (int i = 0; i < UNLUCKY_DRAWS_MAX; i++) {
         pair[1] = draw_customer(o, stream);
+        if (pair[1] != pair[0]) {
+            return;
+        }
     }
-    if (pair[1] == pair[0]) {
-        pair[1] = (pair[0] + 1) % (uint32_t)o->customers;
+    pair[1] = (pair[0] + 1) % (uint32_t)o->customers;
+}
+
+static uint8_t draw_type(const struct smallbank_state *state, struct stream *stream) {
+    const int64_t *weights = state->options.weights;
+    int64_t rest = (int64_t)(stream_unit(stream) * (double)state->weight);
+    uint8_t type = 0;
+    while (rest >= weights[type]) {
+        rest -= weights[type];
+        type++;
     }
+    return type;
 }
 
 static void smallbank_draw(void *memory, const struct draw *draw, void *values) {
     const struct smallbank_state *state = memory;
     const struct smallbank_options *o = &state->options;
     struct smallbank_arguments *a = values;
+
     draw_pair(o, draw->stream, a->customer);
     int amount = (int)(1 + stream_below(draw->stream, AMOUNT_MAX));
     bool takes = stream_chance(draw->stream, 0.5);
     a->rollback = stream_chance(draw->stream, o->rollback);
-    int64_t at = (int64_t)(stream_unit(draw->stream) * (double)state->weight);
-    a->type = 0;
-    for (; at >= o->weights[a->type]; a->type++) {
-        at -= o->weights[a->type];
-    }
-    a->amount = (int16_t)(a->type == TYPE_TRANSACT && takes ? -amount : amount);
+    a->type = draw_type(state, draw->stream);
+
+    bool is_withdrawal = a->type == TYPE_TRANSACT && takes;
+    a->amount = (int16_t)(is_withdrawal ? -amount : amount);
 }
 
 /* ---- Running ---- */
@@ -217,8 +236,19 @@ static int64_t row_gain(const struct smallbank_arguments *a, const struct smallb
     case TYPE_BALANCE: break;
     case TYPE_DEPOSIT:
     case TYPE_TRANSACT: gain = a->amount; break;
-    case TYPE_AMALGAMATE: gain = s->customer == 1 ? seen_total(r) : -row_balance(r->seen[s->account]); break;
-    case TYPE_CHECK: gain = s->account == SAVINGS ? 0 : -a->amount - (seen_total(r) < a->amount); break;
+    case TYPE_AMALGAMATE:
+        if (s->customer == 0) {
+            gain = -row_balance(r->seen[s->account]);
+        } else {
+            gain = seen_total(r);
+        }
+        break;
+    case TYPE_CHECK:
+        if (s->account == CHECKING) {
+            int penalty = seen_total(r) < a->amount ? OVERDRAFT_PENALTY : 0;
+            gain = -(a->amount + penalty);
+        }
+        break;
     case TYPE_COUNT: CHECK(false);
     }
     return gain * UNIT + 1;
@@ -229,6 +259,7 @@ static void fill_step(const struct smallbank_state *state, const struct smallban
                       const struct smallbank_registers *r, const struct smallbank_statement *s, struct step *step) {
     struct table *table = state->tables[s->account];
     int64_t key = a->customer[s->customer] + PROGRAM_FIRST_KEY;
+
     if (!s->changes) {
         step_select(step, table, key, LOCKING_NONE);
     } else if (a->type == TYPE_AMALGAMATE && s->customer == 0) {
@@ -244,19 +275,28 @@ static void smallbank_next(void *memory, const void *values, void *registers, co
     const struct smallbank_arguments *a = values;
     struct smallbank_registers *r = registers;
     const struct script *script = script_of(state, a);
-    const struct smallbank_statement *before = r->at > 0 ? &script->statements[r->at - 1] : NULL;
-    if (before != NULL && reply->status == REPLY_ERROR) {
-        step_end(step, true);
+
+    if (r->at > 0) {
+        if (reply->status == REPLY_ERROR) {
+            step_end_rollback(step);
+            return;
+        }
+        const struct smallbank_statement *previous = &script->statements[r->at - 1];
+        if (!previous->changes) {
+            r->seen[previous->account] = reply_value(reply);
+        }
+    }
+
+    bool is_about_to_transact = a->type == TYPE_TRANSACT && r->at == 1;
+    if (is_about_to_transact && row_balance(r->seen[SAVINGS]) + a->amount < 0) {
+        step_end_rollback(step);
         return;
     }
-    if (before != NULL && !before->changes) {
-        r->seen[before->account] = reply_value(reply);
-    }
-    bool refused = a->type == TYPE_TRANSACT && r->at == 1 && row_balance(r->seen[SAVINGS]) + a->amount < 0;
-    if (refused || r->at == script->count) {
-        step_end(step, refused || a->rollback);
+    if (r->at == script->count) {
+        step_end(step, a->rollback);
         return;
     }
+
     fill_step(state, a, r, &script->statements[r->at], step);
     r->at++;
     step->last_lock = r->at == script->count;
@@ -267,9 +307,12 @@ static uint64_t smallbank_remaining(const void *memory, const void *values, cons
     const struct smallbank_state *state = memory;
     const struct smallbank_arguments *a = values;
     const struct script *script = script_of(state, a);
-    unsigned rows = 0;
-    for (int64_t i = ((const struct smallbank_registers *)registers)->at; i < script->count; i++) {
-        rows |= 1u << (script->statements[i].account + 2 * script->statements[i].customer);
+    const struct smallbank_registers *r = registers;
+
+    unsigned rows = 0; /* one bit for each account of the two customers */
+    for (int64_t i = r->at; i < script->count; i++) {
+        const struct smallbank_statement *s = &script->statements[i];
+        rows |= 1u << (s->customer * ACCOUNTS + s->account);
     }
     return (uint64_t)__builtin_popcount(rows);
 }
@@ -298,6 +341,7 @@ static size_t smallbank_footprint(const void *memory, const void *values, struct
     const struct smallbank_state *state = memory;
     const struct smallbank_arguments *a = values;
     const struct script *script = script_of(state, a);
+
     struct footprint footprint = {.items = out, .capacity = most};
     for (int i = 0; i < script->count; i++) {
         const struct smallbank_statement *s = &script->statements[i];
@@ -311,12 +355,15 @@ static size_t smallbank_footprint(const void *memory, const void *values, struct
 
 static void keep_order(struct smallbank_state *state, const struct smallbank_arguments *a,
                        const struct smallbank_registers *r) {
-    uint32_t savings = (uint32_t)row_count(r->seen[SAVINGS]), checking = (uint32_t)row_count(r->seen[CHECKING]);
+    uint32_t savings = (uint32_t)row_count(r->seen[SAVINGS]);
+    uint32_t checking = (uint32_t)row_count(r->seen[CHECKING]);
+
     if (a->type == TYPE_BALANCE) {
-        books_observe(&state->books, a->customer[0], (struct observed){savings, checking});
+        books_observe(&state->books, a->customer[0], (struct observed){.savings = savings, .checking = checking});
     } else if (a->type == TYPE_AMALGAMATE || a->type == TYPE_CHECK) {
         bool writes_savings = script_of(state, a) != &scripts[TYPE_CHECK];
-        struct judged judged = {checking + 1, savings + writes_savings, savings + 1};
+        struct judged judged = {
+            .number = checking + 1, .from = writes_savings ? savings + 1 : savings, .before = savings + 1};
         books_judge(&state->books, a->customer[0], judged);
     }
 }
@@ -326,9 +373,12 @@ static void smallbank_committed(void *memory, const void *values, const void *re
     const struct smallbank_arguments *a = values;
     const struct smallbank_registers *r = registers;
     const struct script *script = script_of(state, a);
+
     for (int i = 0; i < script->count; i++) {
         const struct smallbank_statement *s = &script->statements[i];
-        state->expected[s->account] += s->changes ? row_gain(a, r, s) : 0;
+        if (s->changes) {
+            state->expected[s->account] += row_gain(a, r, s);
+        }
     }
     keep_order(state, a, r);
 }
@@ -336,23 +386,24 @@ static void smallbank_committed(void *memory, const void *values, const void *re
 static void smallbank_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
     (void)store;
     const struct smallbank_state *state = memory;
-    int64_t off[ACCOUNTS];
-    for (int i = 0; i < ACCOUNTS; i++) {
-        off[i] = state->tables[i]->committed_sum - state->expected[i];
-    }
     bool promote = state->options.write_check == WRITE_CHECK_PROMOTE;
     audit->verdict = AUDIT_OK;
     audit->level = promote ? LEVEL_SI : LEVEL_SER;
+
     if (state->books.contradictions > 0) {
         audit->verdict = AUDIT_BROKEN;
         text_add(&audit->message,
                  "%" PRIu64 " times a cheque and a balance query contradict each other: no serial order explains both",
                  state->books.contradictions);
     }
-    if (off[SAVINGS] != 0 || off[CHECKING] != 0) {
+
+    int64_t savings_surplus = state->tables[SAVINGS]->committed_sum - state->expected[SAVINGS];
+    int64_t checking_surplus = state->tables[CHECKING]->committed_sum - state->expected[CHECKING];
+    if (savings_surplus != 0 || checking_surplus != 0) {
+        audit_separate_finding(audit);
         text_add(&audit->message,
-                 "%sthe savings accounts hold %" PRId64 " more than was put into them, the checking accounts %" PRId64,
-                 audit->verdict == AUDIT_BROKEN ? "; " : "", row_balance(off[SAVINGS]), row_balance(off[CHECKING]));
+                 "the savings accounts hold %" PRId64 " more than was put into them, the checking accounts %" PRId64,
+                 row_balance(savings_surplus), row_balance(checking_surplus));
         audit->verdict = AUDIT_BROKEN;
         audit->level = LEVEL_RR;
     }

@@ -21,22 +21,31 @@ void books_open(struct books *books, size_t customers) {
 void books_close(struct books *books) { mem_free(books->items); }
 
 static bool contradicts(struct observed observed, struct judged judged) {
-    return observed.checking >= judged.number ? observed.savings < judged.from : observed.savings >= judged.before;
+    bool saw_change = observed.checking >= judged.number;
+    if (saw_change) {
+        return observed.savings < judged.from;
+    }
+    return observed.savings >= judged.before;
 }
 
 void books_judge(struct books *books, size_t customer, struct judged judged) {
     struct book *book = &books->items[customer];
-    books->contradictions += contradicts(book->newest, judged);
-    book->changes[book->next++ % CHANGES_KEPT] = judged;
+    if (contradicts(book->newest, judged)) {
+        books->contradictions++;
+    }
+    book->changes[book->next % CHANGES_KEPT] = judged;
+    book->next++;
 }
 
 void books_observe(struct books *books, size_t customer, struct observed observed) {
     struct book *book = &books->items[customer];
-    bool found = false;
     for (int i = 0; i < CHANGES_KEPT; i++) {
-        found |= book->changes[i].number > 0 && contradicts(observed, book->changes[i]);
+        if (book->changes[i].number > 0 && contradicts(observed, book->changes[i])) {
+            books->contradictions++;
+            break;
+        }
     }
-    books->contradictions += found;
+
     if (observed.savings > book->newest.savings) {
         book->newest = observed;
     }

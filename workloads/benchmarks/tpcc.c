@@ -21,9 +21,12 @@
  *  - Response times have no limits. Types are drawn independently, not from a shuffled deck. */
 #include "workloads/benchmarks/tpcc.h"
 
+#include <sys/param.h>
+
 #include "sim/core/store/reason.h"
 
 enum { UNDELIVERED_TENTHS = 3, ITEMS_MIN = 100, CUSTOMERS_MIN = 10 };
+enum { LINE_AMOUNT_MAX = 9999, THINK_MEANS_MAX = 10 };
 
 static const char *const access_names[] = {"for_update", "read_write", "returning", NULL};
 static const char *const order_names[] = {"random", "by_key", NULL};
@@ -81,37 +84,35 @@ static bool tpcc_check(const void *values, struct text *error) {
 
 /* ---- The tables at the start ---- */
 
-static int64_t scaled(double scale, int64_t full, int64_t least) {
+static int64_t scaled(double scale, int64_t full, int64_t min) {
     int64_t count = (int64_t)(scale * (double)full + 0.5);
-    return count > least ? count : least;
+    return MAX(count, min);
+}
+
+static struct table *add_table(struct store *store, const char *name, int64_t rows, int64_t value) {
+    return store_add_table(store, name, PROGRAM_FIRST_KEY, rows, value, /* absent */ false);
 }
 
 static void add_tables(struct tpcc_state *state, struct store *store) {
-    int64_t w = state->options.warehouses, d = w * TPCC_DISTRICTS, c = d * state->customers;
-    int64_t district = (state->customers + 1) * TPCC_ORDER_ONE + TPCC_DISTRICT_YTD;
-    struct {
-        struct table **table;
-        const char *name;
-        int64_t rows, value;
-    } const tables[] = {
-        {&state->warehouse, "warehouse", w, TPCC_DISTRICTS * TPCC_DISTRICT_YTD},
-        {&state->district, "district", d, district},
-        {&state->customer, "customer", c, TPCC_BALANCE},
-        {&state->item, "item", state->items, 0},
-        {&state->stock, "stock", w * state->items, 0},
-        {&state->orders, "orders", c, 0},
-        {&state->customer_orders, "customer_orders", 0, 0},
-        {&state->new_orders, "new_orders", 0, 0},
-        {&state->order_lines, "order_lines", c * TPCC_LOADED_LINES, 0},
-        {&state->history, "history", 0, 0},
-    };
-    for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
-        *tables[i].table =
-            store_add_table(store, tables[i].name, PROGRAM_FIRST_KEY, tables[i].rows, tables[i].value, false);
-    }
-    for (int64_t i = 0; i < d; i++) {
-        for (int64_t order = state->customers - state->undelivered + 1; order <= state->customers; order++) {
-            store_set_initial(store, state->new_orders, tpcc_queue_key(i, order), 0, false);
+    int64_t warehouses = state->options.warehouses;
+    int64_t districts = warehouses * TPCC_DISTRICTS;
+    int64_t customers = districts * state->customers;
+    int64_t next_order = state->customers + 1; /* each customer of a district has one initial order */
+
+    state->warehouse = add_table(store, "warehouse", warehouses, TPCC_DISTRICTS * TPCC_DISTRICT_YTD);
+    state->district = add_table(store, "district", districts, next_order * TPCC_ORDER_ONE + TPCC_DISTRICT_YTD);
+    state->customer = add_table(store, "customer", customers, TPCC_BALANCE);
+    state->item = add_table(store, "item", state->items, 0);
+    state->stock = add_table(store, "stock", warehouses * state->items, 0);
+    state->orders = add_table(store, "orders", customers, 0);
+    state->customer_orders = add_table(store, "customer_orders", 0, 0);
+    state->new_orders = add_table(store, "new_orders", 0, 0);
+    state->order_lines = add_table(store, "order_lines", customers * TPCC_LOADED_LINES, 0);
+    state->history = add_table(store, "history", 0, 0);
+
+    for (int64_t district = 0; district < districts; district++) {
+        for (int64_t order = next_order - state->undelivered; order < next_order; order++) {
+            store_set_initial(store, state->new_orders, tpcc_queue_key(district, order), 0, /* absent */ false);
         }
     }
 }
@@ -132,21 +133,33 @@ static void tpcc_load(void *memory, const void *values, struct store *store, str
  * stores 0, and its customer is looked up by the order's number. */
 int64_t tpcc_order_customer(const struct tpcc_state *state, int64_t order, int64_t value) {
     int64_t place = (value >> TPCC_REST) - 1;
-    CHECK(place < state->customers && (place >= 0 || tpcc_is_loaded(state, order)));
-    return place >= 0 ? place : state->customer_of_order[order - 1];
+    CHECK(place < state->customers);
+    if (place >= 0) {
+        return place;
+    }
+
+    CHECK(tpcc_is_loaded(state, order));
+    return state->customer_of_order[order - 1];
 }
 
 int64_t tpcc_line_item(const struct tpcc_state *state, int64_t key, int64_t value) {
     int64_t item = (value >> TPCC_REST) - 1;
-    return item >= 0 ? item : tpcc_fixed(key, 3, state->items);
+    return item >= 0 ? item : tpcc_fixed(key, TPCC_SALT_ITEM, state->items);
 }
 
 /* Lines of initial orders have the amount 0 if they start as delivered, otherwise a random amount (clause 4.3.3.1). */
 int64_t tpcc_line_amount(const struct tpcc_state *state, int64_t order, int64_t key, int64_t value) {
     if (!tpcc_is_loaded(state, order)) {
-        return tpcc_price((value >> TPCC_REST) - 1) * (value >> TPCC_QUANTITY & TPCC_BYTE);
+        int64_t item = (value >> TPCC_REST) - 1;
+        int64_t quantity = (value >> TPCC_QUANTITY) & TPCC_BYTE;
+        return tpcc_price(item) * quantity;
     }
-    return order > state->customers - state->undelivered ? 1 + tpcc_fixed(key, 4, 9999) : 0;
+
+    bool starts_delivered = order <= state->customers - state->undelivered;
+    if (starts_delivered) {
+        return 0;
+    }
+    return 1 + tpcc_fixed(key, TPCC_SALT_AMOUNT, LINE_AMOUNT_MAX);
 }
 
 /* ---- The programs ---- */
@@ -154,14 +167,19 @@ int64_t tpcc_line_amount(const struct tpcc_state *state, int64_t order, int64_t 
 /* Returns keying time plus think time. The options apply to New-Order. The other types are scaled as in clause
  * 5.2.5.7. */
 static int64_t tpcc_pause(const void *memory, const void *values, struct stream *think) {
-    static const int64_t keying[TPCC_TYPES] = {18, 3, 2, 2, 2}, thinking[TPCC_TYPES] = {12, 12, 10, 5, 5};
+    static const int64_t keying[TPCC_TYPES] = {18, 3, 2, 2, 2};
+    static const int64_t thinking[TPCC_TYPES] = {12, 12, 10, 5, 5};
     const struct tpcc_options *o = &((const struct tpcc_state *)memory)->options;
     enum tpcc_type type = ((const struct tpcc_arguments *)values)->type;
+
     int64_t pause_ns = o->keying_time_ns * keying[type] / keying[TPCC_NEW_ORDER];
     if (o->think_time_ns > 0) {
         double units = stream_exponential(think);
+        if (units > THINK_MEANS_MAX) {
+            units = THINK_MEANS_MAX;
+        }
         int64_t mean_ns = o->think_time_ns * thinking[type] / thinking[TPCC_NEW_ORDER];
-        pause_ns += (int64_t)((units < 10 ? units : 10) * (double)mean_ns + 0.5);
+        pause_ns += (int64_t)(units * (double)mean_ns + 0.5);
     }
     return pause_ns;
 }
@@ -177,8 +195,7 @@ static void tpcc_next(void *memory, const void *values, void *registers, const s
         tpcc_new_order, tpcc_payment, tpcc_order_status, tpcc_delivery, tpcc_stock_level};
     struct tpcc_run run = {.state = memory, .a = values, .r = registers, .reply = reply, .step = step};
     if (reply != NULL && reply->status == REPLY_ERROR) {
-        step_end(step, true);
-        step->kind = is_worth_a_retry(run.a, reply) ? STEP_RETRY : STEP_ROLLBACK;
+        *step = (struct step){.kind = is_worth_a_retry(run.a, reply) ? STEP_RETRY : STEP_ROLLBACK};
     } else {
         programs[run.a->type](&run);
     }
@@ -194,16 +211,18 @@ static const uint16_t rows_left[TPCC_TYPES][TPCC_STAGES_MAX] = {
     [TPCC_DELIVERY] = {13, 13, 12, 12, 11, 1},
     [TPCC_STOCK_LEVEL] = {401, 400, 300, 200},
 };
+enum { ROWS_PER_LINE = 3, ROWS_PER_DELIVERY = 13 };
 
 static uint64_t tpcc_remaining(const void *memory, const void *values, const void *registers) {
     (void)memory;
     const struct tpcc_arguments *a = values;
     const struct tpcc_registers *r = registers;
+
     int64_t left = rows_left[a->type][r->stage];
     if (a->type == TPCC_NEW_ORDER) {
-        left += 3 * (a->line_count - 1 - r->at);
+        left += ROWS_PER_LINE * (a->line_count - 1 - r->at);
     } else if (a->type == TPCC_DELIVERY) {
-        left += 13 * (TPCC_DISTRICTS - 1 - r->at);
+        left += ROWS_PER_DELIVERY * (TPCC_DISTRICTS - 1 - r->at);
     }
     return (uint64_t)left;
 }
@@ -214,11 +233,16 @@ static bool tpcc_writes_again(const void *memory, const void *values, const void
     const struct tpcc_state *state = memory;
     const struct tpcc_arguments *a = values;
     const struct tpcc_registers *r = registers;
-    bool found = false;
-    for (int i = r->at + 1; table == state->stock && i < a->line_count && !found; i++) {
-        found = tpcc_stock_key(state, a->lines[i].supplier, a->lines[i].item) == key;
+    if (table != state->stock) {
+        return false;
     }
-    return found;
+
+    for (int i = r->at + 1; i < a->line_count; i++) {
+        if (tpcc_stock_key(state, a->lines[i].supplier, a->lines[i].item) == key) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static enum declaration tpcc_declares(const void *memory, const void *values) {
@@ -249,13 +273,15 @@ static size_t tpcc_partition_keys(const void *memory, const void *values, int64_
     _Static_assert(1 + TPCC_LINES_MAX <= PARTITION_KEYS_MAX, "each line may have its own warehouse");
     (void)memory;
     const struct tpcc_arguments *a = values;
+
     size_t count = 0;
     keys[count++] = a->warehouse;
     if (a->type == TPCC_PAYMENT) {
         keys[count++] = a->customer_district / TPCC_DISTRICTS;
-    }
-    for (int i = 0; a->type == TPCC_NEW_ORDER && i < a->line_count; i++) {
-        keys[count++] = a->lines[i].supplier;
+    } else if (a->type == TPCC_NEW_ORDER) {
+        for (int i = 0; i < a->line_count; i++) {
+            keys[count++] = a->lines[i].supplier;
+        }
     }
     return count;
 }
@@ -264,6 +290,7 @@ static void tpcc_committed(void *memory, const void *values, const void *registe
     struct tpcc_books *books = &((struct tpcc_state *)memory)->books;
     const struct tpcc_arguments *a = values;
     const struct tpcc_registers *r = registers;
+
     switch ((enum tpcc_type)a->type) {
     case TPCC_NEW_ORDER:
         books->orders++;

@@ -156,13 +156,16 @@ static inline bool tpcc_is_loaded(const struct tpcc_state *state, int64_t order)
 /* Returns an order's key in new_orders. The same formula serves initial and new orders. */
 static inline int64_t tpcc_queue_key(int64_t district, int64_t order) { return district << TPCC_ORDER_BITS | order; }
 static inline int64_t tpcc_order_key(const struct tpcc_state *state, int64_t district, int64_t order) {
-    return tpcc_is_loaded(state, order) ? PROGRAM_FIRST_KEY + district * state->customers + order - 1
-                                        : TPCC_NEW + tpcc_queue_key(district, order);
+    if (tpcc_is_loaded(state, order)) {
+        return PROGRAM_FIRST_KEY + district * state->customers + order - 1;
+    }
+    return TPCC_NEW + tpcc_queue_key(district, order);
 }
 static inline int64_t tpcc_line_key(const struct tpcc_state *state, int64_t district, int64_t order, int64_t line) {
-    return tpcc_is_loaded(state, order)
-               ? PROGRAM_FIRST_KEY + (district * state->customers + order - 1) * TPCC_LOADED_LINES + line
-               : TPCC_NEW + (tpcc_queue_key(district, order) << TPCC_LINE_BITS) + line;
+    if (tpcc_is_loaded(state, order)) {
+        return PROGRAM_FIRST_KEY + (district * state->customers + order - 1) * TPCC_LOADED_LINES + line;
+    }
+    return TPCC_NEW + (tpcc_queue_key(district, order) << TPCC_LINE_BITS) + line;
 }
 static inline int64_t tpcc_last_line(const struct tpcc_state *state, int64_t order) {
     return tpcc_is_loaded(state, order) ? TPCC_LOADED_LINES - 1 : (1 << TPCC_LINE_BITS) - 1;
@@ -174,17 +177,24 @@ static inline int64_t tpcc_index_key(const struct tpcc_state *state, int64_t dis
 
 /* ---- Columns computed from a key and a value ---- */
 
+enum { TPCC_SALT_PRICE = 1, TPCC_SALT_QUANTITY, TPCC_SALT_ITEM, TPCC_SALT_AMOUNT };
+
 /* Hashes a key to 0 .. n-1. Replaces a column that the specification fills with random values at load time. */
 static inline int64_t tpcc_fixed(int64_t key, uint64_t salt, int64_t n) {
     return (int64_t)(random_mix((uint64_t)key ^ random_mix(salt)) % (uint64_t)n);
 }
-static inline int64_t tpcc_price(int64_t item) { return 1 + tpcc_fixed(item, 1, 100); }
+static inline int64_t tpcc_price(int64_t item) { return 1 + tpcc_fixed(item, TPCC_SALT_PRICE, 100); }
 
 /* S_QUANTITY starts at 10 .. 100 and falls with each order. It gains 91 whenever it would drop below 10. So it can
  * be computed from S_YTD modulo 91. */
 static inline int64_t tpcc_quantity(int64_t key, int64_t stock) {
+    enum { QUANTITY_MIN = 10, REFILL = 91 };
     int64_t ytd = stock & (TPCC_LINE_ONE - 1);
-    return 10 + ((tpcc_fixed(key, 2, 91) - ytd) % 91 + 91) % 91;
+    int64_t above_min = (tpcc_fixed(key, TPCC_SALT_QUANTITY, REFILL) - ytd) % REFILL;
+    if (above_min < 0) {
+        above_min += REFILL;
+    }
+    return QUANTITY_MIN + above_min;
 }
 
 static inline int64_t tpcc_next_order(int64_t district) { return district / TPCC_ORDER_ONE; }

@@ -15,10 +15,12 @@
  * needed to prevent a write in between. Lost updates are counted in the stock only. */
 #include "workloads/benchmarks/tpcc.h"
 
+#include <sys/param.h>
+
 static void broken(struct workload_audit *audit, enum level level) {
     if (audit->verdict == AUDIT_BROKEN) {
         text_add(&audit->message, "; ");
-        audit->level = audit->level < (int)level ? audit->level : (int)level;
+        audit->level = MIN(audit->level, (int)level);
     } else {
         audit->verdict = AUDIT_BROKEN;
         audit->level = (int)level;
@@ -42,17 +44,21 @@ static int64_t district_value(const struct tpcc_state *state, int64_t district) 
     return committed(state, state->district, tpcc_district_key(district));
 }
 
+/* Reports the first warehouse whose takings differ from those of its districts. */
 static void audit_warehouses(const struct tpcc_state *state, struct workload_audit *audit) {
-    int64_t wrong = 0;
-    for (int64_t w = 0; w < state->options.warehouses; w++) {
-        int64_t ytd = committed(state, state->warehouse, tpcc_warehouse_key(w)), sum = 0;
-        for (int64_t d = 0; d < TPCC_DISTRICTS; d++) {
-            sum += tpcc_district_ytd(district_value(state, w * TPCC_DISTRICTS + d));
+    bool has_reported = false;
+    for (int64_t warehouse = 0; warehouse < state->options.warehouses; warehouse++) {
+        int64_t ytd = committed(state, state->warehouse, tpcc_warehouse_key(warehouse));
+        int64_t sum = 0;
+        for (int64_t i = 0; i < TPCC_DISTRICTS; i++) {
+            sum += tpcc_district_ytd(district_value(state, warehouse * TPCC_DISTRICTS + i));
         }
-        if (ytd != sum && wrong++ == 0) {
+
+        if (ytd != sum && !has_reported) {
+            has_reported = true;
             broken(audit, LEVEL_RC);
             text_add(&audit->message, "warehouse %" PRId64 " took in %" PRId64 ", its districts %" PRId64 " together",
-                     w + 1, ytd, sum);
+                     warehouse + 1, ytd, sum);
         }
     }
 }
@@ -73,24 +79,39 @@ static int64_t first_committed(const struct tpcc_state *state, struct table *tab
 
 /* Whether the district's highest order number is next - 1. */
 static bool ends_with_next(const struct tpcc_state *state, int64_t district, int64_t next) {
-    bool has_last = tpcc_is_loaded(state, next - 1);
-    int64_t base = TPCC_NEW + tpcc_queue_key(district, 0), end = TPCC_NEW + tpcc_queue_key(district + 1, 0) - 1;
-    int64_t last = has_last ? base : base + next - 1;
-    has_last = has_last || first_committed(state, state->orders, last, last) == last;
-    return has_last && first_committed(state, state->orders, last + 1, end) == INT64_MAX;
+    int64_t last = TPCC_NEW + tpcc_queue_key(district, 0);
+    if (!tpcc_is_loaded(state, next - 1)) {
+        last += next - 1;
+        if (first_committed(state, state->orders, last, last) != last) {
+            return false;
+        }
+    }
+
+    int64_t district_end = TPCC_NEW + tpcc_queue_key(district + 1, 0) - 1;
+    return first_committed(state, state->orders, last + 1, district_end) == INT64_MAX;
+}
+
+/* Counts the order numbers from the district's oldest undelivered order up to next - 1. */
+static int64_t queue_span(const struct tpcc_state *state, int64_t district, int64_t next) {
+    int64_t base = tpcc_queue_key(district, 0);
+    int64_t oldest_key = first_committed(state, state->new_orders, base, base + TPCC_ORDER_END - 1);
+    if (oldest_key == INT64_MAX) {
+        return 0;
+    }
+    return next - (oldest_key - base);
 }
 
 /* Checks that the order numbers have no gaps. They are unique, so it is enough to compare their count with the
  * highest number. */
 static void audit_numbers(const struct tpcc_state *state, struct workload_audit *audit) {
-    int64_t wrong = 0, orders = 0, queued = 0;
+    int64_t orders = 0, queued = 0;
+    bool has_reported = false;
     for (int64_t i = 0; i < state->options.warehouses * TPCC_DISTRICTS; i++) {
         int64_t next = tpcc_next_order(district_value(state, i));
-        int64_t base = tpcc_queue_key(i, 0);
-        int64_t first = first_committed(state, state->new_orders, base, base + TPCC_ORDER_END - 1);
         orders += next - 1;
-        queued += first == INT64_MAX ? 0 : next - (first - base);
-        if (!ends_with_next(state, i, next) && wrong++ == 0) {
+        queued += queue_span(state, i, next);
+        if (!ends_with_next(state, i, next) && !has_reported) {
+            has_reported = true;
             broken(audit, LEVEL_RC);
             text_add(&audit->message,
                      "the next order of district %" PRId64 " of warehouse %" PRId64 " is %" PRId64
@@ -98,6 +119,7 @@ static void audit_numbers(const struct tpcc_state *state, struct workload_audit 
                      i % TPCC_DISTRICTS + 1, i / TPCC_DISTRICTS + 1, next);
         }
     }
+
     if (state->orders->committed_rows != orders) {
         broken(audit, LEVEL_RC);
         text_add(&audit->message, "the number of orders is %" PRId64 " where the districts count %" PRId64,
@@ -114,22 +136,26 @@ static void audit_numbers(const struct tpcc_state *state, struct workload_audit 
 
 static void audit_rows(const struct tpcc_state *state, struct workload_audit *audit) {
     const struct tpcc_books *books = &state->books;
-    int64_t districts = state->options.warehouses * TPCC_DISTRICTS, loaded = districts * state->customers;
+    int64_t districts = state->options.warehouses * TPCC_DISTRICTS;
+    int64_t loaded = districts * state->customers;
+
     expect(audit, LEVEL_RC, "the number of orders is", state->orders->committed_rows, loaded + (int64_t)books->orders);
     expect(audit, LEVEL_RC, "the number of order lines is", state->order_lines->committed_rows,
            loaded * TPCC_LOADED_LINES + (int64_t)books->lines);
     expect(audit, LEVEL_RC, "the number of undelivered orders is", state->new_orders->committed_rows,
            districts * state->undelivered + (int64_t)books->orders - (int64_t)books->deliveries);
+
     expect(audit, LEVEL_RC, "history adds up to", state->history->committed_sum, (int64_t)books->paid);
     expect(audit, LEVEL_RC, "the warehouses took in", state->warehouse->committed_sum,
            districts * TPCC_DISTRICT_YTD + (int64_t)books->paid);
 }
 
 static void audit_stock(const struct tpcc_state *state, enum level level, struct workload_audit *audit) {
-    int64_t expected = (int64_t)(state->books.lines * TPCC_LINE_ONE + state->books.quantity),
-            missing = expected - state->stock->committed_sum;
+    int64_t expected = (int64_t)(state->books.lines * TPCC_LINE_ONE + state->books.quantity);
+    int64_t missing = expected - state->stock->committed_sum;
     audit->lost_updates_known = true;
     audit->lost_updates = missing > 0 ? (uint64_t)(missing / TPCC_LINE_ONE) : 0;
+
     if (missing != 0) {
         broken(audit, level);
         text_add(&audit->message,
@@ -146,9 +172,11 @@ void tpcc_audit(const void *memory, const struct store *store, struct workload_a
     CHECK(store == state->store);
     audit->verdict = AUDIT_OK;
     audit->level = (int)level;
+
     audit_warehouses(state, audit);
     audit_numbers(state, audit);
     audit_rows(state, audit);
+
     int64_t customers = state->options.warehouses * TPCC_DISTRICTS * state->customers;
     expect(audit, level, "the customers' balances add up to", state->customer->committed_sum,
            customers * TPCC_BALANCE + books->credited - (int64_t)books->paid);

@@ -34,12 +34,15 @@ static void take_customer(const struct tpcc_run *run) {
  *   END        commit */
 enum payment_stage { PAYMENT_BEGIN, PAYMENT_WAREHOUSE, PAYMENT_DISTRICT, PAYMENT_CUSTOMER, PAYMENT_PAID, PAYMENT_END };
 
-static void pay(const struct tpcc_run *run, int64_t place, bool from_seen) {
+static void pay(const struct tpcc_run *run, int64_t place) {
     const struct tpcc_arguments *a = run->a;
     int64_t key = tpcc_customer_key(run->state, a->customer_district, place);
     run->r->stage = PAYMENT_PAID;
-    step_update(run->step, run->state->customer, key, from_seen ? VALUE_SET : VALUE_ADD,
-                (from_seen ? run->r->seen : 0) - a->amount);
+    if (run->state->options.access == TPCC_RETURNING) {
+        step_update(run->step, run->state->customer, key, VALUE_ADD, -a->amount);
+    } else {
+        step_update(run->step, run->state->customer, key, VALUE_SET, run->r->seen - a->amount);
+    }
 }
 
 void tpcc_payment(const struct tpcc_run *run) {
@@ -47,6 +50,7 @@ void tpcc_payment(const struct tpcc_run *run) {
     const struct tpcc_state *state = run->state;
     struct tpcc_registers *r = run->r;
     int access = state->options.access;
+
     switch ((enum payment_stage)r->stage) {
     case PAYMENT_BEGIN:
         r->stage = PAYMENT_WAREHOUSE;
@@ -58,7 +62,7 @@ void tpcc_payment(const struct tpcc_run *run) {
         break;
     case PAYMENT_DISTRICT:
         if (access == TPCC_RETURNING && !a->by_name) {
-            pay(run, a->customer, false);
+            pay(run, a->customer);
         } else {
             r->stage = PAYMENT_CUSTOMER;
             read_customer(run, access == TPCC_FOR_UPDATE ? LOCKING_UPDATE : LOCKING_NONE);
@@ -66,7 +70,7 @@ void tpcc_payment(const struct tpcc_run *run) {
         break;
     case PAYMENT_CUSTOMER:
         take_customer(run);
-        pay(run, r->customer, access != TPCC_RETURNING);
+        pay(run, r->customer);
         break;
     case PAYMENT_PAID:
         r->stage = PAYMENT_END;
@@ -74,7 +78,7 @@ void tpcc_payment(const struct tpcc_run *run) {
         run->step->kind = STEP_INSERT;
         run->step->last_lock = true;
         break;
-    case PAYMENT_END: step_end(run->step, false); break;
+    case PAYMENT_END: step_end_commit(run->step); break;
     }
 }
 
@@ -85,11 +89,14 @@ size_t tpcc_footprint(const void *memory, const void *values, struct footprint_i
     if (a->type != TPCC_PAYMENT) {
         return FOOTPRINT_UNKNOWN;
     }
-    int64_t place = a->customer;
+
     footprint_add_row(&footprint, state->warehouse, tpcc_warehouse_key(a->warehouse), FOOTPRINT_WRITE);
     footprint_add_row(&footprint, state->district, tpcc_district_key(a->district), FOOTPRINT_WRITE);
+
+    int64_t place = a->customer;
     if (a->by_name) {
-        int64_t first = state->first_of_name[a->customer], last = state->first_of_name[a->customer + 1] - 1;
+        int64_t first = state->first_of_name[a->customer];
+        int64_t last = state->first_of_name[a->customer + 1] - 1;
         bool locked = state->options.access == TPCC_FOR_UPDATE;
         place = (first + last) / 2;
         footprint_add(&footprint, (struct footprint_item){.table = state->customer,
@@ -98,6 +105,7 @@ size_t tpcc_footprint(const void *memory, const void *values, struct footprint_i
                                                           .use = locked ? FOOTPRINT_LOCK : FOOTPRINT_READ,
                                                           .scan = true});
     }
+
     footprint_add_row(&footprint, state->customer, tpcc_customer_key(state, a->customer_district, place),
                       FOOTPRINT_WRITE);
     footprint_add_row(&footprint, state->history, a->history, FOOTPRINT_INSERT);
@@ -141,6 +149,7 @@ static void read_lines(const struct tpcc_run *run) {
 void tpcc_order_status(const struct tpcc_run *run) {
     const struct tpcc_state *state = run->state;
     struct tpcc_registers *r = run->r;
+
     switch ((enum status_stage)r->stage) {
     case STATUS_BEGIN:
         r->stage = STATUS_CUSTOMER;
@@ -148,11 +157,15 @@ void tpcc_order_status(const struct tpcc_run *run) {
         break;
     case STATUS_CUSTOMER: find_last_order(run); break;
     case STATUS_LAST:
-        r->order = run->reply->count > 0 ? run->reply->rows[0].value : 1 + state->order_of_customer[r->customer];
+        if (run->reply->count > 0) {
+            r->order = run->reply->rows[0].value;
+        } else {
+            r->order = 1 + state->order_of_customer[r->customer];
+        }
         r->stage = STATUS_ORDER;
         step_select(run->step, state->orders, tpcc_order_key(state, run->a->customer_district, r->order), LOCKING_NONE);
         break;
     case STATUS_ORDER: read_lines(run); break;
-    case STATUS_LINES: step_end(run->step, false); break;
+    case STATUS_LINES: step_end_commit(run->step); break;
     }
 }

@@ -5,8 +5,17 @@
  * Its constant A shrinks in proportion to the option `scale`. */
 #include "workloads/benchmarks/tpcc.h"
 
+enum { ITEM_A = 8191, CUSTOMER_A = 1023, NAME_A = 255 }; /* NURand's constant A at full scale */
+enum { QUANTITY_MAX = 10, PAYMENT_MAX = 5000, CARRIERS = 10, THRESHOLD_MIN = 10, THRESHOLD_MAX = 20 };
+enum { HISTORY_NUMBER_BITS = 40 }; /* the low bits of a history key, which hold the transaction's number */
+
+static inline uint64_t draw_between(struct stream *stream, uint64_t min, uint64_t max) {
+    return min + stream_below(stream, max - min + 1);
+}
+
 uint64_t nurand_draw(const struct nurand *nurand, struct stream *stream) {
-    uint64_t small = stream_below(stream, nurand->a + 1), large = nurand->x + stream_below(stream, nurand->n);
+    uint64_t small = stream_below(stream, nurand->a + 1);
+    uint64_t large = nurand->x + stream_below(stream, nurand->n);
     return ((small | large) + nurand->c) % nurand->n;
 }
 
@@ -44,40 +53,57 @@ static bool is_far(uint64_t one, uint64_t other) {
 }
 
 static void draw_constants(struct tpcc_state *state, struct stream *stream) {
-    state->draw_item = nurand_of(8191, 1, state->items, TPCC_ITEMS, stream);
-    state->draw_customer = nurand_of(1023, 1, state->customers, TPCC_CUSTOMERS, stream);
-    state->draw_name = nurand_of(255, 0, state->names, TPCC_NAMES, stream);
+    state->draw_item = nurand_of(ITEM_A, 1, state->items, TPCC_ITEMS, stream);
+    state->draw_customer = nurand_of(CUSTOMER_A, 1, state->customers, TPCC_CUSTOMERS, stream);
+    state->draw_name = nurand_of(NAME_A, 0, state->names, TPCC_NAMES, stream);
 }
 
 /* Gives each last name to one customer, and random names to the remaining customers (clause 4.3.3.1). Then sorts the
  * customers by name. Customers with the same name are in random order. */
 static void give_names(struct tpcc_state *state, struct stream *stream) {
-    uint16_t name_of_id[TPCC_CUSTOMERS] = {0}, order[TPCC_CUSTOMERS] = {0};
+    uint16_t name_of_id[TPCC_CUSTOMERS] = {0};
+    uint16_t count_of_name[TPCC_NAMES] = {0};
     for (int64_t id = 0; id < state->customers; id++) {
-        name_of_id[id] = (uint16_t)(id < state->names ? (uint64_t)id : nurand_draw(&state->draw_name, stream));
-        state->first_of_name[name_of_id[id] + 1]++;
-    }
-    for (int64_t name = 0; name < state->names; name++) {
-        state->first_of_name[name + 1] = (uint16_t)(state->first_of_name[name + 1] + state->first_of_name[name]);
-    }
-    uint16_t taken[TPCC_NAMES] = {0};
-    shuffle(order, state->customers, stream);
-    for (int64_t i = 0; i < state->customers; i++) {
-        uint16_t name = name_of_id[order[i]];
-        state->place_of_id[order[i]] = (uint16_t)(state->first_of_name[name] + taken[name]++);
-    }
-    while (state->draw_name.a == 255) {
-        uint64_t c = stream_below(stream, state->draw_name.a + 1);
-        if (is_far(c, state->draw_name.c)) {
-            state->draw_name.c = c;
-            break;
+        uint16_t name = (uint16_t)id;
+        if (id >= state->names) {
+            name = (uint16_t)nurand_draw(&state->draw_name, stream);
         }
+        name_of_id[id] = name;
+        count_of_name[name]++;
     }
+
+    for (int64_t name = 0; name < state->names; name++) {
+        state->first_of_name[name + 1] = (uint16_t)(state->first_of_name[name] + count_of_name[name]);
+    }
+
+    uint16_t shuffled_ids[TPCC_CUSTOMERS] = {0};
+    uint16_t placed[TPCC_NAMES] = {0};
+    shuffle(shuffled_ids, state->customers, stream);
+    for (int64_t i = 0; i < state->customers; i++) {
+        uint16_t id = shuffled_ids[i];
+        uint16_t name = name_of_id[id];
+        state->place_of_id[id] = (uint16_t)(state->first_of_name[name] + placed[name]);
+        placed[name]++;
+    }
+}
+
+/* Gives the run another constant C for last names than the load had. A scaled-down range keeps its constant. */
+static void redraw_name_constant(struct nurand *names, struct stream *stream) {
+    if (names->a != NAME_A) {
+        return;
+    }
+
+    uint64_t of_load = names->c;
+    do {
+        names->c = stream_below(stream, names->a + 1);
+    } while (!is_far(names->c, of_load));
 }
 
 void tpcc_draw_init(struct tpcc_state *state, struct stream *stream) {
     draw_constants(state, stream);
     give_names(state, stream);
+    redraw_name_constant(&state->draw_name, stream);
+
     shuffle(state->customer_of_order, state->customers, stream);
     for (int64_t i = 0; i < state->customers; i++) {
         state->order_of_customer[state->customer_of_order[i]] = (uint16_t)i;
@@ -91,7 +117,7 @@ static enum tpcc_type draw_type(const struct tpcc_options *o, struct stream *str
     const double shares[] = {o->payment, o->order_status, o->delivery, o->stock_level};
     for (int i = 0; i < TPCC_TYPES - 1; i++) {
         if (at < shares[i]) {
-            return (enum tpcc_type)(i + 1);
+            return (enum tpcc_type)(TPCC_PAYMENT + i);
         }
         at -= shares[i];
     }
@@ -102,11 +128,16 @@ static enum tpcc_type draw_type(const struct tpcc_options *o, struct stream *str
  * cases they are drawn. */
 static void draw_home(const struct tpcc_state *state, const struct draw *draw, struct tpcc_arguments *a) {
     uint64_t warehouses = (uint64_t)state->options.warehouses;
-    uint64_t warehouse = stream_below(draw->stream, warehouses), district = stream_below(draw->stream, TPCC_DISTRICTS);
+    uint64_t warehouse = stream_below(draw->stream, warehouses);
+    uint64_t district = stream_below(draw->stream, TPCC_DISTRICTS);
+
     if (draw->terminal > 0) {
         warehouse = (draw->terminal - 1) % warehouses;
-        district = a->type == TPCC_STOCK_LEVEL ? (draw->terminal - 1) / warehouses % TPCC_DISTRICTS : district;
+        if (a->type == TPCC_STOCK_LEVEL) {
+            district = (draw->terminal - 1) / warehouses % TPCC_DISTRICTS;
+        }
     }
+
     a->warehouse = (uint16_t)warehouse;
     a->district = (uint32_t)(warehouse * TPCC_DISTRICTS + district);
 }
@@ -116,9 +147,15 @@ static uint64_t draw_warehouse(const struct tpcc_state *state, const struct tpcc
                                struct stream *stream) {
     uint64_t warehouses = (uint64_t)state->options.warehouses;
     bool is_remote = stream_chance(stream, remote);
-    uint64_t step = warehouses > 1 ? 1 + stream_below(stream, warehouses - 1) : 0;
-    uint64_t warehouse = a->warehouse + (is_remote ? step : 0);
-    return warehouse < warehouses ? warehouse : warehouse - warehouses;
+    if (warehouses == 1) {
+        return a->warehouse;
+    }
+
+    uint64_t distance = draw_between(stream, 1, warehouses - 1);
+    if (!is_remote) {
+        return a->warehouse;
+    }
+    return (a->warehouse + distance) % warehouses;
 }
 
 static uint32_t draw_place(const struct tpcc_state *state, struct stream *stream) {
@@ -126,18 +163,24 @@ static uint32_t draw_place(const struct tpcc_state *state, struct stream *stream
 }
 
 static void draw_customer(const struct tpcc_state *state, struct stream *stream, struct tpcc_arguments *a) {
-    uint32_t place = draw_place(state, stream), name = (uint32_t)nurand_draw(&state->draw_name, stream);
+    uint32_t place = draw_place(state, stream);
+    uint32_t name = (uint32_t)nurand_draw(&state->draw_name, stream);
     a->by_name = stream_chance(stream, state->options.by_name);
     a->customer = a->by_name ? name : place;
+}
+
+static inline bool sorts_after(const struct tpcc_line *line, const struct tpcc_line *other) {
+    if (line->supplier != other->supplier) {
+        return line->supplier > other->supplier;
+    }
+    return line->item > other->item;
 }
 
 static void sort_lines(struct tpcc_line *lines, int count) {
     for (int i = 1; i < count; i++) {
         struct tpcc_line line = lines[i];
         int j = i;
-        for (; j > 0 && (lines[j - 1].supplier > line.supplier ||
-                         (lines[j - 1].supplier == line.supplier && lines[j - 1].item > line.item));
-             j--) {
+        for (; j > 0 && sorts_after(&lines[j - 1], &line); j--) {
             lines[j] = lines[j - 1];
         }
         lines[j] = line;
@@ -147,31 +190,36 @@ static void sort_lines(struct tpcc_line *lines, int count) {
 static void draw_new_order(const struct tpcc_state *state, struct stream *stream, struct tpcc_arguments *a) {
     a->customer = draw_place(state, stream);
     a->fails = stream_chance(stream, state->options.rollback);
-    a->line_count = (uint8_t)(TPCC_LINES_MIN + stream_below(stream, TPCC_LINES_MAX - TPCC_LINES_MIN + 1));
+    a->line_count = (uint8_t)draw_between(stream, TPCC_LINES_MIN, TPCC_LINES_MAX);
+
     for (int i = 0; i < a->line_count; i++) {
         struct tpcc_line *line = &a->lines[i];
         line->item = (uint32_t)nurand_draw(&state->draw_item, stream);
         line->supplier = (uint16_t)draw_warehouse(state, a, state->options.remote_lines, stream);
-        line->quantity = (uint8_t)(1 + stream_below(stream, 10));
+        line->quantity = (uint8_t)draw_between(stream, 1, QUANTITY_MAX);
         store_prefetch(state->stock, tpcc_stock_key(state, line->supplier, line->item));
     }
-    int sorted = a->fails ? a->line_count - 1 : a->line_count;
-    if (state->options.order == TPCC_ORDER_BY_KEY) {
-        sort_lines(a->lines, sorted);
-    }
+
+    /* In an order that fails, the last line names an item that does not exist. That line stays last. */
+    int valid_lines = a->line_count;
     if (a->fails) {
-        a->lines[sorted].item = (uint32_t)state->items;
+        valid_lines--;
+        a->lines[valid_lines].item = (uint32_t)state->items;
+    }
+    if (state->options.order == TPCC_ORDER_BY_KEY) {
+        sort_lines(a->lines, valid_lines);
     }
 }
 
 static void draw_payment(const struct tpcc_state *state, const struct draw *draw, struct tpcc_arguments *a) {
     struct stream *stream = draw->stream;
     draw_customer(state, stream, a);
-    a->amount = (uint16_t)(1 + stream_below(stream, 5000));
+    a->amount = (uint16_t)draw_between(stream, 1, PAYMENT_MAX);
+
     uint64_t warehouse = draw_warehouse(state, a, state->options.remote_payments, stream);
     uint64_t district = stream_below(stream, TPCC_DISTRICTS);
     a->customer_district = warehouse == a->warehouse ? a->district : (uint32_t)(warehouse * TPCC_DISTRICTS + district);
-    a->history = (int64_t)(draw->terminal << 40 | draw->number);
+    a->history = (int64_t)(draw->terminal << HISTORY_NUMBER_BITS | draw->number);
 }
 
 void tpcc_draw(void *memory, const struct draw *draw, void *values) {
@@ -180,12 +228,13 @@ void tpcc_draw(void *memory, const struct draw *draw, void *values) {
     a->type = (uint8_t)draw_type(&state->options, draw->stream);
     draw_home(state, draw, a);
     a->customer_district = a->district;
+
     switch ((enum tpcc_type)a->type) {
     case TPCC_NEW_ORDER: draw_new_order(state, draw->stream, a); break;
     case TPCC_PAYMENT: draw_payment(state, draw, a); break;
     case TPCC_ORDER_STATUS: draw_customer(state, draw->stream, a); break;
-    case TPCC_DELIVERY: a->carrier = (uint8_t)(1 + stream_below(draw->stream, 10)); break;
-    case TPCC_STOCK_LEVEL: a->threshold = (uint8_t)(10 + stream_below(draw->stream, 11)); break;
+    case TPCC_DELIVERY: a->carrier = (uint8_t)draw_between(draw->stream, 1, CARRIERS); break;
+    case TPCC_STOCK_LEVEL: a->threshold = (uint8_t)draw_between(draw->stream, THRESHOLD_MIN, THRESHOLD_MAX); break;
     case TPCC_TYPES: break;
     }
 }

@@ -73,7 +73,7 @@ static void insert_order(const struct tpcc_run *run) {
 
 static void read_item(const struct tpcc_run *run) {
     if (run->r->at == run->a->line_count) {
-        step_end(run->step, false);
+        step_end_commit(run->step);
         return;
     }
     run->r->stage = NEW_ITEM;
@@ -82,7 +82,7 @@ static void read_item(const struct tpcc_run *run) {
 
 static void read_stock(const struct tpcc_run *run) {
     if (run->reply->count == 0) {
-        step_end(run->step, true);
+        step_end_rollback(run->step);
     } else if (is_returning(run)) {
         run->r->stage = NEW_STOCKED;
         step_update(run->step, run->state->stock, stock_key(run), VALUE_ADD, TPCC_LINE_ONE + line_of(run)->quantity);
@@ -98,13 +98,15 @@ static void insert_line(const struct tpcc_run *run) {
     int64_t key = tpcc_line_key(run->state, run->a->district, run->r->order, run->r->at);
     run->r->stage = NEW_LINE;
     insert(run, run->state->order_lines, key, value);
-    run->step->last_lock = ++run->r->at == run->a->line_count;
+    run->r->at++;
+    run->step->last_lock = run->r->at == run->a->line_count;
 }
 
 void tpcc_new_order(const struct tpcc_run *run) {
     const struct tpcc_arguments *a = run->a;
     struct tpcc_state *state = run->state;
     struct tpcc_registers *r = run->r;
+
     switch ((enum new_order_stage)r->stage) {
     case NEW_BEGIN:
         r->stage = NEW_WAREHOUSE;
@@ -172,14 +174,15 @@ static int64_t delivery_district(const struct tpcc_run *run) {
 
 static void find_oldest(const struct tpcc_run *run) {
     if (run->r->at == TPCC_DISTRICTS) {
-        step_end(run->step, false);
+        step_end_commit(run->step);
         return;
     }
+
     int64_t district = delivery_district(run);
     bool returning = is_returning(run);
     run->r->stage = DELIVERY_FOUND;
     *run->step = (struct step){.kind = returning ? STEP_DELETE : STEP_SELECT,
-                               .locking = returning ? LOCKING_NONE : locking_of(run),
+                               .locking = locking_of(run),
                                .table = run->state->new_orders,
                                .first = tpcc_queue_key(district, 0),
                                .last = tpcc_queue_key(district + 1, 0) - 1,
@@ -208,11 +211,13 @@ static void find_and_delete(const struct tpcc_run *run) {
         next_district(run);
         return;
     }
+
     run->r->order = run->reply->rows[0].key - tpcc_queue_key(delivery_district(run), 0);
     if (is_returning(run)) {
         read_order(run);
         return;
     }
+
     run->r->stage = DELIVERY_DELETED;
     *run->step = (struct step){.kind = STEP_DELETE,
                                .table = run->state->new_orders,
@@ -237,16 +242,19 @@ static void deliver_lines(const struct tpcc_run *run) {
 }
 
 static void credit_customer(const struct tpcc_run *run) {
-    int64_t amount = 0, key = tpcc_customer_key(run->state, delivery_district(run), run->r->customer);
+    int64_t amount = 0;
     for (int64_t i = 0; i < run->reply->count; i++) {
         const struct reply_row *row = &run->reply->rows[i];
         amount += tpcc_line_amount(run->state, run->r->order, row->key, row->value);
     }
     run->r->credited += amount;
     run->r->deliveries++;
+
+    int64_t key = tpcc_customer_key(run->state, delivery_district(run), run->r->customer);
     run->r->stage = DELIVERY_BEGIN;
     step_update(run->step, run->state->customer, key, VALUE_ADD, amount);
-    run->step->last_lock = ++run->r->at == TPCC_DISTRICTS;
+    run->r->at++;
+    run->step->last_lock = run->r->at == TPCC_DISTRICTS;
 }
 
 void tpcc_delivery(const struct tpcc_run *run) {

@@ -10,6 +10,8 @@
  *   READ      commit */
 #include "workloads/benchmarks/tpcc.h"
 
+#include <sys/param.h>
+
 enum stock_stage { STOCK_BEGIN, STOCK_DISTRICT, STOCK_OLD, STOCK_LINES, STOCK_READ };
 
 static int64_t first_order(const struct tpcc_registers *r) {
@@ -28,20 +30,26 @@ static void read_lines(const struct tpcc_run *run, int64_t first, int64_t last) 
 }
 
 static void read_new_lines(const struct tpcc_run *run) {
-    int64_t first = first_order(run->r), loaded = run->state->customers;
+    int64_t first = first_order(run->r);
+    int64_t first_new = run->state->customers + 1;
     run->r->stage = STOCK_LINES;
-    read_lines(run, first > loaded ? first : loaded + 1, run->r->order - 1);
+    read_lines(run, MAX(first, first_new), run->r->order - 1);
 }
 
 static void read_old_lines(const struct tpcc_run *run) {
-    int64_t loaded = run->state->customers;
     run->r->order = tpcc_next_order(reply_value(run->reply));
-    bool only_old = run->r->order - 1 <= loaded;
-    run->r->stage = only_old ? STOCK_LINES : STOCK_OLD;
-    if (first_order(run->r) > loaded) {
+    int64_t first = first_order(run->r);
+    int64_t last = run->r->order - 1;
+    int64_t last_loaded = run->state->customers;
+
+    if (first > last_loaded) {
         read_new_lines(run);
+    } else if (last > last_loaded) {
+        run->r->stage = STOCK_OLD;
+        read_lines(run, first, last_loaded);
     } else {
-        read_lines(run, first_order(run->r), only_old ? run->r->order - 1 : loaded);
+        run->r->stage = STOCK_LINES;
+        read_lines(run, first, last);
     }
 }
 
@@ -55,35 +63,42 @@ static void note_sold(const struct tpcc_run *run) {
     }
 }
 
-/* Sorts the keys and removes duplicates. Shellsort with the gaps of Ciura (2001). */
-static void sort_unique(int64_t *keys, uint16_t *count) {
+/* Shellsort with the gaps of Ciura (2001). */
+static void sort_keys(int64_t *keys, int count) {
     static const int gaps[] = {132, 57, 23, 10, 4, 1};
-    for (size_t g = 0; g < sizeof gaps / sizeof gaps[0]; g++) {
-        for (int i = gaps[g]; i < *count; i++) {
+    for (size_t pass = 0; pass < sizeof gaps / sizeof gaps[0]; pass++) {
+        int gap = gaps[pass];
+        for (int i = gap; i < count; i++) {
             int64_t key = keys[i];
             int j = i;
-            for (; j >= gaps[g] && keys[j - gaps[g]] > key; j -= gaps[g]) {
-                keys[j] = keys[j - gaps[g]];
+            for (; j >= gap && keys[j - gap] > key; j -= gap) {
+                keys[j] = keys[j - gap];
             }
             keys[j] = key;
         }
     }
+}
+
+/* The keys must be sorted. Returns their new number. */
+static uint16_t remove_duplicates(int64_t *keys, int count) {
     uint16_t kept = 0;
-    for (int i = 0; i < *count; i++) {
+    for (int i = 0; i < count; i++) {
         if (kept == 0 || keys[i] != keys[kept - 1]) {
             keys[kept++] = keys[i];
         }
     }
-    *count = kept;
+    return kept;
 }
 
 static void read_stock(const struct tpcc_run *run) {
     struct tpcc_registers *r = run->r;
-    sort_unique(r->sold, &r->sold_count);
+    sort_keys(r->sold, r->sold_count);
+    r->sold_count = remove_duplicates(r->sold, r->sold_count);
     if (r->sold_count == 0) {
-        step_end(run->step, false);
+        step_end_commit(run->step);
         return;
     }
+
     r->stage = STOCK_READ;
     r->extra = (struct step_extra){.keys = r->sold, .key_count = r->sold_count};
     step_select(run->step, run->state->stock, r->sold[0], LOCKING_NONE);
@@ -94,9 +109,11 @@ static void read_stock(const struct tpcc_run *run) {
 static void count_low(const struct tpcc_run *run) {
     for (int64_t i = 0; i < run->reply->count; i++) {
         const struct reply_row *row = &run->reply->rows[i];
-        run->r->low = (uint16_t)(run->r->low + (tpcc_quantity(row->key, row->value) < run->a->threshold));
+        if (tpcc_quantity(row->key, row->value) < run->a->threshold) {
+            run->r->low++;
+        }
     }
-    step_end(run->step, false);
+    step_end_commit(run->step);
 }
 
 void tpcc_stock_level(const struct tpcc_run *run) {

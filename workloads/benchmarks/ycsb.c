@@ -123,19 +123,22 @@ static bool ycsb_check(const void *values, struct text *error) {
 /* Without scans, the array `lengths` is not needed. */
 static size_t ycsb_arguments_used(const void *values) {
     const struct ycsb_options *o = values;
-    return o->scan_fraction > 0
-               ? sizeof(struct ycsb_arguments)
-               : offsetof(struct ycsb_arguments, requests) + ((size_t)o->requests + 1) * sizeof(uint32_t);
+    if (o->scan_fraction > 0) {
+        return sizeof(struct ycsb_arguments);
+    }
+    return offsetof(struct ycsb_arguments, requests) + ((size_t)o->requests + 1) * sizeof(uint32_t);
 }
 
 static void ycsb_load(void *memory, const void *values, struct store *store, struct stream *stream) {
     (void)stream;
     struct ycsb_state *state = memory;
     state->options = *(const struct ycsb_options *)values;
+
     int64_t rows = state->options.rows;
-    state->usertable = store_add_table(store, "usertable", PROGRAM_FIRST_KEY, rows, 0, false);
+    state->usertable = store_add_table(store, "usertable", PROGRAM_FIRST_KEY, rows, 0, /* absent */ false);
     state->next_key = PROGRAM_FIRST_KEY + rows;
     zipf_init(&state->zipf, (uint64_t)rows, state->options.theta);
+
     const struct ycsb_options *o = &state->options;
     state->last_plain = o->update == UPDATE_INCREMENT ? KIND_UPDATE : KIND_READ;
     state->limits = (struct kind_limits){.scan = chance_limit(o->scan_fraction),
@@ -155,8 +158,14 @@ static void draw_ranks(const struct ycsb_state *state, struct stream *stream, ui
     }
 }
 
-static enum kind special_kind(const struct kind_limits *limits, uint64_t special) {
-    return special < limits->scan ? KIND_SCAN : KIND_INSERT;
+/* Always uses two random numbers, so that changing a share changes no other draw. */
+static inline enum kind draw_kind(const struct kind_limits *limits, struct stream *stream) {
+    uint64_t first = stream_whole(stream);
+    uint64_t second = stream_whole(stream);
+    if (__builtin_expect(first < limits->insert, 0)) {
+        return first < limits->scan ? KIND_SCAN : KIND_INSERT;
+    }
+    return second < limits->read ? KIND_READ : KIND_UPDATE;
 }
 
 static void sort_requests(uint32_t *requests, size_t count) {
@@ -173,32 +182,30 @@ static void sort_requests(uint32_t *requests, size_t count) {
 static enum kind request_kind(uint32_t request) { return (enum kind)(request & KIND_MASK); }
 static int64_t request_key(uint32_t request) { return request >> KIND_BITS; }
 
-/* Always uses two random numbers for a request's kind, so that changing a share changes no other draw. */
 static void draw_requests(const struct ycsb_state *state, struct stream *stream, struct ycsb_arguments *a) {
     const struct ycsb_options *o = &state->options;
     const struct table *usertable = state->usertable;
     const struct kind_limits limits = state->limits;
     size_t count = (size_t)o->requests;
+
     uint64_t ranks[REQUESTS_MAX];
     draw_ranks(state, stream, ranks, count);
     a->rollback = stream_chance(stream, o->rollback);
+
     struct stream local = *stream; /* a local copy can stay in CPU registers */
     uint32_t updates = 0, inserts = 0;
     for (size_t i = 0; i < count; i++) {
-        uint64_t special = stream_whole(&local);
-        bool updating = stream_whole(&local) >= limits.read;
-        enum kind kind = updating ? KIND_UPDATE : KIND_READ;
-        if (__builtin_expect(special < limits.insert, 0)) {
-            kind = special_kind(&limits, special);
-            updating = false;
-        }
+        enum kind kind = draw_kind(&limits, &local);
         store_prefetch_dense(usertable, ranks[i]);
         uint32_t request = (uint32_t)(ranks[i] + PROGRAM_FIRST_KEY) << KIND_BITS | kind;
         a->requests[i] = kind == KIND_INSERT ? INSERT_REQUEST : request;
-        updates += updating;
-        inserts += kind == KIND_INSERT;
+
+        /* No branch here: the CPU cannot predict a random choice. */
+        updates += kind == KIND_UPDATE ? 1 : 0;
+        inserts += kind == KIND_INSERT ? 1 : 0;
     }
     *stream = local;
+
     a->requests[count] = NO_REQUEST;
     a->updates = (uint16_t)updates;
     a->inserts = (uint16_t)inserts;
@@ -210,12 +217,17 @@ static void ycsb_draw(void *memory, const struct draw *draw, void *values) {
     const struct ycsb_options *o = &state->options;
     struct ycsb_arguments *a = values;
     size_t count = (size_t)o->requests;
+
     draw_requests(state, draw->stream, a);
     a->blind_value = (int64_t)draw->number;
     if (o->order == ORDER_BY_KEY) {
         sort_requests(a->requests, count);
     }
-    for (size_t i = 0; o->scan_fraction > 0 && i < count; i++) {
+
+    if (o->scan_fraction == 0) {
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
         if (request_kind(a->requests[i]) == KIND_SCAN) {
             a->lengths[i] = (uint16_t)(1 + stream_below(draw->stream, (uint64_t)o->scan_length));
         }
@@ -234,7 +246,8 @@ static void ycsb_prefetch(const void *memory, const void *values) {
 }
 
 static inline void finish_request(const struct ycsb_arguments *a, struct ycsb_registers *r, struct step *step) {
-    uint32_t next = a->requests[++r->request];
+    r->request++;
+    uint32_t next = a->requests[r->request];
     step->last_lock = next == NO_REQUEST;
     step->next_key = (uint32_t)request_key(next);
 }
@@ -278,8 +291,9 @@ static void ycsb_next(void *memory, const void *values, void *registers, const s
     struct table *usertable = state->usertable;
     uint32_t request = a->requests[r->request];
     enum kind kind = request_kind(request);
+
     if (__builtin_expect(reply->status == REPLY_ERROR, 0)) {
-        step_end(step, true);
+        step_end_rollback(step);
     } else if (__builtin_expect(request == NO_REQUEST, 0)) {
         step_end(step, a->rollback);
     } else if (__builtin_expect(kind <= state->last_plain, 1)) {
@@ -322,11 +336,16 @@ static bool ycsb_writes_again(const void *memory, const void *values, const void
     const struct ycsb_options *o = &((const struct ycsb_state *)memory)->options;
     const struct ycsb_arguments *a = values;
     const struct ycsb_registers *r = registers;
-    bool found = false;
-    for (int64_t i = r->request; !o->distinct && i < o->requests && !found; i++) {
-        found = request_kind(a->requests[i]) == KIND_UPDATE && request_key(a->requests[i]) == key;
+    if (o->distinct) {
+        return false;
     }
-    return found;
+
+    for (int64_t i = r->request; i < o->requests; i++) {
+        if (request_kind(a->requests[i]) == KIND_UPDATE && request_key(a->requests[i]) == key) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool ycsb_has_footprints(const void *values) {
@@ -337,6 +356,7 @@ static bool ycsb_has_footprints(const void *values) {
 static size_t ycsb_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
     const struct ycsb_state *state = memory;
     const struct ycsb_arguments *a = values;
+
     struct footprint footprint = {.items = out, .capacity = most};
     for (int64_t i = 0; i < state->options.requests; i++) {
         struct footprint_item item = {.table = state->usertable, .key = request_key(a->requests[i])};
@@ -367,17 +387,20 @@ static void ycsb_audit(const void *memory, const struct store *store, struct wor
     (void)store;
     const struct ycsb_state *state = memory;
     const struct ycsb_options *o = &state->options;
+
     audit->verdict = AUDIT_OK;
     audit->level = LEVEL_RC;
     if (o->update != UPDATE_BLIND) {
         audit_increments(audit, state->usertable, state->updates, o->update == UPDATE_INCREMENT ? LEVEL_RC : LEVEL_SI);
     }
-    int64_t expected = o->rows + (int64_t)state->inserts, rows = state->usertable->committed_rows;
+
+    int64_t expected = o->rows + (int64_t)state->inserts;
+    int64_t rows = state->usertable->committed_rows;
     if (rows != expected) {
         audit->verdict = AUDIT_BROKEN;
         audit->level = LEVEL_RC;
-        text_add(&audit->message, "%susertable has %" PRId64 " rows instead of %" PRId64,
-                 audit->message.length > 0 ? "; " : "", rows, expected);
+        audit_separate_finding(audit);
+        text_add(&audit->message, "usertable has %" PRId64 " rows instead of %" PRId64, rows, expected);
     }
 }
 

@@ -8,6 +8,7 @@
 #include "workloads/testing/wild.h"
 
 #include <math.h>
+#include <sys/param.h>
 
 #include "sim/core/store/level.h"
 #include "workloads/program.h"
@@ -124,11 +125,13 @@ static void wild_load(void *memory, const void *values, struct store *store, str
     struct wild_state *state = memory;
     state->options = *(const struct wild_options *)values;
     const struct wild_options *o = &state->options;
+
     state->first_key = (int64_t)o->first_key;
     state->first_row = state->first_key + o->keys_before;
     state->last_key = state->first_row + o->rows + o->keys_after - 1;
     state->weight_sum = weight_sum(o);
-    state->table = store_add_table(store, "wild", state->first_row, o->rows, UNTOUCHED_VALUE, false);
+
+    state->table = store_add_table(store, "wild", state->first_row, o->rows, UNTOUCHED_VALUE, /* absent */ false);
     state->table->has_value_index = o->index;
     for (int64_t i = 0; i < o->rows; i++) {
         bool absent = stream_chance(stream, 0.2);
@@ -147,25 +150,49 @@ static int64_t draw_key(const struct wild_state *state, struct stream *stream) {
 
 static void draw_condition(const struct wild_options *o, struct stream *stream, struct condition *condition) {
     bool wanted = stream_chance(stream, o->conditional);
-    struct condition drawn = {.operator=(enum condition_operator) between(stream, CONDITION_EQ, CONDITION_GE),
-                              .of_id = stream_chance(stream, 0.25),
-                              .modulus = stream_chance(stream, 0.5) ? between(stream, 2, 3) : 0,
-                              .constant = between(stream, 0, WILD_VALUES)};
+    struct condition drawn = {0};
+    drawn.operator=(enum condition_operator) between(stream, CONDITION_EQ, CONDITION_GE);
+    drawn.of_id = stream_chance(stream, 0.25);
+    if (stream_chance(stream, 0.5)) {
+        drawn.modulus = between(stream, 2, 3);
+    }
+    drawn.constant = between(stream, 0, WILD_VALUES);
+
     if (wanted) {
         *condition = drawn;
     }
 }
 
 static void draw_place(const struct wild_state *state, struct stream *stream, struct step *step) {
-    int64_t a = draw_key(state, stream), b = draw_key(state, stream), limit = between(stream, 1, LIMIT_MAX);
+    int64_t key = draw_key(state, stream);
+    int64_t other_key = draw_key(state, stream);
+    int64_t limit = between(stream, 1, LIMIT_MAX);
     bool limited = stream_chance(stream, state->options.limited);
     if (!step->scan) {
-        step->first = step->last = a;
+        step->first = step->last = key;
         return;
     }
-    step->first = a < b ? a : b;
-    step->last = a < b ? b : a;
+
+    step->first = MIN(key, other_key);
+    step->last = MAX(key, other_key);
     step->limit = limited ? (int32_t)limit : 0;
+}
+
+static void draw_lock_hints(const struct wild_options *o, struct stream *stream, struct step *step) {
+    static const struct step_extra hints = {.weak_lock = true, .holds_range = true};
+    if (o->hinted > 0 && stream_chance(stream, o->hinted)) {
+        step->extra = &hints;
+    }
+}
+
+static void draw_written_value(const struct wild_options *o, struct stream *stream, bool blind, struct action *action) {
+    struct step *step = &action->step;
+    bool uses_last_seen = stream_chance(stream, o->last_seen);
+    action->last_seen = uses_last_seen && step->kind == STEP_UPDATE;
+
+    bool overwrites = blind || action->last_seen || step->kind == STEP_INSERT;
+    step->value = overwrites ? VALUE_SET : VALUE_ADD;
+    step->operand = between(stream, 1, WILD_VALUES);
 }
 
 static void draw_statement(const struct wild_state *state, struct stream *stream, struct action *action) {
@@ -173,25 +200,29 @@ static void draw_statement(const struct wild_state *state, struct stream *stream
     struct step *step = &action->step;
     draw_place(state, stream, step);
     draw_condition(o, stream, &step->condition);
+
     enum step_locking locking = stream_chance(stream, 0.5) ? LOCKING_SHARE : LOCKING_UPDATE;
     enum step_patience patience = stream_chance(stream, 0.5) ? PATIENCE_NOWAIT : PATIENCE_SKIP_LOCKED;
-    bool locks = stream_chance(stream, o->locking), impatient = stream_chance(stream, o->impatient);
+    bool locks = stream_chance(stream, o->locking);
+    bool impatient = stream_chance(stream, o->impatient);
     bool blind = stream_chance(stream, o->blind);
-    if (step->kind == STEP_SELECT) {
-        step->locking = locks ? locking : LOCKING_NONE;
-        static const struct step_extra hints = {.weak_lock = true, .holds_range = true};
-        step->extra = locks && o->hinted > 0 && stream_chance(stream, o->hinted) ? &hints : NULL;
-    } else {
-        action->last_seen = stream_chance(stream, o->last_seen) && step->kind == STEP_UPDATE;
-        step->value = blind || action->last_seen || step->kind == STEP_INSERT ? VALUE_SET : VALUE_ADD;
-        step->operand = between(stream, 1, WILD_VALUES);
+
+    if (step->kind != STEP_SELECT) {
+        draw_written_value(o, stream, blind, action);
+    } else if (locks) {
+        step->locking = locking;
+        draw_lock_hints(o, stream, step);
     }
     if (impatient) {
         step->patience = patience;
     }
+
+    /* An INSERT has neither WHERE nor SKIP LOCKED. */
     if (step->kind == STEP_INSERT) {
         step->condition = (struct condition){0};
-        step->patience = step->patience == PATIENCE_SKIP_LOCKED ? PATIENCE_BLOCK : step->patience;
+        if (step->patience == PATIENCE_SKIP_LOCKED) {
+            step->patience = PATIENCE_BLOCK;
+        }
     }
 }
 
@@ -202,24 +233,37 @@ struct savepoints {
     int marks[SAVEPOINTS];
 };
 
-static bool draw_rollback_to(struct savepoints *set, struct stream *stream, struct step *step) {
+static void draw_savepoint(struct savepoints *set, struct stream *stream, struct step *step) {
+    step->kind = STEP_SAVEPOINT;
+    step->savepoint = (uint8_t)between(stream, 0, SAVEPOINTS - 1);
+    set->marks[step->savepoint] = set->statements + 1;
+}
+
+/* If the drawn savepoint is not set, the step sets a savepoint instead. */
+static void draw_rollback_to(struct savepoints *set, struct stream *stream, struct step *step) {
     int wanted = (int)between(stream, 0, SAVEPOINTS - 1);
     if (set->marks[wanted] == 0) {
-        return false;
+        draw_savepoint(set, stream, step);
+        return;
     }
+
     step->kind = STEP_ROLLBACK_TO;
     step->savepoint = (uint8_t)wanted;
+
+    /* The rollback removes the later savepoints. */
     for (int i = 0; i < SAVEPOINTS; i++) {
-        set->marks[i] = set->marks[i] > set->marks[wanted] ? 0 : set->marks[i];
+        if (set->marks[i] > set->marks[wanted]) {
+            set->marks[i] = 0;
+        }
     }
-    return true;
 }
 
 static enum wild_action draw_kind(const struct wild_state *state, struct stream *stream) {
     uint64_t at = stream_below(stream, state->weight_sum);
     int kind = 0;
     while (at >= (uint64_t)state->options.weights[kind]) {
-        at -= (uint64_t)state->options.weights[kind++];
+        at -= (uint64_t)state->options.weights[kind];
+        kind++;
     }
     return (enum wild_action)kind;
 }
@@ -231,17 +275,19 @@ static void draw_action(const struct wild_state *state, struct stream *stream, s
         [WILD_UPDATE_RANGE] = STEP_UPDATE, [WILD_INSERT] = STEP_INSERT,       [WILD_DELETE_KEY] = STEP_DELETE,
         [WILD_DELETE_RANGE] = STEP_DELETE, [WILD_SAVEPOINT] = STEP_SAVEPOINT, [WILD_ROLLBACK_TO] = STEP_ROLLBACK_TO,
         [WILD_THINK] = STEP_THINK};
+
     enum wild_action kind = draw_kind(state, stream);
     struct step *step = &action->step;
     *action = (struct action){.step = {.kind = kinds[kind], .table = state->table}};
     step->scan = kind == WILD_SELECT_RANGE || kind == WILD_UPDATE_RANGE || kind == WILD_DELETE_RANGE;
-    if (kind == WILD_SAVEPOINT || (kind == WILD_ROLLBACK_TO && !draw_rollback_to(set, stream, step))) {
-        step->kind = STEP_SAVEPOINT;
-        step->savepoint = (uint8_t)between(stream, 0, SAVEPOINTS - 1);
-        set->marks[step->savepoint] = set->statements + 1;
+
+    if (kind == WILD_SAVEPOINT) {
+        draw_savepoint(set, stream, step);
+    } else if (kind == WILD_ROLLBACK_TO) {
+        draw_rollback_to(set, stream, step);
     } else if (kind == WILD_THINK) {
         step->think = &state->options.think;
-    } else if (kind != WILD_ROLLBACK_TO) {
+    } else {
         set->statements++;
         draw_statement(state, stream, action);
     }
@@ -250,13 +296,16 @@ static void draw_action(const struct wild_state *state, struct stream *stream, s
 static void make_reader(const struct wild_options *o, struct stream *stream, struct wild_arguments *a) {
     for (int i = 0; i < a->count; i++) {
         struct step *step = &a->actions[i].step;
-        if (step->kind <= STEP_INSERT) {
+        if (step_accesses_rows(step)) {
             step->kind = STEP_SELECT;
             step->locking = LOCKING_NONE;
             step->extra = NULL;
         }
     }
-    a->staleness_ns = stream_chance(stream, 0.5) ? between(stream, 0, o->staleness_ns) : 0;
+
+    if (stream_chance(stream, 0.5)) {
+        a->staleness_ns = between(stream, 0, o->staleness_ns);
+    }
 }
 
 static void wild_draw(void *memory, const struct draw *draw, void *values) {
@@ -265,16 +314,21 @@ static void wild_draw(void *memory, const struct draw *draw, void *values) {
     struct savepoints set = {0};
     a->count = (int)between(draw->stream, 1, state->options.steps_max);
     a->rollback = stream_chance(draw->stream, state->options.rollback);
+
     struct step *last = NULL; /* the last step that is a statement */
     for (int i = 0; i < a->count; i++) {
         struct step *step = &a->actions[i].step;
         draw_action(state, draw->stream, &set, &a->actions[i]);
-        last = step->kind <= STEP_INSERT ? step : last;
+        if (step_accesses_rows(step)) {
+            last = step;
+        }
     }
     if (last != NULL) {
         last->last_lock = true;
     }
-    a->level = stream_chance(draw->stream, state->options.other_level) ? state->options.level : LEVEL_OWN;
+
+    bool asks_for_level = stream_chance(draw->stream, state->options.other_level);
+    a->level = asks_for_level ? state->options.level : LEVEL_OWN;
     a->staleness_ns = 0;
     a->is_reader = state->options.readers > 0 && stream_chance(draw->stream, state->options.readers);
     if (a->is_reader) {
@@ -303,6 +357,7 @@ static void wild_next(void *memory, const void *values, void *registers, const s
     (void)memory;
     const struct wild_arguments *a = values;
     struct wild_registers *r = registers;
+
     if (r->next > 0 && reply->count > 0) {
         r->last_seen = reply->rows[0].value;
     }
@@ -310,9 +365,12 @@ static void wild_next(void *memory, const void *values, void *registers, const s
         step_end(step, a->rollback);
         return;
     }
+
     const struct action *action = &a->actions[r->next++];
     *step = action->step;
-    step->operand += action->last_seen ? r->last_seen : 0;
+    if (action->last_seen) {
+        step->operand += r->last_seen;
+    }
 }
 
 static uint64_t wild_remaining(const void *memory, const void *values, const void *registers) {
@@ -322,35 +380,44 @@ static uint64_t wild_remaining(const void *memory, const void *values, const voi
     return (uint64_t)(a->count - r->next);
 }
 
+static bool changes_rows(const struct step *step) { return step_accesses_rows(step) && step->kind != STEP_SELECT; }
+
 /* Ignores later scans, so that algorithms also meet writes that were not announced. */
 static bool wild_writes_again(const void *memory, const void *values, const void *registers, const struct table *table,
                               int64_t key) {
     (void)memory;
     (void)table;
     const struct wild_arguments *a = values;
-    bool found = false;
-    for (int i = ((const struct wild_registers *)registers)->next; i < a->count && !found; i++) {
+    const struct wild_registers *r = registers;
+
+    for (int i = r->next; i < a->count; i++) {
         const struct step *step = &a->actions[i].step;
-        found = step->kind != STEP_SELECT && step->kind <= STEP_INSERT && !step->scan && step->first == key;
+        if (changes_rows(step) && !step->scan && step->first == key) {
+            return true;
+        }
     }
-    return found;
+    return false;
+}
+
+static enum footprint_use use_of(const struct step *step) {
+    if (step->kind == STEP_SELECT) {
+        return step->locking == LOCKING_UPDATE ? FOOTPRINT_LOCK : FOOTPRINT_READ;
+    }
+    return step->kind == STEP_INSERT ? FOOTPRINT_INSERT : FOOTPRINT_WRITE;
 }
 
 /* All accesses are known in advance, because no key depends on a read. */
 static size_t wild_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
     (void)memory;
-    static const enum footprint_use uses[] = {[STEP_SELECT] = FOOTPRINT_READ,
-                                              [STEP_UPDATE] = FOOTPRINT_WRITE,
-                                              [STEP_DELETE] = FOOTPRINT_WRITE,
-                                              [STEP_INSERT] = FOOTPRINT_INSERT};
     const struct wild_arguments *a = values;
+
     struct footprint footprint = {.items = out, .capacity = most};
     for (int i = 0; i < a->count; i++) {
         const struct step *step = &a->actions[i].step;
-        if (step->kind <= STEP_INSERT) {
+        if (step_accesses_rows(step)) {
             struct footprint_item item = {
                 .table = step->table, .key = step->first, .last = step->last, .scan = step->scan};
-            item.use = step->kind == STEP_SELECT && step->locking == LOCKING_UPDATE ? FOOTPRINT_LOCK : uses[step->kind];
+            item.use = use_of(step);
             item.condition = step->condition;
             footprint_add(&footprint, item);
         }
@@ -365,13 +432,18 @@ static enum declaration wild_declares(const void *memory, const void *values) {
     static const enum declaration declarations[] = {DECLARES_NOTHING, DECLARES_READ_ONLY, DECLARES_NOTHING,
                                                     DECLARES_DEFERRABLE};
     const struct wild_arguments *a = values;
+
     for (int i = 0; i < a->count; i++) {
-        enum step_kind kind = a->actions[i].step.kind;
-        if (kind == STEP_UPDATE || kind == STEP_DELETE || kind == STEP_INSERT) {
+        if (changes_rows(&a->actions[i].step)) {
             return DECLARES_NOTHING;
         }
     }
-    return a->is_reader ? DECLARES_READ_ONLY : declarations[(uint64_t)a->actions[0].step.first % 4];
+    if (a->is_reader) {
+        return DECLARES_READ_ONLY;
+    }
+
+    uint64_t first_key = (uint64_t)a->actions[0].step.first;
+    return declarations[first_key % (sizeof declarations / sizeof *declarations)];
 }
 
 static void wild_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
