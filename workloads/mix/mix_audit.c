@@ -2,6 +2,8 @@
 #include "sim/core/base/wrap.h"
 #include "workloads/mix/mix.h"
 
+#include <sys/param.h>
+
 #include "sim/core/store/key_order.h"
 
 struct extremes {
@@ -12,17 +14,18 @@ struct extremes {
 static void note(struct extremes *extremes, const struct table *table, const struct record *record, int64_t key) {
     int64_t value;
     if (store_committed_value(table, record, key, &value)) {
-        extremes->min = !extremes->any || value < extremes->min ? value : extremes->min;
-        extremes->max = !extremes->any || value > extremes->max ? value : extremes->max;
+        extremes->min = MIN(extremes->min, value);
+        extremes->max = MAX(extremes->max, value);
         extremes->any = true;
     }
 }
 
 static struct extremes find_extremes(const struct table *table) {
-    struct extremes extremes = {0};
+    struct extremes extremes = {.min = INT64_MAX, .max = INT64_MIN};
     for (int64_t i = 0; i < table->rows; i++) {
         note(&extremes, table, dense_record(table, table->first_key + i), table->first_key + i);
     }
+
     struct key_node *node = table->sparse != NULL ? key_order_from(table->sparse, INT64_MIN) : NULL;
     for (; node != NULL; node = node->links.next) {
         note(&extremes, table, key_node_record(node), node->key);
@@ -39,6 +42,7 @@ static bool measure(const struct table *table, enum mix_measure what, int64_t *v
     case MIX_MIN:
     case MIX_MAX: break;
     }
+
     struct extremes extremes = find_extremes(table);
     *value = what == MIX_MIN ? extremes.min : extremes.max;
     return extremes.any;
@@ -47,21 +51,22 @@ static bool measure(const struct table *table, enum mix_measure what, int64_t *v
 static void judge(const struct mix_invariant *invariant, const struct store *store, const uint64_t *commits,
                   struct workload_audit *audit) {
     int64_t total = 0;
-    bool defined = true;
     for (size_t i = 0; i < invariant->term_count; i++) {
         const struct mix_invariant_term *term = &invariant->terms[i];
         int64_t value = 0;
         if (term->measure == MIX_COMMITS) {
             value = (int64_t)commits[term->of];
-        } else {
-            defined = measure(&store->tables[term->of], term->measure, &value) && defined;
+        } else if (!measure(&store->tables[term->of], term->measure, &value)) {
+            return; /* an empty table has no minimum or maximum that could break the invariant */
         }
         total = wrap_add(total, wrap_multiply(term->sign, value));
     }
+
     struct condition wanted = {.operator= invariant->operator, .constant = invariant->constant };
-    if (defined && !condition_holds(&wanted, 0, total)) {
+    if (!condition_holds(&wanted, 0, total)) {
         audit->verdict = AUDIT_BROKEN;
-        text_add(&audit->message, "%s%s: %s is %" PRId64 ", not %s %" PRId64, audit->message.length > 0 ? "; " : "",
+        audit_separate_finding(audit);
+text_add(&audit->message, "%s: %s is %" PRId64 ", not %s %" PRId64,
                  invariant->name, invariant->text, total, condition_signs[invariant->operator], invariant->constant);
     }
 }

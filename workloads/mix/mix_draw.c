@@ -7,18 +7,21 @@
 
 enum { UNLUCKY_DRAWS_MAX = 1000 };
 
+static inline int64_t draw_between(struct stream *stream, int64_t low, int64_t high) {
+    return low + (int64_t)stream_below(stream, (uint64_t)(high - low) + 1);
+}
+
 static int64_t draw_one(const struct mix_variable *variable, struct stream *stream) {
-    uint64_t rows = (uint64_t)(variable->high - variable->low) + 1;
     switch (variable->source) {
     case MIX_ROW:
-    case MIX_BETWEEN: return variable->low + (int64_t)stream_below(stream, rows);
+    case MIX_BETWEEN: return draw_between(stream, variable->low, variable->high);
     case MIX_ZIPF: return variable->low + (int64_t)zipf_draw(&variable->zipf, stream);
-    case MIX_HOT: {
-        bool hot = stream_chance(stream, variable->share);
-        int64_t low = hot ? variable->low : variable->middle + 1, high = hot ? variable->middle : variable->high;
-        return low + (int64_t)stream_below(stream, (uint64_t)(high - low) + 1);
-    }
-    case MIX_CHANCE: return stream_chance(stream, variable->share);
+    case MIX_HOT:
+        if (stream_chance(stream, variable->share)) {
+            return draw_between(stream, variable->low, variable->middle);
+        }
+        return draw_between(stream, variable->middle + 1, variable->high);
+    case MIX_CHANCE: return stream_chance(stream, variable->share) ? 1 : 0;
     case MIX_CONSTANT:
     case MIX_SEQUENCE:
     case MIX_LAST:
@@ -33,9 +36,20 @@ struct taken {
     int64_t places[4 * MIX_VALUES_MAX];
 };
 
+/* Empties as many places as keep the set at most half full with `rows` rows. */
+static inline void taken_init(struct taken *taken, size_t rows) {
+    size_t size = 4;
+    while (size < 2 * rows) {
+        size *= 2;
+    }
+    taken->mask = size - 1;
+    memset(taken->places, 0, size * sizeof *taken->places);
+}
+
 /* Returns false if the row is in the set already. */
 static bool taken_add(struct taken *taken, int64_t row) {
-    size_t at = (size_t)((uint64_t)row * UINT64_C(0x9e3779b97f4a7c15) >> 40) & taken->mask;
+    uint64_t hash = (uint64_t)row * UINT64_C(0x9e3779b97f4a7c15) >> 40; /* Fibonacci hashing */
+    size_t at = (size_t)hash & taken->mask;
     while (taken->places[at] != 0 && taken->places[at] != row) {
         at = (at + 1) & taken->mask;
     }
@@ -48,21 +62,22 @@ static bool taken_add(struct taken *taken, int64_t row) {
  * are too unlikely for that, the first of them is taken. */
 static void draw_different(const struct mix_variable *variable, struct stream *stream, int64_t *values, size_t count) {
     struct taken taken;
-    size_t size = 4;
-    while (size < 2 * (count + variable->excluded_count)) {
-        size *= 2;
-    }
-    taken.mask = size - 1;
-    memset(taken.places, 0, size * sizeof *taken.places);
+    taken_init(&taken, count + variable->excluded_count);
     for (size_t i = 0; i < variable->excluded_count; i++) {
         taken_add(&taken, values[variable->excluded[i]]);
     }
+
     int64_t fallback = variable->low;
     for (size_t i = 0; i < count; i++) {
         int64_t row;
         int draws = 0;
         do {
-            row = draws++ < UNLUCKY_DRAWS_MAX ? draw_one(variable, stream) : fallback++;
+            if (draws < UNLUCKY_DRAWS_MAX) {
+                row = draw_one(variable, stream);
+            } else {
+                row = fallback++;
+            }
+            draws++;
         } while (!taken_add(&taken, row));
         values[variable->slot + i] = row;
     }
@@ -83,13 +98,14 @@ static void draw_set(const struct mix_variable *variable, struct stream *stream,
         for (size_t i = 0; i < variable->count; i++) {
             values[variable->slot + i] = variable->low + (int64_t)ranks[i];
         }
-    } else if (variable->source <= MIX_HOT) {
+    } else if (mix_is_row_draw(variable)) {
         draw_different(variable, stream, values, variable->count);
     } else {
         for (size_t i = 0; i < variable->count; i++) {
             values[variable->slot + i] = draw_one(variable, stream);
         }
     }
+
     if (variable->sorted) {
         qsort(values + variable->slot, variable->count, sizeof *values, by_value);
     }
@@ -98,9 +114,10 @@ static void draw_set(const struct mix_variable *variable, struct stream *stream,
 void mix_draw_values(const struct mix_type *type, struct stream *stream, int64_t *values) {
     for (size_t i = 0; i < type->variables.count; i++) {
         const struct mix_variable *variable = &type->variables.items[i];
-        if (variable->source >= MIX_SEQUENCE) {
+        if (mix_is_held(variable)) {
             continue;
         }
+
         if (variable->count > 0) {
             draw_set(variable, stream, values);
         } else if (variable->excluded_count > 0) {
@@ -112,11 +129,14 @@ void mix_draw_values(const struct mix_type *type, struct stream *stream, int64_t
 }
 
 size_t mix_draw_type(const struct mix *mix, struct stream *stream) {
-    double point = stream_unit(stream) * mix->weight, sum = 0;
+    double point = stream_unit(stream) * mix->weight;
+    double sum = 0;
     size_t last = 0;
     for (size_t i = 0; i < mix->types.count; i++) {
         sum += mix->types.items[i].weight;
-        last = mix->types.items[i].weight > 0 ? i : last;
+        if (mix->types.items[i].weight > 0) {
+            last = i;
+        }
         if (point < sum) {
             return i;
         }

@@ -22,6 +22,21 @@ static bool unknown_variable(struct mix_scope *scope, const char *at, const char
     return false;
 }
 
+/* Parses the rest of `c[3]`, behind the bracket. The user counts from 1, and *element from 0. */
+static bool read_index(struct mix_reader *reader, const struct mix_variable *set, int64_t *element) {
+    const char *at = reader->at;
+    int64_t index;
+    if (!mix_integer(reader, "an index into the set", &index) || !mix_expect(reader, "]")) {
+        return false;
+    }
+    if (index < 1 || index > (int64_t)set->count) {
+        return mix_fail(reader, at, "`%s` has the indexes 1 .. %zu", set->name, set->count);
+    }
+
+    *element = index - 1;
+    return true;
+}
+
 /* Parses `a` or `c[3]`. *element counts from 0. Inside `each`, a bare set name means the current element and sets
  * *of_set. */
 static bool read_variable(struct mix_scope *scope, int *variable, int64_t *element, bool *of_set) {
@@ -32,35 +47,37 @@ static bool read_variable(struct mix_scope *scope, int *variable, int64_t *eleme
     if (!mix_name(reader, "a variable", name)) {
         return false;
     }
+
     *variable = mix_find_variable(scope->type, name);
     *element = 0;
     *of_set = false;
     if (*variable < 0) {
         return unknown_variable(scope, at, name);
     }
-    size_t count = scope->type->variables.items[*variable].count;
+
+    const struct mix_variable *found = &scope->type->variables.items[*variable];
     if (*reader->at == '[') {
         reader->at++;
-        const char *number = reader->at;
-        if (!mix_integer(reader, "an index into the set", element) || !mix_expect(reader, "]")) {
-            return false;
-        }
-        (*element)--;
-        return (*element >= 0 && *element < (int64_t)count) ||
-               mix_fail(reader, number, "`%s` has the indexes 1 .. %zu", name, count);
+        return read_index(reader, found, element);
     }
-    *of_set = count > 0;
-    return count == 0 || count == scope->round ||
-           mix_fail(reader, at, "`%s` is a set of %zu: name one, `%s[1]`, or go through all with `each %s (..)`", name,
-                    count, name, name);
+
+    *of_set = found->count > 0;
+    bool matches_loop = found->count == scope->round;
+    if (*of_set && !matches_loop) {
+        return mix_fail(reader, at, "`%s` is a set of %zu: name one, `%s[1]`, or go through all with `each %s (..)`",
+                        name, found->count, name, name);
+    }
+    return true;
 }
 
+/* Returns the last remembered row of the variable, and counts all of them in *found. A negative `table` means any. */
 static const struct mix_memory *find_memory(struct mix_scope *scope, int table, int variable, size_t *found) {
     const struct mix_memory *memory = NULL;
     *found = 0;
     for (size_t i = 0; i < scope->memory_count; i++) {
         const struct mix_memory *candidate = &scope->memories[i];
-        if (candidate->variable == variable && (table < 0 || candidate->table == table)) {
+        bool is_in_table = table < 0 || candidate->table == table;
+        if (candidate->variable == variable && is_in_table) {
             memory = candidate;
             ++*found;
         }
@@ -68,84 +85,139 @@ static const struct mix_memory *find_memory(struct mix_scope *scope, int table, 
     return memory;
 }
 
+/* Reports a `$` of a row that no step has read. */
+static bool fail_unread(struct mix_scope *scope, const char *at, const char *name, int table) {
+    struct mix_reader *reader = scope->reader;
+    if (scope->skipped) {
+        reader->failed = true; /* no message: this follows from an error that was already reported */
+        return false;
+    }
+    if (table < 0) {
+        return mix_fail(reader, at, "no step before this one reads `%s`", name);
+    }
+    return mix_fail(reader, at, "no step before this one reads `%s` in %s", name,
+                    reader->mix->tables.items[table].name);
+}
+
 /* Parses `$a`, or `$account.a` if row `a` was read in several tables. */
 static bool read_seen(struct mix_scope *scope, struct mix_term *term) {
     struct mix_reader *reader = scope->reader;
     const char *at = reader->at;
-    int table = -1, variable;
-    int64_t element;
-    bool of_set;
-    size_t length = mix_name_length(reader->at), found;
-    if (reader->at[length] == '.') {
+    int table = -1;
+    bool names_table = at[mix_name_length(at)] == '.';
+    if (names_table) {
         if (!mix_table_name(reader, &table)) {
             return false;
         }
         reader->at++;
     }
+
+    int variable;
+    int64_t element;
+    bool of_set;
     if (!read_variable(scope, &variable, &element, &of_set)) {
         return false;
     }
+
+    size_t found;
     const struct mix_memory *memory = find_memory(scope, table, variable, &found);
     const char *name = scope->type->variables.items[variable].name;
-    if (found == 0 && scope->skipped) {
-        reader->failed = true; /* no message: this follows from an error that was already reported */
-        return false;
-    }
     if (found == 0) {
-        return mix_fail(reader, at, "no step before this one reads `%s`%s%s", name, table >= 0 ? " in " : "",
-                        table >= 0 ? reader->mix->tables.items[table].name : "");
+        return fail_unread(scope, at, name, table);
     }
     if (found > 1) {
         return mix_fail(reader, at, "`%s` was read in several tables: write `$%s.%s`", name,
                         reader->mix->tables.items[memory->table].name, name);
     }
+
     term->kind = of_set ? MIX_TERM_SEEN_OF_SET : MIX_TERM_SEEN;
     term->slot = (uint16_t)(memory->slot + element);
     return true;
 }
 
-bool mix_remember(struct mix_scope *scope, int table, const struct mix_sum *row, int *slot, bool *of_set) {
-    const struct mix_term *term = &scope->type->terms.items[row->first];
+static bool term_refers_to(const struct mix_term *term, const struct mix_variable *variable) {
+    bool is_its_slot = term->slot >= variable->slot && term->slot < variable->slot + mix_slot_count(variable);
+    switch (term->kind) {
+    case MIX_TERM_DRAWN:
+    case MIX_TERM_DRAWN_OF_SET: return is_its_slot && !mix_is_held(variable);
+    case MIX_TERM_HELD: return is_its_slot && mix_is_held(variable);
+    default: return false;
+    }
+}
+
+/* Returns the index of the term's variable, or -1 if the term is no variable. */
+static int variable_of_term(const struct mix_type *type, const struct mix_term *term) {
+    for (int i = (int)type->variables.count - 1; i >= 0; i--) {
+        if (term_refers_to(term, &type->variables.items[i])) {
+            return i;
+        }
+    }
+    return -1;
+}
+
+/* Returns NULL if the variable needs new slots, and too few are free. */
+static const struct mix_memory *find_or_add_memory(struct mix_scope *scope, int table, int variable) {
+    size_t found;
+    const struct mix_memory *known = find_memory(scope, table, variable, &found);
+    if (known != NULL) {
+        return known;
+    }
+
+    struct mix_type *type = scope->type;
+    size_t slots = mix_slot_count(&type->variables.items[variable]);
+    if (type->seen_count + slots > MIX_SEEN_MAX) {
+        return NULL;
+    }
+
+    struct mix_memory *added = &scope->memories[scope->memory_count++];
+    *added = (struct mix_memory){.table = table, .variable = variable, .slot = (uint16_t)type->seen_count};
+    type->seen_count += slots;
+    return added;
+}
+
+void mix_remember(struct mix_scope *scope, int table, const struct mix_sum *row, int *slot, bool *of_set) {
     *slot = -1;
     *of_set = false;
-    bool is_value = term->kind == MIX_TERM_DRAWN || term->kind == MIX_TERM_DRAWN_OF_SET;
-    if (row->count != 1 || (!is_value && term->kind != MIX_TERM_HELD)) {
-        return true;
+    const struct mix_term *term = &scope->type->terms.items[row->first];
+    int variable = variable_of_term(scope->type, term);
+    if (row->count != 1 || variable < 0) {
+        return;
     }
-    int variable = -1;
-    for (size_t i = 0; i < scope->type->variables.count; i++) {
-        const struct mix_variable *candidate = &scope->type->variables.items[i];
-        size_t size = candidate->count > 0 ? candidate->count : 1;
-        if ((candidate->source < MIX_SEQUENCE) == is_value && term->slot >= candidate->slot &&
-            term->slot < candidate->slot + size) {
-            variable = (int)i;
-        }
-    }
-    CHECK(variable >= 0);
-    size_t found, size = scope->type->variables.items[variable].count;
-    const struct mix_memory *memory = find_memory(scope, table, variable, &found);
+
+    const struct mix_memory *memory = find_or_add_memory(scope, table, variable);
     if (memory == NULL) {
-        size = size > 0 ? size : 1;
-        if (scope->type->seen_count + size > MIX_SEEN_MAX) {
-            return true; /* no slot is free, so `$` of this variable will be an error */
-        }
-        memory = &scope->memories[scope->memory_count];
-        scope->memories[scope->memory_count++] =
-            (struct mix_memory){.table = table, .variable = variable, .slot = (uint16_t)scope->type->seen_count};
-        scope->type->seen_count += size;
+        return; /* no slot is free, so `$` of this variable will be an error */
     }
+
+    int element = term->slot - scope->type->variables.items[variable].slot;
+    *slot = memory->slot + element;
     *of_set = term->kind == MIX_TERM_DRAWN_OF_SET;
-    *slot = memory->slot + (is_value ? term->slot - scope->type->variables.items[variable].slot : 0);
-    return true;
 }
 
 /* ---- Sums ---- */
 
-static bool read_term(struct mix_scope *scope, struct mix_term *term) {
-    struct mix_reader *reader = scope->reader;
-    int variable;
+static bool read_variable_term(struct mix_scope *scope, struct mix_term *term) {
+    int index;
     int64_t element;
     bool of_set;
+    if (!read_variable(scope, &index, &element, &of_set)) {
+        return false;
+    }
+
+    const struct mix_variable *variable = &scope->type->variables.items[index];
+    if (mix_is_held(variable)) {
+        term->kind = MIX_TERM_HELD;
+    } else if (of_set) {
+        term->kind = MIX_TERM_DRAWN_OF_SET;
+    } else {
+        term->kind = MIX_TERM_DRAWN;
+    }
+    term->slot = (uint16_t)(variable->slot + element);
+    return true;
+}
+
+static bool read_term(struct mix_scope *scope, struct mix_term *term) {
+    struct mix_reader *reader = scope->reader;
     mix_blanks(reader);
     if (isdigit((unsigned char)*reader->at)) {
         term->kind = MIX_TERM_CONSTANT;
@@ -154,6 +226,7 @@ static bool read_term(struct mix_scope *scope, struct mix_term *term) {
     if (mix_take(reader, "$")) {
         return read_seen(scope, term);
     }
+
     if (mix_take_word(reader, "count")) {
         term->kind = MIX_TERM_COUNT;
         return true;
@@ -175,17 +248,12 @@ static bool read_term(struct mix_scope *scope, struct mix_term *term) {
         term->kind = MIX_TERM_NUMBER;
         return true;
     }
+
     if (mix_name_length(reader->at) == 0) {
         return mix_fail(reader, reader->at,
                         "expected a number, a variable, or `$` and the variable of a row that was read");
     }
-    if (!read_variable(scope, &variable, &element, &of_set)) {
-        return false;
-    }
-    const struct mix_variable *v = &scope->type->variables.items[variable];
-    term->kind = v->source >= MIX_SEQUENCE ? MIX_TERM_HELD : of_set ? MIX_TERM_DRAWN_OF_SET : MIX_TERM_DRAWN;
-    term->slot = (uint16_t)(v->slot + element);
-    return true;
+    return read_variable_term(scope, term);
 }
 
 /* Parses terms and appends them to `sum`. `sign` is the sign of the first term. */
@@ -201,6 +269,7 @@ static bool read_terms(struct mix_scope *scope, struct mix_sum *sum, int sign) {
         if (sum->count > TERMS_MAX) {
             return mix_fail(reader, reader->at, "a sum has at most %d terms", TERMS_MAX);
         }
+
         if (mix_take(reader, "+")) {
             sign = 1;
         } else if (mix_take(reader, "-")) {
@@ -222,6 +291,7 @@ bool mix_read_value(struct mix_scope *scope, struct mix_sum *sum, struct mix_sum
     if (!mix_take(scope->reader, "@")) {
         return mix_read_sum(scope, sum);
     }
+
     source->first = (uint32_t)scope->type->terms.count;
     struct mix_term row = {.sign = 1};
     if (!read_term(scope, &row)) {
@@ -229,9 +299,15 @@ bool mix_read_value(struct mix_scope *scope, struct mix_sum *sum, struct mix_sum
     }
     vector_push(&scope->type->terms, row);
     source->count = 1;
+
     *sum = (struct mix_sum){.first = (uint32_t)scope->type->terms.count};
-    bool plus = mix_take(scope->reader, "+"), minus = !plus && mix_take(scope->reader, "-");
-    return !(plus || minus) || read_terms(scope, sum, plus ? 1 : -1);
+    if (mix_take(scope->reader, "+")) {
+        return read_terms(scope, sum, 1);
+    }
+    if (mix_take(scope->reader, "-")) {
+        return read_terms(scope, sum, -1);
+    }
+    return true;
 }
 
 /* ---- Tests ---- */
@@ -248,8 +324,9 @@ bool mix_read_tests(struct mix_scope *scope, struct mix_tests *tests) {
     struct mix_reader *reader = scope->reader;
     do {
         struct mix_test test = {0};
-        if (!mix_read_sum(scope, &test.left) || !mix_operator(reader, &test.operator) ||
-            !mix_read_sum(scope, &test.right) || !add_test(reader, tests, &test)) {
+        bool is_read =
+            mix_read_sum(scope, &test.left) && mix_operator(reader, &test.operator) && mix_read_sum(scope, &test.right);
+        if (!is_read || !add_test(reader, tests, &test)) {
             return false;
         }
     } while (mix_take(reader, "&"));
@@ -259,10 +336,7 @@ bool mix_read_tests(struct mix_scope *scope, struct mix_tests *tests) {
 /* ---- Predicates ---- */
 
 bool mix_sees_predicate(struct mix_reader *reader) {
-    mix_blanks(reader);
-    size_t length = mix_name_length(reader->at);
-    bool is_column = (length == 1 && reader->at[0] == 'v') || (length == 2 && strncmp(reader->at, "id", 2) == 0);
-    return *reader->at == '*' || is_column;
+    return mix_sees(reader, "*") || mix_sees_word(reader, "v") || mix_sees_word(reader, "id");
 }
 
 /* Turns a test on the id into a bound of the scan. */
@@ -274,11 +348,19 @@ static bool bound(struct mix_scope *scope, struct mix_instruction *statement, co
     if (!low && !high) {
         return mix_fail(reader, at, "ids are tested with = <= >=, or by their remainder (id%%2=0)");
     }
-    if ((low && statement->low.count > 0) || (high && statement->high.count > 0)) {
+
+    bool repeats_low = low && statement->low.count > 0;
+    bool repeats_high = high && statement->high.count > 0;
+    if (repeats_low || repeats_high) {
         return mix_fail(reader, at, "the ids are bounded on this side already");
     }
-    statement->low = low ? test->right : statement->low;
-    statement->high = high ? test->right : statement->high;
+
+    if (low) {
+        statement->low = test->right;
+    }
+    if (high) {
+        statement->high = test->right;
+    }
     return true;
 }
 
@@ -291,6 +373,7 @@ static bool read_row_test(struct mix_scope *scope, struct mix_instruction *state
     if (!test.of_id && !mix_take_word(reader, "v")) {
         return mix_fail(reader, at, "expected a test on the value v or the id of a row");
     }
+
     if (mix_take(reader, "%")) {
         const char *number = reader->at;
         if (!mix_integer(reader, "a divisor", &test.modulus)) {
@@ -303,10 +386,11 @@ static bool read_row_test(struct mix_scope *scope, struct mix_instruction *state
     if (!mix_operator(reader, &test.operator) || !mix_read_sum(scope, &test.right)) {
         return false;
     }
+
     if (test.of_id && test.modulus == 0) {
         return bound(scope, statement, &test, at);
     }
-    if (statement->tests.count == 2) {
+    if (statement->tests.count == MIX_ROW_TESTS_MAX) {
         return mix_fail(reader, at, "a statement has at most two tests besides bounds of the id");
     }
     return add_test(reader, &statement->tests, &test);

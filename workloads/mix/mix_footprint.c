@@ -3,12 +3,22 @@
  * listed. It also looks ahead in a running transaction, for further writes of a row. */
 #include "workloads/mix/mix_run.h"
 
+#include <sys/param.h>
+
+static bool is_drawn_term(const struct mix_term *term) {
+    switch (term->kind) {
+    case MIX_TERM_CONSTANT:
+    case MIX_TERM_DRAWN:
+    case MIX_TERM_DRAWN_OF_SET:
+    case MIX_TERM_ROUND: return true;
+    default: return false;
+    }
+}
+
 /* Whether the sum depends only on constants, drawn values and the loop's round. */
 static bool is_drawn(const struct mix_type *type, struct mix_sum sum) {
     for (uint32_t i = 0; i < sum.count; i++) {
-        enum mix_term_kind kind = type->terms.items[sum.first + i].kind;
-        if (kind != MIX_TERM_CONSTANT && kind != MIX_TERM_DRAWN && kind != MIX_TERM_DRAWN_OF_SET &&
-            kind != MIX_TERM_ROUND) {
+        if (!is_drawn_term(&type->terms.items[sum.first + i])) {
             return false;
         }
     }
@@ -16,15 +26,18 @@ static bool is_drawn(const struct mix_type *type, struct mix_sum sum) {
 }
 
 bool mix_is_plannable(const struct mix_type *type) {
-    bool plannable = true;
     for (size_t at = 0; at < type->program.count; at++) {
         const struct mix_instruction *i = &type->program.items[at];
         for (size_t k = 0; k < i->row_count; k++) {
-            plannable = plannable && is_drawn(type, i->rows[k]);
+            if (!is_drawn(type, i->rows[k])) {
+                return false;
+            }
         }
-        plannable = plannable && is_drawn(type, i->source) && is_drawn(type, i->low) && is_drawn(type, i->high);
+        if (!is_drawn(type, i->source) || !is_drawn(type, i->low) || !is_drawn(type, i->high)) {
+            return false;
+        }
     }
-    return plannable;
+    return true;
 }
 
 struct footprint_builder {
@@ -37,18 +50,22 @@ struct footprint_builder {
     struct footprint footprint;
 };
 
+/* The term must be drawn or held. */
+static inline int64_t term_value(const struct footprint_builder *builder, const struct mix_term *term) {
+    switch (term->kind) {
+    case MIX_TERM_DRAWN: return builder->values[term->slot];
+    case MIX_TERM_DRAWN_OF_SET: return builder->values[term->slot + builder->round];
+    case MIX_TERM_ROUND: return builder->round + INT64_C(1);
+    case MIX_TERM_HELD: return builder->registers->held[term->slot];
+    default: return term->constant;
+    }
+}
+
 static int64_t value_of(const struct footprint_builder *builder, struct mix_sum sum) {
     uint64_t total = 0;
     for (uint32_t i = 0; i < sum.count; i++) {
         const struct mix_term *term = &builder->type->terms.items[sum.first + i];
-        uint64_t value = (uint64_t)term->constant;
-        if (term->kind == MIX_TERM_ROUND) {
-            value = builder->round + UINT64_C(1);
-        } else if (term->kind == MIX_TERM_HELD) {
-            value = (uint64_t)builder->registers->held[term->slot];
-        } else if (term->kind != MIX_TERM_CONSTANT) {
-            value = (uint64_t)builder->values[term->slot + (term->kind == MIX_TERM_DRAWN ? 0 : builder->round)];
-        }
+        uint64_t value = (uint64_t)term_value(builder, term);
         total = term->sign > 0 ? total + value : total - value;
     }
     return (int64_t)total;
@@ -74,9 +91,10 @@ static void add_row(struct footprint_builder *builder, const struct mix_instruct
 static void add_range(struct footprint_builder *builder, const struct mix_instruction *i) {
     struct footprint_item range = {.table = builder->tables[i->table], .use = use_of(&i->form), .scan = true};
     const struct mix_table *table = &builder->mix->tables.items[i->table];
-    range.key = i->low.count > 0 ? value_of(builder, i->low) : PROGRAM_FIRST_KEY;
-    range.key = range.key < PROGRAM_FIRST_KEY ? PROGRAM_FIRST_KEY : range.key;
+    int64_t low = i->low.count > 0 ? value_of(builder, i->low) : PROGRAM_FIRST_KEY;
+    range.key = MAX(low, PROGRAM_FIRST_KEY);
     range.last = i->high.count > 0 ? value_of(builder, i->high) : mix_last_id(table);
+
     if (i->tests.count == 1 && is_drawn(builder->type, i->tests.items[0].right)) {
         const struct mix_test *test = &i->tests.items[0];
         range.condition = (struct condition){.operator= test->operator,
@@ -84,6 +102,7 @@ static void add_range(struct footprint_builder *builder, const struct mix_instru
                                              .modulus = test->modulus,
                                              .constant = value_of(builder, test->right)};
     }
+
     if (range.key <= range.last) {
         footprint_add(&builder->footprint, range);
     }
@@ -108,10 +127,14 @@ size_t mix_list_footprint(const struct mix *mix, const struct mix_type *type, st
     if (!type->plannable) {
         return FOOTPRINT_UNKNOWN;
     }
+
     for (size_t at = 0; at < type->program.count; at++) {
         const struct mix_instruction *i = &type->program.items[at];
-        uint32_t rounds = i->loop_count > 0 ? i->loop_count : 1;
-        for (builder.round = 0; i->code == MIX_STATEMENT && builder.round < rounds; builder.round++) {
+        if (i->code != MIX_STATEMENT) {
+            continue;
+        }
+        uint32_t rounds = MAX(i->loop_count, 1);
+        for (builder.round = 0; builder.round < rounds; builder.round++) {
             add_statement(&builder, i);
         }
     }
@@ -122,13 +145,14 @@ size_t mix_list_footprint(const struct mix *mix, const struct mix_type *type, st
 
 /* Whether value_of can evaluate the sum in a running transaction. */
 static bool is_known(const struct footprint_builder *builder, struct mix_sum sum) {
-    bool known = true;
-    for (uint32_t i = sum.first; i < sum.first + sum.count && known; i++) {
-        const struct mix_term *term = &builder->type->terms.items[i];
-        known = term->kind == MIX_TERM_HELD ? (builder->registers->named >> term->slot & 1) != 0
-                                            : is_drawn(builder->type, (struct mix_sum){i, 1});
+    for (uint32_t i = 0; i < sum.count; i++) {
+        const struct mix_term *term = &builder->type->terms.items[sum.first + i];
+        bool is_held = term->kind == MIX_TERM_HELD && mix_slot_has_value(builder->registers, term->slot);
+        if (!is_held && !is_drawn_term(term)) {
+            return false;
+        }
     }
-    return known;
+    return true;
 }
 
 /* Conditions are assumed to hold. A key or a range that depends on a value read is assumed to miss the row. */
@@ -137,16 +161,37 @@ static bool may_write(const struct footprint_builder *builder, const struct mix_
     if (i->code != MIX_STATEMENT || i->form.kind == STEP_SELECT || builder->tables[i->table] != table) {
         return false;
     }
+
     if (i->form.scan) {
-        return is_known(builder, i->low) && is_known(builder, i->high) && value_of(builder, i->low) <= key &&
-               (i->high.count == 0 || key <= value_of(builder, i->high));
+        if (!is_known(builder, i->low) || !is_known(builder, i->high)) {
+            return false;
+        }
+        bool is_below = key < value_of(builder, i->low);
+        bool is_above = i->high.count > 0 && key > value_of(builder, i->high);
+        return !is_below && !is_above;
     }
-    bool found = false;
-    for (size_t k = 0; k < i->row_count && !found; k++) {
-        found = is_known(builder, i->rows[k]) && value_of(builder, i->rows[k]) == key;
+
+    for (size_t k = 0; k < i->row_count; k++) {
+        if (is_known(builder, i->rows[k]) && value_of(builder, i->rows[k]) == key) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
+
+/* Returns the instruction that follows the end of a loop, which stands at `at`. */
+static uint32_t pass_loop_end(struct footprint_builder *builder, const struct mix_instruction *again, uint32_t at) {
+    builder->round++;
+    if (builder->round < again->loop_count) {
+        return again->target;
+    }
+    builder->round = 0;
+    return at + 1;
+}
+
+static bool is_branch(enum mix_code code) { return code == MIX_IF || code == MIX_ELSE || code == MIX_JUMP; }
+
+static bool ends_transaction(enum mix_code code) { return code >= MIX_THEN; }
 
 /* Walks through the rest of the transaction, and through both sides of each later branch. */
 bool mix_writes_again(const void *memory, const void *values, const void *registers, const struct table *table,
@@ -157,23 +202,32 @@ bool mix_writes_again(const void *memory, const void *values, const void *regist
     const struct mix_type *type = &state->mix->types.items[a->type];
     struct footprint_builder builder = {
         .type = type, .tables = state->tables, .values = a->values, .registers = r, .round = r->round};
-    uint32_t at = r->at, open_until = 0; /* the instructions before open_until may be skipped by a branch */
+
+    uint32_t at = r->at;
+    uint32_t open_until = 0; /* the instructions before this one may be skipped by a branch */
     while (at < type->program.count) {
         const struct mix_instruction *i = &type->program.items[at];
-        bool is_certain = at >= open_until, follows_write = at == r->at && builder.round == r->round;
-        at++;
         if (may_write(&builder, i, table, key)) {
             return true;
         }
-        if (i->code == MIX_AGAIN) {
-            builder.round = builder.round + 1 < i->loop_count ? builder.round + 1 : 0;
-            at = builder.round > 0 ? i->target : at;
-        } else if ((i->code == MIX_JUMP && is_certain) || (i->code == MIX_ELSE && follows_write)) {
+
+        bool is_certain = at >= open_until;
+        if (is_certain && ends_transaction(i->code)) {
+            return false;
+        }
+
+        /* The current statement has written its row, so its own `else` does not run. */
+        bool is_own_else = i->code == MIX_ELSE && at == r->at && builder.round == r->round;
+        bool is_certain_jump = i->code == MIX_JUMP && is_certain;
+        if (is_own_else || is_certain_jump) {
             at = i->target;
-        } else if (i->code == MIX_IF || i->code == MIX_ELSE || i->code == MIX_JUMP) {
-            open_until = i->target > open_until ? i->target : open_until;
-        } else if (i->code >= MIX_THEN && is_certain) {
-            break;
+        } else if (i->code == MIX_AGAIN) {
+            at = pass_loop_end(&builder, i, at);
+        } else {
+            if (is_branch(i->code)) {
+                open_until = MAX(open_until, i->target);
+            }
+            at++;
         }
     }
     return false;

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 enum { SUGGESTION_BYTES = 160 };
 
@@ -128,7 +129,9 @@ const struct workload_section mix_sections[] = {
     {NULL, false, NULL, NULL},
 };
 
-static bool is_let(const char *key) { return strncmp(key, "let ", 4) == 0; }
+static const char let_prefix[] = "let ";
+
+static bool is_let(const char *key) { return strncmp(key, let_prefix, strlen(let_prefix)) == 0; }
 
 const struct option *mix_section_option(const char *section, const char *key) {
     if (strcmp(section, "table") == 0) {
@@ -235,14 +238,17 @@ static void read_table(struct mix_reading *reading, size_t header, const char *n
         mix_fail(open_entry(reading, header), NULL, "a mix has at most %d tables", MIX_TABLES_MAX);
         return;
     }
+
     size_t value = find_key(reading, header, "value");
     if (find_key(reading, header, "rows") == 0) {
         mix_fail(open_entry(reading, header), NULL, "[table %s] needs `rows`", name);
     }
-    if (value > 0 && settings.value != (double)(int64_t)settings.value) {
+    bool is_whole = settings.value == (double)(int64_t)settings.value;
+    if (value > 0 && !is_whole) {
         struct mix_reader *reader = open_entry(reading, value);
         mix_fail(reader, reader->text, "value: expected a whole number");
     }
+
     struct mix_table table = {.name = mem_string(name),
                               .rows = settings.rows,
                               .value = (int64_t)settings.value,
@@ -253,6 +259,27 @@ static void read_table(struct mix_reading *reading, size_t header, const char *n
 
 /* ---- Transactions ---- */
 
+/* Sets what the type requests when it begins. */
+static void set_requests(const struct type_settings *settings, struct mix_type *type) {
+    /* isolation_names has `own` first, and then the levels. */
+    type->isolation = settings->isolation == 0 ? LEVEL_OWN : settings->isolation - 1;
+
+    int declares = settings->declares;
+    bool reads_at_follower = settings->read != 0;
+    if (reads_at_follower) {
+        type->staleness_ns = settings->staleness_ns;
+        if (declares == DECLARES_NOTHING) {
+            declares = DECLARES_READ_ONLY;
+        }
+    }
+
+    /* In the order of begin_names. */
+    static const int begins[] = {DECLARES_NOTHING, DECLARES_IMMEDIATE, DECLARES_SNAPSHOT, DECLARES_BEGIN_TRIP,
+                                 DECLARES_NO_BEGIN_TRIP};
+    type->declares = (enum declaration)(declares | begins[settings->begin]);
+    type->autocommit = begins[settings->begin] == DECLARES_NO_BEGIN_TRIP;
+}
+
 static void set_type(struct mix_reading *reading, size_t header, const struct type_settings *settings,
                      struct mix_type *type) {
     type->rules = settings->rules;
@@ -261,15 +288,9 @@ static void set_type(struct mix_reading *reading, size_t header, const struct ty
     type->weight = type->rules.has_start ? 0 : settings->weight;
     type->rollback = settings->rollback;
     type->draws_rollback = find_key(reading, header, "rollback") > 0;
-    type->isolation = settings->isolation == 0 ? LEVEL_OWN : settings->isolation - 1;
-    static const int begins[] = {DECLARES_NOTHING, DECLARES_IMMEDIATE, DECLARES_SNAPSHOT, DECLARES_BEGIN_TRIP,
-                                 DECLARES_NO_BEGIN_TRIP};
-    type->autocommit = begins[settings->begin] == DECLARES_NO_BEGIN_TRIP;
     memcpy(type->site, settings->site, sizeof type->site);
-    type->staleness_ns = settings->read != 0 ? settings->staleness_ns : 0;
-    int declares =
-        settings->read != 0 && settings->declares == DECLARES_NOTHING ? DECLARES_READ_ONLY : settings->declares;
-    type->declares = (enum declaration)(declares | begins[settings->begin]);
+    set_requests(settings, type);
+
     type->delay = settings->delay;
     type->has_delay = find_key(reading, header, "delay") > 0;
     type->retry.max_attempts = settings->max_attempts;
@@ -278,7 +299,8 @@ static void set_type(struct mix_reading *reading, size_t header, const struct ty
 static void check_declaration(struct mix_reading *reading, size_t header, const struct mix_type *type) {
     const char *key = type->staleness_ns > 0 ? "read" : "declares";
     size_t entry = find_key(reading, header, key);
-    if ((type->declares & (DECLARES_READ_ONLY | DECLARES_DEFERRABLE)) != 0 && type->writes && entry > 0) {
+    bool is_read_only = (type->declares & (DECLARES_READ_ONLY | DECLARES_DEFERRABLE)) != 0;
+    if (is_read_only && type->writes && entry > 0) {
         struct mix_reader *reader = open_entry(reading, entry);
         mix_fail(reader, reader->text, "%s: the steps of `%s` write or lock rows", key, type->name);
     }
@@ -295,14 +317,17 @@ static void read_type(struct mix_reading *reading, size_t header, const char *na
         mix_fail(open_entry(reading, header), NULL, "a mix has at most %d kinds of transaction", MIX_TYPES_MAX);
         return;
     }
+
     vector_push(&mix->types, ((struct mix_type){.name = mem_string(name)}));
     struct mix_type *type = &mix->types.items[mix->types.count - 1];
     set_type(reading, header, &settings, type);
+
     for (size_t i = header + 1; i < section_end(reading, header); i++) {
         if (is_let(reading->entries[i].key)) {
-            mix_read_variable(open_entry(reading, i), type, reading->entries[i].key + 4);
+            mix_read_variable(open_entry(reading, i), type, reading->entries[i].key + strlen(let_prefix));
         }
     }
+
     size_t steps = find_key(reading, header, "steps");
     if (steps > 0) {
         mix_read_steps(open_entry(reading, steps), type);
@@ -310,9 +335,10 @@ static void read_type(struct mix_reading *reading, size_t header, const char *na
         mix_fail(open_entry(reading, header), NULL, "[transaction %s] needs `steps`", name);
     }
     check_declaration(reading, header, type);
+
     mix->value_count += type->value_count;
-    mix->most_values = type->value_count > mix->most_values ? type->value_count : mix->most_values;
-    mix->most_seen = type->seen_count > mix->most_seen ? type->seen_count : mix->most_seen;
+    mix->most_values = MAX(mix->most_values, type->value_count);
+    mix->most_seen = MAX(mix->most_seen, type->seen_count);
     mix->weight += type->weight;
 }
 
@@ -327,6 +353,7 @@ static bool type_name(struct mix_reader *reader, int *type) {
     if (!mix_name(reader, "a transaction", name)) {
         return false;
     }
+
     for (size_t i = 0; i < count; i++) {
         names[i] = reader->mix->types.items[i].name;
         if (strcmp(names[i], name) == 0) {
@@ -338,6 +365,13 @@ static bool type_name(struct mix_reader *reader, int *type) {
                     text_suggestion(suggestion, sizeof suggestion, name, names, count));
 }
 
+static bool read_measured_name(struct mix_reader *reader, struct mix_invariant_term *term) {
+    if (term->measure == MIX_COMMITS) {
+        return type_name(reader, &term->of);
+    }
+    return mix_table_name(reader, &term->of);
+}
+
 static bool read_measure(struct mix_reader *reader, struct mix_invariant_term *term) {
     static const char *const words[] = {"sum", "count", "min", "max", "commits"};
     enum { WORDS = sizeof words / sizeof words[0] };
@@ -347,6 +381,7 @@ static bool read_measure(struct mix_reader *reader, struct mix_invariant_term *t
     if (!mix_name(reader, "sum(T), count(T), min(T), max(T) or commits(TRANSACTION)", word)) {
         return false;
     }
+
     size_t measure = 0;
     while (measure < WORDS && strcasecmp(words[measure], word) != 0) {
         measure++;
@@ -356,23 +391,28 @@ static bool read_measure(struct mix_reader *reader, struct mix_invariant_term *t
                         text_suggestion(suggestion, sizeof suggestion, word, words, WORDS));
     }
     term->measure = (enum mix_measure)measure;
-    return mix_expect(reader, "(") &&
-           (term->measure == MIX_COMMITS ? type_name(reader, &term->of) : mix_table_name(reader, &term->of)) &&
-           mix_expect(reader, ")");
+
+    return mix_expect(reader, "(") && read_measured_name(reader, term) && mix_expect(reader, ")");
+}
+
+static int64_t term_at_start(const struct mix *mix, const struct mix_invariant_term *term) {
+    if (term->measure == MIX_COMMITS) {
+        return 0;
+    }
+
+    const struct mix_table *table = &mix->tables.items[term->of];
+    switch (term->measure) {
+    case MIX_SUM: return wrap_multiply(table->rows, table->value);
+    case MIX_COUNT: return table->rows;
+    default: return table->value; /* all rows start with it, so it is the minimum and the maximum */
+    }
 }
 
 static int64_t at_start(const struct mix *mix, const struct mix_invariant *invariant) {
     int64_t total = 0;
     for (size_t i = 0; i < invariant->term_count; i++) {
         const struct mix_invariant_term *term = &invariant->terms[i];
-        if (term->measure == MIX_COMMITS) {
-            continue;
-        }
-        const struct mix_table *table = &mix->tables.items[term->of];
-        int64_t value = term->measure == MIX_SUM     ? wrap_multiply(table->rows, table->value)
-                        : term->measure == MIX_COUNT ? table->rows
-                                                     : table->value;
-        total = wrap_add(total, wrap_multiply(term->sign, value));
+        total = wrap_add(total, wrap_multiply(term->sign, term_at_start(mix, term)));
     }
     return total;
 }
@@ -403,6 +443,7 @@ static bool read_invariant(struct mix_reader *reader, struct mix_invariant *inva
         }
         sign = mix_sees(reader, "-") ? -1 : 1;
     } while (mix_take(reader, "+") || mix_take(reader, "-"));
+
     SCOPED_TEXT(text);
     text_add_bytes(&text, reader->text, (size_t)(reader->at - reader->text));
     invariant->text = mem_string(text_trim(text.bytes));
@@ -414,6 +455,7 @@ static void read_invariants(struct mix_reading *reading, size_t header) {
     struct invariant_settings settings = {0};
     read_options(reading, header, "invariant", &invariant_table, &settings);
     mix->level = settings.level;
+
     for (size_t i = header + 1; i < section_end(reading, header); i++) {
         if (strcmp(reading->entries[i].key, "level") != 0) {
             struct mix_invariant invariant = {.name = mem_string(reading->entries[i].key)};
@@ -444,6 +486,7 @@ struct mix *mix_read(const struct workload_entry *entries, size_t count, const s
     struct mix *mix = mem_new(1, sizeof *mix);
     struct mix_reading reading = {.reader = {.faults = faults, .mix = mix}, .entries = entries, .count = count};
     mix->level = LEVEL_SER;
+
     each_section(&reading, "table", read_table);
     each_section(&reading, "transaction", read_type);
     for (size_t i = 0; i < count; i = section_end(&reading, i)) {
@@ -451,20 +494,22 @@ struct mix *mix_read(const struct workload_entry *entries, size_t count, const s
             read_invariants(&reading, i);
         }
     }
+
     if (mix->types.count == 0) {
         complain(&reading, "the workload mix needs a section [transaction NAME]");
     } else if (mix->weight <= 0 && !reading.reader.complained) {
         complain(&reading, "all transactions have the weight 0 or a start time (`at`)");
     }
-    for (size_t i = 0; i < mix->types.count && !reading.reader.complained; i++) {
+    if (reading.reader.complained) {
+        mix_free(mix);
+        return NULL;
+    }
+
+    for (size_t i = 0; i < mix->types.count; i++) {
         struct mix_type *type = &mix->types.items[i];
         type->retry.delay = type->has_delay ? &type->delay : NULL;
         mix_complete(mix, type);
         type->plannable = mix_is_plannable(type);
-    }
-    if (reading.reader.complained) {
-        mix_free(mix);
-        return NULL;
     }
     return mix;
 }
@@ -473,9 +518,11 @@ void mix_free(struct mix *mix) {
     if (mix == NULL) {
         return;
     }
+
     for (size_t i = 0; i < mix->tables.count; i++) {
         mem_free(mix->tables.items[i].name);
     }
+
     for (size_t i = 0; i < mix->types.count; i++) {
         struct mix_type *type = &mix->types.items[i];
         for (size_t k = 0; k < type->variables.count; k++) {
@@ -486,10 +533,12 @@ void mix_free(struct mix *mix) {
         vector_free(&type->terms);
         vector_free(&type->program);
     }
+
     for (size_t i = 0; i < mix->invariants.count; i++) {
         mem_free(mix->invariants.items[i].name);
         mem_free(mix->invariants.items[i].text);
     }
+
     vector_free(&mix->tables);
     vector_free(&mix->types);
     vector_free(&mix->invariants);

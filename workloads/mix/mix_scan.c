@@ -11,19 +11,23 @@
 #include "sim/core/base/text/spelling.h"
 
 enum { SUGGESTION_BYTES = 160 };
+#define INTEGER_MAX INT64_C(1000000000000000)
 
 bool mix_fail(struct mix_reader *reader, const char *at, const char *format, ...) {
     if (reader->failed) {
         return false;
     }
+
     va_list arguments;
     char sentence[512];
     va_start(arguments, format);
     vsnprintf(sentence, sizeof sentence, format, arguments);
     va_end(arguments);
-    reader->failed = reader->complained = true;
-    reader->faults->add(reader->faults->context, reader->entry,
-                        at != NULL ? (size_t)(at - reader->text) : WORKLOAD_WHOLE, sentence);
+
+    reader->failed = true;
+    reader->complained = true;
+    size_t offset = at != NULL ? (size_t)(at - reader->text) : WORKLOAD_WHOLE;
+    reader->faults->add(reader->faults->context, reader->entry, offset, sentence);
     return false;
 }
 
@@ -61,7 +65,10 @@ bool mix_take_word(struct mix_reader *reader, const char *word) {
 }
 
 bool mix_expect(struct mix_reader *reader, const char *sign) {
-    return mix_take(reader, sign) || mix_fail(reader, reader->at, "expected `%s`", sign);
+    if (!mix_take(reader, sign)) {
+        return mix_fail(reader, reader->at, "expected `%s`", sign);
+    }
+    return true;
 }
 
 bool mix_is_at_end(struct mix_reader *reader) {
@@ -70,7 +77,10 @@ bool mix_is_at_end(struct mix_reader *reader) {
 }
 
 bool mix_at_end(struct mix_reader *reader) {
-    return mix_is_at_end(reader) || mix_fail(reader, reader->at, "expected nothing more here");
+    if (!mix_is_at_end(reader)) {
+        return mix_fail(reader, reader->at, "expected nothing more here");
+    }
+    return true;
 }
 
 size_t mix_name_length(const char *at) {
@@ -92,29 +102,44 @@ bool mix_name(struct mix_reader *reader, const char *what, char name[MIX_NAME_MA
     if (length > MIX_NAME_MAX) {
         return mix_fail(reader, reader->at, "names have at most %d letters", MIX_NAME_MAX);
     }
+
     memcpy(name, reader->at, length);
     name[length] = '\0';
     reader->at += length;
     return true;
 }
 
+/* Returns the end of an integer such as -5, 1_000 or 10k. Returns NULL if none begins at `at`. */
+static const char *integer_end(const char *at) {
+    if (*at == '-') {
+        at++;
+    }
+    if (!isdigit((unsigned char)*at)) {
+        return NULL;
+    }
+
+    at += strspn(at, "0123456789_");
+    if (*at == 'k' || *at == 'K' || *at == 'M') {
+        at++;
+    }
+
+    bool continues = *at == '.' || mix_name_length(at) > 0;
+    return continues ? NULL : at;
+}
+
 bool mix_integer(struct mix_reader *reader, const char *what, int64_t *value) {
     mix_blanks(reader);
-    const char *digits = reader->at + (*reader->at == '-');
-    if (!isdigit((unsigned char)*digits)) {
+    const char *end = integer_end(reader->at);
+    if (end == NULL) {
         return mix_fail(reader, reader->at, "expected %s", what);
     }
-    const char *end = digits + strspn(digits, "0123456789_");
-    end += *end == 'k' || *end == 'K' || *end == 'M';
-    if (*end == '.' || mix_name_length(end) > 0) {
-        return mix_fail(reader, reader->at, "expected %s", what);
-    }
+
     SCOPED_TEXT(typed);
     text_add(&typed, "%.*s", (int)(end - reader->at), reader->at);
     char *standard = spelling_standard(text_string(&typed));
     bool is_integer = text_parse_integer(standard, value);
     mem_free(standard);
-    if (!is_integer || *value > INT64_C(1000000000000000) || *value < -INT64_C(1000000000000000)) {
+    if (!is_integer || *value > INTEGER_MAX || *value < -INTEGER_MAX) {
         return mix_fail(reader, reader->at, "numbers must be within -10^15 .. 10^15");
     }
     reader->at = end;
@@ -123,26 +148,34 @@ bool mix_integer(struct mix_reader *reader, const char *what, int64_t *value) {
 
 bool mix_value(struct mix_reader *reader, const char *at, const struct option *option, const char *text, void *value) {
     SCOPED_TEXT(error);
-    bool good = option_parse(option, text, value, &error) || mix_fail(reader, at, "%s", text_string(&error));
-    return good;
+    if (!option_parse(option, text, value, &error)) {
+        return mix_fail(reader, at, "%s", text_string(&error));
+    }
+    return true;
 }
 
 bool mix_operator(struct mix_reader *reader, enum condition_operator *operator) {
     mix_blanks(reader);
     size_t length = condition_read_sign(reader->at, strlen(reader->at), operator);
+    if (length == 0) {
+        return mix_fail(reader, reader->at, "expected one of = != < <= > >=");
+    }
     reader->at += length;
-    return length > 0 || mix_fail(reader, reader->at, "expected one of = != < <= > >=");
+    return true;
 }
 
 bool mix_until_bracket(struct mix_reader *reader, char *buffer, size_t size) {
     size_t length = 0, depth = 0;
-    for (; reader->at[length] != '\0' && (depth > 0 || reader->at[length] != ')'); length++) {
-        depth += reader->at[length] == '(';
-        depth -= reader->at[length] == ')';
+    while (depth > 0 || reader->at[length] != ')') {
+        switch (reader->at[length]) {
+        case '\0': return mix_fail(reader, reader->at + length, "expected `)`");
+        case '(': depth++; break;
+        case ')': depth--; break;
+        default: break;
+        }
+        length++;
     }
-    if (reader->at[length] == '\0') {
-        return mix_fail(reader, reader->at + length, "expected `)`");
-    }
+
     snprintf(buffer, size, "%.*s", (int)length, reader->at);
     reader->at += length;
     return true;
@@ -165,11 +198,15 @@ bool mix_table_name(struct mix_reader *reader, int *table) {
     if (!mix_name(reader, "a table", name)) {
         return false;
     }
+
     *table = mix_find_table(reader->mix, name);
+    if (*table >= 0) {
+        return true;
+    }
+
     for (size_t i = 0; i < reader->mix->tables.count; i++) {
         names[i] = reader->mix->tables.items[i].name;
     }
-    return *table >= 0 ||
-           mix_fail(reader, at, "unknown table `%s`%s", name,
-                    text_suggestion(suggestion, sizeof suggestion, name, names, reader->mix->tables.count));
+    text_suggestion(suggestion, sizeof suggestion, name, names, reader->mix->tables.count);
+    return mix_fail(reader, at, "unknown table `%s`%s", name, suggestion);
 }

@@ -70,50 +70,66 @@ static bool read_rows(struct mix_scope *scope, struct mix_instruction *statement
     return true;
 }
 
+/* Adds a term to the type, and returns the sum that has only this term. */
+static struct mix_sum add_single_term(struct mix_type *type, struct mix_term term) {
+    struct mix_sum sum = {.first = (uint32_t)type->terms.count, .count = 1};
+    vector_push(&type->terms, term);
+    return sum;
+}
+
+static void negate_sum(struct mix_type *type, struct mix_sum sum) {
+    for (uint32_t i = 0; i < sum.count; i++) {
+        struct mix_term *term = &type->terms.items[sum.first + i];
+        term->sign = -term->sign;
+    }
+}
+
 /* Parses the value to write: `5`, `+=n`, `-=n`, `$b+1` or `@b+1`. The default is the transaction's number. */
 static bool read_value(struct mix_scope *scope, struct mix_instruction *statement, unsigned takes) {
     struct mix_reader *reader = scope->reader;
     if (!mix_take(reader, ",")) {
         struct mix_term number = {.kind = MIX_TERM_NUMBER, .sign = 1};
-        statement->operand = (struct mix_sum){(uint32_t)scope->type->terms.count, 1};
-        vector_push(&scope->type->terms, number);
+        statement->operand = add_single_term(scope->type, number);
         return true;
     }
+
     mix_blanks(reader);
     const char *at = reader->at;
-    bool adds = mix_take(reader, "+="), subtracts = !adds && mix_take(reader, "-=");
-    if (adds || subtracts) {
-        statement->form.value = VALUE_ADD;
-        if ((takes & CHANGE) == 0) {
-            return mix_fail(reader, at, "a row that is inserted has no value to add to");
-        }
-        if (!mix_read_sum(scope, &statement->operand)) {
-            return false;
-        }
-        for (uint32_t i = 0; subtracts && i < statement->operand.count; i++) {
-            struct mix_term *term = &scope->type->terms.items[statement->operand.first + i];
-            term->sign = -term->sign;
-        }
-        return true;
+    bool subtracts = mix_take(reader, "-=");
+    if (!subtracts && !mix_take(reader, "+=")) {
+        return mix_read_value(scope, &statement->operand, &statement->source);
     }
-    return mix_read_value(scope, &statement->operand, &statement->source);
+    if ((takes & CHANGE) == 0) {
+        return mix_fail(reader, at, "a row that is inserted has no value to add to");
+    }
+
+    statement->form.value = VALUE_ADD;
+    if (!mix_read_sum(scope, &statement->operand)) {
+        return false;
+    }
+    if (subtracts) {
+        negate_sum(scope->type, statement->operand);
+    }
+    return true;
 }
 
 /* Parses an optional condition such as `, if>=3`. */
-static bool read_condition(struct mix_scope *scope, struct mix_instruction *statement, unsigned takes) {
+static bool read_condition(struct mix_scope *scope, struct mix_instruction *statement) {
     struct mix_reader *reader = scope->reader;
     if (!mix_take(reader, ",")) {
         return true;
     }
+
     struct mix_test test = {0};
     const char *at = reader->at;
-    if ((takes & CHANGE) == 0 || !mix_take_word(reader, "if")) {
-        return mix_fail(reader, at, (takes & CHANGE) != 0 ? "expected a condition, such as if=3" : "expected `)`");
+    if (!mix_take_word(reader, "if")) {
+        return mix_fail(reader, at, "expected a condition, such as if=3");
     }
     if (!mix_operator(reader, &test.operator) || !mix_read_sum(scope, &test.right)) {
         return false;
     }
-    if (statement->tests.count == 2) {
+
+    if (statement->tests.count == MIX_ROW_TESTS_MAX) {
         return mix_fail(reader, at, "a statement has at most two tests besides bounds of the id");
     }
     statement->tests.items[statement->tests.count++] = test;
@@ -130,8 +146,12 @@ static bool read_target(struct mix_scope *scope, struct mix_instruction *stateme
     if (!scans && (takes & (ROW | ROWS)) == 0) {
         return mix_fail(reader, at, "expected a predicate, such as *, v=0 or id<=2");
     }
+
     statement->form.scan = scans;
-    return scans ? mix_read_predicate(scope, statement) : read_rows(scope, statement, (takes & ROWS) != 0);
+    if (scans) {
+        return mix_read_predicate(scope, statement);
+    }
+    return read_rows(scope, statement, /* several */ (takes & ROWS) != 0);
 }
 
 /* Parses a distribution of times in brackets. */
@@ -140,79 +160,105 @@ static bool read_duration(struct mix_reader *reader, struct distribution *durati
     if (!mix_expect(reader, "(")) {
         return false;
     }
+
     mix_blanks(reader);
     const char *at = reader->at;
-    return mix_until_bracket(reader, buffer, sizeof buffer) && mix_expect(reader, ")") &&
-           mix_value(reader, at, &(struct option){.type = OPTION_DISTRIBUTION}, buffer, duration);
+    if (!mix_until_bracket(reader, buffer, sizeof buffer) || !mix_expect(reader, ")")) {
+        return false;
+    }
+    return mix_value(reader, at, &(struct option){.type = OPTION_DISTRIBUTION}, buffer, duration);
 }
 
 /* Parses a lock hint: `key` for an s step, `nokey` for a u step, or `range` for any read. */
 static bool take_lock_hint(struct mix_reader *reader, struct mix_instruction *statement) {
     enum step_locking locking = statement->form.locking;
-    bool weak = locking != LOCKING_NONE && mix_take_word(reader, locking == LOCKING_SHARE ? "key" : "nokey");
-    bool range = !weak && statement->form.kind == STEP_SELECT && mix_take_word(reader, "range");
-    statement->weak_lock |= weak;
-    statement->holds_range |= range;
-    return weak || range;
+    const char *weak_hint = locking == LOCKING_SHARE ? "key" : "nokey";
+    if (locking != LOCKING_NONE && mix_take_word(reader, weak_hint)) {
+        statement->weak_lock = true;
+        return true;
+    }
+    if (statement->form.kind == STEP_SELECT && mix_take_word(reader, "range")) {
+        statement->holds_range = true;
+        return true;
+    }
+    return false;
 }
 
-/* Parses lock hints, `:nowait`, `:skip` and a row limit such as `:1`. */
-static bool read_modifiers(struct mix_scope *scope, struct mix_instruction *statement, unsigned takes) {
-    struct mix_reader *reader = scope->reader;
-    while (*reader->at == ':') {
-        const char *at = ++reader->at;
-        if (take_lock_hint(reader, statement)) {
-            continue;
-        }
-        if (mix_take_word(reader, "joined")) {
-            size_t count = scope->type->program.count;
-            if (count == 0 || scope->type->program.items[count - 1].code != MIX_STATEMENT) {
-                return mix_fail(reader, at, "a step with `:joined` must directly follow a statement");
-            }
-            statement->form.flags |= STEP_NO_TRIP;
-            continue;
-        }
-        if (mix_take_word(reader, "cost")) {
-            statement->form.flags |= STEP_NO_COST;
-            if (!read_duration(reader, &statement->think)) {
-                return false;
-            }
-            continue;
-        }
-        bool nowait = mix_take_word(reader, "nowait"), skip = !nowait && mix_take_word(reader, "skip");
-        if (nowait || skip) {
-            statement->form.patience = nowait ? PATIENCE_NOWAIT : PATIENCE_SKIP_LOCKED;
-            if ((takes & PATIENCE) == 0) {
-                return mix_fail(reader, at, ":nowait and :skip are allowed only after u and s");
-            }
-            continue;
-        }
-        int64_t limit;
-        if (!isdigit((unsigned char)*at)) {
-            return mix_fail(
-                reader, at,
-                "expected nowait, skip, cost(..), joined, range, key (after s), nokey (after u), or a limit of rows");
-        }
-        if (!mix_integer(reader, "a limit of rows", &limit)) {
-            return false;
-        }
-        if ((takes & LIMIT) == 0 || !statement->form.scan || limit < 1 || limit > INT32_MAX) {
-            return mix_fail(reader, at, "a limit must be 1 or more, and needs q, u or s with a predicate");
-        }
-        statement->form.limit = (int32_t)limit;
+static bool take_patience(struct mix_reader *reader, struct step *form) {
+    if (mix_take_word(reader, "nowait")) {
+        form->patience = PATIENCE_NOWAIT;
+        return true;
     }
+    if (mix_take_word(reader, "skip")) {
+        form->patience = PATIENCE_SKIP_LOCKED;
+        return true;
+    }
+    return false;
+}
+
+static bool read_limit(struct mix_reader *reader, struct step *form, unsigned takes) {
+    const char *at = reader->at;
+    int64_t limit;
+    if (!mix_integer(reader, "a limit of rows", &limit)) {
+        return false;
+    }
+
+    bool is_allowed = (takes & LIMIT) != 0 && form->scan;
+    if (!is_allowed || limit < 1 || limit > INT32_MAX) {
+        return mix_fail(reader, at, "a limit must be 1 or more, and needs q, u or s with a predicate");
+    }
+    form->limit = (int32_t)limit;
     return true;
 }
 
-static bool remember_rows(struct mix_scope *scope, struct mix_instruction *statement) {
+static bool ends_with_statement(const struct mix_type *type) {
+    size_t count = type->program.count;
+    return count > 0 && type->program.items[count - 1].code == MIX_STATEMENT;
+}
+
+/* Parses one modifier behind its colon, such as `nowait` or the row limit `1`. */
+static bool read_modifier(struct mix_scope *scope, struct mix_instruction *statement, unsigned takes) {
+    struct mix_reader *reader = scope->reader;
+    const char *at = reader->at;
+    if (isdigit((unsigned char)*at)) {
+        return read_limit(reader, &statement->form, takes);
+    }
+    if (take_lock_hint(reader, statement)) {
+        return true;
+    }
+
+    if (mix_take_word(reader, "joined")) {
+        if (!ends_with_statement(scope->type)) {
+            return mix_fail(reader, at, "a step with `:joined` must directly follow a statement");
+        }
+        statement->form.flags |= STEP_NO_TRIP;
+        return true;
+    }
+
+    if (mix_take_word(reader, "cost")) {
+        statement->form.flags |= STEP_NO_COST;
+        return read_duration(reader, &statement->think);
+    }
+
+    if (take_patience(reader, &statement->form)) {
+        if ((takes & PATIENCE) == 0) {
+            return mix_fail(reader, at, ":nowait and :skip are allowed only after u and s");
+        }
+        return true;
+    }
+
+    return mix_fail(
+        reader, at,
+        "expected nowait, skip, cost(..), joined, range, key (after s), nokey (after u), or a limit of rows");
+}
+
+static void remember_rows(struct mix_scope *scope, struct mix_instruction *statement) {
     for (size_t i = 0; i < statement->row_count; i++) {
         statement->seen[i] = -1;
-        if (statement->form.kind == STEP_SELECT && !mix_remember(scope, statement->table, &statement->rows[i],
-                                                                 &statement->seen[i], &statement->seen_of_set[i])) {
-            return false;
+        if (statement->form.kind == STEP_SELECT) {
+            mix_remember(scope, statement->table, &statement->rows[i], &statement->seen[i], &statement->seen_of_set[i]);
         }
     }
-    return true;
 }
 
 /* Parses an optional `as NAME`. NAME becomes the id of the first row found, and $NAME its value. */
@@ -222,6 +268,7 @@ static bool read_binding(struct mix_scope *scope, struct mix_instruction *statem
     if (!mix_take_word(reader, "as")) {
         return true;
     }
+
     mix_blanks(reader);
     const char *at = reader->at;
     if (!mix_name(reader, "a name for the row", name)) {
@@ -230,21 +277,42 @@ static bool read_binding(struct mix_scope *scope, struct mix_instruction *statem
     if (statement->form.kind != STEP_SELECT || !statement->form.scan) {
         return mix_fail(reader, at, "`as` is allowed only after q, u or s with a predicate");
     }
+
     struct mix_variable *variable = mix_add_variable(reader, scope->type, at, name);
     if (variable == NULL) {
         return false;
     }
-    *variable = (struct mix_variable){.name = variable->name,
-                                      .source = MIX_FOUND,
-                                      .table = statement->table,
-                                      .slot = (uint16_t)scope->type->held_count++};
+    variable->source = MIX_FOUND;
+    variable->table = statement->table;
+    variable->slot = (uint16_t)scope->type->held_count++;
     if (scope->type->held_count > MIX_HELD_MAX) {
         return mix_fail(reader, at, "a transaction has at most %d sequences and found rows", MIX_HELD_MAX);
     }
+
     statement->found = variable->slot;
-    struct mix_sum row = {(uint32_t)scope->type->terms.count, 1};
-    vector_push(&scope->type->terms, ((struct mix_term){MIX_TERM_HELD, variable->slot, 1, 0}));
-    return mix_remember(scope, statement->table, &row, &statement->seen[0], &statement->seen_of_set[0]);
+    struct mix_term id = {.kind = MIX_TERM_HELD, .slot = variable->slot, .sign = 1};
+    struct mix_sum row = add_single_term(scope->type, id);
+    mix_remember(scope, statement->table, &row, &statement->seen[0], &statement->seen_of_set[0]);
+    return true;
+}
+
+/* Parses the brackets of a statement, such as `(account a, -=n, if>=n)`. */
+static bool read_arguments(struct mix_scope *scope, struct mix_instruction *statement, unsigned takes) {
+    struct mix_reader *reader = scope->reader;
+    if (!mix_expect(reader, "(") || !mix_table_name(reader, &statement->table)) {
+        return false;
+    }
+    if (!read_target(scope, statement, takes)) {
+        return false;
+    }
+
+    if ((takes & VALUE) != 0 && !read_value(scope, statement, takes)) {
+        return false;
+    }
+    if ((takes & CHANGE) != 0 && !read_condition(scope, statement)) {
+        return false;
+    }
+    return mix_expect(reader, ")");
 }
 
 static bool read_statement(struct mix_scope *scope, size_t kind) {
@@ -254,17 +322,30 @@ static bool read_statement(struct mix_scope *scope, size_t kind) {
                                         .found = -1,
                                         .seen = {-1},
                                         .form = {.kind = statements[kind].kind, .locking = statements[kind].locking}};
-    bool good =
-        mix_expect(reader, "(") && mix_table_name(reader, &statement.table) && read_target(scope, &statement, takes) &&
-        ((takes & VALUE) == 0 || read_value(scope, &statement, takes)) &&
-        ((takes & CHANGE) == 0 || read_condition(scope, &statement, takes)) && mix_expect(reader, ")") &&
-        read_modifiers(scope, &statement, takes) && remember_rows(scope, &statement) && read_binding(scope, &statement);
-    if (good) {
-        reader->mix->tables.items[statement.table].grows |= statement.form.kind == STEP_INSERT;
-        scope->type->writes |= statement.form.kind != STEP_SELECT || statement.form.locking != LOCKING_NONE;
-        emit(scope, &statement);
+    if (!read_arguments(scope, &statement, takes)) {
+        return false;
     }
-    return good;
+
+    while (*reader->at == ':') {
+        reader->at++;
+        if (!read_modifier(scope, &statement, takes)) {
+            return false;
+        }
+    }
+
+    remember_rows(scope, &statement);
+    if (!read_binding(scope, &statement)) {
+        return false;
+    }
+
+    if (statement.form.kind == STEP_INSERT) {
+        reader->mix->tables.items[statement.table].grows = true;
+    }
+    if (statement.form.kind != STEP_SELECT || statement.form.locking != LOCKING_NONE) {
+        scope->type->writes = true;
+    }
+    emit(scope, &statement);
+    return true;
 }
 
 /* ---- The other steps ---- */
@@ -276,8 +357,10 @@ static bool read_lock_table(struct mix_scope *scope) {
     if (!mix_expect(reader, "(") || !mix_table_name(reader, &lock.table) || !mix_expect(reader, ",")) {
         return false;
     }
-    for (; lock.form.operand < TABLE_MODES; lock.form.operand++) {
-        if (mix_take_word(reader, table_mode_names[lock.form.operand])) {
+
+    for (int mode = 0; mode < TABLE_MODES; mode++) {
+        if (mix_take_word(reader, table_mode_names[mode])) {
+            lock.form.operand = mode;
             emit(scope, &lock);
             return mix_expect(reader, ")");
         }
@@ -314,18 +397,22 @@ static bool read_savepoint(struct mix_scope *scope, enum mix_code code) {
     if (!mix_name(reader, "the name of a savepoint", name) || !mix_expect(reader, ")")) {
         return false;
     }
+
     size_t number = 0;
     while (number < scope->savepoint_count && strcmp(scope->savepoints[number].name, name) != 0) {
         number++;
     }
-    if (code == MIX_ROLLBACK_TO && number == scope->savepoint_count) {
+    bool is_new = number == scope->savepoint_count;
+    if (code == MIX_ROLLBACK_TO && is_new) {
         return mix_fail(reader, at, "no savepoint `%s` is set on every path to this step", name);
     }
     if (number == STEP_SAVEPOINTS_MAX) {
         return mix_fail(reader, at, "a transaction has at most %d savepoints", STEP_SAVEPOINTS_MAX);
     }
-    if (number == scope->savepoint_count) {
-        snprintf(scope->savepoints[scope->savepoint_count++].name, MIX_NAME_MAX + 1, "%s", name);
+
+    if (is_new) {
+        snprintf(scope->savepoints[number].name, MIX_NAME_MAX + 1, "%s", name);
+        scope->savepoint_count++;
     }
     emit(scope, &(struct mix_instruction){.code = code, .found = -1, .savepoint = (int)number});
     return true;
@@ -340,28 +427,31 @@ static bool read_tests_of(struct mix_scope *scope, enum mix_code code) {
     return true;
 }
 
+/* The steps that end a transaction. */
+static const struct {
+    const char *word;
+    enum mix_code code;
+} endings[] = {{"rollback", MIX_ROLLBACK}, {"retry", MIX_RETRY}, {"commit", MIX_COMMIT}};
+enum { ENDINGS = sizeof endings / sizeof endings[0] };
+
 /* Parses `rollback`, `commit` or steps in brackets. A savepoint set inside the brackets is not visible outside. */
 static bool read_action(struct mix_scope *scope, int depth) {
     struct mix_reader *reader = scope->reader;
-    size_t savepoints = scope->savepoint_count;
-    if (mix_take_word(reader, "rollback")) {
-        emit_code(scope, MIX_ROLLBACK);
-        return true;
+    for (size_t i = 0; i < ENDINGS; i++) {
+        if (mix_take_word(reader, endings[i].word)) {
+            emit_code(scope, endings[i].code);
+            return true;
+        }
     }
-    if (mix_take_word(reader, "retry")) {
-        emit_code(scope, MIX_RETRY);
-        return true;
-    }
-    if (mix_take_word(reader, "commit")) {
-        emit_code(scope, MIX_COMMIT);
-        return true;
-    }
+
     if (!mix_sees(reader, "(")) {
         return mix_fail(reader, reader->at, "expected `rollback`, `commit`, `retry`, or steps in brackets");
     }
     if (depth == DEPTH_MAX) {
         return mix_fail(reader, reader->at, "brackets are nested at most %d deep", DEPTH_MAX);
     }
+
+    size_t savepoints = scope->savepoint_count;
     bool good = mix_expect(reader, "(") && read_steps(scope, depth + 1) && mix_expect(reader, ")");
     scope->savepoint_count = savepoints;
     return good;
@@ -382,12 +472,15 @@ static bool read_if(struct mix_scope *scope, int depth) {
     if (!read_tests_of(scope, MIX_IF)) {
         return false;
     }
+
     size_t branch = scope->type->program.count - 1;
     bool good = read_action(scope, depth);
     if (!good || !mix_take_word(scope->reader, "else")) {
         patch_jump(scope, branch);
         return good;
     }
+
+    /* The first branch ends with a jump past the second. */
     size_t past = emit_code(scope, MIX_JUMP);
     patch_jump(scope, branch);
     good = read_action(scope, depth);
@@ -403,6 +496,7 @@ static bool read_each(struct mix_scope *scope, int depth) {
     if (!mix_name(reader, "a set", name)) {
         return false;
     }
+
     int variable = mix_find_variable(scope->type, name);
     size_t count = variable >= 0 ? scope->type->variables.items[variable].count : 0;
     if (count == 0) {
@@ -411,6 +505,7 @@ static bool read_each(struct mix_scope *scope, int depth) {
     if (scope->round > 0) {
         return mix_fail(reader, at, "`each` loops cannot be nested");
     }
+
     scope->round = count;
     size_t loop = emit_code(scope, MIX_EACH);
     bool good = read_action(scope, depth);
@@ -429,38 +524,21 @@ enum { STEP_WORDS = sizeof step_words / sizeof step_words[0] };
 
 static bool unknown_step(struct mix_scope *scope, const char *at, const char *word) {
     char suggestion[SUGGESTION_BYTES];
-    const char *meant = text_suggestion(suggestion, sizeof suggestion, word, step_words, STEP_WORDS);
-    return mix_fail(scope->reader, at, "unknown step `%s`%s", word,
-                    meant[0] != '\0'
-                        ? meant
-                        : "; steps are r w u s q i d l p f think if each expect then retry connect rollback commit");
+    const char *hint = text_suggestion(suggestion, sizeof suggestion, word, step_words, STEP_WORDS);
+    if (hint[0] == '\0') {
+        hint = "; steps are r w u s q i d l p f think if each expect then retry connect rollback commit";
+    }
+    return mix_fail(scope->reader, at, "unknown step `%s`%s", word, hint);
 }
 
-/* Parses one step. Sets *ends if the step ends the transaction. */
-static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
-    struct mix_reader *reader = scope->reader;
-    char word[MIX_NAME_MAX + 1];
-    mix_blanks(reader);
-    const char *at = reader->at;
-    if (!mix_name(reader, "a step", word)) {
-        return false;
-    }
-    for (char *letter = word; *letter != '\0'; letter++) {
-        *letter = (char)tolower((unsigned char)*letter);
-    }
-    *ends = strcmp(word, "rollback") == 0 || strcmp(word, "commit") == 0 || strcmp(word, "retry") == 0;
-    if (*ends) {
-        emit_code(scope, word[0] == 'c' ? MIX_COMMIT : word[1] == 'o' ? MIX_ROLLBACK : MIX_RETRY);
-        return true;
-    }
-    if (scope->type->program.count >= MIX_STEPS_MAX) {
-        return mix_fail(reader, at, "a transaction has at most %d steps", MIX_STEPS_MAX);
-    }
-    for (size_t i = 0; i < STATEMENTS && word[1] == '\0'; i++) {
-        if (word[0] == statements[i].letter) {
+/* Parses the rest of a step that does not end the transaction. Its first word stands at `at`. */
+static bool read_step_after_word(struct mix_scope *scope, const char *word, const char *at, int depth) {
+    for (size_t i = 0; i < STATEMENTS; i++) {
+        if (word[0] == statements[i].letter && word[1] == '\0') {
             return read_statement(scope, i) && read_else(scope, depth);
         }
     }
+
     if (strcmp(word, "then") == 0) {
         return read_then(scope, at, depth);
     }
@@ -484,20 +562,55 @@ static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
     if (strcmp(word, "expect") == 0) {
         return read_tests_of(scope, MIX_EXPECT);
     }
-    if (strcmp(word, "p") == 0 || strcmp(word, "f") == 0) {
-        return read_savepoint(scope, word[0] == 'p' ? MIX_SAVEPOINT : MIX_ROLLBACK_TO);
+    if (strcmp(word, "p") == 0) {
+        return read_savepoint(scope, MIX_SAVEPOINT);
+    }
+    if (strcmp(word, "f") == 0) {
+        return read_savepoint(scope, MIX_ROLLBACK_TO);
     }
     return unknown_step(scope, at, word);
+}
+
+/* Parses one step. Sets *ends if the step ends the transaction. */
+static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
+    struct mix_reader *reader = scope->reader;
+    char word[MIX_NAME_MAX + 1];
+    mix_blanks(reader);
+    const char *at = reader->at;
+    if (!mix_name(reader, "a step", word)) {
+        return false;
+    }
+    for (char *letter = word; *letter != '\0'; letter++) {
+        *letter = (char)tolower((unsigned char)*letter);
+    }
+
+    for (size_t i = 0; i < ENDINGS; i++) {
+        if (strcmp(word, endings[i].word) == 0) {
+            emit_code(scope, endings[i].code);
+            *ends = true;
+            return true;
+        }
+    }
+
+    if (scope->type->program.count >= MIX_STEPS_MAX) {
+        return mix_fail(reader, at, "a transaction has at most %d steps", MIX_STEPS_MAX);
+    }
+    return read_step_after_word(scope, word, at, depth);
 }
 
 /* Guesses whether a step starts at `at`. Used to recover from an error. */
 static bool looks_like_step(const char *at) {
     size_t length = mix_name_length(at);
-    bool is_step = length == 1 && strchr("rwusqidlpf", *at) != NULL && at[1] == '(';
-    for (size_t i = 0; i < STEP_WORDS; i++) {
-        is_step = is_step || (length == strlen(step_words[i]) && strncmp(at, step_words[i], length) == 0);
+    if (length == 1) {
+        return strchr("rwusqidlpf", *at) != NULL && at[1] == '(';
     }
-    return is_step;
+
+    for (size_t i = 0; i < STEP_WORDS; i++) {
+        if (length == strlen(step_words[i]) && strncmp(at, step_words[i], length) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Recovers from an error by skipping to the next top-level step. */
@@ -505,43 +618,63 @@ static void skip_step(struct mix_reader *reader, const char *from) {
     int depth = 0;
     const char *previous = from;
     reader->failed = false;
+
     for (reader->at = from + 1; *reader->at != '\0'; reader->at++) {
-        bool begins = depth == 0 && reader->at[-1] == ' ' && *reader->at != ' ';
-        bool belongs = strncmp(previous, "else ", 5) == 0 || strncmp(previous, "if(", 3) == 0;
-        if (begins && !belongs && looks_like_step(reader->at)) {
-            return;
+        bool starts_word = reader->at[-1] == ' ' && *reader->at != ' ';
+        if (depth == 0 && starts_word) {
+            /* The action behind an `else` or an `if` is still a part of the faulty step. */
+            bool is_action = strncmp(previous, "else ", 5) == 0 || strncmp(previous, "if(", 3) == 0;
+            if (!is_action && looks_like_step(reader->at)) {
+                return;
+            }
+            previous = reader->at;
         }
-        previous = begins ? reader->at : previous;
-        depth += *reader->at == '(';
-        depth -= *reader->at == ')';
+
+        if (*reader->at == '(') {
+            depth++;
+        } else if (*reader->at == ')') {
+            depth--;
+        }
+    }
+}
+
+/* A type with several connections takes the further ones after its first step. */
+static void imply_connect(struct mix_scope *scope) {
+    if (scope->type->rules.connections > 1 && scope->implied_connect == 0) {
+        scope->implied_connect = 1 + emit_code(scope, MIX_CONNECT);
     }
 }
 
 static bool read_steps(struct mix_scope *scope, int depth) {
     struct mix_reader *reader = scope->reader;
-    bool ends = false, good = true;
-    mix_blanks(reader);
-    if (*reader->at == ')' && depth > 0) {
+    bool is_in_brackets = depth > 0;
+    if (is_in_brackets && mix_sees(reader, ")")) {
         return mix_fail(reader, reader->at, "there is no step in the brackets");
     }
-    while (!mix_is_at_end(reader) && (depth == 0 || *reader->at != ')')) {
+
+    bool ends = false;
+    while (!mix_is_at_end(reader)) {
+        if (is_in_brackets && mix_sees(reader, ")")) {
+            break;
+        }
+
         const char *from = reader->at;
         if (ends) {
             return mix_fail(reader, from, "this step is never reached: the transaction has ended before it");
         }
         if (!read_step(scope, depth, &ends)) {
-            good = false;
-            if (depth > 0) {
+            if (is_in_brackets) {
                 return false;
             }
             skip_step(reader, from);
             scope->skipped = true;
         }
-        if (depth == 0 && !ends && scope->type->rules.connections > 1 && scope->implied_connect == 0) {
-            scope->implied_connect = 1 + emit_code(scope, MIX_CONNECT);
+
+        if (!is_in_brackets && !ends) {
+            imply_connect(scope);
         }
     }
-    return good;
+    return true;
 }
 
 void mix_read_steps(struct mix_reader *reader, struct mix_type *type) {
@@ -550,11 +683,12 @@ void mix_read_steps(struct mix_reader *reader, struct mix_type *type) {
         mix_fail(reader, reader->at, "there is no step");
         return;
     }
+
     read_steps(&scope, 0);
     if (type->connects && scope.implied_connect > 0) { /* an explicit `connect` replaces the implied one */
         struct mix_instruction *implied = &type->program.items[scope.implied_connect - 1];
         implied->code = MIX_JUMP;
-        implied->target = (uint32_t)scope.implied_connect;
+        implied->target = (uint32_t)scope.implied_connect; /* the next instruction, so the jump does nothing */
     } else if (type->connects && type->rules.connections == 0) {
         type->rules.connections = 2;
     }

@@ -32,6 +32,7 @@ struct mix_variable *mix_add_variable(struct mix_reader *reader, struct mix_type
         mix_fail(reader, at, "`%s` is already defined", name);
         return NULL;
     }
+
     vector_push(&type->variables, ((struct mix_variable){.name = mem_string(name), .table = -1}));
     return &type->variables.items[type->variables.count - 1];
 }
@@ -43,12 +44,15 @@ static bool read_bound(struct mix_reader *reader, struct mix_variable *variable)
     if (!mix_take_word(reader, "id")) {
         return mix_fail(reader, reader->at, "expected a test on the id, such as id<=10");
     }
+
     const char *at = reader->at;
     if (!mix_operator(reader, &bound.operator) || !mix_integer(reader, "an id", &bound.constant)) {
         return false;
     }
-    return condition_narrow(&bound, &variable->low, &variable->high) ||
-           mix_fail(reader, at, "expected one of = < <= > >=");
+    if (!condition_narrow(&bound, &variable->low, &variable->high)) {
+        return mix_fail(reader, at, "expected one of = < <= > >=");
+    }
+    return true;
 }
 
 /* Parses a table with optional bounds: `T` or `T id>5 & id<=10`. */
@@ -58,16 +62,19 @@ static bool read_rows(struct mix_reader *reader, struct mix_variable *variable) 
     if (!mix_table_name(reader, &variable->table)) {
         return false;
     }
+
     const struct mix_table *table = &reader->mix->tables.items[variable->table];
     variable->low = PROGRAM_FIRST_KEY;
     variable->high = table->rows;
-    if (!mix_sees(reader, ",") && !mix_sees(reader, ")")) {
+    bool has_bounds = !mix_sees(reader, ",") && !mix_sees(reader, ")");
+    if (has_bounds) {
         do {
             if (!read_bound(reader, variable)) {
                 return false;
             }
         } while (mix_take(reader, "&"));
     }
+
     if (variable->low > variable->high) {
         return mix_fail(reader, at, "no row of %s to draw from: it begins with %" PRId64 " rows", table->name,
                         table->rows);
@@ -85,13 +92,17 @@ static bool read_uniform(struct mix_reader *reader, struct mix_variable *variabl
         variable->source = MIX_ROW;
         return read_rows(reader, variable);
     }
+
     variable->source = MIX_BETWEEN;
     const char *at = reader->at;
     if (!mix_integer(reader, "a table, or the smallest number", &variable->low) || !mix_expect(reader, ",") ||
         !mix_integer(reader, "the largest number", &variable->high)) {
         return false;
     }
-    return variable->low <= variable->high || mix_fail(reader, at, "the first number is larger than the second");
+    if (variable->low > variable->high) {
+        return mix_fail(reader, at, "the first number is larger than the second");
+    }
+    return true;
 }
 
 static bool read_zipf(struct mix_reader *reader, struct mix_variable *variable) {
@@ -101,6 +112,7 @@ static bool read_zipf(struct mix_reader *reader, struct mix_variable *variable) 
     if (!read_rows(reader, variable) || !mix_expect(reader, ",")) {
         return false;
     }
+
     mix_blanks(reader);
     const char *at = reader->at;
     if (!mix_until_bracket(reader, text, sizeof text)) {
@@ -109,6 +121,7 @@ static bool read_zipf(struct mix_reader *reader, struct mix_variable *variable) 
     if (!mix_value(reader, at, &(struct option){.type = OPTION_NUMBER, .max = ZIPF_THETA_MAX}, text, &theta)) {
         return false;
     }
+
     zipf_init(&variable->zipf, (uint64_t)rows_of(variable), theta);
     return true;
 }
@@ -127,23 +140,30 @@ static bool read_share(struct mix_reader *reader, const char *ends, double *shar
 }
 
 static bool read_hot(struct mix_reader *reader, struct mix_variable *variable) {
-    double rows;
     variable->source = MIX_HOT;
-    if (!read_rows(reader, variable) || !mix_expect(reader, ",") || !read_share(reader, ",)", &variable->share) ||
-        !mix_expect(reader, ",")) {
+    if (!read_rows(reader, variable) || !mix_expect(reader, ",")) {
         return false;
     }
+    if (!read_share(reader, ",)", &variable->share) || !mix_expect(reader, ",")) {
+        return false;
+    }
+
     mix_blanks(reader);
     const char *at = reader->at;
-    if (!read_share(reader, ")", &rows)) {
+    double share_of_rows;
+    if (!read_share(reader, ")", &share_of_rows)) {
         return false;
     }
-    int64_t hot = (int64_t)(rows * (double)rows_of(variable) + 0.5);
+
+    int64_t rows = rows_of(variable);
+    int64_t hot = (int64_t)(share_of_rows * (double)rows + 0.5);
     variable->middle = variable->low + hot - 1;
-    return (hot >= 1 && hot < rows_of(variable)) ||
-           mix_fail(reader, at,
-                    "of %" PRId64 " rows this share selects %" PRId64 ": at least one row must be hot and one cold",
-                    rows_of(variable), hot);
+    if (hot < 1 || hot >= rows) {
+        return mix_fail(reader, at,
+                        "of %" PRId64 " rows this share selects %" PRId64 ": at least one row must be hot and one cold",
+                        rows, hot);
+    }
+    return true;
 }
 
 static bool read_chance(struct mix_reader *reader, struct mix_variable *variable) {
@@ -179,6 +199,7 @@ static bool read_source(struct mix_reader *reader, struct mix_variable *variable
                            "uniform(..), zipf(..), hot(..), chance(..), sequence(..), last(..), or a whole number",
                            &variable->low);
     }
+
     if (!mix_name(reader, "a draw", word)) {
         return false;
     }
@@ -194,7 +215,10 @@ static bool read_source(struct mix_reader *reader, struct mix_variable *variable
 
 /* ---- `not a b`, `sorted` ---- */
 
-static bool is_row_draw(const struct mix_variable *variable) { return variable->source <= MIX_HOT; }
+static bool can_exclude(const struct mix_variable *variable, const struct mix_variable *other) {
+    bool is_single_row = mix_is_row_draw(other) && other->count == 0;
+    return other != variable && is_single_row && other->table == variable->table;
+}
 
 static bool read_excluded(struct mix_reader *reader, const struct mix_type *type, struct mix_variable *variable) {
     char name[MIX_NAME_MAX + 1];
@@ -203,39 +227,42 @@ static bool read_excluded(struct mix_reader *reader, const struct mix_type *type
     if (!mix_name(reader, "a variable to exclude", name)) {
         return false;
     }
+
     int other = mix_find_variable(type, name);
-    const struct mix_variable *excluded = other >= 0 ? &type->variables.items[other] : variable;
-    if (excluded == variable || !is_row_draw(excluded) || excluded->table != variable->table || excluded->count > 0) {
+    if (other < 0 || !can_exclude(variable, &type->variables.items[other])) {
         return mix_fail(reader, at, "`%s` must be a single row of the same table, drawn by an earlier `let`", name);
     }
+
     if (variable->excluded_count == MIX_EXCLUDED_MAX) {
         return mix_fail(reader, at, "at most %d variables can be excluded", MIX_EXCLUDED_MAX);
     }
-    variable->excluded[variable->excluded_count++] = excluded->slot;
+    variable->excluded[variable->excluded_count++] = type->variables.items[other].slot;
     return true;
 }
 
 static bool read_rest(struct mix_reader *reader, const struct mix_type *type, struct mix_variable *variable) {
     const char *at = reader->at;
     while (mix_take_word(reader, "not")) {
+        if (!mix_is_row_draw(variable)) {
+            return mix_fail(reader, at, "`not` is allowed only after a draw of rows");
+        }
         do {
-            if (!is_row_draw(variable)) {
-                return mix_fail(reader, at, "`not` is allowed only after a draw of rows");
-            }
             if (!read_excluded(reader, type, variable)) {
                 return false;
             }
             mix_blanks(reader);
         } while (mix_name_length(reader->at) > 0 && !mix_sees_word(reader, "sorted"));
     }
+
     if (mix_take_word(reader, "sorted")) {
         variable->sorted = true;
         if (variable->count == 0) {
             return mix_fail(reader, reader->at, "only a set can be sorted");
         }
     }
-    if (is_row_draw(variable)) {
-        int64_t wanted = (int64_t)(variable->count > 0 ? variable->count : 1) + (int64_t)variable->excluded_count;
+
+    if (mix_is_row_draw(variable)) {
+        int64_t wanted = (int64_t)(mix_slot_count(variable) + variable->excluded_count);
         if (wanted > rows_of(variable)) {
             return mix_fail(reader, reader->text,
                             "%" PRId64 " different rows are needed, but the range has only %" PRId64, wanted,
@@ -245,59 +272,69 @@ static bool read_rest(struct mix_reader *reader, const struct mix_type *type, st
     return true;
 }
 
-static bool place(struct mix_reader *reader, struct mix_type *type, struct mix_variable *variable) {
-    if (variable->source >= MIX_SEQUENCE) {
-        if (variable->count > 0) {
-            return mix_fail(reader, reader->text, "a set cannot be taken from a sequence");
-        }
-        variable->slot = (uint16_t)type->held_count++;
-        return type->held_count <= MIX_HELD_MAX ||
-               mix_fail(reader, reader->text, "a transaction has at most %d sequences and found rows", MIX_HELD_MAX);
+static void assign_held_slot(struct mix_reader *reader, struct mix_type *type, struct mix_variable *variable) {
+    if (variable->count > 0) {
+        mix_fail(reader, reader->text, "a set cannot be taken from a sequence");
+        return;
     }
-    variable->slot = (uint16_t)type->value_count;
-    type->value_count += variable->count > 0 ? variable->count : 1;
-    return type->value_count <= MIX_VALUES_MAX ||
-           mix_fail(reader, reader->text, "a transaction draws at most %d values", MIX_VALUES_MAX);
+
+    variable->slot = (uint16_t)type->held_count++;
+    if (type->held_count > MIX_HELD_MAX) {
+        mix_fail(reader, reader->text, "a transaction has at most %d sequences and found rows", MIX_HELD_MAX);
+    }
 }
 
-/* Splits a key such as `a` or `c[7]` into the name and the set's size. Errors are reported without a column. */
-static bool split_name(struct mix_reader *reader, const char *key, char name[MIX_NAME_MAX + 1], size_t *count) {
-    int64_t size = 0;
-    struct mix_reader inner = {
-        .faults = reader->faults, .mix = reader->mix, .entry = reader->entry, .at = key, .text = key};
-    mix_blanks(&inner);
-    size_t length = mix_name_length(inner.at);
-    bool good = length > 0 && length <= MIX_NAME_MAX;
-    if (good) {
-        snprintf(name, MIX_NAME_MAX + 1, "%.*s", (int)length, inner.at);
-        inner.at += length;
-        if (*inner.at == '[') {
-            char *end;
-            size = strtoll(inner.at + 1, &end, 10);
-            good = *end == ']' && size >= 1 && size <= MIX_VALUES_MAX;
-            inner.at = *end == ']' ? end + 1 : end;
-        }
-        good = good && *inner.at == '\0';
+static void assign_value_slots(struct mix_reader *reader, struct mix_type *type, struct mix_variable *variable) {
+    variable->slot = (uint16_t)type->value_count;
+    type->value_count += mix_slot_count(variable);
+    if (type->value_count > MIX_VALUES_MAX) {
+        mix_fail(reader, reader->text, "a transaction draws at most %d values", MIX_VALUES_MAX);
     }
+}
+
+/* Splits a key such as `a` or `c[7]` into the name and the set's size. Returns false if it has another form. */
+static bool split_name(const char *key, char name[MIX_NAME_MAX + 1], size_t *count) {
+    const char *start = key + strspn(key, " \t");
+    size_t length = mix_name_length(start);
+    if (length == 0 || length > MIX_NAME_MAX) {
+        return false;
+    }
+    snprintf(name, MIX_NAME_MAX + 1, "%.*s", (int)length, start);
+
+    const char *rest = start + length;
+    if (*rest != '[') {
+        *count = 0;
+        return *rest == '\0';
+    }
+
+    char *end;
+    int64_t size = strtoll(rest + 1, &end, 10);
     *count = (size_t)size;
-    return good || mix_fail(reader, NULL, "`let %s`: expected `let NAME`, or `let NAME[COUNT]` with a count of 1 .. %d",
-                            key, MIX_VALUES_MAX);
+    return strcmp(end, "]") == 0 && size >= 1 && size <= MIX_VALUES_MAX;
 }
 
 void mix_read_variable(struct mix_reader *reader, struct mix_type *type, const char *key) {
     char name[MIX_NAME_MAX + 1];
     size_t count;
-    if (!split_name(reader, key, name, &count)) {
+    if (!split_name(key, name, &count)) {
+        mix_fail(reader, NULL, "`let %s`: expected `let NAME`, or `let NAME[COUNT]` with a count of 1 .. %d", key,
+                 MIX_VALUES_MAX);
         return;
     }
     struct mix_variable *variable = mix_add_variable(reader, type, NULL, name);
     if (variable == NULL) {
         return;
     }
+
     variable->count = count;
     if (read_source(reader, variable) && read_rest(reader, type, variable)) {
         mix_at_end(reader);
     }
+
     /* Assign a slot even after an error. Otherwise the variable would share another variable's slot. */
-    place(reader, type, variable);
+    if (mix_is_held(variable)) {
+        assign_held_slot(reader, type, variable);
+    } else {
+        assign_value_slots(reader, type, variable);
+    }
 }
