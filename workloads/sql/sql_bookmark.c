@@ -23,6 +23,7 @@ void sql_bookmark_free(struct sql_bookmark *bookmark) {
 void sql_bookmark_set(struct sql_bookmark *bookmark, const struct sql_session *session, size_t position) {
     bookmark->is_at_start = position == 0;
     struct sql_checkpoint *saved = bookmark->is_at_start ? &bookmark->start : &bookmark->latest;
+
     saved->position = position;
     saved->stream = session->stream;
     saved->settings = session->settings;
@@ -30,10 +31,12 @@ void sql_bookmark_set(struct sql_bookmark *bookmark, const struct sql_session *s
     saved->has_next_traits = session->has_next_traits;
     saved->last_insert_id = session->last_insert_id;
     memcpy(saved->variables, session->variables, session->server->script->variables.count * sizeof(int64_t));
-    saved->branches.count = saved->drawn.count = 0;
+
+    saved->branches.count = 0;
     for (size_t i = 0; i < session->branches.count; i++) {
         vector_push(&saved->branches, session->branches.items[i]);
     }
+    saved->drawn.count = 0;
     for (size_t i = 0; i < session->drawn.count; i++) {
         vector_push(&saved->drawn, session->drawn.items[i]);
     }
@@ -42,6 +45,7 @@ void sql_bookmark_set(struct sql_bookmark *bookmark, const struct sql_session *s
 size_t sql_bookmark_restore(const struct sql_bookmark *bookmark, struct sql_session *session) {
     CHECK(bookmark->is_at_start || bookmark->latest.position > 0);
     const struct sql_checkpoint *saved = bookmark->is_at_start ? &bookmark->start : &bookmark->latest;
+
     session->has_retried = false;
     session->stream = saved->stream;
     session->settings = saved->settings;
@@ -49,10 +53,12 @@ size_t sql_bookmark_restore(const struct sql_bookmark *bookmark, struct sql_sess
     session->has_next_traits = saved->has_next_traits;
     session->last_insert_id = saved->last_insert_id;
     memcpy(session->variables, saved->variables, session->server->script->variables.count * sizeof(int64_t));
-    session->branches.count = session->drawn.count = 0;
+
+    session->branches.count = 0;
     for (size_t i = 0; i < saved->branches.count; i++) {
         vector_push(&session->branches, saved->branches.items[i]);
     }
+    session->drawn.count = 0;
     for (size_t i = 0; i < saved->drawn.count; i++) {
         vector_push(&session->drawn, saved->drawn.items[i]);
     }
@@ -64,6 +70,8 @@ void sql_bookmark_keep(const struct sql_bookmark *bookmark, const struct sql_ses
     for (size_t i = 0; i < script->variables.count; i++) {
         sql_value_keep(&script->values, session->variables[i]);
         sql_value_keep(&script->values, bookmark->start.variables[i]);
-        sql_value_keep(&script->values, bookmark->is_at_start ? 0 : bookmark->latest.variables[i]);
+        if (!bookmark->is_at_start) {
+            sql_value_keep(&script->values, bookmark->latest.variables[i]);
+        }
     }
 }

@@ -23,7 +23,7 @@ static bool depends_on_sql(const struct sql_statement *statement) {
 
 static void run_command(struct sql_session *session, const struct sql_statement *statement) {
     struct step unused;
-    sql_session_start(session, statement, false);
+    sql_session_start(session, statement, /* has_sequel */ false);
     if (sql_session_next(session, NULL, &unused) != SQL_YIELD_DONE || session->result.code != NULL) {
         sql_refuse(session->server->mistake, statement->place, "this statement fails: %s",
                    text_string(&session->result.message));
@@ -52,7 +52,9 @@ static void follow(struct sql_session *session, size_t count) {
             continue;
         }
 
-        knows_variables = knows_variables && !depends_on_sql(statement);
+        if (depends_on_sql(statement)) {
+            knows_variables = false;
+        }
         if (branches && statement->query != NULL && !knows_variables) {
             sql_refuse_unmodelled(
                 mistake, statement->place,
@@ -71,6 +73,7 @@ void sql_branches_decide(struct sql_script *script, struct sql_mistake *mistake)
     while (count > 0 && !sql_command_branches(script->setup.items[count - 1]->command)) {
         count--;
     }
+
     if (count == 0) {
         return;
     }

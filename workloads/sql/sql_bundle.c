@@ -18,7 +18,13 @@
 /* The length of the path in PATH or PATH@WEIGHT. */
 static size_t path_length(const char *word) {
     const char *at = strrchr(word, '@');
-    bool has_weight = at != NULL && at[1] != '\0' && at[1 + strspn(at + 1, "0123456789")] == '\0';
+    if (at == NULL) {
+        return strlen(word);
+    }
+
+    const char *weight = at + 1;
+    size_t digits = strspn(weight, "0123456789");
+    bool has_weight = digits > 0 && weight[digits] == '\0';
     return has_weight ? (size_t)(at - word) : strlen(word);
 }
 
@@ -35,38 +41,65 @@ bool sql_bundle_is_file(const char *word) {
 }
 
 static bool read_bytes(const char *path, struct text *out, struct text *error) {
-    char block[4096];
     FILE *stream = fopen(path, "rb");
+    if (stream == NULL) {
+        text_add(error, "cannot read %s: %s", path, strerror(errno));
+        return false;
+    }
+
+    char block[4096];
     size_t count = sizeof block;
-    while (stream != NULL && count == sizeof block && out->length <= SQL_FILE_BYTES_MAX) {
+    while (count == sizeof block && out->length <= SQL_FILE_BYTES_MAX) {
         count = fread(block, 1, sizeof block, stream);
         text_add_bytes(out, block, count);
     }
-    bool good = stream != NULL && !ferror(stream);
+
+    bool good = !ferror(stream);
     if (!good) {
         text_add(error, "cannot read %s: %s", path, strerror(errno));
     }
-    if (stream != NULL) {
-        fclose(stream);
-    }
+    fclose(stream);
     return good;
 }
 
 /* Whether a line is `-- transaction NAME`, alone or with a weight. Such words also occur in the comments of pgbench
  * scripts. So a line without a weight counts only in lower case, and before the first random number. */
+static bool is_type_mark(const char *line, bool follows_draw) {
+    const char *name = sql_plain_after_key(line, "transaction ");
+    if (name == NULL) {
+        return false;
+    }
+
+    const char *rest = name + strcspn(name, " \t,\n");
+    rest += strspn(rest, " \t,");
+    if (strncasecmp(rest, "weight", strlen("weight")) == 0) {
+        return true;
+    }
+
+    const char *line_end = line + strcspn(line, "\n");
+    const char *keyword = line + strspn(line, "- \t");
+    bool is_lower_case = keyword[0] == 't';
+    return rest == line_end && is_lower_case && !follows_draw;
+}
+
+static bool draws_random_number(const char *line) {
+    bool is_set = strncmp(line, "\\set", strlen("\\set")) == 0;
+    return is_set && memmem(line, strcspn(line, "\n"), "random", strlen("random")) != NULL;
+}
+
 static bool marks_types(const char *text) {
-    bool draws = false;
-    for (const char *at = text; *at != '\0'; at += strspn(at, " \t\n")) {
-        const char *end = at + strcspn(at, "\n"), *name = sql_plain_after_key(at, "transaction ");
-        if (name != NULL) {
-            const char *rest = name + strcspn(name, " \t,\n");
-            rest += strspn(rest, " \t,");
-            if (strncasecmp(rest, "weight", 6) == 0 || (rest == end && !draws && at[strspn(at, "- \t")] == 't')) {
-                return true;
-            }
+    bool follows_draw = false;
+    const char *line = text;
+    while (*line != '\0') {
+        if (is_type_mark(line, follows_draw)) {
+            return true;
         }
-        draws |= strncmp(at, "\\set", 4) == 0 && memmem(at, (size_t)(end - at), "random", 6) != NULL;
-        at = end;
+        if (draws_random_number(line)) {
+            follows_draw = true;
+        }
+
+        line += strcspn(line, "\n");
+        line += strspn(line, " \t\n");
     }
     return false;
 }
@@ -78,51 +111,84 @@ static bool looks_like_data(const char *text) {
            strstr(text, "\\set") == NULL;
 }
 
+static const char *file_name_of(const char *path) {
+    const char *slash = strrchr(path, '/');
+    return slash != NULL ? slash + 1 : path;
+}
+
+/* Adds the line that makes a script a transaction type, which is named after the file. `weight` is @N or empty. */
 static void add_mark(struct sql_bundle *bundle, const char *path, const char *weight) {
-    const char *stem = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
-    text_add(&bundle->source.text, "-- transaction %s", isalpha((unsigned char)stem[0]) ? "" : "script_");
-    for (const char *at = stem; *at != '\0' && at != strrchr(stem, '.'); at++) {
-        text_add(&bundle->source.text, "%c", isalnum((unsigned char)*at) ? *at : '_');
+    struct text *out = &bundle->source.text;
+    const char *name = file_name_of(path);
+    const char *extension = strrchr(name, '.');
+
+    text_add(out, "-- transaction ");
+    if (!isalpha((unsigned char)name[0])) {
+        text_add(out, "script_");
     }
-    text_add(&bundle->source.text, ", weight %s\n", weight[0] == '@' ? weight + 1 : "1");
+    for (const char *at = name; *at != '\0' && at != extension; at++) {
+        text_add(out, "%c", isalnum((unsigned char)*at) ? *at : '_');
+    }
+    text_add(out, ", weight %s\n", weight[0] == '@' ? weight + 1 : "1");
+    bundle->lines++;
+}
+
+static void append_file(struct sql_bundle *bundle, const char *path, const struct text *content, bool is_script) {
+    struct sql_bundle_file file = {.path = mem_string(path), .lines_before = bundle->lines, .is_script = is_script};
+    vector_push(&bundle->files, file);
+
+    text_add_bytes(&bundle->source.text, text_string(content), content->length);
+    for (size_t i = 0; i < content->length; i++) {
+        if (content->bytes[i] == '\n') {
+            bundle->lines++;
+        }
+    }
+
+    text_add(&bundle->source.text, "\n");
     bundle->lines++;
 }
 
 bool sql_bundle_add(struct workload_source *source, const char *word, struct text *error) {
     struct sql_bundle *bundle = (struct sql_bundle *)source;
     CHECK(!source->is_embedded && bundle->outlines == NULL); /* an outline would miss the new file */
+
     SCOPED_TEXT(path);
     SCOPED_TEXT(bytes);
     SCOPED_TEXT(plain);
     text_add_bytes(&path, word, path_length(word));
-    bool good = read_bytes(text_string(&path), &bytes, error);
+    bool was_read = read_bytes(text_string(&path), &bytes, error);
     sql_plain_add(text_string(&bytes), bytes.length, &plain);
-    const char *text = text_string(&plain), *weight = word + path.length;
+    const char *weight = word + path.length;
+    bool has_weight = weight[0] != '\0';
 
     /* A server may have the tables already. There, a weight turns the first file into a script too. */
-    bool may_be_script = bundle->files.count > 0 || (source->is_verbatim && weight[0] != '\0');
-    bool is_script = may_be_script && !marks_types(text);
-    if (good && weight[0] != '\0' && !is_script) {
-        text_add(error, "%s: only a pgbench script behind the schema takes a weight", word);
-        good = false;
-    }
-    if (good && is_script && weight[0] == '\0' && looks_like_data(text)) {
-        text_add(error, "%s looks like data. Append it to the first file, or write %s@1 to run it as a script", word,
-                 word);
-        good = false;
-    }
+    bool is_weighted_for_server = source->is_verbatim && has_weight;
+    bool may_be_script = bundle->files.count > 0 || is_weighted_for_server;
+    bool is_script = may_be_script && !marks_types(text_string(&plain));
     if (is_script) {
         add_mark(bundle, text_string(&path), weight);
     }
-    vector_push(&bundle->files,
-                ((struct sql_bundle_file){mem_string(text_string(&path)), bundle->lines, is_script, 0}));
-    for (size_t i = 0; i < plain.length; i++) {
-        bundle->lines += text[i] == '\n';
+    append_file(bundle, text_string(&path), &plain, is_script);
+
+    if (!was_read) {
+        return false;
     }
-    text_add_bytes(&bundle->source.text, text, plain.length);
-    text_add(&bundle->source.text, "\n");
-    bundle->lines++;
-    return good;
+    if (has_weight && !is_script) {
+        text_add(error, "%s: only a pgbench script behind the schema takes a weight", word);
+        return false;
+    }
+    if (is_script && !has_weight && looks_like_data(text_string(&plain))) {
+        text_add(error, "%s looks like data. Append it to the first file, or write %s@1 to run it as a script", word,
+                 word);
+        return false;
+    }
+    return true;
+}
+
+/* Returns NULL for the last line. */
+static const char *line_after(const char *line) {
+    const char *end = strchr(line, '\n');
+    return end != NULL ? end + 1 : NULL;
 }
 
 void sql_bundle_embed(struct workload_source *source, const char *path, size_t header_line,
@@ -133,9 +199,10 @@ void sql_bundle_embed(struct workload_source *source, const char *path, size_t h
                 ((struct sql_bundle_file){.path = mem_string(path), .lines_above = (uint32_t)header_line}));
     source->is_embedded = true;
     sql_plain_add(text_string(section), section->length, &bundle->source.text);
-    for (const char *at = bundle->source.text.bytes; at != NULL; at = strchr(at, '\n')) {
-        at += bundle->lines++ > 0;
-        if (sql_plain_after_key(at, "transaction ") != NULL) {
+
+    for (const char *line = bundle->source.text.bytes; line != NULL; line = line_after(line)) {
+        bundle->lines++;
+        if (sql_plain_after_key(line, "transaction ") != NULL) {
             vector_push(&bundle->marks, bundle->lines);
         }
     }
@@ -155,18 +222,20 @@ void sql_bundle_free(struct workload_source *source) {
 
 /* Returns the file of a line of the joined text. The line that add_mark puts above a script belongs to that script. */
 static const struct sql_bundle_file *file_at(const struct sql_bundle *bundle, uint32_t line) {
-    const struct sql_bundle_file *file = &bundle->files.items[bundle->files.count - 1];
-    while (file > bundle->files.items && line + file->is_script <= file->lines_before) {
-        file--;
+    for (size_t i = bundle->files.count - 1; i > 0; i--) {
+        const struct sql_bundle_file *file = &bundle->files.items[i];
+        uint32_t first_line = file->is_script ? file->lines_before : file->lines_before + 1;
+        if (line >= first_line) {
+            return file;
+        }
     }
-    return file;
+    return &bundle->files.items[0];
 }
 
 const char *sql_bundle_locate(const struct sql_bundle *bundle, uint32_t *line) {
     const struct sql_bundle_file *file = file_at(bundle, *line);
     *line -= file->lines_before;
-    const char *slash = strrchr(file->path, '/');
-    return file->lines_above > 0 ? "[sql]" : slash != NULL ? slash + 1 : file->path;
+    return file->lines_above > 0 ? "[sql]" : file_name_of(file->path);
 }
 
 const char *sql_bundle_path(const struct workload_source *source, size_t file) {
@@ -190,8 +259,13 @@ void sql_bundle_tell(const struct sql_bundle *bundle, const struct sql_mistake *
     if (mistake->place.line > 0) {
         const struct sql_bundle_file *file = file_at(bundle, mistake->place.line);
         uint32_t line = mistake->place.line - file->lines_before + file->lines_above;
-        text_add(out, "%s:%u:%u: ", file->path, line > 0 ? line : 1, line > 0 ? mistake->place.column : 1);
+        if (line > 0) {
+            text_add(out, "%s:%u:%u: ", file->path, line, mistake->place.column);
+        } else { /* the mistake is in the line that add_mark has put above the file */
+            text_add(out, "%s:1:1: ", file->path);
+        }
     }
+
     text_add(out, "%s", text_string(&mistake->message));
     if (bundle->source.arguments.length > 0) {
         sql_mistake_add_offer(mistake, "run", text_string(&bundle->source.arguments), out);
@@ -201,31 +275,37 @@ void sql_bundle_tell(const struct sql_bundle *bundle, const struct sql_mistake *
 /* ---- What a timed run does not model ---- */
 
 bool sql_bundle_is_lock_timeout(const struct sql_statement *statement) {
-    return statement->command == SQL_SETTING &&
-           (strcmp(statement->name, "lock_timeout") == 0 || strcmp(statement->name, "busy_timeout") == 0 ||
-            strcmp(statement->name, "innodb_lock_wait_timeout") == 0);
+    if (statement->command != SQL_SETTING) {
+        return false;
+    }
+    const char *name = statement->name;
+    return strcmp(name, "lock_timeout") == 0 || strcmp(name, "busy_timeout") == 0 ||
+           strcmp(name, "innodb_lock_wait_timeout") == 0;
 }
 
-/* Timeouts and synchronous_commit change the throughput, so a timed run must not silently ignore them. Two cases are
- * harmless: pg_dump switches the timeouts off, and a set-up may switch the log flush off to load faster. */
 static void add_advice(struct sql_mistake *mistake, const char *advice) {
     size_t start = mistake->message.length;
     text_add(&mistake->message, ". %s", advice);
     mistake->advice_length = mistake->message.length - start;
 }
 
+/* Timeouts and synchronous_commit change the throughput, so a timed run must not silently ignore them. Two cases are
+ * harmless: pg_dump switches the timeouts off, and a set-up may switch the log flush off to load faster. */
 void sql_bundle_check_setting(const struct sql_script *script, const struct sql_statement *statement,
                               struct sql_mistake *mistake) {
     if (mistake->found || statement->command != SQL_SETTING || sql_bundle_is_lock_timeout(statement)) {
         return;
     }
+
     const char *value = statement->setting != NULL ? statement->setting : "";
     bool is_off = strcmp(value, "0") == 0 && !sql_is_innodb(script->values.dialect);
     bool is_for_clients = statement->session >= 0 || strncasecmp(statement->text, "alter", 5) == 0;
+
     if (strstr(statement->name, "timeout") != NULL && !is_off) {
         sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model the setting %s", statement->name);
+        bool is_deadlock_timeout = statement->name[0] == 'd';
         add_advice(mistake,
-                   statement->name[0] == 'd' ? "Set postgres.detect in the config" : "It models timeouts of row locks");
+                   is_deadlock_timeout ? "Set postgres.detect in the config" : "It models timeouts of row locks");
     } else if (strcmp(statement->name, "synchronous_commit") == 0 && is_for_clients && strcmp(value, "on") != 0) {
         sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model the setting synchronous_commit");
         add_advice(mistake, "Set cost.log_force in the config");
@@ -251,68 +331,126 @@ const struct sql_statement *sql_bundle_session_lock(const struct sql_statements 
     return NULL;
 }
 
+/* Whether the step begins a second type in a pgbench script, or continues the type of the file before that script. */
+static bool breaks_script_type(const struct sql_bundle *bundle, const struct sql_statements *steps, size_t step) {
+    const struct sql_statement *statement = steps->items[step];
+    const struct sql_bundle_file *file = file_at(bundle, statement->place.line);
+    if (step == 0 || !file->is_script) {
+        return false;
+    }
+
+    const struct sql_statement *previous = steps->items[step - 1];
+    bool is_same_type = statement->session == previous->session;
+    if (file == file_at(bundle, previous->place.line)) {
+        return !is_same_type;
+    }
+    return is_same_type;
+}
+
+static void check_modelled(const struct sql_script *script, const struct sql_statement *statement,
+                           struct sql_mistake *mistake) {
+    const char *unmodelled = sql_bundle_unmodelled(script, statement);
+    if (mistake->found || unmodelled == NULL) {
+        return;
+    }
+
+    sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model %s", unmodelled);
+    if (statement->command == SQL_DEFINE) {
+        add_advice(mistake, "The set-up belongs in the first file");
+    }
+}
+
 static void check_steps(const struct sql_bundle *bundle, const struct sql_script *script, struct sql_mistake *mistake) {
     if (script->steps.count == 0 || script->is_spec) {
-        sql_refuse(mistake, (struct sql_place){1, 1},
+        sql_refuse(mistake, (struct sql_place){.line = 1, .column = 1},
                    "there is no transaction type. Write `-- transaction NAME` above each one, or give a schema and "
                    "then pgbench scripts");
     }
+
     for (size_t i = 0; i < script->steps.count; i++) {
-        const struct sql_statement *statement = script->steps.items[i], *before = script->steps.items[i - (i > 0)];
+        const struct sql_statement *statement = script->steps.items[i];
         const struct sql_script_session *session = &script->sessions.items[statement->session];
-        const struct sql_bundle_file *file = file_at(bundle, statement->place.line);
-        bool is_same_file = file == file_at(bundle, before->place.line);
         if (!session->is_type) {
             sql_refuse(mistake, statement->place,
                        "%s is a session, but a timed run needs types. Write `-- transaction NAME` above each one",
                        session->name);
-        } else if (file->is_script && is_same_file != (statement->session == before->session)) {
+        } else if (breaks_script_type(bundle, &script->steps, i)) {
             sql_refuse(mistake, statement->place, "a pgbench script is one type, and its file needs a name of its own");
-        } else if (!mistake->found && sql_bundle_unmodelled(script, statement) != NULL) {
-            sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model %s",
-                                  sql_bundle_unmodelled(script, statement));
-            if (statement->command == SQL_DEFINE) {
-                add_advice(mistake, "The set-up belongs in the first file");
-            }
         }
+        check_modelled(script, statement, mistake);
         sql_bundle_check_setting(script, statement, mistake);
     }
+
     for (size_t i = 0; i < script->setup.count; i++) {
         sql_bundle_check_setting(script, script->setup.items[i], mistake);
     }
+}
+
+static bool has_step_in(const struct sql_bundle *bundle, const struct sql_script *script,
+                        const struct sql_bundle_file *file) {
+    for (size_t i = 0; i < script->steps.count; i++) {
+        if (file_at(bundle, script->steps.items[i]->place.line) == file) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void check_scripts(const struct sql_bundle *bundle, const struct sql_script *script,
                           struct sql_mistake *mistake) {
     for (size_t i = 0; i < bundle->files.count; i++) {
         const struct sql_bundle_file *file = &bundle->files.items[i];
-        bool is_empty = file->is_script;
-        for (size_t k = 0; k < script->steps.count && is_empty; k++) {
-            is_empty = file_at(bundle, script->steps.items[k]->place.line) != file;
-        }
-        if (is_empty) {
-            sql_refuse(mistake, (struct sql_place){file->lines_before + 1, 1}, "the script has no statement");
+        if (file->is_script && !has_step_in(bundle, script, file)) {
+            struct sql_place start = {.line = file->lines_before + 1, .column = 1};
+            sql_refuse(mistake, start, "the script has no statement");
         }
     }
 }
 
 static bool inserts(const struct sql_query *query) {
-    bool found = query != NULL && query->verb == SQL_INSERT;
-    for (size_t i = 0; query != NULL && i < query->with.count; i++) {
-        found |= inserts(query->with.items[i].query);
+    if (query == NULL) {
+        return false;
     }
-    return found;
+    for (size_t i = 0; i < query->with.count; i++) {
+        if (inserts(query->with.items[i].query)) {
+            return true;
+        }
+    }
+    return query->verb == SQL_INSERT;
 }
 
-/* Whether a statement has the name in its text, and inserts (SQL_QUERY) or defines (SQL_DEFINE). */
-static bool may_name(const struct sql_statements *statements, const char *table, enum sql_command command) {
-    bool found = false;
-    for (size_t i = 0; i < statements->count && !found; i++) {
+/* Whether a definition has the name in its text. */
+static bool may_define(const struct sql_statements *statements, const char *table) {
+    for (size_t i = 0; i < statements->count; i++) {
         const struct sql_statement *statement = statements->items[i];
-        found = statement->command == command && (command == SQL_DEFINE || inserts(statement->query)) &&
-                strcasestr(statement->text, table) != NULL;
+        if (statement->command == SQL_DEFINE && strcasestr(statement->text, table) != NULL) {
+            return true;
+        }
     }
-    return found;
+    return false;
+}
+
+/* Whether an insert has the name in its text. The empty name matches every insert. */
+static bool may_fill(const struct sql_statements *statements, const char *table) {
+    for (size_t i = 0; i < statements->count; i++) {
+        const struct sql_statement *statement = statements->items[i];
+        bool is_insert = statement->command == SQL_QUERY && inserts(statement->query);
+        if (is_insert && strcasestr(statement->text, table) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the query's first source if it is a table of the set-up, or else NULL. */
+static const struct sql_source *first_table(const struct sql_script *script, const struct sql_query *query) {
+    if (query == NULL || query->sources.count == 0 || query->with.count > 0) {
+        return NULL;
+    }
+
+    const struct sql_source *source = query->sources.items[0];
+    bool is_table = source != NULL && source->query == NULL && may_define(&script->setup, source->name);
+    return is_table ? source : NULL;
 }
 
 /* Refuses SQL that works on a table which never has a row, as with the output of pg_dump -s. Such a run would show
@@ -320,11 +458,13 @@ static bool may_name(const struct sql_statements *statements, const char *table,
 static void check_rows(const struct sql_script *script, struct sql_mistake *mistake) {
     for (size_t i = 0; i < script->steps.count; i++) {
         const struct sql_query *query = script->steps.items[i]->query;
-        const struct sql_source *table = query != NULL && query->sources.count > 0 ? query->sources.items[0] : NULL;
-        bool is_table = table != NULL && table->query == NULL && query->with.count == 0 &&
-                        may_name(&script->setup, table->name, SQL_DEFINE);
-        if (is_table && !may_name(&script->steps, table->name, SQL_QUERY) &&
-            !may_name(&script->setup, query->verb == SQL_UPDATE ? table->name : "", SQL_QUERY)) {
+        const struct sql_source *table = first_table(script, query);
+        if (table == NULL || may_fill(&script->steps, table->name)) {
+            continue;
+        }
+
+        const char *any_table = "";
+        if (!may_fill(&script->setup, query->verb == SQL_UPDATE ? table->name : any_table)) {
             sql_refuse(mistake, table->place,
                        "%s never has a row. Add rows to the set-up, for example with INSERT .. SELECT .. FROM "
                        "generate_series(1, 1000)",
@@ -338,12 +478,17 @@ static void check_rows(const struct sql_script *script, struct sql_mistake *mist
 /* Builds the query `SELECT value`. The value is a number if it looks like one. A value such as 007 stays a text. */
 static struct sql_query *query_of(struct sql_script *script, const char *value) {
     struct sql_expr *expr = sql_expr_new(&script->arena, SQL_VALUE, (struct sql_place){0});
-    struct sql_query query = {.verb = SQL_SELECT};
     int64_t number = sql_number(&script->values, value, strlen(value));
     script->values.failure = (struct sql_failure){0};
     bool is_code = value[0] == '0' && isdigit((unsigned char)value[1]);
-    expr->value = number != SQL_NULL && !is_code ? number : sql_text(&script->values, value, strlen(value));
-    sql_push(&script->arena, &query.items, ((struct sql_item){expr, NULL}));
+    if (number != SQL_NULL && !is_code) {
+        expr->value = number;
+    } else {
+        expr->value = sql_text(&script->values, value, strlen(value));
+    }
+
+    struct sql_query query = {.verb = SQL_SELECT};
+    sql_push(&script->arena, &query.items, ((struct sql_item){.expr = expr}));
     return sql_arena_copy(&script->arena, &query, sizeof query);
 }
 
@@ -353,16 +498,40 @@ static bool is_assignment(const struct sql_statement *statement, size_t variable
     return assigns && statement->stores.count == 1 && statement->stores.items[0] == variable;
 }
 
-/* Whether the statement names the variable behind a colon or an @, also inside quotes. */
-static bool reads(const struct sql_script *script, const struct sql_statement *statement, size_t variable) {
-    const char *name = script->variables.items[variable];
-    size_t length = strlen(name), count = 0;
-    for (const char *at = statement->text; (at = strpbrk(at, ":@")) != NULL; at += strspn(at, ":@")) {
-        const char *word = at + 1 + (at[1] == '\'');
-        count += strncasecmp(word, name, length) == 0 && !isalnum((unsigned char)word[length]) && word[length] != '_';
+static bool starts_with_name(const char *text, const char *name) {
+    size_t length = strlen(name);
+    if (strncasecmp(text, name, length) != 0) {
+        return false;
     }
-    bool names_target = is_assignment(statement, variable) && !statement->is_meta; /* as in SET @x */
-    return count > (size_t)names_target;
+    return !isalnum((unsigned char)text[length]) && text[length] != '_';
+}
+
+/* Counts how often the name stands behind a colon or an @, also inside quotes. */
+static size_t count_mentions(const char *text, const char *name) {
+    size_t count = 0;
+    const char *sign = strpbrk(text, ":@");
+    while (sign != NULL) {
+        const char *word = sign + 1;
+        if (*word == '\'') {
+            word++;
+        }
+        if (starts_with_name(word, name)) {
+            count++;
+        }
+
+        /* The second sign of :: or @@ begins no variable. */
+        const char *behind_signs = sign + strspn(sign, ":@");
+        sign = strpbrk(behind_signs, ":@");
+    }
+    return count;
+}
+
+static bool reads(const struct sql_script *script, const struct sql_statement *statement, size_t variable) {
+    size_t mentions = count_mentions(statement->text, script->variables.items[variable]);
+    if (is_assignment(statement, variable) && !statement->is_meta) {
+        return mentions > 1; /* in SET @x, one mention is the target */
+    }
+    return mentions > 0;
 }
 
 /* Replaces the value in each assignment that precedes the first read of the variable. Later assignments stay, so a
@@ -372,8 +541,11 @@ static void replace_assignments(struct sql_script *script, const struct sql_stat
     bool was_read[SQL_SESSIONS_MAX + 1] = {0};
     for (size_t i = 0; i < statements->count; i++) {
         struct sql_statement *statement = statements->items[i];
-        was_read[statement->session + 1] |= reads(script, statement, variable);
-        if (is_assignment(statement, variable) && !was_read[statement->session + 1]) {
+        int slot = statement->session + 1; /* the set-up has the session -1 */
+        if (reads(script, statement, variable)) {
+            was_read[slot] = true;
+        }
+        if (is_assignment(statement, variable) && !was_read[slot]) {
             statement->command = SQL_ASSIGN;
             statement->query = query_of(script, value);
         }
@@ -412,6 +584,7 @@ static void assign_first(struct sql_script *script, size_t variable, const char 
     struct sql_statement statement = {
         .command = SQL_ASSIGN, .text = "", .session = -1, .query = query_of(script, value), .traits.level = LEVEL_OWN};
     sql_push(&script->arena, &statement.stores, variable);
+
     sql_push(&script->arena, &script->setup, NULL);
     for (size_t i = script->setup.count - 1; i > 0; i--) {
         script->setup.items[i] = script->setup.items[i - 1];
@@ -420,7 +593,9 @@ static void assign_first(struct sql_script *script, size_t variable, const char 
 }
 
 /* pgbench's own variables. The workload sets client_id. */
-static const char *const defaults[][2] = {{"scale", "1"}, {"default_seed", "0"}, {"random_seed", "0"}};
+static const struct {
+    const char *name, *value;
+} defaults[] = {{"scale", "1"}, {"default_seed", "0"}, {"random_seed", "0"}};
 
 struct sql_bundle_scripts {
     struct sql_pgbench pgbench;
@@ -428,39 +603,68 @@ struct sql_bundle_scripts {
     const struct sql_givens *variables;
 };
 
+/* Whether the line belongs to a pgbench script. */
 static bool has_line(const struct sql_pgbench *pgbench, uint32_t line) {
     const struct sql_bundle *bundle = ((const struct sql_bundle_scripts *)pgbench)->bundle;
-    const struct sql_bundle_file *file = file_at(bundle, line);
     size_t above = 0;
     while (above < bundle->marks.count && bundle->marks.items[above] <= line) {
         above++;
     }
-    return above > 0 ? line > bundle->marks.items[above - 1] : file->is_script && line > file->lines_before;
+    if (above > 0) {
+        return line > bundle->marks.items[above - 1];
+    }
+
+    const struct sql_bundle_file *file = file_at(bundle, line);
+    return file->is_script && line > file->lines_before;
 }
 
 static bool defines(const struct sql_pgbench *pgbench, const char *name) {
     const struct sql_givens *variables = ((const struct sql_bundle_scripts *)pgbench)->variables;
-    bool found = strcmp(name, "client_id") == 0;
-    for (size_t i = 0; i < sizeof defaults / sizeof defaults[0]; i++) {
-        found |= strcmp(name, defaults[i][0]) == 0;
-    }
     for (size_t i = 0; i < variables->count; i++) {
-        found |= sql_same_name(name, variables->items[i].name);
+        if (sql_same_name(name, variables->items[i].name)) {
+            return true;
+        }
     }
-    return found;
+
+    for (size_t i = 0; i < sizeof defaults / sizeof defaults[0]; i++) {
+        if (strcmp(name, defaults[i].name) == 0) {
+            return true;
+        }
+    }
+    return strcmp(name, "client_id") == 0;
+}
+
+static bool parse_text(const struct sql_bundle *bundle, enum sql_dialect dialect, const struct sql_givens *variables,
+                       struct sql_script *script, struct sql_mistake *mistake) {
+    struct sql_bundle_scripts scripts = {
+        .pgbench = {.has_line = has_line, .defines = defines}, .bundle = bundle, .variables = variables};
+    const struct text *text = &bundle->source.text;
+    if (bundle->source.is_verbatim) {
+        return sql_script_read_verbatim(script, text_string(text), text->length, dialect, &scripts.pgbench, mistake);
+    }
+    return sql_script_read_pgbench(script, text_string(text), text->length, dialect, &scripts.pgbench, mistake);
+}
+
+/* The defaults become the first statements of the set-up, so any other assignment overrides them. */
+static void assign_defaults(struct sql_script *script) {
+    for (size_t i = 0; i < sizeof defaults / sizeof defaults[0]; i++) {
+        size_t variable = sql_script_variable(script, defaults[i].name);
+        if (variable != SIZE_MAX) {
+            assign_first(script, variable, defaults[i].value);
+        }
+    }
 }
 
 void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, const struct sql_givens *variables,
                      struct sql_script *script, struct sql_mistake *mistake) {
-    struct sql_bundle_scripts scripts = {.pgbench = {has_line, defines}, .bundle = bundle, .variables = variables};
-    if (!(bundle->source.is_verbatim ? sql_script_read_verbatim : sql_script_read_pgbench)(
-            script, text_string(&bundle->source.text), bundle->source.text.length, dialect, &scripts.pgbench,
-            mistake)) {
+    if (!parse_text(bundle, dialect, variables, script, mistake)) {
         return;
     }
+
     check_scripts(bundle, script, mistake);
     check_steps(bundle, script, mistake);
     check_rows(script, mistake);
+
     for (size_t i = 0; i < variables->count; i++) {
         const struct sql_given *given = &variables->items[i];
         size_t variable = sql_script_variable(script, given->name);
@@ -472,11 +676,8 @@ void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, 
         replace_assignments(script, &script->steps, variable, given->value);
         assign_first(script, variable, given->value);
     }
-    for (size_t i = 0; i < sizeof defaults / sizeof defaults[0]; i++) { /* any other assignment comes later */
-        if (sql_script_variable(script, defaults[i][0]) != SIZE_MAX) {
-            assign_first(script, sql_script_variable(script, defaults[i][0]), defaults[i][1]);
-        }
-    }
+    assign_defaults(script);
+
     if (bundle->source.is_verbatim) {
         sql_script_divide_variables(script, mistake);
     } else {

@@ -8,6 +8,8 @@
 /* A collection visits every row. So a larger database may gather more garbage first, which keeps the work per freed
  * byte constant. */
 enum { GARBAGE_BYTES = 128 << 10, GARBAGE_BYTES_FOR_ROW = 8 };
+/* After a check that finds the grace period running, the collector pauses one attempt for this many clients. */
+enum { CLIENTS_PER_PAUSE = 16 };
 
 typedef void index_visitor(struct sql_values *values, struct sql_index *index);
 
@@ -50,6 +52,7 @@ static void keep_versions(struct sql_values *values, struct sql_index *index) {
     if (table->owner != NULL && !table->owner->has_labels) {
         return;
     }
+
     for (int64_t key = table->first_key; table_is_dense(table, key); key++) {
         const struct record *record = store_dense_record(table, key);
         if (record->newest == NULL) {
@@ -57,6 +60,7 @@ static void keep_versions(struct sql_values *values, struct sql_index *index) {
         }
         keep_record(values, index, record);
     }
+
     for (struct key_node *node = key_order_from(table->sparse, INT64_MIN); node != NULL; node = node->links.next) {
         keep_record(values, index, key_node_record(node));
     }
@@ -66,7 +70,9 @@ static void keep_versions(struct sql_values *values, struct sql_index *index) {
 static void keep_sequences(struct sql_values *values, struct sql_index *index) {
     for (size_t i = 0; i < index->relation->columns.count; i++) {
         const struct sql_sequence *sequence = index->relation->columns.items[i].sequence;
-        sql_value_keep(values, sequence != NULL ? sequence->next : 0);
+        if (sequence != NULL) {
+            sql_value_keep(values, sequence->next);
+        }
     }
 }
 
@@ -104,19 +110,56 @@ static void enter(struct sql_collection *collector, enum sql_collector_stage sta
     collector->since_ns = *collector->run->now_ns;
 }
 
+static inline bool is_due(const struct sql_collection *collector) {
+    if (collector->pace == SQL_COLLECTS_WHEN_DUE) {
+        return collector->server->schema->values->bytes >= collector->due_bytes;
+    }
+    return collector->pace == SQL_COLLECTS_ALWAYS;
+}
+
+static inline bool grace_period_has_ended(struct sql_collection *collector) {
+    if (collector->pause > 0) {
+        collector->pause--;
+        return false;
+    }
+    if (collector->run->runs_since(collector->run, collector->since_ns)) {
+        collector->pause = collector->terminals->count / CLIENTS_PER_PAUSE;
+        return false;
+    }
+    return true;
+}
+
 void sql_collector_advance(struct sql_collection *collector) {
     const struct sql_schema *schema = collector->server->schema;
     if (collector->due_bytes == 0) {
         rest(collector);
     }
-    if (collector->stage == SQL_RESTS) {
-        if (collector->pace == SQL_COLLECTS_WHEN_DUE ? schema->values->bytes >= collector->due_bytes
-                                                     : collector->pace == SQL_COLLECTS_ALWAYS) {
+
+    switch (collector->stage) {
+    case SQL_RESTS:
+        if (is_due(collector)) {
             sql_values_unmark(schema->values);
             visit_indexes(schema, unmark_labels);
             enter(collector, SQL_AWAITS_WRITERS);
         }
-    } else if (collector->stage == SQL_AWAITS_CERTIFIER) {
+        break;
+    case SQL_AWAITS_WRITERS:
+        if (grace_period_has_ended(collector)) {
+            visit_indexes(schema, keep_versions);
+            enter(collector, SQL_AWAITS_READERS);
+        }
+        break;
+    case SQL_AWAITS_READERS:
+        if (grace_period_has_ended(collector)) {
+            enter(collector, SQL_AWAITS_OVERLAPS);
+        }
+        break;
+    case SQL_AWAITS_OVERLAPS:
+        if (grace_period_has_ended(collector)) {
+            enter(collector, SQL_AWAITS_CERTIFIER);
+        }
+        break;
+    case SQL_AWAITS_CERTIFIER:
         if (!collector->run->remembers(collector->run, collector->since_ns)) {
             keep_clients(collector);
             visit_indexes(schema, keep_sequences);
@@ -124,14 +167,6 @@ void sql_collector_advance(struct sql_collection *collector) {
             sql_values_sweep(schema->values);
             rest(collector);
         }
-    } else if (collector->pause > 0) {
-        collector->pause--;
-    } else if (collector->run->runs_since(collector->run, collector->since_ns)) {
-        collector->pause = collector->terminals->count / 16;
-    } else if (collector->stage == SQL_AWAITS_WRITERS) {
-        visit_indexes(schema, keep_versions);
-        enter(collector, SQL_AWAITS_READERS);
-    } else {
-        enter(collector, collector->stage == SQL_AWAITS_READERS ? SQL_AWAITS_OVERLAPS : SQL_AWAITS_CERTIFIER);
+        break;
     }
 }

@@ -28,8 +28,15 @@ struct sql_cost *sql_cost_read(struct sql_script *script, const struct text *tex
 void sql_cost_raise(struct sql_cost *costs, const struct sql_script *script, double share);
 
 static inline void sql_charges_start(struct sql_charges *charges, const struct sql_statement *statement) {
-    const struct sql_cost *cost = charges->costs != NULL ? &charges->costs[statement->place.line] : NULL;
-    charges->of_running = cost != NULL && cost->statement == statement ? cost : NULL;
+    charges->of_running = NULL;
+    if (charges->costs == NULL) {
+        return;
+    }
+
+    const struct sql_cost *cost = &charges->costs[statement->place.line];
+    if (cost->statement == statement) {
+        charges->of_running = cost;
+    }
 }
 
 /* Makes the cost of the running statement due. */

@@ -19,7 +19,8 @@ static void on_deadlock(void *host, const struct sql_ticket *const *cycle, size_
 }
 
 void sql_kept_open(struct sql_terminal *terminal) {
-    terminal->keeps_locks = terminal->holds_waits = true;
+    terminal->keeps_locks = true;
+    terminal->holds_waits = true;
     terminal->session.server->metadata.on_deadlock = on_deadlock;
 }
 
@@ -34,7 +35,9 @@ static void begin_wait(struct sql_terminal *terminal) {
     CHECK(terminal->keeps_locks && !terminal->is_blocked);
     terminal->is_blocked = true;
     terminal->run->set_blocked(terminal->run, terminal->actor, true);
-    if (timeout_ns < INT64_MAX / 2) {
+
+    bool can_time_out = timeout_ns < INT64_MAX / 2;
+    if (can_time_out) {
         terminal->run->resume(terminal->run, terminal->actor, timeout_ns);
     }
 }
@@ -66,6 +69,15 @@ void sql_kept_begin(struct sql_terminal *terminal) {
     wake_ready(&session->server->metadata);
 }
 
+static void refuse_kept_lock(const struct sql_terminal *terminal) {
+    const struct sql_server *server = terminal->session.server;
+    const struct sql_statement *last = terminal->statements->items[terminal->position - 1];
+    const char *unlock = sql_is_innodb(server->script->values.dialect) ? "RELEASE_LOCK" : "pg_advisory_unlock";
+    sql_refuse_unmodelled(server->mistake, last->place,
+                          "a timed run does not model a type that ends while it holds a session-level lock. Add %s",
+                          unlock);
+}
+
 void sql_kept_next(struct sql_terminal *terminal, const struct reply *reply, struct step *step) {
     const struct sql_session *session = &terminal->session;
     struct sql_metadata *metadata = &session->server->metadata;
@@ -73,17 +85,17 @@ void sql_kept_next(struct sql_terminal *terminal, const struct reply *reply, str
         end_wait(terminal);
     }
     sql_terminal_next(terminal, reply, step);
-    bool ends = (step->kind == STEP_COMMIT || step->kind == STEP_ROLLBACK) && (step->flags & STEP_CONTINUES) == 0;
+
+    bool ends_transaction = step->kind == STEP_COMMIT || step->kind == STEP_ROLLBACK;
+    bool ends_type = ends_transaction && (step->flags & STEP_CONTINUES) == 0;
+    bool has_failed = session->result.code != NULL;
     if (step->kind == STEP_HOLD) {
         begin_wait(terminal);
-    } else if (ends && session->result.code != NULL) {
-        sql_metadata_release(metadata, session, 0, SIZE_MAX, true);
-        sql_kept_begin(terminal);
-    } else if (ends && sql_metadata_count_lasting(metadata, session) > 0) {
-        sql_refuse_unmodelled(session->server->mistake, terminal->statements->items[terminal->position - 1]->place,
-                              "a timed run does not model a type that ends while it holds a session-level lock. Add %s",
-                              sql_is_innodb(session->server->script->values.dialect) ? "RELEASE_LOCK"
-                                                                                     : "pg_advisory_unlock");
+    } else if (ends_type && has_failed) {
+        sql_metadata_release(metadata, session, 0, SIZE_MAX, /* all */ true);
+        sql_kept_begin(terminal); /* tells the engine that the session holds no lock now */
+    } else if (ends_type && sql_metadata_count_lasting(metadata, session) > 0) {
+        refuse_kept_lock(terminal);
     }
     wake_ready(metadata);
 }

@@ -9,6 +9,7 @@
 #include "sim/core/exec/spec/spec.h"
 #include "sim/sql/define/sql_define.h"
 #include "sim/sql/session/sql_audit.h"
+#include "workloads/program.h"
 #include "workloads/sql/sql_blame.h"
 #include "workloads/sql/sql_kept.h"
 #include "workloads/sql/sql_trial.h"
@@ -40,10 +41,29 @@ static const struct workload_section sections[] = {
 
 static const struct option *section_option(const char *section, const char *key) {
     (void)key;
-    return strcmp(section, "weights") == 0   ? weight_rows
-           : strcmp(section, "clients") == 0 ? client_rows
-           : strcmp(section, "rates") == 0   ? rate_rows
-                                             : variable_rows;
+    if (strcmp(section, "weights") == 0) {
+        return weight_rows;
+    }
+    if (strcmp(section, "clients") == 0) {
+        return client_rows;
+    }
+    if (strcmp(section, "rates") == 0) {
+        return rate_rows;
+    }
+    return variable_rows;
+}
+
+static struct sql_givens *givens_of(struct sql_load_options *options, const struct option *option) {
+    if (option == weight_rows) {
+        return &options->weights;
+    }
+    if (option == client_rows) {
+        return &options->clients;
+    }
+    if (option == rate_rows) {
+        return &options->rates;
+    }
+    return &options->variables;
 }
 
 static void free_givens(struct sql_givens *givens) {
@@ -63,36 +83,71 @@ static void discard(void *values) {
     vector_free(&options->types);
 }
 
+static bool add_given(struct sql_load_options *options, const struct workload_entry *entry, struct text *error) {
+    const struct option *option = section_option(entry->section, entry->key);
+    union option_any value;
+    if (!option_parse(option, entry->value, &value, error)) {
+        return false;
+    }
+    if (option == rate_rows && value.profile.count > 1) {
+        text_add(error, "the rate of a type is constant, such as 1000/s. Only system.arrival_rate can change in a run");
+        return false;
+    }
+
+    struct sql_givens *givens = givens_of(options, option);
+    struct sql_given given = {.name = mem_string(entry->key), .value = option_spelling(option, entry->value)};
+    vector_push(givens, given);
+    return true;
+}
+
 static bool compile(void *values, const struct workload_entry *entries, size_t count,
                     const struct workload_faults *faults) {
     struct sql_load_options *options = values;
     bool good = true;
     for (size_t i = 0; i < count; i++) {
-        const struct option *option = section_option(entries[i].section, entries[i].key);
-        SCOPED_TEXT(error);
-        union option_any value;
-        bool fits = entries[i].key != NULL && option_parse(option, entries[i].value, &value, &error);
-        if (fits && option == rate_rows && value.profile.count > 1) {
-            text_add(&error,
-                     "the rate of a type is constant, such as 1000/s. Only system.arrival_rate can change in a run");
-            fits = false;
+        if (entries[i].key == NULL) {
+            continue; /* the header of a section */
         }
-        if (fits) {
-            struct sql_givens *givens = option == weight_rows   ? &options->weights
-                                        : option == client_rows ? &options->clients
-                                        : option == rate_rows   ? &options->rates
-                                                                : &options->variables;
-            vector_push(givens,
-                        ((struct sql_given){mem_string(entries[i].key), option_spelling(option, entries[i].value)}));
-        } else if (entries[i].key != NULL) {
+
+        SCOPED_TEXT(error);
+        if (!add_given(options, &entries[i], &error)) {
             faults->add(faults->context, i, WORKLOAD_WHOLE, text_string(&error));
             good = false;
         }
     }
+
     if (!good) {
         discard(options);
     }
     return good;
+}
+
+static struct source_type *find_type(const struct source_types *types, const char *name) {
+    for (size_t i = 0; i < types->count; i++) {
+        if (sql_same_name(types->items[i].name, name)) {
+            return &types->items[i];
+        }
+    }
+    return NULL;
+}
+
+/* Sets the type's weight, clients or rate. add_given has checked the value. */
+static void set_type_load(struct source_type *type, const struct option *option, const char *value) {
+    SCOPED_TEXT(unused);
+    if (option == weight_rows) {
+        option_parse(option, value, &type->weight, &unused);
+        return;
+    }
+
+    if (option == rate_rows) {
+        struct option_profile rate = {0};
+        option_parse(option, value, &rate, &unused);
+        type->load.per_second = rate.period[0].per_second;
+    } else {
+        option_parse(option, value, &type->load.clients, &unused);
+    }
+    type->load.is_own = true;
+    type->weight = 0;
 }
 
 /* Gives the types the values of [weights], [clients] or [rates]. */
@@ -101,24 +156,14 @@ static void give(struct sql_load_options *options, const char *section, const st
     const struct option *option = section_option(section, NULL);
     for (size_t i = 0; i < givens->count && !mistake->found; i++) {
         const struct sql_given *given = &givens->items[i];
-        struct source_type *type = options->types.items, *end = type + options->types.count;
-        while (type < end && !sql_same_name(type->name, given->name)) {
-            type++;
-        }
-        SCOPED_TEXT(unused);
-        if (type == end) {
+        struct source_type *type = find_type(&options->types, given->name);
+        if (type == NULL) {
             sql_refuse(mistake, (struct sql_place){0}, "%s.%s: the SQL has no such type", section, given->name);
         } else if (type->load.is_own) {
             sql_refuse(mistake, (struct sql_place){0},
                        "%s.%s: the type has a load already. Give it either clients or a rate", section, given->name);
-        } else if (option == weight_rows) {
-            option_parse(option, given->value, &type->weight, &unused);
         } else {
-            struct option_profile rate = {0};
-            option_parse(option, given->value, option == rate_rows ? (void *)&rate : &type->load.clients, &unused);
-            type->load.per_second = rate.period[0].per_second;
-            type->load.is_own = true;
-            type->weight = 0;
+            set_type_load(type, option, given->value);
         }
     }
 }
@@ -136,10 +181,14 @@ static void divide_load(struct sql_load_options *options, struct run_spec *spec,
     give(options, "weights", &options->weights, mistake);
     give(options, "clients", &options->clients, mistake);
     give(options, "rates", &options->rates, mistake);
+
+    /* Only the types with a weight share the load of [system]. */
     bool is_shared = weight_sum(&options->types) > 0;
     if (!is_shared) {
-        system->terminals = system->arrival_rate.count = 0;
+        system->terminals = 0;
+        system->arrival_rate.count = 0;
     }
+
     struct demand demand = demand_of(spec);
     if (!is_shared && demand.clients == 0 && demand.own_per_second == 0) {
         sql_refuse(mistake, (struct sql_place){0}, demand.has_own ? "no type has any load" : "all weights are 0");
@@ -154,12 +203,16 @@ static bool attach(void *values, struct workload_source *source, struct run_spec
     struct sql_load_options *options = values;
     struct sql_bundle *bundle = (struct sql_bundle *)source;
     struct sql_mistake mistake = {0};
+
     options->bundle = bundle;
     options->outline = sql_outline_find(bundle, product_dialect(spec->algorithm, spec->algorithm_options),
                                         &options->variables, &mistake);
-    for (size_t i = 0; !mistake.found && i < options->outline->types.count; i++) {
-        vector_push(&options->types, options->outline->types.items[i]);
+    if (!mistake.found) {
+        for (size_t i = 0; i < options->outline->types.count; i++) {
+            vector_push(&options->types, options->outline->types.items[i]);
+        }
     }
+
     divide_load(options, spec, &mistake);
     sql_bundle_tell(bundle, &mistake, error);
     text_free(&mistake.message);
@@ -168,12 +221,12 @@ static bool attach(void *values, struct workload_source *source, struct run_spec
 
 static struct source_facts facts(const void *values) {
     const struct sql_load_options *sql = values;
-    return (struct source_facts){text_string(&sql->bundle->source.text),
-                                 sql->outline->has_costs,
-                                 sql->outline->has_sleeps,
-                                 sql->outline->changes_keys,
-                                 sql->outline->watches.items,
-                                 sql->outline->watches.count};
+    return (struct source_facts){.text = text_string(&sql->bundle->source.text),
+                                 .has_costs = sql->outline->has_costs,
+                                 .has_sleeps = sql->outline->has_sleeps,
+                                 .changes_keys = sql->outline->changes_keys,
+                                 .watches = sql->outline->watches.items,
+                                 .watch_count = sql->outline->watches.count};
 }
 
 static void raise_costs(void *values, double cost_share, double sleep_share) {
@@ -215,13 +268,19 @@ static bool type_is_off(const void *values, size_t number) {
 
 size_t sql_load_draw_type(const struct source_types *types, size_t only_type, struct stream *stream) {
     CHECK(only_type <= types->count);
-    uint64_t sum = weight_sum(types);
-    if (only_type > 0 || sum == 0) { /* in a trial, all weights may be 0 */
-        return only_type > 0 ? only_type - 1 : 0;
+    if (only_type > 0) {
+        return only_type - 1;
     }
+    uint64_t sum = weight_sum(types);
+    if (sum == 0) { /* in a trial, all weights may be 0 */
+        return 0;
+    }
+
+    int64_t rest = (int64_t)stream_below(stream, sum);
     size_t type = 0;
-    for (int64_t rest = (int64_t)stream_below(stream, sum); rest >= types->items[type].weight; type++) {
+    while (rest >= types->items[type].weight) {
         rest -= types->items[type].weight;
+        type++;
     }
     return type;
 }
@@ -281,10 +340,14 @@ static void check_timeouts(struct sql_load *load, const struct sql_statements *s
         if (!sql_bundle_is_lock_timeout(statement)) {
             continue;
         }
-        if (statement->session < 0 && load->server.settings.lock_timeout_ns == INT64_MAX) {
-            load->server.settings.lock_timeout_ns = -1;
+
+        bool is_in_set_up = statement->session < 0;
+        bool is_switched_off = load->server.settings.lock_timeout_ns == INT64_MAX;
+        if (is_in_set_up && is_switched_off) {
+            load->server.settings.lock_timeout_ns = -1; /* not set */
         }
-        bool is_set = statement->session >= 0 || load->server.settings.lock_timeout_ns >= 0;
+
+        bool is_set = !is_in_set_up || load->server.settings.lock_timeout_ns >= 0;
         if (is_set && !spec_has_lock_timeout(spec->algorithm)) {
             sql_refuse(&load->mistake, statement->place, "%s has no lock timeout", spec->algorithm->name);
         }
@@ -308,18 +371,23 @@ static void add_key(const struct run_spec *spec, struct text *key) {
 
 static void fill(void *state, const struct run_spec *spec, struct store *store) {
     const struct sql_load_options *options = spec->workload_options;
-    struct sql_load *load = *(struct sql_load **)state = mem_new(1, sizeof *load);
+    struct sql_load *load = mem_new(1, sizeof *load);
+    *(struct sql_load **)state = load;
+
     struct sql_script *script = &load->script;
     sql_bundle_read(options->bundle, product_dialect(spec->algorithm, spec->algorithm_options), &options->variables,
                     script, &load->mistake);
     load->costs = sql_cost_read(script, &options->bundle->source.text, &load->mistake);
+
     load->server = sql_host_server(script, &load->schema, &load->mistake, spec->algorithm, spec->algorithm_options);
     load->server.is_timed = true;
     if (!load->mistake.found && sql_define(&load->schema, script, &load->mistake)) {
         sql_server_load(&load->server, store);
     }
+
     for (size_t i = 0; i < script->steps.count; i++) {
-        sql_push(&script->arena, &load->types[script->steps.items[i]->session], script->steps.items[i]);
+        struct sql_statement *statement = script->steps.items[i];
+        sql_push(&script->arena, &load->types[statement->session], statement);
     }
     load->client_id = sql_script_client_id(script);
     load->keeps_locks = sql_bundle_session_lock(&script->steps) != NULL;
@@ -331,8 +399,8 @@ static void take_variables(struct sql_load *load) {
     for (size_t i = 0; i < load->options->variables.count; i++) {
         const struct sql_given *given = &load->options->variables.items[i];
         if (!load->options->outline->set_up_names[i]) {
-            load->server.variables[sql_script_variable(&load->script, given->name)] =
-                sql_bundle_give_to_steps(&load->script, given);
+            size_t variable = sql_script_variable(&load->script, given->name);
+            load->server.variables[variable] = sql_bundle_give_to_steps(&load->script, given);
         }
     }
 }
@@ -358,6 +426,9 @@ static uint64_t step_work_of(const struct store *store) {
 
 static void join(void *state, struct runtime *run) { load_of(state)->run = run; }
 
+/* The length of load->finds. Lines count from 1, and one more line follows the last line break. */
+static size_t find_count(const struct sql_load *load) { return (size_t)load->options->bundle->lines + 2; }
+
 static void open_load(void *state, const void *options, struct store *store, struct stream *stream) {
     (void)stream;
     struct sql_load *load = load_of(state);
@@ -367,16 +438,20 @@ static void open_load(void *state, const void *options, struct store *store, str
     sql_cost_raise(load->costs, &load->script, load->options->cost_surcharge);
     load->collector = (struct sql_collection){
         .run = load->run, .server = &load->server, .terminals = &load->terminals, .pace = load->options->collects};
+    load->blame = (struct sql_blame){.run = load->run, .bundle = load->options->bundle};
+
     /* The tables may have been filled for a run of another algorithm. */
     sql_host_adapt(&load->server, load->run->spec->algorithm, load->run->spec->algorithm_options);
     check_run(load);
-    load->blame = (struct sql_blame){.run = load->run, .bundle = load->options->bundle};
-    load->finds = load->options->miss != NULL ? mem_new(load->options->bundle->lines + 2, sizeof *load->finds) : NULL;
     if (!load->mistake.found) {
         take_variables(load);
         sql_server_check(&load->server);
         check_timeouts(load, &load->script.setup);
         check_timeouts(load, &load->script.steps);
+    }
+
+    if (load->options->miss != NULL) {
+        load->finds = mem_new(find_count(load), sizeof *load->finds);
     }
     if (load->options->is_trial) {
         find_false_invariants(load);
@@ -384,18 +459,28 @@ static void open_load(void *state, const void *options, struct store *store, str
     }
 }
 
+/* Reports the statements that have run, but never found a row. */
+static void report_misses(const struct sql_load *load) {
+    const struct sql_load_options *options = load->options;
+    for (size_t line = 1; line < find_count(load); line++) {
+        if (load->finds[line] == SQL_FIND_NO_ROW) {
+            options->miss(options->miss_context, line + options->bundle->files.items[0].lines_above);
+        }
+    }
+}
+
 static void unload(void *state) {
     struct sql_load *load = load_of(state);
+    if (load->finds != NULL) {
+        report_misses(load);
+    }
+
     for (size_t i = 0; i < load->terminals.count; i++) {
         sql_terminal_free(load->terminals.items[i]);
         mem_free(load->terminals.items[i]);
     }
     vector_free(&load->terminals);
-    for (size_t line = 1; load->finds != NULL && line <= load->options->bundle->lines + 1; line++) {
-        if (load->finds[line] == SQL_FIND_NO_ROW) {
-            load->options->miss(load->options->miss_context, line + load->options->bundle->files.items[0].lines_above);
-        }
-    }
+
     mem_free(load->finds);
     mem_free(load->samples);
     mem_free(load->starts_false);
@@ -415,6 +500,7 @@ static struct sql_terminal *new_terminal(struct sql_load *load) {
     terminal->sleep_surcharge = load->options->sleep_surcharge;
     terminal->finds = load->finds;
     terminal->samples = load->samples;
+
     if (load->keeps_locks) {
         sql_kept_open(terminal);
     }
@@ -425,18 +511,26 @@ static struct sql_terminal *new_terminal(struct sql_load *load) {
 /* The statements make their random choices later, from a copy of the transaction's stream. */
 static void draw(void *state, const struct draw *draw, void *arguments) {
     struct sql_load *load = load_of(state);
-    size_t type = sql_load_draw_type(&load->options->types, draw->only_type, draw->stream);
     struct sql_load_arguments *own = arguments;
-    own->type = load->options->is_trial ? (size_t)(draw->number - 1) % load->options->types.count : type;
+    own->type = sql_load_draw_type(&load->options->types, draw->only_type, draw->stream);
+    if (load->options->is_trial) { /* each client runs all types in turn */
+        own->type = (size_t)(draw->number - 1) % load->options->types.count;
+    }
+
     if (load->mistake.found) {
         stop(load);
         return;
     }
-    struct sql_terminal *terminal = own->terminal = own->terminal != NULL ? own->terminal : new_terminal(load);
-    sql_terminal_start(terminal, &load->types[own->type], draw, draw->terminal == 0);
+
+    if (own->terminal == NULL) {
+        own->terminal = new_terminal(load);
+    }
+    bool is_arrival = draw->terminal == 0;
+    sql_terminal_start(own->terminal, &load->types[own->type], draw, /* is_new */ is_arrival);
+
     if (load->client_id != SIZE_MAX) {
-        terminal->session.variables[load->client_id] =
-            draw->terminal > 0 ? (int64_t)draw->terminal - 1 : terminal->session.number;
+        struct sql_session *session = &own->terminal->session;
+        session->variables[load->client_id] = is_arrival ? session->number : (int64_t)draw->terminal - 1;
     }
 }
 
@@ -450,6 +544,7 @@ static enum declaration declares(const void *state, const void *arguments) {
     if (load_of(state)->mistake.found) {
         return DECLARES_NOTHING;
     }
+
     sql_collector_advance(&load_of(state)->collector);
     sql_terminal_begin(sql_terminal_of(arguments));
     if (load_of(state)->keeps_locks) {
@@ -462,27 +557,60 @@ static bool scans_with_filter(const struct step *step) {
     return step->scan && step->condition.operator== CONDITION_CALL;
 }
 
+static inline void run_to_step(struct sql_load *load, struct sql_terminal *terminal, const struct reply *reply,
+                               struct step *step) {
+    if (load->keeps_locks) {
+        sql_kept_next(terminal, reply, step);
+    } else {
+        sql_terminal_next(terminal, reply, step);
+    }
+
+    uint64_t scan_work = step->scan ? SCAN_WORK : 0;
+    *load->run->work += load->step_work + scan_work;
+
+    if (load->run->spec->history != NULL && scans_with_filter(step)) {
+        sql_refuse(&load->mistake, terminal->session.statement->place,
+                   "--history cannot record a scan with a condition of SQL");
+    }
+    if (step->kind == STEP_ROLLBACK && terminal->session.result.code != NULL) {
+        sql_blame_rollback(&load->blame, terminal);
+    }
+}
+
 static void next(void *state, const void *arguments, void *registers, const struct reply *reply, struct step *step) {
     (void)registers;
     struct sql_load *load = load_of(state);
     if (!load->mistake.found) {
-        if (load->keeps_locks) {
-            sql_kept_next(sql_terminal_of(arguments), reply, step);
-        } else {
-            sql_terminal_next(sql_terminal_of(arguments), reply, step);
-        }
-        *load->run->work += load->step_work + (step->scan ? SCAN_WORK : 0);
-        if (load->run->spec->history != NULL && scans_with_filter(step)) {
-            sql_refuse(&load->mistake, sql_terminal_of(arguments)->session.statement->place,
-                       "--history cannot record a scan with a condition of SQL");
-        }
-        if (step->kind == STEP_ROLLBACK && sql_terminal_of(arguments)->session.result.code != NULL) {
-            sql_blame_rollback(&load->blame, sql_terminal_of(arguments));
-        }
+        run_to_step(load, sql_terminal_of(arguments), reply, step);
     }
+
     if (load->mistake.found) {
         stop(load);
         *step = (struct step){.kind = STEP_HOLD};
+    }
+}
+
+static bool indexes_match_tables(struct sql_load *load, struct text *message) {
+    for (size_t i = 0; i < load->schema.relations.count && !load->mistake.found; i++) {
+        if (!sql_audit_indexes(&load->schema, load->schema.relations.items[i], message)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void audit_invariant(struct sql_load *load, size_t number, struct workload_audit *result) {
+    const struct sql_invariant *invariant = &load->script.invariants.items[number];
+    if (sql_server_holds(&load->server, invariant)) {
+        return;
+    }
+
+    if (!load->options->is_trial) {
+        audit_separate_finding(result);
+        text_add(&result->message, "the invariant `%s` does not hold", invariant->name);
+    } else if (load->starts_false[number]) {
+        audit_separate_finding(result);
+        text_add(&result->message, "the invariant `%s` is already false after the set-up", invariant->name);
     }
 }
 
@@ -492,28 +620,21 @@ static void next(void *state, const void *arguments, void *registers, const stru
 static void audit(const void *state, const struct store *store, struct workload_audit *result) {
     (void)store;
     struct sql_load *load = load_of(state);
-    result->level = LEVEL_SER;
     result->has_separate_columns = sql_audit_has_separate_columns(&load->server);
     result->has_distant_columns = sql_audit_has_distant_columns(&load->server);
-    for (size_t i = 0; i < load->schema.relations.count && !load->mistake.found && !load->options->is_trial; i++) {
-        if (!sql_audit_indexes(&load->schema, load->schema.relations.items[i], &result->message)) {
-            result->verdict = AUDIT_BROKEN;
-            return;
-        }
+
+    if (!load->options->is_trial && !indexes_match_tables(load, &result->message)) {
+        result->level = LEVEL_SER;
+        result->verdict = AUDIT_BROKEN;
+        return;
     }
-    result->level = LEVEL_COUNT;
+
+    result->level = LEVEL_COUNT; /* no level guarantees the user's invariants */
     for (size_t i = 0; i < load->script.invariants.count && !load->mistake.found; i++) {
-        const struct sql_invariant *invariant = &load->script.invariants.items[i];
-        const char *separator = result->message.length > 0 ? "; " : "";
-        bool holds = sql_server_holds(&load->server, invariant);
-        if (!holds && !load->options->is_trial) {
-            text_add(&result->message, "%sthe invariant `%s` does not hold", separator, invariant->name);
-        } else if (!holds && load->starts_false[i]) {
-            text_add(&result->message, "%sthe invariant `%s` is already false after the set-up", separator,
-                     invariant->name);
-        }
+        audit_invariant(load, i, result);
         result->verdict = result->message.length > 0 ? AUDIT_BROKEN : AUDIT_OK;
     }
+
     if (load->mistake.found) {
         stop(load);
     } else if (load->options->is_trial) {
@@ -543,8 +664,18 @@ const struct workload_ops workload_sql = {
                  .declares = declares,
                  .isolation = sql_terminal_isolation,
                  .lock_timeout = sql_terminal_lock_timeout},
-    .config = {sections, section_option, compile, discard},
-    .files = {sizeof(struct sql_bundle), sql_bundle_is_file, sql_bundle_add, sql_bundle_embed, sql_bundle_free,
-              sql_bundle_path, sql_bundle_digest, sql_outline_types, attach, facts, raise_costs, make_trial},
-    .image = {fill, add_key},
+    .config = {.sections = sections, .section_option = section_option, .compile = compile, .discard = discard},
+    .files = {.source_size = sizeof(struct sql_bundle),
+              .is_file = sql_bundle_is_file,
+              .add = sql_bundle_add,
+              .embed = sql_bundle_embed,
+              .discard = sql_bundle_free,
+              .path = sql_bundle_path,
+              .digest = sql_bundle_digest,
+              .types = sql_outline_types,
+              .attach = attach,
+              .facts = facts,
+              .raise_costs = raise_costs,
+              .make_trial = make_trial},
+    .image = {.fill = fill, .add_key = add_key},
 };

@@ -13,25 +13,32 @@ static void describe(struct sql_outline *outline, const struct sql_script *scrip
         const struct sql_script_session *type = &script->sessions.items[i];
         vector_push(&outline->types, ((struct source_type){.name = mem_string(type->name), .weight = type->weight}));
     }
+
     for (size_t i = 0; i < script->steps.count; i++) {
         const struct sql_statement *statement = script->steps.items[i];
-        outline->has_sleeps |= statement->command == SQL_SLEEP || statement->contains.sleep;
+        if (statement->command == SQL_SLEEP || statement->contains.sleep) {
+            outline->has_sleeps = true;
+        }
     }
     for (size_t i = 0; i < script->setup.count; i++) {
-        outline->set_up_has_level |= script->setup.items[i]->traits.level != LEVEL_OWN;
+        if (script->setup.items[i]->traits.level != LEVEL_OWN) {
+            outline->set_up_has_level = true;
+        }
     }
     for (size_t i = 0; i < script->watches.count; i++) {
         vector_push(&outline->watches, mem_string(script->watches.items[i].name));
     }
 
-    /* The outline must hold for other values of the variables too. */
-    outline->set_up_has_level |= script->setup_branches;
+    /* The outline must hold for other values of the variables too. With them, an \if of the set-up may take another
+ * branch, so assume that such a set-up does everything. */
+    if (script->setup_branches) {
+        outline->set_up_has_level = true;
+    }
     outline->changes_keys = script->setup_branches || !sql_fixed_keys_hold(script);
     outline->set_up_names = mem_new(variables->count, sizeof *outline->set_up_names);
     for (size_t i = 0; i < variables->count; i++) {
-        outline->set_up_names[i] =
-            script->setup_branches ||
-            sql_bundle_set_up_names(script, sql_script_variable(script, variables->items[i].name));
+        size_t variable = sql_script_variable(script, variables->items[i].name);
+        outline->set_up_names[i] = script->setup_branches || sql_bundle_set_up_names(script, variable);
     }
 }
 
@@ -42,15 +49,20 @@ const struct sql_outline *sql_outline_find(struct sql_bundle *bundle, enum sql_d
     for (size_t i = 0; i < variables->count; i++) {
         text_add(&outline->key, " :%s", variables->items[i].name);
     }
+
     for (const struct sql_outline *known = bundle->outlines; known != NULL; known = known->next) {
         if (strcmp(known->key.bytes, outline->key.bytes) == 0) {
             sql_outline_free(outline);
             return known;
         }
     }
+
     struct sql_script script;
     sql_bundle_read(bundle, dialect, variables, &script, mistake);
-    outline->has_costs = script.steps.count > 0 && sql_cost_read(&script, &bundle->source.text, mistake) != NULL;
+    if (script.steps.count > 0) {
+        outline->has_costs = sql_cost_read(&script, &bundle->source.text, mistake) != NULL;
+    }
+
     if (mistake->found) {
         sql_outline_free(outline);
         outline = NULL;
@@ -69,8 +81,9 @@ const struct source_types *sql_outline_types(struct workload_source *source, cha
     struct sql_givens givens = {0};
     char any[] = "1";
     for (size_t i = 0; i < count; i++) {
-        vector_push(&givens, ((struct sql_given){variables[i], any}));
+        vector_push(&givens, ((struct sql_given){.name = variables[i], .value = any}));
     }
+
     const struct sql_outline *outline = NULL;
     for (enum sql_dialect dialect = 0; outline == NULL && dialect < SQL_DIALECTS; dialect++) {
         struct sql_mistake ignored = {0};
@@ -82,8 +95,8 @@ const struct source_types *sql_outline_types(struct workload_source *source, cha
 }
 
 void sql_outline_free(struct sql_outline *outline) {
-    for (struct sql_outline *next; outline != NULL; outline = next) {
-        next = outline->next;
+    while (outline != NULL) {
+        struct sql_outline *next = outline->next;
         for (size_t i = 0; i < outline->types.count; i++) {
             mem_free(outline->types.items[i].name);
         }
@@ -95,5 +108,6 @@ void sql_outline_free(struct sql_outline *outline) {
         text_free(&outline->key);
         mem_free(outline->set_up_names);
         mem_free(outline);
+        outline = next;
     }
 }

@@ -34,14 +34,16 @@ static void reconnect(struct sql_session *session) {
 
 static void return_to_bookmark(struct sql_terminal *terminal) {
     struct sql_session *session = &terminal->session;
-    size_t kept = terminal->bookmark.is_at_start ? 0 : terminal->bookmark_serial;
-    sql_metadata_release(&session->server->metadata, session, kept + 1, SIZE_MAX, true);
+    size_t last_kept_lock = terminal->bookmark.is_at_start ? 0 : terminal->bookmark_serial;
+    sql_metadata_release(&session->server->metadata, session, last_kept_lock + 1, SIZE_MAX, /* all */ true);
     session->keeps_locks = true;
     reconnect(session);
+
     terminal->position = sql_bookmark_restore(&terminal->bookmark, &terminal->session);
     terminal->charges.due.count = 0;
     terminal->trips_owed = 0;
-    terminal->has_begin = terminal->bookmark_is_due = false;
+    terminal->has_begin = false;
+    terminal->bookmark_is_due = false;
 }
 
 /* ---- Statements ---- */
@@ -62,50 +64,74 @@ static bool may_take_time(const struct sql_statement *statement) {
 
 /* Whether a later statement may take time. The other branches of an open \if cannot run. */
 static bool has_sequel(const struct sql_terminal *terminal) {
-    int depth = 0;
-    bool skips = false;
+    int depth = 0;      /* counts the open \if commands that begin behind the current statement */
+    bool skips = false; /* the statement is in another branch of an \if that is open now */
     for (size_t i = terminal->position; i < terminal->statements->count; i++) {
         const struct sql_statement *statement = terminal->statements->items[i];
         enum sql_command command = statement->command;
         if (!skips && may_take_time(statement)) {
             return true;
         }
+
         if (depth == 0 && sql_command_ends_branch(command)) {
             skips = command != SQL_ENDIF;
-        } else {
-            depth += (command == SQL_IF) - (command == SQL_ENDIF);
+        } else if (command == SQL_IF) {
+            depth++;
+        } else if (command == SQL_ENDIF) {
+            depth--;
         }
     }
     return false;
 }
 
-static void end_statement(struct sql_terminal *terminal) {
+/* Notes what a statement that has run still has to pay, and how it has ended its transaction. */
+static inline void account_statement(struct sql_terminal *terminal) {
     const struct sql_session *session = &terminal->session;
-    if (terminal->trip_is_due && !session->result.skipped) {
-        bool begins = latest(terminal)->command == SQL_BEGIN && !session->is_open;
-        terminal->has_begin |= begins;
-        terminal->trips_owed += !begins;
-    }
-    if (!session->result.skipped) {
-        sql_charges_charge(&terminal->charges);
-    }
-    /* A transaction without a table sends no step, but it may be the last one of the type. */
     enum sql_command command = latest(terminal)->command;
-    if (!session->result.skipped && !session->transaction.in_block &&
-        (terminal->was_in_block || command == SQL_QUERY)) {
+    if (terminal->trip_is_due) {
+        if (command == SQL_BEGIN && !session->is_open) {
+            terminal->has_begin = true;
+        } else {
+            terminal->trips_owed++;
+        }
+    }
+    sql_charges_charge(&terminal->charges);
+
+    /* A transaction without a table sends no step, but it may be the last one of the type. */
+    bool ran_in_transaction = terminal->was_in_block || command == SQL_QUERY;
+    if (ran_in_transaction && !session->transaction.in_block) {
         terminal->has_rolled_back = command == SQL_ROLLBACK;
     }
-    if (terminal->finds != NULL && !session->result.skipped) {
-        uint8_t *find = &terminal->finds[latest(terminal)->place.line];
-        *find = *find == SQL_FIND_ROW || session->result.count > 0 ? SQL_FIND_ROW : SQL_FIND_NO_ROW;
+}
+
+static void record_find(struct sql_terminal *terminal) {
+    uint8_t *find = &terminal->finds[latest(terminal)->place.line];
+    if (terminal->session.result.count > 0) {
+        *find = SQL_FIND_ROW;
+    } else if (*find == SQL_FIND_NOT_RUN) {
+        *find = SQL_FIND_NO_ROW;
+    }
+}
+
+static void end_statement(struct sql_terminal *terminal) {
+    const struct sql_session *session = &terminal->session;
+    if (!session->result.skipped) {
+        account_statement(terminal);
+        if (terminal->finds != NULL) {
+            record_find(terminal);
+        }
     }
     if (terminal->samples != NULL) {
         sql_trial_record(terminal->samples, session, latest(terminal));
     }
+
+    if (session->transaction.in_block) {
+        return;
+    }
+
     /* MySQL's GET_LOCK needs no transaction, but a restart must not repeat it. */
-    terminal->bookmark_is_due |= terminal->keeps_locks && !session->transaction.in_block &&
-                                 sql_metadata_count_lasting(&session->server->metadata, session) > 0;
-    if (terminal->bookmark_is_due && !session->transaction.in_block) {
+    bool holds_lock = terminal->keeps_locks && sql_metadata_count_lasting(&session->server->metadata, session) > 0;
+    if (terminal->bookmark_is_due || holds_lock) {
         set_bookmark(terminal, terminal->position);
     }
 }
@@ -116,6 +142,14 @@ static void pay_trip(struct sql_terminal *terminal, struct step *step) {
     *step = (struct step){.kind = STEP_THINK, .flags = STEP_MESSAGE, .think = &terminal->run->spec->cost.round_trip};
 }
 
+static inline void start_next_statement(struct sql_terminal *terminal) {
+    const struct sql_statement *statement = terminal->statements->items[terminal->position++];
+    terminal->trip_is_due = !sql_command_is_client(statement->command);
+    terminal->was_in_block = terminal->session.transaction.in_block;
+    sql_charges_start(&terminal->charges, statement);
+    sql_session_start(&terminal->session, statement, /* has_sequel */ false);
+}
+
 /* Runs statements until the session needs the walker, a statement fails, or the type ends. */
 static enum sql_yield advance(struct sql_terminal *terminal, const struct reply *reply, struct step *step) {
     struct sql_session *session = &terminal->session;
@@ -124,12 +158,9 @@ static enum sql_yield advance(struct sql_terminal *terminal, const struct reply 
             if (terminal->position == terminal->statements->count) {
                 break;
             }
-            const struct sql_statement *statement = terminal->statements->items[terminal->position++];
-            terminal->trip_is_due = !sql_command_is_client(statement->command);
-            terminal->was_in_block = session->transaction.in_block;
-            sql_charges_start(&terminal->charges, statement);
-            sql_session_start(session, statement, false);
+            start_next_statement(terminal);
         }
+
         enum sql_yield yield = sql_session_next(session, reply, step);
         if (has_failed(terminal)) {
             break;
@@ -137,6 +168,7 @@ static enum sql_yield advance(struct sql_terminal *terminal, const struct reply 
         if (yield != SQL_YIELD_DONE) {
             return yield;
         }
+
         end_statement(terminal);
         if (terminal->trips_owed > 0 && session->is_open) {
             pay_trip(terminal, step);
@@ -149,14 +181,14 @@ static enum sql_yield advance(struct sql_terminal *terminal, const struct reply 
 /* Runs the client up to its next transaction after an attempt has ended. After an abort, it first returns to the
  * bookmark. */
 static void resume(struct sql_terminal *terminal) {
-    struct step unused;
     enum sql_terminal_state state = terminal->state;
     terminal->state = SQL_TERMINAL_RUNNING;
     if (state == SQL_TERMINAL_ENDED && terminal->is_idle) {
         return; /* an idle attempt has already run the statements up to the next transaction */
     }
+
     if (state == SQL_TERMINAL_RUNNING) {
-        return_to_bookmark(terminal);
+        return_to_bookmark(terminal); /* the attempt was aborted */
     } else if (state == SQL_TERMINAL_ENDED) {
         sql_session_ended(&terminal->session, REASON_NONE);
         terminal->bookmark_is_due = true;
@@ -164,6 +196,8 @@ static void resume(struct sql_terminal *terminal) {
             set_bookmark(terminal, terminal->position - 1);
         }
     }
+
+    struct step unused;
     terminal->yield = advance(terminal, &(struct reply){0}, &unused);
 }
 
@@ -179,40 +213,60 @@ void sql_terminal_start(struct sql_terminal *terminal, const struct sql_statemen
         terminal->bookmark_serial = 0; /* the type has given up, and releases its locks */
         return_to_bookmark(terminal);
     }
+
     if (is_new) {
         memcpy(session->variables, session->server->variables,
                session->server->script->variables.count * sizeof(int64_t));
         session->settings = session->server->settings;
     }
     session->stream = *draw->stream;
-    terminal->actor = draw->actor;
     session->branches.count = 0;
+
+    terminal->actor = draw->actor;
     terminal->statements = statements;
     terminal->position = 0;
     terminal->trips_owed = 0;
     terminal->state = SQL_TERMINAL_READY;
-    terminal->has_rolled_back = terminal->has_begin = false;
+    terminal->has_rolled_back = false;
+    terminal->has_begin = false;
+}
+
+/* An idle attempt begins no transaction, so a BEGIN before it pays its round trip in a step of its own. */
+static inline void declare_idle(struct sql_terminal *terminal) {
+    terminal->declares = DECLARES_NO_BEGIN_TRIP;
+    terminal->asks = terminal->session.server->level;
+    if (terminal->has_begin) {
+        terminal->trips_owed++;
+    }
+}
+
+/* The walker charges the round trip of BEGIN, if the transaction has one. */
+static inline void declare_transaction(struct sql_terminal *terminal) {
+    if (latest(terminal)->command == SQL_BEGIN) {
+        terminal->has_begin = true;
+        terminal->trip_is_due = false;
+    }
+
+    enum declaration trip = terminal->has_begin ? DECLARES_BEGIN_TRIP : DECLARES_NO_BEGIN_TRIP;
+    terminal->declares = terminal->session.declares | trip;
+    terminal->asks = terminal->session.asks;
 }
 
 void sql_terminal_begin(struct sql_terminal *terminal) {
     CHECK(terminal->position <= terminal->statements->count);
-    const struct sql_session *session = &terminal->session;
     if (terminal->state == SQL_TERMINAL_READY) {
         set_bookmark(terminal, 0);
     }
+
     terminal->charges.holds = false;
     terminal->waiter.partner = NULL;
     resume(terminal);
+
     terminal->is_idle = terminal->yield != SQL_YIELD_BEGIN;
-    terminal->declares = DECLARES_NO_BEGIN_TRIP;
-    terminal->asks = terminal->is_idle ? session->server->level : session->asks;
     if (terminal->is_idle) {
-        terminal->trips_owed += terminal->has_begin;
+        declare_idle(terminal);
     } else {
-        bool is_begin = latest(terminal)->command == SQL_BEGIN;
-        terminal->trip_is_due &= !is_begin;
-        terminal->declares =
-            session->declares | (terminal->has_begin || is_begin ? DECLARES_BEGIN_TRIP : DECLARES_NO_BEGIN_TRIP);
+        declare_transaction(terminal);
     }
     terminal->has_begin = false;
 }
@@ -227,18 +281,27 @@ static void give_up(struct sql_terminal *terminal, struct step *step) {
     if (terminal->session.has_retried) {
         sql_bookmark_rewind(&terminal->bookmark);
         terminal->has_rolled_back = false;
-        *step = (struct step){.kind = STEP_RETRY, .flags = STEP_FROM_START | (result->rolls_back ? 0 : STEP_NO_TRIP)};
+        *step = (struct step){.kind = STEP_RETRY, .flags = STEP_FROM_START};
+        if (!result->rolls_back) {
+            step->flags |= STEP_NO_TRIP;
+        }
         return;
     }
-    if (result->failure.kind != SQL_FAILS_IN_ENGINE && !sql_failure_is_constraint(result->failure.kind)) {
+
+    bool is_from_engine = result->failure.kind == SQL_FAILS_IN_ENGINE;
+    if (!is_from_engine && !sql_failure_is_constraint(result->failure.kind)) {
         sql_refuse_as(terminal->session.server->mistake, SQL_MISTAKE_FAILED, latest(terminal)->place,
                       "this statement fails: %s", text_string(&result->message));
     }
-    bool retries = result->failure.kind == SQL_FAILS_IN_ENGINE && reason != REASON_DUPLICATE && reason < REASON_COUNT;
-    bool sends =
+
+    bool is_conflict = is_from_engine && reason != REASON_DUPLICATE && reason < REASON_COUNT;
+    bool needs_trip =
         terminal->trip_is_due || latest(terminal)->command == SQL_COMMIT || terminal->session.transaction.in_block;
     sql_functions_restore_counters(&terminal->session, 0);
-    *step = (struct step){.kind = retries ? STEP_RETRY : STEP_ROLLBACK, .flags = sends ? 0 : STEP_NO_TRIP};
+    *step = (struct step){.kind = is_conflict ? STEP_RETRY : STEP_ROLLBACK};
+    if (!needs_trip) {
+        step->flags = STEP_NO_TRIP;
+    }
 }
 
 static void fall_asleep(struct sql_terminal *terminal, struct step *step) {
@@ -263,6 +326,7 @@ static void hold(struct sql_terminal *terminal, struct step *step) {
     *step = (struct step){.kind = STEP_HOLD};
 }
 
+/* Fills a step that accesses no data: a step of an idle attempt, or a round trip that is still owed. */
 static void next_idle(struct sql_terminal *terminal, struct step *step) {
     if (terminal->is_held) {
         terminal->is_held = false;
@@ -271,14 +335,16 @@ static void next_idle(struct sql_terminal *terminal, struct step *step) {
         terminal->bookmark_is_due = true;
         terminal->yield = advance(terminal, &(struct reply){0}, step);
     }
+
     if (terminal->trips_owed > 0) {
         pay_trip(terminal, step);
     } else if (terminal->yield == SQL_YIELD_SLEEP) {
         fall_asleep(terminal, step);
-        terminal->yield = SQL_YIELD_STAGE;
+        terminal->yield = SQL_YIELD_STAGE; /* tells the next call that the sleep is over */
     } else if (terminal->yield == SQL_YIELD_WAIT) {
         hold(terminal, step);
     } else if (terminal->yield == SQL_YIELD_BEGIN) {
+        /* The idle attempt ends, and the next transaction gets an attempt of its own. */
         *step = (struct step){.kind = STEP_COMMIT, .flags = STEP_NO_TRIP | STEP_CONTINUES};
     } else if (has_failed(terminal)) {
         give_up(terminal, step);
@@ -292,11 +358,30 @@ static void next_idle(struct sql_terminal *terminal, struct step *step) {
 
 /* One step of each statement pays its round trip and its cost. The table locks of a query come before that step. */
 static void assign_trip(struct sql_terminal *terminal, struct step *step) {
-    bool is_inner = step->kind == STEP_FINISH || step->kind == STEP_UNDO ||
-                    (step->kind == STEP_LOCK_TABLE && latest(terminal)->query != NULL);
-    bool pays = terminal->trip_is_due && !is_inner;
-    step->flags = (uint8_t)(pays ? step->flags & ~STEP_NO_TRIP : step->flags | STEP_NO_TRIP);
-    terminal->trip_is_due &= !pays;
+    bool is_query_table_lock = step->kind == STEP_LOCK_TABLE && latest(terminal)->query != NULL;
+    bool is_inner = step->kind == STEP_FINISH || step->kind == STEP_UNDO || is_query_table_lock;
+    if (terminal->trip_is_due && !is_inner) {
+        step->flags &= (uint8_t)~STEP_NO_TRIP;
+        terminal->trip_is_due = false;
+    } else {
+        step->flags |= STEP_NO_TRIP;
+    }
+}
+
+/* Completes a COMMIT or a ROLLBACK. A COMMIT can still fail, so only sql_terminal_committed changes its state. */
+static inline void end_attempt(struct sql_terminal *terminal, struct step *step) {
+    sql_charges_charge(&terminal->charges);
+    if (has_sequel(terminal)) {
+        step->flags |= STEP_CONTINUES;
+    }
+
+    if (step->kind == STEP_ROLLBACK) {
+        /* In InnoDB, a return to a savepoint from before the first access also ends the attempt. */
+        terminal->has_rolled_back = latest(terminal)->command != SQL_ROLLBACK_TO;
+        terminal->state = SQL_TERMINAL_ENDED;
+    } else {
+        terminal->has_rolled_back = false;
+    }
 }
 
 static void next_step(struct sql_terminal *terminal, const struct reply *reply, struct step *step) {
@@ -305,25 +390,24 @@ static void next_step(struct sql_terminal *terminal, const struct reply *reply, 
         next_idle(terminal, step);
         return;
     }
+
     terminal->is_held = false;
     enum sql_yield yield = advance(terminal, reply, step);
-    if (yield == SQL_YIELD_SLEEP) {
+    if (yield == SQL_YIELD_STEP) {
+        if (step->kind != STEP_THINK) {
+            assign_trip(terminal, step);
+        }
+        if (step->kind == STEP_COMMIT || step->kind == STEP_ROLLBACK) {
+            end_attempt(terminal, step);
+        }
+    } else if (yield == SQL_YIELD_SLEEP) {
         fall_asleep(terminal, step);
     } else if (yield == SQL_YIELD_WAIT) {
         hold(terminal, step);
-    } else if (yield != SQL_YIELD_STEP && has_failed(terminal)) {
+    } else if (has_failed(terminal)) {
         give_up(terminal, step);
-    } else if (yield != SQL_YIELD_STEP) {
+    } else {
         refuse_open_end(terminal);
-    } else if (step->kind != STEP_THINK) {
-        assign_trip(terminal, step);
-        if (step->kind == STEP_COMMIT || step->kind == STEP_ROLLBACK) {
-            sql_charges_charge(&terminal->charges);
-            step->flags |= has_sequel(terminal) ? STEP_CONTINUES : 0;
-            /* In InnoDB, a return to a savepoint from before the first access also ends the attempt. */
-            terminal->has_rolled_back = step->kind == STEP_ROLLBACK && latest(terminal)->command != SQL_ROLLBACK_TO;
-            terminal->state = step->kind == STEP_ROLLBACK ? SQL_TERMINAL_ENDED : SQL_TERMINAL_RUNNING;
-        }
     }
 }
 
@@ -341,6 +425,7 @@ void sql_terminal_next(struct sql_terminal *terminal, const struct reply *reply,
             store_prefetch_row(step->table, step->first);
         }
     }
+
     if (terminal->charges.holds || terminal->charges.due.count > 0) {
         sql_charges_pay(&terminal->charges, step);
     }
@@ -357,7 +442,11 @@ int sql_terminal_isolation(const void *state, const void *arguments) {
 
 const int64_t *sql_terminal_lock_timeout(const void *state, const void *arguments) {
     (void)state;
-    return sql_terminal_of(arguments) != NULL ? update_timeout(sql_terminal_of(arguments)) : NULL;
+    struct sql_terminal *terminal = sql_terminal_of(arguments);
+    if (terminal == NULL) {
+        return NULL;
+    }
+    return update_timeout(terminal);
 }
 
 void sql_terminal_committed(void *state, const void *arguments, const void *registers) {
