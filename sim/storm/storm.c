@@ -7,6 +7,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -60,9 +61,13 @@ static const struct cc_ops *algorithm_of(const struct storm *storm, size_t job) 
     return storm->request->algorithms[job % storm->request->algorithm_count];
 }
 
+static struct score *score_of(const struct storm *storm, size_t job) {
+    return &storm->scores[job % storm->request->algorithm_count];
+}
+
 static uint64_t world_of(const struct storm *storm, size_t job) {
-    uint64_t number = job / storm->request->algorithm_count;
-    return (storm->request->world > 0 ? storm->request->world : 1) + number;
+    uint64_t first_world = storm->request->world > 0 ? storm->request->world : 1;
+    return first_world + job / storm->request->algorithm_count;
 }
 
 static double seconds_since_start(const struct storm *storm) { return progress_seconds_since(&storm->began); }
@@ -70,6 +75,7 @@ static double seconds_since_start(const struct storm *storm) { return progress_s
 static void add_replay(const struct storm *storm, size_t job, struct text *out) {
     text_add(out, "ccsim storm --seed %" PRIu64 " --world %" PRIu64 " --algorithm %s", storm->request->seed,
              world_of(storm, job), algorithm_of(storm, job)->name);
+
     if (storm->request->workload.name != NULL) {
         text_add(out, " --workload ");
         text_add_shell_word(out, storm->request->workload.name);
@@ -80,7 +86,12 @@ static void add_replay(const struct storm *storm, size_t job, struct text *out) 
     if (storm->request->sites != STORM_SITES_SOME) {
         text_add(out, " --sites %s", storm->request->sites == STORM_SITES_ONLY ? "only" : "never");
     }
-    char *copy = mem_string(storm->request->settings != NULL ? storm->request->settings : ""), *rest = NULL;
+    if (storm->request->settings == NULL) {
+        return;
+    }
+
+    char *copy = mem_string(storm->request->settings);
+    char *rest = NULL;
     for (char *word = strtok_r(copy, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest)) {
         text_add(out, " --set ");
         text_add_shell_word(out, word);
@@ -108,12 +119,14 @@ static void judge(const struct run_spec *spec, const struct run_result *result, 
     bool promises = !is_canary(spec->algorithm);
     bool audit_broken = result->audit == RUN_AUDIT_BROKEN && result->audit_promised;
     found->broken = result->promise_broken || audit_broken;
+
     if (result->promise_broken && promises) {
         text_add(wrong, "breaks what it promises: %s\n", text_string(&result->witness));
     }
     if (audit_broken && promises) {
         text_add(wrong, "breaks the invariant of %s: %s\n", spec->workload->name, text_string(&result->audit_message));
     }
+
     if (result->status != RUN_OK) {
         text_add(wrong, "did not finish: %s\n", text_string(&result->message));
     } else if (!result->quiescent && !result->burst_ended) {
@@ -134,6 +147,7 @@ static void repeat(const struct run_spec *spec, const struct run_result *first, 
     struct run_result result;
     again.certify = false;
     run_simulate(&again, &result);
+
     if (result.digest != first->digest || result.events != first->events) {
         text_add(wrong,
                  "gives a different result when it is repeated: digests %016" PRIx64 " and %016" PRIx64 ", %" PRIu64
@@ -153,45 +167,59 @@ static struct found play_sql(const struct storm *storm, size_t job, struct text 
 /* Unless the user has chosen the workload, each world is followed by the SQL world of the same number. */
 static void add_sql_violations(const struct storm *storm, size_t job, struct text *wrong) {
     const struct storm_request *request = storm->request;
-    if (wrong->length == 0 && request->workload.name == NULL && request->sites != STORM_SITES_ONLY &&
-        storm_sql_admits(algorithm_of(storm, job))) {
-        play_sql(storm, job, wrong);
-        text_add(wrong, "%s", wrong->length > 0 ? "  With --sql, the replay prints the statements.\n" : "");
+    bool wants_sql = request->workload.name == NULL && request->sites != STORM_SITES_ONLY;
+    if (wrong->length > 0 || !wants_sql || !storm_sql_admits(algorithm_of(storm, job))) {
+        return;
     }
+
+    play_sql(storm, job, wrong);
+    if (wrong->length > 0) {
+        text_add(wrong, "  With --sql, the replay prints the statements.\n");
+    }
+}
+
+static struct found run_world(const struct storm *storm, size_t job, struct text *wrong) {
+    struct storm_world world;
+    SCOPED_TEXT(replay);
+    draw_world(storm, job, &world);
+    add_replay(storm, job, &replay);
+    world.spec.certify = true;
+    world.spec.replay = text_string(&replay);
+
+    struct run_result result;
+    run_simulate(&world.spec, &result);
+    struct found found = {.commits = result.commits, .aborts = aborts_of(&result), .anomalies = result.anomalies};
+    found.has_sites = geography_count(&world.spec) > 1;
+    found.breaks_real_time = found.has_sites && result.stale_reads + result.causal_reverses > 0;
+    judge(&world.spec, &result, &found, wrong);
+
+    if (world_of(storm, job) % REPEATED_ONE_IN == 0) {
+        found.repeated = true;
+        repeat(&world.spec, &result, wrong);
+        storm_twin_check(&world, wrong);
+    }
+
+    run_result_free(&result);
+    storm_world_free(&world);
+    return found;
 }
 
 static void run_job(void *context, size_t job, struct text *answer) {
     struct storm *storm = context;
-    struct found found = {.late = seconds_since_start(storm) >= storm->request->seconds};
+    struct found found = {0};
     SCOPED_TEXT(wrong);
-    SCOPED_TEXT(replay);
+
     alarm(WORLD_SECONDS_MAX); /* kills a hung worker; take_loss reports it */
-    if (!found.late && storm->request->sql) {
+    if (seconds_since_start(storm) >= storm->request->seconds) {
+        found.late = true;
+    } else if (storm->request->sql) {
         found = play_sql(storm, job, &wrong);
-    } else if (!found.late) {
-        struct storm_world world;
-        struct run_result result;
-        draw_world(storm, job, &world);
-        add_replay(storm, job, &replay);
-        world.spec.certify = true;
-        world.spec.replay = text_string(&replay);
-        run_simulate(&world.spec, &result);
-        judge(&world.spec, &result, &found, &wrong);
-        found.commits = result.commits;
-        found.aborts = aborts_of(&result);
-        found.anomalies = result.anomalies;
-        found.has_sites = geography_count(&world.spec) > 1;
-        found.breaks_real_time = found.has_sites && result.stale_reads + result.causal_reverses > 0;
-        found.repeated = world_of(storm, job) % REPEATED_ONE_IN == 0;
-        if (found.repeated) {
-            repeat(&world.spec, &result, &wrong);
-            storm_twin_check(&world, &wrong);
-        }
-        run_result_free(&result);
-        storm_world_free(&world);
+    } else {
+        found = run_world(storm, job, &wrong);
         add_sql_violations(storm, job, &wrong);
     }
     alarm(0);
+
     text_add_bytes(answer, (const char *)&found, sizeof found);
     text_add(answer, "%s", text_string(&wrong));
 }
@@ -218,54 +246,76 @@ static void show_progress(void *context) {
 static void report(struct storm *storm, size_t job, const char *wrong) {
     SCOPED_TEXT(replay);
     storm->violations++;
-    storm->scores[job % storm->request->algorithm_count].violations++;
+    score_of(storm, job)->violations++;
+
     clear_progress(storm);
     add_replay(storm, job, &replay);
     fprintf(stderr, "world %" PRIu64 ": %s %s  replay: %s\n", world_of(storm, job), algorithm_of(storm, job)->name,
             wrong, text_string(&replay));
-    json_array_append_new(storm->reports,
-                          json_pack("{sI ss so so}", "world", (json_int_t)world_of(storm, job), "algorithm",
-                                    algorithm_of(storm, job)->name, "messages", jsonout_lines(wrong), "replay",
-                                    jsonout_string(text_string(&replay))));
+
+    json_t *entry = json_object();
+    json_object_set_new(entry, "world", json_integer((json_int_t)world_of(storm, job)));
+    json_object_set_new(entry, "algorithm", json_string(algorithm_of(storm, job)->name));
+    json_object_set_new(entry, "messages", jsonout_lines(wrong));
+    json_object_set_new(entry, "replay", jsonout_string(text_string(&replay)));
+    json_array_append_new(storm->reports, entry);
 }
 
-static bool take_answer(void *context, size_t job, const char *answer, size_t length) {
-    struct storm *storm = context;
-    struct score *score = &storm->scores[job % storm->request->algorithm_count];
-    struct found found;
-    SCOPED_TEXT(wrong);
-    memcpy(&found, answer, sizeof found);
-    text_add_bytes(&wrong, answer + sizeof found, length - sizeof found);
-    if (!found.late) {
-        score->worlds++;
-        score->commits += found.commits;
-        score->aborts += found.aborts;
-        score->anomalies += found.anomalies;
-        score->repeated += found.repeated;
-        score->site_worlds += found.has_sites;
-        score->real_time_worlds += found.breaks_real_time;
-        if (found.broken && score->caught++ == 0) {
+static void count_world(const struct storm *storm, struct score *score, const struct found *found) {
+    score->worlds++;
+    score->commits += found->commits;
+    score->aborts += found->aborts;
+    score->anomalies += found->anomalies;
+
+    if (found->repeated) {
+        score->repeated++;
+    }
+    if (found->has_sites) {
+        score->site_worlds++;
+    }
+    if (found->breaks_real_time) {
+        score->real_time_worlds++;
+    }
+
+    if (found->broken) {
+        if (score->caught == 0) {
             score->first_caught = score->worlds;
             score->first_seconds = seconds_since_start(storm);
         }
-        if (wrong.length > 0) {
-            report(storm, job, text_string(&wrong));
-        }
+        score->caught++;
     }
-    return !found.late && storm->violations < VIOLATIONS_MAX;
+}
+
+/* Returns whether the storm continues. */
+static bool take_answer(void *context, size_t job, const char *answer, size_t length) {
+    struct storm *storm = context;
+    struct found found;
+    memcpy(&found, answer, sizeof found);
+    if (found.late) {
+        return false;
+    }
+    count_world(storm, score_of(storm, job), &found);
+
+    SCOPED_TEXT(wrong);
+    text_add_bytes(&wrong, answer + sizeof found, length - sizeof found);
+    if (wrong.length > 0) {
+        report(storm, job, text_string(&wrong));
+    }
+    return storm->violations < VIOLATIONS_MAX;
 }
 
 static void take_loss(void *context, size_t job, int wait_status) {
     struct storm *storm = context;
-    SCOPED_TEXT(wrong);
     int signal_number = WIFSIGNALED(wait_status) ? WTERMSIG(wait_status) : 0;
-    struct score *score = &storm->scores[job % storm->request->algorithm_count];
+    struct score *score = score_of(storm, job);
     score->worlds++;
     if (signal_number == SIGALRM && is_canary(algorithm_of(storm, job))) {
         /* Not a violation: without concurrency control, the dependency graph can be too dense to certify in time. */
         score->cut_off++;
         return;
     }
+
+    SCOPED_TEXT(wrong);
     if (signal_number == SIGALRM) {
         text_add(&wrong, "was not done after %d seconds\n", WORLD_SECONDS_MAX);
     } else if (signal_number != 0) {
@@ -315,6 +365,7 @@ static void show_table(const struct storm *storm) {
     for (size_t i = 0; i < table.columns; i++) {
         grid_rows_add(&table, headings[i]);
     }
+
     for (size_t i = 0; i < storm->request->algorithm_count; i++) {
         const struct score *score = &storm->scores[i];
         const struct cc_ops *algorithm = storm->request->algorithms[i];
@@ -327,6 +378,7 @@ static void show_table(const struct storm *storm) {
             text_clear(&text);
         }
     }
+
     grid_rows_end(&table, terminal_width(stdout), &text);
     fputs(text_string(&text), stdout);
 }
@@ -357,8 +409,34 @@ static bool add_real_time(const char *name, const struct score *score, struct te
     return true;
 }
 
-/* Reports on the algorithms that promise nothing. Returns false if one was never caught, except with --world or
+/* Tells how often the checks have caught a canary. Returns false if they never did, except with --world or
  * --workload: the user's workload may have no conflicts. */
+static bool add_catches(const struct storm_request *request, const char *name, const struct score *score,
+                        struct text *out) {
+    if (score->caught > 0) {
+        text_add(out,
+                 "%s was caught, as expected, in %" PRIu64 " of %" PRIu64 " worlds, first in number %" PRIu64
+                 ", after %.2f s\n",
+                 name, score->caught, score->worlds, score->first_caught, score->first_seconds);
+        return true;
+    }
+
+    if (request->world > 0) {
+        return true;
+    }
+    if (request->workload.name != NULL) {
+        text_add(
+            out,
+            "%s is unsafe on purpose but was not caught: this workload has too few conflicts to test an algorithm\n",
+            name);
+        return true;
+    }
+
+    text_add(out, "%s is unsafe on purpose but was NOT caught in any of %" PRIu64 " worlds\n", name, score->worlds);
+    return false;
+}
+
+/* Reports on the algorithms that promise nothing. Returns false if a check has missed one. */
 static bool add_canaries(const struct storm *storm, struct text *out) {
     const struct storm_request *request = storm->request;
     bool good = true;
@@ -367,67 +445,100 @@ static bool add_canaries(const struct storm *storm, struct text *out) {
         if (!is_canary(request->algorithms[i]) || score->worlds == 0) {
             continue;
         }
+
         const char *name = request->algorithms[i]->name;
         if (score->cut_off > 0) {
             text_add(out, "%s was cut off after %d s in %" PRIu64 " worlds\n", name, WORLD_SECONDS_MAX, score->cut_off);
         }
-        if (score->caught > 0) {
-            text_add(out,
-                     "%s was caught, as expected, in %" PRIu64 " of %" PRIu64 " worlds, first in number %" PRIu64
-                     ", after %.2f s\n",
-                     name, score->caught, score->worlds, score->first_caught, score->first_seconds);
-        } else if (request->world == 0 && request->workload.name != NULL) {
-            text_add(
-                out,
-                "%s is unsafe on purpose but was not caught: this workload has too few conflicts to test an algorithm\n",
-                name);
-        } else if (request->world == 0) {
-            text_add(out, "%s is unsafe on purpose but was NOT caught in any of %" PRIu64 " worlds\n", name,
-                     score->worlds);
+        if (!add_catches(request, name, score, out)) {
             good = false;
         }
-        good = (request->workload.name != NULL || add_real_time(name, score, out)) && good;
+        if (request->workload.name == NULL && !add_real_time(name, score, out)) {
+            good = false;
+        }
     }
     return good;
+}
+
+static json_t *score_json(const struct cc_ops *algorithm, const struct score *score) {
+    const char *promise = is_canary(algorithm) ? NULL : level_names[algorithm->level];
+    json_t *object = json_pack("{ss ss?}", "algorithm", algorithm->name, "promises", promise);
+    json_object_set_new(object, "worlds", json_integer((json_int_t)score->worlds));
+    json_object_set_new(object, "transactions", json_integer((json_int_t)score->commits));
+    json_object_set_new(object, "aborts", json_integer((json_int_t)score->aborts));
+    json_object_set_new(object, "anomalies", json_integer((json_int_t)score->anomalies));
+    json_object_set_new(object, "violations", json_integer((json_int_t)score->violations));
+    json_object_set_new(object, "caught", json_integer((json_int_t)score->caught));
+    return object;
 }
 
 static void print_json(const struct storm *storm, bool passed) {
     json_t *scores = json_array();
     for (size_t i = 0; i < storm->request->algorithm_count; i++) {
-        const struct score *score = &storm->scores[i];
-        const struct cc_ops *algorithm = storm->request->algorithms[i];
-        json_array_append_new(scores, json_pack("{ss ss? sI sI sI sI sI sI}", "algorithm", algorithm->name, "promises",
-                                                is_canary(algorithm) ? NULL : level_names[algorithm->level], "worlds",
-                                                (json_int_t)score->worlds, "transactions", (json_int_t)score->commits,
-                                                "aborts", (json_int_t)score->aborts, "anomalies",
-                                                (json_int_t)score->anomalies, "violations",
-                                                (json_int_t)score->violations, "caught", (json_int_t)score->caught));
+        json_array_append_new(scores, score_json(storm->request->algorithms[i], &storm->scores[i]));
     }
     jsonout_print(json_pack("{sI sb so sO}", "seed", (json_int_t)storm->request->seed, "passed", passed, "algorithms",
                             scores, "violations", storm->reports));
 }
 
 static enum exit_code exit_code(enum workers_end end, bool good) {
-    return end == WORKERS_INTERRUPTED  ? EXIT_CODE_INTERRUPTED
-           : end == WORKERS_NO_PROCESS ? EXIT_CODE_INCOMPLETE
-           : good                      ? EXIT_CODE_DONE
-                                       : EXIT_CODE_BROKEN;
+    if (end == WORKERS_INTERRUPTED) {
+        return EXIT_CODE_INTERRUPTED;
+    }
+    if (end == WORKERS_NO_PROCESS) {
+        return EXIT_CODE_INCOMPLETE;
+    }
+    return good ? EXIT_CODE_DONE : EXIT_CODE_BROKEN;
+}
+
+static enum exit_code show_summary(const struct storm *storm, enum workers_end end) {
+    SCOPED_TEXT(summary);
+    add_totals(storm, &summary);
+    bool checks_work = add_canaries(storm, &summary);
+    enum exit_code code = exit_code(end, checks_work && storm->violations == 0);
+
+    if (storm->request->json) {
+        print_json(storm, /* passed */ code == EXIT_CODE_DONE);
+    } else {
+        show_table(storm);
+        terminal_print_wrapped(stdout, text_string(&summary), 2);
+    }
+    return code;
+}
+
+/* ---- The whole storm ---- */
+
+static void show_heading(const struct storm *storm) {
+    if (storm->request->world == 0) {
+        printf("seed %" PRIu64 "\n\n", storm->request->seed);
+        fflush(stdout);
+    } else if (storm->request->sql) {
+        show_sql_world(storm);
+    } else {
+        show_world(storm);
+    }
+}
+
+static uint64_t world_count(const struct storm_request *request) {
+    if (request->world > 0) {
+        return 1;
+    }
+    if (request->worlds_max == 0) {
+        return WORLDS_ENDLESS;
+    }
+    return MIN(request->worlds_max, WORLDS_ENDLESS);
 }
 
 enum exit_code storm_run(const struct storm_request *request) {
     CHECK(request->algorithm_count > 0);
     struct storm storm = {.request = request, .reports = json_array(), .shows_progress = isatty(STDERR_FILENO)};
-    uint64_t worlds = request->world > 0 ? 1 : request->worlds_max > 0 ? request->worlds_max : WORLDS_ENDLESS;
     storm.scores = mem_new(request->algorithm_count, sizeof *storm.scores);
     clock_gettime(CLOCK_MONOTONIC, &storm.began);
-    if (!request->json && request->world > 0) {
-        (request->sql ? show_sql_world : show_world)(&storm);
-    } else if (!request->json) {
-        printf("seed %" PRIu64 "\n\n", request->seed);
-        fflush(stdout);
+    if (!request->json) {
+        show_heading(&storm);
     }
-    struct workers_order order = {.jobs = (size_t)(worlds < WORLDS_ENDLESS ? worlds : WORLDS_ENDLESS) *
-                                          request->algorithm_count,
+
+    struct workers_order order = {.jobs = (size_t)world_count(request) * request->algorithm_count,
                                   .workers = request->workers > 0 ? request->workers : workers_default(),
                                   .context = &storm,
                                   .run = run_job,
@@ -439,15 +550,8 @@ enum exit_code storm_run(const struct storm_request *request) {
     if (end == WORKERS_NO_PROCESS) {
         fprintf(stderr, "ccsim storm: cannot start a process\n");
     }
-    SCOPED_TEXT(summary);
-    add_totals(&storm, &summary);
-    enum exit_code code = exit_code(end, add_canaries(&storm, &summary) && storm.violations == 0);
-    if (request->json) {
-        print_json(&storm, code == EXIT_CODE_DONE);
-    } else {
-        show_table(&storm);
-        terminal_print_wrapped(stdout, text_string(&summary), 2);
-    }
+
+    enum exit_code code = show_summary(&storm, end);
     json_decref(storm.reports);
     mem_free(storm.scores);
     return code;

@@ -9,17 +9,23 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/base/option/option_value.h"
 
+enum { CHOICE_BYTES = 128 };
+
 /* ---- Drawing ---- */
 
 /* Draws a count. Its upper bound is random too, so small values are more frequent. */
 static int64_t draw_count(const struct option *option, struct stream *stream) {
-    int64_t low = (int64_t)option->min, span = INT64_C(1) << stream_below(stream, 7);
-    int64_t high = option->max > 0 && option->max < (double)(low + span) ? (int64_t)option->max : low + span;
+    int64_t low = (int64_t)option->min;
+    int64_t high = low + (INT64_C(1) << stream_below(stream, 7));
+    if (option->max > 0 && option->max < (double)high) {
+        high = (int64_t)option->max;
+    }
     return storm_between(stream, low, high);
 }
 
 static void draw_duration(struct stream *stream, struct text *out) {
-    int64_t mean_us = storm_between(stream, 1, INT64_C(10) << stream_below(stream, 9));
+    int64_t max_us = INT64_C(10) << stream_below(stream, 9);
+    int64_t mean_us = storm_between(stream, 1, max_us);
     text_add(out, "%" PRId64 "us", mean_us);
 }
 
@@ -30,22 +36,40 @@ static void draw_distribution(bool may_be_zero, struct stream *stream, struct te
         text_add(out, "0");
         return;
     }
+
     text_add(out, "%s", calls[call]);
     draw_duration(stream, out);
-    text_add(out, "%s", call > 0 ? ")" : "");
+    if (call > 0) {
+        text_add(out, ")");
+    }
 }
+
+/* Draws one of 0, 0.001, .. 1. */
+static double draw_fraction(struct stream *stream) { return (double)stream_below(stream, 1001) / 1000; }
 
 /* Draws a number within the option's bounds. The minimum is frequent, because it usually switches a feature off. */
 static double draw_number(const struct option *option, struct stream *stream) {
-    double low = option->min, high = option->max > option->min ? option->max : option->min + 1;
+    double low = option->min;
+    double high = option->max > low ? option->max : low + 1;
     bool lowest = storm_chance(stream, 0.3);
-    double fraction = (double)stream_below(stream, 1001) / 1000;
+    double fraction = draw_fraction(stream);
     return lowest ? low : low + fraction * (high - low);
 }
 
 static double draw_share(struct stream *stream) {
-    double kind = stream_unit(stream), fraction = (double)stream_below(stream, 1001) / 1000;
-    return kind < 0.3 ? 0 : kind < 0.4 ? 1 : fraction;
+    double kind = stream_unit(stream);
+    double fraction = draw_fraction(stream);
+    if (kind < 0.3) {
+        return 0;
+    }
+    if (kind < 0.4) {
+        return 1;
+    }
+    return fraction;
+}
+
+static const char *unlimited_word(const struct option *option) {
+    return (option->flags & OPTION_MAY_BE_NEVER) != 0 ? "never" : "unlimited";
 }
 
 static void add_number(double value, struct text *out) {
@@ -58,7 +82,7 @@ static void draw_argument(const char *kind, struct stream *stream, struct text *
     if (strcmp(kind, "duration") == 0) {
         draw_duration(stream, out);
     } else if (strcmp(kind, "distribution") == 0) {
-        draw_distribution(true, stream, out);
+        draw_distribution(/* may_be_zero */ true, stream, out);
     } else {
         text_add(out, "%" PRId64, storm_between(stream, 1, 8));
     }
@@ -75,22 +99,27 @@ static const char *draw_choice(const struct option *option, struct stream *strea
 }
 
 static void draw_call(const struct option *option, struct stream *stream, struct text *out) {
-    enum { ROOM = 128 };
-    char copy[ROOM], *name, *kinds[OPTION_CALL_ARGUMENTS];
     const char *choice = draw_choice(option, stream);
     if (strcmp(choice, "duration") == 0 || strcmp(choice, "distribution") == 0) {
         draw_argument(choice, stream, out);
         return;
     }
+
+    char copy[CHOICE_BYTES];
     CHECK(strlen(choice) < sizeof copy);
     snprintf(copy, sizeof copy, "%s", choice);
+    char *name;
+    char *kinds[OPTION_CALL_ARGUMENTS];
     int arguments = text_split_call(copy, &name, kinds, OPTION_CALL_ARGUMENTS);
+
     text_add(out, "%s", name);
     for (int i = 0; i < arguments; i++) {
         text_add(out, "%s", i == 0 ? "(" : ", ");
         draw_argument(kinds[i], stream, out);
     }
-    text_add(out, "%s", arguments > 0 ? ")" : "");
+    if (arguments > 0) {
+        text_add(out, ")");
+    }
 }
 
 bool storm_option_draw(const struct option *option, struct stream *stream, struct text *out) {
@@ -98,10 +127,12 @@ bool storm_option_draw(const struct option *option, struct stream *stream, struc
     if (option->flags & OPTION_OPTIONAL) {
         return false;
     }
-    if (without_end && (option->flags & (OPTION_MAY_BE_UNLIMITED | OPTION_MAY_BE_NEVER)) != 0) {
-        text_add(out, "%s", option->flags & OPTION_MAY_BE_NEVER ? "never" : "unlimited");
+    bool may_be_endless = (option->flags & (OPTION_MAY_BE_UNLIMITED | OPTION_MAY_BE_NEVER)) != 0;
+    if (without_end && may_be_endless) {
+        text_add(out, "%s", unlimited_word(option));
         return true;
     }
+
     switch (option->type) {
     case OPTION_BOOL: text_add(out, "%s", storm_chance(stream, 0.5) ? "yes" : "no"); return true;
     case OPTION_COUNT:
@@ -109,7 +140,7 @@ bool storm_option_draw(const struct option *option, struct stream *stream, struc
     case OPTION_NUMBER: add_number(draw_number(option, stream), out); return true;
     case OPTION_SHARE: add_number(draw_share(stream), out); return true;
     case OPTION_DURATION: draw_duration(stream, out); return true;
-    case OPTION_DISTRIBUTION: draw_distribution(option->min <= 0, stream, out); return true;
+    case OPTION_DISTRIBUTION: draw_distribution(/* may_be_zero */ option->min <= 0, stream, out); return true;
     case OPTION_CHOICE: text_add(out, "%s", draw_choice(option, stream)); return true;
     case OPTION_CALL: draw_call(option, stream, out); return true;
     case OPTION_NAME:
@@ -134,8 +165,7 @@ static void tell_distribution(const struct distribution *d, struct text *out) {
 }
 
 static void tell_call(const struct option *option, const struct option_call *call, struct text *out) {
-    enum { ROOM = 128 };
-    char copy[ROOM], *name, *kinds[OPTION_CALL_ARGUMENTS];
+    char copy[CHOICE_BYTES];
     snprintf(copy, sizeof copy, "%s", option->choices[call->choice]);
     if (strcmp(copy, "distribution") == 0) {
         tell_distribution(&call->distribution, out);
@@ -145,40 +175,55 @@ static void tell_call(const struct option *option, const struct option_call *cal
         text_add(out, "%" PRId64 "ns", call->integer[0]);
         return;
     }
+
+    char *name;
+    char *kinds[OPTION_CALL_ARGUMENTS];
     int arguments = text_split_call(copy, &name, kinds, OPTION_CALL_ARGUMENTS);
+
     text_add(out, "%s", name);
     for (int i = 0; i < arguments; i++) {
         text_add(out, "%s", i == 0 ? "(" : ",");
         if (strcmp(kinds[i], "number") == 0) {
             add_number(call->number[i], out);
+        } else if (strcmp(kinds[i], "duration") == 0) {
+            text_add(out, "%" PRId64 "ns", call->integer[i]);
         } else {
-            text_add(out, "%" PRId64 "%s", call->integer[i], strcmp(kinds[i], "duration") == 0 ? "ns" : "");
+            text_add(out, "%" PRId64, call->integer[i]);
         }
     }
-    text_add(out, "%s", arguments > 0 ? ")" : "");
+    if (arguments > 0) {
+        text_add(out, ")");
+    }
 }
 
 static void tell_profile(const struct option_profile *profile, struct text *out) {
     for (int i = 0; i < profile->count; i++) {
-        text_add(out, "%s", i > 0 ? "," : "");
+        if (i > 0) {
+            text_add(out, ",");
+        }
         add_number(profile->period[i].per_second, out);
         text_add(out, "/s");
     }
 }
 
+static void tell_integer(const struct option *option, int64_t value, struct text *out) {
+    if (value == OPTION_UNLIMITED) {
+        text_add(out, "%s", unlimited_word(option));
+    } else if (option->type == OPTION_DURATION) {
+        text_add(out, "%" PRId64 "ns", value);
+    } else {
+        text_add(out, "%" PRId64, value);
+    }
+}
+
 static void tell_value(const struct option *option, const void *value, struct text *out) {
-    int64_t integer = 0;
-    double number = 0;
     switch (option->type) {
     case OPTION_BOOL: text_add(out, "%s", *(const bool *)value ? "yes" : "no"); return;
     case OPTION_COUNT:
     case OPTION_SIZE:
-    case OPTION_DURATION: memcpy(&integer, value, sizeof integer); break;
+    case OPTION_DURATION: tell_integer(option, *(const int64_t *)value, out); return;
     case OPTION_NUMBER:
-    case OPTION_SHARE:
-        memcpy(&number, value, sizeof number);
-        add_number(number, out);
-        return;
+    case OPTION_SHARE: add_number(*(const double *)value, out); return;
     case OPTION_DISTRIBUTION: tell_distribution(value, out); return;
     case OPTION_CHOICE: text_add(out, "%s", option->choices[*(const int *)value]); return;
     case OPTION_CALL: tell_call(option, value, out); return;
@@ -187,29 +232,23 @@ static void tell_value(const struct option *option, const void *value, struct te
     case OPTION_TEXT: text_add(out, "%s", (const char *)value); return;
     case OPTION_PROFILE: tell_profile(value, out); return;
     }
-    if (integer == OPTION_UNLIMITED) {
-        text_add(out, "%s", option->flags & OPTION_MAY_BE_NEVER ? "never" : "unlimited");
-    } else {
-        text_add(out, "%" PRId64 "%s", integer, option->type == OPTION_DURATION ? "ns" : "");
-    }
 }
 
 void storm_option_tell(const struct option_table *table, const void *values, const char *prefix, struct text *out) {
     if (table == NULL) {
         return;
     }
+
     void *usual = mem_new(1, table->size);
-    SCOPED_TEXT(was);
-    SCOPED_TEXT(is);
     options_default(table, usual);
     for (size_t i = 0; i < table->count; i++) {
         const struct option *option = &table->options[i];
-        text_clear(&was);
-        text_clear(&is);
-        tell_value(option, (const char *)usual + option->offset, &was);
-        tell_value(option, (const char *)values + option->offset, &is);
-        if (strcmp(text_string(&was), text_string(&is)) != 0) {
-            text_add(out, " %s.%s=%s", prefix, option->name, text_string(&is));
+        SCOPED_TEXT(default_value);
+        SCOPED_TEXT(value);
+        tell_value(option, (const char *)usual + option->offset, &default_value);
+        tell_value(option, (const char *)values + option->offset, &value);
+        if (strcmp(text_string(&default_value), text_string(&value)) != 0) {
+            text_add(out, " %s.%s=%s", prefix, option->name, text_string(&value));
         }
     }
     mem_free(usual);

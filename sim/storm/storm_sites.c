@@ -16,6 +16,7 @@ static void add_latency(struct stream *stream, int64_t most_us, struct text *out
         text_add(out, "0");
         return;
     }
+
     switch (stream_below(stream, 3)) {
     case 0: text_add(out, "%" PRId64 "us", mean_us); break;
     case 1: text_add(out, "exp(%" PRId64 "us)", mean_us); break;
@@ -29,6 +30,7 @@ static void add_network(struct stream *stream, int64_t sites, struct text *out) 
     add_latency(stream, most_us, out);
     text_add(out, " inside=");
     add_latency(stream, 500, out);
+
     const char *before = " links=";
     for (int64_t site = 2; site <= sites && site <= 3; site++) {
         if (storm_chance(stream, 0.4)) {
@@ -37,7 +39,11 @@ static void add_network(struct stream *stream, int64_t sites, struct text *out) 
             before = "/";
         }
     }
-    int64_t replicas = storm_chance(stream, 0.5) ? storm_between(stream, 2, 5) : 1;
+
+    int64_t replicas = 1;
+    if (storm_chance(stream, 0.5)) {
+        replicas = storm_between(stream, 2, 5);
+    }
     bool elsewhere = storm_chance(stream, 0.7) && replicas <= sites;
     text_add(out, " replicas=%" PRId64 " replicas_at=%s", replicas, elsewhere ? "others" : "inside");
     text_add(out, " one_phase=%s", storm_chance(stream, 0.7) ? "yes" : "no");
@@ -49,6 +55,7 @@ static void add_places(struct stream *stream, int64_t sites, struct text *out) {
     } else if (storm_chance(stream, 0.5)) {
         text_add(out, " place=range");
     }
+
     if (storm_chance(stream, 0.2)) {
         text_add(out, " clients=s%" PRId64, storm_between(stream, 1, sites));
     }
@@ -58,14 +65,17 @@ static void add_places(struct stream *stream, int64_t sites, struct text *out) {
 /* The errors range from far below to far above what the algorithms assume. */
 static void add_clocks(struct stream *stream, struct text *out) {
     static const int64_t scales_us[] = {100, 1000, 10000, 1000000};
-    int64_t offset_us = storm_between(stream, 1, scales_us[stream_below(stream, 4)]);
+    int64_t max_us = scales_us[stream_below(stream, sizeof scales_us / sizeof *scales_us)];
+    int64_t offset_us = storm_between(stream, 1, max_us);
     switch (stream_below(stream, 3)) {
     case 0: break;
     case 1: text_add(out, " clock_offset=%" PRId64 "us", offset_us); break;
     default: text_add(out, " clock_offset=uniform(-%" PRId64 "us,%" PRId64 "us)", offset_us, offset_us); break;
     }
+
     if (storm_chance(stream, 0.3)) {
-        text_add(out, " clock_drift=%" PRId64, storm_between(stream, 1, storm_chance(stream, 0.5) ? 200 : 50000));
+        int64_t drift_max = storm_chance(stream, 0.5) ? 200 : 50000;
+        text_add(out, " clock_drift=%" PRId64, storm_between(stream, 1, drift_max));
         text_add(out, " clock_sync=%" PRId64 "ms", storm_between(stream, 1, 100));
     }
 }
@@ -74,7 +84,8 @@ static void draw_readers(struct storm_world *world, struct stream *stream) {
     if (world->point == NULL && world->spec.workload == &workload_wild && storm_chance(stream, 0.6)) {
         struct wild_options *options = world->workload_options;
         options->readers = 0.6 * stream_unit(stream);
-        options->staleness_ns = 1000 * storm_between(stream, 1, storm_chance(stream, 0.8) ? 50000 : 6000000);
+        int64_t max_us = storm_chance(stream, 0.8) ? 50000 : 6000000;
+        options->staleness_ns = 1000 * storm_between(stream, 1, max_us);
     }
 }
 
@@ -82,10 +93,13 @@ static void draw_readers(struct storm_world *world, struct stream *stream) {
 static bool adapt_algorithm(struct storm_world *world, const char *settings) {
     const struct option_table *table = world->spec.algorithm->options;
     SCOPED_TEXT(error);
-    bool admitted = storm_set(table, "rollback=whole read_only=locks", world->algorithm_options, NULL, &error) &&
-                    storm_set(table, settings, world->algorithm_options, NULL, &error) &&
-                    spec_fits_sites(&world->spec, &error);
-    return admitted;
+    if (!storm_set(table, "rollback=whole read_only=locks", world->algorithm_options, NULL, &error)) {
+        return false;
+    }
+    if (!storm_set(table, settings, world->algorithm_options, NULL, &error)) {
+        return false;
+    }
+    return spec_fits_sites(&world->spec, &error);
 }
 
 void storm_sites_draw(struct storm_world *world, const struct storm_subject *subject) {
@@ -94,23 +108,25 @@ void storm_sites_draw(struct storm_world *world, const struct storm_subject *sub
     if (subject->sites == STORM_SITES_NEVER || (subject->algorithm->flags & CC_SITES) == 0) {
         return;
     }
+
     struct stream stream;
-    stream_open(&stream, &(struct stream_key){subject->seed, subject->number, STREAM_TEST, 3, 0});
+    storm_stream_open(&stream, subject, STORM_STREAM_SITES);
     bool wanted = storm_chance(&stream, 0.33) || subject->sites == STORM_SITES_ONLY;
-    sites->count = storm_between(&stream, 2, storm_chance(&stream, 0.9) ? 5 : 30);
+    int64_t count_max = storm_chance(&stream, 0.9) ? 5 : 30;
+    sites->count = storm_between(&stream, 2, count_max);
+
     if (!wanted || !adapt_algorithm(world, subject->settings)) {
         sites->count = 0;
     } else if (world->point != NULL) {
         *sites = world->point->spec.sites; /* the workload may name sites, so they cannot be random */
     } else {
         SCOPED_TEXT(settings);
-        struct text error = {0};
         add_network(&stream, sites->count, &settings);
         add_places(&stream, sites->count, &settings);
         add_clocks(&stream, &settings);
-        bool valid = storm_set(&sites_options, text_string(&settings), sites, NULL, &error);
-        CHECK_MSG(valid, "%s", text_string(&error));
+        storm_set_valid(&sites_options, text_string(&settings), sites);
     }
+
     if (sites->count > 0 || subject->algorithm->distributed != NULL) {
         draw_readers(world, &stream);
     }

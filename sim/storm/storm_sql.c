@@ -9,6 +9,14 @@ enum { TEAMS = 3, MEMBERS = 6, SEATS = 9, SESSIONS_MAX = 4, STEPS_MIN = 20, STEP
 
 /* ---- The file ---- */
 
+static int64_t placeholder_max(char letter) {
+    switch (letter) {
+    case 't': return TEAMS + 1; /* the last team does not exist at the start */
+    case 'm': return MEMBERS;
+    default: return SEATS;
+    }
+}
+
 /* In a pattern, $t, $m and $s stand for a random team, member and seat. */
 static void add_pattern(struct stream *stream, const char *pattern, struct text *out) {
     for (const char *at = pattern; *at != '\0'; at++) {
@@ -17,7 +25,7 @@ static void add_pattern(struct stream *stream, const char *pattern, struct text 
             continue;
         }
         at++;
-        text_add(out, "%d", (int)storm_between(stream, 1, *at == 't' ? TEAMS + 1 : *at == 'm' ? MEMBERS : SEATS));
+        text_add(out, "%d", (int)storm_between(stream, 1, placeholder_max(*at)));
     }
 }
 
@@ -28,6 +36,7 @@ static void add_schema(struct stream *stream, struct text *out) {
     static const char *const actions[] = {"", " ON DELETE CASCADE", " ON DELETE SET NULL"};
     static const char *const seats[] = {"UNIQUE INDEX by_seat ON member (seat)", "INDEX by_seat ON member (seat)",
                                         "INDEX by_seat ON member (seat, code)"};
+
     text_add(out, "CREATE TABLE team (id integer PRIMARY KEY, total integer NOT NULL);\n");
     text_add(out,
              "CREATE TABLE member (id integer NOT NULL, code varchar(8) NOT NULL, team integer, seat integer,\n"
@@ -38,6 +47,7 @@ static void add_schema(struct stream *stream, struct text *out) {
     if (storm_chance(stream, 0.7)) {
         text_add(out, "CREATE INDEX by_team ON member (team);\n");
     }
+
     for (int id = 1; id <= TEAMS; id++) {
         text_add(out, "INSERT INTO team VALUES (%d, 0);\n", id);
         text_add(out, "INSERT INTO member VALUES (%d, 'a', %d, %d, 0);\n", 2 * id - 1, id, 2 * id);
@@ -75,18 +85,31 @@ static const char *special(struct stream *stream, enum sql_dialect dialect) {
     static const char *const on_conflict[] = {
         "INSERT INTO member VALUES ($m, 'a', $t, $s, 1) ON CONFLICT DO NOTHING",
         "INSERT INTO team VALUES ($t, 1) ON CONFLICT (id) DO UPDATE SET total = team.total + 1"};
+    static const char replace[] = "REPLACE INTO member VALUES ($m, 'a', $t, $s, 1)";
     static const char *const on_duplicate[] = {
-        "INSERT INTO member VALUES ($m, 'a', $t, $s, 1) ON DUPLICATE KEY UPDATE points = points + 1",
-        "REPLACE INTO member VALUES ($m, 'a', $t, $s, 1)"};
+        "INSERT INTO member VALUES ($m, 'a', $t, $s, 1) ON DUPLICATE KEY UPDATE points = points + 1", replace};
+
     bool locks = storm_chance(stream, 0.4);
     uint64_t choice = stream_below(stream, 2);
     if (dialect == SQL_SQLSERVER) {
         return choice == 0 ? "SELECT points FROM member WITH (UPDLOCK) WHERE id = $m" : queries[0];
     }
-    if (dialect == SQL_ORACLE || (locks && dialect != SQL_SQLITE)) {
+    bool has_for_update = dialect != SQL_SQLITE;
+    if (dialect == SQL_ORACLE) {
         return locking[choice];
     }
-    return sql_is_innodb(dialect) ? on_duplicate[choice] : locks ? on_duplicate[1] : on_conflict[choice];
+    if (locks) {
+        return has_for_update ? locking[choice] : replace;
+    }
+    return sql_is_innodb(dialect) ? on_duplicate[choice] : on_conflict[choice];
+}
+
+static const char *begin_statement(enum sql_dialect dialect) {
+    switch (dialect) {
+    case SQL_ORACLE: return "SET TRANSACTION READ WRITE";
+    case SQL_SQLSERVER: return "BEGIN TRANSACTION";
+    default: return "BEGIN";
+    }
 }
 
 enum session_state { SESSION_IDLE, SESSION_BEGUN, SESSION_SAVED };
@@ -96,12 +119,13 @@ static const char *next_statement(struct stream *stream, enum sql_dialect dialec
     double choice = stream_unit(stream);
     if (*state == SESSION_IDLE && choice < 0.8) {
         *state = SESSION_BEGUN;
-        return dialect == SQL_ORACLE ? "SET TRANSACTION READ WRITE" : is_microsoft ? "BEGIN TRANSACTION" : "BEGIN";
+        return begin_statement(dialect);
     }
     if (*state != SESSION_IDLE && choice < 0.25) {
         *state = SESSION_IDLE;
         return choice < 0.22 ? "COMMIT" : "ROLLBACK";
     }
+
     if (*state == SESSION_BEGUN && choice < 0.35) {
         *state = SESSION_SAVED;
         return is_microsoft ? "SAVE TRANSACTION p" : "SAVEPOINT p";
@@ -109,7 +133,11 @@ static const char *next_statement(struct stream *stream, enum sql_dialect dialec
     if (*state == SESSION_SAVED && choice < 0.45) {
         return is_microsoft ? "ROLLBACK TRANSACTION p" : "ROLLBACK TO SAVEPOINT p";
     }
-    return storm_chance(stream, 0.2) ? special(stream, dialect) : PICK(stream, queries);
+
+    if (storm_chance(stream, 0.2)) {
+        return special(stream, dialect);
+    }
+    return PICK(stream, queries);
 }
 
 static void add_file(const struct storm_subject *subject, enum sql_dialect dialect, struct text *out) {
@@ -117,16 +145,22 @@ static void add_file(const struct storm_subject *subject, enum sql_dialect diale
     stream_open(&stream,
                 &(struct stream_key){.seed = subject->seed, .purpose = STREAM_TEST, .number = subject->number});
     add_schema(&stream, out);
+
     enum session_state states[SESSIONS_MAX] = {SESSION_IDLE};
     int sessions = (int)storm_between(&stream, 2, SESSIONS_MAX);
-    for (int i = 0; dialect == SQL_SQLITE && i < sessions; i++) {
-        text_add(out, "PRAGMA foreign_keys = ON; -- T%d\n", i + 1);
+    if (dialect == SQL_SQLITE) {
+        for (int i = 0; i < sessions; i++) {
+            text_add(out, "PRAGMA foreign_keys = ON; -- T%d\n", i + 1);
+        }
     }
-    for (int64_t left = storm_between(&stream, STEPS_MIN, STEPS_MAX); left > 0; left--) {
+
+    int64_t steps = storm_between(&stream, STEPS_MIN, STEPS_MAX);
+    for (int64_t i = 0; i < steps; i++) {
         int session = (int)storm_between(&stream, 0, sessions - 1);
         add_pattern(&stream, next_statement(&stream, dialect, &states[session]), out);
         text_add(out, "; -- T%d\n", session + 1);
     }
+
     for (int i = 0; i < sessions; i++) {
         if (states[i] != SESSION_IDLE) {
             text_add(out, "COMMIT; -- T%d\n", i + 1);
@@ -144,10 +178,10 @@ static void draw_options(const struct storm_subject *subject, struct storm_world
     at_one_site.sites = STORM_SITES_NEVER;
     at_one_site.workload = workload_find("wild");
     storm_world_draw(world, &at_one_site);
+
     const struct option_table *table = subject->algorithm->options;
     SCOPED_TEXT(error);
-    size_t unknown;
-    storm_set(table, "rollback=whole", world->algorithm_options, &unknown, &error);
+    storm_set(table, "rollback=whole", world->algorithm_options, NULL, &error);
 }
 
 void storm_sql_tell(const struct storm_subject *subject, struct text *out) {
@@ -164,27 +198,50 @@ static bool ends_transaction(const struct sql_play_statement *played) {
     return played->outcome == SQL_PLAY_OK && !played->rolls_back && played->statement->command == SQL_COMMIT;
 }
 
+static struct storm_sql_outcome count_outcomes(const struct sql_play *play) {
+    struct storm_sql_outcome outcome = {0};
+    if (play->judged && !play->serializable) {
+        outcome.anomalies = 1;
+    }
+
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_play_statement *played = &play->statements.items[i];
+        if (ends_transaction(played)) {
+            outcome.commits++;
+        }
+        if (played->failure.kind == SQL_FAILS_IN_ENGINE) {
+            outcome.aborts++;
+        }
+    }
+    return outcome;
+}
+
+/* The file's only invariant is the foreign key. */
+static bool breaks_foreign_key(const struct sql_play *play) {
+    for (size_t i = 0; i < play->events.count; i++) {
+        if (play->events.items[i].kind == SQL_PLAY_BROKEN) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Checks the play for violations. The foreign key must hold in a model of a real engine, and under any serializable
  * algorithm. */
 static struct storm_sql_outcome judge(const struct sql_play *play, const void *options, struct text *wrong) {
-    struct storm_sql_outcome outcome = {.anomalies = play->judged && !play->serializable};
-    bool has_orphan = false;
-    for (size_t i = 0; i < play->statements.count; i++) {
-        outcome.commits += ends_transaction(&play->statements.items[i]);
-        outcome.aborts += play->statements.items[i].failure.kind == SQL_FAILS_IN_ENGINE;
-    }
-    for (size_t i = 0; i < play->events.count; i++) {
-        has_orphan |= play->events.items[i].kind == SQL_PLAY_BROKEN;
-    }
-    has_orphan &= play->algorithm->engine != NULL || cc_level(play->algorithm, options) == LEVEL_SER;
+    struct storm_sql_outcome outcome = count_outcomes(play);
+    bool must_keep_foreign_key = play->algorithm->engine != NULL || cc_level(play->algorithm, options) == LEVEL_SER;
+    bool has_orphan = must_keep_foreign_key && breaks_foreign_key(play);
     bool is_wrong_index = play->audit.length > 0;
     outcome.broken = play->promise_broken || has_orphan || is_wrong_index;
+
     if (play->lost_wake.length > 0) {
         text_add(wrong, "loses a wake-up in SQL: %s\n", text_string(&play->lost_wake));
     }
     if ((play->algorithm->flags & CC_NO_CERTIFICATE) != 0 || cc_is_unrecoverable(play->algorithm, options)) {
         return outcome;
     }
+
     if (play->promise_broken) {
         text_add(wrong, "breaks what it promises in SQL: %s\n", text_string(&play->witness));
     }
@@ -203,6 +260,7 @@ struct storm_sql_outcome storm_sql_play(const struct storm_subject *subject, str
     enum sql_dialect dialect = product_dialect(subject->algorithm, world.algorithm_options);
     SCOPED_TEXT(file);
     add_file(subject, dialect, &file);
+
     struct sql_script script;
     struct sql_mistake mistake = {0};
     struct storm_sql_outcome outcome = {0};
@@ -217,10 +275,13 @@ struct storm_sql_outcome storm_sql_play(const struct storm_subject *subject, str
         }
         sql_play_free(&play);
     }
+
     if (mistake.found) {
+        /* storm_sql_tell prints one line above the file. */
         text_add(wrong, "refuses line %u of its SQL: %s\n", (unsigned)mistake.place.line + 1,
                  text_string(&mistake.message));
     }
+
     text_free(&mistake.message);
     sql_script_free(&script);
     storm_world_free(&world);

@@ -10,12 +10,12 @@
 #include "workloads/program.h"
 
 static void run_at(struct run_spec spec, int sites, struct run_result *result) {
-    struct text error = {0};
     spec.sites = (struct sites_settings){0};
     options_default(&sites_options, &spec.sites);
-    bool valid =
-        storm_set(&sites_options, sites > 1 ? "count=2 place=s1 clients=s1 inside=0" : "", &spec.sites, NULL, &error);
-    CHECK_MSG(valid, "%s", text_string(&error));
+    if (sites > 1) {
+        storm_set_valid(&sites_options, "count=2 place=s1 clients=s1 inside=0", &spec.sites);
+    }
+
     spec.certify = false;
     run_simulate(&spec, result);
 }
@@ -27,6 +27,7 @@ static void check_work(struct run_spec spec, struct text *wrong) {
     spec.cost.cpu_wake = distribution_constant(0);
     spec.cost.begin_trip = false;
     run_at(spec, 2, &twin);
+
     double running_ns = twin.time_ns[TIME_USEFUL] + twin.time_ns[TIME_ABORTED] + twin.time_ns[TIME_VALIDATION];
     if (twin.cpu_busy_ns > running_ns) {
         text_add(wrong, "with an unused second site, uses %.0f ns of CPU while its transactions run for %.0f ns\n",
@@ -84,12 +85,12 @@ static void separate_instants(struct run_spec *spec) {
 /* Without parallel commits, CockroachDB flushes its log twice. TiDB's oracle limits the rate of timestamps. One site has
  * neither rule. A random victim depends on the slot of a transaction, which a branch does not share. */
 static void align_options(const struct option_table *table, void *values) {
-    bool is_random =
-        table != NULL && option_find(table, "victim") != NULL && option_is(table, values, "victim", "random");
-    struct text error = {0};
-    bool valid = storm_set(table, "parallel_commits=yes timestamps_per_tick=1000000000", values, NULL, &error) &&
-                 storm_set(table, is_random ? "victim=youngest" : "", values, NULL, &error);
-    CHECK_MSG(valid, "%s", text_string(&error));
+    storm_set_valid(table, "parallel_commits=yes timestamps_per_tick=1000000000", values);
+
+    bool has_victim = table != NULL && option_find(table, "victim") != NULL;
+    if (has_victim && option_is(table, values, "victim", "random")) {
+        storm_set_valid(table, "victim=youngest", values);
+    }
 }
 
 /* ---- The comparison ---- */
@@ -97,6 +98,7 @@ static void align_options(const struct option_table *table, void *values) {
 static void describe(const struct run_spec *spec, int sites, struct text *out) {
     struct run_result result;
     run_at(*spec, sites, &result);
+
     text_add(out, "%" PRIu64 " commits, %" PRIu64 " rollbacks, ", result.commits, result.rollbacks);
     for (int i = 0; i < REASON_COUNT; i++) {
         if (result.aborts_by_reason[i] > 0) {
@@ -139,9 +141,13 @@ static void compare_serial(struct run_spec spec, struct text *wrong) {
 static void compare_concurrent(struct run_spec spec, struct text *wrong) {
     const struct distributed *distributed = spec.algorithm->distributed;
     if (distributed != NULL) {
-        spec.cost.log_force = spec.cost.cpu_lock = spec.cost.cpu_validate = distribution_constant(0);
+        spec.cost.log_force = distribution_constant(0);
+        spec.cost.cpu_lock = distribution_constant(0);
+        spec.cost.cpu_validate = distribution_constant(0);
     }
-    if (distributed == NULL || distributed->tell == NULL) {
+
+    bool messages_carry_clock = distributed != NULL && distributed->tell != NULL;
+    if (!messages_carry_clock) {
         compare(&spec, "concurrent transactions", wrong);
     }
 }
@@ -153,11 +159,14 @@ static void check_equal(struct run_spec spec, struct text *wrong) {
     spec.workload = &workload;
     spec.workload_options = workload_options;
     spec.algorithm_options = algorithm_options;
+
     remove_draws(&spec, &workload, workload_options);
     separate_instants(&spec);
     align_options(spec.algorithm->options, algorithm_options);
+
     compare_serial(spec, wrong);
     compare_concurrent(spec, wrong);
+
     mem_free(workload_options);
     mem_free(algorithm_options);
 }
@@ -167,6 +176,7 @@ void storm_twin_check(const struct storm_world *world, struct text *wrong) {
     if (world->point != NULL || geography_count(&spec) == 1) {
         return;
     }
+
     /* Worlds draw no costs for whole statements, so these borrow the draws of other costs. */
     spec.cost.cpu_statement = spec.cost.cpu_write;
     spec.cost.statement = spec.cost.wake;

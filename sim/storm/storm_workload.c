@@ -9,14 +9,18 @@
 static const char no_footprint[] = "the workload does not declare its accesses in advance";
 
 static const char *obstacle_at(const struct run_spec *spec, const struct cc_ops *algorithm) {
-    if ((algorithm->flags & CC_NEEDS_FOOTPRINT) != 0 &&
-        !workload_has_footprints(spec->workload, spec->workload_options)) {
+    const struct workload_ops *workload = spec->workload;
+    bool needs_footprint = (algorithm->flags & CC_NEEDS_FOOTPRINT) != 0;
+    if (needs_footprint && !workload_has_footprints(workload, spec->workload_options)) {
         return no_footprint;
     }
-    if (spec->workload->requests.levels != NULL &&
-        (spec->workload->requests.levels(spec->workload_options) & ~algorithm->levels) != 0) {
+
+    unsigned asked_levels = workload->requests.levels != NULL ? workload->requests.levels(spec->workload_options) : 0;
+    unsigned missing_levels = asked_levels & ~algorithm->levels;
+    if (missing_levels != 0) {
         return "the workload asks for an isolation level that the algorithm lacks";
     }
+
     if (spec_ignored_timeout(spec, algorithm) != NULL) {
         return "the workload sets a lock timeout, and the algorithm has none";
     }
@@ -27,12 +31,16 @@ static const char *obstacle_at(const struct run_spec *spec, const struct cc_ops 
 static const char *find_point(const struct storm_workload *workload, const struct cc_ops *algorithm, uint64_t start,
                               struct point *point) {
     size_t points = experiment_facts(workload->config)->points;
+    size_t first = (size_t)(start % points);
     const char *obstacle = NULL;
     for (size_t i = 0; i < points; i++) {
-        experiment_point(workload->config, (size_t)((start % points + i) % points), point);
-        bool lacks_sites = workload->needs_sites && geography_count(&point->spec) == 1;
-        obstacle =
-            lacks_sites ? "--sites only needs a config with several sites" : obstacle_at(&point->spec, algorithm);
+        experiment_point(workload->config, (first + i) % points, point);
+        if (workload->needs_sites && geography_count(&point->spec) == 1) {
+            obstacle = "--sites only needs a config with several sites";
+        } else {
+            obstacle = obstacle_at(&point->spec, algorithm);
+        }
+
         if (obstacle == NULL) {
             break;
         }
@@ -44,8 +52,10 @@ static const char *find_point(const struct storm_workload *workload, const struc
 const char *storm_workload_obstacle(const struct storm_workload *workload, const struct cc_ops *algorithm) {
     if (workload->config == NULL) {
         bool needs_footprint = (algorithm->flags & CC_NEEDS_FOOTPRINT) != 0;
-        return needs_footprint && workload->ops != NULL && workload->ops->footprint.list == NULL ? no_footprint : NULL;
+        bool lacks_footprint = workload->ops != NULL && workload->ops->footprint.list == NULL;
+        return needs_footprint && lacks_footprint ? no_footprint : NULL;
     }
+
     struct point point;
     const char *obstacle = find_point(workload, algorithm, 0, &point);
     if (obstacle == NULL) {
@@ -64,6 +74,7 @@ void storm_workload_draw(const struct storm_workload *workload, struct storm_sub
         CHECK(obstacle == NULL);
         subject.workload = subject.point->spec.workload;
     }
+
     storm_world_draw(world, &subject);
     storm_load_draw(world, &subject);
 }

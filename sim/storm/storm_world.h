@@ -32,6 +32,10 @@ struct storm_world {
     struct point *point; /* if not NULL, it holds the options of the workload, and workload_options is NULL */
 };
 
+/* These parts of a world have random streams of their own, so their draws change nothing else in it. */
+enum storm_stream { STORM_STREAM_WORKLOAD = 1, STORM_STREAM_LEVELS, STORM_STREAM_SITES, STORM_STREAM_LOAD };
+void storm_stream_open(struct stream *stream, const struct storm_subject *subject, enum storm_stream part);
+
 void storm_world_draw(struct storm_world *world, const struct storm_subject *subject);
 void storm_world_free(struct storm_world *world);
 /* The last step of storm_world_draw: the sites, and stale reads. */
@@ -47,5 +51,7 @@ void storm_world_tell(const struct storm_world *world, struct text *out);
  * `=`. Counts the names that `table` lacks in *unknown, which may be NULL. */
 bool storm_set(const struct option_table *table, const char *settings, void *values, size_t *unknown,
                struct text *error);
+/* Applies settings that are known to be valid. Ignores the names that `table` lacks. */
+void storm_set_valid(const struct option_table *table, const char *settings, void *values);
 
 #endif
