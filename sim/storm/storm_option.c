@@ -153,12 +153,16 @@ bool storm_option_draw(const struct option *option, struct stream *stream, struc
 
 /* ---- Printing ---- */
 
-static void tell_distribution(const struct distribution *d, struct text *out) {
-    switch (d->kind) {
-    case DISTRIBUTION_CONSTANT: text_add(out, "%" PRId64 "ns", d->mean_ns); return;
-    case DISTRIBUTION_EXPONENTIAL: text_add(out, "exp(%" PRId64 "ns)", d->mean_ns); return;
-    case DISTRIBUTION_UNIFORM: text_add(out, "uniform(%" PRId64 "ns,%" PRId64 "ns)", d->low_ns, d->high_ns); return;
-    case DISTRIBUTION_ERLANG: text_add(out, "erlang(%d,%" PRId64 "ns)", d->stages, d->mean_ns); return;
+static void tell_distribution(const struct distribution *distribution, struct text *out) {
+    switch (distribution->kind) {
+    case DISTRIBUTION_CONSTANT: text_add(out, "%" PRId64 "ns", distribution->mean_ns); return;
+    case DISTRIBUTION_EXPONENTIAL: text_add(out, "exp(%" PRId64 "ns)", distribution->mean_ns); return;
+    case DISTRIBUTION_UNIFORM:
+        text_add(out, "uniform(%" PRId64 "ns,%" PRId64 "ns)", distribution->low_ns, distribution->high_ns);
+        return;
+    case DISTRIBUTION_ERLANG:
+        text_add(out, "erlang(%d,%" PRId64 "ns)", distribution->stages, distribution->mean_ns);
+        return;
     case DISTRIBUTION_LOGNORMAL: break; /* never drawn */
     }
     text_add(out, "lognormal");
@@ -239,17 +243,17 @@ void storm_option_tell(const struct option_table *table, const void *values, con
         return;
     }
 
-    void *usual = mem_new(1, table->size);
-    options_default(table, usual);
+    void *defaults = mem_new(1, table->size);
+    options_default(table, defaults);
     for (size_t i = 0; i < table->count; i++) {
         const struct option *option = &table->options[i];
         SCOPED_TEXT(default_value);
         SCOPED_TEXT(value);
-        tell_value(option, (const char *)usual + option->offset, &default_value);
+        tell_value(option, (const char *)defaults + option->offset, &default_value);
         tell_value(option, (const char *)values + option->offset, &value);
         if (strcmp(text_string(&default_value), text_string(&value)) != 0) {
             text_add(out, " %s.%s=%s", prefix, option->name, text_string(&value));
         }
     }
-    mem_free(usual);
+    mem_free(defaults);
 }

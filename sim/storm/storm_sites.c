@@ -10,8 +10,8 @@
 #include "workloads/testing/wild.h"
 
 /* Adds a latency: zero, constant, or with jitter. */
-static void add_latency(struct stream *stream, int64_t most_us, struct text *out) {
-    int64_t mean_us = storm_between(stream, 1, most_us);
+static void add_latency(struct stream *stream, int64_t max_us, struct text *out) {
+    int64_t mean_us = storm_between(stream, 1, max_us);
     if (storm_chance(stream, 0.1)) {
         text_add(out, "0");
         return;
@@ -25,18 +25,18 @@ static void add_latency(struct stream *stream, int64_t most_us, struct text *out
 }
 
 static void add_network(struct stream *stream, int64_t sites, struct text *out) {
-    int64_t most_us = storm_chance(stream, 0.7) ? 2000 : 40000;
+    int64_t max_us = storm_chance(stream, 0.7) ? 2000 : 40000;
     text_add(out, " round_trip=");
-    add_latency(stream, most_us, out);
+    add_latency(stream, max_us, out);
     text_add(out, " inside=");
     add_latency(stream, 500, out);
 
-    const char *before = " links=";
+    const char *separator = " links=";
     for (int64_t site = 2; site <= sites && site <= 3; site++) {
         if (storm_chance(stream, 0.4)) {
-            text_add(out, "%ss%" PRId64 "-s%" PRId64 ":", before, storm_between(stream, 1, site - 1), site);
-            add_latency(stream, 4 * most_us, out);
-            before = "/";
+            text_add(out, "%ss%" PRId64 "-s%" PRId64 ":", separator, storm_between(stream, 1, site - 1), site);
+            add_latency(stream, 4 * max_us, out);
+            separator = "/";
         }
     }
 

@@ -79,7 +79,7 @@ static const char *const queries[] = {
     "DELETE FROM team WHERE id = $t"};
 
 /* A statement that not every dialect has. */
-static const char *special(struct stream *stream, enum sql_dialect dialect) {
+static const char *dialect_statement(struct stream *stream, enum sql_dialect dialect) {
     static const char *const locking[] = {"SELECT points FROM member WHERE id = $m FOR UPDATE",
                                           "SELECT id FROM member WHERE team = $t FOR UPDATE"};
     static const char *const on_conflict[] = {
@@ -135,7 +135,7 @@ static const char *next_statement(struct stream *stream, enum sql_dialect dialec
     }
 
     if (storm_chance(stream, 0.2)) {
-        return special(stream, dialect);
+        return dialect_statement(stream, dialect);
     }
     return PICK(stream, queries);
 }
@@ -194,7 +194,7 @@ void storm_sql_tell(const struct storm_subject *subject, struct text *out) {
     storm_world_free(&world);
 }
 
-static bool ends_transaction(const struct sql_play_statement *played) {
+static bool is_successful_commit(const struct sql_play_statement *played) {
     return played->outcome == SQL_PLAY_OK && !played->rolls_back && played->statement->command == SQL_COMMIT;
 }
 
@@ -206,7 +206,7 @@ static struct storm_sql_outcome count_outcomes(const struct sql_play *play) {
 
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *played = &play->statements.items[i];
-        if (ends_transaction(played)) {
+        if (is_successful_commit(played)) {
             outcome.commits++;
         }
         if (played->failure.kind == SQL_FAILS_IN_ENGINE) {

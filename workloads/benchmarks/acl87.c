@@ -43,7 +43,7 @@ struct acl87_registers {
 };
 
 #define FIELD(field) offsetof(struct acl87_options, field)
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"rows", OPTION_COUNT, FIELD(rows), "1000", 1, PROGRAM_ROWS_MAX, NULL, 0, "number of pages in the database"},
     {"reads_min", OPTION_COUNT, FIELD(reads_min), "4", 1, READS_LIMIT, NULL, 0,
      "smallest number of pages that a transaction reads"},
@@ -54,48 +54,50 @@ static const struct option options[] = {
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct acl87_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct acl87_options);
 
-static bool acl87_check(const void *values, struct text *error) {
-    const struct acl87_options *o = values;
-    if (o->reads_min > o->reads_max) {
-        text_add(error, "reads_min = %" PRId64 " is more than reads_max = %" PRId64, o->reads_min, o->reads_max);
+static bool acl87_check(const void *raw_options, struct text *error) {
+    const struct acl87_options *options = raw_options;
+    if (options->reads_min > options->reads_max) {
+        text_add(error, "reads_min = %" PRId64 " is more than reads_max = %" PRId64, options->reads_min,
+                 options->reads_max);
         return false;
     }
-    if (o->reads_max > o->rows) {
+    if (options->reads_max > options->rows) {
         text_add(error, "reads_max = %" PRId64 " is more than rows = %" PRId64 ": a transaction's pages are distinct",
-                 o->reads_max, o->rows);
+                 options->reads_max, options->rows);
         return false;
     }
     return true;
 }
 
-static void acl87_load(void *memory, const void *values, struct store *store, struct stream *stream) {
+static void acl87_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)stream;
-    struct acl87_state *state = memory;
-    state->options = *(const struct acl87_options *)values;
+    struct acl87_state *state = raw_state;
+    state->options = *(const struct acl87_options *)raw_options;
     state->pages = store_add_table(store, "pages", PROGRAM_FIRST_KEY, state->options.rows, 0, /* absent */ false);
 }
 
-static void acl87_draw(void *memory, const struct draw *draw, void *values) {
-    const struct acl87_state *state = memory;
-    const struct acl87_options *o = &state->options;
-    struct acl87_arguments *a = values;
+static void acl87_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    const struct acl87_state *state = raw_state;
+    const struct acl87_options *options = &state->options;
+    struct acl87_arguments *arguments = raw_arguments;
 
     uint64_t rows[READS_LIMIT];
-    uint64_t reads = (uint64_t)o->reads_min + stream_below(draw->stream, (uint64_t)(o->reads_max - o->reads_min + 1));
-    stream_distinct(draw->stream, (uint64_t)o->rows, rows, reads);
-    a->rollback = stream_chance(draw->stream, o->rollback);
-    a->reads = (uint8_t)reads;
+    uint64_t reads = (uint64_t)options->reads_min +
+                     stream_below(draw->stream, (uint64_t)(options->reads_max - options->reads_min + 1));
+    stream_distinct(draw->stream, (uint64_t)options->rows, rows, reads);
+    arguments->rollback = stream_chance(draw->stream, options->rollback);
+    arguments->reads = (uint8_t)reads;
 
-    a->writes = 0;
-    a->writes_end = 0;
+    arguments->writes = 0;
+    arguments->writes_end = 0;
     for (size_t i = 0; i < reads; i++) {
-        a->accesses[i] = (uint32_t)(rows[i] + PROGRAM_FIRST_KEY) << ACCESS_KEY_SHIFT;
-        if (stream_chance(draw->stream, o->write_probability)) {
-            a->accesses[i] |= ACCESS_WRITES;
-            a->writes++;
-            a->writes_end = (uint8_t)(i + 1);
+        arguments->accesses[i] = (uint32_t)(rows[i] + PROGRAM_FIRST_KEY) << ACCESS_KEY_SHIFT;
+        if (stream_chance(draw->stream, options->write_probability)) {
+            arguments->accesses[i] |= ACCESS_WRITES;
+            arguments->writes++;
+            arguments->writes_end = (uint8_t)(i + 1);
         }
     }
 }
@@ -104,55 +106,55 @@ static int64_t access_key(uint32_t access) { return access >> ACCESS_KEY_SHIFT; 
 static bool access_writes(uint32_t access) { return (access & ACCESS_WRITES) != 0; }
 
 /* Skips the pages that are only read; false if no write is left. */
-static bool next_write(const struct acl87_state *state, const struct acl87_arguments *a, struct acl87_registers *r,
-                       struct step *step) {
-    while (r->at - a->reads < a->writes_end) {
-        uint64_t i = r->at - a->reads;
-        r->at++;
-        if (access_writes(a->accesses[i])) {
-            step_update(step, state->pages, access_key(a->accesses[i]), VALUE_SET, r->seen[i] + 1);
-            step->last_lock = i + 1 == a->writes_end;
+static bool next_write(const struct acl87_state *state, const struct acl87_arguments *arguments,
+                       struct acl87_registers *registers, struct step *step) {
+    while (registers->at - arguments->reads < arguments->writes_end) {
+        uint64_t i = registers->at - arguments->reads;
+        registers->at++;
+        if (access_writes(arguments->accesses[i])) {
+            step_update(step, state->pages, access_key(arguments->accesses[i]), VALUE_SET, registers->seen[i] + 1);
+            step->last_lock = i + 1 == arguments->writes_end;
             return true;
         }
     }
     return false;
 }
 
-static void acl87_next(void *memory, const void *values, void *registers, const struct reply *reply,
+static void acl87_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
                        struct step *step) {
-    const struct acl87_state *state = memory;
-    const struct acl87_arguments *a = values;
-    struct acl87_registers *r = registers;
+    const struct acl87_state *state = raw_state;
+    const struct acl87_arguments *arguments = raw_arguments;
+    struct acl87_registers *registers = raw_registers;
 
-    if (r->at > 0 && reply->status == REPLY_ERROR) {
+    if (registers->at > 0 && reply->status == REPLY_ERROR) {
         step_end_rollback(step);
         return;
     }
 
-    bool follows_read = r->at > 0 && r->at <= a->reads;
+    bool follows_read = registers->at > 0 && registers->at <= arguments->reads;
     if (follows_read) {
-        r->seen[r->at - 1] = reply_value(reply);
+        registers->seen[registers->at - 1] = reply_value(reply);
     }
 
-    if (r->at < a->reads) {
-        step_select(step, state->pages, access_key(a->accesses[r->at]), LOCKING_NONE);
-        r->at++;
-        step->last_lock = r->at == a->reads && a->writes == 0;
-    } else if (!next_write(state, a, r, step)) {
-        step_end(step, a->rollback);
+    if (registers->at < arguments->reads) {
+        step_select(step, state->pages, access_key(arguments->accesses[registers->at]), LOCKING_NONE);
+        registers->at++;
+        step->last_lock = registers->at == arguments->reads && arguments->writes == 0;
+    } else if (!next_write(state, arguments, registers, step)) {
+        step_end(step, arguments->rollback);
     }
 }
 
 /* Counts the pages that the transaction still has to read or write. */
-static uint64_t acl87_remaining(const void *memory, const void *values, const void *registers) {
-    (void)memory;
-    const struct acl87_arguments *a = values;
-    const struct acl87_registers *r = registers;
+static uint64_t acl87_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    (void)raw_state;
+    const struct acl87_arguments *arguments = raw_arguments;
+    const struct acl87_registers *registers = raw_registers;
 
     uint64_t remaining = 0;
-    for (size_t i = 0; i < a->reads; i++) {
-        bool will_read = i >= r->at;
-        bool will_write = access_writes(a->accesses[i]) && a->reads + i >= r->at;
+    for (size_t i = 0; i < arguments->reads; i++) {
+        bool will_read = i >= registers->at;
+        bool will_write = access_writes(arguments->accesses[i]) && arguments->reads + i >= registers->at;
         if (will_read || will_write) {
             remaining++;
         }
@@ -160,27 +162,28 @@ static uint64_t acl87_remaining(const void *memory, const void *values, const vo
     return remaining;
 }
 
-static size_t acl87_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
-    const struct acl87_state *state = memory;
-    const struct acl87_arguments *a = values;
-    struct footprint footprint = {.items = out, .capacity = most};
-    for (size_t i = 0; i < a->reads; i++) {
-        bool writes = access_writes(a->accesses[i]);
-        footprint_add_row(&footprint, state->pages, access_key(a->accesses[i]),
+static size_t acl87_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out,
+                              size_t capacity) {
+    const struct acl87_state *state = raw_state;
+    const struct acl87_arguments *arguments = raw_arguments;
+    struct footprint footprint = {.items = out, .capacity = capacity};
+    for (size_t i = 0; i < arguments->reads; i++) {
+        bool writes = access_writes(arguments->accesses[i]);
+        footprint_add_row(&footprint, state->pages, access_key(arguments->accesses[i]),
                           writes ? FOOTPRINT_WRITE : FOOTPRINT_READ);
     }
     return footprint.count;
 }
 
-static void acl87_committed(void *memory, const void *values, const void *registers) {
-    (void)registers;
-    struct acl87_state *state = memory;
-    state->increments += ((const struct acl87_arguments *)values)->writes;
+static void acl87_committed(void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    (void)raw_registers;
+    struct acl87_state *state = raw_state;
+    state->increments += ((const struct acl87_arguments *)raw_arguments)->writes;
 }
 
-static void acl87_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
+static void acl87_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
     (void)store;
-    const struct acl87_state *state = memory;
+    const struct acl87_state *state = raw_state;
     audit_increments(audit, state->pages, state->increments, LEVEL_SI);
 }
 

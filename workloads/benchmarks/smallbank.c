@@ -98,7 +98,7 @@ static const char *const write_check_names[] = {"plain", "promote", NULL};
         name, OPTION_COUNT, FIELD(weights[type]), "1", 0, 1000000, NULL, 0, \
             "relative frequency of the transactions that " does             \
     }
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"customers", OPTION_COUNT, FIELD(customers), "18000", 2, CUSTOMERS_MAX, NULL, 0,
      "number of customers. Each has a savings account and a checking account"},
     {"balance", OPTION_COUNT, FIELD(balance), "1000", 0, BALANCE_MAX, NULL, 0,
@@ -118,74 +118,74 @@ static const struct option options[] = {
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct smallbank_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct smallbank_options);
 
-static bool smallbank_check(const void *values, struct text *error) {
-    const struct smallbank_options *o = values;
+static bool smallbank_check(const void *raw_options, struct text *error) {
+    const struct smallbank_options *options = raw_options;
     int64_t weight = 0;
     for (int type = 0; type < TYPE_COUNT; type++) {
-        weight += o->weights[type];
+        weight += options->weights[type];
     }
     if (weight == 0) {
         text_add(error, "balances, deposits, transacts, amalgamates and checks are all 0. Set at least one above 0");
         return false;
     }
 
-    if (o->hot_customers > o->customers) {
-        text_add(error, "hot_customers = %" PRId64 " is more than customers = %" PRId64, o->hot_customers,
-                 o->customers);
+    if (options->hot_customers > options->customers) {
+        text_add(error, "hot_customers = %" PRId64 " is more than customers = %" PRId64, options->hot_customers,
+                 options->customers);
         return false;
     }
     return true;
 }
 
-static void smallbank_load(void *memory, const void *values, struct store *store, struct stream *stream) {
+static void smallbank_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)stream;
     static const char *const names[] = {"savings", "checking"};
-    struct smallbank_state *state = memory;
-    state->options = *(const struct smallbank_options *)values;
-    const struct smallbank_options *o = &state->options;
+    struct smallbank_state *state = raw_state;
+    state->options = *(const struct smallbank_options *)raw_options;
+    const struct smallbank_options *options = &state->options;
 
     for (int i = 0; i < ACCOUNTS; i++) {
-        state->tables[i] =
-            store_add_table(store, names[i], PROGRAM_FIRST_KEY, o->customers, o->balance * UNIT, /* absent */ false);
-        state->expected[i] = o->customers * o->balance * UNIT;
+        state->tables[i] = store_add_table(store, names[i], PROGRAM_FIRST_KEY, options->customers,
+                                           options->balance * UNIT, /* absent */ false);
+        state->expected[i] = options->customers * options->balance * UNIT;
     }
 
     for (int type = 0; type < TYPE_COUNT; type++) {
-        state->weight += (uint64_t)o->weights[type];
+        state->weight += (uint64_t)options->weights[type];
     }
-    books_open(&state->books, (size_t)o->customers);
+    books_open(&state->books, (size_t)options->customers);
 }
 
-static void smallbank_unload(void *memory) { books_close(&((struct smallbank_state *)memory)->books); }
+static void smallbank_unload(void *raw_state) { books_close(&((struct smallbank_state *)raw_state)->books); }
 
 /* ---- Drawing ---- */
 
-static uint32_t draw_customer(const struct smallbank_options *o, struct stream *stream) {
-    bool hot = stream_chance(stream, o->hot_fraction);
-    if (o->hot_customers == 0 || o->hot_customers == o->customers) {
-        return (uint32_t)stream_below(stream, (uint64_t)o->customers);
+static uint32_t draw_customer(const struct smallbank_options *options, struct stream *stream) {
+    bool hot = stream_chance(stream, options->hot_fraction);
+    if (options->hot_customers == 0 || options->hot_customers == options->customers) {
+        return (uint32_t)stream_below(stream, (uint64_t)options->customers);
     }
     if (hot) {
-        return (uint32_t)stream_below(stream, (uint64_t)o->hot_customers);
+        return (uint32_t)stream_below(stream, (uint64_t)options->hot_customers);
     }
 
-    uint64_t cold_customers = (uint64_t)(o->customers - o->hot_customers);
-    return (uint32_t)((uint64_t)o->hot_customers + stream_below(stream, cold_customers));
+    uint64_t cold_customers = (uint64_t)(options->customers - options->hot_customers);
+    return (uint32_t)((uint64_t)options->hot_customers + stream_below(stream, cold_customers));
 }
 
 /* Draws two different customers. If the second draw keeps hitting the first customer, takes the next customer by
  * number. */
-static void draw_pair(const struct smallbank_options *o, struct stream *stream, uint32_t pair[2]) {
-    pair[0] = draw_customer(o, stream);
+static void draw_pair(const struct smallbank_options *options, struct stream *stream, uint32_t pair[2]) {
+    pair[0] = draw_customer(options, stream);
     for (int i = 0; i < UNLUCKY_DRAWS_MAX; i++) {
-        pair[1] = draw_customer(o, stream);
+        pair[1] = draw_customer(options, stream);
         if (pair[1] != pair[0]) {
             return;
         }
     }
-    pair[1] = (pair[0] + 1) % (uint32_t)o->customers;
+    pair[1] = (pair[0] + 1) % (uint32_t)options->customers;
 }
 
 static uint8_t draw_type(const struct smallbank_state *state, struct stream *stream) {
@@ -199,54 +199,55 @@ static uint8_t draw_type(const struct smallbank_state *state, struct stream *str
     return type;
 }
 
-static void smallbank_draw(void *memory, const struct draw *draw, void *values) {
-    const struct smallbank_state *state = memory;
-    const struct smallbank_options *o = &state->options;
-    struct smallbank_arguments *a = values;
+static void smallbank_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    const struct smallbank_state *state = raw_state;
+    const struct smallbank_options *options = &state->options;
+    struct smallbank_arguments *arguments = raw_arguments;
 
-    draw_pair(o, draw->stream, a->customer);
+    draw_pair(options, draw->stream, arguments->customer);
     int amount = (int)(1 + stream_below(draw->stream, AMOUNT_MAX));
-    bool takes = stream_chance(draw->stream, 0.5);
-    a->rollback = stream_chance(draw->stream, o->rollback);
-    a->type = draw_type(state, draw->stream);
+    bool withdraws = stream_chance(draw->stream, 0.5);
+    arguments->rollback = stream_chance(draw->stream, options->rollback);
+    arguments->type = draw_type(state, draw->stream);
 
-    bool is_withdrawal = a->type == TYPE_TRANSACT && takes;
-    a->amount = (int16_t)(is_withdrawal ? -amount : amount);
+    bool is_withdrawal = arguments->type == TYPE_TRANSACT && withdraws;
+    arguments->amount = (int16_t)(is_withdrawal ? -amount : amount);
 }
 
 /* ---- Running ---- */
 
-static int64_t row_count(int64_t row) { return row & (UNIT - 1); }
-static int64_t row_balance(int64_t row) { return (row - row_count(row)) / UNIT; }
+static int64_t row_version(int64_t row) { return row & (UNIT - 1); }
+static int64_t row_balance(int64_t row) { return (row - row_version(row)) / UNIT; }
 
-static const struct script *script_of(const struct smallbank_state *state, const struct smallbank_arguments *a) {
-    bool promote = a->type == TYPE_CHECK && state->options.write_check == WRITE_CHECK_PROMOTE;
-    return &scripts[promote ? (int)SCRIPT_CHECK_PROMOTE : a->type];
+static const struct script *script_of(const struct smallbank_state *state,
+                                      const struct smallbank_arguments *arguments) {
+    bool promote = arguments->type == TYPE_CHECK && state->options.write_check == WRITE_CHECK_PROMOTE;
+    return &scripts[promote ? (int)SCRIPT_CHECK_PROMOTE : arguments->type];
 }
 
-static int64_t seen_total(const struct smallbank_registers *r) {
-    return row_balance(r->seen[SAVINGS]) + row_balance(r->seen[CHECKING]);
+static int64_t seen_total(const struct smallbank_registers *registers) {
+    return row_balance(registers->seen[SAVINGS]) + row_balance(registers->seen[CHECKING]);
 }
 
 /* Returns the change of the packed row: the amount, plus 1 for the change counter. */
-static int64_t row_gain(const struct smallbank_arguments *a, const struct smallbank_registers *r,
-                        const struct smallbank_statement *s) {
+static int64_t row_gain(const struct smallbank_arguments *arguments, const struct smallbank_registers *registers,
+                        const struct smallbank_statement *statement) {
     int64_t gain = 0;
-    switch ((enum type)a->type) {
+    switch ((enum type)arguments->type) {
     case TYPE_BALANCE: break;
     case TYPE_DEPOSIT:
-    case TYPE_TRANSACT: gain = a->amount; break;
+    case TYPE_TRANSACT: gain = arguments->amount; break;
     case TYPE_AMALGAMATE:
-        if (s->customer == 0) {
-            gain = -row_balance(r->seen[s->account]);
+        if (statement->customer == 0) {
+            gain = -row_balance(registers->seen[statement->account]);
         } else {
-            gain = seen_total(r);
+            gain = seen_total(registers);
         }
         break;
     case TYPE_CHECK:
-        if (s->account == CHECKING) {
-            int penalty = seen_total(r) < a->amount ? OVERDRAFT_PENALTY : 0;
-            gain = -(a->amount + penalty);
+        if (statement->account == CHECKING) {
+            int penalty = seen_total(registers) < arguments->amount ? OVERDRAFT_PENALTY : 0;
+            gain = -(arguments->amount + penalty);
         }
         break;
     case TYPE_COUNT: CHECK(false);
@@ -255,137 +256,143 @@ static int64_t row_gain(const struct smallbank_arguments *a, const struct smallb
 }
 
 /* Amalgamate overwrites the accounts that it empties. All other changes are increments. */
-static void fill_step(const struct smallbank_state *state, const struct smallbank_arguments *a,
-                      const struct smallbank_registers *r, const struct smallbank_statement *s, struct step *step) {
-    struct table *table = state->tables[s->account];
-    int64_t key = a->customer[s->customer] + PROGRAM_FIRST_KEY;
+static void fill_step(const struct smallbank_state *state, const struct smallbank_arguments *arguments,
+                      const struct smallbank_registers *registers, const struct smallbank_statement *statement,
+                      struct step *step) {
+    struct table *table = state->tables[statement->account];
+    int64_t key = arguments->customer[statement->customer] + PROGRAM_FIRST_KEY;
 
-    if (!s->changes) {
+    if (!statement->changes) {
         step_select(step, table, key, LOCKING_NONE);
-    } else if (a->type == TYPE_AMALGAMATE && s->customer == 0) {
-        step_update(step, table, key, VALUE_SET, r->seen[s->account] + row_gain(a, r, s));
+    } else if (arguments->type == TYPE_AMALGAMATE && statement->customer == 0) {
+        step_update(step, table, key, VALUE_SET,
+                    registers->seen[statement->account] + row_gain(arguments, registers, statement));
     } else {
-        step_update(step, table, key, VALUE_ADD, row_gain(a, r, s));
+        step_update(step, table, key, VALUE_ADD, row_gain(arguments, registers, statement));
     }
 }
 
-static void smallbank_next(void *memory, const void *values, void *registers, const struct reply *reply,
+static void smallbank_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
                            struct step *step) {
-    const struct smallbank_state *state = memory;
-    const struct smallbank_arguments *a = values;
-    struct smallbank_registers *r = registers;
-    const struct script *script = script_of(state, a);
+    const struct smallbank_state *state = raw_state;
+    const struct smallbank_arguments *arguments = raw_arguments;
+    struct smallbank_registers *registers = raw_registers;
+    const struct script *script = script_of(state, arguments);
 
-    if (r->at > 0) {
+    if (registers->at > 0) {
         if (reply->status == REPLY_ERROR) {
             step_end_rollback(step);
             return;
         }
-        const struct smallbank_statement *previous = &script->statements[r->at - 1];
+        const struct smallbank_statement *previous = &script->statements[registers->at - 1];
         if (!previous->changes) {
-            r->seen[previous->account] = reply_value(reply);
+            registers->seen[previous->account] = reply_value(reply);
         }
     }
 
-    bool is_about_to_transact = a->type == TYPE_TRANSACT && r->at == 1;
-    if (is_about_to_transact && row_balance(r->seen[SAVINGS]) + a->amount < 0) {
+    bool is_about_to_transact = arguments->type == TYPE_TRANSACT && registers->at == 1;
+    if (is_about_to_transact && row_balance(registers->seen[SAVINGS]) + arguments->amount < 0) {
         step_end_rollback(step);
         return;
     }
-    if (r->at == script->count) {
-        step_end(step, a->rollback);
+    if (registers->at == script->count) {
+        step_end(step, arguments->rollback);
         return;
     }
 
-    fill_step(state, a, r, &script->statements[r->at], step);
-    r->at++;
-    step->last_lock = r->at == script->count;
+    fill_step(state, arguments, registers, &script->statements[registers->at], step);
+    registers->at++;
+    step->last_lock = registers->at == script->count;
 }
 
 /* Counts the distinct rows of the remaining statements. */
-static uint64_t smallbank_remaining(const void *memory, const void *values, const void *registers) {
-    const struct smallbank_state *state = memory;
-    const struct smallbank_arguments *a = values;
-    const struct script *script = script_of(state, a);
-    const struct smallbank_registers *r = registers;
+static uint64_t smallbank_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    const struct smallbank_state *state = raw_state;
+    const struct smallbank_arguments *arguments = raw_arguments;
+    const struct script *script = script_of(state, arguments);
+    const struct smallbank_registers *registers = raw_registers;
 
     unsigned rows = 0; /* one bit for each account of the two customers */
-    for (int64_t i = r->at; i < script->count; i++) {
-        const struct smallbank_statement *s = &script->statements[i];
-        rows |= 1u << (s->customer * ACCOUNTS + s->account);
+    for (int64_t i = registers->at; i < script->count; i++) {
+        const struct smallbank_statement *statement = &script->statements[i];
+        rows |= 1u << (statement->customer * ACCOUNTS + statement->account);
     }
     return (uint64_t)__builtin_popcount(rows);
 }
 
-static enum declaration smallbank_declares(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct smallbank_arguments *)values)->type == TYPE_BALANCE ? DECLARES_READ_ONLY : DECLARES_NOTHING;
+static enum declaration smallbank_declares(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct smallbank_arguments *)raw_arguments)->type == TYPE_BALANCE ? DECLARES_READ_ONLY
+                                                                                     : DECLARES_NOTHING;
 }
 
-static size_t smallbank_type_count(const void *values) {
-    (void)values;
+static size_t smallbank_type_count(const void *raw_options) {
+    (void)raw_options;
     return TYPE_COUNT;
 }
 
-static const char *smallbank_type_name(const void *values, size_t type) {
-    (void)values;
+static const char *smallbank_type_name(const void *raw_options, size_t type) {
+    (void)raw_options;
     return type_names[type];
 }
 
-static size_t smallbank_type_of(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct smallbank_arguments *)values)->type;
+static size_t smallbank_type_of(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct smallbank_arguments *)raw_arguments)->type;
 }
 
-static size_t smallbank_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
-    const struct smallbank_state *state = memory;
-    const struct smallbank_arguments *a = values;
-    const struct script *script = script_of(state, a);
+static size_t smallbank_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out,
+                                  size_t capacity) {
+    const struct smallbank_state *state = raw_state;
+    const struct smallbank_arguments *arguments = raw_arguments;
+    const struct script *script = script_of(state, arguments);
 
-    struct footprint footprint = {.items = out, .capacity = most};
+    struct footprint footprint = {.items = out, .capacity = capacity};
     for (int i = 0; i < script->count; i++) {
-        const struct smallbank_statement *s = &script->statements[i];
-        footprint_add_row(&footprint, state->tables[s->account], a->customer[s->customer] + PROGRAM_FIRST_KEY,
-                          s->changes ? FOOTPRINT_WRITE : FOOTPRINT_READ);
+        const struct smallbank_statement *statement = &script->statements[i];
+        footprint_add_row(&footprint, state->tables[statement->account],
+                          arguments->customer[statement->customer] + PROGRAM_FIRST_KEY,
+                          statement->changes ? FOOTPRINT_WRITE : FOOTPRINT_READ);
     }
     return footprint.count;
 }
 
 /* ---- Bookkeeping and audit ---- */
 
-static void keep_order(struct smallbank_state *state, const struct smallbank_arguments *a,
-                       const struct smallbank_registers *r) {
-    uint32_t savings = (uint32_t)row_count(r->seen[SAVINGS]);
-    uint32_t checking = (uint32_t)row_count(r->seen[CHECKING]);
+static void record_order(struct smallbank_state *state, const struct smallbank_arguments *arguments,
+                         const struct smallbank_registers *registers) {
+    uint32_t savings = (uint32_t)row_version(registers->seen[SAVINGS]);
+    uint32_t checking = (uint32_t)row_version(registers->seen[CHECKING]);
 
-    if (a->type == TYPE_BALANCE) {
-        books_observe(&state->books, a->customer[0], (struct observed){.savings = savings, .checking = checking});
-    } else if (a->type == TYPE_AMALGAMATE || a->type == TYPE_CHECK) {
-        bool writes_savings = script_of(state, a) != &scripts[TYPE_CHECK];
+    if (arguments->type == TYPE_BALANCE) {
+        books_observe(&state->books, arguments->customer[0],
+                      (struct observed){.savings = savings, .checking = checking});
+    } else if (arguments->type == TYPE_AMALGAMATE || arguments->type == TYPE_CHECK) {
+        bool writes_savings = script_of(state, arguments) != &scripts[TYPE_CHECK];
         struct judged judged = {
             .number = checking + 1, .from = writes_savings ? savings + 1 : savings, .before = savings + 1};
-        books_judge(&state->books, a->customer[0], judged);
+        books_judge(&state->books, arguments->customer[0], judged);
     }
 }
 
-static void smallbank_committed(void *memory, const void *values, const void *registers) {
-    struct smallbank_state *state = memory;
-    const struct smallbank_arguments *a = values;
-    const struct smallbank_registers *r = registers;
-    const struct script *script = script_of(state, a);
+static void smallbank_committed(void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    struct smallbank_state *state = raw_state;
+    const struct smallbank_arguments *arguments = raw_arguments;
+    const struct smallbank_registers *registers = raw_registers;
+    const struct script *script = script_of(state, arguments);
 
     for (int i = 0; i < script->count; i++) {
-        const struct smallbank_statement *s = &script->statements[i];
-        if (s->changes) {
-            state->expected[s->account] += row_gain(a, r, s);
+        const struct smallbank_statement *statement = &script->statements[i];
+        if (statement->changes) {
+            state->expected[statement->account] += row_gain(arguments, registers, statement);
         }
     }
-    keep_order(state, a, r);
+    record_order(state, arguments, registers);
 }
 
-static void smallbank_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
+static void smallbank_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
     (void)store;
-    const struct smallbank_state *state = memory;
+    const struct smallbank_state *state = raw_state;
     bool promote = state->options.write_check == WRITE_CHECK_PROMOTE;
     audit->verdict = AUDIT_OK;
     audit->level = promote ? LEVEL_SI : LEVEL_SER;

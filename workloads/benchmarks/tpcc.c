@@ -33,7 +33,7 @@ static const char *const order_names[] = {"random", "by_key", NULL};
 static const char *const type_names[TPCC_TYPES] = {"new_order", "payment", "order_status", "delivery", "stock_level"};
 
 #define FIELD(field) offsetof(struct tpcc_options, field)
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"warehouses", OPTION_COUNT, FIELD(warehouses), "1", 1, TPCC_WAREHOUSES_MAX, NULL, 0,
      "number of warehouses, each with 10 districts. Clients are assigned to them round-robin"},
     {"scale", OPTION_SHARE, FIELD(scale), "100%", 0, 0, NULL, 0,
@@ -70,11 +70,11 @@ static const struct option options[] = {
      "ten times the mean. TPC-C specifies 12s, which gives 12s for Payment, 10s for Order-Status and 5s for the "
      "rest. No effect with an open system"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct tpcc_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct tpcc_options);
 
-static bool tpcc_check(const void *values, struct text *error) {
-    const struct tpcc_options *o = values;
-    double others = o->payment + o->order_status + o->delivery + o->stock_level;
+static bool tpcc_check(const void *raw_options, struct text *error) {
+    const struct tpcc_options *options = raw_options;
+    double others = options->payment + options->order_status + options->delivery + options->stock_level;
     if (others > 1 + 1e-9) {
         text_add(error, "payment, order_status, delivery and stock_level are more than 100%% together");
         return false;
@@ -117,9 +117,9 @@ static void add_tables(struct tpcc_state *state, struct store *store) {
     }
 }
 
-static void tpcc_load(void *memory, const void *values, struct store *store, struct stream *stream) {
-    struct tpcc_state *state = memory;
-    state->options = *(const struct tpcc_options *)values;
+static void tpcc_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
+    struct tpcc_state *state = raw_state;
+    state->options = *(const struct tpcc_options *)raw_options;
     state->store = store;
     state->items = scaled(state->options.scale, TPCC_ITEMS, ITEMS_MIN);
     state->customers = scaled(state->options.scale, TPCC_CUSTOMERS, CUSTOMERS_MIN);
@@ -166,19 +166,19 @@ int64_t tpcc_line_amount(const struct tpcc_state *state, int64_t order, int64_t 
 
 /* Returns keying time plus think time. The options apply to New-Order. The other types are scaled as in clause
  * 5.2.5.7. */
-static int64_t tpcc_pause(const void *memory, const void *values, struct stream *think) {
+static int64_t tpcc_pause(const void *raw_state, const void *raw_arguments, struct stream *think) {
     static const int64_t keying[TPCC_TYPES] = {18, 3, 2, 2, 2};
     static const int64_t thinking[TPCC_TYPES] = {12, 12, 10, 5, 5};
-    const struct tpcc_options *o = &((const struct tpcc_state *)memory)->options;
-    enum tpcc_type type = ((const struct tpcc_arguments *)values)->type;
+    const struct tpcc_options *options = &((const struct tpcc_state *)raw_state)->options;
+    enum tpcc_type type = ((const struct tpcc_arguments *)raw_arguments)->type;
 
-    int64_t pause_ns = o->keying_time_ns * keying[type] / keying[TPCC_NEW_ORDER];
-    if (o->think_time_ns > 0) {
+    int64_t pause_ns = options->keying_time_ns * keying[type] / keying[TPCC_NEW_ORDER];
+    if (options->think_time_ns > 0) {
         double units = stream_exponential(think);
         if (units > THINK_MEANS_MAX) {
             units = THINK_MEANS_MAX;
         }
-        int64_t mean_ns = o->think_time_ns * thinking[type] / thinking[TPCC_NEW_ORDER];
+        int64_t mean_ns = options->think_time_ns * thinking[type] / thinking[TPCC_NEW_ORDER];
         pause_ns += (int64_t)(units * (double)mean_ns + 0.5);
     }
     return pause_ns;
@@ -186,18 +186,20 @@ static int64_t tpcc_pause(const void *memory, const void *values, struct stream 
 
 /* Two New-Orders can take the same order number if they read it without a lock. The second gets a duplicate key and
  * retries. */
-static bool is_worth_a_retry(const struct tpcc_arguments *a, const struct reply *reply) {
-    return a->type == TPCC_NEW_ORDER && reply->reason == REASON_DUPLICATE;
+static bool is_worth_a_retry(const struct tpcc_arguments *arguments, const struct reply *reply) {
+    return arguments->type == TPCC_NEW_ORDER && reply->reason == REASON_DUPLICATE;
 }
 
-static void tpcc_next(void *memory, const void *values, void *registers, const struct reply *reply, struct step *step) {
+static void tpcc_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
+                      struct step *step) {
     static void (*const programs[TPCC_TYPES])(const struct tpcc_run *) = {
         tpcc_new_order, tpcc_payment, tpcc_order_status, tpcc_delivery, tpcc_stock_level};
-    struct tpcc_run run = {.state = memory, .a = values, .r = registers, .reply = reply, .step = step};
+    struct tpcc_run run = {
+        .state = raw_state, .arguments = raw_arguments, .registers = raw_registers, .reply = reply, .step = step};
     if (reply != NULL && reply->status == REPLY_ERROR) {
-        *step = (struct step){.kind = is_worth_a_retry(run.a, reply) ? STEP_RETRY : STEP_ROLLBACK};
+        *step = (struct step){.kind = is_worth_a_retry(run.arguments, reply) ? STEP_RETRY : STEP_ROLLBACK};
     } else {
-        programs[run.a->type](&run);
+        programs[run.arguments->type](&run);
     }
 }
 
@@ -213,99 +215,101 @@ static const uint16_t rows_left[TPCC_TYPES][TPCC_STAGES_MAX] = {
 };
 enum { ROWS_PER_LINE = 3, ROWS_PER_DELIVERY = 13 };
 
-static uint64_t tpcc_remaining(const void *memory, const void *values, const void *registers) {
-    (void)memory;
-    const struct tpcc_arguments *a = values;
-    const struct tpcc_registers *r = registers;
+static uint64_t tpcc_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    (void)raw_state;
+    const struct tpcc_arguments *arguments = raw_arguments;
+    const struct tpcc_registers *registers = raw_registers;
 
-    int64_t left = rows_left[a->type][r->stage];
-    if (a->type == TPCC_NEW_ORDER) {
-        left += ROWS_PER_LINE * (a->line_count - 1 - r->at);
-    } else if (a->type == TPCC_DELIVERY) {
-        left += ROWS_PER_DELIVERY * (TPCC_DISTRICTS - 1 - r->at);
+    int64_t left = rows_left[arguments->type][registers->stage];
+    if (arguments->type == TPCC_NEW_ORDER) {
+        left += ROWS_PER_LINE * (arguments->line_count - 1 - registers->at);
+    } else if (arguments->type == TPCC_DELIVERY) {
+        left += ROWS_PER_DELIVERY * (TPCC_DISTRICTS - 1 - registers->at);
     }
     return (uint64_t)left;
 }
 
 /* A transaction writes a row twice only if it is a New-Order that orders the same item twice. */
-static bool tpcc_writes_again(const void *memory, const void *values, const void *registers, const struct table *table,
-                              int64_t key) {
-    const struct tpcc_state *state = memory;
-    const struct tpcc_arguments *a = values;
-    const struct tpcc_registers *r = registers;
+static bool tpcc_writes_again(const void *raw_state, const void *raw_arguments, const void *raw_registers,
+                              const struct table *table, int64_t key) {
+    const struct tpcc_state *state = raw_state;
+    const struct tpcc_arguments *arguments = raw_arguments;
+    const struct tpcc_registers *registers = raw_registers;
     if (table != state->stock) {
         return false;
     }
 
-    for (int i = r->at + 1; i < a->line_count; i++) {
-        if (tpcc_stock_key(state, a->lines[i].supplier, a->lines[i].item) == key) {
+    for (int i = registers->at + 1; i < arguments->line_count; i++) {
+        if (tpcc_stock_key(state, arguments->lines[i].supplier, arguments->lines[i].item) == key) {
             return true;
         }
     }
     return false;
 }
 
-static enum declaration tpcc_declares(const void *memory, const void *values) {
-    (void)memory;
-    enum tpcc_type type = ((const struct tpcc_arguments *)values)->type;
+static enum declaration tpcc_declares(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    enum tpcc_type type = ((const struct tpcc_arguments *)raw_arguments)->type;
     return type == TPCC_ORDER_STATUS || type == TPCC_STOCK_LEVEL ? DECLARES_READ_ONLY : DECLARES_NOTHING;
 }
 
-static size_t tpcc_type_count(const void *values) {
-    (void)values;
+static size_t tpcc_type_count(const void *raw_options) {
+    (void)raw_options;
     return TPCC_TYPES;
 }
 
-static const char *tpcc_type_name(const void *values, size_t type) {
-    (void)values;
+static const char *tpcc_type_name(const void *raw_options, size_t type) {
+    (void)raw_options;
     return type_names[type];
 }
 
-static size_t tpcc_type_of(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct tpcc_arguments *)values)->type;
+static size_t tpcc_type_of(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct tpcc_arguments *)raw_arguments)->type;
 }
 
-static bool tpcc_has_footprints(const void *values) { return ((const struct tpcc_options *)values)->payment >= 1; }
+static bool tpcc_has_footprints(const void *raw_options) {
+    return ((const struct tpcc_options *)raw_options)->payment >= 1;
+}
 
 /* The arguments name all warehouses of a transaction. The table item is only read, so it needs no partition. */
-static size_t tpcc_partition_keys(const void *memory, const void *values, int64_t *keys) {
+static size_t tpcc_partition_keys(const void *raw_state, const void *raw_arguments, int64_t *keys) {
     _Static_assert(1 + TPCC_LINES_MAX <= PARTITION_KEYS_MAX, "each line may have its own warehouse");
-    (void)memory;
-    const struct tpcc_arguments *a = values;
+    (void)raw_state;
+    const struct tpcc_arguments *arguments = raw_arguments;
 
     size_t count = 0;
-    keys[count++] = a->warehouse;
-    if (a->type == TPCC_PAYMENT) {
-        keys[count++] = a->customer_district / TPCC_DISTRICTS;
-    } else if (a->type == TPCC_NEW_ORDER) {
-        for (int i = 0; i < a->line_count; i++) {
-            keys[count++] = a->lines[i].supplier;
+    keys[count++] = arguments->warehouse;
+    if (arguments->type == TPCC_PAYMENT) {
+        keys[count++] = arguments->customer_district / TPCC_DISTRICTS;
+    } else if (arguments->type == TPCC_NEW_ORDER) {
+        for (int i = 0; i < arguments->line_count; i++) {
+            keys[count++] = arguments->lines[i].supplier;
         }
     }
     return count;
 }
 
-static void tpcc_committed(void *memory, const void *values, const void *registers) {
-    struct tpcc_books *books = &((struct tpcc_state *)memory)->books;
-    const struct tpcc_arguments *a = values;
-    const struct tpcc_registers *r = registers;
+static void tpcc_committed(void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    struct tpcc_books *books = &((struct tpcc_state *)raw_state)->books;
+    const struct tpcc_arguments *arguments = raw_arguments;
+    const struct tpcc_registers *registers = raw_registers;
 
-    switch ((enum tpcc_type)a->type) {
+    switch ((enum tpcc_type)arguments->type) {
     case TPCC_NEW_ORDER:
         books->orders++;
-        books->lines += a->line_count;
-        for (int i = 0; i < a->line_count; i++) {
-            books->quantity += a->lines[i].quantity;
+        books->lines += arguments->line_count;
+        for (int i = 0; i < arguments->line_count; i++) {
+            books->quantity += arguments->lines[i].quantity;
         }
         break;
     case TPCC_PAYMENT:
-        books->paid += a->amount;
+        books->paid += arguments->amount;
         CHECK_MSG(books->paid < TPCC_ORDER_ONE / 2, "a district's D_YTD has run out of room");
         break;
     case TPCC_DELIVERY:
-        books->deliveries += r->deliveries;
-        books->credited += r->credited;
+        books->deliveries += registers->deliveries;
+        books->credited += registers->credited;
         break;
     case TPCC_ORDER_STATUS:
     case TPCC_STOCK_LEVEL:

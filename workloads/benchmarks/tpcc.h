@@ -123,8 +123,8 @@ struct tpcc_registers {
  * statements, so the programs never see one. */
 struct tpcc_run {
     struct tpcc_state *state;
-    const struct tpcc_arguments *a;
-    struct tpcc_registers *r;
+    const struct tpcc_arguments *arguments;
+    struct tpcc_registers *registers;
     const struct reply *reply; /* not used at stage 0 */
     struct step *step;
 };
@@ -135,11 +135,11 @@ void tpcc_delivery(const struct tpcc_run *run);
 void tpcc_stock_level(const struct tpcc_run *run);
 
 /* Lists the accesses of a Payment. Returns FOOTPRINT_UNKNOWN for the other types, whose accesses depend on their reads. */
-size_t tpcc_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most);
+size_t tpcc_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out, size_t capacity);
 
 void tpcc_draw_init(struct tpcc_state *state, struct stream *stream);
-void tpcc_draw(void *memory, const struct draw *draw, void *values);
-void tpcc_audit(const void *memory, const struct store *store, struct workload_audit *audit);
+void tpcc_draw(void *raw_state, const struct draw *draw, void *raw_arguments);
+void tpcc_audit(const void *raw_state, const struct store *store, struct workload_audit *audit);
 
 /* ---- Keys ---- */
 

@@ -17,7 +17,7 @@
 
 #include <sys/param.h>
 
-static void broken(struct workload_audit *audit, enum level level) {
+static void begin_finding(struct workload_audit *audit, enum level level) {
     if (audit->verdict == AUDIT_BROKEN) {
         text_add(&audit->message, "; ");
         audit->level = MIN(audit->level, (int)level);
@@ -27,28 +27,29 @@ static void broken(struct workload_audit *audit, enum level level) {
     }
 }
 
-static void expect(struct workload_audit *audit, enum level level, const char *what, int64_t is, int64_t expected) {
-    if (is != expected) {
-        broken(audit, level);
-        text_add(&audit->message, "%s %" PRId64 " instead of %" PRId64, what, is, expected);
+static void check_equal(struct workload_audit *audit, enum level level, const char *what, int64_t actual,
+                        int64_t expected) {
+    if (actual != expected) {
+        begin_finding(audit, level);
+        text_add(&audit->message, "%s %" PRId64 " instead of %" PRId64, what, actual, expected);
     }
 }
 
-static int64_t committed(const struct tpcc_state *state, struct table *table, int64_t key) {
+static int64_t committed_value(const struct tpcc_state *state, struct table *table, int64_t key) {
     return store_committed(state->store, table, key, store_record(state->store, table, key))->value;
 }
 
 /* ---- Warehouses and districts ---- */
 
 static int64_t district_value(const struct tpcc_state *state, int64_t district) {
-    return committed(state, state->district, tpcc_district_key(district));
+    return committed_value(state, state->district, tpcc_district_key(district));
 }
 
 /* Reports the first warehouse whose takings differ from those of its districts. */
 static void audit_warehouses(const struct tpcc_state *state, struct workload_audit *audit) {
     bool has_reported = false;
     for (int64_t warehouse = 0; warehouse < state->options.warehouses; warehouse++) {
-        int64_t ytd = committed(state, state->warehouse, tpcc_warehouse_key(warehouse));
+        int64_t ytd = committed_value(state, state->warehouse, tpcc_warehouse_key(warehouse));
         int64_t sum = 0;
         for (int64_t i = 0; i < TPCC_DISTRICTS; i++) {
             sum += tpcc_district_ytd(district_value(state, warehouse * TPCC_DISTRICTS + i));
@@ -56,7 +57,7 @@ static void audit_warehouses(const struct tpcc_state *state, struct workload_aud
 
         if (ytd != sum && !has_reported) {
             has_reported = true;
-            broken(audit, LEVEL_RC);
+            begin_finding(audit, LEVEL_RC);
             text_add(&audit->message, "warehouse %" PRId64 " took in %" PRId64 ", its districts %" PRId64 " together",
                      warehouse + 1, ytd, sum);
         }
@@ -112,7 +113,7 @@ static void audit_numbers(const struct tpcc_state *state, struct workload_audit 
         queued += queue_span(state, i, next);
         if (!ends_with_next(state, i, next) && !has_reported) {
             has_reported = true;
-            broken(audit, LEVEL_RC);
+            begin_finding(audit, LEVEL_RC);
             text_add(&audit->message,
                      "the next order of district %" PRId64 " of warehouse %" PRId64 " is %" PRId64
                      ", which does not follow its last order",
@@ -121,12 +122,12 @@ static void audit_numbers(const struct tpcc_state *state, struct workload_audit 
     }
 
     if (state->orders->committed_rows != orders) {
-        broken(audit, LEVEL_RC);
+        begin_finding(audit, LEVEL_RC);
         text_add(&audit->message, "the number of orders is %" PRId64 " where the districts count %" PRId64,
                  state->orders->committed_rows, orders);
     }
     if (state->new_orders->committed_rows != queued) {
-        broken(audit, LEVEL_RC);
+        begin_finding(audit, LEVEL_RC);
         text_add(&audit->message, "%" PRId64 " orders await delivery, but their numbers span %" PRId64,
                  state->new_orders->committed_rows, queued);
     }
@@ -139,15 +140,16 @@ static void audit_rows(const struct tpcc_state *state, struct workload_audit *au
     int64_t districts = state->options.warehouses * TPCC_DISTRICTS;
     int64_t loaded = districts * state->customers;
 
-    expect(audit, LEVEL_RC, "the number of orders is", state->orders->committed_rows, loaded + (int64_t)books->orders);
-    expect(audit, LEVEL_RC, "the number of order lines is", state->order_lines->committed_rows,
-           loaded * TPCC_LOADED_LINES + (int64_t)books->lines);
-    expect(audit, LEVEL_RC, "the number of undelivered orders is", state->new_orders->committed_rows,
-           districts * state->undelivered + (int64_t)books->orders - (int64_t)books->deliveries);
+    check_equal(audit, LEVEL_RC, "the number of orders is", state->orders->committed_rows,
+                loaded + (int64_t)books->orders);
+    check_equal(audit, LEVEL_RC, "the number of order lines is", state->order_lines->committed_rows,
+                loaded * TPCC_LOADED_LINES + (int64_t)books->lines);
+    check_equal(audit, LEVEL_RC, "the number of undelivered orders is", state->new_orders->committed_rows,
+                districts * state->undelivered + (int64_t)books->orders - (int64_t)books->deliveries);
 
-    expect(audit, LEVEL_RC, "history adds up to", state->history->committed_sum, (int64_t)books->paid);
-    expect(audit, LEVEL_RC, "the warehouses took in", state->warehouse->committed_sum,
-           districts * TPCC_DISTRICT_YTD + (int64_t)books->paid);
+    check_equal(audit, LEVEL_RC, "history adds up to", state->history->committed_sum, (int64_t)books->paid);
+    check_equal(audit, LEVEL_RC, "the warehouses took in", state->warehouse->committed_sum,
+                districts * TPCC_DISTRICT_YTD + (int64_t)books->paid);
 }
 
 static void audit_stock(const struct tpcc_state *state, enum level level, struct workload_audit *audit) {
@@ -157,7 +159,7 @@ static void audit_stock(const struct tpcc_state *state, enum level level, struct
     audit->lost_updates = missing > 0 ? (uint64_t)(missing / TPCC_LINE_ONE) : 0;
 
     if (missing != 0) {
-        broken(audit, level);
+        begin_finding(audit, level);
         text_add(&audit->message,
                  "the stock records %" PRId64 " orders of %" PRId64 " pieces instead of %" PRId64 " of %" PRId64,
                  state->stock->committed_sum / TPCC_LINE_ONE, state->stock->committed_sum % TPCC_LINE_ONE,
@@ -165,8 +167,8 @@ static void audit_stock(const struct tpcc_state *state, enum level level, struct
     }
 }
 
-void tpcc_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
-    const struct tpcc_state *state = memory;
+void tpcc_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
+    const struct tpcc_state *state = raw_state;
     const struct tpcc_books *books = &state->books;
     enum level level = state->options.access == TPCC_READ_WRITE ? LEVEL_SI : LEVEL_RC;
     CHECK(store == state->store);
@@ -178,7 +180,7 @@ void tpcc_audit(const void *memory, const struct store *store, struct workload_a
     audit_rows(state, audit);
 
     int64_t customers = state->options.warehouses * TPCC_DISTRICTS * state->customers;
-    expect(audit, level, "the customers' balances add up to", state->customer->committed_sum,
-           customers * TPCC_BALANCE + books->credited - (int64_t)books->paid);
+    check_equal(audit, level, "the customers' balances add up to", state->customer->committed_sum,
+                customers * TPCC_BALANCE + books->credited - (int64_t)books->paid);
     audit_stock(state, level, audit);
 }

@@ -112,9 +112,9 @@ void tpcc_draw_init(struct tpcc_state *state, struct stream *stream) {
 
 /* ---- For each transaction ---- */
 
-static enum tpcc_type draw_type(const struct tpcc_options *o, struct stream *stream) {
+static enum tpcc_type draw_type(const struct tpcc_options *options, struct stream *stream) {
     double at = stream_unit(stream);
-    const double shares[] = {o->payment, o->order_status, o->delivery, o->stock_level};
+    const double shares[] = {options->payment, options->order_status, options->delivery, options->stock_level};
     for (int i = 0; i < TPCC_TYPES - 1; i++) {
         if (at < shares[i]) {
             return (enum tpcc_type)(TPCC_PAYMENT + i);
@@ -126,47 +126,47 @@ static enum tpcc_type draw_type(const struct tpcc_options *o, struct stream *str
 
 /* In a closed system each client has a fixed warehouse, and for Stock-Level also a fixed district. In all other
  * cases they are drawn. */
-static void draw_home(const struct tpcc_state *state, const struct draw *draw, struct tpcc_arguments *a) {
+static void draw_home(const struct tpcc_state *state, const struct draw *draw, struct tpcc_arguments *arguments) {
     uint64_t warehouses = (uint64_t)state->options.warehouses;
     uint64_t warehouse = stream_below(draw->stream, warehouses);
     uint64_t district = stream_below(draw->stream, TPCC_DISTRICTS);
 
     if (draw->terminal > 0) {
         warehouse = (draw->terminal - 1) % warehouses;
-        if (a->type == TPCC_STOCK_LEVEL) {
+        if (arguments->type == TPCC_STOCK_LEVEL) {
             district = (draw->terminal - 1) / warehouses % TPCC_DISTRICTS;
         }
     }
 
-    a->warehouse = (uint16_t)warehouse;
-    a->district = (uint32_t)(warehouse * TPCC_DISTRICTS + district);
+    arguments->warehouse = (uint16_t)warehouse;
+    arguments->district = (uint32_t)(warehouse * TPCC_DISTRICTS + district);
 }
 
 /* Returns another warehouse with probability `remote`, if there is one. Otherwise returns the home warehouse. */
-static uint64_t draw_warehouse(const struct tpcc_state *state, const struct tpcc_arguments *a, double remote,
+static uint64_t draw_warehouse(const struct tpcc_state *state, const struct tpcc_arguments *arguments, double remote,
                                struct stream *stream) {
     uint64_t warehouses = (uint64_t)state->options.warehouses;
     bool is_remote = stream_chance(stream, remote);
     if (warehouses == 1) {
-        return a->warehouse;
+        return arguments->warehouse;
     }
 
     uint64_t distance = draw_between(stream, 1, warehouses - 1);
     if (!is_remote) {
-        return a->warehouse;
+        return arguments->warehouse;
     }
-    return (a->warehouse + distance) % warehouses;
+    return (arguments->warehouse + distance) % warehouses;
 }
 
 static uint32_t draw_place(const struct tpcc_state *state, struct stream *stream) {
     return state->place_of_id[nurand_draw(&state->draw_customer, stream)];
 }
 
-static void draw_customer(const struct tpcc_state *state, struct stream *stream, struct tpcc_arguments *a) {
+static void draw_customer(const struct tpcc_state *state, struct stream *stream, struct tpcc_arguments *arguments) {
     uint32_t place = draw_place(state, stream);
     uint32_t name = (uint32_t)nurand_draw(&state->draw_name, stream);
-    a->by_name = stream_chance(stream, state->options.by_name);
-    a->customer = a->by_name ? name : place;
+    arguments->by_name = stream_chance(stream, state->options.by_name);
+    arguments->customer = arguments->by_name ? name : place;
 }
 
 static inline bool sorts_after(const struct tpcc_line *line, const struct tpcc_line *other) {
@@ -187,54 +187,57 @@ static void sort_lines(struct tpcc_line *lines, int count) {
     }
 }
 
-static void draw_new_order(const struct tpcc_state *state, struct stream *stream, struct tpcc_arguments *a) {
-    a->customer = draw_place(state, stream);
-    a->fails = stream_chance(stream, state->options.rollback);
-    a->line_count = (uint8_t)draw_between(stream, TPCC_LINES_MIN, TPCC_LINES_MAX);
+static void draw_new_order(const struct tpcc_state *state, struct stream *stream, struct tpcc_arguments *arguments) {
+    arguments->customer = draw_place(state, stream);
+    arguments->fails = stream_chance(stream, state->options.rollback);
+    arguments->line_count = (uint8_t)draw_between(stream, TPCC_LINES_MIN, TPCC_LINES_MAX);
 
-    for (int i = 0; i < a->line_count; i++) {
-        struct tpcc_line *line = &a->lines[i];
+    for (int i = 0; i < arguments->line_count; i++) {
+        struct tpcc_line *line = &arguments->lines[i];
         line->item = (uint32_t)nurand_draw(&state->draw_item, stream);
-        line->supplier = (uint16_t)draw_warehouse(state, a, state->options.remote_lines, stream);
+        line->supplier = (uint16_t)draw_warehouse(state, arguments, state->options.remote_lines, stream);
         line->quantity = (uint8_t)draw_between(stream, 1, QUANTITY_MAX);
         store_prefetch(state->stock, tpcc_stock_key(state, line->supplier, line->item));
     }
 
     /* In an order that fails, the last line names an item that does not exist. That line stays last. */
-    int valid_lines = a->line_count;
-    if (a->fails) {
+    int valid_lines = arguments->line_count;
+    if (arguments->fails) {
         valid_lines--;
-        a->lines[valid_lines].item = (uint32_t)state->items;
+        arguments->lines[valid_lines].item = (uint32_t)state->items;
     }
     if (state->options.order == TPCC_ORDER_BY_KEY) {
-        sort_lines(a->lines, valid_lines);
+        sort_lines(arguments->lines, valid_lines);
     }
 }
 
-static void draw_payment(const struct tpcc_state *state, const struct draw *draw, struct tpcc_arguments *a) {
+static void draw_payment(const struct tpcc_state *state, const struct draw *draw, struct tpcc_arguments *arguments) {
     struct stream *stream = draw->stream;
-    draw_customer(state, stream, a);
-    a->amount = (uint16_t)draw_between(stream, 1, PAYMENT_MAX);
+    draw_customer(state, stream, arguments);
+    arguments->amount = (uint16_t)draw_between(stream, 1, PAYMENT_MAX);
 
-    uint64_t warehouse = draw_warehouse(state, a, state->options.remote_payments, stream);
+    uint64_t warehouse = draw_warehouse(state, arguments, state->options.remote_payments, stream);
     uint64_t district = stream_below(stream, TPCC_DISTRICTS);
-    a->customer_district = warehouse == a->warehouse ? a->district : (uint32_t)(warehouse * TPCC_DISTRICTS + district);
-    a->history = (int64_t)(draw->terminal << HISTORY_NUMBER_BITS | draw->number);
+    arguments->customer_district =
+        warehouse == arguments->warehouse ? arguments->district : (uint32_t)(warehouse * TPCC_DISTRICTS + district);
+    arguments->history = (int64_t)(draw->terminal << HISTORY_NUMBER_BITS | draw->number);
 }
 
-void tpcc_draw(void *memory, const struct draw *draw, void *values) {
-    const struct tpcc_state *state = memory;
-    struct tpcc_arguments *a = values;
-    a->type = (uint8_t)draw_type(&state->options, draw->stream);
-    draw_home(state, draw, a);
-    a->customer_district = a->district;
+void tpcc_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    const struct tpcc_state *state = raw_state;
+    struct tpcc_arguments *arguments = raw_arguments;
+    arguments->type = (uint8_t)draw_type(&state->options, draw->stream);
+    draw_home(state, draw, arguments);
+    arguments->customer_district = arguments->district;
 
-    switch ((enum tpcc_type)a->type) {
-    case TPCC_NEW_ORDER: draw_new_order(state, draw->stream, a); break;
-    case TPCC_PAYMENT: draw_payment(state, draw, a); break;
-    case TPCC_ORDER_STATUS: draw_customer(state, draw->stream, a); break;
-    case TPCC_DELIVERY: a->carrier = (uint8_t)draw_between(draw->stream, 1, CARRIERS); break;
-    case TPCC_STOCK_LEVEL: a->threshold = (uint8_t)draw_between(draw->stream, THRESHOLD_MIN, THRESHOLD_MAX); break;
+    switch ((enum tpcc_type)arguments->type) {
+    case TPCC_NEW_ORDER: draw_new_order(state, draw->stream, arguments); break;
+    case TPCC_PAYMENT: draw_payment(state, draw, arguments); break;
+    case TPCC_ORDER_STATUS: draw_customer(state, draw->stream, arguments); break;
+    case TPCC_DELIVERY: arguments->carrier = (uint8_t)draw_between(draw->stream, 1, CARRIERS); break;
+    case TPCC_STOCK_LEVEL:
+        arguments->threshold = (uint8_t)draw_between(draw->stream, THRESHOLD_MIN, THRESHOLD_MAX);
+        break;
     case TPCC_TYPES: break;
     }
 }

@@ -42,41 +42,43 @@ enum new_order_stage {
     NEW_STOCKED
 };
 
-static const struct tpcc_line *line_of(const struct tpcc_run *run) { return &run->a->lines[run->r->at]; }
+static const struct tpcc_line *line_of(const struct tpcc_run *run) {
+    return &run->arguments->lines[run->registers->at];
+}
 
 static int64_t stock_key(const struct tpcc_run *run) {
     return tpcc_stock_key(run->state, line_of(run)->supplier, line_of(run)->item);
 }
 
 static void read_district(const struct tpcc_run *run) {
-    int64_t key = tpcc_district_key(run->a->district);
+    int64_t key = tpcc_district_key(run->arguments->district);
     if (is_returning(run)) {
-        run->r->stage = NEW_COUNTED;
+        run->registers->stage = NEW_COUNTED;
         step_update(run->step, run->state->district, key, VALUE_ADD, TPCC_ORDER_ONE);
     } else {
-        run->r->stage = NEW_DISTRICT;
+        run->registers->stage = NEW_DISTRICT;
         step_select(run->step, run->state->district, key, locking_of(run));
     }
 }
 
 static void take_number(const struct tpcc_run *run) {
-    run->r->order = tpcc_next_order(reply_value(run->reply));
-    CHECK_MSG(run->r->order < TPCC_ORDER_END, "a district has run out of order numbers");
+    run->registers->order = tpcc_next_order(reply_value(run->reply));
+    CHECK_MSG(run->registers->order < TPCC_ORDER_END, "a district has run out of order numbers");
 }
 
 static void insert_order(const struct tpcc_run *run) {
-    const struct tpcc_arguments *a = run->a;
-    int64_t value = (int64_t)(a->customer + 1) << TPCC_REST | (int64_t)a->line_count << TPCC_QUANTITY;
-    run->r->stage = NEW_ORDER;
-    insert(run, run->state->orders, tpcc_order_key(run->state, a->district, run->r->order), value);
+    const struct tpcc_arguments *arguments = run->arguments;
+    int64_t value = (int64_t)(arguments->customer + 1) << TPCC_REST | (int64_t)arguments->line_count << TPCC_QUANTITY;
+    run->registers->stage = NEW_ORDER;
+    insert(run, run->state->orders, tpcc_order_key(run->state, arguments->district, run->registers->order), value);
 }
 
 static void read_item(const struct tpcc_run *run) {
-    if (run->r->at == run->a->line_count) {
+    if (run->registers->at == run->arguments->line_count) {
         step_end_commit(run->step);
         return;
     }
-    run->r->stage = NEW_ITEM;
+    run->registers->stage = NEW_ITEM;
     step_select(run->step, run->state->item, tpcc_item_key(line_of(run)->item), LOCKING_NONE);
 }
 
@@ -84,10 +86,10 @@ static void read_stock(const struct tpcc_run *run) {
     if (run->reply->count == 0) {
         step_end_rollback(run->step);
     } else if (is_returning(run)) {
-        run->r->stage = NEW_STOCKED;
+        run->registers->stage = NEW_STOCKED;
         step_update(run->step, run->state->stock, stock_key(run), VALUE_ADD, TPCC_LINE_ONE + line_of(run)->quantity);
     } else {
-        run->r->stage = NEW_STOCK;
+        run->registers->stage = NEW_STOCK;
         step_select(run->step, run->state->stock, stock_key(run), locking_of(run));
     }
 }
@@ -95,32 +97,33 @@ static void read_stock(const struct tpcc_run *run) {
 static void insert_line(const struct tpcc_run *run) {
     const struct tpcc_line *line = line_of(run);
     int64_t value = (int64_t)(line->item + 1) << TPCC_REST | (int64_t)line->quantity << TPCC_QUANTITY;
-    int64_t key = tpcc_line_key(run->state, run->a->district, run->r->order, run->r->at);
-    run->r->stage = NEW_LINE;
+    int64_t key = tpcc_line_key(run->state, run->arguments->district, run->registers->order, run->registers->at);
+    run->registers->stage = NEW_LINE;
     insert(run, run->state->order_lines, key, value);
-    run->r->at++;
-    run->step->last_lock = run->r->at == run->a->line_count;
+    run->registers->at++;
+    run->step->last_lock = run->registers->at == run->arguments->line_count;
 }
 
 void tpcc_new_order(const struct tpcc_run *run) {
-    const struct tpcc_arguments *a = run->a;
+    const struct tpcc_arguments *arguments = run->arguments;
     struct tpcc_state *state = run->state;
-    struct tpcc_registers *r = run->r;
+    struct tpcc_registers *registers = run->registers;
 
-    switch ((enum new_order_stage)r->stage) {
+    switch ((enum new_order_stage)registers->stage) {
     case NEW_BEGIN:
-        r->stage = NEW_WAREHOUSE;
-        step_select(run->step, state->warehouse, tpcc_warehouse_key(a->warehouse), LOCKING_NONE);
+        registers->stage = NEW_WAREHOUSE;
+        step_select(run->step, state->warehouse, tpcc_warehouse_key(arguments->warehouse), LOCKING_NONE);
         break;
     case NEW_WAREHOUSE:
-        r->stage = NEW_CUSTOMER;
-        step_select(run->step, state->customer, tpcc_customer_key(state, a->district, a->customer), LOCKING_NONE);
+        registers->stage = NEW_CUSTOMER;
+        step_select(run->step, state->customer, tpcc_customer_key(state, arguments->district, arguments->customer),
+                    LOCKING_NONE);
         break;
     case NEW_CUSTOMER: read_district(run); break;
     case NEW_DISTRICT:
         take_number(run);
-        r->stage = NEW_COUNTED;
-        step_update(run->step, state->district, tpcc_district_key(a->district), VALUE_ADD, TPCC_ORDER_ONE);
+        registers->stage = NEW_COUNTED;
+        step_update(run->step, state->district, tpcc_district_key(arguments->district), VALUE_ADD, TPCC_ORDER_ONE);
         break;
     case NEW_COUNTED:
         if (is_returning(run)) {
@@ -129,20 +132,21 @@ void tpcc_new_order(const struct tpcc_run *run) {
         insert_order(run);
         break;
     case NEW_ORDER:
-        r->stage = NEW_QUEUED;
-        insert(run, state->new_orders, tpcc_queue_key(a->district, r->order), 0);
+        registers->stage = NEW_QUEUED;
+        insert(run, state->new_orders, tpcc_queue_key(arguments->district, registers->order), 0);
         break;
     case NEW_QUEUED:
-        r->stage = NEW_LINE;
-        insert(run, state->customer_orders, tpcc_index_key(state, a->district, a->customer, r->order), r->order);
+        registers->stage = NEW_LINE;
+        insert(run, state->customer_orders,
+               tpcc_index_key(state, arguments->district, arguments->customer, registers->order), registers->order);
         break;
     case NEW_LINE: read_item(run); break;
     case NEW_ITEM: read_stock(run); break;
     case NEW_STOCK:
-        r->seen = reply_value(run->reply);
-        r->stage = NEW_STOCKED;
+        registers->seen = reply_value(run->reply);
+        registers->stage = NEW_STOCKED;
         step_update(run->step, state->stock, stock_key(run), VALUE_SET,
-                    r->seen + TPCC_LINE_ONE + line_of(run)->quantity);
+                    registers->seen + TPCC_LINE_ONE + line_of(run)->quantity);
         break;
     case NEW_STOCKED: insert_line(run); break;
     }
@@ -169,18 +173,18 @@ enum delivery_stage {
 };
 
 static int64_t delivery_district(const struct tpcc_run *run) {
-    return (int64_t)run->a->warehouse * TPCC_DISTRICTS + run->r->at;
+    return (int64_t)run->arguments->warehouse * TPCC_DISTRICTS + run->registers->at;
 }
 
 static void find_oldest(const struct tpcc_run *run) {
-    if (run->r->at == TPCC_DISTRICTS) {
+    if (run->registers->at == TPCC_DISTRICTS) {
         step_end_commit(run->step);
         return;
     }
 
     int64_t district = delivery_district(run);
     bool returning = is_returning(run);
-    run->r->stage = DELIVERY_FOUND;
+    run->registers->stage = DELIVERY_FOUND;
     *run->step = (struct step){.kind = returning ? STEP_DELETE : STEP_SELECT,
                                .locking = locking_of(run),
                                .table = run->state->new_orders,
@@ -191,17 +195,17 @@ static void find_oldest(const struct tpcc_run *run) {
 }
 
 static void next_district(const struct tpcc_run *run) {
-    run->r->at++;
+    run->registers->at++;
     find_oldest(run);
 }
 
 static void read_order(const struct tpcc_run *run) {
-    int64_t key = tpcc_order_key(run->state, delivery_district(run), run->r->order);
+    int64_t key = tpcc_order_key(run->state, delivery_district(run), run->registers->order);
     if (is_returning(run)) {
-        run->r->stage = DELIVERY_CARRIER;
-        step_update(run->step, run->state->orders, key, VALUE_ADD, run->a->carrier);
+        run->registers->stage = DELIVERY_CARRIER;
+        step_update(run->step, run->state->orders, key, VALUE_ADD, run->arguments->carrier);
     } else {
-        run->r->stage = DELIVERY_ORDER;
+        run->registers->stage = DELIVERY_ORDER;
         step_select(run->step, run->state->orders, key, locking_of(run));
     }
 }
@@ -212,13 +216,13 @@ static void find_and_delete(const struct tpcc_run *run) {
         return;
     }
 
-    run->r->order = run->reply->rows[0].key - tpcc_queue_key(delivery_district(run), 0);
+    run->registers->order = run->reply->rows[0].key - tpcc_queue_key(delivery_district(run), 0);
     if (is_returning(run)) {
         read_order(run);
         return;
     }
 
-    run->r->stage = DELIVERY_DELETED;
+    run->registers->stage = DELIVERY_DELETED;
     *run->step = (struct step){.kind = STEP_DELETE,
                                .table = run->state->new_orders,
                                .first = run->reply->rows[0].key,
@@ -226,18 +230,19 @@ static void find_and_delete(const struct tpcc_run *run) {
 }
 
 static void take_customer(const struct tpcc_run *run) {
-    run->r->customer = (uint32_t)tpcc_order_customer(run->state, run->r->order, reply_value(run->reply));
+    run->registers->customer =
+        (uint32_t)tpcc_order_customer(run->state, run->registers->order, reply_value(run->reply));
 }
 
 static void deliver_lines(const struct tpcc_run *run) {
-    int64_t first = tpcc_line_key(run->state, delivery_district(run), run->r->order, 0);
-    run->r->stage = DELIVERY_LINES;
+    int64_t first = tpcc_line_key(run->state, delivery_district(run), run->registers->order, 0);
+    run->registers->stage = DELIVERY_LINES;
     *run->step = (struct step){.kind = STEP_UPDATE,
                                .value = VALUE_ADD,
                                .operand = 1,
                                .table = run->state->order_lines,
                                .first = first,
-                               .last = first + tpcc_last_line(run->state, run->r->order),
+                               .last = first + tpcc_last_line(run->state, run->registers->order),
                                .scan = true};
 }
 
@@ -245,21 +250,21 @@ static void credit_customer(const struct tpcc_run *run) {
     int64_t amount = 0;
     for (int64_t i = 0; i < run->reply->count; i++) {
         const struct reply_row *row = &run->reply->rows[i];
-        amount += tpcc_line_amount(run->state, run->r->order, row->key, row->value);
+        amount += tpcc_line_amount(run->state, run->registers->order, row->key, row->value);
     }
-    run->r->credited += amount;
-    run->r->deliveries++;
+    run->registers->credited += amount;
+    run->registers->deliveries++;
 
-    int64_t key = tpcc_customer_key(run->state, delivery_district(run), run->r->customer);
-    run->r->stage = DELIVERY_BEGIN;
+    int64_t key = tpcc_customer_key(run->state, delivery_district(run), run->registers->customer);
+    run->registers->stage = DELIVERY_BEGIN;
     step_update(run->step, run->state->customer, key, VALUE_ADD, amount);
-    run->r->at++;
-    run->step->last_lock = run->r->at == TPCC_DISTRICTS;
+    run->registers->at++;
+    run->step->last_lock = run->registers->at == TPCC_DISTRICTS;
 }
 
 void tpcc_delivery(const struct tpcc_run *run) {
-    struct tpcc_registers *r = run->r;
-    switch ((enum delivery_stage)r->stage) {
+    struct tpcc_registers *registers = run->registers;
+    switch ((enum delivery_stage)registers->stage) {
     case DELIVERY_BEGIN: find_oldest(run); break;
     case DELIVERY_FOUND: find_and_delete(run); break;
     case DELIVERY_DELETED:
@@ -274,10 +279,10 @@ void tpcc_delivery(const struct tpcc_run *run) {
             next_district(run);
             break;
         }
-        r->stage = DELIVERY_CARRIER;
+        registers->stage = DELIVERY_CARRIER;
         take_customer(run);
-        step_update(run->step, run->state->orders, tpcc_order_key(run->state, delivery_district(run), r->order),
-                    VALUE_ADD, run->a->carrier);
+        step_update(run->step, run->state->orders, tpcc_order_key(run->state, delivery_district(run), registers->order),
+                    VALUE_ADD, run->arguments->carrier);
         break;
     case DELIVERY_CARRIER:
         if (run->reply->count == 0) {

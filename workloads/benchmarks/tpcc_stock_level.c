@@ -14,52 +14,52 @@
 
 enum stock_stage { STOCK_BEGIN, STOCK_DISTRICT, STOCK_OLD, STOCK_LINES, STOCK_READ };
 
-static int64_t first_order(const struct tpcc_registers *r) {
-    return r->order > TPCC_LEVEL_ORDERS ? r->order - TPCC_LEVEL_ORDERS : 1;
+static int64_t first_order(const struct tpcc_registers *registers) {
+    return registers->order > TPCC_LEVEL_ORDERS ? registers->order - TPCC_LEVEL_ORDERS : 1;
 }
 
 /* Scans the lines of the orders first .. last. The range must not mix initial and new orders, whose keys are far
  * apart. */
 static void read_lines(const struct tpcc_run *run, int64_t first, int64_t last) {
-    *run->step =
-        (struct step){.kind = STEP_SELECT,
-                      .table = run->state->order_lines,
-                      .first = tpcc_line_key(run->state, run->a->district, first, 0),
-                      .last = tpcc_line_key(run->state, run->a->district, last, 0) + tpcc_last_line(run->state, last),
-                      .scan = true};
+    *run->step = (struct step){.kind = STEP_SELECT,
+                               .table = run->state->order_lines,
+                               .first = tpcc_line_key(run->state, run->arguments->district, first, 0),
+                               .last = tpcc_line_key(run->state, run->arguments->district, last, 0) +
+                                       tpcc_last_line(run->state, last),
+                               .scan = true};
 }
 
 static void read_new_lines(const struct tpcc_run *run) {
-    int64_t first = first_order(run->r);
+    int64_t first = first_order(run->registers);
     int64_t first_new = run->state->customers + 1;
-    run->r->stage = STOCK_LINES;
-    read_lines(run, MAX(first, first_new), run->r->order - 1);
+    run->registers->stage = STOCK_LINES;
+    read_lines(run, MAX(first, first_new), run->registers->order - 1);
 }
 
 static void read_old_lines(const struct tpcc_run *run) {
-    run->r->order = tpcc_next_order(reply_value(run->reply));
-    int64_t first = first_order(run->r);
-    int64_t last = run->r->order - 1;
+    run->registers->order = tpcc_next_order(reply_value(run->reply));
+    int64_t first = first_order(run->registers);
+    int64_t last = run->registers->order - 1;
     int64_t last_loaded = run->state->customers;
 
     if (first > last_loaded) {
         read_new_lines(run);
     } else if (last > last_loaded) {
-        run->r->stage = STOCK_OLD;
+        run->registers->stage = STOCK_OLD;
         read_lines(run, first, last_loaded);
     } else {
-        run->r->stage = STOCK_LINES;
+        run->registers->stage = STOCK_LINES;
         read_lines(run, first, last);
     }
 }
 
 static void note_sold(const struct tpcc_run *run) {
-    struct tpcc_registers *r = run->r;
+    struct tpcc_registers *registers = run->registers;
     for (int64_t i = 0; i < run->reply->count; i++) {
         const struct reply_row *row = &run->reply->rows[i];
         int64_t item = tpcc_line_item(run->state, row->key, row->value);
-        CHECK(r->sold_count < TPCC_SOLD_MAX);
-        r->sold[r->sold_count++] = tpcc_stock_key(run->state, run->a->warehouse, item);
+        CHECK(registers->sold_count < TPCC_SOLD_MAX);
+        registers->sold[registers->sold_count++] = tpcc_stock_key(run->state, run->arguments->warehouse, item);
     }
 }
 
@@ -91,37 +91,37 @@ static uint16_t remove_duplicates(int64_t *keys, int count) {
 }
 
 static void read_stock(const struct tpcc_run *run) {
-    struct tpcc_registers *r = run->r;
-    sort_keys(r->sold, r->sold_count);
-    r->sold_count = remove_duplicates(r->sold, r->sold_count);
-    if (r->sold_count == 0) {
+    struct tpcc_registers *registers = run->registers;
+    sort_keys(registers->sold, registers->sold_count);
+    registers->sold_count = remove_duplicates(registers->sold, registers->sold_count);
+    if (registers->sold_count == 0) {
         step_end_commit(run->step);
         return;
     }
 
-    r->stage = STOCK_READ;
-    r->extra = (struct step_extra){.keys = r->sold, .key_count = r->sold_count};
-    step_select(run->step, run->state->stock, r->sold[0], LOCKING_NONE);
-    run->step->extra = &r->extra;
+    registers->stage = STOCK_READ;
+    registers->extra = (struct step_extra){.keys = registers->sold, .key_count = registers->sold_count};
+    step_select(run->step, run->state->stock, registers->sold[0], LOCKING_NONE);
+    run->step->extra = &registers->extra;
     run->step->last_lock = true;
 }
 
 static void count_low(const struct tpcc_run *run) {
     for (int64_t i = 0; i < run->reply->count; i++) {
         const struct reply_row *row = &run->reply->rows[i];
-        if (tpcc_quantity(row->key, row->value) < run->a->threshold) {
-            run->r->low++;
+        if (tpcc_quantity(row->key, row->value) < run->arguments->threshold) {
+            run->registers->low++;
         }
     }
     step_end_commit(run->step);
 }
 
 void tpcc_stock_level(const struct tpcc_run *run) {
-    struct tpcc_registers *r = run->r;
-    switch ((enum stock_stage)r->stage) {
+    struct tpcc_registers *registers = run->registers;
+    switch ((enum stock_stage)registers->stage) {
     case STOCK_BEGIN:
-        r->stage = STOCK_DISTRICT;
-        step_select(run->step, run->state->district, tpcc_district_key(run->a->district), LOCKING_NONE);
+        registers->stage = STOCK_DISTRICT;
+        step_select(run->step, run->state->district, tpcc_district_key(run->arguments->district), LOCKING_NONE);
         break;
     case STOCK_DISTRICT: read_old_lines(run); break;
     case STOCK_OLD:

@@ -80,7 +80,7 @@ static const char *const update_names[] = {"increment", "read_write", "blind", N
 static const char *const order_names[] = {"random", "by_key", NULL};
 
 #define FIELD(field) offsetof(struct ycsb_options, field)
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"rows", OPTION_COUNT, FIELD(rows), "100000", 1, PROGRAM_ROWS_MAX, NULL, 0, "number of rows at the start"},
     {"requests", OPTION_COUNT, FIELD(requests), "16", 1, REQUESTS_MAX, NULL, 0,
      "number of requests (reads, updates, scans and inserts) per transaction"},
@@ -104,16 +104,16 @@ static const struct option options[] = {
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct ycsb_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct ycsb_options);
 
-static bool ycsb_check(const void *values, struct text *error) {
-    const struct ycsb_options *o = values;
-    if (o->distinct && o->requests > o->rows) {
-        text_add(error, "requests = %" PRId64 " is more than rows = %" PRId64 ", but distinct = yes", o->requests,
-                 o->rows);
+static bool ycsb_check(const void *raw_options, struct text *error) {
+    const struct ycsb_options *options = raw_options;
+    if (options->distinct && options->requests > options->rows) {
+        text_add(error, "requests = %" PRId64 " is more than rows = %" PRId64 ", but distinct = yes", options->requests,
+                 options->rows);
         return false;
     }
-    if (o->scan_fraction + o->insert_fraction > 1) {
+    if (options->scan_fraction + options->insert_fraction > 1) {
         text_add(error, "scan_fraction and insert_fraction are more than 100%% together");
         return false;
     }
@@ -121,29 +121,29 @@ static bool ycsb_check(const void *values, struct text *error) {
 }
 
 /* Without scans, the array `lengths` is not needed. */
-static size_t ycsb_arguments_used(const void *values) {
-    const struct ycsb_options *o = values;
-    if (o->scan_fraction > 0) {
+static size_t ycsb_arguments_used(const void *raw_options) {
+    const struct ycsb_options *options = raw_options;
+    if (options->scan_fraction > 0) {
         return sizeof(struct ycsb_arguments);
     }
-    return offsetof(struct ycsb_arguments, requests) + ((size_t)o->requests + 1) * sizeof(uint32_t);
+    return offsetof(struct ycsb_arguments, requests) + ((size_t)options->requests + 1) * sizeof(uint32_t);
 }
 
-static void ycsb_load(void *memory, const void *values, struct store *store, struct stream *stream) {
+static void ycsb_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)stream;
-    struct ycsb_state *state = memory;
-    state->options = *(const struct ycsb_options *)values;
+    struct ycsb_state *state = raw_state;
+    state->options = *(const struct ycsb_options *)raw_options;
 
     int64_t rows = state->options.rows;
     state->usertable = store_add_table(store, "usertable", PROGRAM_FIRST_KEY, rows, 0, /* absent */ false);
     state->next_key = PROGRAM_FIRST_KEY + rows;
     zipf_init(&state->zipf, (uint64_t)rows, state->options.theta);
 
-    const struct ycsb_options *o = &state->options;
-    state->last_plain = o->update == UPDATE_INCREMENT ? KIND_UPDATE : KIND_READ;
-    state->limits = (struct kind_limits){.scan = chance_limit(o->scan_fraction),
-                                         .insert = chance_limit(o->scan_fraction + o->insert_fraction),
-                                         .read = chance_limit(o->read_fraction)};
+    const struct ycsb_options *options = &state->options;
+    state->last_plain = options->update == UPDATE_INCREMENT ? KIND_UPDATE : KIND_READ;
+    state->limits = (struct kind_limits){.scan = chance_limit(options->scan_fraction),
+                                         .insert = chance_limit(options->scan_fraction + options->insert_fraction),
+                                         .read = chance_limit(options->read_fraction)};
 }
 
 /* ---- Drawing ---- */
@@ -182,15 +182,15 @@ static void sort_requests(uint32_t *requests, size_t count) {
 static enum kind request_kind(uint32_t request) { return (enum kind)(request & KIND_MASK); }
 static int64_t request_key(uint32_t request) { return request >> KIND_BITS; }
 
-static void draw_requests(const struct ycsb_state *state, struct stream *stream, struct ycsb_arguments *a) {
-    const struct ycsb_options *o = &state->options;
+static void draw_requests(const struct ycsb_state *state, struct stream *stream, struct ycsb_arguments *arguments) {
+    const struct ycsb_options *options = &state->options;
     const struct table *usertable = state->usertable;
     const struct kind_limits limits = state->limits;
-    size_t count = (size_t)o->requests;
+    size_t count = (size_t)options->requests;
 
     uint64_t ranks[REQUESTS_MAX];
     draw_ranks(state, stream, ranks, count);
-    a->rollback = stream_chance(stream, o->rollback);
+    arguments->rollback = stream_chance(stream, options->rollback);
 
     struct stream local = *stream; /* a local copy can stay in CPU registers */
     uint32_t updates = 0, inserts = 0;
@@ -198,7 +198,7 @@ static void draw_requests(const struct ycsb_state *state, struct stream *stream,
         enum kind kind = draw_kind(&limits, &local);
         store_prefetch_dense(usertable, ranks[i]);
         uint32_t request = (uint32_t)(ranks[i] + PROGRAM_FIRST_KEY) << KIND_BITS | kind;
-        a->requests[i] = kind == KIND_INSERT ? INSERT_REQUEST : request;
+        arguments->requests[i] = kind == KIND_INSERT ? INSERT_REQUEST : request;
 
         /* No branch here: the CPU cannot predict a random choice. */
         updates += kind == KIND_UPDATE ? 1 : 0;
@@ -206,30 +206,30 @@ static void draw_requests(const struct ycsb_state *state, struct stream *stream,
     }
     *stream = local;
 
-    a->requests[count] = NO_REQUEST;
-    a->updates = (uint16_t)updates;
-    a->inserts = (uint16_t)inserts;
+    arguments->requests[count] = NO_REQUEST;
+    arguments->updates = (uint16_t)updates;
+    arguments->inserts = (uint16_t)inserts;
 }
 
 /* Draws the scan lengths last, because their number depends on scan_fraction. */
-static void ycsb_draw(void *memory, const struct draw *draw, void *values) {
-    const struct ycsb_state *state = memory;
-    const struct ycsb_options *o = &state->options;
-    struct ycsb_arguments *a = values;
-    size_t count = (size_t)o->requests;
+static void ycsb_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    const struct ycsb_state *state = raw_state;
+    const struct ycsb_options *options = &state->options;
+    struct ycsb_arguments *arguments = raw_arguments;
+    size_t count = (size_t)options->requests;
 
-    draw_requests(state, draw->stream, a);
-    a->blind_value = (int64_t)draw->number;
-    if (o->order == ORDER_BY_KEY) {
-        sort_requests(a->requests, count);
+    draw_requests(state, draw->stream, arguments);
+    arguments->blind_value = (int64_t)draw->number;
+    if (options->order == ORDER_BY_KEY) {
+        sort_requests(arguments->requests, count);
     }
 
-    if (o->scan_fraction == 0) {
+    if (options->scan_fraction == 0) {
         return;
     }
     for (size_t i = 0; i < count; i++) {
-        if (request_kind(a->requests[i]) == KIND_SCAN) {
-            a->lengths[i] = (uint16_t)(1 + stream_below(draw->stream, (uint64_t)o->scan_length));
+        if (request_kind(arguments->requests[i]) == KIND_SCAN) {
+            arguments->lengths[i] = (uint16_t)(1 + stream_below(draw->stream, (uint64_t)options->scan_length));
         }
     }
 }
@@ -237,80 +237,82 @@ static void ycsb_draw(void *memory, const struct draw *draw, void *values) {
 /* ---- Running ---- */
 
 /* Prefetches the requests' rows. The placeholder key of an insert lies outside the initial rows. */
-static void ycsb_prefetch(const void *memory, const void *values) {
-    const struct ycsb_state *state = memory;
-    const uint32_t *request = ((const struct ycsb_arguments *)values)->requests;
+static void ycsb_prefetch(const void *raw_state, const void *raw_arguments) {
+    const struct ycsb_state *state = raw_state;
+    const uint32_t *request = ((const struct ycsb_arguments *)raw_arguments)->requests;
     for (; *request != NO_REQUEST; request++) {
         store_prefetch_next(state->usertable, request_key(*request));
     }
 }
 
-static inline void finish_request(const struct ycsb_arguments *a, struct ycsb_registers *r, struct step *step) {
-    r->request++;
-    uint32_t next = a->requests[r->request];
+static inline void finish_request(const struct ycsb_arguments *arguments, struct ycsb_registers *registers,
+                                  struct step *step) {
+    registers->request++;
+    uint32_t next = arguments->requests[registers->request];
     step->last_lock = next == NO_REQUEST;
     step->next_key = (uint32_t)request_key(next);
 }
 
-static void begin_range_or_insert(struct ycsb_state *state, const struct ycsb_arguments *a, struct ycsb_registers *r,
-                                  struct step *step) {
-    int64_t key = request_key(a->requests[r->request]);
-    if (request_kind(a->requests[r->request]) == KIND_SCAN) {
+static void begin_range_or_insert(struct ycsb_state *state, const struct ycsb_arguments *arguments,
+                                  struct ycsb_registers *registers, struct step *step) {
+    int64_t key = request_key(arguments->requests[registers->request]);
+    if (request_kind(arguments->requests[registers->request]) == KIND_SCAN) {
         step_select(step, state->usertable, key, LOCKING_NONE);
         step->scan = true;
-        step->last = key + a->lengths[r->request] - 1;
+        step->last = key + arguments->lengths[registers->request] - 1;
     } else {
         step_update(step, state->usertable, state->next_key++, VALUE_SET, 0);
         step->kind = STEP_INSERT;
     }
-    finish_request(a, r, step);
+    finish_request(arguments, registers, step);
 }
 
 /* Fills the next step of an update with update = read_write or blind. */
-static void next_of_update(const struct ycsb_state *state, const struct ycsb_arguments *a, struct ycsb_registers *r,
-                           const struct reply *reply, struct step *step) {
-    int64_t key = request_key(a->requests[r->request]);
-    if (r->stage == STAGE_SEEN) {
-        r->seen = reply_value(reply);
-        r->stage = STAGE_REQUEST;
-        step_update(step, state->usertable, key, VALUE_SET, r->seen + 1);
-        finish_request(a, r, step);
+static void next_of_update(const struct ycsb_state *state, const struct ycsb_arguments *arguments,
+                           struct ycsb_registers *registers, const struct reply *reply, struct step *step) {
+    int64_t key = request_key(arguments->requests[registers->request]);
+    if (registers->stage == STAGE_SEEN) {
+        registers->seen = reply_value(reply);
+        registers->stage = STAGE_REQUEST;
+        step_update(step, state->usertable, key, VALUE_SET, registers->seen + 1);
+        finish_request(arguments, registers, step);
     } else if (state->options.update == UPDATE_BLIND) {
-        step_update(step, state->usertable, key, VALUE_SET, a->blind_value);
-        finish_request(a, r, step);
+        step_update(step, state->usertable, key, VALUE_SET, arguments->blind_value);
+        finish_request(arguments, registers, step);
     } else {
         step_select(step, state->usertable, key, LOCKING_NONE);
-        r->stage = STAGE_SEEN;
+        registers->stage = STAGE_SEEN;
     }
 }
 
-static void ycsb_next(void *memory, const void *values, void *registers, const struct reply *reply, struct step *step) {
-    struct ycsb_state *state = memory;
-    const struct ycsb_arguments *a = values;
-    struct ycsb_registers *r = registers;
+static void ycsb_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
+                      struct step *step) {
+    struct ycsb_state *state = raw_state;
+    const struct ycsb_arguments *arguments = raw_arguments;
+    struct ycsb_registers *registers = raw_registers;
     struct table *usertable = state->usertable;
-    uint32_t request = a->requests[r->request];
+    uint32_t request = arguments->requests[registers->request];
     enum kind kind = request_kind(request);
 
     if (__builtin_expect(reply->status == REPLY_ERROR, 0)) {
         step_end_rollback(step);
     } else if (__builtin_expect(request == NO_REQUEST, 0)) {
-        step_end(step, a->rollback);
+        step_end(step, arguments->rollback);
     } else if (__builtin_expect(kind <= state->last_plain, 1)) {
         step_read_or_increment(step, usertable, request_key(request), kind == KIND_UPDATE);
-        finish_request(a, r, step);
+        finish_request(arguments, registers, step);
     } else if (kind == KIND_UPDATE) {
-        next_of_update(state, a, r, reply, step);
+        next_of_update(state, arguments, registers, reply, step);
     } else {
-        begin_range_or_insert(state, a, r, step);
+        begin_range_or_insert(state, arguments, registers, step);
     }
 }
 
 /* A list of plain accesses exists only if all requests are reads or increments of distinct rows. */
-static void ycsb_lists(const void *memory, struct plain_list *list) {
-    const struct ycsb_state *state = memory;
-    const struct ycsb_options *o = &state->options;
-    if (o->distinct && state->last_plain == KIND_UPDATE && state->limits.insert == 0) {
+static void ycsb_lists(const void *raw_state, struct plain_list *list) {
+    const struct ycsb_state *state = raw_state;
+    const struct ycsb_options *options = &state->options;
+    if (options->distinct && state->last_plain == KIND_UPDATE && state->limits.insert == 0) {
         *list = (struct plain_list){.table = state->usertable,
                                     .accesses_at = offsetof(struct ycsb_arguments, requests),
                                     .position_at = offsetof(struct ycsb_registers, request),
@@ -319,54 +321,55 @@ static void ycsb_lists(const void *memory, struct plain_list *list) {
 }
 
 /* Counts the rows of the unfinished requests. A scan counts as all keys of its range. */
-static uint64_t ycsb_remaining(const void *memory, const void *values, const void *registers) {
-    const struct ycsb_state *state = memory;
-    const struct ycsb_arguments *a = values;
-    const struct ycsb_registers *r = registers;
+static uint64_t ycsb_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    const struct ycsb_state *state = raw_state;
+    const struct ycsb_arguments *arguments = raw_arguments;
+    const struct ycsb_registers *registers = raw_registers;
     uint64_t rows = 0;
-    for (int64_t i = r->request; i < state->options.requests; i++) {
-        rows += request_kind(a->requests[i]) == KIND_SCAN ? a->lengths[i] : 1;
+    for (int64_t i = registers->request; i < state->options.requests; i++) {
+        rows += request_kind(arguments->requests[i]) == KIND_SCAN ? arguments->lengths[i] : 1;
     }
     return rows;
 }
 
-static bool ycsb_writes_again(const void *memory, const void *values, const void *registers, const struct table *table,
-                              int64_t key) {
+static bool ycsb_writes_again(const void *raw_state, const void *raw_arguments, const void *raw_registers,
+                              const struct table *table, int64_t key) {
     (void)table;
-    const struct ycsb_options *o = &((const struct ycsb_state *)memory)->options;
-    const struct ycsb_arguments *a = values;
-    const struct ycsb_registers *r = registers;
-    if (o->distinct) {
+    const struct ycsb_options *options = &((const struct ycsb_state *)raw_state)->options;
+    const struct ycsb_arguments *arguments = raw_arguments;
+    const struct ycsb_registers *registers = raw_registers;
+    if (options->distinct) {
         return false;
     }
 
-    for (int64_t i = r->request; i < o->requests; i++) {
-        if (request_kind(a->requests[i]) == KIND_UPDATE && request_key(a->requests[i]) == key) {
+    for (int64_t i = registers->request; i < options->requests; i++) {
+        if (request_kind(arguments->requests[i]) == KIND_UPDATE && request_key(arguments->requests[i]) == key) {
             return true;
         }
     }
     return false;
 }
 
-static bool ycsb_has_footprints(const void *values) {
-    return ((const struct ycsb_options *)values)->insert_fraction == 0;
+static bool ycsb_has_footprints(const void *raw_options) {
+    return ((const struct ycsb_options *)raw_options)->insert_fraction == 0;
 }
 
 /* A transaction with an insert has no footprint, because the insert gets its key only when it runs. */
-static size_t ycsb_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
-    const struct ycsb_state *state = memory;
-    const struct ycsb_arguments *a = values;
+static size_t ycsb_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out,
+                             size_t capacity) {
+    const struct ycsb_state *state = raw_state;
+    const struct ycsb_arguments *arguments = raw_arguments;
 
-    struct footprint footprint = {.items = out, .capacity = most};
+    struct footprint footprint = {.items = out, .capacity = capacity};
     for (int64_t i = 0; i < state->options.requests; i++) {
-        struct footprint_item item = {.table = state->usertable, .key = request_key(a->requests[i])};
+        struct footprint_item item = {.table = state->usertable, .key = request_key(arguments->requests[i])};
         item.last = item.key;
-        switch (request_kind(a->requests[i])) {
+        switch (request_kind(arguments->requests[i])) {
         case KIND_READ: break;
         case KIND_UPDATE: item.use = FOOTPRINT_WRITE; break;
         case KIND_SCAN:
             item.scan = true;
-            item.last += a->lengths[i] - 1;
+            item.last += arguments->lengths[i] - 1;
             break;
         case KIND_INSERT: return FOOTPRINT_UNKNOWN;
         }
@@ -375,26 +378,27 @@ static size_t ycsb_footprint(const void *memory, const void *values, struct foot
     return footprint.count;
 }
 
-static void ycsb_committed(void *memory, const void *values, const void *registers) {
-    (void)registers;
-    struct ycsb_state *state = memory;
-    const struct ycsb_arguments *a = values;
-    state->updates += a->updates;
-    state->inserts += a->inserts;
+static void ycsb_committed(void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    (void)raw_registers;
+    struct ycsb_state *state = raw_state;
+    const struct ycsb_arguments *arguments = raw_arguments;
+    state->updates += arguments->updates;
+    state->inserts += arguments->inserts;
 }
 
-static void ycsb_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
+static void ycsb_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
     (void)store;
-    const struct ycsb_state *state = memory;
-    const struct ycsb_options *o = &state->options;
+    const struct ycsb_state *state = raw_state;
+    const struct ycsb_options *options = &state->options;
 
     audit->verdict = AUDIT_OK;
     audit->level = LEVEL_RC;
-    if (o->update != UPDATE_BLIND) {
-        audit_increments(audit, state->usertable, state->updates, o->update == UPDATE_INCREMENT ? LEVEL_RC : LEVEL_SI);
+    if (options->update != UPDATE_BLIND) {
+        audit_increments(audit, state->usertable, state->updates,
+                         options->update == UPDATE_INCREMENT ? LEVEL_RC : LEVEL_SI);
     }
 
-    int64_t expected = o->rows + (int64_t)state->inserts;
+    int64_t expected = options->rows + (int64_t)state->inserts;
     int64_t rows = state->usertable->committed_rows;
     if (rows != expected) {
         audit->verdict = AUDIT_BROKEN;

@@ -11,7 +11,8 @@ struct extremes {
     bool any;
 };
 
-static void note(struct extremes *extremes, const struct table *table, const struct record *record, int64_t key) {
+static void include_record(struct extremes *extremes, const struct table *table, const struct record *record,
+                           int64_t key) {
     int64_t value;
     if (store_committed_value(table, record, key, &value)) {
         extremes->min = MIN(extremes->min, value);
@@ -23,12 +24,12 @@ static void note(struct extremes *extremes, const struct table *table, const str
 static struct extremes find_extremes(const struct table *table) {
     struct extremes extremes = {.min = INT64_MAX, .max = INT64_MIN};
     for (int64_t i = 0; i < table->rows; i++) {
-        note(&extremes, table, dense_record(table, table->first_key + i), table->first_key + i);
+        include_record(&extremes, table, dense_record(table, table->first_key + i), table->first_key + i);
     }
 
     struct key_node *node = table->sparse != NULL ? key_order_from(table->sparse, INT64_MIN) : NULL;
     for (; node != NULL; node = node->links.next) {
-        note(&extremes, table, key_node_record(node), node->key);
+        include_record(&extremes, table, key_node_record(node), node->key);
     }
     return extremes;
 }
@@ -48,8 +49,8 @@ static bool measure(const struct table *table, enum mix_measure what, int64_t *v
     return extremes.any;
 }
 
-static void judge(const struct mix_invariant *invariant, const struct store *store, const uint64_t *commits,
-                  struct workload_audit *audit) {
+static void check_invariant(const struct mix_invariant *invariant, const struct store *store, const uint64_t *commits,
+                            struct workload_audit *audit) {
     int64_t total = 0;
     for (size_t i = 0; i < invariant->term_count; i++) {
         const struct mix_invariant_term *term = &invariant->terms[i];
@@ -76,6 +77,6 @@ void mix_audit(const struct mix *mix, const struct store *store, const uint64_t 
     audit->verdict = mix->invariants.count > 0 ? AUDIT_OK : AUDIT_NONE;
     audit->level = mix->level;
     for (size_t i = 0; i < mix->invariants.count; i++) {
-        judge(&mix->invariants.items[i], store, commits, audit);
+        check_invariant(&mix->invariants.items[i], store, commits, audit);
     }
 }

@@ -340,8 +340,8 @@ bool mix_sees_predicate(struct mix_reader *reader) {
 }
 
 /* Turns a test on the id into a bound of the scan. */
-static bool bound(struct mix_scope *scope, struct mix_instruction *statement, const struct mix_test *test,
-                  const char *at) {
+static bool set_bound(struct mix_scope *scope, struct mix_instruction *statement, const struct mix_test *test,
+                      const char *at) {
     struct mix_reader *reader = scope->reader;
     bool low = test->operator== CONDITION_GE || test->operator== CONDITION_EQ;
     bool high = test->operator== CONDITION_LE || test->operator== CONDITION_EQ;
@@ -388,7 +388,7 @@ static bool read_row_test(struct mix_scope *scope, struct mix_instruction *state
     }
 
     if (test.of_id && test.modulus == 0) {
-        return bound(scope, statement, &test, at);
+        return set_bound(scope, statement, &test, at);
     }
     if (statement->tests.count == MIX_ROW_TESTS_MAX) {
         return mix_fail(reader, at, "a statement has at most two tests besides bounds of the id");

@@ -27,13 +27,14 @@ static bool is_drawn(const struct mix_type *type, struct mix_sum sum) {
 
 bool mix_is_plannable(const struct mix_type *type) {
     for (size_t at = 0; at < type->program.count; at++) {
-        const struct mix_instruction *i = &type->program.items[at];
-        for (size_t k = 0; k < i->row_count; k++) {
-            if (!is_drawn(type, i->rows[k])) {
+        const struct mix_instruction *instruction = &type->program.items[at];
+        for (size_t k = 0; k < instruction->row_count; k++) {
+            if (!is_drawn(type, instruction->rows[k])) {
                 return false;
             }
         }
-        if (!is_drawn(type, i->source) || !is_drawn(type, i->low) || !is_drawn(type, i->high)) {
+        if (!is_drawn(type, instruction->source) || !is_drawn(type, instruction->low) ||
+            !is_drawn(type, instruction->high)) {
             return false;
         }
     }
@@ -79,24 +80,25 @@ static enum footprint_use use_of(const struct step *form) {
 }
 
 /* Adds a row to the footprint. Ignores ids below 1, because the running transaction skips them too. */
-static void add_row(struct footprint_builder *builder, const struct mix_instruction *i, struct mix_sum row,
+static void add_row(struct footprint_builder *builder, const struct mix_instruction *instruction, struct mix_sum row,
                     enum footprint_use use) {
     int64_t key = value_of(builder, row);
     if (key >= PROGRAM_FIRST_KEY) {
-        footprint_add_row(&builder->footprint, builder->tables[i->table], key, use);
+        footprint_add_row(&builder->footprint, builder->tables[instruction->table], key, use);
     }
 }
 
 /* Keeps the scan's condition only if it is a single test with a known value. Otherwise the whole range is listed. */
-static void add_range(struct footprint_builder *builder, const struct mix_instruction *i) {
-    struct footprint_item range = {.table = builder->tables[i->table], .use = use_of(&i->form), .scan = true};
-    const struct mix_table *table = &builder->mix->tables.items[i->table];
-    int64_t low = i->low.count > 0 ? value_of(builder, i->low) : PROGRAM_FIRST_KEY;
+static void add_range(struct footprint_builder *builder, const struct mix_instruction *instruction) {
+    struct footprint_item range = {
+        .table = builder->tables[instruction->table], .use = use_of(&instruction->form), .scan = true};
+    const struct mix_table *table = &builder->mix->tables.items[instruction->table];
+    int64_t low = instruction->low.count > 0 ? value_of(builder, instruction->low) : PROGRAM_FIRST_KEY;
     range.key = MAX(low, PROGRAM_FIRST_KEY);
-    range.last = i->high.count > 0 ? value_of(builder, i->high) : mix_last_id(table);
+    range.last = instruction->high.count > 0 ? value_of(builder, instruction->high) : mix_last_id(table);
 
-    if (i->tests.count == 1 && is_drawn(builder->type, i->tests.items[0].right)) {
-        const struct mix_test *test = &i->tests.items[0];
+    if (instruction->tests.count == 1 && is_drawn(builder->type, instruction->tests.items[0].right)) {
+        const struct mix_test *test = &instruction->tests.items[0];
         range.condition = (struct condition){.operator= test->operator,
                                              .of_id = test->of_id,
                                              .modulus = test->modulus,
@@ -108,34 +110,34 @@ static void add_range(struct footprint_builder *builder, const struct mix_instru
     }
 }
 
-static void add_statement(struct footprint_builder *builder, const struct mix_instruction *i) {
-    if (i->source.count > 0) {
-        add_row(builder, i, i->source, FOOTPRINT_READ);
+static void add_statement(struct footprint_builder *builder, const struct mix_instruction *instruction) {
+    if (instruction->source.count > 0) {
+        add_row(builder, instruction, instruction->source, FOOTPRINT_READ);
     }
-    for (size_t k = 0; k < i->row_count; k++) {
-        add_row(builder, i, i->rows[k], use_of(&i->form));
+    for (size_t k = 0; k < instruction->row_count; k++) {
+        add_row(builder, instruction, instruction->rows[k], use_of(&instruction->form));
     }
-    if (i->form.scan) {
-        add_range(builder, i);
+    if (instruction->form.scan) {
+        add_range(builder, instruction);
     }
 }
 
 size_t mix_list_footprint(const struct mix *mix, const struct mix_type *type, struct table *const *tables,
-                          const int64_t *values, struct footprint_item *out, size_t most) {
+                          const int64_t *values, struct footprint_item *out, size_t capacity) {
     struct footprint_builder builder = {.mix = mix, .type = type, .tables = tables, .values = values};
-    builder.footprint = (struct footprint){.items = out, .capacity = most};
+    builder.footprint = (struct footprint){.items = out, .capacity = capacity};
     if (!type->plannable) {
         return FOOTPRINT_UNKNOWN;
     }
 
     for (size_t at = 0; at < type->program.count; at++) {
-        const struct mix_instruction *i = &type->program.items[at];
-        if (i->code != MIX_STATEMENT) {
+        const struct mix_instruction *instruction = &type->program.items[at];
+        if (instruction->code != MIX_STATEMENT) {
             continue;
         }
-        uint32_t rounds = MAX(i->loop_count, 1);
+        uint32_t rounds = MAX(instruction->loop_count, 1);
         for (builder.round = 0; builder.round < rounds; builder.round++) {
-            add_statement(&builder, i);
+            add_statement(&builder, instruction);
         }
     }
     return builder.footprint.count;
@@ -156,23 +158,24 @@ static bool is_known(const struct footprint_builder *builder, struct mix_sum sum
 }
 
 /* Conditions are assumed to hold. A key or a range that depends on a value read is assumed to miss the row. */
-static bool may_write(const struct footprint_builder *builder, const struct mix_instruction *i,
+static bool may_write(const struct footprint_builder *builder, const struct mix_instruction *instruction,
                       const struct table *table, int64_t key) {
-    if (i->code != MIX_STATEMENT || i->form.kind == STEP_SELECT || builder->tables[i->table] != table) {
+    if (instruction->code != MIX_STATEMENT || instruction->form.kind == STEP_SELECT ||
+        builder->tables[instruction->table] != table) {
         return false;
     }
 
-    if (i->form.scan) {
-        if (!is_known(builder, i->low) || !is_known(builder, i->high)) {
+    if (instruction->form.scan) {
+        if (!is_known(builder, instruction->low) || !is_known(builder, instruction->high)) {
             return false;
         }
-        bool is_below = key < value_of(builder, i->low);
-        bool is_above = i->high.count > 0 && key > value_of(builder, i->high);
+        bool is_below = key < value_of(builder, instruction->low);
+        bool is_above = instruction->high.count > 0 && key > value_of(builder, instruction->high);
         return !is_below && !is_above;
     }
 
-    for (size_t k = 0; k < i->row_count; k++) {
-        if (is_known(builder, i->rows[k]) && value_of(builder, i->rows[k]) == key) {
+    for (size_t k = 0; k < instruction->row_count; k++) {
+        if (is_known(builder, instruction->rows[k]) && value_of(builder, instruction->rows[k]) == key) {
             return true;
         }
     }
@@ -194,38 +197,41 @@ static bool is_branch(enum mix_code code) { return code == MIX_IF || code == MIX
 static bool ends_transaction(enum mix_code code) { return code >= MIX_THEN; }
 
 /* Walks through the rest of the transaction, and through both sides of each later branch. */
-bool mix_writes_again(const void *memory, const void *values, const void *registers, const struct table *table,
-                      int64_t key) {
-    const struct mix_state *state = memory;
-    const struct mix_arguments *a = values;
-    const struct mix_registers *r = registers;
-    const struct mix_type *type = &state->mix->types.items[a->type];
-    struct footprint_builder builder = {
-        .type = type, .tables = state->tables, .values = a->values, .registers = r, .round = r->round};
+bool mix_writes_again(const void *raw_state, const void *raw_arguments, const void *raw_registers,
+                      const struct table *table, int64_t key) {
+    const struct mix_state *state = raw_state;
+    const struct mix_arguments *arguments = raw_arguments;
+    const struct mix_registers *registers = raw_registers;
+    const struct mix_type *type = &state->mix->types.items[arguments->type];
+    struct footprint_builder builder = {.type = type,
+                                        .tables = state->tables,
+                                        .values = arguments->values,
+                                        .registers = registers,
+                                        .round = registers->round};
 
-    uint32_t at = r->at;
+    uint32_t at = registers->at;
     uint32_t open_until = 0; /* the instructions before this one may be skipped by a branch */
     while (at < type->program.count) {
-        const struct mix_instruction *i = &type->program.items[at];
-        if (may_write(&builder, i, table, key)) {
+        const struct mix_instruction *instruction = &type->program.items[at];
+        if (may_write(&builder, instruction, table, key)) {
             return true;
         }
 
         bool is_certain = at >= open_until;
-        if (is_certain && ends_transaction(i->code)) {
+        if (is_certain && ends_transaction(instruction->code)) {
             return false;
         }
 
         /* The current statement has written its row, so its own `else` does not run. */
-        bool is_own_else = i->code == MIX_ELSE && at == r->at && builder.round == r->round;
-        bool is_certain_jump = i->code == MIX_JUMP && is_certain;
+        bool is_own_else = instruction->code == MIX_ELSE && at == registers->at && builder.round == registers->round;
+        bool is_certain_jump = instruction->code == MIX_JUMP && is_certain;
         if (is_own_else || is_certain_jump) {
-            at = i->target;
-        } else if (i->code == MIX_AGAIN) {
-            at = pass_loop_end(&builder, i, at);
+            at = instruction->target;
+        } else if (instruction->code == MIX_AGAIN) {
+            at = pass_loop_end(&builder, instruction, at);
         } else {
-            if (is_branch(i->code)) {
-                open_until = MAX(open_until, i->target);
+            if (is_branch(instruction->code)) {
+                open_until = MAX(open_until, instruction->target);
             }
             at++;
         }

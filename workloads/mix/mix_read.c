@@ -191,14 +191,15 @@ static void unknown_key(struct mix_reading *reading, size_t entry, const struct 
 
 /* Parses a section's options into `values`. The caller parses the options of type OPTION_TEXT. */
 static void read_options(struct mix_reading *reading, size_t header, const char *word, const struct option_table *table,
-                         void *values) {
-    options_default(table, values);
+                         void *raw_options) {
+    options_default(table, raw_options);
     for (size_t i = header + 1; i < section_end(reading, header); i++) {
         const struct option *option = mix_section_option(word, reading->entries[i].key);
         SCOPED_TEXT(error);
         if (option == NULL) {
             unknown_key(reading, i, table);
-        } else if (option->type != OPTION_TEXT && !option_parse(option, reading->entries[i].value, values, &error)) {
+        } else if (option->type != OPTION_TEXT &&
+                   !option_parse(option, reading->entries[i].value, raw_options, &error)) {
             struct mix_reader *reader = open_entry(reading, i);
             mix_fail(reader, reader->text, "%s: %s", option->name, text_string(&error));
         }
@@ -337,14 +338,14 @@ static void read_type(struct mix_reading *reading, size_t header, const char *na
     check_declaration(reading, header, type);
 
     mix->value_count += type->value_count;
-    mix->most_values = MAX(mix->most_values, type->value_count);
-    mix->most_seen = MAX(mix->most_seen, type->seen_count);
+    mix->value_count_max = MAX(mix->value_count_max, type->value_count);
+    mix->seen_count_max = MAX(mix->seen_count_max, type->seen_count);
     mix->weight += type->weight;
 }
 
 /* ---- Invariants ---- */
 
-static bool type_name(struct mix_reader *reader, int *type) {
+static bool read_type_name(struct mix_reader *reader, int *type) {
     char name[MIX_NAME_MAX + 1], suggestion[SUGGESTION_BYTES];
     const char *names[MIX_TYPES_MAX];
     size_t count = reader->mix->types.count;
@@ -367,7 +368,7 @@ static bool type_name(struct mix_reader *reader, int *type) {
 
 static bool read_measured_name(struct mix_reader *reader, struct mix_invariant_term *term) {
     if (term->measure == MIX_COMMITS) {
-        return type_name(reader, &term->of);
+        return read_type_name(reader, &term->of);
     }
     return mix_table_name(reader, &term->of);
 }
@@ -477,8 +478,8 @@ static void each_section(struct mix_reading *reading, const char *word,
     }
 }
 
-static void complain(struct mix_reading *reading, const char *sentence) {
-    reading->reader.complained = true;
+static void fail_without_entry(struct mix_reading *reading, const char *sentence) {
+    reading->reader.has_errors = true;
     reading->reader.faults->add(reading->reader.faults->context, WORKLOAD_NO_ENTRY, WORKLOAD_WHOLE, sentence);
 }
 
@@ -496,11 +497,11 @@ struct mix *mix_read(const struct workload_entry *entries, size_t count, const s
     }
 
     if (mix->types.count == 0) {
-        complain(&reading, "the workload mix needs a section [transaction NAME]");
-    } else if (mix->weight <= 0 && !reading.reader.complained) {
-        complain(&reading, "all transactions have the weight 0 or a start time (`at`)");
+        fail_without_entry(&reading, "the workload mix needs a section [transaction NAME]");
+    } else if (mix->weight <= 0 && !reading.reader.has_errors) {
+        fail_without_entry(&reading, "all transactions have the weight 0 or a start time (`at`)");
     }
-    if (reading.reader.complained) {
+    if (reading.reader.has_errors) {
         mix_free(mix);
         return NULL;
     }

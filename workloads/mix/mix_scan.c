@@ -25,7 +25,7 @@ bool mix_fail(struct mix_reader *reader, const char *at, const char *format, ...
     va_end(arguments);
 
     reader->failed = true;
-    reader->complained = true;
+    reader->has_errors = true;
     size_t offset = at != NULL ? (size_t)(at - reader->text) : WORKLOAD_WHOLE;
     reader->faults->add(reader->faults->context, reader->entry, offset, sentence);
     return false;

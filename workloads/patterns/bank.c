@@ -43,7 +43,7 @@ struct bank_state {
 struct bank_arguments {
     bool is_audit, rollback;
     int8_t amount;
-    uint8_t source;      /* index of the payer in `account` */
+    uint8_t payer_index; /* index of the payer in `account` */
     uint32_t account[2]; /* the two accounts, in the order in which the transfer accesses them */
 };
 
@@ -59,7 +59,7 @@ static const char *const access_names[] = {"for_update", "read_write", "incremen
 static const char *const overdraft_names[] = {"allowed", "refused", NULL};
 
 #define FIELD(field) offsetof(struct bank_options, field)
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"rows", OPTION_COUNT, FIELD(rows), "1000", 2, PROGRAM_ROWS_MAX, NULL, 0,
      "number of accounts. Each starts with a balance of 1000"},
     {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, 0,
@@ -78,11 +78,11 @@ static const struct option options[] = {
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct bank_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct bank_options);
 
-static bool bank_check(const void *values, struct text *error) {
-    const struct bank_options *o = values;
-    if (!distribution_is_zero(&o->app_time) && o->access == ACCESS_INCREMENT) {
+static bool bank_check(const void *raw_options, struct text *error) {
+    const struct bank_options *options = raw_options;
+    if (!distribution_is_zero(&options->app_time) && options->access == ACCESS_INCREMENT) {
         text_add(
             error,
             "app_time has no effect with access = increment, which is one statement. Remove app_time or change access");
@@ -91,10 +91,10 @@ static bool bank_check(const void *values, struct text *error) {
     return true;
 }
 
-static void bank_load(void *memory, const void *values, struct store *store, struct stream *stream) {
+static void bank_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)stream;
-    struct bank_state *state = memory;
-    state->options = *(const struct bank_options *)values;
+    struct bank_state *state = raw_state;
+    state->options = *(const struct bank_options *)raw_options;
 
     int64_t rows = state->options.rows;
     state->accounts = store_add_table(store, "accounts", PROGRAM_FIRST_KEY, rows, INITIAL_BALANCE, /* absent */ false);
@@ -122,58 +122,59 @@ static void draw_pair(const struct bank_state *state, struct stream *stream, uin
     pair[1] = pair[0] == 0 ? 1 : 0;
 }
 
-static void bank_draw(void *memory, const struct draw *draw, void *values) {
-    const struct bank_state *state = memory;
-    const struct bank_options *o = &state->options;
-    struct bank_arguments *a = values;
+static void bank_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    const struct bank_state *state = raw_state;
+    const struct bank_options *options = &state->options;
+    struct bank_arguments *arguments = raw_arguments;
 
     uint64_t pair[2]; /* the payer's and the payee's account */
     draw_pair(state, draw->stream, pair);
-    a->amount = (int8_t)(1 + stream_below(draw->stream, AMOUNT_MAX));
-    a->rollback = stream_chance(draw->stream, o->rollback);
-    a->is_audit = stream_chance(draw->stream, o->audit_fraction);
+    arguments->amount = (int8_t)(1 + stream_below(draw->stream, AMOUNT_MAX));
+    arguments->rollback = stream_chance(draw->stream, options->rollback);
+    arguments->is_audit = stream_chance(draw->stream, options->audit_fraction);
 
     uint32_t payer = (uint32_t)(pair[0] + PROGRAM_FIRST_KEY);
     uint32_t payee = (uint32_t)(pair[1] + PROGRAM_FIRST_KEY);
-    if (o->order == ORDER_BY_ID && payee < payer) {
-        a->account[0] = payee;
-        a->account[1] = payer;
-        a->source = 1;
+    if (options->order == ORDER_BY_ID && payee < payer) {
+        arguments->account[0] = payee;
+        arguments->account[1] = payer;
+        arguments->payer_index = 1;
     } else {
-        a->account[0] = payer;
-        a->account[1] = payee;
-        a->source = 0;
+        arguments->account[0] = payer;
+        arguments->account[1] = payee;
+        arguments->payer_index = 0;
     }
 }
 
-/* Returns the amount that the transfer adds to a->account[which]. */
-static int64_t account_gain(const struct bank_arguments *a, int which) {
-    return which == a->source ? -a->amount : a->amount;
+/* Returns the amount that the transfer adds to arguments->account[which]. */
+static int64_t account_gain(const struct bank_arguments *arguments, int which) {
+    return which == arguments->payer_index ? -arguments->amount : arguments->amount;
 }
 
-static void read_account(const struct bank_state *state, const struct bank_arguments *a, int which, struct step *step) {
+static void read_account(const struct bank_state *state, const struct bank_arguments *arguments, int which,
+                         struct step *step) {
     bool locked = state->options.access == ACCESS_FOR_UPDATE;
-    step_select(step, state->accounts, a->account[which], locked ? LOCKING_UPDATE : LOCKING_NONE);
+    step_select(step, state->accounts, arguments->account[which], locked ? LOCKING_UPDATE : LOCKING_NONE);
 }
 
-static void write_account(const struct bank_state *state, const struct bank_arguments *a,
-                          const struct bank_registers *r, int which, struct step *step) {
-    int64_t gain = account_gain(a, which);
+static void write_account(const struct bank_state *state, const struct bank_arguments *arguments,
+                          const struct bank_registers *registers, int which, struct step *step) {
+    int64_t gain = account_gain(arguments, which);
     if (state->options.access == ACCESS_INCREMENT) {
-        step_update(step, state->accounts, a->account[which], VALUE_ADD, gain);
-        if (state->options.overdraft == OVERDRAFT_REFUSED && which == a->source) {
-            step->condition = (struct condition){.operator= CONDITION_GE, .constant = a->amount};
+        step_update(step, state->accounts, arguments->account[which], VALUE_ADD, gain);
+        if (state->options.overdraft == OVERDRAFT_REFUSED && which == arguments->payer_index) {
+            step->condition = (struct condition){.operator= CONDITION_GE, .constant = arguments->amount};
         }
     } else {
-        step_update(step, state->accounts, a->account[which], VALUE_SET, r->seen[which] + gain);
+        step_update(step, state->accounts, arguments->account[which], VALUE_SET, registers->seen[which] + gain);
     }
     step->last_lock = which == 1;
 }
 
-static void begin(const struct bank_state *state, const struct bank_arguments *a, struct bank_registers *r,
-                  struct step *step) {
-    if (a->is_audit) {
-        r->stage = STAGE_AUDIT;
+static void begin(const struct bank_state *state, const struct bank_arguments *arguments,
+                  struct bank_registers *registers, struct step *step) {
+    if (arguments->is_audit) {
+        registers->stage = STAGE_AUDIT;
         *step = (struct step){.kind = STEP_SELECT,
                               .table = state->accounts,
                               .first = PROGRAM_FIRST_KEY,
@@ -181,85 +182,87 @@ static void begin(const struct bank_state *state, const struct bank_arguments *a
                               .scan = true,
                               .last_lock = true};
     } else if (state->options.access == ACCESS_INCREMENT) {
-        r->stage = STAGE_WRITE_NEXT;
-        write_account(state, a, r, 0, step);
+        registers->stage = STAGE_WRITE_NEXT;
+        write_account(state, arguments, registers, 0, step);
     } else {
-        r->stage = STAGE_READ;
-        read_account(state, a, 0, step);
+        registers->stage = STAGE_READ;
+        read_account(state, arguments, 0, step);
     }
 }
 
 /* Chooses the next step after both balances have been read. */
-static void decide(const struct bank_state *state, const struct bank_arguments *a, struct bank_registers *r,
-                   struct step *step) {
-    const struct bank_options *o = &state->options;
-    if (o->overdraft == OVERDRAFT_REFUSED && r->seen[a->source] < a->amount) {
+static void decide(const struct bank_state *state, const struct bank_arguments *arguments,
+                   struct bank_registers *registers, struct step *step) {
+    const struct bank_options *options = &state->options;
+    if (options->overdraft == OVERDRAFT_REFUSED && registers->seen[arguments->payer_index] < arguments->amount) {
         step_end_rollback(step);
-    } else if (!distribution_is_zero(&o->app_time)) {
-        r->stage = STAGE_WRITE;
-        step_think(step, &o->app_time);
+    } else if (!distribution_is_zero(&options->app_time)) {
+        registers->stage = STAGE_WRITE;
+        step_think(step, &options->app_time);
     } else {
-        r->stage = STAGE_WRITE_NEXT;
-        write_account(state, a, r, 0, step);
+        registers->stage = STAGE_WRITE_NEXT;
+        write_account(state, arguments, registers, 0, step);
     }
 }
 
 /* Whether the last update skipped the payer's account because its balance was too low. */
-static bool was_refused(const struct bank_state *state, const struct bank_arguments *a, int which,
+static bool was_refused(const struct bank_state *state, const struct bank_arguments *arguments, int which,
                         const struct reply *reply) {
-    const struct bank_options *o = &state->options;
-    bool tests_balance = o->access == ACCESS_INCREMENT && o->overdraft == OVERDRAFT_REFUSED && which == a->source;
+    const struct bank_options *options = &state->options;
+    bool tests_balance = options->access == ACCESS_INCREMENT && options->overdraft == OVERDRAFT_REFUSED &&
+                         which == arguments->payer_index;
     return tests_balance && reply->count == 0;
 }
 
-static void bank_next(void *memory, const void *values, void *registers, const struct reply *reply, struct step *step) {
-    const struct bank_state *state = memory;
-    const struct bank_arguments *a = values;
-    struct bank_registers *r = registers;
+static void bank_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
+                      struct step *step) {
+    const struct bank_state *state = raw_state;
+    const struct bank_arguments *arguments = raw_arguments;
+    struct bank_registers *registers = raw_registers;
 
-    if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
+    if (registers->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
         step_end_rollback(step);
         return;
     }
 
-    switch ((enum stage)r->stage) {
-    case STAGE_BEGIN: begin(state, a, r, step); break;
+    switch ((enum stage)registers->stage) {
+    case STAGE_BEGIN: begin(state, arguments, registers, step); break;
     case STAGE_READ:
-        r->seen[0] = reply_value(reply);
-        r->stage = STAGE_DECIDE;
-        read_account(state, a, 1, step);
+        registers->seen[0] = reply_value(reply);
+        registers->stage = STAGE_DECIDE;
+        read_account(state, arguments, 1, step);
         break;
     case STAGE_DECIDE:
-        r->seen[1] = reply_value(reply);
-        decide(state, a, r, step);
+        registers->seen[1] = reply_value(reply);
+        decide(state, arguments, registers, step);
         break;
     case STAGE_WRITE:
-        r->stage = STAGE_WRITE_NEXT;
-        write_account(state, a, r, 0, step);
+        registers->stage = STAGE_WRITE_NEXT;
+        write_account(state, arguments, registers, 0, step);
         break;
     case STAGE_WRITE_NEXT:
-        if (was_refused(state, a, 0, reply)) {
+        if (was_refused(state, arguments, 0, reply)) {
             step_end_rollback(step);
             break;
         }
-        r->stage = STAGE_END;
-        write_account(state, a, r, 1, step);
+        registers->stage = STAGE_END;
+        write_account(state, arguments, registers, 1, step);
         break;
     case STAGE_AUDIT:
-        r->seen[0] = reply_sum(reply);
-        step_end(step, a->rollback);
+        registers->seen[0] = reply_sum(reply);
+        step_end(step, arguments->rollback);
         break;
-    case STAGE_END: step_end(step, a->rollback || was_refused(state, a, 1, reply)); break;
+    case STAGE_END: step_end(step, arguments->rollback || was_refused(state, arguments, 1, reply)); break;
     }
 }
 
-static uint64_t bank_remaining(const void *memory, const void *values, const void *registers) {
-    const struct bank_state *state = memory;
-    const struct bank_arguments *a = values;
-    const struct bank_registers *r = registers;
+static uint64_t bank_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    const struct bank_state *state = raw_state;
+    const struct bank_arguments *arguments = raw_arguments;
+    const struct bank_registers *registers = raw_registers;
 
-    switch ((enum stage)r->stage) {
-    case STAGE_BEGIN: return a->is_audit ? (uint64_t)state->options.rows : 2;
+    switch ((enum stage)registers->stage) {
+    case STAGE_BEGIN: return arguments->is_audit ? (uint64_t)state->options.rows : 2;
     case STAGE_READ:
     case STAGE_DECIDE:
     case STAGE_WRITE: return 2;
@@ -273,26 +276,27 @@ static uint64_t bank_remaining(const void *memory, const void *values, const voi
 enum type { TYPE_TRANSFER, TYPE_AUDIT };
 static const char *const type_names[] = {"transfer", "audit"};
 
-static size_t bank_type_count(const void *values) {
-    return ((const struct bank_options *)values)->audit_fraction > 0 ? 2 : 1;
+static size_t bank_type_count(const void *raw_options) {
+    return ((const struct bank_options *)raw_options)->audit_fraction > 0 ? 2 : 1;
 }
 
-static const char *bank_type_name(const void *values, size_t type) {
-    (void)values;
+static const char *bank_type_name(const void *raw_options, size_t type) {
+    (void)raw_options;
     return type_names[type];
 }
 
-static size_t bank_type_of(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct bank_arguments *)values)->is_audit ? TYPE_AUDIT : TYPE_TRANSFER;
+static size_t bank_type_of(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct bank_arguments *)raw_arguments)->is_audit ? TYPE_AUDIT : TYPE_TRANSFER;
 }
 
-static size_t bank_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
-    const struct bank_state *state = memory;
-    const struct bank_arguments *a = values;
-    struct footprint footprint = {.items = out, .capacity = most};
+static size_t bank_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out,
+                             size_t capacity) {
+    const struct bank_state *state = raw_state;
+    const struct bank_arguments *arguments = raw_arguments;
+    struct footprint footprint = {.items = out, .capacity = capacity};
 
-    if (a->is_audit) {
+    if (arguments->is_audit) {
         footprint_add(&footprint, (struct footprint_item){.table = state->accounts,
                                                           .key = PROGRAM_FIRST_KEY,
                                                           .last = PROGRAM_FIRST_KEY + state->options.rows - 1,
@@ -301,24 +305,24 @@ static size_t bank_footprint(const void *memory, const void *values, struct foot
     }
 
     for (int i = 0; i < 2; i++) {
-        footprint_add_row(&footprint, state->accounts, a->account[i], FOOTPRINT_WRITE);
+        footprint_add_row(&footprint, state->accounts, arguments->account[i], FOOTPRINT_WRITE);
     }
     return footprint.count;
 }
 
-static void bank_committed(void *memory, const void *values, const void *registers) {
-    struct bank_state *state = memory;
-    const struct bank_arguments *a = values;
-    const struct bank_registers *r = registers;
-    if (!a->is_audit) {
+static void bank_committed(void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    struct bank_state *state = raw_state;
+    const struct bank_arguments *arguments = raw_arguments;
+    const struct bank_registers *registers = raw_registers;
+    if (!arguments->is_audit) {
         return;
     }
-    ledger_count_sum(&state->ledger, r->seen[0]);
+    ledger_count_sum(&state->ledger, registers->seen[0]);
 }
 
-static void bank_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
+static void bank_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
     (void)store;
-    const struct bank_state *state = memory;
+    const struct bank_state *state = raw_state;
     enum level transfer_level = state->options.access == ACCESS_INCREMENT ? LEVEL_RC : LEVEL_SI;
     ledger_audit(&state->ledger, state->accounts->committed_sum, (int)transfer_level, "audits", audit);
 }

@@ -34,11 +34,11 @@ struct doctors_options {
 struct doctors_state {
     struct doctors_options options;
     struct table *doctors;
-    struct zipf zipf;   /* popularity of the shifts */
-    bool *off_call;     /* the committed state of each doctor */
-    int64_t *absent;    /* for each shift: number of doctors off call */
-    uint64_t abandoned; /* number of commits that left a shift with no doctor on call */
-    int64_t first;      /* the first shift that was left with no doctor on call */
+    struct zipf zipf;        /* popularity of the shifts */
+    bool *off_call;          /* the committed state of each doctor */
+    int64_t *absent;         /* for each shift: number of doctors off call */
+    uint64_t abandoned;      /* number of commits that left a shift with no doctor on call */
+    int64_t first_abandoned; /* the first shift that was left with no doctor on call */
 };
 
 struct doctors_arguments {
@@ -55,7 +55,7 @@ struct doctors_registers {
 static const char *const access_names[] = {"read", "for_update", NULL};
 
 #define FIELD(field) offsetof(struct doctors_options, field)
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"shifts", OPTION_COUNT, FIELD(shifts), "10", 1, SHIFTS_MAX, NULL, 0, "number of shifts. Each has its own doctors"},
     {"doctors", OPTION_COUNT, FIELD(doctors), "2", 1, DOCTORS_MAX, NULL, 0, "number of doctors per shift"},
     {"leave_fraction", OPTION_SHARE, FIELD(leave_fraction), "50%", 0, 0, NULL, 0,
@@ -69,12 +69,12 @@ static const struct option options[] = {
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct doctors_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct doctors_options);
 
-static void doctors_load(void *memory, const void *values, struct store *store, struct stream *stream) {
+static void doctors_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)stream;
-    struct doctors_state *state = memory;
-    state->options = *(const struct doctors_options *)values;
+    struct doctors_state *state = raw_state;
+    state->options = *(const struct doctors_options *)raw_options;
 
     int64_t shifts = state->options.shifts;
     int64_t rows = shifts * state->options.doctors;
@@ -84,53 +84,54 @@ static void doctors_load(void *memory, const void *values, struct store *store, 
     state->absent = mem_new((size_t)shifts, sizeof *state->absent);
 }
 
-static void doctors_unload(void *memory) {
-    struct doctors_state *state = memory;
+static void doctors_unload(void *raw_state) {
+    struct doctors_state *state = raw_state;
     mem_free(state->off_call);
     mem_free(state->absent);
 }
 
-static void doctors_draw(void *memory, const struct draw *draw, void *values) {
-    const struct doctors_state *state = memory;
-    const struct doctors_options *o = &state->options;
-    struct doctors_arguments *a = values;
-    a->shift = (uint32_t)zipf_draw(&state->zipf, draw->stream);
-    a->doctor = (uint32_t)stream_below(draw->stream, (uint64_t)o->doctors);
-    a->rollback = stream_chance(draw->stream, o->rollback);
-    a->leaves = stream_chance(draw->stream, o->leave_fraction);
+static void doctors_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    const struct doctors_state *state = raw_state;
+    const struct doctors_options *options = &state->options;
+    struct doctors_arguments *arguments = raw_arguments;
+    arguments->shift = (uint32_t)zipf_draw(&state->zipf, draw->stream);
+    arguments->doctor = (uint32_t)stream_below(draw->stream, (uint64_t)options->doctors);
+    arguments->rollback = stream_chance(draw->stream, options->rollback);
+    arguments->leaves = stream_chance(draw->stream, options->leave_fraction);
 }
 
-static int64_t first_of_shift(const struct doctors_state *state, const struct doctors_arguments *a) {
-    return PROGRAM_FIRST_KEY + a->shift * state->options.doctors;
+static int64_t first_of_shift(const struct doctors_state *state, const struct doctors_arguments *arguments) {
+    return PROGRAM_FIRST_KEY + arguments->shift * state->options.doctors;
 }
 
-static void write_doctor(const struct doctors_state *state, const struct doctors_arguments *a, int64_t status,
-                         struct doctors_registers *r, struct step *step) {
-    step_update(step, state->doctors, first_of_shift(state, a) + a->doctor, VALUE_SET, status);
+static void write_doctor(const struct doctors_state *state, const struct doctors_arguments *arguments, int64_t status,
+                         struct doctors_registers *registers, struct step *step) {
+    step_update(step, state->doctors, first_of_shift(state, arguments) + arguments->doctor, VALUE_SET, status);
     if (status == ON_CALL) {
         step->condition = (struct condition){.operator= CONDITION_EQ, .constant = OFF_CALL};
     }
     step->last_lock = true;
-    r->stage = STAGE_END;
+    registers->stage = STAGE_END;
 }
 
-static void begin(const struct doctors_state *state, const struct doctors_arguments *a, struct doctors_registers *r,
-                  struct step *step) {
-    if (!a->leaves) {
-        write_doctor(state, a, ON_CALL, r, step);
+static void begin(const struct doctors_state *state, const struct doctors_arguments *arguments,
+                  struct doctors_registers *registers, struct step *step) {
+    if (!arguments->leaves) {
+        write_doctor(state, arguments, ON_CALL, registers, step);
         return;
     }
 
     bool locked = state->options.access == ACCESS_FOR_UPDATE;
-    step_select(step, state->doctors, first_of_shift(state, a), locked ? LOCKING_UPDATE : LOCKING_NONE);
+    step_select(step, state->doctors, first_of_shift(state, arguments), locked ? LOCKING_UPDATE : LOCKING_NONE);
     step->last += state->options.doctors - 1;
     step->scan = true;
-    r->stage = STAGE_DECIDE;
+    registers->stage = STAGE_DECIDE;
 }
 
 /* Whether this doctor and at least one other doctor are on call. */
-static bool may_leave(const struct doctors_state *state, const struct doctors_arguments *a, const struct reply *reply) {
-    int64_t key = first_of_shift(state, a) + a->doctor;
+static bool may_leave(const struct doctors_state *state, const struct doctors_arguments *arguments,
+                      const struct reply *reply) {
+    int64_t key = first_of_shift(state, arguments) + arguments->doctor;
     for (int64_t i = 0; i < reply->count; i++) {
         if (reply->rows[i].key == key && reply->rows[i].value == ON_CALL) {
             return reply_sum(reply) > 1;
@@ -139,44 +140,44 @@ static bool may_leave(const struct doctors_state *state, const struct doctors_ar
     return false;
 }
 
-static void decide(const struct doctors_state *state, const struct doctors_arguments *a, struct doctors_registers *r,
-                   const struct reply *reply, struct step *step) {
-    if (!may_leave(state, a, reply)) {
+static void decide(const struct doctors_state *state, const struct doctors_arguments *arguments,
+                   struct doctors_registers *registers, const struct reply *reply, struct step *step) {
+    if (!may_leave(state, arguments, reply)) {
         step_end_rollback(step);
     } else if (!distribution_is_zero(&state->options.app_time)) {
-        r->stage = STAGE_WRITE;
+        registers->stage = STAGE_WRITE;
         step_think(step, &state->options.app_time);
     } else {
-        write_doctor(state, a, OFF_CALL, r, step);
+        write_doctor(state, arguments, OFF_CALL, registers, step);
     }
 }
 
-static void doctors_next(void *memory, const void *values, void *registers, const struct reply *reply,
+static void doctors_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
                          struct step *step) {
-    const struct doctors_state *state = memory;
-    const struct doctors_arguments *a = values;
-    struct doctors_registers *r = registers;
+    const struct doctors_state *state = raw_state;
+    const struct doctors_arguments *arguments = raw_arguments;
+    struct doctors_registers *registers = raw_registers;
 
-    if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
+    if (registers->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
         step_end_rollback(step);
         return;
     }
 
-    switch ((enum stage)r->stage) {
-    case STAGE_BEGIN: begin(state, a, r, step); break;
-    case STAGE_DECIDE: decide(state, a, r, reply, step); break;
-    case STAGE_WRITE: write_doctor(state, a, OFF_CALL, r, step); break;
-    case STAGE_END: step_end(step, a->rollback || reply->count == 0); break;
+    switch ((enum stage)registers->stage) {
+    case STAGE_BEGIN: begin(state, arguments, registers, step); break;
+    case STAGE_DECIDE: decide(state, arguments, registers, reply, step); break;
+    case STAGE_WRITE: write_doctor(state, arguments, OFF_CALL, registers, step); break;
+    case STAGE_END: step_end(step, arguments->rollback || reply->count == 0); break;
     }
 }
 
-static uint64_t doctors_remaining(const void *memory, const void *values, const void *registers) {
-    const struct doctors_state *state = memory;
-    const struct doctors_arguments *a = values;
-    const struct doctors_registers *r = registers;
+static uint64_t doctors_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    const struct doctors_state *state = raw_state;
+    const struct doctors_arguments *arguments = raw_arguments;
+    const struct doctors_registers *registers = raw_registers;
 
-    switch ((enum stage)r->stage) {
-    case STAGE_BEGIN: return a->leaves ? (uint64_t)state->options.doctors : 1;
+    switch ((enum stage)registers->stage) {
+    case STAGE_BEGIN: return arguments->leaves ? (uint64_t)state->options.doctors : 1;
     case STAGE_DECIDE:
     case STAGE_WRITE: return 1;
     case STAGE_END: break;
@@ -187,28 +188,29 @@ static uint64_t doctors_remaining(const void *memory, const void *values, const 
 enum type { TYPE_LEAVE, TYPE_RETURN, TYPE_COUNT };
 static const char *const type_names[] = {"leave", "return"};
 
-static size_t doctors_type_count(const void *values) {
-    (void)values;
+static size_t doctors_type_count(const void *raw_options) {
+    (void)raw_options;
     return TYPE_COUNT;
 }
 
-static const char *doctors_type_name(const void *values, size_t type) {
-    (void)values;
+static const char *doctors_type_name(const void *raw_options, size_t type) {
+    (void)raw_options;
     return type_names[type];
 }
 
-static size_t doctors_type_of(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct doctors_arguments *)values)->leaves ? TYPE_LEAVE : TYPE_RETURN;
+static size_t doctors_type_of(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct doctors_arguments *)raw_arguments)->leaves ? TYPE_LEAVE : TYPE_RETURN;
 }
 
-static size_t doctors_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
-    const struct doctors_state *state = memory;
-    const struct doctors_arguments *a = values;
-    struct footprint footprint = {.items = out, .capacity = most};
+static size_t doctors_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out,
+                                size_t capacity) {
+    const struct doctors_state *state = raw_state;
+    const struct doctors_arguments *arguments = raw_arguments;
+    struct footprint footprint = {.items = out, .capacity = capacity};
 
-    int64_t first = first_of_shift(state, a);
-    if (a->leaves) {
+    int64_t first = first_of_shift(state, arguments);
+    if (arguments->leaves) {
         bool locked = state->options.access == ACCESS_FOR_UPDATE;
         footprint_add(&footprint, (struct footprint_item){.table = state->doctors,
                                                           .key = first,
@@ -216,40 +218,40 @@ static size_t doctors_footprint(const void *memory, const void *values, struct f
                                                           .scan = true,
                                                           .use = locked ? FOOTPRINT_LOCK : FOOTPRINT_READ});
     }
-    footprint_add_row(&footprint, state->doctors, first + a->doctor, FOOTPRINT_WRITE);
+    footprint_add_row(&footprint, state->doctors, first + arguments->doctor, FOOTPRINT_WRITE);
     return footprint.count;
 }
 
-static void doctors_committed(void *memory, const void *values, const void *registers) {
-    (void)registers;
-    struct doctors_state *state = memory;
-    const struct doctors_arguments *a = values;
+static void doctors_committed(void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    (void)raw_registers;
+    struct doctors_state *state = raw_state;
+    const struct doctors_arguments *arguments = raw_arguments;
 
     int64_t doctors = state->options.doctors;
-    bool *off_call = &state->off_call[a->shift * doctors + a->doctor];
-    if (a->leaves && !*off_call) {
-        state->absent[a->shift]++;
-    } else if (!a->leaves && *off_call) {
-        state->absent[a->shift]--;
+    bool *off_call = &state->off_call[arguments->shift * doctors + arguments->doctor];
+    if (arguments->leaves && !*off_call) {
+        state->absent[arguments->shift]++;
+    } else if (!arguments->leaves && *off_call) {
+        state->absent[arguments->shift]--;
     }
-    *off_call = a->leaves;
+    *off_call = arguments->leaves;
 
-    if (a->leaves && state->absent[a->shift] == doctors) {
+    if (arguments->leaves && state->absent[arguments->shift] == doctors) {
         if (state->abandoned == 0) {
-            state->first = a->shift;
+            state->first_abandoned = arguments->shift;
         }
         state->abandoned++;
     }
 }
 
-static void doctors_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
+static void doctors_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
     (void)store;
-    const struct doctors_state *state = memory;
+    const struct doctors_state *state = raw_state;
     audit->level = state->options.access == ACCESS_FOR_UPDATE ? LEVEL_RC : LEVEL_SER;
     audit->verdict = state->abandoned == 0 ? AUDIT_OK : AUDIT_BROKEN;
     if (state->abandoned > 0) {
         text_add(&audit->message, "%" PRIu64 " times a shift was left with no doctor on call, shift %" PRId64 " first",
-                 state->abandoned, state->first + 1);
+                 state->abandoned, state->first_abandoned + 1);
     }
 }
 

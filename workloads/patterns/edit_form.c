@@ -78,7 +78,7 @@ static const char *const protection_names[] = {"none", "version", "compare", "lo
 static const char *const transaction_names[] = {"each", "whole", NULL};
 
 #define FIELD(field) offsetof(struct edit_form_options, field)
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"rows", OPTION_COUNT, FIELD(rows), "100", 1, PROGRAM_ROWS_MAX, NULL, 0, "number of documents"},
     {"protection", OPTION_CHOICE, FIELD(protection), "none", 0, 0, protection_names, 0,
      "how a save avoids overwriting another user's edit. none: it overwrites. version: the user edits again if the "
@@ -98,24 +98,24 @@ static const struct option options[] = {
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the edits that the user cancels: the save rolls back instead of committing"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct edit_form_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct edit_form_options);
 
-static void edit_form_load(void *memory, const void *values, struct store *store, struct stream *stream) {
+static void edit_form_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)stream;
-    struct edit_form_state *state = memory;
-    state->options = *(const struct edit_form_options *)values;
+    struct edit_form_state *state = raw_state;
+    state->options = *(const struct edit_form_options *)raw_options;
     state->documents =
         store_add_table(store, "documents", PROGRAM_FIRST_KEY, state->options.rows, 0, /* absent */ false);
     zipf_init(&state->zipf, (uint64_t)state->options.rows, state->options.theta);
 }
 
-static void edit_form_unload(void *memory) {
-    struct edit_form_state *state = memory;
+static void edit_form_unload(void *raw_state) {
+    struct edit_form_state *state = raw_state;
     vector_free(&state->users);
 }
 
-static bool is_whole(const struct edit_form_options *o) {
-    return o->transaction == TRANSACTION_WHOLE || o->protection == PROTECTION_LOCK;
+static bool is_whole(const struct edit_form_options *options) {
+    return options->transaction == TRANSACTION_WHOLE || options->protection == PROTECTION_LOCK;
 }
 
 static struct user *user_of(struct edit_form_state *state, uint64_t terminal) {
@@ -125,126 +125,129 @@ static struct user *user_of(struct edit_form_state *state, uint64_t terminal) {
     return &state->users.items[terminal];
 }
 
-static void edit_form_draw(void *memory, const struct draw *draw, void *values) {
-    struct edit_form_state *state = memory;
-    const struct edit_form_options *o = &state->options;
-    struct edit_form_arguments *a = values;
+static void edit_form_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    struct edit_form_state *state = raw_state;
+    const struct edit_form_options *options = &state->options;
+    struct edit_form_arguments *arguments = raw_arguments;
     const struct user *user = user_of(state, draw->terminal);
 
     uint64_t rank;
     draw_distinct(&state->zipf, draw->stream, &rank, 1);
-    a->shift = (uint32_t)stream_below(draw->stream, (uint64_t)o->contents - 1);
-    a->rollback = stream_chance(draw->stream, o->rollback);
+    arguments->shift = (uint32_t)stream_below(draw->stream, (uint64_t)options->contents - 1);
+    arguments->rollback = stream_chance(draw->stream, options->rollback);
 
-    a->terminal = (uint32_t)draw->terminal;
-    a->row = user->next == NEXT_ANOTHER ? (uint32_t)(rank + PROGRAM_FIRST_KEY) : user->row;
-    a->seen = user->seen;
+    arguments->terminal = (uint32_t)draw->terminal;
+    arguments->row = user->next == NEXT_ANOTHER ? (uint32_t)(rank + PROGRAM_FIRST_KEY) : user->row;
+    arguments->seen = user->seen;
 
     bool is_arrival = draw->terminal == 0;
-    if (is_arrival || is_whole(o)) {
-        a->kind = KIND_EDIT;
+    if (is_arrival || is_whole(options)) {
+        arguments->kind = KIND_EDIT;
     } else if (user->next == NEXT_SAVE) {
-        a->kind = KIND_SAVE;
+        arguments->kind = KIND_SAVE;
     } else {
-        a->kind = KIND_READ;
+        arguments->kind = KIND_READ;
     }
 }
 
 /* ---- The program ---- */
 
-static void read_document(const struct edit_form_state *state, const struct edit_form_arguments *a,
-                          struct edit_form_registers *r, struct step *step) {
+static void read_document(const struct edit_form_state *state, const struct edit_form_arguments *arguments,
+                          struct edit_form_registers *registers, struct step *step) {
     bool locked = state->options.protection == PROTECTION_LOCK;
-    step_select(step, state->documents, a->row, locked ? LOCKING_UPDATE : LOCKING_NONE);
-    step->last_lock = a->kind == KIND_READ;
-    r->stage = STAGE_READ;
+    step_select(step, state->documents, arguments->row, locked ? LOCKING_UPDATE : LOCKING_NONE);
+    step->last_lock = arguments->kind == KIND_READ;
+    registers->stage = STAGE_READ;
 }
 
-static void save_document(const struct edit_form_state *state, const struct edit_form_arguments *a,
-                          struct edit_form_registers *r, struct step *step) {
-    const struct edit_form_options *o = &state->options;
-    int64_t version = r->seen / o->contents;
-    int64_t content = r->seen % o->contents;
-    int64_t new_content = (content + 1 + a->shift) % o->contents;
-    step_update(step, state->documents, a->row, VALUE_SET, (version + 1) * o->contents + new_content);
+static void save_document(const struct edit_form_state *state, const struct edit_form_arguments *arguments,
+                          struct edit_form_registers *registers, struct step *step) {
+    const struct edit_form_options *options = &state->options;
+    int64_t version = registers->seen / options->contents;
+    int64_t content = registers->seen % options->contents;
+    int64_t new_content = (content + 1 + arguments->shift) % options->contents;
+    step_update(step, state->documents, arguments->row, VALUE_SET, (version + 1) * options->contents + new_content);
 
-    if (o->protection == PROTECTION_VERSION) {
-        step->condition = (struct condition){.operator= CONDITION_EQ, .constant = r->seen};
-    } else if (o->protection == PROTECTION_COMPARE) {
-        step->condition = (struct condition){.operator= CONDITION_EQ, .modulus = o->contents, .constant = content};
+    if (options->protection == PROTECTION_VERSION) {
+        step->condition = (struct condition){.operator= CONDITION_EQ, .constant = registers->seen};
+    } else if (options->protection == PROTECTION_COMPARE) {
+        step->condition =
+            (struct condition){.operator= CONDITION_EQ, .modulus = options->contents, .constant = content};
     }
     step->last_lock = true;
-    r->stage = STAGE_SAVED;
+    registers->stage = STAGE_SAVED;
 }
 
-static void end_save(const struct edit_form_arguments *a, struct edit_form_registers *r, bool found,
+static void end_save(const struct edit_form_arguments *arguments, struct edit_form_registers *registers, bool found,
                      struct step *step) {
     if (!found) {
-        r->outcome = OUTCOME_CONFLICT;
+        registers->outcome = OUTCOME_CONFLICT;
         step_end_rollback(step);
-    } else if (a->rollback) {
-        r->outcome = OUTCOME_CANCELLED;
+    } else if (arguments->rollback) {
+        registers->outcome = OUTCOME_CANCELLED;
         step_end_rollback(step);
     } else {
-        r->outcome = OUTCOME_OPEN;
+        registers->outcome = OUTCOME_OPEN;
         step_end_commit(step);
     }
 }
 
-static void edit_form_next(void *memory, const void *values, void *registers, const struct reply *reply,
+static void edit_form_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
                            struct step *step) {
-    const struct edit_form_state *state = memory;
-    const struct edit_form_arguments *a = values;
-    struct edit_form_registers *r = registers;
+    const struct edit_form_state *state = raw_state;
+    const struct edit_form_arguments *arguments = raw_arguments;
+    struct edit_form_registers *registers = raw_registers;
 
-    if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
-        r->outcome = OUTCOME_OPEN;
+    if (registers->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
+        registers->outcome = OUTCOME_OPEN;
         step_end_rollback(step);
         return;
     }
 
-    switch ((enum stage)r->stage) {
+    switch ((enum stage)registers->stage) {
     case STAGE_BEGIN:
-        if (a->kind == KIND_SAVE) {
-            r->seen = a->seen;
-            save_document(state, a, r, step);
+        if (arguments->kind == KIND_SAVE) {
+            registers->seen = arguments->seen;
+            save_document(state, arguments, registers, step);
         } else {
-            read_document(state, a, r, step);
+            read_document(state, arguments, registers, step);
         }
         break;
     case STAGE_READ:
-        r->seen = reply_value(reply);
-        if (a->kind == KIND_READ) {
+        registers->seen = reply_value(reply);
+        if (arguments->kind == KIND_READ) {
             step_end_commit(step);
         } else {
-            r->stage = STAGE_EDITED;
+            registers->stage = STAGE_EDITED;
             step_think(step, &state->options.editing);
         }
         break;
-    case STAGE_EDITED: save_document(state, a, r, step); break;
-    case STAGE_SAVED: end_save(a, r, reply->count > 0, step); break;
+    case STAGE_EDITED: save_document(state, arguments, registers, step); break;
+    case STAGE_SAVED: end_save(arguments, registers, reply->count > 0, step); break;
     }
 }
 
-static uint64_t edit_form_remaining(const void *memory, const void *values, const void *registers) {
-    (void)memory;
-    const struct edit_form_arguments *a = values;
-    const struct edit_form_registers *r = registers;
-    bool will_save = a->kind == KIND_EDIT && r->stage != STAGE_SAVED;
-    return r->stage == STAGE_BEGIN || will_save ? 1 : 0;
+static uint64_t edit_form_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    (void)raw_state;
+    const struct edit_form_arguments *arguments = raw_arguments;
+    const struct edit_form_registers *registers = raw_registers;
+    bool will_save = arguments->kind == KIND_EDIT && registers->stage != STAGE_SAVED;
+    return registers->stage == STAGE_BEGIN || will_save ? 1 : 0;
 }
 
-static enum declaration edit_form_declares(const void *memory, const void *values) {
-    (void)memory;
-    const struct edit_form_arguments *a = values;
-    return a->kind == KIND_READ ? DECLARES_READ_ONLY : DECLARES_NOTHING;
+static enum declaration edit_form_declares(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    const struct edit_form_arguments *arguments = raw_arguments;
+    return arguments->kind == KIND_READ ? DECLARES_READ_ONLY : DECLARES_NOTHING;
 }
 
-static size_t edit_form_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
-    const struct edit_form_state *state = memory;
-    const struct edit_form_arguments *a = values;
-    struct footprint footprint = {.items = out, .capacity = most};
-    footprint_add_row(&footprint, state->documents, a->row, a->kind == KIND_READ ? FOOTPRINT_READ : FOOTPRINT_WRITE);
+static size_t edit_form_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out,
+                                  size_t capacity) {
+    const struct edit_form_state *state = raw_state;
+    const struct edit_form_arguments *arguments = raw_arguments;
+    struct footprint footprint = {.items = out, .capacity = capacity};
+    footprint_add_row(&footprint, state->documents, arguments->row,
+                      arguments->kind == KIND_READ ? FOOTPRINT_READ : FOOTPRINT_WRITE);
     return footprint.count;
 }
 
@@ -252,59 +255,61 @@ static size_t edit_form_footprint(const void *memory, const void *values, struct
 
 static const char *const type_names[KIND_COUNT] = {"edit", "read", "save"};
 
-static size_t edit_form_type_count(const void *values) { return is_whole(values) ? KIND_EDIT + 1 : KIND_COUNT; }
+static size_t edit_form_type_count(const void *raw_options) {
+    return is_whole(raw_options) ? KIND_EDIT + 1 : KIND_COUNT;
+}
 
-static const char *edit_form_type_name(const void *values, size_t type) {
-    (void)values;
+static const char *edit_form_type_name(const void *raw_options, size_t type) {
+    (void)raw_options;
     return type_names[type];
 }
 
-static size_t edit_form_type_of(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct edit_form_arguments *)values)->kind;
+static size_t edit_form_type_of(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct edit_form_arguments *)raw_arguments)->kind;
 }
 
 /* ---- Bookkeeping and audit ---- */
 
-static void edit_form_committed(void *memory, const void *values, const void *registers) {
-    (void)registers;
-    struct edit_form_state *state = memory;
-    const struct edit_form_arguments *a = values;
-    if (a->kind != KIND_READ) {
+static void edit_form_committed(void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    (void)raw_registers;
+    struct edit_form_state *state = raw_state;
+    const struct edit_form_arguments *arguments = raw_arguments;
+    if (arguments->kind != KIND_READ) {
         state->edits++;
     }
 }
 
 /* Sets the user's next action. After a conflict, the user reads the same document again. A save that failed for
  * another reason is repeated. */
-static const struct distribution *edit_form_ended(void *memory, const void *values, const void *registers,
+static const struct distribution *edit_form_ended(void *raw_state, const void *raw_arguments, const void *raw_registers,
                                                   bool committed) {
-    struct edit_form_state *state = memory;
-    const struct edit_form_arguments *a = values;
-    const struct edit_form_registers *r = registers;
-    struct user *user = user_of(state, a->terminal);
+    struct edit_form_state *state = raw_state;
+    const struct edit_form_arguments *arguments = raw_arguments;
+    const struct edit_form_registers *registers = raw_registers;
+    struct user *user = user_of(state, arguments->terminal);
 
-    user->row = a->row;
-    if (a->kind == KIND_READ && committed) {
-        user->seen = r->seen;
+    user->row = arguments->row;
+    if (arguments->kind == KIND_READ && committed) {
+        user->seen = registers->seen;
         user->next = NEXT_SAVE;
         return &state->options.editing;
     }
 
-    if (committed || r->outcome == OUTCOME_CANCELLED) {
+    if (committed || registers->outcome == OUTCOME_CANCELLED) {
         user->next = NEXT_ANOTHER;
-    } else if (a->kind != KIND_SAVE || r->outcome == OUTCOME_CONFLICT) {
+    } else if (arguments->kind != KIND_SAVE || registers->outcome == OUTCOME_CONFLICT) {
         user->next = NEXT_AGAIN;
     }
     return NULL;
 }
 
-static enum level level_that_protects(const struct edit_form_options *o) {
-    switch ((enum protection)o->protection) {
+static enum level level_that_protects(const struct edit_form_options *options) {
+    switch ((enum protection)options->protection) {
     case PROTECTION_VERSION:
     case PROTECTION_LOCK: break;
     case PROTECTION_NONE:
-    case PROTECTION_COMPARE: return is_whole(o) ? LEVEL_RR : LEVEL_COUNT;
+    case PROTECTION_COMPARE: return is_whole(options) ? LEVEL_RR : LEVEL_COUNT;
     }
     return LEVEL_RC;
 }
@@ -320,9 +325,9 @@ static int64_t add_up_versions(const struct edit_form_state *state) {
     return versions;
 }
 
-static void edit_form_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
+static void edit_form_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
     (void)store;
-    const struct edit_form_state *state = memory;
+    const struct edit_form_state *state = raw_state;
 
     int64_t missing = (int64_t)state->edits - add_up_versions(state);
     audit->verdict = missing == 0 ? AUDIT_OK : AUDIT_BROKEN;

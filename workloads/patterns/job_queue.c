@@ -100,7 +100,7 @@ static const char *const work_names[] = {"inside", "outside", NULL};
 #define PAUSE_MIN_S  1e-7
 #define PAUSE_MAX_S  1e6
 #define FIELD(field) offsetof(struct job_queue_options, field)
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"jobs", OPTION_COUNT, FIELD(jobs), "1000", 0, 1e6, NULL, 0, "number of jobs in the queue at the start"},
     {"claim", OPTION_CHOICE, FIELD(claim), "for_update", 0, 0, claim_names, 0,
      "how a worker claims the first waiting job. for_update: waits for its lock. skip_locked: skips locked jobs. "
@@ -128,36 +128,36 @@ static const struct option options[] = {
     {"retry_delay", OPTION_DISTRIBUTION, FIELD(retry_delay), "exp(1ms)", PAUSE_MIN_S, PAUSE_MAX_S, NULL, 0,
      "time that a worker waits after its claim failed or another worker took the job. No effect with an open system"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct job_queue_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct job_queue_options);
 
-static bool job_queue_check(const void *values, struct text *error) {
-    const struct job_queue_options *o = values;
-    bool leases = !distribution_is_zero(&o->lease);
+static bool job_queue_check(const void *raw_options, struct text *error) {
+    const struct job_queue_options *options = raw_options;
+    bool leases = !distribution_is_zero(&options->lease);
 
-    if (o->work == WORK_INSIDE && leases) {
+    if (options->work == WORK_INSIDE && leases) {
         text_add(error, "lease has no effect with work = inside. Remove lease or set work = outside");
         return false;
     }
 
-    if (o->work == WORK_OUTSIDE && o->crash > 0 && !leases) {
+    if (options->work == WORK_OUTSIDE && options->crash > 0 && !leases) {
         text_add(error, "crash with work = outside needs a lease, or crashed jobs stay claimed forever. Set lease");
         return false;
     }
     return true;
 }
 
-static void job_queue_load(void *memory, const void *values, struct store *store, struct stream *stream) {
+static void job_queue_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)stream;
-    struct job_queue_state *state = memory;
-    state->options = *(const struct job_queue_options *)values;
+    struct job_queue_state *state = raw_state;
+    state->options = *(const struct job_queue_options *)raw_options;
     state->jobs = store_add_table(store, "jobs", PROGRAM_FIRST_KEY, state->options.jobs, 0, /* absent */ false);
     state->store = store;
     state->first_left = PROGRAM_FIRST_KEY;
     state->next_id = PROGRAM_FIRST_KEY + state->options.jobs;
 }
 
-static void job_queue_unload(void *memory) {
-    struct job_queue_state *state = memory;
+static void job_queue_unload(void *raw_state) {
+    struct job_queue_state *state = raw_state;
     vector_free(&state->workers);
 }
 
@@ -170,16 +170,16 @@ static struct job_worker *worker_of(struct job_queue_state *state, uint64_t term
     return &state->workers.items[terminal];
 }
 
-static enum kind kind_of_terminal(const struct job_queue_options *o, uint64_t terminal,
+static enum kind kind_of_terminal(const struct job_queue_options *options, uint64_t terminal,
                                   const struct job_worker *worker) {
-    uint64_t producers = (uint64_t)o->producers;
+    uint64_t producers = (uint64_t)options->producers;
     if (terminal <= producers) {
         return KIND_POST;
     }
-    if (o->work == WORK_INSIDE) {
+    if (options->work == WORK_INSIDE) {
         return KIND_WORK;
     }
-    if (terminal == producers + 1 && !distribution_is_zero(&o->lease)) {
+    if (terminal == producers + 1 && !distribution_is_zero(&options->lease)) {
         return KIND_GIVE_BACK;
     }
     return worker->job != 0 ? KIND_FINISH : KIND_CLAIM;
@@ -192,42 +192,42 @@ static int64_t new_token(const struct draw *draw, bool crashes) {
     return crashes ? token | TOKEN_CRASHES : token;
 }
 
-static void job_queue_draw(void *memory, const struct draw *draw, void *values) {
-    struct job_queue_state *state = memory;
-    const struct job_queue_options *o = &state->options;
-    struct job_queue_arguments *a = values;
+static void job_queue_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    struct job_queue_state *state = raw_state;
+    const struct job_queue_options *options = &state->options;
+    struct job_queue_arguments *arguments = raw_arguments;
 
-    bool arrives_to_post = stream_chance(draw->stream, o->post_fraction);
-    bool crash = stream_chance(draw->stream, o->crash);
+    bool arrives_to_post = stream_chance(draw->stream, options->post_fraction);
+    bool crash = stream_chance(draw->stream, options->crash);
     const struct job_worker *worker = worker_of(state, draw->terminal);
 
     bool is_client = draw->terminal > 0;
     enum kind kind = KIND_WORK;
     if (is_client) {
-        kind = kind_of_terminal(o, draw->terminal, worker);
+        kind = kind_of_terminal(options, draw->terminal, worker);
     } else if (arrives_to_post) {
         kind = KIND_POST;
     }
     bool claims_job = kind == KIND_WORK || kind == KIND_CLAIM;
 
     CHECK(draw->terminal < UINT64_C(1) << TERMINAL_BITS);
-    a->terminal = (uint32_t)draw->terminal;
-    a->kind = (uint8_t)kind;
-    a->crash = crash && claims_job;
-    a->refill = is_client && o->producers == 0;
+    arguments->terminal = (uint32_t)draw->terminal;
+    arguments->kind = (uint8_t)kind;
+    arguments->crash = crash && claims_job;
+    arguments->refill = is_client && options->producers == 0;
 
     if (kind == KIND_FINISH) {
-        a->job = worker->job;
-        a->token = worker->token;
+        arguments->job = worker->job;
+        arguments->token = worker->token;
     } else {
-        a->job = 0;
-        a->token = new_token(draw, a->crash);
+        arguments->job = 0;
+        arguments->token = new_token(draw, arguments->crash);
     }
 }
 
 /* ---- Statements ---- */
 
-static const struct condition waits = {.operator= CONDITION_EQ, .constant = 0};
+static const struct condition job_is_waiting = {.operator= CONDITION_EQ, .constant = 0};
 
 /* Returns the lowest id in the table, committed or not. Scans start there, as they would in an index. */
 static int64_t find_head(struct job_queue_state *state) {
@@ -240,8 +240,8 @@ static int64_t find_head(struct job_queue_state *state) {
     return head != INT64_MAX ? head : state->first_left;
 }
 
-static void step_all(struct step *step, struct job_queue_state *state, enum step_kind kind,
-                     struct condition condition) {
+static void scan_jobs(struct step *step, struct job_queue_state *state, enum step_kind kind,
+                      struct condition condition) {
     *step = (struct step){.kind = kind,
                           .table = state->jobs,
                           .first = find_head(state),
@@ -251,11 +251,11 @@ static void step_all(struct step *step, struct job_queue_state *state, enum step
 }
 
 /* Fills the statement that claims the first waiting job. */
-static void claim_first(struct job_queue_state *state, const struct job_queue_arguments *a,
-                        struct job_queue_registers *r, struct step *step) {
-    step_all(step, state, STEP_SELECT, waits);
+static void claim_first(struct job_queue_state *state, const struct job_queue_arguments *arguments,
+                        struct job_queue_registers *registers, struct step *step) {
+    scan_jobs(step, state, STEP_SELECT, job_is_waiting);
     step->limit = 1;
-    r->stage = STAGE_TAKEN;
+    registers->stage = STAGE_TAKEN;
 
     switch ((enum claim)state->options.claim) {
     case CLAIM_FOR_UPDATE: step->locking = LOCKING_UPDATE; break;
@@ -269,44 +269,47 @@ static void claim_first(struct job_queue_state *state, const struct job_queue_ar
         break;
     case CLAIM_UPDATE_RETURNING:
         step->kind = STEP_UPDATE;
-        step->operand = a->token;
-        step->last_lock = a->kind == KIND_CLAIM;
+        step->operand = arguments->token;
+        step->last_lock = arguments->kind == KIND_CLAIM;
         break;
-    case CLAIM_OPTIMISTIC: r->stage = STAGE_FOUND; break;
+    case CLAIM_OPTIMISTIC: registers->stage = STAGE_FOUND; break;
     }
 }
 
-static void mark(const struct job_queue_state *state, const struct job_queue_arguments *a,
-                 const struct job_queue_registers *r, struct step *step) {
-    step_update(step, state->jobs, r->job, VALUE_SET, a->token);
-    step->last_lock = a->kind == KIND_CLAIM;
+static void mark_job(const struct job_queue_state *state, const struct job_queue_arguments *arguments,
+                     const struct job_queue_registers *registers, struct step *step) {
+    step_update(step, state->jobs, registers->job, VALUE_SET, arguments->token);
+    step->last_lock = arguments->kind == KIND_CLAIM;
 }
 
-static void remove_job(const struct job_queue_state *state, const struct job_queue_arguments *a,
-                       struct job_queue_registers *r, struct step *step) {
-    r->stage = STAGE_REMOVED;
-    *step = (struct step){
-        .kind = STEP_DELETE, .table = state->jobs, .first = r->job, .last = r->job, .last_lock = !a->refill};
-    if (a->kind == KIND_FINISH) { /* compare the token modulo SEEN, so that a flagged claim matches too */
-        step->condition = (struct condition){.operator= CONDITION_EQ, .modulus = SEEN, .constant = a->token};
+static void remove_job(const struct job_queue_state *state, const struct job_queue_arguments *arguments,
+                       struct job_queue_registers *registers, struct step *step) {
+    registers->stage = STAGE_REMOVED;
+    *step = (struct step){.kind = STEP_DELETE,
+                          .table = state->jobs,
+                          .first = registers->job,
+                          .last = registers->job,
+                          .last_lock = !arguments->refill};
+    if (arguments->kind == KIND_FINISH) { /* compare the token modulo SEEN, so that a flagged claim matches too */
+        step->condition = (struct condition){.operator= CONDITION_EQ, .modulus = SEEN, .constant = arguments->token};
     }
 }
 
-static void post(struct job_queue_state *state, struct job_queue_registers *r, struct step *step) {
-    r->stage = STAGE_END;
+static void post_job(struct job_queue_state *state, struct job_queue_registers *registers, struct step *step) {
+    registers->stage = STAGE_END;
     step_update(step, state->jobs, state->next_id++, VALUE_SET, 0);
     step->kind = STEP_INSERT;
     step->last_lock = true;
 }
 
-static void give_back(struct job_queue_state *state, struct job_queue_registers *r, struct step *step) {
-    r->stage = STAGE_SEEN;
-    step_all(step, state, STEP_UPDATE, (struct condition){.operator= CONDITION_LT, .constant = 0});
+static void give_back(struct job_queue_state *state, struct job_queue_registers *registers, struct step *step) {
+    registers->stage = STAGE_SEEN;
+    scan_jobs(step, state, STEP_UPDATE, (struct condition){.operator= CONDITION_LT, .constant = 0});
 }
 
-static void mark_as_seen(struct job_queue_state *state, struct job_queue_registers *r, struct step *step) {
-    r->stage = STAGE_END;
-    step_all(step, state, STEP_UPDATE, (struct condition){.operator= CONDITION_GT, .constant = 0});
+static void mark_as_seen(struct job_queue_state *state, struct job_queue_registers *registers, struct step *step) {
+    registers->stage = STAGE_END;
+    scan_jobs(step, state, STEP_UPDATE, (struct condition){.operator= CONDITION_GT, .constant = 0});
     step->value = VALUE_ADD;
     step->operand = -SEEN;
     step->last_lock = true;
@@ -314,55 +317,55 @@ static void mark_as_seen(struct job_queue_state *state, struct job_queue_registe
 
 /* ---- The program ---- */
 
-static void begin(struct job_queue_state *state, const struct job_queue_arguments *a, struct job_queue_registers *r,
-                  struct step *step) {
-    switch ((enum kind)a->kind) {
+static void begin(struct job_queue_state *state, const struct job_queue_arguments *arguments,
+                  struct job_queue_registers *registers, struct step *step) {
+    switch ((enum kind)arguments->kind) {
     case KIND_WORK:
-    case KIND_CLAIM: claim_first(state, a, r, step); break;
+    case KIND_CLAIM: claim_first(state, arguments, registers, step); break;
     case KIND_FINISH:
-        r->job = a->job;
-        remove_job(state, a, r, step);
+        registers->job = arguments->job;
+        remove_job(state, arguments, registers, step);
         break;
-    case KIND_POST: post(state, r, step); break;
-    case KIND_GIVE_BACK: give_back(state, r, step); break;
+    case KIND_POST: post_job(state, registers, step); break;
+    case KIND_GIVE_BACK: give_back(state, registers, step); break;
     case KIND_COUNT: CHECK_MSG(false, "no kind of transaction");
     }
 }
 
 /* Tries to claim the job that the optimistic read has found. */
-static void after_optimistic_read(const struct job_queue_state *state, const struct job_queue_arguments *a,
-                                  struct job_queue_registers *r, const struct reply *reply, struct step *step) {
+static void after_optimistic_read(const struct job_queue_state *state, const struct job_queue_arguments *arguments,
+                                  struct job_queue_registers *registers, const struct reply *reply, struct step *step) {
     if (reply->count == 0) {
-        r->empty = true;
+        registers->empty = true;
         step_end_rollback(step);
         return;
     }
 
-    r->job = reply->rows[0].key;
-    r->stage = STAGE_TAKEN;
-    mark(state, a, r, step);
-    step->condition = waits;
+    registers->job = reply->rows[0].key;
+    registers->stage = STAGE_TAKEN;
+    mark_job(state, arguments, registers, step);
+    step->condition = job_is_waiting;
 }
 
-static void after_claim(const struct job_queue_state *state, const struct job_queue_arguments *a,
-                        struct job_queue_registers *r, const struct reply *reply, struct step *step) {
+static void after_claim(const struct job_queue_state *state, const struct job_queue_arguments *arguments,
+                        struct job_queue_registers *registers, const struct reply *reply, struct step *step) {
     if (reply->count == 0) {
         /* If an optimistic read has found a job, the queue was not empty: another worker was faster. */
-        r->empty = r->job == 0;
+        registers->empty = registers->job == 0;
         step_end_rollback(step);
         return;
     }
 
-    r->job = reply->rows[0].key;
+    registers->job = reply->rows[0].key;
     bool is_marked = state->options.claim == CLAIM_UPDATE_RETURNING || state->options.claim == CLAIM_OPTIMISTIC;
-    if (a->kind == KIND_WORK) {
-        r->stage = STAGE_WORKED;
+    if (arguments->kind == KIND_WORK) {
+        registers->stage = STAGE_WORKED;
         step_think(step, &state->options.work_time);
     } else if (is_marked) {
         step_end_commit(step);
     } else {
-        r->stage = STAGE_MARKED;
-        mark(state, a, r, step);
+        registers->stage = STAGE_MARKED;
+        mark_job(state, arguments, registers, step);
     }
 }
 
@@ -377,70 +380,70 @@ static int64_t count_alive(const struct reply *reply) {
     return alive;
 }
 
-static void job_queue_next(void *memory, const void *values, void *registers, const struct reply *reply,
+static void job_queue_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
                            struct step *step) {
-    struct job_queue_state *state = memory;
-    const struct job_queue_arguments *a = values;
-    struct job_queue_registers *r = registers;
+    struct job_queue_state *state = raw_state;
+    const struct job_queue_arguments *arguments = raw_arguments;
+    struct job_queue_registers *registers = raw_registers;
 
-    if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
+    if (registers->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
         step_end_rollback(step);
         return;
     }
 
-    switch ((enum stage)r->stage) {
-    case STAGE_BEGIN: begin(state, a, r, step); break;
-    case STAGE_FOUND: after_optimistic_read(state, a, r, reply, step); break;
-    case STAGE_TAKEN: after_claim(state, a, r, reply, step); break;
+    switch ((enum stage)registers->stage) {
+    case STAGE_BEGIN: begin(state, arguments, registers, step); break;
+    case STAGE_FOUND: after_optimistic_read(state, arguments, registers, reply, step); break;
+    case STAGE_TAKEN: after_claim(state, arguments, registers, reply, step); break;
     case STAGE_MARKED: step_end(step, /* rollback */ reply->count == 0); break;
     case STAGE_WORKED:
-        if (a->crash) {
+        if (arguments->crash) {
             step_end_rollback(step);
         } else {
-            remove_job(state, a, r, step);
+            remove_job(state, arguments, registers, step);
         }
         break;
     case STAGE_REMOVED:
-        r->count = reply->count;
-        if (a->refill && r->count > 0) {
-            post(state, r, step);
+        registers->count = reply->count;
+        if (arguments->refill && registers->count > 0) {
+            post_job(state, registers, step);
         } else {
             step_end_commit(step);
         }
         break;
     case STAGE_SEEN:
-        r->count = count_alive(reply);
-        mark_as_seen(state, r, step);
+        registers->count = count_alive(reply);
+        mark_as_seen(state, registers, step);
         break;
     case STAGE_END: step_end_commit(step); break;
     }
 }
 
 /* With work = inside, a claim that marks the job is followed by its delete. */
-static bool job_queue_writes_again(const void *memory, const void *values, const void *registers,
+static bool job_queue_writes_again(const void *raw_state, const void *raw_arguments, const void *raw_registers,
                                    const struct table *table, int64_t key) {
-    (void)memory;
+    (void)raw_state;
     (void)table;
     (void)key;
-    const struct job_queue_arguments *a = values;
-    const struct job_queue_registers *r = registers;
-    return a->kind == KIND_WORK && r->stage == STAGE_TAKEN;
+    const struct job_queue_arguments *arguments = raw_arguments;
+    const struct job_queue_registers *registers = raw_registers;
+    return arguments->kind == KIND_WORK && registers->stage == STAGE_TAKEN;
 }
 
 /* Counts the rows that the transaction still has to access. A job is included until it is deleted or marked as
  * claimed. Each statement of the lease check (give_back) counts as accessing the whole table. */
-static uint64_t job_queue_remaining(const void *memory, const void *values, const void *registers) {
-    const struct job_queue_state *state = memory;
-    const struct job_queue_arguments *a = values;
-    const struct job_queue_registers *r = registers;
-    enum stage stage = (enum stage)r->stage;
+static uint64_t job_queue_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    const struct job_queue_state *state = raw_state;
+    const struct job_queue_arguments *arguments = raw_arguments;
+    const struct job_queue_registers *registers = raw_registers;
+    enum stage stage = (enum stage)registers->stage;
     if (stage == STAGE_END) {
         return 0;
     }
 
-    uint64_t new_jobs = a->refill ? 1 : 0;
+    uint64_t new_jobs = arguments->refill ? 1 : 0;
     uint64_t all_jobs = (uint64_t)state->jobs->committed_rows;
-    switch ((enum kind)a->kind) {
+    switch ((enum kind)arguments->kind) {
     case KIND_WORK:
     case KIND_FINISH: return stage == STAGE_REMOVED ? new_jobs : 1 + new_jobs;
     case KIND_CLAIM: return stage == STAGE_MARKED ? 0 : 1;
@@ -455,78 +458,79 @@ static uint64_t job_queue_remaining(const void *memory, const void *values, cons
 
 static const char *const type_names[KIND_COUNT] = {"work", "post", "claim", "finish", "give_back"};
 
-static size_t job_queue_type_count(const void *values) {
-    return ((const struct job_queue_options *)values)->work == WORK_INSIDE ? KIND_POST + 1 : KIND_COUNT;
+static size_t job_queue_type_count(const void *raw_options) {
+    return ((const struct job_queue_options *)raw_options)->work == WORK_INSIDE ? KIND_POST + 1 : KIND_COUNT;
 }
 
-static const char *job_queue_type_name(const void *values, size_t type) {
-    (void)values;
+static const char *job_queue_type_name(const void *raw_options, size_t type) {
+    (void)raw_options;
     return type_names[type];
 }
 
-static size_t job_queue_type_of(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct job_queue_arguments *)values)->kind;
+static size_t job_queue_type_of(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct job_queue_arguments *)raw_arguments)->kind;
 }
 
 /* ---- Bookkeeping and audit ---- */
 
-static void job_queue_committed(void *memory, const void *values, const void *registers) {
-    struct job_queue_state *state = memory;
-    const struct job_queue_arguments *a = values;
-    const struct job_queue_registers *r = registers;
+static void job_queue_committed(void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    struct job_queue_state *state = raw_state;
+    const struct job_queue_arguments *arguments = raw_arguments;
+    const struct job_queue_registers *registers = raw_registers;
 
-    bool did_work = a->kind == KIND_WORK || a->kind == KIND_FINISH;
-    if (did_work && r->count == 0) {
+    bool did_work = arguments->kind == KIND_WORK || arguments->kind == KIND_FINISH;
+    if (did_work && registers->count == 0) {
         state->repeated++;
     } else if (did_work) {
         state->done++;
-        if (a->refill) {
+        if (arguments->refill) {
             state->posted++;
         }
-    } else if (a->kind == KIND_POST) {
+    } else if (arguments->kind == KIND_POST) {
         state->posted++;
-    } else if (a->kind == KIND_GIVE_BACK) {
-        state->taken_away += (uint64_t)r->count;
+    } else if (arguments->kind == KIND_GIVE_BACK) {
+        state->taken_away += (uint64_t)registers->count;
     }
 }
 
 /* Remembers the claimed job for the finish transaction. A worker that crashes forgets the job. */
-static const struct distribution *end_claim(struct job_queue_state *state, const struct job_queue_arguments *a,
-                                            const struct job_queue_registers *r) {
-    *worker_of(state, a->terminal) = (struct job_worker){.job = a->crash ? 0 : r->job, .token = a->token};
+static const struct distribution *end_claim(struct job_queue_state *state, const struct job_queue_arguments *arguments,
+                                            const struct job_queue_registers *registers) {
+    *worker_of(state, arguments->terminal) =
+        (struct job_worker){.job = arguments->crash ? 0 : registers->job, .token = arguments->token};
     return &state->options.work_time;
 }
 
-static const struct distribution *job_queue_ended(void *memory, const void *values, const void *registers,
+static const struct distribution *job_queue_ended(void *raw_state, const void *raw_arguments, const void *raw_registers,
                                                   bool committed) {
-    struct job_queue_state *state = memory;
-    const struct job_queue_arguments *a = values;
-    const struct job_queue_registers *r = registers;
+    struct job_queue_state *state = raw_state;
+    const struct job_queue_arguments *arguments = raw_arguments;
+    const struct job_queue_registers *registers = raw_registers;
 
-    if (a->kind == KIND_POST) {
+    if (arguments->kind == KIND_POST) {
         return &state->options.post_every;
     }
-    if (a->kind == KIND_GIVE_BACK) {
+    if (arguments->kind == KIND_GIVE_BACK) {
         return &state->options.lease;
     }
 
-    if (a->kind == KIND_CLAIM && committed) {
-        return end_claim(state, a, r);
+    if (arguments->kind == KIND_CLAIM && committed) {
+        return end_claim(state, arguments, registers);
     }
-    if (a->kind == KIND_FINISH && committed) {
-        worker_of(state, a->terminal)->job = 0;
+    if (arguments->kind == KIND_FINISH && committed) {
+        worker_of(state, arguments->terminal)->job = 0;
     }
 
-    if (committed || r->stage == STAGE_WORKED) { /* the worker finished or crashed: no pause */
+    if (committed || registers->stage == STAGE_WORKED) { /* the worker finished or crashed: no pause */
         return NULL;
     }
-    return r->empty ? &state->options.poll : &state->options.retry_delay;
+    return registers->empty ? &state->options.poll : &state->options.retry_delay;
 }
 
-static void job_queue_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
+static void job_queue_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
     (void)store;
-    const struct job_queue_state *state = memory;
+    const struct job_queue_state *state = raw_state;
     int64_t removed = state->options.jobs + (int64_t)state->posted - state->jobs->committed_rows;
     audit->verdict = AUDIT_OK;
     audit->level = LEVEL_RC;

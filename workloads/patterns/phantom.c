@@ -47,7 +47,7 @@ struct phantom_registers {
 };
 
 #define FIELD(field) offsetof(struct phantom_options, field)
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"groups", OPTION_COUNT, FIELD(groups), "10", 1, GROUPS_MAX, NULL, 0,
      "number of groups of adjacent keys. A sum transaction adds up one group"},
     {"keys", OPTION_COUNT, FIELD(keys), "20", 1, GROUP_MAX, NULL, 0,
@@ -66,181 +66,182 @@ static const struct option options[] = {
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct phantom_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct phantom_options);
 
-static bool phantom_check(const void *values, struct text *error) {
-    const struct phantom_options *o = values;
-    if (!distribution_is_zero(&o->pause) && o->repeats == 1) {
+static bool phantom_check(const void *raw_options, struct text *error) {
+    const struct phantom_options *options = raw_options;
+    if (!distribution_is_zero(&options->pause) && options->repeats == 1) {
         text_add(error, "pause has no effect with repeats = 1. Remove pause or raise repeats");
         return false;
     }
     return true;
 }
 
-static void phantom_load(void *memory, const void *values, struct store *store, struct stream *stream) {
+static void phantom_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)stream;
-    struct phantom_state *state = memory;
-    state->options = *(const struct phantom_options *)values;
-    const struct phantom_options *o = &state->options;
-    state->items =
-        store_add_table(store, "items", PROGRAM_FIRST_KEY, o->groups * o->keys, VALUE_MAX / 2, /* absent */ false);
-    zipf_init(&state->zipf, (uint64_t)o->groups, o->theta);
+    struct phantom_state *state = raw_state;
+    state->options = *(const struct phantom_options *)raw_options;
+    const struct phantom_options *options = &state->options;
+    state->items = store_add_table(store, "items", PROGRAM_FIRST_KEY, options->groups * options->keys, VALUE_MAX / 2,
+                                   /* absent */ false);
+    zipf_init(&state->zipf, (uint64_t)options->groups, options->theta);
 }
 
-static void phantom_draw(void *memory, const struct draw *draw, void *values) {
-    const struct phantom_state *state = memory;
-    const struct phantom_options *o = &state->options;
-    struct phantom_arguments *a = values;
+static void phantom_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    const struct phantom_state *state = raw_state;
+    const struct phantom_options *options = &state->options;
+    struct phantom_arguments *arguments = raw_arguments;
 
-    a->group = (uint32_t)zipf_draw(&state->zipf, draw->stream);
-    a->item = (uint32_t)stream_below(draw->stream, (uint64_t)o->keys);
-    a->value = (uint8_t)(1 + stream_below(draw->stream, VALUE_MAX));
-    a->rollback = stream_chance(draw->stream, o->rollback);
+    arguments->group = (uint32_t)zipf_draw(&state->zipf, draw->stream);
+    arguments->item = (uint32_t)stream_below(draw->stream, (uint64_t)options->keys);
+    arguments->value = (uint8_t)(1 + stream_below(draw->stream, VALUE_MAX));
+    arguments->rollback = stream_chance(draw->stream, options->rollback);
 
-    bool sums = stream_chance(draw->stream, o->sum_fraction);
-    bool inserts = stream_chance(draw->stream, o->insert_fraction);
+    bool sums = stream_chance(draw->stream, options->sum_fraction);
+    bool inserts = stream_chance(draw->stream, options->insert_fraction);
     if (sums) {
-        a->type = TYPE_SUM;
+        arguments->type = TYPE_SUM;
     } else if (inserts) {
-        a->type = TYPE_INSERT;
+        arguments->type = TYPE_INSERT;
     } else {
-        a->type = TYPE_DELETE;
+        arguments->type = TYPE_DELETE;
     }
 }
 
-static int64_t first_of_group(const struct phantom_state *state, const struct phantom_arguments *a) {
-    return PROGRAM_FIRST_KEY + a->group * state->options.keys;
+static int64_t first_of_group(const struct phantom_state *state, const struct phantom_arguments *arguments) {
+    return PROGRAM_FIRST_KEY + arguments->group * state->options.keys;
 }
 
 /* Only the last scan sets last_lock. A repeated scan may need a new gap lock if a row after the group was inserted
  * or deleted. */
-static void add_up(const struct phantom_state *state, const struct phantom_arguments *a, struct phantom_registers *r,
-                   struct step *step) {
-    step_select(step, state->items, first_of_group(state, a), LOCKING_NONE);
+static void add_up(const struct phantom_state *state, const struct phantom_arguments *arguments,
+                   struct phantom_registers *registers, struct step *step) {
+    step_select(step, state->items, first_of_group(state, arguments), LOCKING_NONE);
     step->last += state->options.keys - 1;
     step->scan = true;
-    r->times++;
-    step->last_lock = r->times == state->options.repeats;
-    r->stage = STAGE_AGAIN;
+    registers->times++;
+    step->last_lock = registers->times == state->options.repeats;
+    registers->stage = STAGE_AGAIN;
 }
 
-static void begin(const struct phantom_state *state, const struct phantom_arguments *a, struct phantom_registers *r,
-                  struct step *step) {
-    if (a->type == TYPE_SUM) {
-        add_up(state, a, r, step);
+static void begin(const struct phantom_state *state, const struct phantom_arguments *arguments,
+                  struct phantom_registers *registers, struct step *step) {
+    if (arguments->type == TYPE_SUM) {
+        add_up(state, arguments, registers, step);
         return;
     }
 
-    step_update(step, state->items, first_of_group(state, a) + a->item, VALUE_SET, a->value);
-    step->kind = a->type == TYPE_INSERT ? STEP_INSERT : STEP_DELETE;
+    step_update(step, state->items, first_of_group(state, arguments) + arguments->item, VALUE_SET, arguments->value);
+    step->kind = arguments->type == TYPE_INSERT ? STEP_INSERT : STEP_DELETE;
     step->last_lock = true;
-    r->stage = STAGE_END;
+    registers->stage = STAGE_END;
 }
 
-static void see_sum(struct phantom_registers *r, const struct reply *reply) {
+static void compare_sum(struct phantom_registers *registers, const struct reply *reply) {
     int64_t sum = reply_sum(reply);
-    if (r->times == 1) {
-        r->sum = sum;
-        r->rows = reply->count;
-    } else if (sum != r->sum || reply->count != r->rows) {
-        r->changed = true;
+    if (registers->times == 1) {
+        registers->sum = sum;
+        registers->rows = reply->count;
+    } else if (sum != registers->sum || reply->count != registers->rows) {
+        registers->changed = true;
     }
 }
 
-static void phantom_next(void *memory, const void *values, void *registers, const struct reply *reply,
+static void phantom_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
                          struct step *step) {
-    const struct phantom_state *state = memory;
-    const struct phantom_arguments *a = values;
-    struct phantom_registers *r = registers;
+    const struct phantom_state *state = raw_state;
+    const struct phantom_arguments *arguments = raw_arguments;
+    struct phantom_registers *registers = raw_registers;
 
-    if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
+    if (registers->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
         step_end_rollback(step);
         return;
     }
 
-    switch ((enum stage)r->stage) {
-    case STAGE_BEGIN: begin(state, a, r, step); break;
+    switch ((enum stage)registers->stage) {
+    case STAGE_BEGIN: begin(state, arguments, registers, step); break;
     case STAGE_AGAIN:
-        see_sum(r, reply);
-        if (r->times == state->options.repeats) {
-            step_end(step, a->rollback);
+        compare_sum(registers, reply);
+        if (registers->times == state->options.repeats) {
+            step_end(step, arguments->rollback);
         } else if (!distribution_is_zero(&state->options.pause)) {
-            r->stage = STAGE_PAUSE;
+            registers->stage = STAGE_PAUSE;
             step_think(step, &state->options.pause);
         } else {
-            add_up(state, a, r, step);
+            add_up(state, arguments, registers, step);
         }
         break;
-    case STAGE_PAUSE: add_up(state, a, r, step); break;
-    case STAGE_END: step_end(step, a->rollback || reply->count == 0); break;
+    case STAGE_PAUSE: add_up(state, arguments, registers, step); break;
+    case STAGE_END: step_end(step, arguments->rollback || reply->count == 0); break;
     }
 }
 
-static uint64_t phantom_remaining(const void *memory, const void *values, const void *registers) {
-    const struct phantom_state *state = memory;
-    const struct phantom_arguments *a = values;
-    const struct phantom_registers *r = registers;
-    if (a->type == TYPE_SUM) {
-        return (uint64_t)((state->options.repeats - r->times) * state->options.keys);
+static uint64_t phantom_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    const struct phantom_state *state = raw_state;
+    const struct phantom_arguments *arguments = raw_arguments;
+    const struct phantom_registers *registers = raw_registers;
+    if (arguments->type == TYPE_SUM) {
+        return (uint64_t)((state->options.repeats - registers->times) * state->options.keys);
     }
-    return r->stage == STAGE_BEGIN ? 1 : 0;
+    return registers->stage == STAGE_BEGIN ? 1 : 0;
 }
 
-static enum declaration phantom_declares(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct phantom_arguments *)values)->type == TYPE_SUM ? DECLARES_READ_ONLY : DECLARES_NOTHING;
+static enum declaration phantom_declares(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct phantom_arguments *)raw_arguments)->type == TYPE_SUM ? DECLARES_READ_ONLY : DECLARES_NOTHING;
 }
 
 static const char *const type_names[] = {"sum", "insert", "delete"};
 
-static size_t phantom_type_count(const void *values) {
-    (void)values;
+static size_t phantom_type_count(const void *raw_options) {
+    (void)raw_options;
     return TYPE_COUNT;
 }
 
-static const char *phantom_type_name(const void *values, size_t type) {
-    (void)values;
+static const char *phantom_type_name(const void *raw_options, size_t type) {
+    (void)raw_options;
     return type_names[type];
 }
 
-static size_t phantom_type_of(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct phantom_arguments *)values)->type;
+static size_t phantom_type_of(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct phantom_arguments *)raw_arguments)->type;
 }
 
-static size_t phantom_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
-    const struct phantom_state *state = memory;
-    const struct phantom_arguments *a = values;
-    struct footprint footprint = {.items = out, .capacity = most};
+static size_t phantom_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out,
+                                size_t capacity) {
+    const struct phantom_state *state = raw_state;
+    const struct phantom_arguments *arguments = raw_arguments;
+    struct footprint footprint = {.items = out, .capacity = capacity};
 
-    int64_t first = first_of_group(state, a);
-    if (a->type == TYPE_SUM) {
+    int64_t first = first_of_group(state, arguments);
+    if (arguments->type == TYPE_SUM) {
         footprint_add(&footprint,
                       (struct footprint_item){
                           .table = state->items, .key = first, .last = first + state->options.keys - 1, .scan = true});
     } else {
-        footprint_add_row(&footprint, state->items, first + a->item,
-                          a->type == TYPE_INSERT ? FOOTPRINT_INSERT : FOOTPRINT_WRITE);
+        footprint_add_row(&footprint, state->items, first + arguments->item,
+                          arguments->type == TYPE_INSERT ? FOOTPRINT_INSERT : FOOTPRINT_WRITE);
     }
     return footprint.count;
 }
 
-static void phantom_committed(void *memory, const void *values, const void *registers) {
-    struct phantom_state *state = memory;
-    const struct phantom_arguments *a = values;
-    const struct phantom_registers *r = registers;
+static void phantom_committed(void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    struct phantom_state *state = raw_state;
+    const struct phantom_arguments *arguments = raw_arguments;
+    const struct phantom_registers *registers = raw_registers;
 
-    if (a->type == TYPE_SUM) {
+    if (arguments->type == TYPE_SUM) {
         state->sums++;
     }
-    if (r->changed) {
+    if (registers->changed) {
         state->changed_sums++;
     }
 }
 
-static void phantom_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
+static void phantom_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
     (void)store;
-    const struct phantom_state *state = memory;
+    const struct phantom_state *state = raw_state;
     audit->level = LEVEL_SI;
     audit->verdict = state->changed_sums == 0 ? AUDIT_OK : AUDIT_BROKEN;
     if (state->changed_sums > 0) {

@@ -55,7 +55,7 @@ struct report_registers {
 };
 
 #define FIELD(field) offsetof(struct report_options, field)
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"rows", OPTION_COUNT, FIELD(rows), "10000", 2, PROGRAM_ROWS_MAX, NULL, 0,
      "number of accounts. Each starts with a balance of 1000"},
     {"chunk", OPTION_COUNT, FIELD(chunk), "1000", 1, PROGRAM_ROWS_MAX, NULL, OPTION_MAY_BE_UNLIMITED,
@@ -73,161 +73,163 @@ static const struct option options[] = {
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct report_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct report_options);
 
-static bool report_check(const void *values, struct text *error) {
-    const struct report_options *o = values;
-    if (!distribution_is_zero(&o->pause) && o->chunk >= o->rows) {
+static bool report_check(const void *raw_options, struct text *error) {
+    const struct report_options *options = raw_options;
+    if (!distribution_is_zero(&options->pause) && options->chunk >= options->rows) {
         text_add(error,
                  "pause has no effect with rows = %" PRId64 ", because a report is one statement. Set a smaller chunk",
-                 o->rows);
+                 options->rows);
         return false;
     }
     return true;
 }
 
-static void report_load(void *memory, const void *values, struct store *store, struct stream *stream) {
+static void report_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)stream;
-    struct report_state *state = memory;
-    state->options = *(const struct report_options *)values;
+    struct report_state *state = raw_state;
+    state->options = *(const struct report_options *)raw_options;
     int64_t rows = state->options.rows;
     state->accounts = store_add_table(store, "accounts", PROGRAM_FIRST_KEY, rows, INITIAL_BALANCE, /* absent */ false);
     state->ledger.total = rows * INITIAL_BALANCE;
     zipf_init(&state->zipf, (uint64_t)rows, state->options.theta);
 }
 
-static void report_draw(void *memory, const struct draw *draw, void *values) {
-    const struct report_state *state = memory;
-    const struct report_options *o = &state->options;
-    struct report_arguments *a = values;
+static void report_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    const struct report_state *state = raw_state;
+    const struct report_options *options = &state->options;
+    struct report_arguments *arguments = raw_arguments;
 
     uint64_t pair[2]; /* payer, payee */
     draw_distinct(&state->zipf, draw->stream, pair, 2);
     int amount = (int)(1 + stream_below(draw->stream, AMOUNT_MAX));
     bool payer_first = pair[0] < pair[1];
-    a->account[0] = (uint32_t)(MIN(pair[0], pair[1]) + PROGRAM_FIRST_KEY);
-    a->account[1] = (uint32_t)(MAX(pair[0], pair[1]) + PROGRAM_FIRST_KEY);
-    a->gain = (int8_t)(payer_first ? -amount : amount);
+    arguments->account[0] = (uint32_t)(MIN(pair[0], pair[1]) + PROGRAM_FIRST_KEY);
+    arguments->account[1] = (uint32_t)(MAX(pair[0], pair[1]) + PROGRAM_FIRST_KEY);
+    arguments->gain = (int8_t)(payer_first ? -amount : amount);
 
-    a->rollback = stream_chance(draw->stream, o->rollback);
-    bool arrives_as_report = stream_chance(draw->stream, o->report_fraction);
+    arguments->rollback = stream_chance(draw->stream, options->rollback);
+    bool arrives_as_report = stream_chance(draw->stream, options->report_fraction);
     if (draw->terminal > 0) {
-        a->is_report = draw->terminal <= (uint64_t)o->reporters;
+        arguments->is_report = draw->terminal <= (uint64_t)options->reporters;
     } else {
-        a->is_report = arrives_as_report;
+        arguments->is_report = arrives_as_report;
     }
 }
 
 /* Returns the last key of the next chunk, after `read` accounts have been read. */
-static int64_t last_of_chunk(const struct report_options *o, int64_t read) {
-    int64_t size = MIN(o->chunk, o->rows - read);
+static int64_t last_of_chunk(const struct report_options *options, int64_t read) {
+    int64_t size = MIN(options->chunk, options->rows - read);
     return PROGRAM_FIRST_KEY + read + size - 1;
 }
 
-static void read_on(const struct report_state *state, struct report_registers *r, struct step *step) {
-    int64_t last = last_of_chunk(&state->options, r->read);
+static void read_next_chunk(const struct report_state *state, struct report_registers *registers, struct step *step) {
+    int64_t last = last_of_chunk(&state->options, registers->read);
     *step = (struct step){.kind = STEP_SELECT,
                           .table = state->accounts,
-                          .first = PROGRAM_FIRST_KEY + r->read,
+                          .first = PROGRAM_FIRST_KEY + registers->read,
                           .last = last,
                           .scan = true};
 
-    r->read = last - PROGRAM_FIRST_KEY + 1;
-    step->last_lock = r->read == state->options.rows;
-    r->stage = STAGE_READ;
+    registers->read = last - PROGRAM_FIRST_KEY + 1;
+    step->last_lock = registers->read == state->options.rows;
+    registers->stage = STAGE_READ;
 }
 
-static void change_account(const struct report_state *state, const struct report_arguments *a, int which,
+static void change_account(const struct report_state *state, const struct report_arguments *arguments, int which,
                            struct step *step) {
-    step_update(step, state->accounts, a->account[which], VALUE_ADD, which == 0 ? a->gain : -a->gain);
+    step_update(step, state->accounts, arguments->account[which], VALUE_ADD,
+                which == 0 ? arguments->gain : -arguments->gain);
     step->last_lock = which == 1;
 }
 
-static void report_next(void *memory, const void *values, void *registers, const struct reply *reply,
+static void report_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
                         struct step *step) {
-    const struct report_state *state = memory;
-    const struct report_arguments *a = values;
-    struct report_registers *r = registers;
+    const struct report_state *state = raw_state;
+    const struct report_arguments *arguments = raw_arguments;
+    struct report_registers *registers = raw_registers;
 
-    if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
+    if (registers->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
         step_end_rollback(step);
         return;
     }
 
-    switch ((enum stage)r->stage) {
+    switch ((enum stage)registers->stage) {
     case STAGE_BEGIN:
-        if (a->is_report) {
-            read_on(state, r, step);
+        if (arguments->is_report) {
+            read_next_chunk(state, registers, step);
         } else {
-            r->stage = STAGE_SECOND;
-            change_account(state, a, 0, step);
+            registers->stage = STAGE_SECOND;
+            change_account(state, arguments, 0, step);
         }
         break;
     case STAGE_READ:
-        r->sum += reply_sum(reply);
-        if (r->read == state->options.rows) {
-            step_end(step, a->rollback);
+        registers->sum += reply_sum(reply);
+        if (registers->read == state->options.rows) {
+            step_end(step, arguments->rollback);
         } else if (!distribution_is_zero(&state->options.pause)) {
-            r->stage = STAGE_PAUSE;
+            registers->stage = STAGE_PAUSE;
             step_think(step, &state->options.pause);
         } else {
-            read_on(state, r, step);
+            read_next_chunk(state, registers, step);
         }
         break;
-    case STAGE_PAUSE: read_on(state, r, step); break;
+    case STAGE_PAUSE: read_next_chunk(state, registers, step); break;
     case STAGE_SECOND:
-        r->stage = STAGE_END;
-        change_account(state, a, 1, step);
+        registers->stage = STAGE_END;
+        change_account(state, arguments, 1, step);
         break;
-    case STAGE_END: step_end(step, a->rollback); break;
+    case STAGE_END: step_end(step, arguments->rollback); break;
     }
 }
 
-static uint64_t report_remaining(const void *memory, const void *values, const void *registers) {
-    const struct report_state *state = memory;
-    const struct report_arguments *a = values;
-    const struct report_registers *r = registers;
-    if (a->is_report) {
-        return (uint64_t)(state->options.rows - r->read);
+static uint64_t report_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    const struct report_state *state = raw_state;
+    const struct report_arguments *arguments = raw_arguments;
+    const struct report_registers *registers = raw_registers;
+    if (arguments->is_report) {
+        return (uint64_t)(state->options.rows - registers->read);
     }
-    if (r->stage == STAGE_BEGIN) {
+    if (registers->stage == STAGE_BEGIN) {
         return 2;
     }
-    return r->stage == STAGE_SECOND ? 1 : 0;
+    return registers->stage == STAGE_SECOND ? 1 : 0;
 }
 
-static enum declaration report_declares(const void *memory, const void *values) {
-    const struct report_state *state = memory;
-    const struct report_arguments *a = values;
-    if (!a->is_report) {
+static enum declaration report_declares(const void *raw_state, const void *raw_arguments) {
+    const struct report_state *state = raw_state;
+    const struct report_arguments *arguments = raw_arguments;
+    if (!arguments->is_report) {
         return DECLARES_NOTHING;
     }
     return state->options.deferrable ? DECLARES_DEFERRABLE : DECLARES_READ_ONLY;
 }
 
-static size_t report_type_count(const void *values) {
-    (void)values;
+static size_t report_type_count(const void *raw_options) {
+    (void)raw_options;
     return TYPE_COUNT;
 }
 
-static const char *report_type_name(const void *values, size_t type) {
-    (void)values;
+static const char *report_type_name(const void *raw_options, size_t type) {
+    (void)raw_options;
     return type == TYPE_REPORT ? "report" : "update";
 }
 
-static size_t report_type_of(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct report_arguments *)values)->is_report ? TYPE_REPORT : TYPE_UPDATE;
+static size_t report_type_of(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct report_arguments *)raw_arguments)->is_report ? TYPE_REPORT : TYPE_UPDATE;
 }
 
-static size_t report_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
-    const struct report_state *state = memory;
-    const struct report_arguments *a = values;
-    struct footprint footprint = {.items = out, .capacity = most};
+static size_t report_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out,
+                               size_t capacity) {
+    const struct report_state *state = raw_state;
+    const struct report_arguments *arguments = raw_arguments;
+    struct footprint footprint = {.items = out, .capacity = capacity};
 
-    if (!a->is_report) {
-        footprint_add_row(&footprint, state->accounts, a->account[0], FOOTPRINT_WRITE);
-        footprint_add_row(&footprint, state->accounts, a->account[1], FOOTPRINT_WRITE);
+    if (!arguments->is_report) {
+        footprint_add_row(&footprint, state->accounts, arguments->account[0], FOOTPRINT_WRITE);
+        footprint_add_row(&footprint, state->accounts, arguments->account[1], FOOTPRINT_WRITE);
         return footprint.count;
     }
 
@@ -243,19 +245,19 @@ static size_t report_footprint(const void *memory, const void *values, struct fo
     return footprint.count;
 }
 
-static void report_committed(void *memory, const void *values, const void *registers) {
-    struct report_state *state = memory;
-    const struct report_arguments *a = values;
-    const struct report_registers *r = registers;
-    if (!a->is_report) {
+static void report_committed(void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    struct report_state *state = raw_state;
+    const struct report_arguments *arguments = raw_arguments;
+    const struct report_registers *registers = raw_registers;
+    if (!arguments->is_report) {
         return;
     }
-    ledger_count_sum(&state->ledger, r->sum);
+    ledger_count_sum(&state->ledger, registers->sum);
 }
 
-static void report_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
+static void report_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
     (void)store;
-    const struct report_state *state = memory;
+    const struct report_state *state = raw_state;
     ledger_audit(&state->ledger, state->accounts->committed_sum, LEVEL_RC, "reports", audit);
 }
 

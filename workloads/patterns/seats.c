@@ -60,7 +60,7 @@ struct seats_registers {
 static const char *const booking_names[] = {"read_write", "conditional", "for_update", "version", NULL};
 
 #define FIELD(field) offsetof(struct seats_options, field)
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"trains", OPTION_COUNT, FIELD(trains), "1", 1, TRAINS_MAX, NULL, 0,
      "number of trains. Each customer tries to book a seat on one train"},
     {"seats", OPTION_COUNT, FIELD(seats), "100", 1, SEATS_MAX, NULL, 0,
@@ -76,12 +76,12 @@ static const struct option options[] = {
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the bookings that end with a rollback instead of a commit"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct seats_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct seats_options);
 
-static void seats_load(void *memory, const void *values, struct store *store, struct stream *stream) {
+static void seats_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)stream;
-    struct seats_state *state = memory;
-    state->options = *(const struct seats_options *)values;
+    struct seats_state *state = raw_state;
+    state->options = *(const struct seats_options *)raw_options;
     int64_t trains = state->options.trains;
     state->trains =
         store_add_table(store, "trains", PROGRAM_FIRST_KEY, trains, state->options.seats, /* absent */ false);
@@ -90,21 +90,21 @@ static void seats_load(void *memory, const void *values, struct store *store, st
     state->sold = mem_new((size_t)trains, sizeof *state->sold);
 }
 
-static void seats_unload(void *memory) {
-    struct seats_state *state = memory;
+static void seats_unload(void *raw_state) {
+    struct seats_state *state = raw_state;
     mem_free(state->asked);
     mem_free(state->sold);
 }
 
-static void seats_draw(void *memory, const struct draw *draw, void *values) {
-    struct seats_state *state = memory;
-    const struct seats_options *o = &state->options;
-    struct seats_arguments *a = values;
-    a->train = (uint32_t)zipf_draw(&state->zipf, draw->stream);
-    a->rollback = stream_chance(draw->stream, o->rollback);
+static void seats_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    struct seats_state *state = raw_state;
+    const struct seats_options *options = &state->options;
+    struct seats_arguments *arguments = raw_arguments;
+    arguments->train = (uint32_t)zipf_draw(&state->zipf, draw->stream);
+    arguments->rollback = stream_chance(draw->stream, options->rollback);
 
-    state->asked[a->train]++;
-    a->late = state->asked[a->train] > o->seats;
+    state->asked[arguments->train]++;
+    arguments->late = state->asked[arguments->train] > options->seats;
 }
 
 static int64_t seats_left(const struct seats_state *state, int64_t row) {
@@ -112,23 +112,23 @@ static int64_t seats_left(const struct seats_state *state, int64_t row) {
 }
 
 /* Under innodb-rr, a plain read returns the outdated version forever. Only a locking read ends that loop. */
-static void read_train(const struct seats_state *state, const struct seats_arguments *a, struct seats_registers *r,
-                       struct step *step) {
-    bool locked = state->options.booking == BOOKING_FOR_UPDATE || r->stale_reads >= STALE_READS_MAX;
-    step_select(step, state->trains, a->train + PROGRAM_FIRST_KEY, locked ? LOCKING_UPDATE : LOCKING_NONE);
-    r->stage = STAGE_DECIDE;
+static void read_train(const struct seats_state *state, const struct seats_arguments *arguments,
+                       struct seats_registers *registers, struct step *step) {
+    bool locked = state->options.booking == BOOKING_FOR_UPDATE || registers->stale_reads >= STALE_READS_MAX;
+    step_select(step, state->trains, arguments->train + PROGRAM_FIRST_KEY, locked ? LOCKING_UPDATE : LOCKING_NONE);
+    registers->stage = STAGE_DECIDE;
 }
 
 /* booking = version does not set last_lock, because a failed write is followed by another read. */
-static void write_train(const struct seats_state *state, const struct seats_arguments *a, struct seats_registers *r,
-                        struct step *step) {
-    int64_t key = a->train + PROGRAM_FIRST_KEY;
-    r->stage = STAGE_END;
+static void write_train(const struct seats_state *state, const struct seats_arguments *arguments,
+                        struct seats_registers *registers, struct step *step) {
+    int64_t key = arguments->train + PROGRAM_FIRST_KEY;
+    registers->stage = STAGE_END;
 
     switch ((enum booking)state->options.booking) {
     case BOOKING_READ_WRITE:
     case BOOKING_FOR_UPDATE:
-        step_update(step, state->trains, key, VALUE_SET, r->seen - 1);
+        step_update(step, state->trains, key, VALUE_SET, registers->seen - 1);
         step->last_lock = true;
         break;
     case BOOKING_CONDITIONAL:
@@ -137,129 +137,130 @@ static void write_train(const struct seats_state *state, const struct seats_argu
         step->last_lock = true;
         break;
     case BOOKING_VERSION:
-        step_update(step, state->trains, key, VALUE_SET, r->seen - 1 + ONE_VERSION);
-        step->condition = (struct condition){.operator= CONDITION_EQ, .constant = r->seen};
+        step_update(step, state->trains, key, VALUE_SET, registers->seen - 1 + ONE_VERSION);
+        step->condition = (struct condition){.operator= CONDITION_EQ, .constant = registers->seen};
         break;
     }
 }
 
-static void decide(const struct seats_state *state, const struct seats_arguments *a, struct seats_registers *r,
-                   struct step *step) {
-    if (seats_left(state, r->seen) < 1) {
+static void decide(const struct seats_state *state, const struct seats_arguments *arguments,
+                   struct seats_registers *registers, struct step *step) {
+    if (seats_left(state, registers->seen) < 1) {
         step_end_rollback(step);
     } else if (!distribution_is_zero(&state->options.app_time)) {
-        r->stage = STAGE_WRITE;
+        registers->stage = STAGE_WRITE;
         step_think(step, &state->options.app_time);
     } else {
-        write_train(state, a, r, step);
+        write_train(state, arguments, registers, step);
     }
 }
 
-static void seats_next(void *memory, const void *values, void *registers, const struct reply *reply,
+static void seats_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
                        struct step *step) {
-    const struct seats_state *state = memory;
-    const struct seats_arguments *a = values;
-    struct seats_registers *r = registers;
+    const struct seats_state *state = raw_state;
+    const struct seats_arguments *arguments = raw_arguments;
+    struct seats_registers *registers = raw_registers;
 
-    if (r->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
+    if (registers->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
         step_end_rollback(step);
         return;
     }
 
-    switch ((enum stage)r->stage) {
-    case STAGE_BEGIN: read_train(state, a, r, step); break;
+    switch ((enum stage)registers->stage) {
+    case STAGE_BEGIN: read_train(state, arguments, registers, step); break;
     case STAGE_DECIDE:
-        if (reply_value(reply) == r->seen) {
-            r->stale_reads++;
+        if (reply_value(reply) == registers->seen) {
+            registers->stale_reads++;
         } else {
-            r->stale_reads = 0;
+            registers->stale_reads = 0;
         }
-        r->seen = reply_value(reply);
-        decide(state, a, r, step);
+        registers->seen = reply_value(reply);
+        decide(state, arguments, registers, step);
         break;
-    case STAGE_WRITE: write_train(state, a, r, step); break;
+    case STAGE_WRITE: write_train(state, arguments, registers, step); break;
     case STAGE_END:
         if (reply->count == 0 && state->options.booking == BOOKING_VERSION) {
-            read_train(state, a, r, step);
+            read_train(state, arguments, registers, step);
         } else {
-            step_end(step, a->rollback || reply->count == 0);
+            step_end(step, arguments->rollback || reply->count == 0);
         }
         break;
     }
 }
 
-static uint64_t seats_remaining(const void *memory, const void *values, const void *registers) {
-    (void)memory;
-    (void)values;
-    const struct seats_registers *r = registers;
-    return r->stage == STAGE_END ? 0 : 1;
+static uint64_t seats_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    (void)raw_state;
+    (void)raw_arguments;
+    const struct seats_registers *registers = raw_registers;
+    return registers->stage == STAGE_END ? 0 : 1;
 }
 
-static size_t seats_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
-    const struct seats_state *state = memory;
-    const struct seats_arguments *a = values;
-    struct footprint footprint = {.items = out, .capacity = most};
-    footprint_add_row(&footprint, state->trains, a->train + PROGRAM_FIRST_KEY, FOOTPRINT_WRITE);
+static size_t seats_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out,
+                              size_t capacity) {
+    const struct seats_state *state = raw_state;
+    const struct seats_arguments *arguments = raw_arguments;
+    struct footprint footprint = {.items = out, .capacity = capacity};
+    footprint_add_row(&footprint, state->trains, arguments->train + PROGRAM_FIRST_KEY, FOOTPRINT_WRITE);
     return footprint.count;
 }
 
 enum type { TYPE_IN_TIME, TYPE_LATE, TYPE_COUNT };
 static const char *const type_names[] = {"in_time", "late"};
 
-static size_t seats_type_count(const void *values) {
-    (void)values;
+static size_t seats_type_count(const void *raw_options) {
+    (void)raw_options;
     return TYPE_COUNT;
 }
 
-static const char *seats_type_name(const void *values, size_t type) {
-    (void)values;
+static const char *seats_type_name(const void *raw_options, size_t type) {
+    (void)raw_options;
     return type_names[type];
 }
 
-static size_t seats_type_of(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct seats_arguments *)values)->late ? TYPE_LATE : TYPE_IN_TIME;
+static size_t seats_type_of(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct seats_arguments *)raw_arguments)->late ? TYPE_LATE : TYPE_IN_TIME;
 }
 
-static void seats_committed(void *memory, const void *values, const void *registers) {
-    (void)registers;
-    struct seats_state *state = memory;
-    const struct seats_arguments *a = values;
-    state->sold[a->train]++;
+static void seats_committed(void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    (void)raw_registers;
+    struct seats_state *state = raw_state;
+    const struct seats_arguments *arguments = raw_arguments;
+    state->sold[arguments->train]++;
     state->bookings++;
 }
 
 /* The number of bookings according to the rows. */
 static int64_t seats_taken(const struct seats_state *state) {
-    const struct seats_options *o = &state->options;
-    int64_t change = state->trains->committed_sum - o->trains * o->seats;
-    int64_t change_per_booking = o->booking == BOOKING_VERSION ? ONE_VERSION - 1 : -1;
+    const struct seats_options *options = &state->options;
+    int64_t change = state->trains->committed_sum - options->trains * options->seats;
+    int64_t change_per_booking = options->booking == BOOKING_VERSION ? ONE_VERSION - 1 : -1;
     return change / change_per_booking;
 }
 
-static void seats_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
+static void seats_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
     (void)store;
-    const struct seats_state *state = memory;
-    const struct seats_options *o = &state->options;
+    const struct seats_state *state = raw_state;
+    const struct seats_options *options = &state->options;
 
     int64_t oversold_seats = 0, oversold_trains = 0;
-    for (int64_t i = 0; i < o->trains; i++) {
-        if (state->sold[i] > o->seats) {
-            oversold_seats += state->sold[i] - o->seats;
+    for (int64_t i = 0; i < options->trains; i++) {
+        if (state->sold[i] > options->seats) {
+            oversold_seats += state->sold[i] - options->seats;
             oversold_trains++;
         }
     }
 
     int64_t taken = seats_taken(state);
     audit->verdict = AUDIT_OK;
-    audit->level = o->booking == BOOKING_READ_WRITE ? LEVEL_RR : LEVEL_RC;
+    audit->level = options->booking == BOOKING_READ_WRITE ? LEVEL_RR : LEVEL_RC;
     audit->lost_updates_known = true;
     audit->lost_updates = (uint64_t)MAX(state->bookings - taken, 0);
 
     if (oversold_seats > 0) {
         audit->verdict = AUDIT_BROKEN;
         text_add(&audit->message, "%" PRId64 " of %" PRId64 " trains sold %" PRId64 " seats more than they have",
-                 oversold_trains, o->trains, oversold_seats);
+                 oversold_trains, options->trains, oversold_seats);
     }
     if (taken != state->bookings) {
         audit->verdict = AUDIT_BROKEN;

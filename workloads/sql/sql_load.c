@@ -151,8 +151,8 @@ static void set_type_load(struct source_type *type, const struct option *option,
 }
 
 /* Gives the types the values of [weights], [clients] or [rates]. */
-static void give(struct sql_load_options *options, const char *section, const struct sql_givens *givens,
-                 struct sql_mistake *mistake) {
+static void apply_section(struct sql_load_options *options, const char *section, const struct sql_givens *givens,
+                          struct sql_mistake *mistake) {
     const struct option *option = section_option(section, NULL);
     for (size_t i = 0; i < givens->count && !mistake->found; i++) {
         const struct sql_given *given = &givens->items[i];
@@ -178,9 +178,9 @@ static uint64_t weight_sum(const struct source_types *types) {
 
 static void divide_load(struct sql_load_options *options, struct run_spec *spec, struct sql_mistake *mistake) {
     struct system_settings *system = &spec->system;
-    give(options, "weights", &options->weights, mistake);
-    give(options, "clients", &options->clients, mistake);
-    give(options, "rates", &options->rates, mistake);
+    apply_section(options, "weights", &options->weights, mistake);
+    apply_section(options, "clients", &options->clients, mistake);
+    apply_section(options, "rates", &options->rates, mistake);
 
     /* Only the types with a weight share the load of [system]. */
     bool is_shared = weight_sum(&options->types) > 0;

@@ -275,7 +275,7 @@ void sql_terminal_begin(struct sql_terminal *terminal) {
 
 /* Handles a failed statement. A conflict is retried. A violated constraint rolls the transaction back and ends the
  * type. Any other error stops the run, because the user would overlook it among the rollbacks. */
-static void give_up(struct sql_terminal *terminal, struct step *step) {
+static void handle_failure(struct sql_terminal *terminal, struct step *step) {
     const struct sql_result *result = &terminal->session.result;
     int reason = result->failure.reason;
     if (terminal->session.has_retried) {
@@ -304,7 +304,7 @@ static void give_up(struct sql_terminal *terminal, struct step *step) {
     }
 }
 
-static void fall_asleep(struct sql_terminal *terminal, struct step *step) {
+static void start_sleep(struct sql_terminal *terminal, struct step *step) {
     terminal->sleep = (struct distribution){.kind = DISTRIBUTION_CONSTANT, .mean_ns = terminal->session.sleep_ns};
     if (terminal->sleep_surcharge != 0 && !terminal->is_idle) {
         terminal->sleep = distribution_scaled(&terminal->sleep, 1 + terminal->sleep_surcharge);
@@ -339,7 +339,7 @@ static void next_idle(struct sql_terminal *terminal, struct step *step) {
     if (terminal->trips_owed > 0) {
         pay_trip(terminal, step);
     } else if (terminal->yield == SQL_YIELD_SLEEP) {
-        fall_asleep(terminal, step);
+        start_sleep(terminal, step);
         terminal->yield = SQL_YIELD_STAGE; /* tells the next call that the sleep is over */
     } else if (terminal->yield == SQL_YIELD_WAIT) {
         hold(terminal, step);
@@ -347,7 +347,7 @@ static void next_idle(struct sql_terminal *terminal, struct step *step) {
         /* The idle attempt ends, and the next transaction gets an attempt of its own. */
         *step = (struct step){.kind = STEP_COMMIT, .flags = STEP_NO_TRIP | STEP_CONTINUES};
     } else if (has_failed(terminal)) {
-        give_up(terminal, step);
+        handle_failure(terminal, step);
     } else if (terminal->session.transaction.in_block) {
         refuse_open_end(terminal);
     } else {
@@ -401,11 +401,11 @@ static void next_step(struct sql_terminal *terminal, const struct reply *reply, 
             end_attempt(terminal, step);
         }
     } else if (yield == SQL_YIELD_SLEEP) {
-        fall_asleep(terminal, step);
+        start_sleep(terminal, step);
     } else if (yield == SQL_YIELD_WAIT) {
         hold(terminal, step);
     } else if (has_failed(terminal)) {
-        give_up(terminal, step);
+        handle_failure(terminal, step);
     } else {
         refuse_open_end(terminal);
     }

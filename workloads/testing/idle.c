@@ -23,7 +23,7 @@ struct idle_registers {
 };
 
 #define FIELD(field) offsetof(struct idle_options, field)
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"statements", OPTION_COUNT, FIELD(statements), "0", 0, 1e9, NULL, 0,
      "number of steps per transaction. Each step is only a pause"},
     {"think", OPTION_DISTRIBUTION, FIELD(think), "0", 0, 0, NULL, 0,
@@ -31,51 +31,53 @@ static const struct option options[] = {
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct idle_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct idle_options);
 
-static void idle_load(void *memory, const void *values, struct store *store, struct stream *stream) {
+static void idle_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)store;
     (void)stream;
-    struct idle_state *state = memory;
-    state->options = *(const struct idle_options *)values;
+    struct idle_state *state = raw_state;
+    state->options = *(const struct idle_options *)raw_options;
 }
 
-static void idle_draw(void *memory, const struct draw *draw, void *values) {
-    const struct idle_state *state = memory;
-    struct idle_arguments *a = values;
-    a->rollback = stream_chance(draw->stream, state->options.rollback);
+static void idle_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    const struct idle_state *state = raw_state;
+    struct idle_arguments *arguments = raw_arguments;
+    arguments->rollback = stream_chance(draw->stream, state->options.rollback);
 }
 
-static void idle_next(void *memory, const void *values, void *registers, const struct reply *reply, struct step *step) {
+static void idle_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
+                      struct step *step) {
     (void)reply;
-    const struct idle_state *state = memory;
-    const struct idle_arguments *a = values;
-    struct idle_registers *r = registers;
-    if (r->done < state->options.statements) {
-        r->done++;
+    const struct idle_state *state = raw_state;
+    const struct idle_arguments *arguments = raw_arguments;
+    struct idle_registers *registers = raw_registers;
+    if (registers->done < state->options.statements) {
+        registers->done++;
         step_think(step, &state->options.think);
     } else {
-        step_end(step, a->rollback);
+        step_end(step, arguments->rollback);
     }
 }
 
-static uint64_t idle_remaining(const void *memory, const void *values, const void *registers) {
-    (void)memory;
-    (void)values;
-    (void)registers;
+static uint64_t idle_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    (void)raw_state;
+    (void)raw_arguments;
+    (void)raw_registers;
     return 0;
 }
 
-static size_t idle_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
-    (void)memory;
-    (void)values;
+static size_t idle_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out,
+                             size_t capacity) {
+    (void)raw_state;
+    (void)raw_arguments;
     (void)out;
-    (void)most;
+    (void)capacity;
     return 0;
 }
 
-static void idle_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
-    (void)memory;
+static void idle_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
+    (void)raw_state;
     (void)store;
     audit->verdict = AUDIT_NONE;
 }

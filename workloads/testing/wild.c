@@ -23,7 +23,7 @@ enum { LIMIT_MAX = 4, SAVEPOINTS = 3, UNTOUCHED_VALUE = 7 };
     { #name, OPTION_SHARE, FIELD(name), "20%", 0, 0, NULL, 0, "share of " what }
 static const char *const level_choices[] = {
     [LEVEL_RU] = "ru", [LEVEL_RC] = "rc", [LEVEL_RR] = "rr", [LEVEL_SI] = "si", [LEVEL_SER] = "ser", NULL};
-static const struct option options[] = {
+static const struct option option_rows[] = {
     {"first_key", OPTION_NUMBER, FIELD(first_key), "1", -KEYS_MAX, KEYS_MAX, NULL, 0,
      "lowest key that the programs access"},
     {"keys_before", OPTION_COUNT, FIELD(keys_before), "1", 0, KEYS_MAX, NULL, 0,
@@ -68,7 +68,7 @@ static const struct option options[] = {
      "largest age of the data in a stale read. Half of the read-only programs (see `readers`) accept old data, each "
      "with a random age up to this limit"},
 };
-static const struct option_table option_table = OPTION_TABLE(options, struct wild_options);
+static const struct option_table option_table = OPTION_TABLE(option_rows, struct wild_options);
 
 struct action {
     struct step step;
@@ -99,41 +99,41 @@ static int64_t between(struct stream *stream, int64_t low, int64_t high) {
     return low + (int64_t)stream_below(stream, (uint64_t)(high - low + 1));
 }
 
-static uint64_t weight_sum(const struct wild_options *o) {
+static uint64_t weight_sum(const struct wild_options *options) {
     uint64_t sum = 0;
     for (int i = 0; i < WILD_ACTIONS; i++) {
-        sum += (uint64_t)o->weights[i];
+        sum += (uint64_t)options->weights[i];
     }
     return sum;
 }
 
-static bool wild_check(const void *values, struct text *error) {
-    const struct wild_options *o = values;
-    if (o->first_key != floor(o->first_key)) {
+static bool wild_check(const void *raw_options, struct text *error) {
+    const struct wild_options *options = raw_options;
+    if (options->first_key != floor(options->first_key)) {
         char number[32];
-        text_add(error, "first_key = %s is not a whole number", text_number(number, o->first_key));
+        text_add(error, "first_key = %s is not a whole number", text_number(number, options->first_key));
         return false;
     }
-    if (weight_sum(o) == 0) {
+    if (weight_sum(options) == 0) {
         text_add(error, "the weights of all kinds of steps, select_key to pause, are 0");
         return false;
     }
     return true;
 }
 
-static void wild_load(void *memory, const void *values, struct store *store, struct stream *stream) {
-    struct wild_state *state = memory;
-    state->options = *(const struct wild_options *)values;
-    const struct wild_options *o = &state->options;
+static void wild_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
+    struct wild_state *state = raw_state;
+    state->options = *(const struct wild_options *)raw_options;
+    const struct wild_options *options = &state->options;
 
-    state->first_key = (int64_t)o->first_key;
-    state->first_row = state->first_key + o->keys_before;
-    state->last_key = state->first_row + o->rows + o->keys_after - 1;
-    state->weight_sum = weight_sum(o);
+    state->first_key = (int64_t)options->first_key;
+    state->first_row = state->first_key + options->keys_before;
+    state->last_key = state->first_row + options->rows + options->keys_after - 1;
+    state->weight_sum = weight_sum(options);
 
-    state->table = store_add_table(store, "wild", state->first_row, o->rows, UNTOUCHED_VALUE, /* absent */ false);
-    state->table->has_value_index = o->index;
-    for (int64_t i = 0; i < o->rows; i++) {
+    state->table = store_add_table(store, "wild", state->first_row, options->rows, UNTOUCHED_VALUE, /* absent */ false);
+    state->table->has_value_index = options->index;
+    for (int64_t i = 0; i < options->rows; i++) {
         bool absent = stream_chance(stream, 0.2);
         int64_t value = between(stream, 0, WILD_VALUES - 1);
         if (stream_chance(stream, 0.5)) {
@@ -148,8 +148,8 @@ static int64_t draw_key(const struct wild_state *state, struct stream *stream) {
     return hot ? state->first_row : key;
 }
 
-static void draw_condition(const struct wild_options *o, struct stream *stream, struct condition *condition) {
-    bool wanted = stream_chance(stream, o->conditional);
+static void draw_condition(const struct wild_options *options, struct stream *stream, struct condition *condition) {
+    bool wanted = stream_chance(stream, options->conditional);
     struct condition drawn = {0};
     drawn.operator=(enum condition_operator) between(stream, CONDITION_EQ, CONDITION_GE);
     drawn.of_id = stream_chance(stream, 0.25);
@@ -178,16 +178,17 @@ static void draw_place(const struct wild_state *state, struct stream *stream, st
     step->limit = limited ? (int32_t)limit : 0;
 }
 
-static void draw_lock_hints(const struct wild_options *o, struct stream *stream, struct step *step) {
+static void draw_lock_hints(const struct wild_options *options, struct stream *stream, struct step *step) {
     static const struct step_extra hints = {.weak_lock = true, .holds_range = true};
-    if (o->hinted > 0 && stream_chance(stream, o->hinted)) {
+    if (options->hinted > 0 && stream_chance(stream, options->hinted)) {
         step->extra = &hints;
     }
 }
 
-static void draw_written_value(const struct wild_options *o, struct stream *stream, bool blind, struct action *action) {
+static void draw_written_value(const struct wild_options *options, struct stream *stream, bool blind,
+                               struct action *action) {
     struct step *step = &action->step;
-    bool uses_last_seen = stream_chance(stream, o->last_seen);
+    bool uses_last_seen = stream_chance(stream, options->last_seen);
     action->last_seen = uses_last_seen && step->kind == STEP_UPDATE;
 
     bool overwrites = blind || action->last_seen || step->kind == STEP_INSERT;
@@ -196,22 +197,22 @@ static void draw_written_value(const struct wild_options *o, struct stream *stre
 }
 
 static void draw_statement(const struct wild_state *state, struct stream *stream, struct action *action) {
-    const struct wild_options *o = &state->options;
+    const struct wild_options *options = &state->options;
     struct step *step = &action->step;
     draw_place(state, stream, step);
-    draw_condition(o, stream, &step->condition);
+    draw_condition(options, stream, &step->condition);
 
     enum step_locking locking = stream_chance(stream, 0.5) ? LOCKING_SHARE : LOCKING_UPDATE;
     enum step_patience patience = stream_chance(stream, 0.5) ? PATIENCE_NOWAIT : PATIENCE_SKIP_LOCKED;
-    bool locks = stream_chance(stream, o->locking);
-    bool impatient = stream_chance(stream, o->impatient);
-    bool blind = stream_chance(stream, o->blind);
+    bool locks = stream_chance(stream, options->locking);
+    bool impatient = stream_chance(stream, options->impatient);
+    bool blind = stream_chance(stream, options->blind);
 
     if (step->kind != STEP_SELECT) {
-        draw_written_value(o, stream, blind, action);
+        draw_written_value(options, stream, blind, action);
     } else if (locks) {
         step->locking = locking;
-        draw_lock_hints(o, stream, step);
+        draw_lock_hints(options, stream, step);
     }
     if (impatient) {
         step->patience = patience;
@@ -293,9 +294,9 @@ static void draw_action(const struct wild_state *state, struct stream *stream, s
     }
 }
 
-static void make_reader(const struct wild_options *o, struct stream *stream, struct wild_arguments *a) {
-    for (int i = 0; i < a->count; i++) {
-        struct step *step = &a->actions[i].step;
+static void make_reader(const struct wild_options *options, struct stream *stream, struct wild_arguments *arguments) {
+    for (int i = 0; i < arguments->count; i++) {
+        struct step *step = &arguments->actions[i].step;
         if (step_accesses_rows(step)) {
             step->kind = STEP_SELECT;
             step->locking = LOCKING_NONE;
@@ -304,21 +305,21 @@ static void make_reader(const struct wild_options *o, struct stream *stream, str
     }
 
     if (stream_chance(stream, 0.5)) {
-        a->staleness_ns = between(stream, 0, o->staleness_ns);
+        arguments->staleness_ns = between(stream, 0, options->staleness_ns);
     }
 }
 
-static void wild_draw(void *memory, const struct draw *draw, void *values) {
-    const struct wild_state *state = memory;
-    struct wild_arguments *a = values;
+static void wild_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
+    const struct wild_state *state = raw_state;
+    struct wild_arguments *arguments = raw_arguments;
     struct savepoints set = {0};
-    a->count = (int)between(draw->stream, 1, state->options.steps_max);
-    a->rollback = stream_chance(draw->stream, state->options.rollback);
+    arguments->count = (int)between(draw->stream, 1, state->options.steps_max);
+    arguments->rollback = stream_chance(draw->stream, state->options.rollback);
 
     struct step *last = NULL; /* the last step that is a statement */
-    for (int i = 0; i < a->count; i++) {
-        struct step *step = &a->actions[i].step;
-        draw_action(state, draw->stream, &set, &a->actions[i]);
+    for (int i = 0; i < arguments->count; i++) {
+        struct step *step = &arguments->actions[i].step;
+        draw_action(state, draw->stream, &set, &arguments->actions[i]);
         if (step_accesses_rows(step)) {
             last = step;
         }
@@ -328,70 +329,73 @@ static void wild_draw(void *memory, const struct draw *draw, void *values) {
     }
 
     bool asks_for_level = stream_chance(draw->stream, state->options.other_level);
-    a->level = asks_for_level ? state->options.level : LEVEL_OWN;
-    a->staleness_ns = 0;
-    a->is_reader = state->options.readers > 0 && stream_chance(draw->stream, state->options.readers);
-    if (a->is_reader) {
-        make_reader(&state->options, draw->stream, a);
+    arguments->level = asks_for_level ? state->options.level : LEVEL_OWN;
+    arguments->staleness_ns = 0;
+    arguments->is_reader = state->options.readers > 0 && stream_chance(draw->stream, state->options.readers);
+    if (arguments->is_reader) {
+        make_reader(&state->options, draw->stream, arguments);
     }
 }
 
-static int64_t wild_staleness(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct wild_arguments *)values)->staleness_ns;
+static int64_t wild_staleness(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct wild_arguments *)raw_arguments)->staleness_ns;
 }
 
-static int64_t wild_staleness_max(const void *values) { return ((const struct wild_options *)values)->staleness_ns; }
-
-static int wild_isolation(const void *memory, const void *values) {
-    (void)memory;
-    return ((const struct wild_arguments *)values)->level;
+static int64_t wild_staleness_max(const void *raw_options) {
+    return ((const struct wild_options *)raw_options)->staleness_ns;
 }
 
-static unsigned wild_levels(const void *values) {
-    const struct wild_options *o = values;
-    return o->other_level > 0 ? 1u << o->level : 0;
+static int wild_isolation(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
+    return ((const struct wild_arguments *)raw_arguments)->level;
 }
 
-static void wild_next(void *memory, const void *values, void *registers, const struct reply *reply, struct step *step) {
-    (void)memory;
-    const struct wild_arguments *a = values;
-    struct wild_registers *r = registers;
+static unsigned wild_levels(const void *raw_options) {
+    const struct wild_options *options = raw_options;
+    return options->other_level > 0 ? 1u << options->level : 0;
+}
 
-    if (r->next > 0 && reply->count > 0) {
-        r->last_seen = reply->rows[0].value;
+static void wild_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
+                      struct step *step) {
+    (void)raw_state;
+    const struct wild_arguments *arguments = raw_arguments;
+    struct wild_registers *registers = raw_registers;
+
+    if (registers->next > 0 && reply->count > 0) {
+        registers->last_seen = reply->rows[0].value;
     }
-    if (r->next == a->count) {
-        step_end(step, a->rollback);
+    if (registers->next == arguments->count) {
+        step_end(step, arguments->rollback);
         return;
     }
 
-    const struct action *action = &a->actions[r->next++];
+    const struct action *action = &arguments->actions[registers->next++];
     *step = action->step;
     if (action->last_seen) {
-        step->operand += r->last_seen;
+        step->operand += registers->last_seen;
     }
 }
 
-static uint64_t wild_remaining(const void *memory, const void *values, const void *registers) {
-    (void)memory;
-    const struct wild_arguments *a = values;
-    const struct wild_registers *r = registers;
-    return (uint64_t)(a->count - r->next);
+static uint64_t wild_remaining(const void *raw_state, const void *raw_arguments, const void *raw_registers) {
+    (void)raw_state;
+    const struct wild_arguments *arguments = raw_arguments;
+    const struct wild_registers *registers = raw_registers;
+    return (uint64_t)(arguments->count - registers->next);
 }
 
 static bool changes_rows(const struct step *step) { return step_accesses_rows(step) && step->kind != STEP_SELECT; }
 
 /* Ignores later scans, so that algorithms also meet writes that were not announced. */
-static bool wild_writes_again(const void *memory, const void *values, const void *registers, const struct table *table,
-                              int64_t key) {
-    (void)memory;
+static bool wild_writes_again(const void *raw_state, const void *raw_arguments, const void *raw_registers,
+                              const struct table *table, int64_t key) {
+    (void)raw_state;
     (void)table;
-    const struct wild_arguments *a = values;
-    const struct wild_registers *r = registers;
+    const struct wild_arguments *arguments = raw_arguments;
+    const struct wild_registers *registers = raw_registers;
 
-    for (int i = r->next; i < a->count; i++) {
-        const struct step *step = &a->actions[i].step;
+    for (int i = registers->next; i < arguments->count; i++) {
+        const struct step *step = &arguments->actions[i].step;
         if (changes_rows(step) && !step->scan && step->first == key) {
             return true;
         }
@@ -407,13 +411,14 @@ static enum footprint_use use_of(const struct step *step) {
 }
 
 /* All accesses are known in advance, because no key depends on a read. */
-static size_t wild_footprint(const void *memory, const void *values, struct footprint_item *out, size_t most) {
-    (void)memory;
-    const struct wild_arguments *a = values;
+static size_t wild_footprint(const void *raw_state, const void *raw_arguments, struct footprint_item *out,
+                             size_t capacity) {
+    (void)raw_state;
+    const struct wild_arguments *arguments = raw_arguments;
 
-    struct footprint footprint = {.items = out, .capacity = most};
-    for (int i = 0; i < a->count; i++) {
-        const struct step *step = &a->actions[i].step;
+    struct footprint footprint = {.items = out, .capacity = capacity};
+    for (int i = 0; i < arguments->count; i++) {
+        const struct step *step = &arguments->actions[i].step;
         if (step_accesses_rows(step)) {
             struct footprint_item item = {
                 .table = step->table, .key = step->first, .last = step->last, .scan = step->scan};
@@ -427,27 +432,27 @@ static size_t wild_footprint(const void *memory, const void *values, struct foot
 
 /* Of the programs without writes, about a quarter declare read-only and a quarter deferrable. The program's first
  * key serves as the random choice. */
-static enum declaration wild_declares(const void *memory, const void *values) {
-    (void)memory;
+static enum declaration wild_declares(const void *raw_state, const void *raw_arguments) {
+    (void)raw_state;
     static const enum declaration declarations[] = {DECLARES_NOTHING, DECLARES_READ_ONLY, DECLARES_NOTHING,
                                                     DECLARES_DEFERRABLE};
-    const struct wild_arguments *a = values;
+    const struct wild_arguments *arguments = raw_arguments;
 
-    for (int i = 0; i < a->count; i++) {
-        if (changes_rows(&a->actions[i].step)) {
+    for (int i = 0; i < arguments->count; i++) {
+        if (changes_rows(&arguments->actions[i].step)) {
             return DECLARES_NOTHING;
         }
     }
-    if (a->is_reader) {
+    if (arguments->is_reader) {
         return DECLARES_READ_ONLY;
     }
 
-    uint64_t first_key = (uint64_t)a->actions[0].step.first;
+    uint64_t first_key = (uint64_t)arguments->actions[0].step.first;
     return declarations[first_key % (sizeof declarations / sizeof *declarations)];
 }
 
-static void wild_audit(const void *memory, const struct store *store, struct workload_audit *audit) {
-    (void)memory;
+static void wild_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
+    (void)raw_state;
     (void)store;
     audit->verdict = AUDIT_NONE;
 }
