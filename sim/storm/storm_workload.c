@@ -31,10 +31,10 @@ static const char *obstacle_at(const struct run_spec *spec, const struct cc_ops 
 static const char *find_point(const struct storm_workload *workload, const struct cc_ops *algorithm, uint64_t start,
                               struct point *point) {
     size_t points = experiment_facts(workload->config)->points;
-    size_t first = (size_t)(start % points);
     const char *obstacle = NULL;
     for (size_t i = 0; i < points; i++) {
-        experiment_point(workload->config, (first + i) % points, point);
+        size_t number = (size_t)((start % points + i) % points);
+        experiment_point(workload->config, number, point);
         if (workload->needs_sites && geography_count(&point->spec) == 1) {
             obstacle = "--sites only needs a config with several sites";
         } else {

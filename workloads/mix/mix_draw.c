@@ -36,7 +36,7 @@ struct taken {
     int64_t places[4 * MIX_VALUES_MAX];
 };
 
-/* Empties as many places as keep the set at most half full with `rows` rows. */
+/* Makes an empty set. With `rows` rows in it, it is at most half full. */
 static inline void taken_init(struct taken *taken, size_t rows) {
     size_t size = 4;
     while (size < 2 * rows) {
@@ -83,9 +83,12 @@ static void draw_different(const struct mix_variable *variable, struct stream *s
     }
 }
 
-static int by_value(const void *a, const void *b) {
-    const int64_t *x = a, *y = b;
-    return (*x > *y) - (*x < *y);
+static int by_value(const void *left, const void *right) {
+    const int64_t *first = left, *second = right;
+    if (*first == *second) {
+        return 0;
+    }
+    return *first < *second ? -1 : 1;
 }
 
 /* Draws a set of distinct values. A uniform set with no excluded rows uses stream_distinct, so it gets the same rows

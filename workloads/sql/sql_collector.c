@@ -8,7 +8,7 @@
 /* A collection visits every row. So a larger database may gather more garbage first, which keeps the work per freed
  * byte constant. */
 enum { GARBAGE_BYTES = 128 << 10, GARBAGE_BYTES_FOR_ROW = 8 };
-/* After a check that finds the grace period running, the collector pauses one attempt for this many clients. */
+/* While a grace period lasts, the collector skips clients / CLIENTS_PER_PAUSE attempts between two checks. */
 enum { CLIENTS_PER_PAUSE = 16 };
 
 typedef void index_visitor(struct sql_values *values, struct sql_index *index);
