@@ -45,8 +45,9 @@ static inline uint32_t family_sum(const struct txn *txn, uint32_t (*count)(const
 /* A blocker may itself wait at another site, while it keeps its locks here. So for each blocker from index `first`
  * on, this appends the waiting branches of the same attempt. */
 static inline void family_add_waiting(struct txn_list *blockers, size_t first) {
-    for (size_t end = blockers->count; first < end; first++) {
-        const struct txn *blocker = blockers->items[first];
+    size_t end = blockers->count;
+    for (size_t i = first; i < end; i++) {
+        const struct txn *blocker = blockers->items[i];
         for (struct txn *branch = blocker->family->branches; branch != NULL; branch = branch->sibling) {
             if (branch != blocker && branch->state == TXN_WAITING) {
                 vector_push(blockers, branch);

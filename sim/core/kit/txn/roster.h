@@ -18,14 +18,26 @@ static inline struct txn *roster_next(const struct txn *txn) { return roster_lin
 
 static inline void roster_join(struct roster *roster, struct txn *txn) {
     *roster_link_of(txn) = (struct roster_link){.previous = roster->last};
-    *(roster->last != NULL ? &roster_link_of(roster->last)->next : &roster->first) = txn;
+    if (roster->last != NULL) {
+        roster_link_of(roster->last)->next = txn;
+    } else {
+        roster->first = txn;
+    }
     roster->last = txn;
 }
 
 static inline void roster_leave(struct roster *roster, const struct txn *txn) {
     const struct roster_link *link = roster_link_of(txn);
-    *(link->previous != NULL ? &roster_link_of(link->previous)->next : &roster->first) = link->next;
-    *(link->next != NULL ? &roster_link_of(link->next)->previous : &roster->last) = link->previous;
+    if (link->previous != NULL) {
+        roster_link_of(link->previous)->next = link->next;
+    } else {
+        roster->first = link->next;
+    }
+    if (link->next != NULL) {
+        roster_link_of(link->next)->previous = link->previous;
+    } else {
+        roster->last = link->previous;
+    }
 }
 
 #endif

@@ -4,10 +4,20 @@
 
 #include "sim/core/base/assertion.h"
 
+enum {
+    INDEX_SIZE_MIN = 128,
+    INDEX_ENTRIES_PER_ROW = 4 /* in a newly built index */
+};
+
+/* Fibonacci hashing. The size of the index is a power of two. */
 static inline uint32_t index_place(const struct txn *txn, const struct table *table, int64_t key) {
-    uint64_t hash =
-        ((uint64_t)key * STORE_TABLES_MAX + (uint64_t)(unsigned)table->index) * UINT64_C(0x9e3779b97f4a7c15);
-    return (uint32_t)(hash >> 32) & (txn->row_index_size - 1);
+    const uint64_t golden_ratio = UINT64_C(0x9e3779b97f4a7c15);
+    uint64_t row_id = (uint64_t)key * STORE_TABLES_MAX + (unsigned)table->index;
+    return (uint32_t)((row_id * golden_ratio) >> 32) & (txn->row_index_size - 1);
+}
+
+static inline uint32_t index_next_place(const struct txn *txn, uint32_t at) {
+    return (at + 1) & (txn->row_index_size - 1);
 }
 
 /* ---- The hash index of rows: an entry is the row number + 1, or 0 if it is free ---- */
@@ -16,34 +26,41 @@ static void index_add(struct txn *txn, uint32_t number) {
     const struct row *row = &txn->rows.items[number];
     uint32_t at = index_place(txn, row->table, row->key);
     while (txn->row_index[at] != 0) {
-        at = (at + 1) & (txn->row_index_size - 1);
+        at = index_next_place(txn, at);
     }
     txn->row_index[at] = number + 1;
 }
 
 /* Makes room for `count` rows, and empties the index. */
 static void index_reset(struct txn *txn, uint32_t count) {
-    uint32_t wanted = 128;
-    while (wanted < count * 4) {
+    uint32_t wanted = INDEX_SIZE_MIN;
+    while (wanted < count * INDEX_ENTRIES_PER_ROW) {
         wanted *= 2;
     }
     if (wanted > txn->row_index_size) {
         txn->row_index = mem_resize(txn->row_index, wanted, sizeof *txn->row_index);
         txn->row_index_size = wanted;
     }
+
     memset(txn->row_index, 0, txn->row_index_size * sizeof *txn->row_index);
     txn->indexed = 0;
 }
 
-static bool follows(const struct row *row) { return row->table == row[-1].table && row->key > row[-1].key; }
+/* Whether the row continues the key order of the row before it. */
+static bool follows(const struct row *row) {
+    const struct row *previous = row - 1;
+    return row->table == previous->table && row->key > previous->key;
+}
 
 /* Searches the rows that are not in the hash index, which are sorted by key. A scan only appends to these rows, and
  * asks for keys beyond the last one. */
 static struct row *search_ordered(struct txn *txn, const struct table *table, int64_t key) {
-    struct row *low = &txn->rows.items[txn->indexed], *high = &txn->rows.items[txn->rows.count - 1];
+    struct row *low = &txn->rows.items[txn->indexed];
+    struct row *high = &txn->rows.items[txn->rows.count - 1];
     if (high->table != table || key > high->key || key < low->key) {
         return NULL;
     }
+
     while (low < high) {
         struct row *middle = low + (high - low) / 2;
         if (middle->key < key) {
@@ -70,21 +87,26 @@ static inline struct row *search_some(struct txn *txn, uint32_t from, uint32_t t
 
 /* Programs usually revisit their rows in the same order, so the search starts at the row found last. */
 static struct row *search_few(struct txn *txn, const struct table *table, int64_t key) {
-    uint32_t count = txn->rows.count, first = txn->found < count ? txn->found : 0;
+    uint32_t count = txn->rows.count;
+    uint32_t first = txn->found < count ? txn->found : 0;
     struct row *row = search_some(txn, first, count, table, key);
-    return row != NULL ? row : search_some(txn, 0, first, table, key);
+    if (row != NULL) {
+        return row;
+    }
+    return search_some(txn, 0, first, table, key);
 }
 
 struct row *txn_search_row(struct txn *txn, const struct table *table, int64_t key) {
     if (txn->rows.count <= TXN_INDEX_FROM) {
         return search_few(txn, table, key);
     }
+
     struct row *ordered = search_ordered(txn, table, key);
     if (ordered != NULL || txn->indexed == 0) {
         return ordered;
     }
-    uint32_t at = index_place(txn, table, key);
-    for (; txn->row_index[at] != 0; at = (at + 1) & (txn->row_index_size - 1)) {
+
+    for (uint32_t at = index_place(txn, table, key); txn->row_index[at] != 0; at = index_next_place(txn, at)) {
         struct row *row = &txn->rows.items[txn->row_index[at] - 1];
         if (row->key == key && row->table == table) {
             return row;
@@ -93,20 +115,28 @@ struct row *txn_search_row(struct txn *txn, const struct table *table, int64_t k
     return NULL;
 }
 
+/* The last rows that are in key order stay outside the hash index. This function indexes all rows before them. */
 void txn_index_last(struct txn *txn) {
-    uint32_t last = txn->rows.count - 1, ordered = last;
-    if (last == TXN_INDEX_FROM) {
+    uint32_t last = txn->rows.count - 1;
+    uint32_t first_ordered = last;
+    bool is_first_call = last == TXN_INDEX_FROM;
+    if (is_first_call) {
         txn->indexed = 0;
-        while (ordered > 0 && follows(&txn->rows.items[ordered])) {
-            ordered--;
+        while (first_ordered > 0 && follows(&txn->rows.items[first_ordered])) {
+            first_ordered--;
         }
     } else if (follows(&txn->rows.items[last])) {
         return;
     }
-    if (ordered > 0 && (txn->indexed == 0 || ordered * 2 > txn->row_index_size)) {
-        index_reset(txn, ordered);
+    if (first_ordered == 0) {
+        return;
     }
-    for (; txn->indexed < ordered; txn->indexed++) {
+
+    bool is_over_half_full = first_ordered * 2 > txn->row_index_size;
+    if (txn->indexed == 0 || is_over_half_full) {
+        index_reset(txn, first_ordered);
+    }
+    for (; txn->indexed < first_ordered; txn->indexed++) {
         index_add(txn, txn->indexed);
     }
 }
@@ -136,9 +166,11 @@ void txn_write_notes(struct txn *txn, struct store *store) {
         struct write *write = &txn->writes.items[i];
         if (write->version == NULL) {
             struct row *row = &txn->rows.items[write->row];
-            struct version *version = store_new_version(store, txn->id, write->statement, write->after, false);
+            struct version *version =
+                store_new_version(store, txn->id, write->statement, write->after, /* absent */ false);
             store_link(store, row->record, version, store_newest(store, row->table, row->key, row->record));
-            write->version = row->own = version;
+            row->own = version;
+            write->version = version;
             write->before = NULL;
         }
     }
@@ -151,6 +183,7 @@ void txn_undo(struct txn *txn, struct store *store, uint32_t mark, bool private_
         if (write->statement < mark) {
             break;
         }
+
         struct row *row = &txn->rows.items[write->row];
         CHECK(row->own == write->version);
         if (write->version != NULL) {
@@ -169,12 +202,13 @@ static void report(struct txn *txn, const struct store *store) {
 /* Links the last private version of each row into its record, and frees the earlier ones. */
 static void link_private(struct txn *txn, struct store *store) {
     const struct row *rows = txn->rows.items;
-    for (const struct write *write = txn->writes.items, *end = write + txn->writes.count; write < end; write++) {
+    const struct write *end = txn->writes.items + txn->writes.count;
+    for (const struct write *write = txn->writes.items; write < end; write++) {
         const struct row *row = &rows[write->row];
         if (write_is_last(row, write)) {
             store_link(store, row->record, row->own, store_newest(store, row->table, row->key, row->record));
         } else {
-            drop_version(store, row, write->version, true);
+            drop_version(store, row, write->version, /* private_writes */ true);
         }
     }
 }
@@ -196,7 +230,7 @@ static void drop_overwritten(const struct txn *txn, struct store *store) {
         const struct write *write = &txn->writes.items[i];
         const struct row *row = &txn->rows.items[write->row];
         if (write->version != NULL && !write_is_last(row, write)) {
-            drop_version(store, row, write->version, false);
+            drop_version(store, row, write->version, /* private_writes */ false);
         }
     }
 }
@@ -205,19 +239,28 @@ static void drop_overwritten(const struct txn *txn, struct store *store) {
  * that of the store, as a constant. */
 ALWAYS_INLINE void install_all(const struct txn *txn, struct store *store, uint64_t stamp, bool dropped,
                                bool keeps_versions) {
-    const struct write *write = txn->writes.items, *end = write + txn->writes.count;
+    const struct write *end = txn->writes.items + txn->writes.count;
     const struct row *rows = txn->rows.items;
-    for (; write < end; write++) {
+
+    for (const struct write *write = txn->writes.items; write < end; write++) {
         const struct row *row = &rows[write->row];
         if (!keeps_versions && write->version == NULL) {
             store_settle(store, row->table, row->record, txn->id, write->statement, write->after);
-        } else if (keeps_versions && write_is_last(row, write)) {
+            continue;
+        }
+
+        if (!write_is_last(row, write)) {
+            if (!dropped) {
+                drop_overwritten(txn, store);
+                dropped = true;
+            }
+            continue;
+        }
+
+        if (keeps_versions) {
             store_install(store, row->table, row->key, row->record, write->version, stamp);
-        } else if (write_is_last(row, write)) {
+        } else {
             store_install_alone(store, row->table, row->key, row->record, write->version, stamp);
-        } else if (!dropped) {
-            drop_overwritten(txn, store);
-            dropped = true;
         }
     }
 }
@@ -227,18 +270,23 @@ void txn_publish(struct txn *txn, struct store *store, bool private_writes) {
     if (txn->writes.count == 0) {
         return;
     }
+
     uint64_t stamp = ++store->stamp;
     CHECK(stamp <= STORE_STAMP_MAX);
+
     if (private_writes) {
         link_private(txn, store);
     } else if (store->keeps_versions) {
         prefetch_replaced(txn);
     }
+
     report(txn, store);
+
+    /* Each call is inlined with a constant, so that its loop does not test keeps_versions. */
     if (store->keeps_versions) {
-        install_all(txn, store, stamp, private_writes, true);
+        install_all(txn, store, stamp, private_writes, /* keeps_versions */ true);
     } else {
-        install_all(txn, store, stamp, private_writes, false);
+        install_all(txn, store, stamp, private_writes, /* keeps_versions */ false);
     }
 }
 
@@ -254,6 +302,7 @@ void txn_clear(struct txn *txn, struct store *store) {
     if (txn->has_sparse) {
         release_rows(txn, store);
     }
+
     txn->rows.count = 0;
     txn->locks.granule_count = 0;
     txn->writes.count = 0;
@@ -275,11 +324,14 @@ void txn_settle(struct txn *txn, struct txn_few *few) {
 /* Doubles the capacity of an array. An array that is still in `few` is copied to the heap. */
 static void *grow(void *items, const void *few, uint32_t *capacity, size_t size) {
     size_t room = *capacity;
-    bool leaves = items == few && few != NULL;
-    void *grown = mem_vector_grow(leaves ? NULL : items, &room, size);
-    if (leaves) {
+    void *grown;
+    if (few != NULL && items == few) {
+        grown = mem_vector_grow(NULL, &room, size);
         memcpy(grown, items, *capacity * size);
+    } else {
+        grown = mem_vector_grow(items, &room, size);
     }
+
     *capacity = (uint32_t)room;
     return grown;
 }

@@ -69,7 +69,10 @@ _Static_assert(sizeof(void *) != 8 || sizeof(struct row) == 64, "a row fills one
 
 /* Compares two rows by table, and then by key. */
 static inline bool row_comes_before(const struct row *row, const struct row *other) {
-    return row->table->index < other->table->index || (row->table == other->table && row->key < other->key);
+    if (row->table != other->table) {
+        return row->table->index < other->table->index;
+    }
+    return row->key < other->key;
 }
 
 /* One write of an attempt. `row`, `statement` and the write_* functions below are always valid. */
@@ -225,7 +228,10 @@ void txn_index_last(struct txn *txn);
 
 /* Whether txn_add_new can be called. Needs txn_settle. */
 static inline bool txn_has_room(const struct txn *txn) {
-    return txn->rows.count < TXN_FEW || (txn->rows.count < txn->rows.capacity && txn->rows.count < TXN_INDEX_FROM);
+    if (txn->rows.count < TXN_FEW) {
+        return true;
+    }
+    return txn->rows.count < txn->rows.capacity && txn->rows.count < TXN_INDEX_FROM;
 }
 
 /* The usual case, for speed: adds a row with a dense key that is not in `rows` yet. Needs txn_has_room. */
@@ -241,6 +247,7 @@ static inline struct row *txn_add_row(struct txn *txn, struct table *table, int6
     if (txn->rows.count == txn->rows.capacity) {
         txn_grow_rows(txn);
     }
+
     struct row *row = &txn->rows.items[txn->rows.count++];
     *row = (struct row){.record = record, .table = table, .key = key};
     if (txn->rows.count > TXN_INDEX_FROM) {
@@ -255,6 +262,7 @@ static inline struct row *txn_row(struct txn *txn, struct store *store, struct t
     if (met != NULL) {
         return met;
     }
+
     txn->row_filter |= UINT64_C(1) << txn_filter_place(table, key);
     struct record *record = NULL;
     if (table_is_dense(table, key)) {
@@ -271,8 +279,16 @@ struct row *txn_row_of_end(struct txn *txn, struct table *table);
 /* Like store_next, but finds only the records at the transaction's site. */
 static inline struct record *txn_next_record(const struct txn *txn, struct store *store, struct table *table,
                                              int64_t key, bool (*is_bound)(const struct record *), int64_t *found) {
-    return table->sites == 0 ? store_next(store, table, key, is_bound, found)
-                             : place_next(store, table, txn->site, key, is_bound, found);
+    if (table->sites == 0) {
+        return store_next(store, table, key, is_bound, found);
+    }
+    return place_next(store, table, txn->site, key, is_bound, found);
+}
+
+/* The row of write number `index`. */
+static inline struct row *txn_written_row(const struct txn *txn, size_t index) {
+    const struct write *write = &txn->writes.items[index];
+    return &txn->rows.items[write->row];
 }
 
 /* Adds a write for the caller to fill in. */
@@ -290,10 +306,12 @@ ALWAYS_INLINE void txn_write(struct txn *txn, struct store *store, struct row *r
     if (base == &store->seen) {
         base = store_newest(store, row->table, row->key, row->record);
     }
+
     struct version *version = store_new_version(store, txn->id, txn->statement, value, absent);
     if (base != NULL) {
         store_link(store, row->record, version, base);
     }
+
     *txn_add_write(txn) = (struct write){
         .version = version, .before = row->own, .row = txn_row_number(txn, row), .statement = txn->statement};
     row->own = version;
@@ -313,16 +331,23 @@ static inline void txn_note_write(struct txn *txn, uint32_t row, int64_t after) 
 /* Creates the missing version of each write that txn_note_write has added. */
 void txn_write_notes(struct txn *txn, struct store *store);
 
+/* Whether an update of the row needs no version (store/settled.h). */
+ALWAYS_INLINE bool txn_can_note_write(const struct txn *txn, const struct store *store, const struct row *row) {
+    if (row->claimed != CLAIMED_ALONE || !store->settles || row->own != NULL) {
+        return false;
+    }
+    return !txn->has_sparse || table_is_dense(row->table, row->key);
+}
+
 /* Like txn_write, for an update of a row that exists, by a statement that accesses only this row. Omits the version if
  * the store allows it. */
 ALWAYS_INLINE void txn_update(struct txn *txn, struct store *store, uint32_t number, struct version *base,
                               int64_t value) {
     struct row *row = &txn->rows.items[number];
-    if (row->claimed == CLAIMED_ALONE && store->settles && row->own == NULL &&
-        (!txn->has_sparse || table_is_dense(row->table, row->key))) {
+    if (txn_can_note_write(txn, store, row)) {
         txn_note_write(txn, number, value);
     } else {
-        txn_write(txn, store, row, base, value, false);
+        txn_write(txn, store, row, base, value, /* absent */ false);
     }
 }
 
@@ -353,7 +378,10 @@ static inline const struct version *write_base(struct store *store, const struct
 static inline bool write_is_simple_update(const struct row *row, const struct write *write,
                                           const struct version *base) {
     const struct version *own = write->version;
-    return own == NULL || (row->record->newest == own && version_is_live(base) && !own->absent);
+    if (own == NULL) {
+        return true;
+    }
+    return row->record->newest == own && version_is_live(base) && !own->absent;
 }
 
 /* The nearest committed version above a write, or NULL. */
