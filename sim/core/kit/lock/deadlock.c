@@ -1,5 +1,7 @@
 #include "sim/core/kit/lock/deadlock.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/random/random.h"
 #include "sim/core/kit/lock/lock.h"
@@ -27,6 +29,7 @@ static bool is_blocked(struct cc *cc, const struct txn *txn) {
     if (txn->locks.queued != NULL) {
         return true;
     }
+
     size_t begin = cc->search.count;
     cc->blockers(cc, txn, &cc->search, 1);
     bool blocked = cc->search.count > begin;
@@ -60,6 +63,14 @@ static void follow(struct cc *cc, const struct txn *visited) {
     cc->follows_sleepers = false;
 }
 
+/* The index of the first transaction from `from` on that can be in a cycle, or `end`. */
+static size_t next_waiting(const struct txn_list *list, size_t from, size_t end) {
+    while (from < end && !can_wait(list->items[from])) {
+        from++;
+    }
+    return from;
+}
+
 /* For assertions: whether follow() finds the same waiting blockers as cc->blockers, in the same order. */
 static bool follows_all(struct cc *cc, const struct txn *visited) {
     const struct txn_list *list = &cc->search;
@@ -67,18 +78,17 @@ static bool follows_all(struct cc *cc, const struct txn *visited) {
     follow(cc, visited);
     size_t middle = list->count;
     add_blockers(cc, visited);
-    bool same = true;
-    for (size_t i = begin, j = middle; same && (i < middle || j < list->count); i++, j++) {
-        while (i < middle && !can_wait(list->items[i])) {
-            i++;
-        }
-        while (j < list->count && !can_wait(list->items[j])) {
-            j++;
-        }
-        same = (i < middle) == (j < list->count) && (i == middle || list->items[i] == list->items[j]);
+    size_t end = list->count;
+
+    size_t followed = next_waiting(list, begin, middle);
+    size_t expected = next_waiting(list, middle, end);
+    while (followed < middle && expected < end && list->items[followed] == list->items[expected]) {
+        followed = next_waiting(list, followed + 1, middle);
+        expected = next_waiting(list, expected + 1, end);
     }
+
     cc->search.count = begin;
-    return same;
+    return followed == middle && expected == end;
 }
 
 /* Whether the search came to `visited` from a later request in the same queue. It has then seen all requests ahead of
@@ -88,12 +98,18 @@ static bool is_queue_seen(const struct cc *cc, const struct txn *visited) {
     if (parent == NULL || parent->predicates.queued != NULL || visited->predicates.queued != NULL) {
         return false;
     }
-    const struct lock *request = visited->locks.queued, *later = parent->locks.queued;
-    if (cc->upgrades_in_line && request != NULL && request->upgrades != NULL) {
+
+    const struct lock *request = visited->locks.queued;
+    const struct lock *later = parent->locks.queued;
+    if (request == NULL || later == NULL) {
+        return false;
+    }
+    if (cc->upgrades_in_line && request->upgrades != NULL) {
         return false; /* the search may have come to a holder whose upgrade is further back */
     }
-    return request != NULL && later != NULL && request->head == later->head && !request->gap && !later->gap &&
-           later->upgrades == NULL && !later->relaxed;
+
+    bool in_same_queue = request->head == later->head && !request->gap && !later->gap;
+    return in_same_queue && later->upgrades == NULL && !later->relaxed;
 }
 
 /* Whether the search has marked every waiting blocker of `visited`, and none of them is the start of the search. */
@@ -101,47 +117,70 @@ static bool has_marked_blockers(struct cc *cc, const struct txn *visited) {
     struct txn_list *list = &cc->search;
     size_t begin = list->count;
     cc->blockers(cc, visited, list, SIZE_MAX);
-    bool marked = true;
-    for (size_t i = begin; marked && i < list->count; i++) {
+
+    bool all_marked = true;
+    for (size_t i = begin; i < list->count; i++) {
         const struct txn *blocker = list->items[i];
-        marked = blocker != list->items[0] && (!can_wait(blocker) || blocker->search.mark == cc->search_count);
+        bool is_start = blocker == list->items[0];
+        bool is_missed = can_wait(blocker) && blocker->search.mark != cc->search_count;
+        if (is_start || is_missed) {
+            all_marked = false;
+            break;
+        }
     }
+
     list->count = begin;
-    return marked;
+    return all_marked;
+}
+
+/* One step of the breadth-first search: queues the waiting blockers of `visited` that the search has not seen yet.
+ * Returns true if `start` is a blocker, which closes a cycle. */
+static inline bool queue_new_blockers(struct cc *cc, const struct txn *start, struct txn *visited) {
+    struct txn_list *list = &cc->search;
+    size_t first = list->count;
+    CHECK_SLOW(follows_all(cc, visited));
+    if (cc->knows_sleepers && is_queue_seen(cc, visited)) {
+        lock_sleeping_holders(visited, list);
+    } else {
+        follow(cc, visited);
+    }
+
+    /* The blockers were appended to the queue. Filter them in place. */
+    size_t end = list->count;
+    size_t kept = first;
+    for (size_t i = first; i < end; i++) {
+        struct txn *blocker = list->items[i];
+        if (blocker == start) {
+            list->count = kept;
+            return true;
+        }
+        if (blocker->search.mark != cc->search_count && can_wait(blocker)) {
+            blocker->search.mark = cc->search_count;
+            blocker->search.parent = visited;
+            list->items[kept++] = blocker;
+        }
+    }
+    list->count = kept;
+    return false;
 }
 
 size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
-    struct txn_list *list = &cc->search; /* the queue of the breadth-first search, then the current blockers */
-    uint64_t mark = ++cc->search_count;
-    list->count = 0;
-    txn->search.mark = mark;
+    cc->search_count++;
+    txn->search.mark = cc->search_count;
     txn->search.parent = NULL;
-    txn_list_add(list, txn);
-    for (size_t at = 0; at < list->count; at++) {
-        struct txn *visited = list->items[at];
-        txn->work.searched += is_blocked(cc, visited);
-        size_t first = list->count;
-        CHECK_SLOW(follows_all(cc, visited));
-        if (cc->knows_sleepers && is_queue_seen(cc, visited)) {
-            lock_sleeping_holders(visited, list);
-        } else {
-            follow(cc, visited);
+
+    struct txn_list *queue = &cc->search;
+    queue->count = 0;
+    txn_list_add(queue, txn);
+
+    for (size_t at = 0; at < queue->count; at++) {
+        struct txn *visited = queue->items[at];
+        if (is_blocked(cc, visited)) {
+            txn->work.searched++;
         }
-        size_t end = list->count;
-        size_t kept = first;
-        for (size_t i = first; i < end; i++) {
-            struct txn *blocker = list->items[i];
-            if (blocker == txn) {
-                list->count = kept;
-                return unwind(cc, visited, begin);
-            }
-            if (blocker->search.mark != mark && can_wait(blocker)) {
-                blocker->search.mark = mark;
-                blocker->search.parent = visited;
-                list->items[kept++] = blocker;
-            }
+        if (queue_new_blockers(cc, txn, visited)) {
+            return unwind(cc, visited, begin);
         }
-        list->count = kept;
         CHECK_SLOW(has_marked_blockers(cc, visited));
     }
     return 0;
@@ -160,8 +199,8 @@ struct search_visit {
 };
 
 struct search_tour {
-    uint64_t
-        first_mark; /* a waiter's mark is first_mark + VISIT_STATES * its place in the order of waits + its state */
+    /* A waiter's mark is first_mark + VISIT_STATES * its place in the order of waits + its state. */
+    uint64_t first_mark;
     uint32_t round;
     struct txn *start; /* the next waiter from which the search starts */
     VECTOR(struct search_visit) visits;
@@ -185,10 +224,15 @@ static void set_state(const struct search_tour *tour, struct txn *txn, enum visi
     txn->search.mark = txn->search.mark - state_of(tour, txn) + state;
 }
 
+static struct search_frame *top_frame(const struct cc *cc) { return &cc->frames.items[cc->frames.count - 1]; }
+
+/* Appends `txn` to the path, with a frame that lists its blockers. */
 static void enter(struct cc *cc, struct search_tour *tour, struct txn *txn) {
     set_state(tour, txn, ON_PATH);
-    vector_push(&tour->visits, ((struct search_visit){txn, tour->round}));
-    size_t next = cc->search.count = cc->frames.count > 0 ? cc->frames.items[cc->frames.count - 1].end : 0;
+    vector_push(&tour->visits, ((struct search_visit){.txn = txn, .round = tour->round}));
+
+    size_t next = cc->frames.count > 0 ? top_frame(cc)->end : 0;
+    cc->search.count = next;
     add_blockers(cc, txn);
     struct search_frame frame = {.txn = txn, .next = next, .end = cc->search.count};
     vector_push(&cc->frames, frame);
@@ -197,45 +241,70 @@ static void enter(struct cc *cc, struct search_tour *tour, struct txn *txn) {
 /* Charges and forgets the visits from that of `first` on, or all visits if `first` is NULL. */
 static void end_round(struct cc *cc, struct search_tour *tour, const struct txn *first) {
     tour->round++;
-    for (bool is_done = false; !is_done && tour->visits.count > 0;) {
-        struct search_visit visit = tour->visits.items[--tour->visits.count];
-        visit.txn->work.searched += is_blocked(cc, visit.txn) ? tour->round - visit.round : 0;
-        cc->frames.count -= state_of(tour, visit.txn) == ON_PATH;
-        set_state(tour, visit.txn, UNSEEN);
-        is_done = visit.txn == first;
+    if (first == NULL) {
+        tour->start = cc->waiting_first;
     }
-    tour->start = first != NULL ? tour->start : cc->waiting_first;
+
+    while (tour->visits.count > 0) {
+        struct search_visit visit = tour->visits.items[--tour->visits.count];
+        if (is_blocked(cc, visit.txn)) {
+            uint32_t rounds_with_visit = tour->round - visit.round;
+            visit.txn->work.searched += rounds_with_visit;
+        }
+
+        if (state_of(tour, visit.txn) == ON_PATH) {
+            cc->frames.count--;
+        }
+        set_state(tour, visit.txn, UNSEEN);
+        if (visit.txn == first) {
+            return;
+        }
+    }
 }
 
 /* The last transaction of the path waits for `txn`, which is also on the path. Appends this cycle and returns its
  * length. */
 static size_t cut_path(struct cc *cc, const struct txn *txn, size_t *begin) {
+    cc->search.count = top_frame(cc)->end;
+    *begin = cc->search.count;
+
     size_t i = cc->frames.count;
-    *begin = cc->search.count = cc->frames.items[i - 1].end;
     do {
-        txn_list_add(&cc->search, cc->frames.items[--i].txn);
+        i--;
+        txn_list_add(&cc->search, cc->frames.items[i].txn);
     } while (cc->frames.items[i].txn != txn);
     return cc->search.count - *begin;
 }
 
+/* The next transaction to examine, or NULL at the end of the search. Backtracks past the transactions that have no
+ * blocker left. If the path becomes empty, the search starts again at the next waiter. */
+static inline struct txn *next_candidate(struct cc *cc, struct search_tour *tour) {
+    while (cc->frames.count > 0) {
+        struct search_frame *frame = top_frame(cc);
+        if (frame->next < frame->end) {
+            return cc->search.items[frame->next++];
+        }
+        set_state(tour, frame->txn, FINISHED);
+        cc->frames.count--;
+    }
+
+    struct txn *start = tour->start;
+    if (start != NULL) {
+        tour->start = start->wait_next;
+    }
+    return start;
+}
+
 /* Finds the next cycle among all waiting transactions. Returns its length, or 0 if there is none. */
 static size_t find_any_cycle(struct cc *cc, struct search_tour *tour, size_t *begin) {
-    while (cc->frames.count > 0 || tour->start != NULL) {
-        struct search_frame *frame = cc->frames.count > 0 ? &cc->frames.items[cc->frames.count - 1] : NULL;
-        struct txn *txn = tour->start;
-        if (frame == NULL) {
-            tour->start = txn->wait_next;
-        } else if (frame->next < frame->end) {
-            txn = cc->search.items[frame->next++];
-        } else {
-            set_state(tour, frame->txn, FINISHED);
-            cc->frames.count--;
+    for (struct txn *txn = next_candidate(cc, tour); txn != NULL; txn = next_candidate(cc, tour)) {
+        if (!can_wait(txn)) {
             continue;
         }
-        if (can_wait(txn) && state_of(tour, txn) == ON_PATH) {
+        if (state_of(tour, txn) == ON_PATH) {
             return cut_path(cc, txn, begin);
         }
-        if (can_wait(txn) && state_of(tour, txn) == UNSEEN) {
+        if (state_of(tour, txn) == UNSEEN) {
             enter(cc, tour, txn);
         }
     }
@@ -272,15 +341,22 @@ static bool is_better_victim(struct cc *cc, const struct deadlock_options *optio
     if (a_spared != b_spared) {
         return b_spared;
     }
+
     if (options->priority != NULL && options->priority(cc, a) != options->priority(cc, b)) {
         return options->priority(cc, a) < options->priority(cc, b);
     }
+
     uint64_t a_cost = cost_of(cc, options, a, requester);
     uint64_t b_cost = cost_of(cc, options, b, requester);
-    if (a_cost == b_cost && options->ties_to_requester && (a == requester || b == requester)) {
+    if (a_cost != b_cost) {
+        return a_cost < b_cost;
+    }
+
+    bool one_is_requester = a == requester || b == requester;
+    if (options->ties_to_requester && one_is_requester) {
         return a == requester;
     }
-    return a_cost != b_cost ? a_cost < b_cost : a->age > b->age;
+    return a->age > b->age;
 }
 
 static struct txn *choose_victim(struct cc *cc, const struct deadlock_options *options, size_t begin, size_t length,
@@ -291,6 +367,7 @@ static struct txn *choose_victim(struct cc *cc, const struct deadlock_options *o
             victim = cc->search.items[i];
         }
     }
+
     victim->search.victim_count++;
     return victim;
 }
@@ -313,11 +390,17 @@ static uint32_t first_blocking_statement(const struct txn *holder, const struct 
     if (request == NULL) {
         return predicate_lock_mark(holder, waiter, mark);
     }
+
     for (const struct lock *lock = holder->locks.held; lock != NULL; lock = lock->held_next) {
-        for (int mode = MODE_NONE + 1; mode < LOCK_DIRECT && lock->head == request->head; mode++) {
-            bool conflicts = request->gap || lock_conflict((enum lock_mode)request->mode, (enum lock_mode)mode);
-            if (lock->gap == request->gap && conflicts && lock->since[mode] != 0 && lock->since[mode] < mark) {
-                mark = lock->since[mode];
+        if (lock->head != request->head || lock->gap != request->gap) {
+            continue;
+        }
+
+        for (enum lock_mode mode = MODE_S; mode <= MODE_X; mode++) {
+            bool was_reached = lock->since[mode] != 0;
+            bool conflicts = request->gap || lock_conflict((enum lock_mode)request->mode, mode);
+            if (was_reached && conflicts) {
+                mark = MIN(mark, lock->since[mode]);
             }
         }
     }
@@ -330,8 +413,10 @@ static uint32_t mark_of(const struct cc *cc, const struct deadlock_options *opti
     if (options->rollback == ROLLBACK_WHOLE || victim->backs >= BACKS_MAX) {
         return 0;
     }
+
     uint32_t mark = first_blocking_statement(victim, waiter_of(cc, begin, length, victim));
-    return mark > 1 ? mark : 0;
+    bool keeps_a_statement = mark > 1;
+    return keeps_a_statement ? mark : 0;
 }
 
 void deadlock_forbid_partial(struct txn *txn) { txn->backs = BACKS_MAX; }
@@ -352,62 +437,86 @@ static void report_cycle(struct cc *cc, size_t begin, size_t length) {
     }
 }
 
-/* Breaks every cycle through `txn`. Returns true if the caller must abort `txn` itself. Victims are only marked as
- * condemned until all cycles are known. If `txn` becomes a victim, that breaks all these cycles, and the other
- * victims are spared. */
-static bool break_cycles(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
-    size_t begin;
-    size_t length;
-    bool refused = false;
-    if (txn->family == NULL) { /* with several sites, a search also needs the holders that do not wait */
-        lock_sleep(cc, txn);
-    }
+/* Chooses a victim for each cycle through `txn`, and lists the victims in cc->condemned. The search ignores a
+ * condemned transaction. Stops and returns true as soon as `txn` itself is a victim. */
+static bool condemn_victims(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
     cc->condemned.count = 0;
-    while (!refused && (length = deadlock_find_cycle(cc, txn, &begin)) > 0) {
+    for (;;) {
+        size_t begin;
+        size_t length = deadlock_find_cycle(cc, txn, &begin);
+        if (length == 0) {
+            return false;
+        }
+
         report_cycle(cc, begin, length);
         struct txn *victim = choose_victim(cc, options, begin, length, txn);
-        refused = victim == txn;
-        victim->search.condemned = !refused;
         victim->back_to = mark_of(cc, options, begin, length, victim);
         txn_list_add(&cc->condemned, victim);
+        if (victim == txn) {
+            return true;
+        }
+        victim->search.condemned = true;
     }
+}
+
+/* Breaks every cycle through `txn`. Returns true if the caller must abort `txn` itself. */
+static bool break_cycles(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
+    /* Only a search at a single site can restrict itself to the holders that wait. */
+    if (txn->family == NULL) {
+        lock_sleep(cc, txn);
+    }
+
+    bool requester_is_victim = condemn_victims(cc, options, txn);
     for (size_t i = 0; i < cc->condemned.count; i++) {
         struct txn *victim = cc->condemned.items[i];
         victim->search.condemned = false;
-        if (!refused) {
+        if (!requester_is_victim) {
             roll_back_victim(cc, victim);
         } else if (victim != txn) {
+            /* All cycles pass through the requester, so the other victims are spared. */
             victim->search.victim_count--;
             victim->back_to = 0;
         }
     }
-    if (refused && txn->back_to > 0) {
+
+    bool rolls_back_partially = requester_is_victim && txn->back_to > 0;
+    if (rolls_back_partially) {
         roll_back_victim(cc, txn);
         return false;
     }
-    return refused;
+    return requester_is_victim;
 }
 
 /* A periodic search has no requester. The member of the cycle that began to wait last takes that role. */
 static const struct txn *closer_of(const struct cc *cc, size_t begin, size_t length) {
     const struct txn *last = cc->search.items[begin];
     for (size_t i = begin + 1; i < begin + length; i++) {
-        last = cc->search.items[i]->search.mark > last->search.mark ? cc->search.items[i] : last;
+        if (cc->search.items[i]->search.mark > last->search.mark) {
+            last = cc->search.items[i];
+        }
     }
     return last;
 }
 
 bool deadlock_search_all(struct cc *cc, const struct deadlock_options *options) {
     struct search_tour tour = begin_tour(cc);
-    size_t begin;
-    size_t length;
-    while ((length = find_any_cycle(cc, &tour, &begin)) > 0) {
+    for (;;) {
+        size_t begin;
+        size_t length = find_any_cycle(cc, &tour, &begin);
+        if (length == 0) {
+            break;
+        }
+
         report_cycle(cc, begin, length);
         struct txn *victim = choose_victim(cc, options, begin, length, closer_of(cc, begin, length));
         victim->back_to = mark_of(cc, options, begin, length, victim);
-        end_round(cc, &tour, victim->family == NULL ? victim : NULL); /* its other branches are doomed too */
+
+        /* With several sites, the victim's other branches are doomed too, so no visit stays valid. */
+        const struct txn *first_invalid = victim->family == NULL ? victim : NULL;
+        end_round(cc, &tour, first_invalid);
         roll_back_victim(cc, victim);
     }
+
     bool found = tour.round > 0;
     end_round(cc, &tour, NULL);
     vector_free(&tour.visits);
@@ -419,9 +528,11 @@ bool deadlock_search_all(struct cc *cc, const struct deadlock_options *options) 
 /* Whether `txn` is first in the queue behind an X lock whose holder does not wait. Then `txn` cannot be in a cycle. */
 static bool waits_for_active(const struct txn *txn) {
     const struct lock *request = txn->locks.queued;
-    if (txn->family != NULL || request == NULL || request->gap || request->previous != NULL) {
+    bool is_first_in_queue = request != NULL && !request->gap && request->previous == NULL;
+    if (txn->family != NULL || !is_first_in_queue) {
         return false;
     }
+
     const struct lock *first = lock_granted(request->head);
     return first != NULL && first->mode == MODE_X && first->owner->state != TXN_WAITING;
 }
@@ -429,8 +540,8 @@ static bool waits_for_active(const struct txn *txn) {
 /* Whether another transaction may wait for a lock of the attempt, or behind its request at another site. */
 static bool may_block(const struct txn *txn) {
     for (const struct txn *branch = family_first(txn); branch != NULL; branch = branch->sibling) {
-        if (lock_is_waited_for(branch) || predicate_lock_may_block(branch) ||
-            (branch != txn && branch->state == TXN_WAITING)) {
+        bool waits_at_other_site = branch != txn && branch->state == TXN_WAITING;
+        if (waits_at_other_site || lock_is_waited_for(branch) || predicate_lock_may_block(branch)) {
             return true;
         }
     }
@@ -440,13 +551,18 @@ static bool may_block(const struct txn *txn) {
 /* Searches in the call that is about to wait. True: the requester is the victim. If no transaction waits for the
  * requester, there is no cycle, and the search is needed only for its cost. */
 static bool search_now(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
-    if ((!cc->charges_searches && !may_block(txn)) || (txn->family != NULL && txn->family->doomed)) {
+    if (!cc->charges_searches && !may_block(txn)) {
+        return false;
+    }
+    if (txn->family != NULL && txn->family->doomed) {
         return false;
     }
     if (waits_for_active(txn)) {
         txn->work.searched++; /* a search would have visited only the requester */
         return false;
     }
+
+    /* The search follows only waiting transactions, and the walker may not have set that state yet. */
     uint8_t state = txn->state;
     txn->state = TXN_WAITING;
     bool refused = break_cycles(cc, options, txn);
@@ -460,7 +576,9 @@ bool deadlock_search_now(struct cc *cc, const struct deadlock_options *options, 
 }
 
 enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
-    bool fresh = txn->state != TXN_WAITING;
+    int64_t delay_ns = options->detect.integer[0];
+    bool is_new_wait = txn->state != TXN_WAITING;
+
     switch ((enum detect)options->detect.choice) {
     case DETECT_WAIT:
         if (search_now(cc, options, txn)) {
@@ -470,15 +588,18 @@ enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *op
     case DETECT_PERIOD:
         if (!cc->detection_set) {
             cc->detection_set = true;
-            txn_timer(cc, NULL, options->detect.integer[0], TIMER_DEADLOCK);
+            txn_timer(cc, NULL, delay_ns, TIMER_DEADLOCK);
         }
         break;
     case DETECT_AFTER:
-        if (fresh) {
+        if (is_new_wait) {
             txn->search.overdue = false;
-            txn_timer(cc, txn, options->detect.integer[0], TIMER_DEADLOCK);
-            /* after a wake-up, the transaction may have new blockers */
-        } else if (txn->search.overdue && search_now(cc, options, txn)) {
+            txn_timer(cc, txn, delay_ns, TIMER_DEADLOCK);
+            break;
+        }
+
+        /* After a wake-up, the transaction may have new blockers. */
+        if (txn->search.overdue && search_now(cc, options, txn)) {
             return txn_refuse(txn, REASON_DEADLOCK);
         }
         break;
@@ -486,16 +607,11 @@ enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *op
     return CC_WAIT;
 }
 
-void deadlock_on_timer(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
-    if (txn != NULL) {
-        txn->search.overdue = true;
-        if (can_wait(txn) && break_cycles(cc, options, txn)) {
-            txn_doom(cc, txn, REASON_DEADLOCK);
-        }
-        return;
-    }
+/* Runs the periodic search. The timer is set again only if some transaction still waits. */
+static void on_period(struct cc *cc, const struct deadlock_options *options) {
     cc->detection_set = false;
     deadlock_search_all(cc, options);
+
     for (struct txn *waiting = cc->waiting_first; waiting != NULL; waiting = waiting->wait_next) {
         if (!waiting->doomed) {
             cc->detection_set = true;
@@ -503,5 +619,17 @@ void deadlock_on_timer(struct cc *cc, const struct deadlock_options *options, st
     }
     if (cc->detection_set) {
         txn_timer(cc, NULL, options->detect.integer[0], TIMER_DEADLOCK);
+    }
+}
+
+void deadlock_on_timer(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
+    if (txn == NULL) {
+        on_period(cc, options);
+        return;
+    }
+
+    txn->search.overdue = true;
+    if (can_wait(txn) && break_cycles(cc, options, txn)) {
+        txn_doom(cc, txn, REASON_DEADLOCK);
     }
 }

@@ -53,8 +53,9 @@ static inline bool deadlock_counts_rows(const struct deadlock_options *options) 
     return options->victim == VICTIM_LEAST_WORK;
 }
 
-extern const char *const deadlock_detect_choices[], *const deadlock_victim_choices[],
-                                                        *const deadlock_rollback_choices[];
+extern const char *const deadlock_detect_choices[];
+extern const char *const deadlock_victim_choices[];
+extern const char *const deadlock_rollback_choices[];
 
 /* Rows for an option table. `member` is the struct deadlock_options in `struct_type`. */
 #define DEADLOCK_OPTIONS(struct_type, member, default_victim)                                               \
@@ -100,10 +101,10 @@ void deadlock_forbid_partial(struct txn *txn);
 /* To be called by cc_ops.timer. */
 void deadlock_on_timer(struct cc *cc, const struct deadlock_options *options, struct txn *txn);
 
-/* For an algorithm that decides itself when to search. deadlock_search_now breaks the cycles through `txn`, which is
- * about to wait, and returns true if the caller must abort `txn`. cc->condemned is then empty if there was no cycle. deadlock_search_all breaks all cycles, and returns
- * whether there was one. */
+/* For an algorithm that decides itself when to search: breaks the cycles through `txn`, which is about to wait. Returns
+ * true if the caller must abort `txn`. Afterwards, cc->condemned is empty if there was no cycle. */
 bool deadlock_search_now(struct cc *cc, const struct deadlock_options *options, struct txn *txn);
+/* Breaks all cycles, and returns whether there was one. */
 bool deadlock_search_all(struct cc *cc, const struct deadlock_options *options);
 
 /* Finds a shortest cycle through `txn` and stores it in cc->search from index *begin. Returns its length, or 0 if

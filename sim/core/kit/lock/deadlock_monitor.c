@@ -1,6 +1,9 @@
 #include "sim/core/kit/lock/deadlock_monitor.h"
 
-static const int64_t shortest_ns = 100000000, longest_ns = 5000000000;
+#include <sys/param.h>
+
+static const int64_t shortest_ns = 100000000;
+static const int64_t longest_ns = 5000000000;
 enum { EAGER_WAITS = 2 };
 
 void deadlock_monitor_start(struct deadlock_monitor *monitor, const struct deadlock_options *options) {
@@ -9,18 +12,22 @@ void deadlock_monitor_start(struct deadlock_monitor *monitor, const struct deadl
 
 static void schedule_next_search(struct deadlock_monitor *monitor, bool found) {
     int64_t wanted_ns = found ? monitor->interval_ns / 2 : monitor->interval_ns * 2;
-    monitor->interval_ns = wanted_ns < shortest_ns ? shortest_ns : wanted_ns > longest_ns ? longest_ns : wanted_ns;
+    monitor->interval_ns = MIN(MAX(wanted_ns, shortest_ns), longest_ns);
     monitor->due_ns += monitor->interval_ns;
 }
 
 static void set_timer(struct cc *cc, struct deadlock_monitor *monitor) {
     int64_t now_ns = cc->harness->now(cc->harness->world);
+
+    /* Accounts for the searches that were left out while no transaction waited. */
     while (monitor->due_ns <= now_ns) {
         if (monitor->interval_ns == longest_ns) {
-            monitor->due_ns += (now_ns - monitor->due_ns) / longest_ns * longest_ns;
+            int64_t missed_searches = (now_ns - monitor->due_ns) / longest_ns;
+            monitor->due_ns += missed_searches * longest_ns;
         }
-        schedule_next_search(monitor, false);
+        schedule_next_search(monitor, /* found */ false);
     }
+
     cc->detection_set = true;
     txn_timer(cc, NULL, monitor->due_ns - now_ns, TIMER_DEADLOCK);
 }
@@ -29,12 +36,23 @@ enum cc_status deadlock_monitor_on_wait(struct cc *cc, struct deadlock_monitor *
     if (!cc->detection_set) {
         set_timer(cc, monitor);
     }
+
     if (monitor->eager_waits == 0 || txn->state == TXN_WAITING) {
         return CC_WAIT;
     }
+
     bool is_victim = deadlock_search_now(cc, monitor->options, txn);
-    monitor->eager_waits = cc->condemned.count > 0 ? EAGER_WAITS : monitor->eager_waits - 1;
-    return is_victim ? txn_refuse(txn, REASON_DEADLOCK) : CC_WAIT;
+    bool found_cycle = cc->condemned.count > 0;
+    if (found_cycle) {
+        monitor->eager_waits = EAGER_WAITS;
+    } else {
+        monitor->eager_waits--;
+    }
+
+    if (is_victim) {
+        return txn_refuse(txn, REASON_DEADLOCK);
+    }
+    return CC_WAIT;
 }
 
 void deadlock_monitor_on_timer(struct cc *cc, struct deadlock_monitor *monitor) {
@@ -42,8 +60,10 @@ void deadlock_monitor_on_timer(struct cc *cc, struct deadlock_monitor *monitor) 
     if (found) {
         monitor->eager_waits = EAGER_WAITS;
     }
+
     monitor->due_ns = cc->harness->now(cc->harness->world);
     schedule_next_search(monitor, found);
+
     cc->detection_set = false;
     if (cc->waiting_first != NULL) {
         set_timer(cc, monitor);

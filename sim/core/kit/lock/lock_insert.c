@@ -16,6 +16,17 @@ static struct row *next_bound(struct cc *cc, struct txn *txn, struct table *tabl
     return txn_row(txn, cc->store, table, found);
 }
 
+/* The gap lock that an earlier statement took, or `a` in a tie. Either may be NULL. */
+static const struct lock *earlier_gap_lock(const struct lock *a, const struct lock *b) {
+    if (a == NULL) {
+        return b;
+    }
+    if (b != NULL && b->since[MODE_S] < a->since[MODE_S]) {
+        return b;
+    }
+    return a;
+}
+
 struct lock_insert lock_insert_check(struct cc *cc, struct txn *txn, struct table *table, int64_t key) {
     struct lock_insert insert = {0};
     for (;;) {
@@ -24,10 +35,7 @@ struct lock_insert lock_insert_check(struct cc *cc, struct txn *txn, struct tabl
             return (struct lock_insert){.blocked_at = bound};
         }
 
-        const struct lock *own = bound->gap;
-        if (own != NULL && (insert.own == NULL || own->since[MODE_S] < insert.own->since[MODE_S])) {
-            insert.own = own;
-        }
+        insert.own = earlier_gap_lock(insert.own, bound->gap);
 
         key = bound->key;
         if (key == INT64_MAX || store_bounds_gap(table, key, bound->record, cc->store->bounds_gap)) {

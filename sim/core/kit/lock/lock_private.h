@@ -25,6 +25,51 @@ _Static_assert(_Alignof(struct lock_queue) > LOCK_THIN_MASK, "the address of a q
 /* Whether the mode is S or IS. Such locks never conflict with each other. */
 static inline bool lock_only_reads(int mode) { return mode == MODE_S || mode == MODE_IS; }
 
+static inline bool lock_modes_conflict(const struct lock *request, const struct lock *lock) {
+    return lock_conflict((enum lock_mode)request->mode, (enum lock_mode)lock->mode);
+}
+
+/* The first request behind the upgrades at the front of the queue, or NULL. */
+static inline struct lock *lock_first_new_request(const struct lock_queue *more) {
+    return more->upgrades_last != NULL ? more->upgrades_last->next : more->first;
+}
+
+/* The length of `list` after `most` further items, capped at SIZE_MAX. */
+static inline size_t lock_list_limit(const struct txn_list *list, size_t most) {
+    return most > SIZE_MAX - list->count ? SIZE_MAX : list->count + most;
+}
+
+/* Inserts `lock` ahead of `next` into a list that is linked by sleeper_next. With NULL for `next`, it appends. */
+static inline void lock_link_sleeper(struct lock **first, struct lock **last, struct lock *next, struct lock *lock) {
+    lock->sleeper_next = next;
+    if (next != NULL) {
+        lock->sleeper_previous = next->sleeper_previous;
+        next->sleeper_previous = lock;
+    } else {
+        lock->sleeper_previous = *last;
+        *last = lock;
+    }
+
+    if (lock->sleeper_previous != NULL) {
+        lock->sleeper_previous->sleeper_next = lock;
+    } else {
+        *first = lock;
+    }
+}
+
+static inline void lock_unlink_sleeper(struct lock **first, struct lock **last, const struct lock *lock) {
+    if (lock->sleeper_previous != NULL) {
+        lock->sleeper_previous->sleeper_next = lock->sleeper_next;
+    } else {
+        *first = lock->sleeper_next;
+    }
+    if (lock->sleeper_next != NULL) {
+        lock->sleeper_next->sleeper_previous = lock->sleeper_previous;
+    } else {
+        *last = lock->sleeper_previous;
+    }
+}
+
 /* Grants a compatible lock or upgrade without regard to the queue. False: a granted lock conflicts. */
 bool lock_overtake(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode);
 /* Grants a request from any place in the queue. False: a granted lock conflicts. */

@@ -13,11 +13,15 @@ static bool conflicts(const struct lock *lock, enum lock_mode mode) {
 
 static bool is_for_writing(int mode) { return !lock_only_reads(mode) && mode != MODE_U; }
 
+static inline unsigned mode_bit(int mode) { return 1u << mode; }
+
 /* The modes with a count above 0, as a bit set like lock_conflicts. */
 static unsigned modes_of(const uint32_t counts[MODE_COUNT]) {
     unsigned modes = 0;
     for (int mode = MODE_NONE + 1; mode < MODE_COUNT; mode++) {
-        modes |= (unsigned)(counts[mode] > 0) << mode;
+        if (counts[mode] > 0) {
+            modes |= mode_bit(mode);
+        }
     }
     return modes;
 }
@@ -25,66 +29,92 @@ static unsigned modes_of(const uint32_t counts[MODE_COUNT]) {
 /* The modes that conflict with at least one of `modes`. */
 static unsigned conflicts_of(unsigned modes) {
     unsigned barred = 0;
-    for (; modes != 0; modes &= modes - 1) {
-        barred |= lock_conflicts[__builtin_ctz(modes)];
+    while (modes != 0) {
+        int lowest_mode = __builtin_ctz(modes);
+        barred |= lock_conflicts[lowest_mode];
+        modes &= ~mode_bit(lowest_mode);
     }
     return barred;
 }
 
 static bool may_overtake(const struct lock_queue *more, enum lock_mode mode) {
-    return lock_only_reads((int)mode) && (more->granted == NULL || !conflicts(more->granted, mode)) &&
-           ((modes_of(more->new_by_mode) | modes_of(more->upgrades_by_mode)) & lock_conflicts[mode]) == 0;
+    if (!lock_only_reads((int)mode)) {
+        return false;
+    }
+    if (more->granted != NULL && conflicts(more->granted, mode)) {
+        return false;
+    }
+
+    unsigned waiting_modes = modes_of(more->new_by_mode) | modes_of(more->upgrades_by_mode);
+    return (waiting_modes & lock_conflicts[mode]) == 0;
 }
 
 bool lock_acquire_relaxed(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
     if (lock_acquire(cc, txn, row, mode)) {
         return true;
     }
+
     const struct lock_queue *more = lock_more(lock_head_of(row->record));
-    return more != NULL && (row->lock != NULL || may_overtake(more, mode)) && lock_overtake(cc, txn, row, mode);
+    if (more == NULL) {
+        return false;
+    }
+
+    bool is_upgrade = row->lock != NULL;
+    if (!is_upgrade && !may_overtake(more, mode)) {
+        return false;
+    }
+    return lock_overtake(cc, txn, row, mode);
 }
 
 void lock_enqueue_relaxed(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
     lock_enqueue(cc, txn, row, mode);
     struct lock *request = txn->locks.queued;
-    const struct lock *ahead = request->previous;
     request->relaxed = true;
-    request->follows_writer =
-        ahead != NULL && ahead->upgrades == NULL && (ahead->follows_writer || is_for_writing(ahead->mode));
+    request->follows_writer = false;
+
+    const struct lock *ahead = request->previous;
+    if (ahead != NULL && ahead->upgrades == NULL) {
+        request->follows_writer = ahead->follows_writer || is_for_writing(ahead->mode);
+    }
+
     struct lock_queue *more = lock_more(request->head);
     CHECK(more != NULL);
-    (request->upgrades != NULL ? more->upgrades_by_mode : more->new_by_mode)[request->mode]++;
-    if (request->upgrades != NULL && is_for_writing(request->mode)) {
-        request->sleeper_next = NULL;
-        request->sleeper_previous = more->writers_last;
-        *(more->writers_last != NULL ? &more->writers_last->sleeper_next : &more->writers_first) = request;
-        more->writers_last = request;
+    if (request->upgrades == NULL) {
+        more->new_by_mode[request->mode]++;
+        return;
+    }
+
+    more->upgrades_by_mode[request->mode]++;
+    if (is_for_writing(request->mode)) {
+        lock_link_sleeper(&more->writers_first, &more->writers_last, NULL, request);
     }
 }
 
 void lock_forget_relaxed(struct lock_queue *more, struct lock *request) {
-    (request->upgrades != NULL ? more->upgrades_by_mode : more->new_by_mode)[request->mode]--;
-    if (request->upgrades != NULL && is_for_writing(request->mode)) {
-        struct lock *next = request->sleeper_next, *previous = request->sleeper_previous;
-        *(previous != NULL ? &previous->sleeper_next : &more->writers_first) = next;
-        *(next != NULL ? &next->sleeper_previous : &more->writers_last) = previous;
+    if (request->upgrades == NULL) {
+        more->new_by_mode[request->mode]--;
+        return;
     }
-}
 
-static struct lock *first_new(const struct lock_queue *more) {
-    return more->upgrades_last != NULL ? more->upgrades_last->next : more->first;
+    more->upgrades_by_mode[request->mode]--;
+    if (is_for_writing(request->mode)) {
+        lock_unlink_sleeper(&more->writers_first, &more->writers_last, request);
+    }
 }
 
 /* Grants the waiting upgrades that no longer conflict. Once the strongest granted lock conflicts with all of them,
  * only its own holder's upgrade can still be granted. */
 static void grant_upgrades(struct cc *cc, struct lock_queue *more) {
-    for (struct lock *next, *request = more->first;
-         request != NULL && request->upgrades != NULL &&
-         (modes_of(more->upgrades_by_mode) & ~(unsigned)lock_conflicts[more->granted->mode]) != 0;
-         request = next) {
+    for (struct lock *next, *request = more->first; request != NULL && request->upgrades != NULL; request = next) {
+        unsigned barred = lock_conflicts[more->granted->mode];
+        unsigned grantable = modes_of(more->upgrades_by_mode) & ~barred;
+        if (grantable == 0) {
+            break;
+        }
         next = request->next;
         lock_grant_early(cc, request);
     }
+
     struct lock *own = more->granted->owner->locks.queued;
     if (own != NULL && own->upgrades == more->granted) {
         lock_grant_early(cc, own);
@@ -93,29 +123,95 @@ static void grant_upgrades(struct cc *cc, struct lock_queue *more) {
 
 /* The first new request for S or IS. The search starts at the end, because readers do not wait long. */
 static struct lock *first_reader(const struct lock_queue *more) {
-    struct lock *request = more->last;
-    for (uint32_t left = more->new_by_mode[MODE_S] + more->new_by_mode[MODE_IS];
-         (left -= lock_only_reads(request->mode)) > 0;) {
-        request = request->previous;
+    uint32_t readers_left = more->new_by_mode[MODE_S] + more->new_by_mode[MODE_IS];
+    for (struct lock *request = more->last;; request = request->previous) {
+        if (lock_only_reads(request->mode)) {
+            readers_left--;
+        }
+        if (readers_left == 0) {
+            return request;
+        }
     }
-    return request;
 }
 
 void lock_grant_relaxed(struct cc *cc, struct lock_queue *more) {
     if (more->upgrades_last != NULL) {
         grant_upgrades(cc, more);
     }
-    unsigned waiting = modes_of(more->new_by_mode), readers = waiting & (1u << MODE_S | 1u << MODE_IS);
-    /* the modes that a new request cannot get */
+
+    /* Bit sets of modes: those that new requests wait for, and those of them that may still overtake. */
+    unsigned waiting = modes_of(more->new_by_mode);
+    unsigned readers = waiting & (mode_bit(MODE_S) | mode_bit(MODE_IS));
     unsigned barred = lock_conflicts[more->granted->mode] | conflicts_of(modes_of(more->upgrades_by_mode));
-    if ((readers & ~barred) == 0) {
+    unsigned grantable = readers & ~barred;
+    if (grantable == 0) {
         return;
     }
-    struct lock *request = (conflicts_of(readers) & waiting) == 0 ? first_reader(more) : first_new(more);
-    for (struct lock *next; request != NULL && (readers & ~barred) != 0; request = next) {
+
+    /* The requests ahead of the first reader matter only if one of them can block a reader. */
+    bool may_block_readers = (conflicts_of(readers) & waiting) != 0;
+    struct lock *request = may_block_readers ? lock_first_new_request(more) : first_reader(more);
+
+    for (struct lock *next; request != NULL && grantable != 0; request = next) {
         next = request->next;
-        if (!lock_only_reads(request->mode) || (barred >> request->mode & 1) != 0 || !lock_grant_early(cc, request)) {
-            barred |= lock_conflicts[request->mode];
+        bool may_be_granted = (grantable & mode_bit(request->mode)) != 0;
+        if (may_be_granted && lock_grant_early(cc, request)) {
+            continue;
+        }
+
+        /* The request keeps waiting, so no conflicting request may overtake it. */
+        grantable &= ~(unsigned)lock_conflicts[request->mode];
+    }
+}
+
+/* ---- Blockers: each of these functions adds to `out` until it has `limit` items ---- */
+
+static void add_holders(const struct lock *request, struct txn_list *out, size_t limit) {
+    for (const struct lock *lock = lock_granted(request->head); lock != NULL && out->count < limit; lock = lock->next) {
+        if (!lock_modes_conflict(request, lock)) {
+            return;
+        }
+        if (lock->owner != request->owner) {
+            txn_list_add(out, lock->owner);
+        }
+    }
+}
+
+static void add_upgraders(const struct lock *request, struct txn_list *out, size_t limit) {
+    const struct lock_queue *more = lock_more(request->head);
+    bool only_writers = lock_only_reads(request->mode);
+
+    const struct lock *upgrade = only_writers ? more->writers_first : more->first;
+    while (upgrade != NULL && upgrade->upgrades != NULL && out->count < limit) {
+        bool is_listed_as_holder = lock_modes_conflict(request, upgrade->upgrades);
+        if (lock_modes_conflict(request, upgrade) && !is_listed_as_holder) {
+            txn_list_add(out, upgrade->owner);
+        }
+        upgrade = only_writers ? upgrade->sleeper_next : upgrade->next;
+    }
+}
+
+/* Whether a deadlock search can omit all new requests ahead of this one. */
+static bool search_omits_new_requests(const struct lock *request) {
+    /* X conflicts with all their blockers too. */
+    if (request->mode == MODE_X) {
+        return true;
+    }
+
+    /* Among requests for IS, S or U, only two U conflict. */
+    return !is_for_writing(request->mode) && !request->follows_writer;
+}
+
+static void add_new_requests_ahead(const struct lock *request, struct txn_list *out, size_t limit, bool for_search) {
+    if (for_search && search_omits_new_requests(request)) {
+        return;
+    }
+
+    const struct lock *ahead = lock_first_new_request(lock_more(request->head));
+    for (; ahead != NULL && ahead != request && out->count < limit; ahead = ahead->next) {
+        bool is_omitted = for_search && lock_covers((enum lock_mode)request->mode, (enum lock_mode)ahead->mode);
+        if (lock_modes_conflict(request, ahead) && !is_omitted) {
+            txn_list_add(out, ahead->owner);
         }
     }
 }
@@ -123,36 +219,16 @@ void lock_grant_relaxed(struct cc *cc, struct lock_queue *more) {
 void lock_relaxed_blockers(const struct txn *waiting, struct txn_list *out, size_t most, bool for_search) {
     const struct lock *request = waiting->locks.queued;
     if (request == NULL || request->gap) {
-        lock_blockers(waiting, out, most, false);
+        lock_blockers(waiting, out, most, /* line_only */ false);
         return;
     }
-    const enum lock_mode mode = (enum lock_mode)request->mode;
-    const struct lock_queue *more = lock_more(request->head);
-    const size_t begin = out->count;
-    for (struct lock *lock = more->granted; lock != NULL && out->count - begin < most && conflicts(lock, mode);
-         lock = lock->next) {
-        if (lock->owner != waiting) {
-            txn_list_add(out, lock->owner);
-        }
-    }
-    /* A deadlock search can omit the new requests ahead in two cases. Either this request is for X, which conflicts
-     * with all their blockers too. Or all requests are for IS, S or U, among which only two U conflict. */
-    bool omits_new = for_search && (mode == MODE_X || !(is_for_writing((int)mode) || request->follows_writer));
-    if (request->upgrades != NULL) {
-        return;
-    }
-    bool only_writers = lock_only_reads((int)mode);
-    for (const struct lock *ahead = only_writers ? more->writers_first : more->first;
-         ahead != NULL && ahead->upgrades != NULL && out->count - begin < most;
-         ahead = only_writers ? ahead->sleeper_next : ahead->next) {
-        if (conflicts(ahead, mode) && !conflicts(ahead->upgrades, mode)) { /* else it is listed as a holder */
-            txn_list_add(out, ahead->owner);
-        }
-    }
-    for (const struct lock *ahead = first_new(more);
-         !omits_new && ahead != NULL && ahead != request && out->count - begin < most; ahead = ahead->next) {
-        if (conflicts(ahead, mode) && !(for_search && lock_covers(mode, (enum lock_mode)ahead->mode))) {
-            txn_list_add(out, ahead->owner);
-        }
+
+    size_t limit = lock_list_limit(out, most);
+    add_holders(request, out, limit);
+
+    /* An upgrade waits only for granted locks. */
+    if (request->upgrades == NULL) {
+        add_upgraders(request, out, limit);
+        add_new_requests_ahead(request, out, limit, for_search);
     }
 }

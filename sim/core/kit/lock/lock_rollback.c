@@ -15,9 +15,10 @@ enum lock_mode lock_left(struct lock *lock, uint32_t mark, bool read) {
     if (!read || mode != MODE_NONE) {
         return mode;
     }
-    /* the weakest mode was acquired first */
-    for (int reached = MODE_U; reached <= MODE_X && lock->since[MODE_S] == 0; reached++) {
-        lock->since[MODE_S] = lock->since[reached];
+
+    /* S takes over the statement of the weakest mode, which was acquired first. */
+    if (lock->since[MODE_S] == 0) {
+        lock->since[MODE_S] = lock->since[MODE_U] != 0 ? lock->since[MODE_U] : lock->since[MODE_X];
     }
     return MODE_S;
 }
@@ -32,6 +33,7 @@ void lock_rollback(struct cc *cc, struct txn *txn, uint32_t mark, bool keeps_rea
             }
             continue;
         }
+
         bool read = lock_row(lock)->read_statement != 0 || lock->mode == MODE_S;
         enum lock_mode mode = lock_left(lock, mark, keeps_reads && read);
         if (mode != (enum lock_mode)lock->mode) {

@@ -17,40 +17,49 @@ static const uint8_t strength[MODE_COUNT] = {
     [MODE_IS] = 1, [MODE_S] = 2, [MODE_IX] = 2, [MODE_U] = 3, [MODE_SIX] = 4, [MODE_X] = 5};
 
 static bool stands_before(const struct lock *a, const struct lock *b) {
-    return a->mode != b->mode ? strength[a->mode] > strength[b->mode] : a->placed > b->placed;
+    if (a->mode != b->mode) {
+        return strength[a->mode] > strength[b->mode];
+    }
+    return a->placed > b->placed;
+}
+
+/* The sleeper ahead of which `lock` belongs, or NULL for the end of the list. */
+static inline struct lock *find_successor(const struct lock_queue *more, const struct lock *lock) {
+    if (more->sleepers_last != NULL && stands_before(more->sleepers_last, lock)) {
+        return NULL;
+    }
+
+    struct lock *next = more->sleepers_first;
+    while (next != NULL && stands_before(next, lock)) {
+        next = next->sleeper_next;
+    }
+    return next;
 }
 
 void lock_add_sleeper(struct cc *cc, struct lock *lock) {
     struct lock_queue *more = lock_more(lock->head);
-    if (!cc->knows_sleepers || more == NULL || lock->sleeps || lock->mode == MODE_X) {
+    bool has_list = cc->knows_sleepers && more != NULL;
+    if (!has_list || lock->sleeps || lock->mode == MODE_X) {
         return;
     }
-    struct lock *next = more->sleepers_first;
-    if (more->sleepers_last != NULL && stands_before(more->sleepers_last, lock)) {
-        next = NULL;
-    }
-    while (next != NULL && stands_before(next, lock)) {
-        next = next->sleeper_next;
-    }
-    struct lock *previous = next != NULL ? next->sleeper_previous : more->sleepers_last;
-    lock->sleeper_next = next;
-    lock->sleeper_previous = previous;
-    *(previous != NULL ? &previous->sleeper_next : &more->sleepers_first) = lock;
-    *(next != NULL ? &next->sleeper_previous : &more->sleepers_last) = lock;
+
+    lock_link_sleeper(&more->sleepers_first, &more->sleepers_last, find_successor(more, lock), lock);
     lock->sleeps = true;
 }
 
 void lock_remove_sleeper(struct lock *lock) {
     struct lock_queue *more = lock_more(lock->head);
     CHECK(more != NULL && lock->sleeps);
-    struct lock *next = lock->sleeper_next, *previous = lock->sleeper_previous;
-    *(previous != NULL ? &previous->sleeper_next : &more->sleepers_first) = next;
-    *(next != NULL ? &next->sleeper_previous : &more->sleepers_last) = previous;
+    lock_unlink_sleeper(&more->sleepers_first, &more->sleepers_last, lock);
     lock->sleeps = false;
 }
 
 void lock_find_sleepers(struct cc *cc, struct lock_head *head) {
-    for (struct lock *lock = cc->knows_sleepers ? lock_granted(head) : NULL; lock != NULL; lock = lock->next) {
+    if (!cc->knows_sleepers) {
+        return;
+    }
+
+    for (struct lock *lock = lock_granted(head); lock != NULL; lock = lock->next) {
         if (lock->owner->state == TXN_WAITING) {
             lock_add_sleeper(cc, lock);
         }
@@ -72,16 +81,18 @@ static void add_locks(struct cc *cc, struct txn *txn) {
 }
 
 void lock_sleep(struct cc *cc, struct txn *txn) {
-    struct txn *waiting = cc->knows_sleepers ? NULL : cc->waiting_first;
-    cc->knows_sleepers = true;
-    for (; waiting != NULL; waiting = waiting->wait_next) {
-        add_locks(cc, waiting);
+    if (!cc->knows_sleepers) {
+        cc->knows_sleepers = true;
+        for (struct txn *waiting = cc->waiting_first; waiting != NULL; waiting = waiting->wait_next) {
+            add_locks(cc, waiting);
+        }
     }
     add_locks(cc, txn);
 }
 
 /* Appends the waiting transactions whose locks conflict with the request. Not for inserts. */
 static void add_sleepers(const struct lock *request, struct txn_list *out) {
+    /* An X lock is the only lock on its record, and is never listed. */
     const struct lock *first = lock_granted(request->head);
     if (first != NULL && first->mode == MODE_X) {
         if (first->owner->state == TXN_WAITING && first->owner != request->owner) {
@@ -89,12 +100,12 @@ static void add_sleepers(const struct lock *request, struct txn_list *out) {
         }
         return;
     }
+
     for (struct lock *next, *lock = lock_more(request->head)->sleepers_first; lock != NULL; lock = next) {
         next = lock->sleeper_next;
         if (lock->owner->state != TXN_WAITING) {
             lock_remove_sleeper(lock);
-        } else if (lock->owner != request->owner &&
-                   lock_conflict((enum lock_mode)request->mode, (enum lock_mode)lock->mode)) {
+        } else if (lock->owner != request->owner && lock_modes_conflict(request, lock)) {
             txn_list_add(out, lock->owner);
         }
     }
@@ -111,15 +122,15 @@ void lock_sleeping_holders(const struct txn *waiting, struct txn_list *out) {
 void lock_sleeping_blockers(const struct txn *waiting, struct txn_list *out) {
     const struct lock *request = waiting->locks.queued;
     if (request == NULL || request->gap) {
-        lock_blockers(waiting, out, SIZE_MAX, false);
+        lock_blockers(waiting, out, SIZE_MAX, /* line_only */ false);
         return;
     }
+
     add_sleepers(request, out);
-    const enum lock_mode wanted = (enum lock_mode)request->mode;
     for (const struct lock *ahead = lock_more(request->head)->first; ahead != request; ahead = ahead->next) {
         const struct lock *held = ahead->upgrades;
-        bool added = held != NULL && held->sleeps && lock_conflict(wanted, (enum lock_mode)held->mode);
-        if (!added) {
+        bool is_listed_as_holder = held != NULL && held->sleeps && lock_modes_conflict(request, held);
+        if (!is_listed_as_holder) {
             txn_list_add(out, ahead->owner);
         }
     }

@@ -14,6 +14,8 @@
  *  1. A record with thin locks has no struct lock, no queue and no gap lock. If it has several, all have the mode S.
  *  2. In the owner's row, `lock` is NULL, lock_order is the lock's number, and lock_statements is the statement that
  *     took the lock. After an upgrade, the upper half of lock_statements is the statement that upgraded it. */
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/core/kit/lock/lock_private.h"
 
@@ -30,10 +32,15 @@ static bool strengthen(struct cc *cc, struct txn *txn, struct row *row, enum loc
     if (mode == held) {
         return true;
     }
+
     uintptr_t owner = lock_sole_owner(txn);
-    if (lock_thin_owners(head) != owner || weaker_of(head) != MODE_NONE || txn->statement >> STATEMENT_BITS != 0) {
+    bool is_shared = lock_thin_owners(head) != owner;
+    bool was_upgraded = weaker_of(head) != MODE_NONE;
+    bool statement_fits = txn->statement < (1u << STATEMENT_BITS);
+    if (is_shared || was_upgraded || !statement_fits) {
         return false;
     }
+
     head->word = lock_thin_word(owner, mode) + ((uintptr_t)held << LOCK_WEAKER_SHIFT);
     row->lock_statements |= txn->statement << STATEMENT_BITS;
     cc->lock_upgrades++;
@@ -44,7 +51,10 @@ bool lock_join_thin(struct cc *cc, struct txn *txn, struct row *row, enum lock_m
     if (lock_is_thin_of(txn, lock_head_of(row->record))) {
         return strengthen(cc, txn, row, mode);
     }
-    return mode == MODE_S && txn->locks.start_thin && lock_share_thin(txn, row);
+    if (mode != MODE_S || !txn->locks.start_thin) {
+        return false;
+    }
+    return lock_share_thin(txn, row);
 }
 
 /* ---- Conversion to a struct lock ---- */
@@ -63,32 +73,47 @@ static struct row *row_of(struct txn *owner, const struct row *row) {
     if (owner->rows.count > TXN_INDEX_FROM) {
         return txn_find_row(owner, row->table, row->key);
     }
-    struct row *its = owner->rows.items, *end = its + owner->rows.count;
-    while (its < end && its->record != row->record) {
-        its++;
+
+    struct row *end = owner->rows.items + owner->rows.count;
+    for (struct row *candidate = owner->rows.items; candidate < end; candidate++) {
+        if (candidate->record == row->record) {
+            return candidate;
+        }
     }
-    return its < end ? its : NULL;
+    return NULL;
 }
 
 void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
-    struct lock_head *head = lock_head_of(row->record), thin = *head;
-    struct lock *newer = NULL;
+    struct lock_head *head = lock_head_of(row->record);
+    const struct lock_head thin = *head; /* a copy, because the loop overwrites the head */
+
     /* Reserve a grant number for each possible owner. The loop starts with the newest owner, which gets the highest
      * number. */
-    uint64_t placed = cc->placements += LOCK_OWNERS_MAX;
+    cc->placements += LOCK_OWNERS_MAX;
+    uint64_t placed = cc->placements;
+
+    struct lock *newer = NULL;
     for (uintptr_t owners = lock_thin_owners(&thin); owners != 0; owners = lock_older_owners(owners)) {
         struct txn *owner = lock_thin_owner(cc, owners);
         struct row *its = owner == txn ? row : row_of(owner, row);
         CHECK(its != NULL && its->lock == NULL);
+
         struct lock *lock = lock_new(cc, owner, its, lock_thin_mode(&thin));
         note_statements(lock, weaker_of(&thin), its->lock_statements);
         lock->order = its->lock_order;
         lock->placed = placed--;
         lock->upgrades = NULL;
         lock->aside = false;
+
         lock->previous = newer;
-        *(newer != NULL ? &newer->next : &head->granted) = lock;
-        newer = its->lock = lock;
+        if (newer != NULL) {
+            newer->next = lock;
+        } else {
+            head->granted = lock;
+        }
+        newer = lock;
+
+        its->lock = lock;
         lock_enlist(owner, lock);
     }
 }
@@ -100,44 +125,59 @@ void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
 static inline bool is_newer(const struct lock *a, const struct lock *b) { return (int32_t)(a->order - b->order) > 0; }
 
 static struct lock *merge(struct lock *a, struct lock *b) {
-    struct lock *first = NULL, **end = &first;
+    struct lock *first = NULL;
+    struct lock **end = &first;
     while (a != NULL && b != NULL) {
-        struct lock **newer = is_newer(a, b) ? &a : &b;
-        *end = *newer;
-        end = &(*newer)->held_next;
-        *newer = *end;
+        if (is_newer(a, b)) {
+            *end = a;
+            a = a->held_next;
+        } else {
+            *end = b;
+            b = b->held_next;
+        }
+        end = &(*end)->held_next;
     }
+
     *end = a != NULL ? a : b;
     return first;
 }
 
 /* A bottom-up merge sort of the list, newest lock first. */
 static __attribute__((noinline)) struct lock *sort(struct lock *locks) {
-    struct lock *sorted[32], *all = NULL; /* sorted[i] is NULL or a sorted list of 2^i locks */
-    int digits = 0;
+    enum { LEVELS_MAX = 32 };
+    struct lock *runs[LEVELS_MAX]; /* runs[i] is NULL or a sorted list of 2^i locks */
+    int levels = 0;
+
     for (struct lock *next, *lock = locks; lock != NULL; lock = next) {
         next = lock->held_next;
         lock->held_next = NULL;
-        int i = 0;
-        for (; i < digits && sorted[i] != NULL; i++) {
-            lock = merge(lock, sorted[i]);
-            sorted[i] = NULL;
+
+        /* Merges runs of equal length until a level is free. */
+        struct lock *run = lock;
+        int level = 0;
+        while (level < levels && runs[level] != NULL) {
+            run = merge(run, runs[level]);
+            runs[level] = NULL;
+            level++;
         }
-        digits += i == digits;
-        sorted[i] = lock;
+        runs[level] = run;
+        levels = MAX(levels, level + 1);
     }
-    for (int i = 0; i < digits; i++) {
-        all = merge(all, sorted[i]);
+
+    struct lock *all = NULL;
+    for (int level = 0; level < levels; level++) {
+        all = merge(all, runs[level]);
     }
     return all;
 }
 
 struct lock *lock_newest_first(struct lock *locks) {
-    const struct lock *lock = locks;
-    while (lock != NULL && lock->held_next != NULL && is_newer(lock, lock->held_next)) {
-        lock = lock->held_next;
+    for (const struct lock *lock = locks; lock != NULL && lock->held_next != NULL; lock = lock->held_next) {
+        if (!is_newer(lock, lock->held_next)) {
+            return sort(locks);
+        }
     }
-    return lock == NULL || lock->held_next == NULL ? locks : sort(locks);
+    return locks;
 }
 
 /* ---- All locks of a transaction ---- */
@@ -146,12 +186,14 @@ struct lock *lock_all(struct cc *cc, struct txn *txn) {
     if (!txn->locks.start_thin) {
         return txn->locks.held;
     }
+
     for (uint32_t i = 0; i < txn->rows.count; i++) {
         struct row *row = &txn->rows.items[i];
         if (lock_is_thin_of(txn, lock_head_of(row->record))) {
             lock_inflate(cc, txn, row);
         }
     }
+
     txn->locks.held = lock_newest_first(txn->locks.held);
     for (struct lock *lock = txn->locks.held; lock != NULL && lock->held_next != NULL; lock = lock->held_next) {
         lock->held_next->held_previous = lock;
@@ -162,18 +204,30 @@ struct lock *lock_all(struct cc *cc, struct txn *txn) {
 /* All ones if the condition holds, otherwise 0. */
 static inline uintptr_t mask_if(bool condition) { return -(uintptr_t)condition; }
 
+/* Removes one owner from the word of a lock head. `found` is the result of lock_find_slot. If it is 0, the word stays. */
+static inline uintptr_t without_owner(uintptr_t word, uintptr_t found) {
+    uintptr_t field_start = (found >> (LOCK_SLOT_BITS - 1)) << LOCK_OWNERS_SHIFT;
+    uintptr_t below = field_start - 1;                          /* all bits if no field is found */
+    uintptr_t older_owners = (word >> LOCK_SLOT_BITS) & ~below; /* moved down by one field */
+    word = (word & below) | older_owners;
+
+    bool has_owners = (word >> LOCK_OWNERS_SHIFT) != 0;
+    return word & mask_if(has_owners);
+}
+
 /* Releases the thin locks of the rows from `row` on, shared or not, and returns their number. Readers share rows at random,
  * so branches on the lock heads would be mispredicted. Masks replace them. The transaction's slot must fit a field. */
 static __attribute__((noinline)) uint32_t release_shared(const struct txn *txn, const struct row *row) {
-    uint32_t count = 0, slot = txn->slot;
+    uint32_t count = 0;
+    uint32_t slot = txn->slot;
     for (const struct row *end = txn->rows.items + txn->rows.count; row < end; row++) {
         struct lock_head *head = lock_head_of(row->record);
-        uintptr_t word = head->word, owners = word >> LOCK_OWNERS_SHIFT;
-        uintptr_t found = lock_find_slot(owners, slot) & mask_if(lock_is_thin(head)) & mask_if(owners < LOCK_WIDE);
-        uintptr_t below = (found >> (LOCK_SLOT_BITS - 1) << LOCK_OWNERS_SHIFT) - 1; /* all bits if none is found */
-        word = (word & below) | (word >> LOCK_SLOT_BITS & ~below); /* the older owners move down by one field */
-        head->word = word & mask_if(word >> LOCK_OWNERS_SHIFT != 0);
-        count += found != 0;
+        uintptr_t owners = head->word >> LOCK_OWNERS_SHIFT;
+        uintptr_t has_fields = mask_if(lock_is_thin(head)) & mask_if(owners < LOCK_WIDE);
+        uintptr_t found = lock_find_slot(owners, slot) & has_fields;
+
+        head->word = without_owner(head->word, found);
+        count += found != 0 ? 1 : 0;
     }
     return count;
 }
@@ -181,7 +235,9 @@ static __attribute__((noinline)) uint32_t release_shared(const struct txn *txn, 
 void lock_release_thin(struct txn *txn) {
     uintptr_t owner = lock_sole_owner(txn);
     uint32_t count = 0;
-    for (const struct row *row = txn->rows.items, *end = row + txn->rows.count; row < end; row++) {
+
+    const struct row *end = txn->rows.items + txn->rows.count;
+    for (const struct row *row = txn->rows.items; row < end; row++) {
         struct lock_head *head = lock_head_of(row->record);
         if (lock_thin_owners(head) == owner) {
             head->word = 0;

@@ -22,7 +22,7 @@ static void add_holders(const struct lock *request, struct txn_list *out, size_t
         if (lock->owner == request->owner) {
             continue;
         }
-        if (!lock_conflict((enum lock_mode)request->mode, (enum lock_mode)lock->mode)) {
+        if (!lock_modes_conflict(request, lock)) {
             return;
         }
         txn_list_add(out, lock->owner);
@@ -39,10 +39,10 @@ static void gap_blockers(const struct lock *request, struct txn_list *out, size_
 
 /* Adds the owners of the requests ahead in the queue. `out` already contains the holders, from index `begin`. */
 static void add_queue(const struct lock *request, struct txn_list *out, size_t limit, size_t begin) {
-    size_t holders = out->count;
+    bool has_holders = out->count > begin;
     for (struct lock *lock = lock_more(request->head)->first; lock != request && out->count < limit;
          lock = lock->next) {
-        if (lock->upgrades != NULL && holders > begin) {
+        if (lock->upgrades != NULL && has_holders) {
             add_once(out, lock->owner, begin);
         } else {
             txn_list_add(out, lock->owner);
@@ -52,11 +52,15 @@ static void add_queue(const struct lock *request, struct txn_list *out, size_t l
 
 static void blockers_in_line(const struct lock *request, struct txn_list *out, size_t limit) {
     size_t begin = out->count;
-    bool behind_line = request->aside || (request->previous != NULL && request->previous->aside);
-    if (behind_line || request->previous == NULL) {
+    bool is_first = request->previous == NULL;
+    bool follows_aside = !is_first && request->previous->aside;
+    bool is_outside_fifo = request->aside || follows_aside;
+    if (is_outside_fifo || is_first) {
         add_holders(request, out, limit);
     }
-    if (!behind_line || out->count == begin) {
+
+    bool has_holders = out->count > begin;
+    if (!is_outside_fifo || !has_holders) {
         add_queue(request, out, limit, begin);
     }
 }
@@ -66,7 +70,9 @@ void lock_blockers(const struct txn *waiting, struct txn_list *out, size_t most,
     if (request == NULL) {
         return;
     }
-    size_t begin = out->count, limit = most > SIZE_MAX - begin ? SIZE_MAX : begin + most;
+
+    size_t begin = out->count;
+    size_t limit = lock_list_limit(out, most);
     if (request->gap) {
         gap_blockers(request, out, limit);
     } else if (line_only) {
@@ -90,11 +96,22 @@ void lock_holders(const struct txn *waiting, struct txn_list *out) {
 /* The granted lock of the oldest holder. It is cached until that lock is released or changed, so requests do not
  * scan a long list of readers each time. */
 static const struct lock *oldest_of(const struct lock_head *head) {
-    struct lock **oldest = &lock_more(head)->oldest;
-    for (struct lock *lock = *oldest == NULL ? lock_granted(head) : NULL; lock != NULL; lock = lock->next) {
-        *oldest = *oldest == NULL || lock->owner->age < (*oldest)->owner->age ? lock : *oldest;
+    struct lock_queue *more = lock_more(head);
+    if (more->oldest != NULL) {
+        return more->oldest;
     }
-    return *oldest;
+
+    for (struct lock *lock = lock_granted(head); lock != NULL; lock = lock->next) {
+        if (more->oldest == NULL || lock->owner->age < more->oldest->owner->age) {
+            more->oldest = lock;
+        }
+    }
+    return more->oldest;
+}
+
+/* The list of granted locks that can block the request: the gap locks for an insert, otherwise the record's locks. */
+static inline const struct lock *first_holder(const struct lock *request) {
+    return request->gap ? lock_more(request->head)->gaps : lock_granted(request->head);
 }
 
 /* X conflicts with every holder, so the oldest holder decides. For other modes the scan stops at the first
@@ -104,13 +121,16 @@ bool lock_older_holds(const struct txn *waiting) {
     if (!request->gap && request->mode == MODE_X) {
         return oldest_of(request->head)->owner->age < waiting->age;
     }
-    const struct lock *lock = request->gap ? lock_more(request->head)->gaps : lock_granted(request->head);
-    bool conflicts = true, older = false;
-    for (; lock != NULL && conflicts && !older; lock = lock->next) {
-        conflicts = request->gap || lock_conflict((enum lock_mode)request->mode, (enum lock_mode)lock->mode);
-        older = conflicts && lock->owner->age < waiting->age;
+
+    for (const struct lock *lock = first_holder(request); lock != NULL; lock = lock->next) {
+        if (!request->gap && !lock_modes_conflict(request, lock)) {
+            return false;
+        }
+        if (lock->owner->age < waiting->age) {
+            return true;
+        }
     }
-    return older;
+    return false;
 }
 
 const struct lock *lock_live_ahead(const struct lock *request) {
@@ -141,6 +161,7 @@ void lock_each(const struct cc *cc, const struct record *record, void (*show)(vo
         }
         return;
     }
+
     show_list(lock_granted(head), show, user);
     if (lock_more(head) != NULL) {
         show_list(lock_more(head)->first, show, user);
@@ -172,6 +193,7 @@ bool lock_is_waited_for(const struct txn *txn) {
             return true;
         }
     }
+
     /* requests behind the transaction's own request also wait for it */
     return txn->locks.queued != NULL && txn->locks.queued->next != NULL;
 }
@@ -181,9 +203,12 @@ bool lock_is_waited_for(const struct txn *txn) {
 static bool visit_queue(struct cc *cc, const struct lock *lock, const struct lock_queue *more, lock_visit *visit) {
     size_t left = lock_only_reads(lock->mode) ? more->strong : SIZE_MAX;
     for (const struct lock *request = more->first; request != NULL && left > 0; request = request->next) {
-        left -= !lock_only_reads(request->mode);
-        bool conflicts = lock_conflict((enum lock_mode)request->mode, (enum lock_mode)lock->mode);
-        if (conflicts && request->owner != lock->owner && visit(cc, lock->owner, request->owner)) {
+        if (!lock_only_reads(request->mode)) {
+            left--;
+        }
+
+        bool is_blocked = lock_modes_conflict(request, lock) && request->owner != lock->owner;
+        if (is_blocked && visit(cc, lock->owner, request->owner)) {
             return true;
         }
     }
@@ -202,7 +227,17 @@ static bool visit_inserts(struct cc *cc, const struct lock *gap, const struct lo
 bool lock_visit_waiters(struct cc *cc, const struct txn *holder, lock_visit *visit) {
     for (const struct lock *lock = holder->locks.held; lock != NULL; lock = lock->held_next) {
         const struct lock_queue *more = lock_more(lock->head);
-        if (more != NULL && (lock->gap ? visit_inserts : visit_queue)(cc, lock, more, visit)) {
+        if (more == NULL) {
+            continue;
+        }
+
+        bool stopped;
+        if (lock->gap) {
+            stopped = visit_inserts(cc, lock, more, visit);
+        } else {
+            stopped = visit_queue(cc, lock, more, visit);
+        }
+        if (stopped) {
             return true;
         }
     }
@@ -212,12 +247,11 @@ bool lock_visit_waiters(struct cc *cc, const struct txn *holder, lock_visit *vis
 /* Stops at the first compatible lock, because all later locks are compatible too (lock.h, invariant 1). */
 bool lock_visit_holders(struct cc *cc, struct txn *waiting, lock_visit *visit) {
     const struct lock *request = waiting->locks.queued;
-    const struct lock *lock = request->gap ? lock_more(request->head)->gaps : lock_granted(request->head);
-    for (; lock != NULL; lock = lock->next) {
+    for (const struct lock *lock = first_holder(request); lock != NULL; lock = lock->next) {
         if (lock->owner == waiting) {
             continue;
         }
-        if (!request->gap && !lock_conflict((enum lock_mode)request->mode, (enum lock_mode)lock->mode)) {
+        if (!request->gap && !lock_modes_conflict(request, lock)) {
             return false;
         }
         if (visit(cc, waiting, lock->owner)) {
@@ -231,9 +265,13 @@ bool lock_visit_blockers(struct cc *cc, struct txn *waiting, lock_visit *visit) 
     if (lock_visit_holders(cc, waiting, visit)) {
         return true;
     }
+
     const struct lock *request = waiting->locks.queued;
-    const struct lock *ahead = request->gap ? request : lock_more(request->head)->first;
-    for (; ahead != request; ahead = ahead->next) {
+    if (request->gap) {
+        return false; /* inserts do not wait for each other */
+    }
+
+    for (const struct lock *ahead = lock_more(request->head)->first; ahead != request; ahead = ahead->next) {
         if (visit(cc, waiting, ahead->owner)) {
             return true;
         }

@@ -1,5 +1,7 @@
 #include "sim/core/kit/lock/predicate_lock.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 
 void predicate_locks_start(struct predicate_locks *locks) { pool_init(&locks->pool, sizeof(struct predicate_lock)); }
@@ -28,21 +30,26 @@ static bool conflicts(const struct predicate_lock *a, const struct predicate_loc
     if (a->is_change == b->is_change || a->owner == b->owner || a->owner->site != b->owner->site) {
         return false;
     }
-    const struct predicate_lock *change = a->is_change ? a : b, *predicate = a->is_change ? b : a;
+
+    const struct predicate_lock *change = a->is_change ? a : b;
+    const struct predicate_lock *predicate = a->is_change ? b : a;
     int64_t key = change->first;
     if (key < predicate->first || predicate->last < key || !satisfies(predicate, key, change->after)) {
         return false;
     }
+
+    /* If a version of the row matches already, the row lock orders the two transactions. */
     const struct row *row = &change->owner->rows.items[change->row];
     return !predicate_may_match(predicate, row, row->record->newest);
 }
 
 static bool is_blocked(const struct predicate_lock *entry) {
-    const struct predicate_lock *ahead = entry->previous;
-    while (ahead != NULL && !conflicts(ahead, entry)) {
-        ahead = ahead->previous;
+    for (const struct predicate_lock *ahead = entry->previous; ahead != NULL; ahead = ahead->previous) {
+        if (conflicts(ahead, entry)) {
+            return true;
+        }
     }
-    return ahead != NULL;
+    return false;
 }
 
 /* ---- The queue of a table ---- */
@@ -54,6 +61,7 @@ static struct predicate_lock *join(struct predicate_locks *locks, struct txn *tx
     entry.statement = txn->statement;
     entry.previous = locks->lines[index].last;
     *joined = entry;
+
     if (entry.previous != NULL) {
         entry.previous->next = joined;
     } else {
@@ -80,7 +88,7 @@ static void grant(struct cc *cc, struct predicate_lock *entry) {
 /* Removes the entry from its queue, and grants the entries that only it blocked. */
 static void leave(struct cc *cc, struct predicate_locks *locks, struct predicate_lock *entry) {
     int index = entry->table->index;
-    struct predicate_lock *behind = entry->next;
+
     if (entry->previous != NULL) {
         entry->previous->next = entry->next;
     } else {
@@ -91,7 +99,8 @@ static void leave(struct cc *cc, struct predicate_locks *locks, struct predicate
     } else {
         locks->lines[index].last = entry->previous;
     }
-    for (; behind != NULL; behind = behind->next) {
+
+    for (struct predicate_lock *behind = entry->next; behind != NULL; behind = behind->next) {
         if (behind->waits && conflicts(entry, behind) && !is_blocked(behind)) {
             grant(cc, behind);
         }
@@ -119,25 +128,26 @@ void predicate_lock_release(struct cc *cc, struct predicate_locks *locks, struct
 /* ---- Requests ---- */
 
 bool predicate_lock_scan(struct cc *cc, struct predicate_locks *locks, struct txn *txn, const struct range *range) {
+    (void)cc;
     if (predicate_lock_of_statement(txn) != NULL) {
         return true;
     }
     if (txn->predicates.queued != NULL) {
         return false; /* still blocked: a grant would have cleared `queued` */
     }
-    struct predicate_lock *entry =
-        join(locks, txn,
-             (struct predicate_lock){
-                 .table = range->table, .first = range->first, .last = range->last, .condition = range->condition});
+
+    struct predicate_lock predicate = {
+        .table = range->table, .first = range->first, .last = range->last, .condition = range->condition};
+    struct predicate_lock *entry = join(locks, txn, predicate);
     entry->waits = is_blocked(entry);
     if (entry->waits) {
         txn->predicates.queued = entry;
         return false;
     }
+
     entry->held_next = txn->predicates.held;
     txn->predicates.held = entry;
     txn->locks.taken++;
-    (void)cc;
     return true;
 }
 
@@ -152,8 +162,10 @@ bool predicate_lock_change(struct cc *cc, struct predicate_locks *locks, struct 
                                         .waits = true,
                                         .row = txn_row_number(txn, row),
                                         .after = after};
-        entry = txn->predicates.queued = join(locks, txn, change);
+        entry = join(locks, txn, change);
+        txn->predicates.queued = entry;
     }
+
     CHECK(entry->is_change && entry->first == row->key);
     if (is_blocked(entry)) {
         return false;
@@ -179,9 +191,15 @@ void predicate_lock_blockers(const struct txn *waiting, struct txn_list *out, si
     if (entry == NULL) {
         return;
     }
+
     for (struct predicate_lock *ahead = entry->previous; ahead != NULL; ahead = ahead->previous) {
-        if (out->count - begin < most && conflicts(ahead, entry) && !(holders_only && ahead->waits) &&
-            !has(out, begin, ahead->owner)) {
+        if (out->count - begin >= most) {
+            return;
+        }
+        if (holders_only && ahead->waits) {
+            continue;
+        }
+        if (conflicts(ahead, entry) && !has(out, begin, ahead->owner)) {
             vector_push(out, ahead->owner);
         }
     }
@@ -191,7 +209,9 @@ uint32_t predicate_lock_mark(const struct txn *holder, const struct txn *waiting
     uint32_t mark = otherwise;
     for (struct predicate_lock *ahead = waiting->predicates.queued; ahead != NULL; ahead = ahead->previous) {
         bool blocks = ahead->owner == holder && !ahead->waits && conflicts(ahead, waiting->predicates.queued);
-        mark = blocks && ahead->statement < mark ? ahead->statement : mark;
+        if (blocks) {
+            mark = MIN(mark, ahead->statement);
+        }
     }
     return mark;
 }
