@@ -4,13 +4,19 @@
 
 #include "sim/core/base/assertion.h"
 
+static inline bool is_before(const struct age_signpost *post, const void *list, uint64_t age) {
+    if (post->list != list) {
+        return (uintptr_t)post->list < (uintptr_t)list;
+    }
+    return post->age < age;
+}
+
 /* The position of the first signpost that is not before this age of this list. */
 static size_t position_of(const struct age_index *index, const void *list, uint64_t age) {
     size_t low = 0, high = index->count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        const struct age_signpost *post = &index->items[middle];
-        if (post->list != list ? (uintptr_t)post->list < (uintptr_t)list : post->age < age) {
+        if (is_before(&index->items[middle], list, age)) {
             low = middle + 1;
         } else {
             high = middle;
@@ -21,16 +27,22 @@ static size_t position_of(const struct age_index *index, const void *list, uint6
 
 void *age_index_skip(struct age_index *index, struct age_signpost at, uint64_t age) {
     size_t position = position_of(index, at.list, age + 1);
-    if (position == index->count || index->items[position].list != at.list || index->items[position].age > at.age) {
-        vector_push(index, at);
-        memmove(&index->items[position + 1], &index->items[position], (index->count - 1 - position) * sizeof at);
-        index->items[position] = at;
+    bool has_younger = position < index->count && index->items[position].list == at.list;
+    if (has_younger && index->items[position].age <= at.age) {
+        return index->items[position].item;
     }
-    return index->items[position].item;
+
+    size_t later_count = index->count - position;
+    vector_push(index, at); /* makes room */
+    memmove(&index->items[position + 1], &index->items[position], later_count * sizeof at);
+    index->items[position] = at;
+    return at.item;
 }
 
 void age_index_remove(struct age_index *index, const void *list, uint64_t age) {
     size_t position = position_of(index, list, age);
     CHECK(position < index->count && index->items[position].list == list && index->items[position].age == age);
-    memmove(&index->items[position], &index->items[position + 1], (--index->count - position) * sizeof *index->items);
+
+    index->count--;
+    memmove(&index->items[position], &index->items[position + 1], (index->count - position) * sizeof *index->items);
 }

@@ -18,40 +18,61 @@ void age_locks_stop(struct age_locks *locks) {
 
 /* ---- Entries ---- */
 
-static struct age_entry **place_before(struct age_lock *lock, struct age_entry *next) {
-    return next != NULL ? &next->previous : &lock->last;
-}
-
 static inline void unlink_entry(struct age_locks *locks, struct age_entry *entry) {
     if (entry->is_signpost) {
         age_index_remove(&locks->index, entry->lock, entry->txn->age);
         entry->is_signpost = false;
     }
-    *place_before(entry->lock, entry->next) = entry->previous;
+
+    if (entry->next != NULL) {
+        entry->next->previous = entry->previous;
+    } else {
+        entry->lock->last = entry->previous;
+    }
     if (entry->previous != NULL) {
         entry->previous->next = entry->next;
     }
 }
 
 static bool reader_precedes(const struct txn *reader, const struct age_entry *entry) {
+    if (entry->owns) {
+        return true;
+    }
+
     bool is_sealed_writer = entry->owned != 0 && entry->txn->state == TXN_SEALED;
-    return entry->owns || (reader->age < entry->txn->age && !is_sealed_writer);
+    return reader->age < entry->txn->age && !is_sealed_writer;
+}
+
+/* The entry ahead of which a reader belongs, or NULL for the end of the list. The search starts at the end. */
+static inline struct age_entry *find_successor(struct age_locks *locks, const struct age_entry *reader) {
+    struct age_entry *successor = NULL;
+    struct age_entry *candidate = reader->lock->last;
+
+    for (size_t steps = 1; candidate != NULL && reader_precedes(reader->txn, candidate); steps++) {
+        successor = candidate;
+        if (steps % AGE_INDEX_STRIDE == 0 && !locks->retires) {
+            struct age_signpost at = {.list = reader->lock, .age = successor->txn->age, .item = successor};
+            successor = age_index_skip(&locks->index, at, reader->txn->age);
+            successor->is_signpost = true;
+        }
+        candidate = successor->previous;
+    }
+    return successor;
 }
 
 static void link_entry(struct age_locks *locks, struct age_entry *entry) {
-    entry->previous = entry->lock->last;
-    entry->next = NULL;
-    for (size_t steps = 1; !entry->owns && entry->previous != NULL && reader_precedes(entry->txn, entry->previous);
-         steps++) {
-        entry->next = entry->previous;
-        if (steps % AGE_INDEX_STRIDE == 0 && !locks->retires) {
-            struct age_signpost at = {entry->lock, entry->next->txn->age, entry->next};
-            entry->next = age_index_skip(&locks->index, at, entry->txn->age);
-            entry->next->is_signpost = true;
-        }
-        entry->previous = entry->next->previous;
+    entry->next = NULL; /* an owner is the last entry (invariant 1) */
+    if (!entry->owns) {
+        entry->next = find_successor(locks, entry);
     }
-    *place_before(entry->lock, entry->next) = entry;
+
+    if (entry->next != NULL) {
+        entry->previous = entry->next->previous;
+        entry->next->previous = entry;
+    } else {
+        entry->previous = entry->lock->last;
+        entry->lock->last = entry;
+    }
     if (entry->previous != NULL) {
         entry->previous->next = entry;
     }
@@ -65,8 +86,11 @@ void age_lock_grant(struct age_locks *locks, struct txn *txn, struct row *row, s
     } else {
         unlink_entry(locks, entry);
         entry->owns = true;
-        entry->owned = entry->owned != 0 ? entry->owned : txn->statement;
+        if (entry->owned == 0) {
+            entry->owned = txn->statement;
+        }
     }
+
     link_entry(locks, entry);
 }
 
@@ -82,11 +106,17 @@ static struct txn *find_younger(struct age_locks *locks, const struct age_lock *
     if (queue->last == NULL || queue->last->age < txn->age) {
         return NULL;
     }
-    struct txn *found = queue->first->age > txn->age ? queue->first : queue->last;
+
+    if (queue->first->age > txn->age) {
+        return queue->first;
+    }
+
+    struct txn *found = queue->last;
     for (size_t steps = 1; found != queue->first && tail_of(found)->previous->age > txn->age; steps++) {
         found = tail_of(found)->previous;
         if (steps % AGE_INDEX_STRIDE == 0) {
-            found = age_index_skip(&locks->index, (struct age_signpost){queue_key(lock), found->age, found}, txn->age);
+            struct age_signpost at = {.list = queue_key(lock), .age = found->age, .item = found};
+            found = age_index_skip(&locks->index, at, txn->age);
             tail_of(found)->is_signpost = true;
         }
     }
@@ -100,15 +130,25 @@ enum cc_status age_lock_enqueue(struct age_locks *locks, struct txn *txn, const 
         CHECK(tail->queued == lock); /* a waiter must repeat the same request */
         return CC_WAIT;
     }
+
     struct age_queue *queue = &lock->last->queue;
     tail->queued = lock;
     tail->row = txn_row_number(txn, row);
     tail->wants_to_own = owns;
+
     tail->next = find_younger(locks, lock, txn);
-    struct txn **before = tail->next != NULL ? &tail_of(tail->next)->previous : &queue->last;
-    tail->previous = *before;
-    *before = txn;
-    *(tail->previous != NULL ? &tail_of(tail->previous)->next : &queue->first) = txn;
+    if (tail->next != NULL) {
+        tail->previous = tail_of(tail->next)->previous;
+        tail_of(tail->next)->previous = txn;
+    } else {
+        tail->previous = queue->last;
+        queue->last = txn;
+    }
+    if (tail->previous != NULL) {
+        tail_of(tail->previous)->next = txn;
+    } else {
+        queue->first = txn;
+    }
     return CC_WAIT;
 }
 
@@ -118,8 +158,17 @@ static void dequeue(struct age_locks *locks, struct age_queue *queue, struct txn
         age_index_remove(&locks->index, queue_key(tail->queued), txn->age);
         tail->is_signpost = false;
     }
-    *(tail->previous != NULL ? &tail_of(tail->previous)->next : &queue->first) = tail->next;
-    *(tail->next != NULL ? &tail_of(tail->next)->previous : &queue->last) = tail->previous;
+
+    if (tail->previous != NULL) {
+        tail_of(tail->previous)->next = tail->next;
+    } else {
+        queue->first = tail->next;
+    }
+    if (tail->next != NULL) {
+        tail_of(tail->next)->previous = tail->previous;
+    } else {
+        queue->last = tail->previous;
+    }
     tail->queued = NULL;
 }
 
@@ -127,6 +176,7 @@ void age_lock_hand_over(struct cc *cc, struct age_locks *locks, struct age_entry
     struct age_lock *lock = former->lock;
     struct age_queue queue = former->queue;
     former->queue = (struct age_queue){0};
+
     while (queue.first != NULL && age_lock_owner(lock) == NULL) {
         struct txn *waiter = queue.first;
         const struct age_lock_txn *request = tail_of(waiter);
@@ -136,6 +186,8 @@ void age_lock_hand_over(struct cc *cc, struct age_locks *locks, struct age_entry
             txn_wake(cc, waiter);
         }
     }
+
+    /* The remaining waiters now wait for the new owner. */
     if (queue.first != NULL) {
         lock->last->queue = queue;
     }
@@ -144,7 +196,7 @@ void age_lock_hand_over(struct cc *cc, struct age_locks *locks, struct age_entry
 void age_lock_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     const struct age_lock *lock = tail_of(waiting)->queued;
     if (waiting->locks.queued != NULL) {
-        lock_blockers(waiting, out, most, false);
+        lock_blockers(waiting, out, most, /* line_only */ false);
     } else if (lock == NULL) {
         writelock_blockers(cc, waiting, out, most);
     } else if (most > 0) {
@@ -172,12 +224,18 @@ void age_lock_wound(struct cc *cc, const struct txn *txn, const struct row *row,
 
 /* The oldest victim is wounded first. The victims then restart in order of age, and find their places without a search. */
 void age_lock_wound_up_to(struct cc *cc, const struct txn *txn, const struct row *row, const struct age_entry *entry) {
-    const struct age_entry *end = entry != NULL ? entry->next : NULL, *first = end;
-    for (; entry != NULL && entry->txn->age > txn->age; entry = entry->previous) {
-        first = entry;
+    if (entry == NULL) {
+        return;
     }
-    for (; first != end; first = first->next) {
-        age_lock_wound(cc, txn, row, first->txn);
+
+    const struct age_entry *end = entry->next;
+    const struct age_entry *oldest_victim = end;
+    for (; entry != NULL && entry->txn->age > txn->age; entry = entry->previous) {
+        oldest_victim = entry;
+    }
+
+    for (const struct age_entry *victim = oldest_victim; victim != end; victim = victim->next) {
+        age_lock_wound(cc, txn, row, victim->txn);
     }
 }
 
@@ -205,6 +263,7 @@ void age_lock_rollback(struct cc *cc, struct age_locks *locks, struct txn *txn, 
         if (row->entry == NULL) {
             continue;
         }
+
         if (row->entry->entered >= mark && row->read_statement == 0) {
             leave(cc, locks, row);
         } else if (row->entry->owned >= mark) {
@@ -219,6 +278,7 @@ void age_lock_release(struct cc *cc, struct age_locks *locks, struct txn *txn) {
         dequeue(locks, &tail_of(txn)->queued->last->queue, txn);
     }
     writelock_stop_waiting(txn);
+
     for (size_t i = 0; i < txn->rows.count; i++) {
         if (txn->rows.items[i].entry != NULL) {
             leave(cc, locks, &txn->rows.items[i]);

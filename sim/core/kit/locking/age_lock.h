@@ -61,10 +61,19 @@ static inline struct age_entry *age_lock_owner(const struct age_lock *lock) {
     return lock->last != NULL && lock->last->owns ? lock->last : NULL;
 }
 
+/* Whether the transaction's entry already covers a request to read the row or, with `owns`, to own it. */
+static inline bool age_lock_is_granted(const struct row *row, bool owns) {
+    if (row->entry == NULL) {
+        return false;
+    }
+    return row->entry->owns || !owns;
+}
+
 /* Sets row->entry to a new entry that is in no list. */
 static inline struct age_entry *age_entry_new(struct age_locks *locks, struct txn *txn, struct row *row,
                                               struct age_lock *lock, bool owns) {
-    struct age_entry *entry = row->entry = pool_get(&locks->entries);
+    struct age_entry *entry = pool_get(&locks->entries);
+    row->entry = entry;
     *entry = (struct age_entry){
         .txn = txn, .lock = lock, .entered = txn->statement, .owned = owns ? txn->statement : 0, .owns = owns};
     return entry;

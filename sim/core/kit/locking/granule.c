@@ -1,5 +1,7 @@
 #include "sim/core/kit/locking/granule.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/core/store/key_order.h"
 
@@ -26,6 +28,7 @@ void granules_stop(const struct cc *cc, struct granules *granules) {
 
 /* ---- The hierarchy ---- */
 
+/* Rounds down, also for a negative key. */
 int64_t granule_page(const struct cc *cc, int64_t key) {
     int64_t page = key / cc->rows_per_page;
     return page * cc->rows_per_page > key ? page - 1 : page;
@@ -33,12 +36,21 @@ int64_t granule_page(const struct cc *cc, int64_t key) {
 
 static inline struct table *pages_of(struct cc *cc, struct granules *granules, const struct table *table) {
     struct table *pages = granules->pages[table->index];
-    if (pages == NULL) {
-        int64_t first = granule_page(cc, table->first_key), end = table->first_key + table->rows;
-        pages = granules->pages[table->index] = mem_new(1, sizeof *pages);
-        table_init(cc->store, pages, first, table->rows > 0 ? granule_page(cc, end - 1) - first + 1 : 0);
-        pages->index = table->index;
+    if (pages != NULL) {
+        return pages;
     }
+
+    int64_t first_page = granule_page(cc, table->first_key);
+    int64_t page_count = 0;
+    if (table->rows > 0) {
+        int64_t last_page = granule_page(cc, table->first_key + table->rows - 1);
+        page_count = last_page - first_page + 1;
+    }
+
+    pages = mem_new(1, sizeof *pages);
+    table_init(cc->store, pages, first_page, page_count);
+    pages->index = table->index;
+    granules->pages[table->index] = pages;
     return pages;
 }
 
@@ -66,6 +78,7 @@ uint32_t granule_meet_above(struct cc *cc, struct granules *granules, struct txn
         CHECK(granule_level(row) == GRANULE_TABLE);
         above = meet(cc, txn, &granules->database, 0, GRANULE_DATABASE);
     }
+
     txn->rows.items[number].mark = (uint64_t)above + 1;
     return above;
 }
@@ -80,6 +93,7 @@ const struct record *granule_record(struct cc *cc, struct granules *granules, co
     if (level == GRANULE_TABLE) {
         return store_record(cc->store, &granules->tables, table->index);
     }
+
     if (pages == NULL) {
         return NULL;
     }
@@ -94,25 +108,33 @@ const struct record *granule_record(struct cc *cc, struct granules *granules, co
 
 enum cc_status granule_lock(struct cc *cc, struct granules *granules, struct txn *txn, uint32_t number,
                             enum granule goal, enum lock_mode mode, enum patience patience) {
-    uint32_t path[GRANULE_COUNT];
-    enum granule first = granule_level(&txn->rows.items[number]);
     if (granule_grants(&txn->rows.items[number], mode)) {
         return CC_OK;
     }
+
+    /* The index in txn->rows of the entry, and of each granule that encloses it. */
+    uint32_t path[GRANULE_COUNT];
+    enum granule first = granule_level(&txn->rows.items[number]);
     path[first] = number;
     for (enum granule level = first; level < GRANULE_DATABASE; level++) {
         path[level + 1] = granule_above(cc, granules, txn, path[level]);
     }
+
     for (enum granule level = GRANULE_DATABASE;; level--) {
         struct row *row = &txn->rows.items[path[level]];
         if (granule_grants(row, mode)) {
             return CC_OK;
         }
+
         enum lock_mode wanted = level == goal ? mode : lock_intention(mode);
-        bool announced = granule_grants(row, wanted);
-        enum cc_status status = announced ? CC_OK : locking_take(cc, txn, row, wanted, patience);
-        if (status != CC_OK || level == goal || level == first) {
-            return status;
+        if (!granule_grants(row, wanted)) {
+            enum cc_status status = locking_take(cc, txn, row, wanted, patience);
+            if (status != CC_OK) {
+                return status;
+            }
+        }
+        if (level == goal || level == first) {
+            return CC_OK;
         }
     }
 }
@@ -124,36 +146,62 @@ static bool is_inside(const struct lock *lock, const struct row *table) {
     return granule_level(row) < GRANULE_TABLE && row->table->index == table->key;
 }
 
-bool granule_escalate(struct cc *cc, struct txn *txn, uint32_t number) {
-    struct row *table = &txn->rows.items[number];
-    uint32_t since[LOCK_DIRECT] = {0}; /* the first statement that reached each mode, for rollbacks */
-    enum lock_mode mode = MODE_NONE;
+/* The earlier of two statements. 0 stands for no statement. */
+static uint32_t earlier_statement(uint32_t a, uint32_t b) {
+    if (a == 0) {
+        return b;
+    }
+    if (b == 0) {
+        return a;
+    }
+    return MIN(a, b);
+}
+
+/* Returns the mode that covers all locks of `txn` inside the table. Notes the first statement of each mode in `since`. */
+static enum lock_mode summarize_inside(const struct txn *txn, const struct row *table, uint32_t since[LOCK_DIRECT]) {
+    enum lock_mode covering = MODE_NONE;
     for (const struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
-        for (int reached = MODE_S; reached < LOCK_DIRECT && is_inside(lock, table); reached++) {
-            if (lock->since[reached] != 0) {
-                bool first = since[reached] == 0 || lock->since[reached] < since[reached];
-                since[reached] = first ? lock->since[reached] : since[reached];
-                mode = lock_join(mode, (enum lock_mode)reached);
+        if (!is_inside(lock, table)) {
+            continue;
+        }
+
+        for (enum lock_mode mode = MODE_S; mode <= MODE_X; mode++) {
+            if (lock->since[mode] != 0) {
+                since[mode] = earlier_statement(since[mode], lock->since[mode]);
+                covering = lock_join(covering, mode);
             }
         }
     }
+    return covering;
+}
+
+/* The strongest of the modes S, U and X that the lock has reached, or MODE_NONE. */
+static enum lock_mode mode_without_intention(const struct lock *lock) { return lock_before(lock, UINT32_MAX); }
+
+bool granule_escalate(struct cc *cc, struct txn *txn, uint32_t number) {
+    struct row *table = &txn->rows.items[number];
+    uint32_t since[LOCK_DIRECT] = {0};
+    enum lock_mode covering = summarize_inside(txn, table, since);
     txn->work.locks++;
-    if (!lock_acquire(cc, txn, table, mode)) {
+    if (!lock_acquire(cc, txn, table, covering)) {
         return false;
     }
-    struct lock *next, *coarse = table->lock;
-    for (struct lock *lock = txn->locks.held; lock != NULL; lock = next) {
+
+    for (struct lock *next, *lock = txn->locks.held; lock != NULL; lock = next) {
         next = lock->held_next;
         if (is_inside(lock, table)) {
             lock_weaken(cc, lock, MODE_NONE);
         }
     }
-    for (int reached = MODE_S; reached < LOCK_DIRECT; reached++) {
-        if (since[reached] != 0 && (coarse->since[reached] == 0 || since[reached] < coarse->since[reached])) {
-            coarse->since[reached] = since[reached];
-        }
+
+    /* For rollbacks, the table's lock dates from the statements that took the locks inside. */
+    struct lock *coarse = table->lock;
+    for (enum lock_mode mode = MODE_S; mode <= MODE_X; mode++) {
+        coarse->since[mode] = earlier_statement(coarse->since[mode], since[mode]);
     }
-    enum lock_mode direct = lock_before(coarse, UINT32_MAX); /* no intention is needed: the locks inside are released */
+
+    /* No lock is left inside, so the table needs no intention. */
+    enum lock_mode direct = mode_without_intention(coarse);
     if (direct != (enum lock_mode)coarse->mode) {
         lock_weaken(cc, coarse, direct);
     }
@@ -171,7 +219,16 @@ static void note_reads(struct txn *txn) {
         if (granule_level(row) != GRANULE_ROW || row->lock != NULL || row->mark == 0) {
             continue;
         }
-        unsigned notes = (row->read_statement != 0 ? WAS_READ : 0) | (row->kept ? WAS_KEPT : 0);
+
+        unsigned notes = 0;
+        if (row->read_statement != 0) {
+            notes |= WAS_READ;
+        }
+        if (row->kept) {
+            notes |= WAS_KEPT;
+        }
+
+        /* row->mark is 1 + the index of the enclosing granule. */
         while (row->mark != 0) {
             struct row *above = &txn->rows.items[row->mark - 1];
             above->note |= (uint8_t)notes;
@@ -180,14 +237,21 @@ static void note_reads(struct txn *txn) {
     }
 }
 
+/* Notes in the enclosing granule which intention the lock needs there. */
 static void announce(struct cc *cc, struct granules *granules, struct txn *txn, const struct lock *lock) {
     uint32_t number = lock->row;
     if (granule_level(&txn->rows.items[number]) == GRANULE_DATABASE) {
         return;
     }
-    uint32_t above = lock->gap ? granule_of_table(cc, granules, txn, txn->rows.items[number].table)
-                               : granule_above(cc, granules, txn, number);
-    bool writes = !lock->gap && lock_intention((enum lock_mode)lock->mode) == MODE_IX;
+
+    if (lock->gap) {
+        uint32_t table = granule_of_table(cc, granules, txn, txn->rows.items[number].table);
+        txn->rows.items[table].note |= NEEDS_IS;
+        return;
+    }
+
+    uint32_t above = granule_above(cc, granules, txn, number);
+    bool writes = lock_intention((enum lock_mode)lock->mode) == MODE_IX;
     txn->rows.items[above].note |= writes ? NEEDS_IX : NEEDS_IS;
 }
 
@@ -197,9 +261,10 @@ static enum lock_mode left(struct lock *lock, uint32_t mark) {
     if (lock->gap) {
         return MODE_S;
     }
-    bool reads = lock_covers((enum lock_mode)lock->mode, MODE_S) &&
-                 (row->read_statement != 0 || (row->note & WAS_READ) != 0 || lock->mode == MODE_S);
-    return lock_left(lock, mark, reads);
+
+    bool was_read = row->read_statement != 0 || (row->note & WAS_READ) != 0 || lock->mode == MODE_S;
+    bool protects_read = was_read && lock_covers((enum lock_mode)lock->mode, MODE_S);
+    return lock_left(lock, mark, protects_read);
 }
 
 /* The mode, without intentions, that the lock keeps after statement `mark` has failed. */
@@ -207,29 +272,36 @@ static enum lock_mode left_by_failure(struct lock *lock, uint32_t mark) {
     const struct row *row = lock_row(lock);
     bool kept = row->kept || (row->note & WAS_KEPT) != 0;
     bool stays = lock_before(lock, mark) != MODE_NONE || kept;
-    return stays ? lock_before(lock, UINT32_MAX) : MODE_NONE;
+    return stays ? mode_without_intention(lock) : MODE_NONE;
 }
 
+static enum lock_mode needed_intention(const struct row *row) {
+    if (granule_level(row) == GRANULE_ROW) {
+        return MODE_NONE;
+    }
+    if ((row->note & NEEDS_IX) != 0) {
+        return MODE_IX;
+    }
+    return (row->note & NEEDS_IS) != 0 ? MODE_IS : MODE_NONE;
+}
+
+/* Weakens each lock to the mode that `left_of` returns, plus the intention that the remaining locks inside need. */
 static void give_back(struct cc *cc, struct granules *granules, struct txn *txn, uint32_t mark,
                       enum lock_mode (*left_of)(struct lock *lock, uint32_t mark)) {
     note_reads(txn);
+
     struct lock *next;
     for (struct lock *lock = txn->locks.held; lock != NULL; lock = next) {
         next = lock->held_next;
-        struct row *row = lock_row(lock);
-        enum lock_mode intention = MODE_NONE;
-        if (granule_level(row) != GRANULE_ROW) {
-            intention = (row->note & NEEDS_IX) != 0 ? MODE_IX : (row->note & NEEDS_IS) != 0 ? MODE_IS : MODE_NONE;
-        }
-        enum lock_mode mode = lock_join(left_of(lock, mark), intention);
-        bool goes = mode == MODE_NONE;
+        enum lock_mode mode = lock_join(left_of(lock, mark), needed_intention(lock_row(lock)));
         if (mode != (enum lock_mode)lock->mode) {
             lock_weaken(cc, lock, mode);
         }
-        if (!goes) {
+        if (mode != MODE_NONE) {
             announce(cc, granules, txn, lock);
         }
     }
+
     for (size_t i = 0; i < txn->rows.count; i++) {
         txn->rows.items[i].note &= (uint8_t) ~(unsigned)SCRATCH;
     }

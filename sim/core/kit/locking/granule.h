@@ -39,7 +39,10 @@ uint32_t granule_of_table(struct cc *cc, struct granules *granules, struct txn *
 uint32_t granule_meet_above(struct cc *cc, struct granules *granules, struct txn *txn, uint32_t number);
 static inline uint32_t granule_above(struct cc *cc, struct granules *granules, struct txn *txn, uint32_t number) {
     uint64_t known = txn->rows.items[number].mark;
-    return known != 0 ? (uint32_t)known - 1 : granule_meet_above(cc, granules, txn, number);
+    if (known != 0) {
+        return (uint32_t)known - 1;
+    }
+    return granule_meet_above(cc, granules, txn, number);
 }
 int64_t granule_page(const struct cc *cc, int64_t key);
 
@@ -47,7 +50,10 @@ int64_t granule_page(const struct cc *cc, int64_t key);
 const struct record *granule_record(struct cc *cc, struct granules *granules, const struct table *table, int64_t key,
                                     enum granule level, int64_t *page);
 
-static inline enum granule granule_level(const struct row *row) { return (enum granule)(row->note & 3); }
+enum { GRANULE_LEVEL_MASK = 3 }; /* the bits of row->note that hold the enum granule */
+static inline enum granule granule_level(const struct row *row) {
+    return (enum granule)(row->note & GRANULE_LEVEL_MASK);
+}
 
 /* Whether the transaction's lock on this row or granule covers `mode`. */
 static inline bool granule_grants(const struct row *row, enum lock_mode mode) {

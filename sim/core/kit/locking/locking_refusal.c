@@ -20,7 +20,12 @@ static bool is_first_holder_older(const struct cc *cc, const struct lock_head *h
 
 static bool is_last_waiter_older(const struct lock_head *head, const struct txn *txn) {
     const struct lock_queue *more = lock_more(head);
-    return more != NULL && more->last != NULL && !more->last->owner->doomed && more->last->owner->age < txn->age;
+    if (more == NULL || more->last == NULL) {
+        return false;
+    }
+
+    const struct txn *waiter = more->last->owner;
+    return !waiter->doomed && waiter->age < txn->age;
 }
 
 enum reason locking_refusal(const struct cc *cc, const struct txn *txn, struct record *record, enum intent intent) {
@@ -29,10 +34,14 @@ enum reason locking_refusal(const struct cc *cc, const struct txn *txn, struct r
     if (!conflicts(head, locking_mode_to_see[intent]) || !txn->locks.on_every_read) {
         return REASON_NONE;
     }
+
     if (!how->waits) {
         return how->reason;
     }
-    bool dies =
-        how->conflict == age_rule_wait_die && (is_first_holder_older(cc, head, txn) || is_last_waiter_older(head, txn));
+    if (how->conflict != age_rule_wait_die) {
+        return REASON_NONE;
+    }
+
+    bool dies = is_first_holder_older(cc, head, txn) || is_last_waiter_older(head, txn);
     return dies ? REASON_WAIT_DIE : REASON_NONE;
 }

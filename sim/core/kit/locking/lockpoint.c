@@ -63,8 +63,12 @@ static bool is_still_needed(struct cc *cc, const struct txn *txn, const struct l
     if (lock->gap) {
         return false;
     }
+
     bool written = lock->mode == MODE_X && row->own != NULL;
-    return (written && lockpoint_of(cc)->keeps_writes) || cc->harness->uses_again(cc->harness->world, txn, row);
+    if (written && lockpoint_of(cc)->keeps_writes) {
+        return true;
+    }
+    return cc->harness->uses_again(cc->harness->world, txn, row);
 }
 
 static void shrink(struct cc *cc, struct txn *txn) {
@@ -80,20 +84,29 @@ static void shrink(struct cc *cc, struct txn *txn) {
 /* With predicate locks, every write is a new request, even on a locked row. So the lock point is delayed while a
  * locked row will be used again. */
 static bool may_ask_again(struct cc *cc, const struct txn *txn) {
-    bool asks = false;
-    if (((const struct lockpoint_options *)cc->options)->phantoms == PHANTOMS_PREDICATE) {
-        for (const struct lock *lock = txn->locks.held; lock != NULL && !asks; lock = lock->held_next) {
-            asks = cc->harness->uses_again(cc->harness->world, txn, &txn->rows.items[lock->row]);
+    const struct lockpoint_options *chosen = cc->options;
+    if (chosen->phantoms != PHANTOMS_PREDICATE) {
+        return false;
+    }
+
+    for (const struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
+        if (cc->harness->uses_again(cc->harness->world, txn, lock_row(lock))) {
+            return true;
         }
     }
-    return asks;
+    return false;
 }
 
 void lockpoint_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     struct lockpoint_txn *tail = tail_of(txn);
     locking_statement_end(cc, txn, failed);
-    tail->declared = tail->declared || (txn->last_lock && !failed);
-    tail->reached = tail->reached || (tail->declared && !may_ask_again(cc, txn));
+
+    if (txn->last_lock && !failed) {
+        tail->declared = true;
+    }
+    if (tail->declared && !tail->reached) {
+        tail->reached = !may_ask_again(cc, txn);
+    }
     if (tail->reached) {
         shrink(cc, txn);
     }

@@ -23,22 +23,40 @@ void request_stop(struct cc *cc) { pool_free(&table_of(cc)->requests); }
 static void list_append(struct requester_list *list, enum request_link link, struct requester *member) {
     member->earlier[link] = list->last;
     member->later[link] = NULL;
-    *(list->last != NULL ? &list->last->later[link] : &list->first) = member;
+    if (list->last != NULL) {
+        list->last->later[link] = member;
+    } else {
+        list->first = member;
+    }
     list->last = member;
 }
 
 static void list_remove(struct requester_list *list, enum request_link link, const struct requester *member) {
-    struct requester *earlier = member->earlier[link], *later = member->later[link];
-    *(earlier != NULL ? &earlier->later[link] : &list->first) = later;
-    *(later != NULL ? &later->earlier[link] : &list->last) = earlier;
+    struct requester *earlier = member->earlier[link];
+    struct requester *later = member->later[link];
+
+    if (earlier != NULL) {
+        earlier->later[link] = later;
+    } else {
+        list->first = later;
+    }
+    if (later != NULL) {
+        later->earlier[link] = earlier;
+    } else {
+        list->last = earlier;
+    }
 }
 
 /* ---- Conflicts with ranges ---- */
 
 static bool lies_below(const struct request *a, const struct request *b) {
-    return a->table != b->table ? a->table < b->table : a->last < b->first;
+    if (a->table != b->table) {
+        return a->table < b->table;
+    }
+    return a->last < b->first;
 }
 
+/* Whether two transactions have conflicting requests. Both lists are sorted, so they are walked side by side. */
 static bool conflict(const struct requester *one, const struct requester *other) {
     const struct request *from = other->first;
     for (const struct request *a = one->first; a != NULL; a = a->sibling) {
@@ -46,7 +64,8 @@ static bool conflict(const struct requester *one, const struct requester *other)
             from = from->sibling;
         }
         for (const struct request *b = from; b != NULL && !lies_below(a, b); b = b->sibling) {
-            if ((a->exclusive || b->exclusive) && !lies_below(b, a)) {
+            bool one_is_exclusive = a->exclusive || b->exclusive;
+            if (one_is_exclusive && !lies_below(b, a)) {
                 return true;
             }
         }
@@ -82,67 +101,96 @@ bool request_join(struct cc *cc, struct txn *txn) {
     if (member->stage != REQUEST_NEW) {
         return false;
     }
+
     member->txn = txn;
     member->stage = REQUEST_JOINED;
     list_append(&table->all, REQUEST_ALL, member);
-    table->joined = table->joined != NULL ? table->joined : member;
+    if (table->joined == NULL) {
+        table->joined = member;
+    }
     return true;
 }
 
 static bool can_grant(const struct request *request) {
     const struct request *ahead = request->ahead;
-    return ahead == NULL || (!request->exclusive && !ahead->exclusive && ahead->granted);
+    if (ahead == NULL) {
+        return true;
+    }
+    return !request->exclusive && !ahead->exclusive && ahead->granted;
 }
 
+/* Appends a new request to the member's list, and to `queue` unless that is NULL. */
 ALWAYS_INLINE struct request *add(struct cc *cc, struct requester *member, struct request_queue *queue,
                                   bool exclusive) {
     struct request *request = pool_get(&table_of(cc)->requests);
     *request = (struct request){.owner = member, .queue = queue, .exclusive = exclusive, .granted = true};
-    *(member->last != NULL ? &member->last->sibling : &member->first) = request;
+
+    if (member->last != NULL) {
+        member->last->sibling = request;
+    } else {
+        member->first = request;
+    }
     member->last = request;
     member->txn->work.locks++;
     if (queue == NULL) {
         return request;
     }
+
     if (queue->last != NULL) {
         request->ahead = queue->last;
         request->ahead->behind = request;
         request->granted = can_grant(request);
-        member->missing += !request->granted;
+        if (!request->granted) {
+            member->missing++;
+        }
     }
     queue->last = request;
     return request;
 }
 
 ALWAYS_INLINE void add_item(struct cc *cc, struct requester *member, const struct footprint_item *item) {
-    struct request_queue *queue = item->scan ? NULL : record_tail(store_record(cc->store, item->table, item->key));
+    struct request_queue *queue = NULL;
+    if (item->scan) {
+        member->has_ranges = true;
+    } else {
+        queue = record_tail(store_record(cc->store, item->table, item->key));
+    }
+
     struct request *request = add(cc, member, queue, item->use != FOOTPRINT_READ);
     request->table = item->table->index;
     request->first = item->key;
     request->last = item->scan ? item->last : item->key;
     request->pins = !item->scan && !table_is_dense(item->table, item->key);
-    member->has_ranges |= item->scan;
+}
+
+static void add_all_tables(struct cc *cc, struct requester *member) {
+    for (int i = 0; i < cc->store->table_count; i++) {
+        struct footprint_item all = {
+            .table = &cc->store->tables[i], .use = FOOTPRINT_INSERT, .scan = true, .key = INT64_MIN, .last = INT64_MAX};
+        add_item(cc, member, &all);
+    }
 }
 
 void request_footprint(struct cc *cc, struct txn *txn) {
     const struct footprint *footprint = txn_footprint(cc, txn);
-    for (size_t i = 0; footprint != NULL && i < footprint->count; i++) {
-        const struct footprint_item *item = &footprint->items[i];
-        if (!item->scan || item->key <= item->last) {
-            add_item(cc, requester_of(txn), item);
+    if (footprint == NULL) {
+        add_all_tables(cc, requester_of(txn));
+    } else {
+        for (size_t i = 0; i < footprint->count; i++) {
+            const struct footprint_item *item = &footprint->items[i];
+            bool is_empty_range = item->scan && item->key > item->last;
+            if (!is_empty_range) {
+                add_item(cc, requester_of(txn), item);
+            }
         }
     }
-    for (int i = 0; footprint == NULL && i < cc->store->table_count; i++) {
-        struct footprint_item all = {
-            .table = &cc->store->tables[i], .use = FOOTPRINT_INSERT, .scan = true, .key = INT64_MIN, .last = INT64_MAX};
-        add_item(cc, requester_of(txn), &all);
-    }
+
     request_finish(cc, txn);
 }
 
 void request_exclusive(struct cc *cc, struct txn *txn, struct request_queue *queue) {
     if (queue->last == NULL || queue->last->owner != requester_of(txn)) {
-        add(cc, requester_of(txn), queue, true);
+        add(cc, requester_of(txn), queue, /* exclusive */ true);
     }
 }
 
@@ -164,10 +212,13 @@ void request_finish(struct cc *cc, struct txn *txn) {
     struct requester *member = requester_of(txn);
     CHECK(member == table->joined); /* transactions make their requests in order of arrival (invariant 1) */
     table->joined = member->later[REQUEST_ALL];
-    watch(member, member->has_ranges ? member->earlier[REQUEST_ALL] : table->ranged.last);
+
+    struct requester *first_rival = member->has_ranges ? member->earlier[REQUEST_ALL] : table->ranged.last;
+    watch(member, first_rival);
     if (member->has_ranges) {
         list_append(&table->ranged, REQUEST_RANGED, member);
     }
+
     member->stage = REQUEST_BLOCKED;
     table->blocked++;
     if (is_free(member)) {
@@ -185,16 +236,23 @@ static void run_if_free(struct cc *cc, const struct requester *member) {
 
 static void dequeue(struct cc *cc, const struct request *request) {
     struct request *behind = request->behind;
-    *(behind != NULL ? &behind->ahead : &request->queue->last) = request->ahead;
+    if (behind != NULL) {
+        behind->ahead = request->ahead;
+    } else {
+        request->queue->last = request->ahead;
+    }
     if (request->ahead != NULL) {
         request->ahead->behind = behind;
     }
+
     for (; behind != NULL && !behind->granted && can_grant(behind); behind = behind->behind) {
         behind->granted = true;
         behind->owner->missing--;
         run_if_free(cc, behind->owner);
     }
+
     if (request->pins) {
+        /* The queue is the record's tail, so the record lies directly before it. */
         struct record *record = (struct record *)(void *)request->queue - 1;
         store_release(cc->store, &cc->store->tables[request->table], request->first, record);
     }
@@ -215,6 +273,7 @@ void request_leave(struct cc *cc, struct txn *txn) {
     if (member->stage == REQUEST_NEW) {
         return;
     }
+
     for (const struct request *request = member->first; request != NULL; request = request->sibling) {
         if (request->queue != NULL) {
             dequeue(cc, request);
@@ -223,48 +282,65 @@ void request_leave(struct cc *cc, struct txn *txn) {
     if (member->first != NULL) {
         pool_put_chain(&table->requests, member->first, member->last);
     }
+
     hand_on_watchers(cc, member);
     if (member->watched != NULL) {
         list_remove(&member->watched->watchers, REQUEST_WATCHERS, member);
     }
+
     if (member->has_ranges) {
         list_remove(&table->ranged, REQUEST_RANGED, member);
     }
     list_remove(&table->all, REQUEST_ALL, member);
-    table->joined = table->joined == member ? member->later[REQUEST_ALL] : table->joined;
-    table->blocked -= member->stage == REQUEST_BLOCKED;
-    table->started -= member->stage == REQUEST_STARTED;
+    if (table->joined == member) {
+        table->joined = member->later[REQUEST_ALL];
+    }
+
+    if (member->stage == REQUEST_BLOCKED) {
+        table->blocked--;
+    } else if (member->stage == REQUEST_STARTED) {
+        table->started--;
+    }
 }
 
 void request_commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, false);
+    txn_publish(txn, cc->store, /* private_writes */ false);
     request_leave(cc, txn);
 }
 
-/* Returns false if the blocker is in the list already. */
-static bool list_blocker(const struct cc *cc, struct requester *blocker, struct txn_list *out) {
-    if (blocker->listing == table_of(cc)->listings) {
-        return false;
+/* Adds the blocker to `out` and counts `room` down, unless the blocker is listed already. */
+static void list_blocker(const struct cc *cc, struct requester *blocker, struct txn_list *out, size_t *room) {
+    if (blocker->listing != table_of(cc)->listings) {
+        blocker->listing = table_of(cc)->listings;
+        vector_push(out, blocker->txn);
+        *room -= 1;
     }
-    blocker->listing = table_of(cc)->listings;
-    vector_push(out, blocker->txn);
-    return true;
 }
 
 void request_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     table_of(cc)->listings++;
     const struct requester *member = requester_of(waiting);
-    for (const struct request *request = member->first; request != NULL && most > 0; request = request->sibling) {
-        const struct request *ahead = request->granted ? NULL : request->ahead;
-        for (; ahead != NULL && most > 0; ahead = ahead->ahead) {
+    size_t room = most;
+
+    /* Conflicts in the queues of single rows. */
+    for (const struct request *request = member->first; request != NULL && room > 0; request = request->sibling) {
+        if (request->granted) {
+            continue;
+        }
+        for (const struct request *ahead = request->ahead; ahead != NULL && room > 0; ahead = ahead->ahead) {
             if (request->exclusive || ahead->exclusive) {
-                most -= list_blocker(cc, ahead->owner, out);
+                list_blocker(cc, ahead->owner, out, &room);
             }
         }
     }
-    for (struct requester *rival = member->watched; rival != NULL && most > 0;) {
-        most -= list_blocker(cc, rival, out);
-        rival = most > 0 ? find_conflict(member, next_rival(member, rival)) : NULL;
+
+    /* Conflicts with ranges. */
+    struct requester *rival = member->watched;
+    while (rival != NULL && room > 0) {
+        list_blocker(cc, rival, out, &room);
+        if (room > 0) {
+            rival = find_conflict(member, next_rival(member, rival));
+        }
     }
 }
 
@@ -274,9 +350,12 @@ enum cc_status request_read(struct cc *cc, struct txn *txn, struct row *row, enu
                             struct version **seen) {
     (void)txn;
     (void)patience;
-    row->claimed = intent == SEE_WRITE ? CLAIMED_ALONE : intent != SEE ? CLAIMED : CLAIMED_NOT;
-    *seen = cc->store->settles ? store_see(cc->store, row->table, row->key, row->record)
-                               : store_newest(cc->store, row->table, row->key, row->record);
+    row->claimed = txn_claimed_by_lock(intent);
+    if (cc->store->settles) {
+        *seen = store_see(cc->store, row->table, row->key, row->record);
+    } else {
+        *seen = store_newest(cc->store, row->table, row->key, row->record);
+    }
     return CC_OK;
 }
 

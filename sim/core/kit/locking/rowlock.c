@@ -4,7 +4,7 @@
 
 static void all_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     (void)cc;
-    lock_blockers(waiting, out, most, false);
+    lock_blockers(waiting, out, most, /* line_only */ false);
 }
 
 void rowlock_start(struct cc *cc) {
@@ -26,10 +26,12 @@ static __attribute__((noinline)) enum cc_status take_slowly(struct cc *cc, const
     if (txn->locks.queued != NULL) {
         return wait_in_line(cc, options, txn);
     }
+
     txn->work.locks++;
     if (lock_acquire(cc, txn, row, mode)) {
         return CC_OK;
     }
+
     if (patience == NOWAIT) {
         txn_explain_lock(cc, txn, row, mode);
         return txn_fail(txn, REASON_NOWAIT);
@@ -37,16 +39,17 @@ static __attribute__((noinline)) enum cc_status take_slowly(struct cc *cc, const
     if (patience == SKIP_LOCKED) {
         return CC_SKIP;
     }
+
     lock_enqueue(cc, txn, row, mode);
     return wait_in_line(cc, options, txn);
 }
 
 enum cc_status rowlock_take(struct cc *cc, const struct deadlock_options *options, struct txn *txn, struct row *row,
                             enum lock_mode mode, enum patience patience) {
-    if (txn->locks.queued != NULL || !rowlock_take_free(cc, txn, row, mode)) {
-        return take_slowly(cc, options, txn, row, mode, patience);
+    if (txn->locks.queued == NULL && rowlock_take_free(cc, txn, row, mode)) {
+        return CC_OK;
     }
-    return CC_OK;
+    return take_slowly(cc, options, txn, row, mode, patience);
 }
 
 bool rowlock_changed_since(struct cc *cc, const struct txn *txn, struct row *row) {
@@ -65,10 +68,11 @@ static __attribute__((noinline)) enum cc_status claim_slowly(struct cc *cc, cons
         if (status != CC_OK) {
             return status;
         }
-        /* the row was changed during the wait for the lock */
     } else if (row->own == NULL && rowlock_changed_since(cc, txn, row)) {
+        /* The row was changed during the wait for the lock. */
         return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
+
     *base = store_newest(cc->store, row->table, row->key, row->record);
     return CC_OK;
 }
@@ -78,11 +82,12 @@ enum cc_status rowlock_claim(struct cc *cc, const struct deadlock_options *optio
                              enum change change, enum patience patience, struct version **base) {
     enum lock_mode mode = change == LOCK_SHARE ? MODE_S : MODE_X;
     struct version *newest = row->record->newest;
-    if (newest == NULL || newest->stamp > txn->snapshot.stamp || !rowlock_take_free(cc, txn, row, mode)) {
-        return claim_slowly(cc, options, txn, row, mode, patience, base);
+    bool is_unchanged = newest != NULL && newest->stamp <= txn->snapshot.stamp;
+    if (is_unchanged && rowlock_take_free(cc, txn, row, mode)) {
+        *base = newest;
+        return CC_OK;
     }
-    *base = newest;
-    return CC_OK;
+    return claim_slowly(cc, options, txn, row, mode, patience, base);
 }
 
 void rowlock_give_back(struct cc *cc, struct txn *txn, struct row *row) {
@@ -90,11 +95,12 @@ void rowlock_give_back(struct cc *cc, struct txn *txn, struct row *row) {
     if (lock == NULL || row->own != NULL || lock->since[lock->mode] != txn->statement) {
         return;
     }
+
     bool shared = lock->mode == MODE_X && lock->since[MODE_S] != 0 && lock->since[MODE_S] < txn->statement;
     lock_weaken(cc, lock, shared ? MODE_S : MODE_NONE);
 }
 
 void rowlock_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     (void)cc;
-    lock_blockers(waiting, out, most, true);
+    lock_blockers(waiting, out, most, /* line_only */ true);
 }

@@ -14,9 +14,11 @@ void rowlock_start(struct cc *cc);
 
 /* The usual case, for speed: locks a row that has no lock and no request. False: call rowlock_take. */
 static inline bool rowlock_take_free(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
-    bool is_taken = lock_acquire_free(cc, txn, row, mode);
-    txn->work.locks += is_taken;
-    return is_taken;
+    if (!lock_acquire_free(cc, txn, row, mode)) {
+        return false;
+    }
+    txn->work.locks++;
+    return true;
 }
 
 /* Acquires the lock on the row. After CC_WAIT, repeat the call at the wake-up. */
