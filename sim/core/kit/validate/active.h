@@ -62,9 +62,13 @@ static inline enum cc_status active_await(struct txn *txn, struct txn *installer
     if (installer == NULL) {
         return CC_OK;
     }
-    if (patience != BLOCK) {
-        return patience == NOWAIT ? txn_fail(txn, REASON_NOWAIT) : CC_SKIP;
+    if (patience == NOWAIT) {
+        return txn_fail(txn, REASON_NOWAIT);
     }
+    if (patience == SKIP_LOCKED) {
+        return CC_SKIP;
+    }
+
     active_tail(txn)->awaited = installer;
     return CC_WAIT;
 }

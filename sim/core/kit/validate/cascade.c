@@ -36,9 +36,20 @@ static struct cascade_link *link_pair(struct cascade *cascade, struct txn *depen
                                   .writer = writer,
                                   .previous_writer = writers->last,
                                   .previous_dependent = dependents->last};
-    *(writers->last != NULL ? &writers->last->next_writer : &writers->first) = link;
-    *(dependents->last != NULL ? &dependents->last->next_dependent : &dependents->first) = link;
-    writers->last = dependents->last = link;
+
+    if (writers->last != NULL) {
+        writers->last->next_writer = link;
+    } else {
+        writers->first = link;
+    }
+    writers->last = link;
+
+    if (dependents->last != NULL) {
+        dependents->last->next_dependent = link;
+    } else {
+        dependents->first = link;
+    }
+    dependents->last = link;
     return link;
 }
 
@@ -46,32 +57,57 @@ static void unlink_pair(struct cascade *cascade, struct cascade_link *link) {
     struct cascade_txn *tail = tail_of(cascade, link->dependent);
     struct cascade_list *writers = &tail->writers;
     struct cascade_list *dependents = &tail_of(cascade, link->writer)->dependents;
-    *(link->previous_writer != NULL ? &link->previous_writer->next_writer : &writers->first) = link->next_writer;
-    *(link->next_writer != NULL ? &link->next_writer->previous_writer : &writers->last) = link->previous_writer;
-    *(link->previous_dependent != NULL ? &link->previous_dependent->next_dependent : &dependents->first) =
-        link->next_dependent;
-    *(link->next_dependent != NULL ? &link->next_dependent->previous_dependent : &dependents->last) =
-        link->previous_dependent;
-    tail->awaited = tail->awaited == link ? NULL : tail->awaited;
+
+    if (link->previous_writer != NULL) {
+        link->previous_writer->next_writer = link->next_writer;
+    } else {
+        writers->first = link->next_writer;
+    }
+    if (link->next_writer != NULL) {
+        link->next_writer->previous_writer = link->previous_writer;
+    } else {
+        writers->last = link->previous_writer;
+    }
+
+    if (link->previous_dependent != NULL) {
+        link->previous_dependent->next_dependent = link->next_dependent;
+    } else {
+        dependents->first = link->next_dependent;
+    }
+    if (link->next_dependent != NULL) {
+        link->next_dependent->previous_dependent = link->previous_dependent;
+    } else {
+        dependents->last = link->previous_dependent;
+    }
+
+    if (tail->awaited == link) {
+        tail->awaited = NULL;
+    }
     pool_put(&cascade->links, link);
 }
 
 static struct cascade_link *find_link(const struct cascade_txn *tail, uint32_t row, const struct txn *writer,
                                       uint32_t of) {
-    struct cascade_link *link = tail->writers.last; /* recent links are the most likely to match */
-    while (link != NULL && (link->row != row || link->writer != writer || link->of != of)) {
-        link = link->previous_writer;
+    /* Recent links are the most likely to match. */
+    for (struct cascade_link *link = tail->writers.last; link != NULL; link = link->previous_writer) {
+        if (link->row == row && link->writer == writer && link->of == of) {
+            return link;
+        }
     }
-    return link;
+    return NULL;
 }
 
 /* ---- Access to uncommitted versions ---- */
 
 static enum cc_status await_end(struct cascade *cascade, struct txn *txn, struct txn *writer, enum patience patience) {
     struct cascade_txn *tail = tail_of(cascade, txn);
-    if (patience != BLOCK) {
-        return patience == NOWAIT ? txn_fail(txn, REASON_NOWAIT) : CC_SKIP;
+    if (patience == NOWAIT) {
+        return txn_fail(txn, REASON_NOWAIT);
     }
+    if (patience == SKIP_LOCKED) {
+        return CC_SKIP;
+    }
+
     if (tail->awaited == NULL) {
         tail->awaited = link_pair(cascade, txn, writer);
     }
@@ -84,11 +120,13 @@ enum cc_status cascade_meet(struct cc *cc, struct cascade *cascade, struct txn *
     if (version->stamp != 0 || version->writer == txn->id) {
         return CC_OK;
     }
+
     struct txn *writer = txn_find(cc, version->writer);
     CHECK(writer != NULL);
     if (writer->doomed) {
         return await_end(cascade, txn, writer, patience);
     }
+
     uint32_t number = txn_row_number(txn, row);
     struct cascade_link *link = find_link(tail_of(cascade, txn), number, writer, (uint32_t)version->statement);
     if (link == NULL) {
@@ -97,7 +135,9 @@ enum cc_status cascade_meet(struct cc *cc, struct cascade *cascade, struct txn *
         link->since = txn->statement;
         link->of = (uint32_t)version->statement;
     }
-    link->read |= how == CASCADE_READ;
+    if (how == CASCADE_READ) {
+        link->read = true;
+    }
     return CC_OK;
 }
 
@@ -110,8 +150,8 @@ static void doom_dependent(struct cc *cc, const struct cascade_link *link) {
 }
 
 void cascade_forget_statement(struct cascade *cascade, struct txn *txn) {
-    struct cascade_link *previous, *link = tail_of(cascade, txn)->writers.last;
-    for (; link != NULL && link->since == txn->statement; link = previous) {
+    struct cascade_link *link = tail_of(cascade, txn)->writers.last;
+    for (struct cascade_link *previous; link != NULL && link->since == txn->statement; link = previous) {
         previous = link->previous_writer;
         if (!txn->rows.items[link->row].kept) {
             unlink_pair(cascade, link);
@@ -121,8 +161,8 @@ void cascade_forget_statement(struct cascade *cascade, struct txn *txn) {
 
 /* Removes the links of undone overwrites. Links of reads stay, because an undone read still counts. */
 static void forget_overwritten(struct cascade *cascade, struct txn *txn, uint32_t mark) {
-    struct cascade_link *previous, *link = tail_of(cascade, txn)->writers.last;
-    for (; link != NULL && link->since >= mark; link = previous) {
+    struct cascade_link *link = tail_of(cascade, txn)->writers.last;
+    for (struct cascade_link *previous; link != NULL && link->since >= mark; link = previous) {
         previous = link->previous_writer;
         if (!link->read) {
             unlink_pair(cascade, link);
@@ -161,7 +201,9 @@ static void drop_dependents(struct cc *cc, struct cascade *cascade, struct txn *
         struct txn *dependent = tail->dependents.first->dependent;
         bool awaited = tail_of(cascade, dependent)->awaited == tail->dependents.first;
         unlink_pair(cascade, tail->dependents.first);
-        if (awaited || (dependent->locks.queued == NULL && tail_of(cascade, dependent)->writers.first == NULL)) {
+
+        bool is_unblocked = dependent->locks.queued == NULL && tail_of(cascade, dependent)->writers.first == NULL;
+        if (awaited || is_unblocked) {
             txn_wake(cc, dependent);
         }
     }
@@ -184,6 +226,15 @@ void cascade_abort(struct cc *cc, struct cascade *cascade, struct txn *txn) {
     drop_dependents(cc, cascade, txn);
 }
 
+static bool is_listed(const struct txn_list *list, size_t begin, const struct txn *txn) {
+    for (size_t i = begin; i < list->count; i++) {
+        if (list->items[i] == txn) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void cascade_blockers(const struct cascade *cascade, const struct txn *waiting, struct txn_list *out, size_t most) {
     const struct cascade_txn *tail = tail_of(cascade, waiting);
     if (tail->awaited != NULL) {
@@ -192,14 +243,13 @@ void cascade_blockers(const struct cascade *cascade, const struct txn *waiting, 
         }
         return;
     }
+
     size_t begin = out->count;
-    for (const struct cascade_link *link = tail->writers.first; link != NULL && out->count - begin < most;
-         link = link->next_writer) {
-        size_t at = begin;
-        while (at < out->count && out->items[at] != link->writer) {
-            at++;
+    for (const struct cascade_link *link = tail->writers.first; link != NULL; link = link->next_writer) {
+        if (out->count - begin >= most) {
+            return;
         }
-        if (at == out->count) {
+        if (!is_listed(out, begin, link->writer)) {
             vector_push(out, link->writer);
         }
     }

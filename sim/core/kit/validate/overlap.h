@@ -9,7 +9,7 @@
 static inline const struct row *overlap_write(const struct txn *txn, const struct table *table, int64_t first,
                                               int64_t last) {
     for (size_t i = 0; i < txn->writes.count; i++) {
-        const struct row *row = &txn->rows.items[txn->writes.items[i].row];
+        const struct row *row = txn_written_row(txn, i);
         if (row->table == table && row->key >= first && row->key <= last) {
             return row;
         }

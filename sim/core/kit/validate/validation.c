@@ -30,14 +30,22 @@ enum cc_status validation_claim(struct cc *cc, struct txn *txn, struct row *row,
 
 static bool row_is_current(const struct txn *txn, const struct row *row, bool by_version) {
     uint64_t stamp = row->record->newest->stamp;
-    return by_version ? stamp == row->mark : stamp <= txn->snapshot.stamp;
+    if (by_version) {
+        return stamp == row->mark;
+    }
+    return stamp <= txn->snapshot.stamp;
 }
 
 static bool has_versions(const struct record *record) { return record->newest != NULL; }
 
 static bool presence_differs(const struct row *row) {
     const struct version *newest = row->record->newest;
-    return newest != NULL && (row->note & (newest->absent ? SEEN_PRESENT : SEEN_ABSENT)) != 0;
+    if (newest == NULL) {
+        return false;
+    }
+
+    enum seen opposite = newest->absent ? SEEN_PRESENT : SEEN_ABSENT;
+    return (row->note & opposite) != 0;
 }
 
 void validation_explain(const struct cc *cc, const struct txn *txn, const struct row *row) {
@@ -52,30 +60,49 @@ static bool row_passes(const struct txn *txn, const struct row *row, bool by_ver
     if (presence_differs(row)) {
         return false;
     }
-    bool counts = row->read_statement != 0 || row->note != 0;
-    return !counts || is_others == NULL || !is_others(txn, row->record);
+
+    bool is_relied_on = row->read_statement != 0 || row->note != 0;
+    if (!is_relied_on || is_others == NULL) {
+        return true;
+    }
+    return !is_others(txn, row->record);
+}
+
+/* Whether the newest version of a key in the scanned range invalidates the scan. `newest` may be NULL. */
+static inline bool outdates_scan(struct txn *txn, const struct scan *scan, int64_t key, const struct version *newest,
+                                 bool by_version) {
+    if (newest == NULL) {
+        return false;
+    }
+    if (!by_version) {
+        return newest->stamp > txn->snapshot.stamp;
+    }
+    if (newest->stamp <= scan->stamp) {
+        return false;
+    }
+
+    /* The version was committed after the scan began, but the scan may have reached the row after that. */
+    const struct row *row = txn_find_row(txn, scan->table, key);
+    bool scan_has_read_it = row != NULL && row->read_statement == scan->statement && row->mark == newest->stamp;
+    return !scan_has_read_it;
 }
 
 /* Whether the scanned range is unchanged. This finds phantoms, which the validation of single rows misses. */
 static bool scan_is_current(struct cc *cc, struct txn *txn, const struct scan *scan, bool by_version,
                             bool (*is_others)(const struct txn *, struct record *)) {
-    uint64_t since = by_version ? scan->stamp : txn->snapshot.stamp;
     int64_t key;
     struct record *record = store_next(cc->store, scan->table, scan->first, has_versions, &key);
     while (record != scan->table->end && key <= scan->last) {
         validation_count(txn, record);
-        const struct version *newest = record->newest;
         if (is_others != NULL && is_others(txn, record)) {
             return false;
         }
-        if (newest != NULL && newest->stamp > since) {
-            const struct row *row = txn_find_row(txn, scan->table, key);
-            if (!by_version || row == NULL || row->read_statement != scan->statement || row->mark != newest->stamp) {
-                CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = scan->table, .key = key,
-                             .scope = SCOPE_RANGE);
-                return false;
-            }
+        if (outdates_scan(txn, scan, key, record->newest, by_version)) {
+            CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = scan->table, .key = key,
+                         .scope = SCOPE_RANGE);
+            return false;
         }
+
         if (key == INT64_MAX) {
             break;
         }
@@ -88,7 +115,9 @@ bool validation_passes(struct cc *cc, struct txn *txn, bool by_version,
                        bool (*is_others)(const struct txn *, struct record *)) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        txn->work.validated += row->read_statement != 0;
+        if (row->read_statement != 0) {
+            txn->work.validated++;
+        }
         if (!row_passes(txn, row, by_version, is_others)) {
             validation_explain(cc, txn, row);
             return false;
