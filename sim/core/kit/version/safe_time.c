@@ -7,18 +7,34 @@ static void append(struct safe_time_list *list, struct txn *txn) {
     tail->list = list;
     tail->previous = list->last;
     tail->next = NULL;
-    *(list->last != NULL ? &tail_of(list->last)->next : &list->first) = txn;
+
+    if (list->last != NULL) {
+        tail_of(list->last)->next = txn;
+    } else {
+        list->first = txn;
+    }
     list->last = txn;
 }
 
 static void leave(struct txn *txn) {
     struct safe_time_txn *tail = tail_of(txn);
-    if (tail->list != NULL) {
-        *(tail->previous != NULL ? &tail_of(tail->previous)->next : &tail->list->first) = tail->next;
-        *(tail->next != NULL ? &tail_of(tail->next)->previous : &tail->list->last) = tail->previous;
-        tail->list = NULL;
-        tail->awaited = NULL;
+    if (tail->list == NULL) {
+        return;
     }
+
+    if (tail->previous != NULL) {
+        tail_of(tail->previous)->next = tail->next;
+    } else {
+        tail->list->first = tail->next;
+    }
+    if (tail->next != NULL) {
+        tail_of(tail->next)->previous = tail->previous;
+    } else {
+        tail->list->last = tail->previous;
+    }
+
+    tail->list = NULL;
+    tail->awaited = NULL;
 }
 
 void safe_time_prepare(struct safe_time_list *prepared, struct txn *writer, int64_t ts) {
@@ -31,10 +47,12 @@ enum cc_status safe_time_await(const struct safe_time_list *prepared, struct txn
     if (prepared->first == NULL || tail_of(prepared->first)->prepare_ts > ts) {
         return CC_OK;
     }
+
     struct txn *writer = prepared->last;
     while (tail_of(writer)->prepare_ts > ts) {
         writer = tail_of(writer)->previous;
     }
+
     tail_of(reader)->awaited = writer;
     append(&tail_of(writer)->readers, reader);
     return CC_WAIT;
@@ -42,7 +60,8 @@ enum cc_status safe_time_await(const struct safe_time_list *prepared, struct txn
 
 void safe_time_end(struct cc *cc, struct txn *txn) {
     leave(txn);
-    for (struct txn *reader; (reader = tail_of(txn)->readers.first) != NULL;) {
+    while (tail_of(txn)->readers.first != NULL) {
+        struct txn *reader = tail_of(txn)->readers.first;
         leave(reader);
         txn_wake(cc, reader);
     }
@@ -50,7 +69,8 @@ void safe_time_end(struct cc *cc, struct txn *txn) {
 
 void safe_time_blockers(const struct txn *reader, struct txn_list *out, size_t most) {
     struct txn *writer = tail_of(reader)->awaited;
-    for (; writer != NULL && most > 0; writer = tail_of(writer)->previous, most--) {
+    for (size_t count = 0; writer != NULL && count < most; count++) {
         vector_push(out, writer);
+        writer = tail_of(writer)->previous;
     }
 }

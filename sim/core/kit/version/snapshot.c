@@ -7,6 +7,7 @@ void snapshot_open(struct cc *cc, struct txn *txn) {
     if (txn->snapshot.stamp != 0) {
         return;
     }
+
     txn->snapshot.stamp = cc->store->stamp;
     txn->snapshot.next = NULL;
     txn->snapshot.previous = cc->snapshot_last;
@@ -19,19 +20,21 @@ void snapshot_open(struct cc *cc, struct txn *txn) {
 }
 
 void snapshot_drop(struct cc *cc, struct txn *txn) {
-    if (txn->snapshot.stamp != 0) {
-        if (txn->snapshot.previous != NULL) {
-            txn->snapshot.previous->snapshot.next = txn->snapshot.next;
-        } else {
-            cc->snapshot_first = txn->snapshot.next;
-        }
-        if (txn->snapshot.next != NULL) {
-            txn->snapshot.next->snapshot.previous = txn->snapshot.previous;
-        } else {
-            cc->snapshot_last = txn->snapshot.previous;
-        }
-        txn->snapshot.stamp = 0;
+    if (txn->snapshot.stamp == 0) {
+        return;
     }
+
+    if (txn->snapshot.previous != NULL) {
+        txn->snapshot.previous->snapshot.next = txn->snapshot.next;
+    } else {
+        cc->snapshot_first = txn->snapshot.next;
+    }
+    if (txn->snapshot.next != NULL) {
+        txn->snapshot.next->snapshot.previous = txn->snapshot.previous;
+    } else {
+        cc->snapshot_last = txn->snapshot.previous;
+    }
+    txn->snapshot.stamp = 0;
 }
 
 void snapshot_close(struct cc *cc, struct txn *txn) {

@@ -29,6 +29,7 @@ void timestamp_stop_waiting(struct txn *txn) {
     if (tail->waits_for == NULL) {
         return;
     }
+
     if (tail->previous != NULL) {
         tail_of(tail->previous)->next = tail->next;
     } else {
@@ -37,7 +38,9 @@ void timestamp_stop_waiting(struct txn *txn) {
     if (tail->next != NULL) {
         tail_of(tail->next)->previous = tail->previous;
     }
-    tail->waits_for = tail->next = tail->previous = NULL;
+
+    tail->waits_for = NULL;
+    tail->next = tail->previous = NULL;
 }
 
 enum cc_status timestamp_wait(struct cc *cc, struct txn *txn, const struct version *version, enum patience patience) {
@@ -48,22 +51,25 @@ enum cc_status timestamp_wait(struct cc *cc, struct txn *txn, const struct versi
     if (patience == SKIP_LOCKED) {
         return CC_SKIP;
     }
+
     struct txn *writer = txn_find(cc, version->writer);
     CHECK(writer != NULL && writer->id < txn->id); /* a transaction waits only for an older one (invariant 1) */
     return timestamp_wait_for(txn, writer);
 }
 
 enum cc_status timestamp_wait_for(struct txn *txn, struct txn *writer) {
-    struct timestamp_txn *tail = tail_of(txn), *its = tail_of(writer);
-    if (tail->waits_for != writer) {
-        timestamp_stop_waiting(txn);
-        tail->waits_for = writer;
-        tail->next = its->first_waiter;
-        if (its->first_waiter != NULL) {
-            tail_of(its->first_waiter)->previous = txn;
-        }
-        its->first_waiter = txn;
+    struct timestamp_txn *tail = tail_of(txn);
+    if (tail->waits_for == writer) {
+        return CC_WAIT;
     }
+
+    timestamp_stop_waiting(txn);
+    tail->waits_for = writer;
+    tail->next = tail_of(writer)->first_waiter;
+    if (tail->next != NULL) {
+        tail_of(tail->next)->previous = txn;
+    }
+    tail_of(writer)->first_waiter = txn;
     return CC_WAIT;
 }
 
@@ -72,7 +78,10 @@ void timestamp_wake(struct cc *cc, struct txn *txn) {
     while (last != NULL && tail_of(last)->next != NULL) {
         last = tail_of(last)->next;
     }
-    for (struct txn *waiter = last; waiter != NULL;) { /* the earliest waiter first */
+
+    /* Waiters join at the front of the list, so this wakes the earliest one first. */
+    struct txn *waiter = last;
+    while (waiter != NULL) {
         struct txn *next = tail_of(waiter)->previous;
         timestamp_stop_waiting(waiter);
         txn_wake(cc, waiter);
@@ -90,11 +99,12 @@ void timestamp_blockers(struct cc *cc, const struct txn *waiting, struct txn_lis
 /* ---- Clearing obsolete stamps ---- */
 
 static bool is_absent(const struct row *row) {
-    const struct version *version = row->record->newest;
-    while (version != NULL && version->stamp == 0) {
-        version = version->older;
+    for (const struct version *version = row->record->newest; version != NULL; version = version->older) {
+        if (version->stamp != 0) {
+            return version->absent;
+        }
     }
-    return version != NULL ? version->absent : row->table->initially_absent || !table_is_dense(row->table, row->key);
+    return row->table->initially_absent || !table_is_dense(row->table, row->key);
 }
 
 static bool has_stamps(struct record *record) {
@@ -114,21 +124,30 @@ static void note_stale(struct timestamp_state *state, const struct txn *txn) {
     }
 }
 
+static void clear_if_obsolete(uint64_t *stamp, uint64_t oldest) {
+    if (*stamp < oldest) {
+        *stamp = 0;
+    }
+}
+
 static void wipe(struct cc *cc, const struct timestamp_stale *stale, uint64_t oldest) {
     struct record *record = store_record(cc->store, stale->table, stale->key);
     struct timestamp_mark *mark = timestamp_mark_of(record);
-    mark->read = mark->read < oldest ? 0 : mark->read;
-    mark->gap = mark->gap < oldest ? 0 : mark->gap;
-    mark->erased = mark->erased < oldest ? 0 : mark->erased;
+    clear_if_obsolete(&mark->read, oldest);
+    clear_if_obsolete(&mark->gap, oldest);
+    clear_if_obsolete(&mark->erased, oldest);
     store_release(cc->store, stale->table, stale->key, record);
 }
 
 static void wipe_stale(struct cc *cc, struct timestamp_state *state) {
     uint64_t oldest = cc->snapshot_first != NULL ? cc->snapshot_first->id : UINT64_MAX;
     while (state->first < state->stale.count && state->stale.items[state->first].id < oldest) {
-        wipe(cc, &state->stale.items[state->first++], oldest);
+        wipe(cc, &state->stale.items[state->first], oldest);
+        state->first++;
     }
-    if (state->first * 2 >= state->stale.count) { /* compact the queue, in amortised constant time */
+
+    /* Compacting the queue only when half of it is done takes amortised constant time. */
+    if (state->first * 2 >= state->stale.count) {
         state->stale.count -= state->first;
         if (state->stale.count > 0) {
             memmove(state->stale.items, state->stale.items + state->first,
@@ -166,10 +185,12 @@ enum cc_status timestamp_enter_gap(struct cc *cc, struct txn *txn, struct row *r
     if (bound == row->record) {
         return CC_OK; /* the key already bounds a gap, so scans stamp its record */
     }
+
     uint64_t scanned = timestamp_mark_of(bound)->gap;
     if (scanned > txn->id) {
         return timestamp_refuse(cc, txn, scanned, CAUSE_SCANNED, row);
     }
+
     struct timestamp_mark *mark = timestamp_mark_of(row->record);
     mark->gap = timestamp_max(mark->gap, scanned);
     return CC_OK;

@@ -19,6 +19,7 @@ static void raise_horizon(struct timestamped *history, int64_t floor_ts) {
     while (history->first < history->commits.count && commits[history->first] <= floor_ts) {
         history->first++;
     }
+
     size_t left = history->commits.count - history->first;
     if (history->first > left) {
         for (size_t i = 0; i < left; i++) {
@@ -39,6 +40,7 @@ void timestamped_publish(struct cc *cc, struct timestamped *history, struct txn 
     if (txn->writes.count == 0) {
         return;
     }
+
     for (size_t i = 0; i < txn->writes.count; i++) {
         timestamped_set(txn->writes.items[i].version, ts);
     }

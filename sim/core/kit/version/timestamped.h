@@ -50,6 +50,7 @@ static inline struct version *timestamped_version(struct cc *cc, struct txn *txn
     if (row->own != NULL) {
         return row->own;
     }
+
     struct version *version = store_newest(cc->store, row->table, row->key, row->record);
     for (; version->stamp == 0 || timestamped_of(version) > ts; version = version->older) {
         if (version->older == NULL) {

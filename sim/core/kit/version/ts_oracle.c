@@ -1,6 +1,10 @@
 #include "sim/core/kit/version/ts_oracle.h"
 
+#include <sys/param.h>
+
 #include "sim/core/kernel/net.h"
+
+enum { TIMESTAMP_STEP = 2 }; /* so a timestamp plus 1 is never issued */
 
 void ts_oracle_start(const struct cc *cc, struct ts_oracle *oracle, int64_t tick_ns, int64_t per_tick) {
     *oracle = (struct ts_oracle){
@@ -14,7 +18,7 @@ void ts_oracle_stop(struct ts_oracle *oracle) { mem_free(oracle->batches); }
 
 int64_t ts_oracle_issue(struct cc *cc, struct ts_oracle *oracle) {
     int64_t now_ns = cc->harness->now(cc->harness->world);
-    oracle->last_ts = (now_ns > oracle->last_ts ? now_ns : oracle->last_ts) + 2;
+    oracle->last_ts = MAX(now_ns, oracle->last_ts) + TIMESTAMP_STEP;
     cc->counts.timestamps++;
     return oracle->last_ts;
 }
@@ -23,7 +27,7 @@ int64_t ts_oracle_issue(struct cc *cc, struct ts_oracle *oracle) {
 static const struct ts_batch *next_batch(struct cc *cc, struct ts_oracle *oracle, uint32_t gateway, int64_t now_ns) {
     struct ts_batch *batch = &oracle->batches[gateway];
     if (batch->leaves_ns < now_ns) {
-        batch->leaves_ns = batch->returns_ns > now_ns ? batch->returns_ns : now_ns;
+        batch->leaves_ns = MAX(batch->returns_ns, now_ns);
         batch->arrives_ns = batch->leaves_ns + net_delay(cc->net, gateway, cc->oracle_site);
         batch->returns_ns = batch->arrives_ns + net_delay(cc->net, cc->oracle_site, gateway);
     }
@@ -36,7 +40,9 @@ static bool take_from_tick(struct ts_oracle *oracle, int64_t now_ns) {
         oracle->tick_end_ns = now_ns - now_ns % oracle->tick_ns + oracle->tick_ns;
         oracle->left = oracle->per_tick;
     }
-    return oracle->left-- > 0;
+
+    oracle->left--;
+    return oracle->left >= 0;
 }
 
 int64_t ts_oracle_fetch(struct cc *cc, struct ts_oracle *oracle, uint32_t gateway, struct ts_request *request,
@@ -45,6 +51,7 @@ int64_t ts_oracle_fetch(struct cc *cc, struct ts_oracle *oracle, uint32_t gatewa
         *ts = ts_oracle_issue(cc, oracle);
         return 0;
     }
+
     int64_t now_ns = cc->harness->now(cc->harness->world);
     if (request->stage == TS_IDLE) {
         const struct ts_batch *batch = next_batch(cc, oracle, gateway, now_ns);
@@ -54,6 +61,7 @@ int64_t ts_oracle_fetch(struct cc *cc, struct ts_oracle *oracle, uint32_t gatewa
             return batch->arrives_ns - now_ns;
         }
     }
+
     if (request->stage == TS_SENT) {
         if (!take_from_tick(oracle, now_ns)) {
             return oracle->tick_end_ns - now_ns;
@@ -65,6 +73,7 @@ int64_t ts_oracle_fetch(struct cc *cc, struct ts_oracle *oracle, uint32_t gatewa
             return request->way_back_ns;
         }
     }
+
     request->stage = TS_IDLE;
     return 0;
 }
