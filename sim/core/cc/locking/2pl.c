@@ -33,12 +33,21 @@ static const struct option options[] = {
     DEADLOCK_OPTIONS(struct two_phase_options, deadlock, "youngest"),
     DEADLOCK_OPTION_ROLLBACK(struct two_phase_options, deadlock),
     LOCKING_OPTION_PHANTOMS(struct two_phase_options, phantoms),
-    {"upgrade", OPTION_CHOICE, offsetof(struct two_phase_options, upgrade), "first", 0, 0, upgrade_choices,
-     OPTION_ADDED, "where a lock upgrade queues. first: before new requests. fifo: behind all waiting requests"},
-    {"read_only", OPTION_CHOICE, offsetof(struct two_phase_options, read_only), "locks", 0, 0, read_only_choices,
-     OPTION_ADDED,
-     "how a transaction that is declared read-only reads. locks: like any other transaction. snapshot: without locks, "
-     "from a snapshot taken at its begin"},
+    {.name = "upgrade",
+     .type = OPTION_CHOICE,
+     .offset = offsetof(struct two_phase_options, upgrade),
+     .fallback = "first",
+     .choices = upgrade_choices,
+     .flags = OPTION_ADDED,
+     .help = "where a lock upgrade queues. first: before new requests. fifo: behind all waiting requests"},
+    {.name = "read_only",
+     .type = OPTION_CHOICE,
+     .offset = offsetof(struct two_phase_options, read_only),
+     .fallback = "locks",
+     .choices = read_only_choices,
+     .flags = OPTION_ADDED,
+     .help = "how a transaction that is declared read-only reads. locks: like any other transaction. snapshot: "
+             "without locks, from a snapshot taken at its begin"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct two_phase_options);
 
@@ -71,7 +80,10 @@ static enum cc_status mixed_begin(struct cc *cc, struct txn *txn) {
 
 static enum cc_status mixed_range(struct cc *cc, struct txn *txn, const struct range *range, enum intent intent,
                                   enum patience patience) {
-    return txn->declared.read_only ? CC_OK : locking_range(cc, txn, range, intent, patience);
+    if (txn->declared.read_only) {
+        return CC_OK;
+    }
+    return locking_range(cc, txn, range, intent, patience);
 }
 
 static enum cc_status mixed_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
@@ -89,7 +101,7 @@ static enum cc_status mixed_claim(struct cc *cc, struct txn *txn, struct row *ro
     if (!txn->declared.read_only) {
         return locking_claim(cc, txn, row, change, patience, base);
     }
-    CHECK(change < PUT_UPDATE);
+    CHECK(!txn_change_writes(change));
     *base = snapshot_version(cc, txn, row);
     return CC_OK;
 }

@@ -42,7 +42,8 @@ static struct cascade *cascade_of(const struct cc *cc) { return &((struct two_ph
 
 static void start(struct cc *cc) {
     const struct two_phase_basic_options *chosen = cc->options;
-    lockpoint_start(cc, false);
+    const bool keeps_writes = false;
+    lockpoint_start(cc, keeps_writes);
     cascade_start(cascade_of(cc), chosen->recoverable, offsetof(struct two_phase_basic_txn, cascade));
 }
 
@@ -78,14 +79,18 @@ static void share_with_scans(struct cc *cc, const struct txn *txn, struct lock *
 
 static enum cc_status basic_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                  enum patience patience, struct version **seen) {
-    if (intent >= SEE_UPDATE && is_scanning(txn) && !locking_is_queued(txn) && is_deleted_and_released(cc, txn, row)) {
+    bool scans_for_update = intent >= SEE_UPDATE && is_scanning(txn);
+    if (scans_for_update && !locking_is_queued(txn) && is_deleted_and_released(cc, txn, row)) {
         share_with_scans(cc, txn, row->lock);
         intent = SEE_SHARE;
     }
 
     enum cc_status status = lockpoint_read(cc, txn, row, intent, patience, seen);
     row->claimed = CLAIMED_NOT; /* basic_claim must run: it records the dependency on the writer */
-    return status == CC_OK ? cascade_meet(cc, cascade_of(cc), txn, row, *seen, CASCADE_READ, patience) : status;
+    if (status != CC_OK) {
+        return status;
+    }
+    return cascade_meet(cc, cascade_of(cc), txn, row, *seen, CASCADE_READ, patience);
 }
 
 /* Records the dependency on the writer of the replaced version as soon as the row is locked. It cannot come later:
@@ -93,11 +98,17 @@ static enum cc_status basic_read(struct cc *cc, struct txn *txn, struct row *row
 static enum cc_status basic_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                   enum patience patience, struct version **base) {
     enum cc_status status = lockpoint_take(cc, txn, row, change, patience);
-    if (status == CC_OK) {
-        *base = store_newest(cc->store, row->table, row->key, row->record);
-        status = cascade_meet(cc, cascade_of(cc), txn, row, *base, CASCADE_OVERWRITE, patience);
+    if (status != CC_OK) {
+        return status;
     }
-    return status == CC_OK ? lockpoint_claim(cc, txn, row, change, patience, base) : status;
+
+    *base = store_newest(cc->store, row->table, row->key, row->record);
+    status = cascade_meet(cc, cascade_of(cc), txn, row, *base, CASCADE_OVERWRITE, patience);
+    if (status != CC_OK) {
+        return status;
+    }
+
+    return lockpoint_claim(cc, txn, row, change, patience, base);
 }
 
 static void basic_statement_end(struct cc *cc, struct txn *txn, bool failed) {
@@ -128,7 +139,7 @@ static void basic_abort(struct cc *cc, struct txn *txn) {
 }
 
 static void basic_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
-    if (waiting->locks.queued != NULL || waiting->predicates.queued != NULL) {
+    if (locking_is_queued(waiting)) {
         locking_blockers(cc, waiting, out, most);
     } else {
         cascade_blockers(cascade_of(cc), waiting, out, most);

@@ -15,7 +15,10 @@
 static const struct option options[] = {LOCKPOINT_OPTIONS};
 static const struct option_table table = OPTION_TABLE(options, struct lockpoint_options);
 
-static void start(struct cc *cc) { lockpoint_start(cc, true); }
+static void start(struct cc *cc) {
+    const bool keeps_writes = true;
+    lockpoint_start(cc, keeps_writes);
+}
 
 const struct cc_ops cc_2pl_strict = {
     .name = "2pl-strict",

@@ -28,9 +28,15 @@ struct calvin_txn {
 };
 
 static const struct option options[] = {
-    {"epoch", OPTION_DURATION, offsetof(struct calvin_options, epoch_ns), "10ms", 0, 3600, NULL, OPTION_ADDED,
-     "time for which the sequencer collects transactions before they request their locks. 0: they request them on "
-     "arrival"},
+    {.name = "epoch",
+     .type = OPTION_DURATION,
+     .offset = offsetof(struct calvin_options, epoch_ns),
+     .fallback = "10ms",
+     .min = 0,
+     .max = 3600,
+     .flags = OPTION_ADDED,
+     .help = "time for which the sequencer collects transactions before they request their locks. 0: they request "
+             "them on arrival"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct calvin_options);
 
@@ -45,9 +51,11 @@ static enum cc_status calvin_begin(struct cc *cc, struct txn *txn) {
         request_footprint(cc, txn);
         return request_status(txn);
     }
-    int64_t now_ns = cc->harness->now(cc->harness->world), left_ns = epoch_ns - now_ns % epoch_ns;
+
+    int64_t now_ns = cc->harness->now(cc->harness->world);
+    int64_t left_ns = epoch_ns - now_ns % epoch_ns;
     tail_of(txn)->epoch_end_ns = now_ns + left_ns;
-    txn_timer(cc, txn, left_ns, 0);
+    txn_timer(cc, txn, left_ns, /* tag */ 0);
     return CC_WAIT;
 }
 

@@ -28,9 +28,15 @@ struct hstore_state {
 };
 
 static const struct option options[] = {
-    {"partitions", OPTION_COUNT, offsetof(struct hstore_options, partitions), "16", 1, 10000, NULL, OPTION_ADDED,
-     "number of partitions, usually one for each CPU. A row's partition is its id modulo this number. In tpcc, the "
-     "warehouse decides instead"},
+    {.name = "partitions",
+     .type = OPTION_COUNT,
+     .offset = offsetof(struct hstore_options, partitions),
+     .fallback = "16",
+     .min = 1,
+     .max = 10000,
+     .flags = OPTION_ADDED,
+     .help = "number of partitions, usually one for each CPU. A row's partition is its id modulo this number. In "
+             "tpcc, the warehouse decides instead"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct hstore_options);
 
@@ -50,8 +56,12 @@ static void hstore_stop(struct cc *cc) {
 static inline void take_keys(struct cc *cc, struct txn *txn, int64_t first, int64_t last) {
     const struct hstore_state *state = cc->state;
     for (int64_t i = 0; i < state->partitions && first + i <= last; i++) {
-        int64_t rest = (first + i) % state->partitions;
-        request_exclusive(cc, txn, &state->queues[rest < 0 ? rest + state->partitions : rest]);
+        int64_t partition = (first + i) % state->partitions;
+        if (partition < 0) {
+            partition += state->partitions;
+        }
+
+        request_exclusive(cc, txn, &state->queues[partition]);
         if (first + i == last) {
             return; /* the next key could overflow */
         }
@@ -64,6 +74,7 @@ static void take_footprint(struct cc *cc, struct txn *txn) {
         take_keys(cc, txn, 0, INT64_MAX);
         return;
     }
+
     for (size_t i = 0; i < footprint->count; i++) {
         const struct footprint_item *item = &footprint->items[i];
         take_keys(cc, txn, item->key, item->scan ? item->last : item->key);
@@ -71,17 +82,20 @@ static void take_footprint(struct cc *cc, struct txn *txn) {
 }
 
 static enum cc_status hstore_begin(struct cc *cc, struct txn *txn) {
-    if (request_join(cc, txn)) {
-        int64_t keys[PARTITION_KEYS_MAX];
-        size_t count = cc->harness->partition_keys(cc->harness->world, txn, keys);
-        for (size_t i = 0; i < count; i++) {
-            take_keys(cc, txn, keys[i], keys[i]);
-        }
-        if (count == 0) {
-            take_footprint(cc, txn);
-        }
-        request_finish(cc, txn);
+    if (!request_join(cc, txn)) {
+        return request_status(txn);
     }
+
+    int64_t keys[PARTITION_KEYS_MAX];
+    size_t count = cc->harness->partition_keys(cc->harness->world, txn, keys);
+    for (size_t i = 0; i < count; i++) {
+        take_keys(cc, txn, keys[i], keys[i]);
+    }
+    if (count == 0) {
+        take_footprint(cc, txn);
+    }
+
+    request_finish(cc, txn);
     return request_status(txn);
 }
 

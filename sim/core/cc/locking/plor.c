@@ -37,7 +37,11 @@ static struct txn *committer_of(const struct record *record) {
 
 static bool is_marked(const struct record *record) { return committer_of(record) != NULL; }
 
-static void start(struct cc *cc) { age_locks_start(locks_of(cc), false); }
+static void start(struct cc *cc) {
+    const bool retires = false;
+    age_locks_start(locks_of(cc), retires);
+}
+
 static void stop(struct cc *cc) { age_locks_stop(locks_of(cc)); }
 
 /* ---- Reads and writes ---- */
@@ -55,13 +59,15 @@ static enum cc_status register_reader(struct cc *cc, struct txn *txn, struct row
     if (committer != NULL && patience != BLOCK) {
         return age_lock_decline(cc, txn, row, committer, patience);
     }
+
     if (committer == NULL || txn->age < committer->age) {
         txn->work.locks++;
-        age_lock_grant(locks_of(cc), txn, row, lock_of(row), false);
+        age_lock_grant(locks_of(cc), txn, row, lock_of(row), /* owns */ false);
     }
     if (committer == NULL) {
         return CC_OK;
     }
+
     age_lock_wound(cc, txn, row, committer);
     return writelock_wait_for(txn, committer);
 }
@@ -71,9 +77,10 @@ static enum cc_status become_owner(struct cc *cc, struct txn *txn, struct row *r
     const struct age_entry *owner = age_lock_owner(lock_of(row));
     txn->work.locks++;
     if (owner == NULL) {
-        age_lock_grant(locks_of(cc), txn, row, lock_of(row), true);
+        age_lock_grant(locks_of(cc), txn, row, lock_of(row), /* owns */ true);
         return CC_OK;
     }
+
     if (patience != BLOCK) {
         return age_lock_decline(cc, txn, row, owner->txn, patience);
     }
@@ -83,12 +90,20 @@ static enum cc_status become_owner(struct cc *cc, struct txn *txn, struct row *r
 
 static __attribute__((noinline)) enum cc_status use_row(struct cc *cc, struct txn *txn, struct row *row, bool owns,
                                                         enum patience patience, struct version **found) {
-    bool is_granted = row->entry != NULL && (row->entry->owns || !owns);
-    enum cc_status status = is_granted ? CC_OK : (owns ? become_owner : register_reader)(cc, txn, row, patience);
-    if (status == CC_OK) {
-        *found = validation_read(cc, row);
+    if (!age_lock_is_granted(row, owns)) {
+        enum cc_status status;
+        if (owns) {
+            status = become_owner(cc, txn, row, patience);
+        } else {
+            status = register_reader(cc, txn, row, patience);
+        }
+        if (status != CC_OK) {
+            return status;
+        }
     }
-    return status;
+
+    *found = validation_read(cc, row);
+    return CC_OK;
 }
 
 static enum cc_status plor_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
@@ -96,12 +111,13 @@ static enum cc_status plor_read(struct cc *cc, struct txn *txn, struct row *row,
     bool owns = intent >= SEE_UPDATE;
     struct version *newest = row->record->newest;
     row->claimed = intent != SEE ? CLAIMED : CLAIMED_NOT;
-    if (newest == NULL || !age_lock_grant_free(locks_of(cc), txn, row, lock_of(row), owns)) {
-        return use_row(cc, txn, row, owns, patience, seen);
+
+    if (newest != NULL && age_lock_grant_free(locks_of(cc), txn, row, lock_of(row), owns)) {
+        row->mark = newest->stamp;
+        *seen = newest;
+        return CC_OK;
     }
-    row->mark = newest->stamp;
-    *seen = newest;
-    return CC_OK;
+    return use_row(cc, txn, row, owns, patience, seen);
 }
 
 static enum cc_status plor_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
@@ -119,15 +135,26 @@ static void plor_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
 static const struct row *mark_writes(struct txn *txn) {
     const struct row *first = NULL;
     for (size_t i = 0; i < txn->writes.count; i++) {
-        const struct row *row = &txn->rows.items[txn->writes.items[i].row];
+        const struct row *row = txn_written_row(txn, i);
         row->entry->marked = true;
-        if (row->entry->previous != NULL && (first == NULL || row_comes_before(row, first))) {
+        bool has_reader = row->entry->previous != NULL;
+        if (!has_reader) {
+            continue;
+        }
+        if (first == NULL || row_comes_before(row, first)) {
             first = row;
         }
     }
-    for (size_t i = 0; first != NULL && i < txn->writes.count; i++) {
-        const struct row *row = &txn->rows.items[txn->writes.items[i].row];
-        row->entry->marked = !row_comes_before(first, row);
+    if (first == NULL) {
+        return NULL;
+    }
+
+    /* The rows after that one have not been reached yet. */
+    for (size_t i = 0; i < txn->writes.count; i++) {
+        const struct row *row = txn_written_row(txn, i);
+        if (row_comes_before(first, row)) {
+            row->entry->marked = false;
+        }
     }
     return first;
 }
@@ -144,7 +171,11 @@ static enum cc_status plor_prepare(struct cc *cc, struct txn *txn) {
         age_lock_wound_up_to(cc, txn, row, row->entry->previous);
         return writelock_wait_for(txn, row->entry->previous->txn);
     }
-    return validation_scans_pass(cc, txn, true, has_sealed_writer) ? CC_OK : txn_refuse(txn, REASON_VALIDATION);
+
+    if (!validation_scans_pass(cc, txn, /* by_version */ true, has_sealed_writer)) {
+        return txn_refuse(txn, REASON_VALIDATION);
+    }
+    return CC_OK;
 }
 
 static void release_rows(struct cc *cc, struct txn *txn) {
@@ -153,7 +184,7 @@ static void release_rows(struct cc *cc, struct txn *txn) {
 }
 
 static void plor_commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, true);
+    txn_publish(txn, cc->store, /* private_writes */ true);
     release_rows(cc, txn);
 }
 

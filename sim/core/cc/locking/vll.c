@@ -25,13 +25,22 @@ struct vll_options {
 };
 
 static const struct option options[] = {
-    {"selective_contention_analysis", OPTION_BOOL, offsetof(struct vll_options, analysis), "yes", 0, 0, NULL,
-     OPTION_ADDED,
-     "whether a blocked transaction starts as soon as it conflicts with no earlier one. no: it starts when all earlier "
-     "transactions have ended"},
-    {"blocked_limit", OPTION_COUNT, offsetof(struct vll_options, blocked_limit), "unlimited", 1, 1e9, NULL,
-     OPTION_ADDED | OPTION_MAY_BE_UNLIMITED,
-     "limit on blocked transactions. While it is reached, new transactions wait before they request their locks"},
+    {.name = "selective_contention_analysis",
+     .type = OPTION_BOOL,
+     .offset = offsetof(struct vll_options, analysis),
+     .fallback = "yes",
+     .flags = OPTION_ADDED,
+     .help = "whether a blocked transaction starts as soon as it conflicts with no earlier one. no: it starts when "
+             "all earlier transactions have ended"},
+    {.name = "blocked_limit",
+     .type = OPTION_COUNT,
+     .offset = offsetof(struct vll_options, blocked_limit),
+     .fallback = "unlimited",
+     .min = 1,
+     .max = 1e9,
+     .flags = OPTION_ADDED | OPTION_MAY_BE_UNLIMITED,
+     .help = "limit on blocked transactions. While it is reached, new transactions wait before they request their "
+             "locks"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct vll_options);
 
@@ -70,7 +79,7 @@ static enum cc_status vll_prepare(struct cc *cc, struct txn *txn) {
     return CC_OK;
 }
 
-static void vll_commit(struct cc *cc, struct txn *txn) { txn_publish(txn, cc->store, false); }
+static void vll_commit(struct cc *cc, struct txn *txn) { txn_publish(txn, cc->store, /* private_writes */ false); }
 
 static void vll_release(struct cc *cc, struct txn *txn) {
     request_leave(cc, txn);
@@ -89,13 +98,20 @@ static void vll_abort(struct cc *cc, struct txn *txn) {
 /* Under rules 2 and 4, a transaction also waits for earlier ones with which it has no conflict. */
 static void vll_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     const struct requester *member = requester_of(waiting);
-    if (member->stage == REQUEST_STARTED || (member->stage == REQUEST_BLOCKED && options_of(cc)->analysis)) {
+    bool waits_only_for_conflicts = member->stage == REQUEST_BLOCKED && options_of(cc)->analysis;
+    if (member->stage == REQUEST_STARTED || waits_only_for_conflicts) {
         request_blockers(cc, waiting, out, most);
         return;
     }
-    const struct requester *other = ((const struct request_table *)cc->state)->all.first;
-    for (; other != member && other->stage != REQUEST_JOINED && most > 0; other = other->later[REQUEST_ALL], most--) {
+
+    const struct request_table *queue = cc->state;
+    const struct requester *other = queue->all.first;
+    for (size_t count = 0; count < most; count++) {
+        if (other == member || other->stage == REQUEST_JOINED) {
+            return;
+        }
         vector_push(out, other->txn);
+        other = other->later[REQUEST_ALL];
     }
 }
 

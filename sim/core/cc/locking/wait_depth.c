@@ -68,46 +68,63 @@ static bool waits_for_predicate_of(struct cc *cc, const struct txn *waiter, cons
     struct txn_list *list = &cc->search;
     size_t begin = list->count;
     locking_holders(waiter, list);
+
     bool waits = false;
     for (size_t i = begin; i < list->count; i++) {
-        waits |= list->items[i] == txn;
+        if (list->items[i] == txn) {
+            waits = true;
+        }
     }
+
     list->count = begin;
     return waits;
 }
 
 /* Whether `matches` is true for any transaction that waits for a lock of `txn`. */
 static bool any_waiter_here(struct cc *cc, const struct txn *txn, lock_visit *matches) {
-    bool found = lock_visit_waiters(cc, txn, matches);
-    struct txn *waiter = predicate_lock_may_block(txn) ? cc->waiting_first : NULL;
-    for (; waiter != NULL && !found; waiter = waiter->wait_next) {
-        found = waiter->predicates.queued != NULL && waiter != txn && matches(cc, txn, waiter) &&
-                waits_for_predicate_of(cc, waiter, txn);
+    if (lock_visit_waiters(cc, txn, matches)) {
+        return true;
     }
-    return found;
+    if (!predicate_lock_may_block(txn)) {
+        return false;
+    }
+
+    for (struct txn *waiter = cc->waiting_first; waiter != NULL; waiter = waiter->wait_next) {
+        if (waiter->predicates.queued == NULL || waiter == txn) {
+            continue;
+        }
+        if (matches(cc, txn, waiter) && waits_for_predicate_of(cc, waiter, txn)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool any_waiter(struct cc *cc, const struct txn *txn, lock_visit *matches) {
-    const struct txn *branch = family_first(txn);
-    while (branch != NULL && !any_waiter_here(cc, branch, matches)) {
-        branch = branch->sibling;
+    for (const struct txn *branch = family_first(txn); branch != NULL; branch = branch->sibling) {
+        if (any_waiter_here(cc, branch, matches)) {
+            return true;
+        }
     }
-    return branch != NULL;
+    return false;
 }
 
 /* Cuts the chain when other transactions wait for the requester: aborts the requester or all its blockers. The
  * search ends at the first longer transaction, so it is cheap even with long queues. */
 static enum cc_status decide_between_waiters_and_blockers(struct cc *cc, struct txn *txn) {
-    if (ignores_length(cc) || any_waiter(cc, txn, is_longer) || locking_visit(cc, txn, is_longer, false)) {
+    if (ignores_length(cc) || any_waiter(cc, txn, is_longer) ||
+        locking_visit(cc, txn, is_longer, /* holders_only */ false)) {
         return txn_refuse(txn, REASON_DEPTH);
     }
-    locking_visit(cc, txn, doom_live, false);
+    locking_visit(cc, txn, doom_live, /* holders_only */ false);
     return CC_WAIT;
 }
 
 /* Cuts the chain when `holder` waits itself: aborts the holder or the requester. */
 static enum cc_status decide_about_holder(struct cc *cc, struct txn *txn, struct txn *holder) {
-    if (!ignores_length(cc) && !is_longer(cc, holder, txn) && !locking_visit(cc, holder, is_longer, true)) {
+    bool holder_aborts = ignores_length(cc) || is_longer(cc, holder, txn) ||
+                         locking_visit(cc, holder, is_longer, /* holders_only */ true);
+    if (!holder_aborts) {
         return txn_refuse(txn, REASON_DEPTH);
     }
     txn_doom(cc, holder, REASON_DEPTH);
@@ -129,29 +146,36 @@ static void find_waiting_holders(struct cc *cc, const struct txn *txn) {
     }
 }
 
-static uint32_t count_requests(const struct txn *txn) { return locking_is_queued(txn); }
+static uint32_t count_requests(const struct txn *txn) { return locking_is_queued(txn) ? 1 : 0; }
 
 static enum cc_status conflict(struct cc *cc, struct txn *txn) {
-    if (txn->family != NULL && (txn->family->doomed || family_sum(txn, count_requests) > 1)) {
-        return txn_refuse(txn, REASON_DEPTH);
+    if (txn->family != NULL) {
+        bool waits_at_two_sites = family_sum(txn, count_requests) > 1;
+        if (txn->family->doomed || waits_at_two_sites) {
+            return txn_refuse(txn, REASON_DEPTH);
+        }
     }
+
     if (txn->state != TXN_WAITING) {
         lock_sleep(cc, txn);
     }
     if (any_waiter(cc, txn, is_live)) {
         return decide_between_waiters_and_blockers(cc, txn);
     }
+
     find_waiting_holders(cc, txn);
     struct txn_list *list = &cc->search;
     size_t holders = list->count;
-    enum cc_status status = CC_WAIT;
-    for (size_t i = 0; i < holders && status == CC_WAIT; i++) {
+    for (size_t i = 0; i < holders; i++) {
         struct txn *holder = list->items[i];
-        if (locking_is_queued(holder) && !family_is_doomed(holder)) {
-            status = decide_about_holder(cc, txn, holder);
+        if (!locking_is_queued(holder) || family_is_doomed(holder)) {
+            continue;
+        }
+        if (decide_about_holder(cc, txn, holder) == CC_ABORT) {
+            return CC_ABORT;
         }
     }
-    return status;
+    return CC_WAIT;
 }
 
 static void start(struct cc *cc) {
