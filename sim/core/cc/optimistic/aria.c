@@ -26,6 +26,8 @@
  * phase, which would run the refused members again under ordered locks. */
 #include "sim/core/cc/optimistic/aria.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/core/cc/cc.h"
 #include "sim/core/kit/txn/cause.h"
@@ -97,16 +99,23 @@ uint64_t aria_commit_time(const struct txn *txn) { return tail_of(txn)->commit_t
 
 /* ---- Forming a batch ---- */
 
+/* Merges two skew heaps. The older root wins. Its left child moves to the right, and its former right child is merged
+ * with the other heap to become the new left child. */
 static struct txn *merge_queues(struct txn *one, struct txn *other) {
-    struct txn *root = NULL, **place = &root;
+    struct txn *root = NULL;
+    struct txn **place = &root;
+
     while (one != NULL && other != NULL) {
         struct txn *older = one->age < other->age ? one : other;
-        other = older == one ? other : one;
-        one = tail_of(older)->right;
-        tail_of(older)->right = tail_of(older)->left;
+        struct txn *younger = older == one ? other : one;
         *place = older;
+
+        one = tail_of(older)->right;
+        other = younger;
+        tail_of(older)->right = tail_of(older)->left;
         place = &tail_of(older)->left;
     }
+
     *place = one != NULL ? one : other;
     return root;
 }
@@ -122,7 +131,10 @@ static void set_timer(struct cc *cc, struct txn *txn) {
     const struct aria_state *state = cc->state;
     int64_t left_ns = state->due_ns - cc->harness->now(cc->harness->world);
     tail_of(txn)->timer_batch = state->batches + 1;
-    txn_timer(cc, txn, state->queued < options_of(cc)->batch_size && left_ns > 0 ? left_ns : 0, 0);
+
+    bool is_full = state->queued >= options_of(cc)->batch_size;
+    int64_t delay_ns = is_full ? 0 : MAX(left_ns, 0);
+    txn_timer(cc, txn, delay_ns, /* tag */ 0);
 }
 
 static enum cc_status aria_begin(struct cc *cc, struct txn *txn) {
@@ -135,7 +147,9 @@ static enum cc_status aria_begin(struct cc *cc, struct txn *txn) {
         state->queue = merge_queues(state->queue, txn);
         state->queued++;
     }
-    if (state->members.count == 0) {
+
+    bool is_between_batches = state->members.count == 0;
+    if (is_between_batches) {
         if (state->timekeeper == NULL) {
             start_gathering(cc);
         }
@@ -151,12 +165,14 @@ static void aria_timer(struct cc *cc, struct txn *txn, int tag) {
     if (tail_of(txn)->timer_batch <= state->batches) {
         return;
     }
+
     state->batches++;
     state->timekeeper = NULL;
     while (state->queue != NULL && (int64_t)state->members.count < options_of(cc)->batch_size) {
         struct txn *member = state->queue;
         state->queue = merge_queues(tail_of(member)->left, tail_of(member)->right);
         state->queued--;
+
         vector_push(&state->members, member);
         roster_join(&state->pending, member);
         tail_of(member)->stage = STAGE_RUNNING;
@@ -190,47 +206,88 @@ struct conflicts {
 };
 
 /* A blind write that found no row or was undone has still learned whether the row exists. */
-static bool was_read(const struct row *row) { return row->read_statement != 0 || (row->note != 0 && row->own == NULL); }
+static bool was_read(const struct row *row) {
+    bool only_tested_presence = row->note != 0 && row->own == NULL;
+    return row->read_statement != 0 || only_tested_presence;
+}
+
+/* A conflict on `row` with the member that has this number in the batch. */
+static inline struct aria_conflict row_conflict(const struct aria_state *state, uint32_t number,
+                                                const struct row *row) {
+    return (struct aria_conflict){.other = state->members.items[number - 1], .row = row};
+}
 
 /* Finds the conflicts on single rows, and reserves the rows. All existing reservations belong to earlier members. */
 static void reserve_rows(const struct aria_state *state, struct txn *txn, struct conflicts *found) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
         struct aria_reservation *first = reservation_of(row);
-        bool read = was_read(row), wrote = row->own != NULL;
-        if (first->writer != 0 && (read || wrote)) {
-            *(wrote ? &found->waw : &found->raw) =
-                (struct aria_conflict){.other = state->members.items[first->writer - 1], .row = row};
+        bool read = was_read(row);
+        bool wrote = row->own != NULL;
+
+        if (first->writer != 0 && wrote) {
+            found->waw = row_conflict(state, first->writer, row);
+        } else if (first->writer != 0 && read) {
+            found->raw = row_conflict(state, first->writer, row);
         }
         if (first->reader != 0 && wrote) {
-            found->war = (struct aria_conflict){.other = state->members.items[first->reader - 1], .row = row};
+            found->war = row_conflict(state, first->reader, row);
         }
-        first->reader = first->reader == 0 && read ? tail_of(txn)->number : first->reader;
-        first->writer = first->writer == 0 && wrote ? tail_of(txn)->number : first->writer;
+
+        if (first->reader == 0 && read) {
+            first->reader = tail_of(txn)->number;
+        }
+        if (first->writer == 0 && wrote) {
+            first->writer = tail_of(txn)->number;
+        }
     }
     txn->work.validated += txn->rows.count;
 }
 
-/* A write of `writer` into a range of `scanner`, as a conflict with `other`. */
-static struct aria_conflict range_conflict(const struct txn *scanner, const struct txn *writer,
-                                           const struct txn *other) {
-    const struct row *row = NULL;
-    for (size_t i = 0; i < scanner->scans.count && row == NULL; i++) {
+/* A row that `writer` wrote in a range of `scanner`, or NULL. */
+static const struct row *write_into_scan(const struct txn *scanner, const struct txn *writer) {
+    for (size_t i = 0; i < scanner->scans.count; i++) {
         const struct scan *scan = &scanner->scans.items[i];
-        row = overlap_write(writer, scan->table, scan->first, scan->last);
+        const struct row *row = overlap_write(writer, scan->table, scan->first, scan->last);
+        if (row != NULL) {
+            return row;
+        }
     }
-    return (struct aria_conflict){.other = row != NULL ? other : NULL, .row = row, .scope = SCOPE_RANGE};
+    return NULL;
+}
+
+static struct aria_conflict find_earlier_writer(const struct aria_state *state, const struct txn *scanner) {
+    for (size_t i = 0; i < state->writers.count; i++) {
+        const struct txn *writer = state->writers.items[i];
+        const struct row *row = write_into_scan(scanner, writer);
+        if (row != NULL) {
+            return (struct aria_conflict){.other = writer, .row = row, .scope = SCOPE_RANGE};
+        }
+    }
+    return (struct aria_conflict){.other = NULL};
+}
+
+static struct aria_conflict find_earlier_scanner(const struct aria_state *state, const struct txn *writer) {
+    for (size_t i = 0; i < state->scanners.count; i++) {
+        const struct txn *scanner = state->scanners.items[i];
+        const struct row *row = write_into_scan(scanner, writer);
+        if (row != NULL) {
+            return (struct aria_conflict){.other = scanner, .row = row, .scope = SCOPE_RANGE};
+        }
+    }
+    return (struct aria_conflict){.other = NULL};
 }
 
 /* Finds the conflicts of scans (rule 5). A write after a read (WAR) matters only together with a read after a write
  * (RAW). */
 static void reserve_ranges(struct aria_state *state, struct txn *txn, struct conflicts *found) {
-    for (size_t i = 0; txn->scans.count > 0 && i < state->writers.count && found->raw.other == NULL; i++) {
-        found->raw = range_conflict(txn, state->writers.items[i], state->writers.items[i]);
+    if (txn->scans.count > 0 && found->raw.other == NULL) {
+        found->raw = find_earlier_writer(state, txn);
     }
-    for (size_t i = 0; found->raw.other != NULL && i < state->scanners.count && found->war.other == NULL; i++) {
-        found->war = range_conflict(state->scanners.items[i], txn, state->scanners.items[i]);
+    if (found->raw.other != NULL && found->war.other == NULL) {
+        found->war = find_earlier_scanner(state, txn);
     }
+
     vector_push(&state->writers, txn);
     if (txn->scans.count > 0) {
         vector_push(&state->scanners, txn);
@@ -238,15 +295,19 @@ static void reserve_ranges(struct aria_state *state, struct txn *txn, struct con
 }
 
 static enum reason verdict_of(const struct cc *cc, const struct txn *txn, const struct conflicts *found) {
-    const struct aria_conflict *raw = &found->raw, *war = &found->war;
-    bool reorders = options_of(cc)->reordering;
     if (found->waw.other != NULL) {
         txn_explain(cc, txn, found->waw.other->id, CAUSE_BATCH_WRITE, found->waw.row);
         return REASON_WRITE_CONFLICT;
     }
-    if (raw->other == NULL || (reorders && war->other == NULL)) {
+
+    const struct aria_conflict *raw = &found->raw;
+    const struct aria_conflict *war = &found->war;
+    bool reorders = options_of(cc)->reordering;
+    bool can_precede_writer = reorders && war->other == NULL;
+    if (raw->other == NULL || can_precede_writer) {
         return REASON_NONE;
     }
+
     if (reorders) {
         CAUSE_REPORT(cc, .kind = CAUSE_EDGE, .txn = war->other->id, .other = txn->id, .row = war->row,
                      .scope = war->scope);
@@ -260,14 +321,22 @@ static void decide(struct cc *cc, struct txn *txn) {
     struct aria_state *state = cc->state;
     struct aria_txn *tail = tail_of(txn);
     tail->stage = STAGE_DECIDED;
-    tail->commit_time = state->clock;
-    if (txn->writes.count > 0) {
-        struct conflicts found = {0};
-        reserve_rows(state, txn, &found);
-        reserve_ranges(state, txn, &found);
-        tail->verdict = verdict_of(cc, txn, &found);
-        uint64_t middle = state->clock + state->members.count;
-        tail->commit_time = found.raw.other != NULL ? middle + 1 - tail->number : middle + tail->number;
+    if (txn->writes.count == 0) {
+        tail->commit_time = state->clock;
+        return;
+    }
+
+    struct conflicts found = {0};
+    reserve_rows(state, txn, &found);
+    reserve_ranges(state, txn, &found);
+    tail->verdict = verdict_of(cc, txn, &found);
+
+    /* In the serial order, the members with RAW come before the middle, in reverse order. The others follow in order. */
+    uint64_t middle = state->clock + state->members.count;
+    if (found.raw.other != NULL) {
+        tail->commit_time = middle + 1 - tail->number;
+    } else {
+        tail->commit_time = middle + tail->number;
     }
 }
 
@@ -281,14 +350,16 @@ static void decide_all(struct cc *cc) {
             txn_wake(cc, member);
         }
     }
+
     for (size_t i = 0; i < state->writers.count; i++) {
         const struct txn *writer = state->writers.items[i];
         for (size_t k = 0; k < writer->rows.count; k++) {
             *reservation_of(&writer->rows.items[k]) = (struct aria_reservation){0};
         }
     }
+
     state->writers.count = state->scanners.count = 0;
-    state->clock += 2 * state->members.count + 1;
+    state->clock += 2 * state->members.count + 1; /* past all commit times that `decide` can choose */
 }
 
 /* ---- The barrier and the end of a batch ---- */
@@ -300,6 +371,8 @@ static void finish_phase(struct cc *cc, const struct txn *txn) {
     if (state->pending.first == NULL && tail_of(txn)->stage != STAGE_DECIDED) {
         decide_all(cc);
     }
+
+    /* decide_all makes the remaining members pending again. If none is pending now, the batch is over. */
     if (state->pending.first == NULL) {
         state->members.count = 0;
         if (state->queue != NULL) {
@@ -318,7 +391,11 @@ static enum cc_status aria_prepare(struct cc *cc, struct txn *txn) {
     if (tail->stage == STAGE_BARRIER) {
         return CC_WAIT;
     }
-    return tail->verdict == REASON_NONE ? CC_OK : txn_refuse(txn, tail->verdict);
+
+    if (tail->verdict != REASON_NONE) {
+        return txn_refuse(txn, tail->verdict);
+    }
+    return CC_OK;
 }
 
 /* Aria never aborts a transaction from outside, so no transaction ends while it waits for a batch or at the barrier. */
@@ -330,7 +407,7 @@ static void aria_end(struct cc *cc, struct txn *txn) {
 }
 
 static void aria_commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, true);
+    txn_publish(txn, cc->store, /* private_writes */ true);
     aria_end(cc, txn);
 }
 
@@ -340,11 +417,17 @@ static void aria_blockers(struct cc *cc, const struct txn *waiting, struct txn_l
     if (tail->stage != STAGE_QUEUED && tail->stage != STAGE_BARRIER) {
         return;
     }
-    if (state->timekeeper != NULL && state->timekeeper != waiting && tail->timer_batch <= state->batches && most > 0) {
+
+    bool has_other_timekeeper = state->timekeeper != NULL && state->timekeeper != waiting;
+    bool has_own_timer = tail->timer_batch > state->batches;
+    if (has_other_timekeeper && !has_own_timer && most > 0) {
         vector_push(out, state->timekeeper);
     }
-    for (struct txn *member = state->pending.first; member != NULL && most > 0; member = roster_next(member), most--) {
+
+    struct txn *member = state->pending.first;
+    for (size_t count = 0; member != NULL && count < most; count++) {
         vector_push(out, member);
+        member = roster_next(member);
     }
 }
 

@@ -26,6 +26,8 @@
  * Deneva takes the lowest. Locking reads are plain reads. */
 #include "sim/core/cc/optimistic/maat.h"
 
+#include <sys/param.h>
+
 #include "sim/core/cc/cc.h"
 #include "sim/core/kit/txn/cause.h"
 #include "sim/core/kit/validate/active.h"
@@ -103,30 +105,39 @@ static enum cc_status maat_begin(struct cc *cc, struct txn *txn) {
 
 static void follow(struct txn *txn, struct stamp stamp, enum cause_kind cause, const struct row *row) {
     if (tail_of(txn)->lower.time <= stamp.time) {
-        tail_of(txn)->lower = (struct bound){stamp.time + 1, stamp.txn, row->table, row->key};
+        tail_of(txn)->lower =
+            (struct bound){.time = stamp.time + 1, .other = stamp.txn, .table = row->table, .key = row->key};
         tail_of(txn)->lower_cause = cause;
     }
 }
 
 static void precede(struct txn *txn, const struct txn *writer, const struct row *row) {
     if (tail_of(txn)->upper.time >= maat_commit_time(writer)) {
-        tail_of(txn)->upper = (struct bound){maat_commit_time(writer) - 1, writer->id, row->table, row->key};
+        tail_of(txn)->upper = (struct bound){
+            .time = maat_commit_time(writer) - 1, .other = writer->id, .table = row->table, .key = row->key};
     }
 }
 
+static enum cause_scope scope_of(const struct txn *txn, const struct bound *bound) {
+    const struct row row = {.table = bound->table, .key = bound->key};
+    return overlap_scanned(txn, &row) ? SCOPE_RANGE : SCOPE_ROW;
+}
+
 static __attribute__((noinline)) enum cc_status refuse(const struct cc *cc, struct txn *txn) {
-    const struct bound *lower = &tail_of(txn)->lower, *upper = &tail_of(txn)->upper;
+    const struct bound *lower = &tail_of(txn)->lower;
+    const struct bound *upper = &tail_of(txn)->upper;
     CAUSE_REPORT(cc, .kind = CAUSE_EDGE, .txn = txn->id, .other = upper->other, .table = upper->table,
-                 .key = upper->key,
-                 .scope = overlap_scanned(txn, &(struct row){.table = upper->table, .key = upper->key}) ? SCOPE_RANGE
-                                                                                                        : SCOPE_ROW);
+                 .key = upper->key, .scope = scope_of(txn, upper));
     CAUSE_REPORT(cc, .kind = tail_of(txn)->lower_cause, .txn = txn->id, .other = lower->other, .out = upper->other,
                  .table = lower->table, .key = lower->key);
     return txn_refuse(txn, REASON_VALIDATION);
 }
 
 static enum cc_status refuse_if_empty(const struct cc *cc, struct txn *txn) {
-    return tail_of(txn)->lower.time <= tail_of(txn)->upper.time ? CC_OK : refuse(cc, txn);
+    if (tail_of(txn)->lower.time > tail_of(txn)->upper.time) {
+        return refuse(cc, txn);
+    }
+    return CC_OK;
 }
 
 /* ---- Reading ---- */
@@ -135,7 +146,9 @@ static enum cc_status refuse_if_empty(const struct cc *cc, struct txn *txn) {
 static inline void rely_on_newest(const struct cc *cc, struct txn *txn, const struct row *row) {
     struct version *newest = row->record->newest;
     const struct txn *installer = active_head(row->record)->installer;
-    follow(txn, (struct stamp){stamps_of(newest)->written, newest->writer}, CAUSE_BOUND_WRITER, row);
+    struct stamp written = {.time = stamps_of(newest)->written, .txn = newest->writer};
+
+    follow(txn, written, CAUSE_BOUND_WRITER, row);
     if (newest->absent) {
         follow(txn, absence_of(cc, row)->deleted, CAUSE_BOUND_TABLE, row);
     }
@@ -149,8 +162,9 @@ static enum cc_status maat_read(struct cc *cc, struct txn *txn, struct row *row,
     (void)intent;
     (void)patience;
     row->claimed = CLAIMED;
-    *seen = row->own;
-    if (row->own == NULL) {
+    if (row->own != NULL) {
+        *seen = row->own;
+    } else {
         *seen = store_newest(cc->store, row->table, row->key, row->record);
         active_count_row(row);
         rely_on_newest(cc, txn, row);
@@ -164,8 +178,12 @@ static bool inserts_into_scan(const struct row *written, const struct txn *scann
 
 static void precede_validated_inserts(const struct active_state *running, struct txn *txn) {
     for (const struct txn *other = running->live.first; other != NULL; other = roster_next(other)) {
-        for (size_t i = 0; other->state == TXN_SEALED && i < other->writes.count; i++) {
-            const struct row *written = &other->rows.items[other->writes.items[i].row];
+        if (other->state != TXN_SEALED) {
+            continue;
+        }
+
+        for (size_t i = 0; i < other->writes.count; i++) {
+            const struct row *written = txn_written_row(other, i);
             if (inserts_into_scan(written, txn)) {
                 precede(txn, other, written);
             }
@@ -181,10 +199,12 @@ static enum cc_status maat_range(struct cc *cc, struct txn *txn, const struct ra
     (void)patience;
     struct active_state *running = cc->state;
     active_count_scanner(running, txn);
+
     if (tail_of(txn)->scan_statement != txn->statement && running->sealed > 0) {
         precede_validated_inserts(running, txn);
     }
     tail_of(txn)->scan_statement = txn->statement;
+
     follow(txn, absence_of(cc, range->row)->deleted, CAUSE_BOUND_TABLE, range->row);
     return refuse_if_empty(cc, txn);
 }
@@ -206,11 +226,15 @@ static enum cc_status place_writes(const struct cc *cc, struct txn *txn) {
         if (row->own == NULL && !depends_on_presence(row)) {
             continue;
         }
+
         bool absent = row->record->newest->absent;
-        if ((row->note & (absent ? SEEN_PRESENT : SEEN_ABSENT)) != 0) {
+        enum seen opposite = absent ? SEEN_PRESENT : SEEN_ABSENT;
+        bool presence_changed = (row->note & opposite) != 0;
+        if (presence_changed) {
             validation_explain(cc, txn, row);
             return txn_refuse(txn, REASON_VALIDATION);
         }
+
         rely_on_newest(cc, txn, row);
         if (row->own != NULL) {
             follow(txn, *read_stamp_of(cc, row), absent ? CAUSE_BOUND_TABLE : CAUSE_BOUND_READER, row);
@@ -219,13 +243,20 @@ static enum cc_status place_writes(const struct cc *cc, struct txn *txn) {
     return refuse_if_empty(cc, txn);
 }
 
+static inline bool has_read(struct txn *reader, const struct row *written) {
+    if (active_head(written->record)->dependents == 0) {
+        return false;
+    }
+
+    const struct row *row = txn_find_row(reader, written->table, written->key);
+    return row != NULL && row->read_statement != 0;
+}
+
 /* A row that `txn` wrote and on which `reader` relies, or NULL. */
 static const struct row *outdated_row(const struct txn *txn, struct txn *reader) {
     for (size_t i = 0; i < txn->writes.count; i++) {
-        const struct row *written = &txn->rows.items[txn->writes.items[i].row];
-        const struct row *read =
-            active_head(written->record)->dependents > 0 ? txn_find_row(reader, written->table, written->key) : NULL;
-        if ((read != NULL && read->read_statement != 0) || inserts_into_scan(written, reader)) {
+        const struct row *written = txn_written_row(txn, i);
+        if (has_read(reader, written) || inserts_into_scan(written, reader)) {
             return written;
         }
     }
@@ -235,13 +266,19 @@ static const struct row *outdated_row(const struct txn *txn, struct txn *reader)
 static void find_readers(struct maat_state *state, const struct txn *txn) {
     uint64_t contested = active_contested(txn);
     state->readers.count = 0;
-    if (txn->writes.count == 0 || (contested == 0 && state->running.scanners == 0)) {
+    bool may_have_readers = contested != 0 || state->running.scanners > 0;
+    if (txn->writes.count == 0 || !may_have_readers) {
         return;
     }
+
     for (struct txn *other = state->running.live.first; other != NULL; other = roster_next(other)) {
         const struct active_txn *active = active_tail(other);
-        bool may_rely = !active->withdrawn && ((other->row_filter & contested) != 0 || active->scans);
-        struct maat_reader reader = {.txn = other, .written = may_rely ? outdated_row(txn, other) : NULL};
+        bool may_rely = (other->row_filter & contested) != 0 || active->scans;
+        if (active->withdrawn || !may_rely) {
+            continue;
+        }
+
+        struct maat_reader reader = {.txn = other, .written = outdated_row(txn, other)};
         if (reader.written != NULL) {
             vector_push(&state->readers, reader);
         }
@@ -253,14 +290,14 @@ static void leave_room(const struct maat_state *state, struct maat_txn *tail) {
     uint64_t time = tail->lower.time;
     for (size_t i = 0; i < state->readers.count; i++) {
         uint64_t lower = tail_of(state->readers.items[i].txn)->lower.time;
-        time = lower >= time ? lower + 1 : time;
+        time = MAX(time, lower + 1);
     }
-    tail->lower.time = time < tail->upper.time ? time : tail->upper.time;
+    tail->lower.time = MIN(time, tail->upper.time);
 }
 
 static void raise_stamp(struct stamp *stamp, const struct txn *txn) {
     if (stamp->time < maat_commit_time(txn)) {
-        *stamp = (struct stamp){maat_commit_time(txn), txn->id};
+        *stamp = (struct stamp){.time = maat_commit_time(txn), .txn = txn->id};
     }
 }
 
@@ -269,10 +306,12 @@ static void stamp_reads(const struct cc *cc, const struct txn *txn) {
     struct maat_state *state = cc->state;
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        if (row->own == NULL && (row->read_statement != 0 || depends_on_presence(row))) {
+        bool is_relied_on = row->read_statement != 0 || depends_on_presence(row);
+        if (row->own == NULL && is_relied_on) {
             raise_stamp(read_stamp_of(cc, row), txn);
         }
     }
+
     for (size_t i = 0; i < txn->scans.count; i++) {
         raise_stamp(&state->absence[txn->scans.items[i].table->index].read, txn);
     }
@@ -284,19 +323,23 @@ static enum cc_status maat_prepare(struct cc *cc, struct txn *txn) {
     if (active_await_writers(txn) == CC_WAIT) {
         return CC_WAIT;
     }
+
     txn->work.validated += txn->rows.count;
     if (place_writes(cc, txn) != CC_OK) {
         return CC_ABORT;
     }
+
     active_withdraw(&state->running, txn);
     find_readers(state, txn);
     if (chosen->commit_time == COMMIT_ROOM) {
         leave_room(state, tail_of(txn));
     }
+
     for (size_t i = 0; i < state->readers.count; i++) {
         precede(state->readers.items[i].txn, txn, state->readers.items[i].written);
     }
     txn->work.validated += (uint32_t)state->readers.count;
+
     stamp_reads(cc, txn);
     active_seal(&state->running, txn);
     return CC_OK;
@@ -304,7 +347,7 @@ static enum cc_status maat_prepare(struct cc *cc, struct txn *txn) {
 
 static void maat_commit(struct cc *cc, struct txn *txn) {
     for (size_t i = 0; i < txn->writes.count; i++) {
-        const struct row *row = &txn->rows.items[txn->writes.items[i].row];
+        const struct row *row = txn_written_row(txn, i);
         stamps_of(row->own)->written = maat_commit_time(txn);
         if (row->own->absent) {
             raise_stamp(&absence_of(cc, row)->deleted, txn);

@@ -41,13 +41,22 @@ struct mocc_options {
 };
 
 static const struct option options[] = {
-    {"threshold", OPTION_COUNT, offsetof(struct mocc_options, threshold), "10", 0, 63, NULL, OPTION_ADDED,
-     "a page counts as hot after about 2^threshold failed validations on its rows. Transactions lock the rows of a "
-     "hot page before they read them. 0: all pages are hot"},
-    {"cooling", OPTION_DURATION, offsetof(struct mocc_options, cooling_ns), "0", 0, 0, NULL,
-     OPTION_ADDED | OPTION_MAY_BE_OFF,
-     "how often the counts of failed validations are reset, so that hot pages are read without locks again. 0 or "
-     "off: never. No effect with threshold = 0"},
+    {.name = "threshold",
+     .type = OPTION_COUNT,
+     .offset = offsetof(struct mocc_options, threshold),
+     .fallback = "10",
+     .min = 0,
+     .max = 63,
+     .flags = OPTION_ADDED,
+     .help = "a page counts as hot after about 2^threshold failed validations on its rows. Transactions lock the "
+             "rows of a hot page before they read them. 0: all pages are hot"},
+    {.name = "cooling",
+     .type = OPTION_DURATION,
+     .offset = offsetof(struct mocc_options, cooling_ns),
+     .fallback = "0",
+     .flags = OPTION_ADDED | OPTION_MAY_BE_OFF,
+     .help = "how often the counts of failed validations are reset, so that hot pages are read without locks again. "
+             "0 or off: never. No effect with threshold = 0"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct mocc_options);
 
@@ -82,14 +91,21 @@ static uint32_t place_of(const struct cc *cc, const struct row *row) {
 static void cool_if_due(struct cc *cc) {
     struct mocc *mocc = cc->state;
     const struct mocc_options *chosen = cc->options;
-    int64_t period = chosen->cooling_ns > 0 ? cc->harness->now(cc->harness->world) / chosen->cooling_ns : 0;
-    if (period != mocc->period) {
-        while (mocc->warm.count > 0) {
-            mocc->temperatures[mocc->warm.items[--mocc->warm.count]] = 0;
-        }
-        mocc->has_hot = false;
-        mocc->period = period;
+    if (chosen->cooling_ns <= 0) {
+        return;
     }
+
+    int64_t period = cc->harness->now(cc->harness->world) / chosen->cooling_ns;
+    if (period == mocc->period) {
+        return;
+    }
+
+    for (size_t i = 0; i < mocc->warm.count; i++) {
+        mocc->temperatures[mocc->warm.items[i]] = 0;
+    }
+    mocc->warm.count = 0;
+    mocc->has_hot = false;
+    mocc->period = period;
 }
 
 static inline bool is_hot(struct cc *cc, const struct row *row) {
@@ -104,10 +120,12 @@ static inline bool is_hot(struct cc *cc, const struct row *row) {
 
 static void heat(struct cc *cc, const struct txn *txn, const struct row *row) {
     struct mocc *mocc = cc->state;
+    const struct mocc_options *chosen = cc->options;
     cool_if_due(cc);
     if (is_hot(cc, row)) {
         return;
     }
+
     if (mocc->temperatures == NULL) {
         mocc->temperatures = mem_map(TEMPERATURES, 1);
     }
@@ -116,22 +134,32 @@ static void heat(struct cc *cc, const struct txn *txn, const struct row *row) {
     if (*temperature == 0) {
         vector_push(&mocc->warm, place);
     }
+
+    /* The temperature t rises with probability 1 / 2^t (rule 1). */
     uint64_t chance = random_mix(cc->seed ^ (random_mix(txn->id) + txn_row_number(txn, row)));
     if (chance % (UINT64_C(1) << *temperature) == 0) {
         ++*temperature;
     }
-    mocc->has_hot |= *temperature == ((const struct mocc_options *)cc->options)->threshold;
+    if (*temperature == chosen->threshold) {
+        mocc->has_hot = true;
+    }
 }
 
 /* ---- Lock lists ---- */
 
 static int compare_listed(const void *left, const void *right) {
     const struct listed *a = left, *b = right;
-    return a->table != b->table ? a->table->index - b->table->index : (a->key > b->key) - (a->key < b->key);
+    if (a->table != b->table) {
+        return a->table->index - b->table->index;
+    }
+    if (a->key == b->key) {
+        return 0;
+    }
+    return a->key < b->key ? -1 : 1;
 }
 
 static void list_add(struct lock_list *list, const struct row *row, enum lock_mode mode) {
-    vector_push(list, ((struct listed){row->table, row->key, mode}));
+    vector_push(list, ((struct listed){.table = row->table, .key = row->key, .mode = mode}));
 }
 
 static void list_sort(struct lock_list *list) {
@@ -146,7 +174,9 @@ static size_t list_rank(const struct lock_list *list, const struct row *row, boo
     size_t low = 0, high = list->count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        if (compare_listed(&list->items[middle], &wanted) < (int)inclusive) {
+        int order = compare_listed(&list->items[middle], &wanted);
+        bool counts = inclusive ? order <= 0 : order < 0;
+        if (counts) {
             low = middle + 1;
         } else {
             high = middle;
@@ -156,7 +186,7 @@ static size_t list_rank(const struct lock_list *list, const struct row *row, boo
 }
 
 static enum lock_mode list_mode(const struct lock_list *list, const struct row *row) {
-    size_t at = list_rank(list, row, false);
+    size_t at = list_rank(list, row, /* inclusive */ false);
     bool found = at < list->count && list->items[at].table == row->table && list->items[at].key == row->key;
     return found ? list->items[at].mode : MODE_NONE;
 }
@@ -170,7 +200,10 @@ static struct lock_list *list_of(const struct cc *cc, const struct txn *txn) {
 /* The sealed transaction that has locked the record in X, or NULL. */
 static struct txn *sealed_writer(const struct record *record) {
     const struct lock *first = lock_granted((const struct lock_head *)(const void *)(record + 1));
-    return first != NULL && first->mode == MODE_X && first->owner->state == TXN_SEALED ? first->owner : NULL;
+    if (first == NULL || first->mode != MODE_X) {
+        return NULL;
+    }
+    return first->owner->state == TXN_SEALED ? first->owner : NULL;
 }
 
 static bool has_sealed_writer(const struct record *record) { return sealed_writer(record) != NULL; }
@@ -202,6 +235,25 @@ static inline enum cc_status request(struct cc *cc, struct txn *txn, struct row 
     return CC_WAIT;
 }
 
+/* Acquires the listed locks between the transaction's newest lock and the row. The call may move txn->rows. */
+static inline enum cc_status lock_listed_before(struct cc *cc, struct txn *txn, const struct row *row) {
+    const struct lock_list *list = list_of(cc, txn);
+    size_t end = list_rank(list, row, /* inclusive */ false);
+    size_t begin = 0;
+    if (txn->locks.held != NULL) {
+        begin = list_rank(list, lock_row(txn->locks.held), /* inclusive */ true);
+    }
+
+    for (size_t i = begin; i < end; i++) {
+        const struct listed *listed = &list->items[i];
+        struct row *listed_row = txn_row(txn, cc->store, listed->table, listed->key);
+        if (request(cc, txn, listed_row, listed->mode, BLOCK) == CC_WAIT) {
+            return CC_WAIT;
+        }
+    }
+    return CC_OK;
+}
+
 /* Locks a row, and keeps the transaction's locks in key order (rule 3). So its newest lock always has the highest
  * key. The call may move txn->rows. */
 static enum cc_status lock_in_order(struct cc *cc, struct txn *txn, const struct row *row, enum lock_mode mode,
@@ -212,16 +264,17 @@ static enum cc_status lock_in_order(struct cc *cc, struct txn *txn, const struct
     if (lock_covers(lock_held(txn, row), mode)) {
         return CC_OK;
     }
+
+    /* Locks on this row and on later rows would break the order. */
     while (txn->locks.held != NULL && !row_comes_before(lock_row(txn->locks.held), row)) {
         lock_weaken(cc, txn->locks.held, MODE_NONE);
     }
-    const struct lock_list *list = list_of(cc, txn);
+
     uint32_t number = txn_row_number(txn, row);
-    size_t end = patience == BLOCK ? list_rank(list, row, false) : 0;
-    for (size_t i = txn->locks.held != NULL ? list_rank(list, lock_row(txn->locks.held), true) : 0; i < end; i++) {
-        const struct listed *listed = &list->items[i];
-        if (request(cc, txn, txn_row(txn, cc->store, listed->table, listed->key), listed->mode, BLOCK) == CC_WAIT) {
-            return CC_WAIT;
+    if (patience == BLOCK) {
+        enum cc_status status = lock_listed_before(cc, txn, row);
+        if (status != CC_OK) {
+            return status;
         }
     }
     return request(cc, txn, &txn->rows.items[number], mode, patience);
@@ -234,35 +287,53 @@ static enum cc_status admit(struct cc *cc, struct txn *txn, const struct row *ro
     if (listed != MODE_NONE || is_hot(cc, row)) {
         return lock_in_order(cc, txn, row, lock_join(listed, mode), patience);
     }
+
     struct txn *writer = row->own == NULL ? sealed_writer(row->record) : NULL;
     if (writer == NULL) {
         return CC_OK;
     }
-    return patience == BLOCK ? writelock_wait_for(txn, writer) : give_up(cc, txn, row, mode, patience);
+    if (patience == BLOCK) {
+        return writelock_wait_for(txn, writer);
+    }
+    return give_up(cc, txn, row, mode, patience);
 }
 
 /* Whether rule 3 would neither wait nor touch another lock. The order of the write locks then does not matter. */
 static bool needs_no_order(const struct cc *cc, const struct txn *txn) {
-    uintptr_t used = 0;
     for (uint32_t i = 0; i < txn->writes.count; i++) {
-        used |= lock_head_of(txn->rows.items[txn->writes.items[i].row].record)->word;
+        bool is_in_use = lock_head_of(txn_written_row(txn, i)->record)->word != 0;
+        if (is_in_use) {
+            return false;
+        }
     }
-    return used == 0 && txn->locks.held == NULL && list_of(cc, txn)->count == 0;
+    return txn->locks.held == NULL && list_of(cc, txn)->count == 0;
+}
+
+static void lock_free_writes(struct cc *cc, struct txn *txn) {
+    for (uint32_t i = 0; i < txn->rows.count; i++) {
+        struct row *row = &txn->rows.items[i];
+        if (row->own != NULL) {
+            enum cc_status status = request(cc, txn, row, MODE_X, BLOCK);
+            CHECK(status == CC_OK);
+        }
+    }
 }
 
 static enum cc_status lock_writes(struct cc *cc, struct txn *txn) {
+    if (needs_no_order(cc, txn)) {
+        lock_free_writes(cc, txn);
+        return CC_OK;
+    }
+
     struct lock_list *written = &((struct mocc *)cc->state)->written;
-    bool any_order = needs_no_order(cc, txn);
     written->count = 0;
     for (uint32_t i = 0; i < txn->rows.count; i++) {
         struct row *row = &txn->rows.items[i];
-        if (row->own != NULL && any_order) {
-            enum cc_status status = request(cc, txn, row, MODE_X, BLOCK);
-            CHECK(status == CC_OK);
-        } else if (row->own != NULL) {
+        if (row->own != NULL) {
             list_add(written, row, MODE_X);
         }
     }
+
     list_sort(written);
     for (size_t i = 0; i < written->count; i++) {
         const struct row *row = txn_find_row(txn, written->items[i].table, written->items[i].key);
@@ -307,6 +378,7 @@ static enum cc_status mocc_read(struct cc *cc, struct txn *txn, struct row *row,
         *seen = validation_read(cc, row);
         return CC_OK;
     }
+
     uint32_t number = txn_row_number(txn, row);
     enum cc_status status = admit(cc, txn, row, intent >= SEE_UPDATE ? MODE_X : MODE_S, patience);
     if (status == CC_OK) {
@@ -330,16 +402,28 @@ static enum cc_status mocc_prepare(struct cc *cc, struct txn *txn) {
     if (lock_writes(cc, txn) == CC_WAIT) {
         return CC_WAIT;
     }
-    return validation_passes(cc, txn, true, is_others) ? CC_OK : txn_refuse(txn, REASON_VALIDATION);
+    if (!validation_passes(cc, txn, /* by_version */ true, is_others)) {
+        return txn_refuse(txn, REASON_VALIDATION);
+    }
+    return CC_OK;
 }
 
 static void mocc_commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, true);
+    txn_publish(txn, cc->store, /* private_writes */ true);
     list_of(cc, txn)->count = 0;
     lock_release_all(cc, txn);
     writelock_wake_all(cc, txn);
     snapshot_close(cc, txn);
 }
+
+static bool failed_validation(const struct txn *txn, const struct row *row) {
+    if (row->read_statement == 0 || txn->reason != REASON_VALIDATION) {
+        return false;
+    }
+    return row->record->newest->stamp != row->mark || has_sealed_writer(row->record);
+}
+
+static bool is_hot_read(struct cc *cc, const struct row *row) { return row->read_statement != 0 && is_hot(cc, row); }
 
 /* Raises the temperature of the pages that failed validation, and lists the locks for the next attempt (rules 1 and
  * 2). */
@@ -348,14 +432,15 @@ static void learn_from_abort(struct cc *cc, const struct txn *txn) {
     list->count = 0;
     for (uint32_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        bool was_read = row->read_statement != 0;
-        bool failed = was_read && txn->reason == REASON_VALIDATION &&
-                      (row->record->newest->stamp != row->mark || has_sealed_writer(row->record));
+        bool failed = failed_validation(txn, row);
         if (failed) {
             heat(cc, txn, row);
         }
-        if (row->own != NULL || failed || (was_read && is_hot(cc, row))) {
-            list_add(list, row, row->own != NULL ? MODE_X : MODE_S);
+
+        if (row->own != NULL) {
+            list_add(list, row, MODE_X);
+        } else if (failed || is_hot_read(cc, row)) {
+            list_add(list, row, MODE_S);
         }
     }
     list_sort(list);
@@ -371,7 +456,7 @@ static void mocc_abort(struct cc *cc, struct txn *txn) {
 
 static void mocc_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     if (waiting->locks.queued != NULL) {
-        lock_blockers(waiting, out, most, false);
+        lock_blockers(waiting, out, most, /* line_only */ false);
     } else {
         writelock_blockers(cc, waiting, out, most);
     }

@@ -43,12 +43,14 @@ static struct occ_txn *tail_of(const struct txn *txn) { return txn->tail; }
 
 /* ---- The critical section ---- */
 
+/* Returns true if the transaction is inside the critical section. Otherwise it is in the queue. */
 static bool enter(struct occ_state *state, struct txn *txn) {
     struct occ_txn *tail = tail_of(txn);
     if (state->inside == NULL || state->inside == txn) {
         state->inside = txn;
         return true;
     }
+
     if (!tail->queued) {
         tail->queued = true;
         tail->previous = state->last;
@@ -67,6 +69,7 @@ static void leave_queue(struct occ_state *state, struct txn *txn) {
     if (!tail->queued) {
         return;
     }
+
     if (tail->previous != NULL) {
         tail_of(tail->previous)->next = tail->next;
     } else {
@@ -84,13 +87,15 @@ static void leave_queue(struct occ_state *state, struct txn *txn) {
 static void leave(struct cc *cc, struct txn *txn) {
     struct occ_state *state = cc->state;
     leave_queue(state, txn);
-    if (state->inside == txn) {
-        struct txn *next = state->first;
-        state->inside = next;
-        if (next != NULL) {
-            leave_queue(state, next);
-            txn_wake(cc, next);
-        }
+    if (state->inside != txn) {
+        return;
+    }
+
+    struct txn *next = state->first;
+    state->inside = next;
+    if (next != NULL) {
+        leave_queue(state, next);
+        txn_wake(cc, next);
     }
 }
 
@@ -100,13 +105,17 @@ static enum cc_status occ_prepare(struct cc *cc, struct txn *txn) {
     if (!enter(cc->state, txn)) {
         return CC_WAIT;
     }
+
     const struct occ_options *chosen = cc->options;
-    return validation_passes(cc, txn, chosen->check == CHECK_VERSION, NULL) ? CC_OK
-                                                                            : txn_refuse(txn, REASON_VALIDATION);
+    bool by_version = chosen->check == CHECK_VERSION;
+    if (!validation_passes(cc, txn, by_version, /* is_others */ NULL)) {
+        return txn_refuse(txn, REASON_VALIDATION);
+    }
+    return CC_OK;
 }
 
 static void occ_commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, true);
+    txn_publish(txn, cc->store, /* private_writes */ true);
     leave(cc, txn);
     snapshot_close(cc, txn);
 }
@@ -118,15 +127,15 @@ static void occ_abort(struct cc *cc, struct txn *txn) {
 
 static void occ_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     const struct occ_state *state = cc->state;
-    if (!tail_of(waiting)->queued) {
+    if (!tail_of(waiting)->queued || most == 0) {
         return;
     }
-    size_t limit = most > SIZE_MAX - out->count ? SIZE_MAX : out->count + most;
-    if (out->count < limit) {
-        vector_push(out, state->inside);
-    }
-    for (struct txn *ahead = state->first; ahead != waiting && out->count < limit; ahead = tail_of(ahead)->next) {
+
+    vector_push(out, state->inside);
+    struct txn *ahead = state->first;
+    for (size_t count = 1; ahead != waiting && count < most; count++) {
         vector_push(out, ahead);
+        ahead = tail_of(ahead)->next;
     }
 }
 

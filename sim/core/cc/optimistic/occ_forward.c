@@ -42,6 +42,20 @@ enum { DEPENDS_ON_PRESENCE = 1 };
 
 /* ---- Waiting for a write phase ---- */
 
+/* The first sealed transaction that has written a key of the range, or NULL. */
+static inline struct txn *find_sealed_writer(const struct active_state *state, const struct range *range) {
+    if (state->sealed == 0) {
+        return NULL;
+    }
+
+    for (struct txn *other = state->live.first; other != NULL; other = roster_next(other)) {
+        if (other->state == TXN_SEALED && overlap_write(other, range->table, range->first, range->last) != NULL) {
+            return other;
+        }
+    }
+    return NULL;
+}
+
 /* A scan cannot see a row that is about to be inserted, so it waits for every sealed writer in its range. */
 static enum cc_status forward_range(struct cc *cc, struct txn *txn, const struct range *range, enum intent intent,
                                     enum patience patience) {
@@ -49,12 +63,7 @@ static enum cc_status forward_range(struct cc *cc, struct txn *txn, const struct
     (void)patience;
     struct active_state *state = cc->state;
     active_count_scanner(state, txn);
-    struct txn *other = state->sealed > 0 ? state->live.first : NULL;
-    while (other != NULL &&
-           (other->state != TXN_SEALED || overlap_write(other, range->table, range->first, range->last) == NULL)) {
-        other = roster_next(other);
-    }
-    return active_await(txn, other, BLOCK);
+    return active_await(txn, find_sealed_writer(state, range), BLOCK);
 }
 
 static enum cc_status forward_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
@@ -73,12 +82,18 @@ static enum cc_status forward_claim(struct cc *cc, struct txn *txn, struct row *
                                     enum patience patience, struct version **base) {
     (void)change;
     enum cc_status status = active_await(txn, active_head(row->record)->installer, patience);
-    if (status == CC_OK) {
-        active_count_row(row);
-        *base = row->own != NULL ? row->own : store_newest(cc->store, row->table, row->key, row->record);
-        row->note |= row->own == NULL ? DEPENDS_ON_PRESENCE : 0;
+    if (status != CC_OK) {
+        return status;
     }
-    return status;
+
+    active_count_row(row);
+    if (row->own != NULL) {
+        *base = row->own;
+    } else {
+        *base = store_newest(cc->store, row->table, row->key, row->record);
+        row->note |= DEPENDS_ON_PRESENCE;
+    }
+    return CC_OK;
 }
 
 /* ---- Validation ---- */
@@ -89,6 +104,7 @@ static bool relies_on(struct cc *cc, struct txn *reader, const struct row *writt
     if (row != NULL && row->read_statement != 0) {
         return true;
     }
+
     if (row != NULL && (row->note & DEPENDS_ON_PRESENCE) != 0) {
         bool absent = store_newest(cc->store, row->table, row->key, row->record)->absent;
         if (absent != written->own->absent) {
@@ -98,32 +114,39 @@ static bool relies_on(struct cc *cc, struct txn *reader, const struct row *writt
     return overlap_scanned(reader, written);
 }
 
-static bool has_dependents(const struct txn *txn, size_t write) {
-    return active_head(txn->rows.items[txn->writes.items[write].row].record)->dependents > 0;
-}
-
 static void explain(struct cc *cc, const struct txn *txn, struct txn *reader, const struct row *written) {
-    bool dies = ((const struct forward_options *)cc->options)->resolve == RESOLVE_DIE;
-    CAUSE_REPORT(cc, .kind = dies ? CAUSE_ACTIVE_READER : CAUSE_COMMITTER, .txn = dies ? txn->id : reader->id,
-                 .other = dies ? reader->id : txn->id, .row = written,
-                 .scope = overlap_scanned(reader, written) ? SCOPE_RANGE : SCOPE_ROW);
+    const struct forward_options *chosen = cc->options;
+    enum cause_scope scope = overlap_scanned(reader, written) ? SCOPE_RANGE : SCOPE_ROW;
+    if (chosen->resolve == RESOLVE_DIE) {
+        CAUSE_REPORT(cc, .kind = CAUSE_ACTIVE_READER, .txn = txn->id, .other = reader->id, .row = written,
+                     .scope = scope);
+    } else {
+        CAUSE_REPORT(cc, .kind = CAUSE_COMMITTER, .txn = reader->id, .other = txn->id, .row = written, .scope = scope);
+    }
 }
 
 /* Whether `reader` relies on a row that `txn` wrote. Counts the work of comparing the rows one by one, even if the
  * filter gives the answer at once. */
 static bool conflicts_with(struct cc *cc, struct txn *txn, uint64_t contested, struct txn *reader) {
-    size_t compared = (reader->row_filter & contested) != 0 || reader->scans.count > 0 ? 0 : txn->writes.count;
-    bool relies = false;
-    CHECK(reader->scans.count == 0 || active_tail(reader)->scans);
-    for (; compared < txn->writes.count && !relies; compared++) {
-        bool may_rely = has_dependents(txn, compared) || reader->scans.count > 0;
-        relies = may_rely && relies_on(cc, reader, &txn->rows.items[txn->writes.items[compared].row]);
+    bool has_scans = reader->scans.count > 0;
+    CHECK(!has_scans || active_tail(reader)->scans);
+    if ((reader->row_filter & contested) == 0 && !has_scans) {
+        txn->work.validated += txn->writes.count;
+        return false;
     }
-    txn->work.validated += (uint32_t)compared;
-    if (relies && cause_is_wanted(cc)) {
-        explain(cc, txn, reader, &txn->rows.items[txn->writes.items[compared - 1].row]);
+
+    for (size_t i = 0; i < txn->writes.count; i++) {
+        txn->work.validated++;
+        const struct row *written = txn_written_row(txn, i);
+        bool may_rely = has_scans || active_head(written->record)->dependents > 0;
+        if (may_rely && relies_on(cc, reader, written)) {
+            if (cause_is_wanted(cc)) {
+                explain(cc, txn, reader, written);
+            }
+            return true;
+        }
     }
-    return relies;
+    return false;
 }
 
 /* Dooms the conflicting readers. With resolve = die, returns false instead: `txn` must abort. */
@@ -132,9 +155,11 @@ static bool validate(struct cc *cc, struct txn *txn) {
     struct active_state *state = cc->state;
     uint64_t contested = active_contested(txn);
     if (contested == 0 && state->scanners == 0) {
+        /* No conflict is possible, but the modelled system still compares each write with each active transaction. */
         txn->work.validated += (uint32_t)txn->writes.count * state->active;
         return true;
     }
+
     for (struct txn *reader = state->live.first; reader != NULL; reader = roster_next(reader)) {
         if (active_tail(reader)->withdrawn || !conflicts_with(cc, txn, contested, reader)) {
             continue;
@@ -153,6 +178,7 @@ static enum cc_status forward_prepare(struct cc *cc, struct txn *txn) {
     if (active_await_writers(txn) == CC_WAIT) {
         return CC_WAIT;
     }
+
     active_withdraw(state, txn);
     if (txn->writes.count > 0 && !validate(cc, txn)) {
         return txn_refuse(txn, REASON_VALIDATION);

@@ -30,7 +30,7 @@ static struct parallel_head *head_of(struct record *record) { return record_tail
 
 static void set_writer(const struct txn *txn, struct txn *writer) {
     for (size_t i = 0; i < txn->writes.count; i++) {
-        head_of(txn->rows.items[txn->writes.items[i].row].record)->writer = writer;
+        head_of(txn_written_row(txn, i)->record)->writer = writer;
     }
 }
 
@@ -39,12 +39,13 @@ static bool conflicts_with_active_set(const struct cc *cc, struct txn *txn) {
     const struct roster *state = cc->state;
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        bool counts = row->read_statement != 0 || row->note != 0 || row->own != NULL;
-        if (counts && head_of(row->record)->writer != NULL) {
+        bool is_accessed = row->read_statement != 0 || row->note != 0 || row->own != NULL;
+        if (is_accessed && head_of(row->record)->writer != NULL) {
             txn_explain(cc, txn, head_of(row->record)->writer->id, CAUSE_VALIDATED, row);
             return true;
         }
     }
+
     for (size_t i = 0; i < txn->scans.count; i++) {
         const struct scan *scan = &txn->scans.items[i];
         for (const struct txn *active = state->first; active != NULL; active = roster_next(active)) {
@@ -61,7 +62,8 @@ static bool conflicts_with_active_set(const struct cc *cc, struct txn *txn) {
 }
 
 static enum cc_status parallel_prepare(struct cc *cc, struct txn *txn) {
-    if (!validation_passes(cc, txn, false, NULL) || conflicts_with_active_set(cc, txn)) {
+    if (!validation_passes(cc, txn, /* by_version */ false, /* is_others */ NULL) ||
+        conflicts_with_active_set(cc, txn)) {
         return txn_refuse(txn, REASON_VALIDATION);
     }
     roster_join(cc->state, txn);
@@ -72,7 +74,7 @@ static enum cc_status parallel_prepare(struct cc *cc, struct txn *txn) {
 static void parallel_commit(struct cc *cc, struct txn *txn) {
     roster_leave(cc->state, txn);
     set_writer(txn, NULL);
-    txn_publish(txn, cc->store, true);
+    txn_publish(txn, cc->store, /* private_writes */ true);
     snapshot_close(cc, txn);
 }
 

@@ -19,6 +19,8 @@
  * again until a row has changed or the reservation has ended. Refusals by rules 2 and 4 count as write_conflict.
  * The paper also reports more throughput than Silo. Here that needs extreme skew and scarce CPUs, where an early refusal
  * saves useful time. With a CPU for each client, aborted work delays no other transaction, and silo commits more. */
+#include <sys/param.h>
+
 #include "sim/core/cc/cc.h"
 #include "sim/core/kit/txn/cause.h"
 #include "sim/core/kit/validate/writelock.h"
@@ -34,10 +36,22 @@ struct polaris_options {
 /* The upper bounds let a transaction reach the highest priority in under 1,000 restarts. After that many restarts in
  * one instant, the simulator treats them as endless. */
 static const struct option options[] = {
-    {"threshold", OPTION_COUNT, offsetof(struct polaris_options, threshold), "8", 0, 200, NULL, OPTION_ADDED,
-     "number of aborts of a transaction that do not count toward its priority"},
-    {"step", OPTION_COUNT, offsetof(struct polaris_options, step), "3", 1, 50, NULL, OPTION_ADDED,
-     "number of aborts beyond the threshold that raise a transaction's priority by 1"},
+    {.name = "threshold",
+     .type = OPTION_COUNT,
+     .offset = offsetof(struct polaris_options, threshold),
+     .fallback = "8",
+     .min = 0,
+     .max = 200,
+     .flags = OPTION_ADDED,
+     .help = "number of aborts of a transaction that do not count toward its priority"},
+    {.name = "step",
+     .type = OPTION_COUNT,
+     .offset = offsetof(struct polaris_options, step),
+     .fallback = "3",
+     .min = 1,
+     .max = 50,
+     .flags = OPTION_ADDED,
+     .help = "number of aborts beyond the threshold that raise a transaction's priority by 1"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct polaris_options);
 
@@ -78,6 +92,7 @@ static void reserve(const struct txn *txn, struct row *row) {
     if (priority_of(txn) == 0 || row->spare != 0) {
         return;
     }
+
     if (priority_of(txn) > reservation->level) {
         *reservation = (struct reservation){.generation = txn->id, .level = priority_of(txn)};
     }
@@ -88,23 +103,39 @@ static void reserve(const struct txn *txn, struct row *row) {
 /* Ends the reservations at a commit or an abort (rules 5 and 6). A transaction with priority 0 has locked only rows
  * without reservations. */
 static void end_reservations(const struct txn *txn) {
-    for (uint32_t i = 0; priority_of(txn) > 0 && i < txn->rows.count; i++) {
+    if (priority_of(txn) == 0) {
+        return;
+    }
+
+    for (uint32_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        if (writelock_holder(row->record) == txn || (holds_reservation(row) && --reservation_of(row)->holders == 0)) {
-            *reservation_of(row) = (struct reservation){0};
+        struct reservation *reservation = reservation_of(row);
+        if (writelock_holder(row->record) == txn) {
+            *reservation = (struct reservation){0};
+        } else if (holds_reservation(row)) {
+            reservation->holders--;
+            if (reservation->holders == 0) {
+                *reservation = (struct reservation){0};
+            }
         }
     }
 }
 
-/* Aborts a writer of a reserved row. A row does not list the transactions that reserved it. To name one in the
- * explanation, this searches the transactions with an open snapshot. */
-static enum cc_status refuse(struct cc *cc, struct txn *txn, const struct row *row) {
-    for (struct txn *other = cc->snapshot_first; cause_is_wanted(cc) && other != NULL; other = other->snapshot.next) {
+/* A row does not list the transactions that reserved it. To name one, this searches those with an open snapshot. */
+static void explain(struct cc *cc, const struct txn *txn, const struct row *row) {
+    for (struct txn *other = cc->snapshot_first; other != NULL; other = other->snapshot.next) {
         const struct row *same = txn_find_row(other, row->table, row->key);
         if (same != NULL && holds_reservation(same)) {
             txn_explain(cc, txn, other->id, CAUSE_PRIORITY, row);
             break;
         }
+    }
+}
+
+/* Aborts a writer of a reserved row. */
+static enum cc_status refuse(struct cc *cc, struct txn *txn, const struct row *row) {
+    if (cause_is_wanted(cc)) {
+        explain(cc, txn, row);
     }
     return txn_refuse(txn, REASON_WRITE_CONFLICT);
 }
@@ -113,9 +144,10 @@ static enum cc_status refuse(struct cc *cc, struct txn *txn, const struct row *r
 
 static enum cc_status polaris_begin(struct cc *cc, struct txn *txn) {
     const struct polaris_options *chosen = cc->options;
-    int64_t counted = (int64_t)txn->attempts - 1 - chosen->threshold;
-    int64_t priority = counted > 0 ? counted / chosen->step : 0;
-    ((struct polaris_txn *)txn->tail)->priority = priority < PRIORITY_MAX ? (uint32_t)priority : PRIORITY_MAX;
+    struct polaris_txn *tail = txn->tail;
+    int64_t aborts = (int64_t)txn->attempts - 1;
+    int64_t counted_aborts = MAX(aborts - chosen->threshold, 0);
+    tail->priority = (uint32_t)MIN(counted_aborts / chosen->step, PRIORITY_MAX);
     return CC_OK;
 }
 
@@ -126,9 +158,7 @@ static enum cc_status polaris_statement(struct cc *cc, struct txn *txn, enum int
 static enum cc_status polaris_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                    enum patience patience, struct version **seen) {
     enum cc_status status = cc_silo.read(cc, txn, row, intent, patience, seen);
-    if (is_outranked(txn, row)) {
-        row->claimed = CLAIMED_NOT; /* a write must reach polaris_claim, which refuses it */
-    } else if (status == CC_OK) {
+    if (status == CC_OK && !is_outranked(txn, row)) {
         reserve(txn, row);
     }
     return status;
@@ -137,9 +167,10 @@ static enum cc_status polaris_read(struct cc *cc, struct txn *txn, struct row *r
 static enum cc_status polaris_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                     enum patience patience, struct version **base) {
     enum cc_status status = cc_silo.claim(cc, txn, row, change, patience, base);
-    if (status != CC_OK || change == LOCK_SHARE || change == LOCK_UPDATE) {
+    if (status != CC_OK || !txn_change_writes(change)) {
         return status;
     }
+
     if (is_outranked(txn, row)) {
         return refuse(cc, txn, row);
     }
@@ -149,7 +180,7 @@ static enum cc_status polaris_claim(struct cc *cc, struct txn *txn, struct row *
 
 static enum cc_status polaris_prepare(struct cc *cc, struct txn *txn) {
     for (uint32_t i = 0; i < txn->writes.count; i++) {
-        const struct row *row = &txn->rows.items[txn->writes.items[i].row];
+        const struct row *row = txn_written_row(txn, i);
         if (is_outranked(txn, row)) {
             return refuse(cc, txn, row);
         }

@@ -14,6 +14,8 @@
  * Invariants: see sim/core/kit/locking/locking.h. With token = version, a write replaces the version that was read first.
  * Paper: none. Object-relational mappers work this way. Unlike Kung and Robinson (1981), it validates only written
  * rows, at the time of the write. */
+#include <sys/param.h>
+
 #include "sim/core/cc/cc.h"
 #include "sim/core/kit/locking/duration.h"
 #include "sim/core/kit/txn/cause.h"
@@ -52,9 +54,10 @@ static uint64_t token_of(struct cc *cc, struct record *record, const struct vers
     if (version->absent) {
         return 0;
     }
+
+    int64_t resolution_ns = MAX(token->integer[0], 1);
     switch (token->choice) {
-    case TOKEN_TIMESTAMP:
-        return (uint64_t)(head_of(record)->changed_ns / (token->integer[0] > 0 ? token->integer[0] : 1));
+    case TOKEN_TIMESTAMP: return (uint64_t)(head_of(record)->changed_ns / resolution_ns);
     case TOKEN_VALUE: return (uint64_t)version->value;
     default: return version->stamp;
     }
@@ -75,25 +78,33 @@ static enum cc_status version_read(struct cc *cc, struct txn *txn, struct row *r
 
 /* Whether the row's token is unchanged since the read. `base` is committed, because the transaction holds X. */
 static bool is_as_read(struct cc *cc, const struct row *row, const struct version *base) {
-    return row->note == 0 || (row->note == noted_of(base) && row->mark == token_of(cc, row->record, base));
+    bool was_read = row->note != 0;
+    if (!was_read) {
+        return true;
+    }
+    return row->note == noted_of(base) && row->mark == token_of(cc, row->record, base);
 }
 
 static enum cc_status version_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                     enum patience patience, struct version **base) {
     uint32_t number = txn_row_number(txn, row);
     enum cc_status status = locking_claim(cc, txn, row, change, patience, base);
-    row = &txn->rows.items[number];
-    bool writes = change != LOCK_SHARE && change != LOCK_UPDATE;
-    if (status == CC_OK && writes && row->own == NULL && !is_as_read(cc, row, *base)) {
-        txn_explain(cc, txn, 0, CAUSE_CHANGED, row);
+    if (status != CC_OK) {
+        return status;
+    }
+
+    row = &txn->rows.items[number]; /* the array may have moved */
+    bool is_first_write = txn_change_writes(change) && row->own == NULL;
+    if (is_first_write && !is_as_read(cc, row, *base)) {
+        txn_explain(cc, txn, /* other */ 0, CAUSE_CHANGED, row);
         return txn_refuse(txn, REASON_VALIDATION);
     }
-    return status;
+    return CC_OK;
 }
 
 static void version_commit(struct cc *cc, struct txn *txn) {
     for (size_t i = 0; i < txn->writes.count; i++) {
-        const struct row *row = &txn->rows.items[txn->writes.items[i].row];
+        const struct row *row = txn_written_row(txn, i);
         head_of(row->record)->changed_ns = row->own->absent ? 0 : cc->harness->now(cc->harness->world);
     }
     locking_commit(cc, txn);
