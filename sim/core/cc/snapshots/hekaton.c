@@ -37,7 +37,9 @@ static enum cc_status hekaton_read(struct cc *cc, struct txn *txn, struct row *r
     (void)patience;
     *seen = snapshot_version(cc, txn, row);
     row->mark++;
-    row->claimed = intent != SEE_WRITE || *seen == row->record->newest;
+
+    bool needs_no_claim = intent != SEE_WRITE || *seen == row->record->newest;
+    row->claimed = needs_no_claim ? CLAIMED : CLAIMED_NOT;
     return CC_OK;
 }
 
@@ -51,15 +53,18 @@ static void hekaton_unmatched(struct cc *cc, struct txn *txn, struct row *row) {
 static enum cc_status hekaton_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                     enum patience patience, struct version **base) {
     (void)patience;
-    if (row->own != NULL || change == LOCK_SHARE || change == LOCK_UPDATE) {
+    if (row->own != NULL || !txn_change_writes(change)) {
         *base = snapshot_version(cc, txn, row);
         return CC_OK;
     }
-    struct version *newest = *base = store_newest(cc->store, row->table, row->key, row->record);
+
+    struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
+    *base = newest;
     if (!is_in_snapshot(txn, newest)) {
         txn_explain(cc, txn, newest->writer, newest->stamp == 0 ? CAUSE_WROTE : CAUSE_CHANGED, row);
         return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
+
     if (newest->absent) {
         row->note = SEEN_ABSENT; /* a blind write that finds no row relies on its absence */
     }
@@ -78,14 +83,17 @@ static const struct version *version_at_end(struct cc *cc, const struct record *
 }
 
 static bool row_passes(struct cc *cc, struct txn *txn, const struct row *row) {
-    if ((row->read_statement == 0 || row->mark == 0) && row->note != SEEN_ABSENT) {
+    bool relies_on_version = row->read_statement != 0 && row->mark > 0;
+    bool relies_on_absence = row->note == SEEN_ABSENT;
+    if (!relies_on_version && !relies_on_absence) {
         return true;
     }
+
     txn->work.validated++;
     if (row->own != NULL || is_in_snapshot(txn, version_at_end(cc, row->record))) {
         return true;
     }
-    txn_explain(cc, txn, 0, CAUSE_CHANGED, row);
+    txn_explain(cc, txn, /* other */ 0, CAUSE_CHANGED, row);
     return false;
 }
 
@@ -110,6 +118,7 @@ static bool scan_passes(struct cc *cc, struct txn *txn, const struct scan *scan)
         if (key == INT64_MAX || key > scan->last) {
             return true;
         }
+
         validation_count(txn, record);
         if (record->newest != NULL && changes_result(cc, txn, scan, key, record)) {
             CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = scan->table, .key = key,
@@ -120,18 +129,22 @@ static bool scan_passes(struct cc *cc, struct txn *txn, const struct scan *scan)
 }
 
 static enum cc_status hekaton_prepare(struct cc *cc, struct txn *txn) {
-    bool passes = true;
-    for (size_t i = 0; passes && i < txn->rows.count; i++) {
-        passes = row_passes(cc, txn, &txn->rows.items[i]);
+    for (size_t i = 0; i < txn->rows.count; i++) {
+        if (!row_passes(cc, txn, &txn->rows.items[i])) {
+            return txn_refuse(txn, REASON_VALIDATION);
+        }
     }
-    for (size_t i = 0; passes && i < txn->scans.count; i++) {
-        passes = scan_passes(cc, txn, &txn->scans.items[i]);
+
+    for (size_t i = 0; i < txn->scans.count; i++) {
+        if (!scan_passes(cc, txn, &txn->scans.items[i])) {
+            return txn_refuse(txn, REASON_VALIDATION);
+        }
     }
-    return passes ? CC_OK : txn_refuse(txn, REASON_VALIDATION);
+    return CC_OK;
 }
 
 static void hekaton_commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, false);
+    txn_publish(txn, cc->store, /* private_writes */ false);
     snapshot_close(cc, txn);
 }
 

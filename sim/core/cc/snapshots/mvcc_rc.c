@@ -68,6 +68,7 @@ static enum cc_status mvcc_rc_claim(struct cc *cc, struct txn *txn, struct row *
             return status;
         }
     }
+
     *base = store_newest(cc->store, row->table, row->key, row->record);
     return CC_OK;
 }
@@ -79,10 +80,12 @@ static void mvcc_rc_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     snapshot_close(cc, txn);
 }
 
-static void mvcc_rc_rollback(struct cc *cc, struct txn *txn, uint32_t mark) { lock_rollback(cc, txn, mark, false); }
+static void mvcc_rc_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
+    lock_rollback(cc, txn, mark, /* keeps_reads */ false);
+}
 
 static void mvcc_rc_commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, false);
+    txn_publish(txn, cc->store, /* private_writes */ false);
     snapshot_close(cc, txn);
 }
 
@@ -90,10 +93,12 @@ static void mvcc_rc_commit(struct cc *cc, struct txn *txn) {
 static void mvcc_rc_release(struct cc *cc, struct txn *txn) {
     if (!lock_is_waited_for(txn)) {
         lock_release_all(cc, txn);
+        return;
     }
+
     while (txn->locks.held != NULL) {
         struct lock_head *head = txn->locks.held->head;
-        bool changed = txn->rows.items[txn->locks.held->row].own != NULL;
+        bool changed = lock_row(txn->locks.held)->own != NULL;
         lock_weaken(cc, txn->locks.held, MODE_NONE);
         if (changed && lock_more(head) != NULL) {
             lock_step_aside(cc, head);

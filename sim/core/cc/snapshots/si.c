@@ -60,10 +60,12 @@ static void si_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     }
 }
 
-static void si_rollback(struct cc *cc, struct txn *txn, uint32_t mark) { lock_rollback(cc, txn, mark, false); }
+static void si_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
+    lock_rollback(cc, txn, mark, /* keeps_reads */ false);
+}
 
 static void si_commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, false);
+    txn_publish(txn, cc->store, /* private_writes */ false);
     snapshot_close(cc, txn);
 }
 

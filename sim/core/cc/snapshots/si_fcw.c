@@ -31,7 +31,8 @@ static enum cc_status fcw_read(struct cc *cc, struct txn *txn, struct row *row, 
     *seen = snapshot_version(cc, txn, row);
     /* A write skips fcw_claim if it read its own version or the newest one. In other cases fcw_claim must run: it
      * records a locking read and counts the work of finding an older version. */
-    row->claimed = intent == SEE_WRITE && (row->own != NULL || *seen == row->record->newest);
+    bool sees_latest = row->own != NULL || *seen == row->record->newest;
+    row->claimed = intent == SEE_WRITE && sees_latest ? CLAIMED : CLAIMED_NOT;
     return CC_OK;
 }
 
@@ -60,7 +61,9 @@ static void fcw_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
 static bool lost(struct cc *cc, const struct txn *txn, const struct row *row) {
     const struct fcw_record *tail = tail_of(row);
     const struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
-    return newest->stamp > txn->snapshot.stamp || tail->writers > 0 || (row->own != NULL && tail->lockers > 0);
+    bool is_changed = newest->stamp > txn->snapshot.stamp;
+    bool overwrites_locking_read = row->own != NULL && tail->lockers > 0;
+    return is_changed || tail->writers > 0 || overwrites_locking_read;
 }
 
 /* Adds `sign` (1 or -1) to the `writers` or `lockers` count of each row that the transaction wrote or locked. */
@@ -78,21 +81,25 @@ static void seal(struct txn *txn, int sign) {
 static enum cc_status fcw_prepare(struct cc *cc, struct txn *txn) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        if (row->own != NULL || row->mark != 0) {
-            txn->work.validated++;
-            if (lost(cc, txn, row)) {
-                txn_explain(cc, txn, 0, CAUSE_CHANGED, row);
-                return txn_refuse(txn, REASON_WRITE_CONFLICT);
-            }
+        bool is_written_or_locked = row->own != NULL || row->mark != 0;
+        if (!is_written_or_locked) {
+            continue;
+        }
+
+        txn->work.validated++;
+        if (lost(cc, txn, row)) {
+            txn_explain(cc, txn, /* other */ 0, CAUSE_CHANGED, row);
+            return txn_refuse(txn, REASON_WRITE_CONFLICT);
         }
     }
+
     seal(txn, 1);
     return CC_OK;
 }
 
 static void fcw_commit(struct cc *cc, struct txn *txn) {
     seal(txn, -1);
-    txn_publish(txn, cc->store, true);
+    txn_publish(txn, cc->store, /* private_writes */ true);
     snapshot_close(cc, txn);
 }
 

@@ -26,6 +26,8 @@
  * (2017).
  * Differs from the paper: reads of a failed statement do not count (cc.h, law 7). Ranges are tracked by rows and
  * marks, not by index nodes. Read-mostly transactions get no special treatment. */
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/core/cc/cc.h"
 #include "sim/core/kit/locking/rowlock.h"
@@ -91,9 +93,7 @@ static const struct folded *folded_of(const struct cc *cc, const struct table *o
 
 /* ---- Bounds ---- */
 
-static void follow(struct bounds *bounds, uint64_t stamp) {
-    bounds->high = stamp > bounds->high ? stamp : bounds->high;
-}
+static void follow(struct bounds *bounds, uint64_t stamp) { bounds->high = MAX(bounds->high, stamp); }
 
 static bool excludes(const struct bounds *bounds) { return bounds->low <= bounds->high; }
 
@@ -114,9 +114,15 @@ static void add_marks(const struct cc *cc, struct bounds *bounds, const struct r
     const struct ssn_state *state = cc->state;
     follow(bounds, folded_of(cc, row->table)->relied_on);
     follow(bounds, folded_of(cc, row->table)->deleted);
-    for (size_t i = state->marks.count; i > state->first && state->marks.items[i - 1].stamp >= bounds->low; i--) {
+
+    for (size_t i = state->marks.count; i > state->first; i--) {
         const struct ssn_mark *mark = &state->marks.items[i - 1];
-        if (!mark->deletes && mark->table == row->table && row->key >= mark->first && row->key <= mark->last) {
+        if (mark->stamp < bounds->low) {
+            return;
+        }
+
+        bool covers_row = mark->table == row->table && row->key >= mark->first && row->key <= mark->last;
+        if (covers_row && !mark->deletes) {
             follow(bounds, mark->stamp);
             return; /* all earlier marks have smaller stamps */
         }
@@ -169,6 +175,7 @@ static void examine_read(struct ssn_witness *witness, const struct txn *txn, con
                          enum cause_scope scope) {
     struct version *seen = visible(txn, row->record);
     struct cause cause = {.kind = CAUSE_EDGE, .txn = txn->id, .table = row->table, .key = row->key, .scope = scope};
+
     if (stamps_of(seen)->replaced == witness->bounds.low && witness->low.table == NULL) {
         witness->low = cause;
         witness->low.other = store_committed_above(row->record, seen)->writer;
@@ -184,11 +191,27 @@ static void examine_write(const struct cc *cc, struct ssn_witness *witness, cons
     struct version *base = visible(txn, row->record);
     struct bounds own = {0};
     add_write(cc, &own, row, base);
+
+    /* A folded stamp no longer says which row its transaction read. */
     const struct folded *folded = folded_of(cc, row->table);
-    bool is_known =
-        stamps_of(base)->reader == own.high || (own.high != folded->relied_on && own.high != folded->deleted);
+    bool is_folded = own.high == folded->relied_on || own.high == folded->deleted;
+    bool is_known = stamps_of(base)->reader == own.high || !is_folded;
     if (own.high == witness->bounds.high && is_known && witness->high.kind == CAUSE_AFTER_UNKNOWN) {
         witness->high = (struct cause){.kind = CAUSE_AFTER_READER, .txn = txn->id, .row = row};
+    }
+}
+
+static void examine_scan(struct cc *cc, struct ssn_witness *witness, const struct txn *txn, const struct scan *scan) {
+    for (int64_t key = scan->first;; key++) {
+        struct record *record = store_next(cc->store, scan->table, key, has_versions, &key);
+        if (key == INT64_MAX || key > scan->last) {
+            return;
+        }
+
+        if (has_versions(record)) {
+            struct row row = {.record = record, .table = scan->table, .key = key};
+            examine_read(witness, txn, &row, SCOPE_RANGE);
+        }
     }
 }
 
@@ -198,26 +221,23 @@ static __attribute__((cold)) void report_bounds(struct cc *cc, const struct txn 
     struct ssn_witness witness = {.bounds = bounds, .high = {.kind = CAUSE_AFTER_UNKNOWN, .txn = txn->id}};
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        bool is_current = current == &txn->rows.items[i];
+        bool is_current = row == current;
+        bool is_being_written = is_current && writes;
         if (is_read(row) || is_current) {
             examine_read(&witness, txn, row, SCOPE_ROW);
         }
-        if (row->own != NULL || (is_current && writes)) {
+        if (row->own != NULL || is_being_written) {
             examine_write(cc, &witness, txn, row);
         }
     }
-    for (size_t i = 0; i < txn->scans.count && current == NULL; i++) {
-        const struct scan *scan = &txn->scans.items[i];
-        for (struct row row = {.table = scan->table, .key = scan->first};; row.key++) {
-            row.record = store_next(cc->store, row.table, row.key, has_versions, &row.key);
-            if (row.key == INT64_MAX || row.key > scan->last) {
-                break;
-            }
-            if (has_versions(row.record)) {
-                examine_read(&witness, txn, &row, SCOPE_RANGE);
-            }
+
+    /* Only prepare takes the ranges of scans into account (rule 4). */
+    if (current == NULL) {
+        for (size_t i = 0; i < txn->scans.count; i++) {
+            examine_scan(cc, &witness, txn, &txn->scans.items[i]);
         }
     }
+
     if (witness.low.table == NULL) {
         return;
     }
@@ -261,8 +281,13 @@ static enum cc_status ssn_read(struct cc *cc, struct txn *txn, struct row *row, 
     if (row->own != NULL) {
         return CC_OK;
     }
-    add_read(cc, &tail_of(txn)->bounds, row->table, *seen);
-    return excludes(&tail_of(txn)->bounds) ? refuse(cc, txn, tail_of(txn)->bounds, row, false) : CC_OK;
+
+    struct bounds *bounds = &tail_of(txn)->bounds;
+    add_read(cc, bounds, row->table, *seen);
+    if (excludes(bounds)) {
+        return refuse(cc, txn, *bounds, row, /* writes */ false);
+    }
+    return CC_OK;
 }
 
 static enum cc_status ssn_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
@@ -271,30 +296,43 @@ static enum cc_status ssn_claim(struct cc *cc, struct txn *txn, struct row *row,
     if (status != CC_OK || row->own != NULL) {
         return status;
     }
-    row->mark = row->mark != 0 ? row->mark : txn->statement;
+
+    if (row->mark == 0) {
+        row->mark = txn->statement;
+    }
     struct bounds *bounds = &tail_of(txn)->bounds;
     add_read(cc, bounds, row->table, *base);
+
+    /* The write is tested on a copy of the bounds, because it may still be undone. */
     struct bounds with_write = *bounds;
-    bool locks = change == LOCK_SHARE || change == LOCK_UPDATE;
-    bool writes = !locks && (change == PUT_INSERT) == (*base)->absent;
+    bool writes = txn_change_takes_effect(change, *base);
     if (writes) {
         add_write(cc, &with_write, row, *base);
     }
-    return excludes(&with_write) ? refuse(cc, txn, with_write, row, writes) : CC_OK;
+    if (excludes(&with_write)) {
+        return refuse(cc, txn, with_write, row, writes);
+    }
+    return CC_OK;
 }
 
 static void ssn_statement_end(struct cc *cc, struct txn *txn, bool failed) {
-    if (failed) {
-        lock_forget_statement(cc, txn, txn->statement);
-        for (size_t i = 0; i < txn->rows.count; i++) {
-            struct row *row = &txn->rows.items[i];
-            row->mark = row->mark == txn->statement ? 0 : row->mark;
-        }
-        tail_of(txn)->bounds = bounds_of_reads(cc, txn);
+    if (!failed) {
+        return;
     }
+
+    lock_forget_statement(cc, txn, txn->statement);
+    for (size_t i = 0; i < txn->rows.count; i++) {
+        struct row *row = &txn->rows.items[i];
+        if (row->mark == txn->statement) {
+            row->mark = 0;
+        }
+    }
+    tail_of(txn)->bounds = bounds_of_reads(cc, txn);
 }
 
-static void ssn_rollback(struct cc *cc, struct txn *txn, uint32_t mark) { lock_rollback(cc, txn, mark, false); }
+static void ssn_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
+    lock_rollback(cc, txn, mark, /* keeps_reads */ false);
+}
 
 /* ---- Prepare ---- */
 
@@ -302,11 +340,13 @@ static void add_scan(struct cc *cc, struct txn *txn, struct bounds *bounds, cons
     int64_t key;
     struct record *record = store_next(cc->store, scan->table, scan->first, has_versions, &key);
     follow(bounds, folded_of(cc, scan->table)->deleted);
+
     while (record != scan->table->end && key <= scan->last) {
         validation_count(txn, record);
         if (record->newest != NULL) {
             add_read(cc, bounds, scan->table, visible(txn, record));
         }
+
         if (key == INT64_MAX) {
             break;
         }
@@ -327,9 +367,12 @@ static struct bounds bounds_of(struct cc *cc, struct txn *txn) {
     for (size_t i = 0; i < txn->scans.count; i++) {
         add_scan(cc, txn, &bounds, &txn->scans.items[i]);
     }
+
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        txn->work.validated += is_read(row) || row->own != NULL;
+        if (is_read(row) || row->own != NULL) {
+            txn->work.validated++;
+        }
         if (row->own != NULL) {
             add_write(cc, &bounds, row, replaced_by(row));
         }
@@ -350,20 +393,22 @@ static void leave_stamps(struct ssn_state *state, const struct txn *txn, uint64_
             struct version *seen = visible(txn, row->record);
             stamps_of(seen)->reader = state->clock;
             if (seen->absent) {
-                leave_mark(state, row->table, row->key, row->key, false);
+                leave_mark(state, row->table, row->key, row->key, /* deletes */ false);
             }
         }
+
         if (row->own != NULL) {
             *stamps_of(row->own) = (struct ssn_version){.writer = state->clock, .reader = state->clock};
             stamps_of(replaced_by(row))->replaced = low;
             if (row->own->absent) {
-                leave_mark(state, row->table, row->key, row->key, true);
+                leave_mark(state, row->table, row->key, row->key, /* deletes */ true);
             }
         }
     }
+
     for (size_t i = 0; i < txn->scans.count; i++) {
         const struct scan *scan = &txn->scans.items[i];
-        leave_mark(state, scan->table, scan->first, scan->last, false);
+        leave_mark(state, scan->table, scan->first, scan->last, /* deletes */ false);
     }
 }
 
@@ -371,13 +416,15 @@ static enum cc_status ssn_prepare(struct cc *cc, struct txn *txn) {
     struct ssn_state *state = cc->state;
     struct bounds bounds = bounds_of(cc, txn);
     uint64_t own = state->clock + 1;
-    bounds.low = bounds.low < own ? bounds.low : own;
+    bounds.low = MIN(bounds.low, own);
     if (excludes(&bounds)) {
-        return refuse(cc, txn, bounds, NULL, false);
+        return refuse(cc, txn, bounds, /* current */ NULL, /* writes */ false);
     }
+
     if (bounds.low < own && cause_is_wanted(cc)) {
-        report_bounds(cc, txn, bounds, NULL, false);
+        report_bounds(cc, txn, bounds, /* current */ NULL, /* writes */ false);
     }
+
     state->clock = own;
     leave_stamps(state, txn, bounds.low);
     return CC_OK;
@@ -392,9 +439,14 @@ static void fold(struct cc *cc) {
     while (state->first < state->marks.count && state->marks.items[state->first].stamp <= oldest) {
         const struct ssn_mark *mark = &state->marks.items[state->first++];
         struct folded *folded = &state->folded[mark->table->index];
-        uint64_t *stamp = mark->deletes ? &folded->deleted : &folded->relied_on;
-        *stamp = mark->stamp > *stamp ? mark->stamp : *stamp;
+        if (mark->deletes) {
+            folded->deleted = MAX(folded->deleted, mark->stamp);
+        } else {
+            folded->relied_on = MAX(folded->relied_on, mark->stamp);
+        }
     }
+
+    /* Compacting the array only when half of it is folded takes amortised constant time. */
     if (state->first * 2 > state->marks.count) {
         state->marks.count -= state->first;
         for (size_t i = 0; i < state->marks.count; i++) {
@@ -405,7 +457,7 @@ static void fold(struct cc *cc) {
 }
 
 static void ssn_commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, false);
+    txn_publish(txn, cc->store, /* private_writes */ false);
     snapshot_close(cc, txn);
     fold(cc);
 }
