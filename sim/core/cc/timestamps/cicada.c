@@ -45,7 +45,10 @@ static inline enum cc_status check_write(struct cc *cc, struct txn *txn, const s
     if (reader > txn->id) {
         return timestamp_refuse(cc, txn, reader, CAUSE_READ, row);
     }
-    if (visible != row->record->newest && (deletes || was_read(row))) {
+
+    bool has_younger_version = visible != row->record->newest;
+    bool must_be_newest = deletes || was_read(row);
+    if (has_younger_version && must_be_newest) {
         return timestamp_refuse(cc, txn, row->record->newest->writer, CAUSE_WROTE, row);
     }
     return CC_OK;
@@ -73,6 +76,7 @@ static inline enum cc_status look_up(struct cc *cc, struct txn *txn, struct row 
     if (visible->stamp == 0) {
         return timestamp_wait(cc, txn, visible, patience);
     }
+
     row->mark = visible->writer;
     *found = visible;
     return CC_OK;
@@ -85,8 +89,11 @@ static enum cc_status cicada_read(struct cc *cc, struct txn *txn, struct row *ro
         *seen = row->own;
         return CC_OK;
     }
+
     enum cc_status status = look_up(cc, txn, row, patience, seen);
-    row->claimed = status == CC_OK && *seen == row->record->newest && timestamp_version_of(*seen)->read <= txn->id;
+    bool needs_no_claim =
+        status == CC_OK && *seen == row->record->newest && timestamp_version_of(*seen)->read <= txn->id;
+    row->claimed = needs_no_claim ? CLAIMED : CLAIMED_NOT;
     return status;
 }
 
@@ -96,10 +103,12 @@ static enum cc_status cicada_claim(struct cc *cc, struct txn *txn, struct row *r
         *base = row->own;
         return CC_OK;
     }
+
     enum cc_status status = look_up(cc, txn, row, patience, base);
-    if (status != CC_OK || change == LOCK_SHARE || change == LOCK_UPDATE) {
+    if (status != CC_OK || !txn_change_writes(change)) {
         return status;
     }
+
     if ((*base)->absent && change != PUT_INSERT) {
         row->note = SEEN_ABSENT;
         return CC_OK;
@@ -112,8 +121,12 @@ static enum cc_status cicada_range(struct cc *cc, struct txn *txn, const struct 
                                    enum patience patience) {
     struct row *row = range->row;
     struct version *newest = row->record->newest;
-    if (row->own != NULL && newest->absent && split_gap(cc, txn, row, newest) != CC_OK) {
-        return CC_ABORT;
+    bool is_own_insert = row->own != NULL && newest->absent;
+    if (is_own_insert) {
+        enum cc_status status = split_gap(cc, txn, row, newest);
+        if (status != CC_OK) {
+            return status;
+        }
     }
     return timestamp_range(cc, txn, range, intent, patience);
 }
@@ -133,6 +146,7 @@ static enum cc_status validate(struct cc *cc, struct txn *txn, struct row *row) 
     if (!was_read(row) && row->own == NULL) {
         return CC_OK;
     }
+
     txn->work.validated++;
     struct version *visible = timestamp_visible(cc, txn, row);
     if (was_read(row) && row->mark != visible->writer) {
@@ -141,12 +155,23 @@ static enum cc_status validate(struct cc *cc, struct txn *txn, struct row *row) 
     if (row->own == NULL) {
         return CC_OK;
     }
-    const struct version *deleted = was_read(row) ? NULL : find_delete(visible);
-    if (deleted != NULL) {
-        return refuse_outdated(cc, txn, row, deleted);
+
+    /* A blind write relies on the existence of its row. */
+    if (!was_read(row)) {
+        const struct version *deleted = find_delete(visible);
+        if (deleted != NULL) {
+            return refuse_outdated(cc, txn, row, deleted);
+        }
     }
+
     enum cc_status status = check_write(cc, txn, row, visible, row->own->absent);
-    return status == CC_OK && visible->absent ? split_gap(cc, txn, row, visible) : status;
+    if (status != CC_OK) {
+        return status;
+    }
+    if (visible->absent) {
+        return split_gap(cc, txn, row, visible);
+    }
+    return CC_OK;
 }
 
 /* Stamps the versions read and links the writes. txn_publish drops the versions that the attempt overwrote itself. */
@@ -158,6 +183,7 @@ static void install_pending(struct cc *cc, struct txn *txn) {
             timestamp_note_read(txn, row, timestamp_visible(cc, txn, row));
         }
     }
+
     for (size_t i = 0; i < txn->writes.count; i++) {
         const struct write *write = &txn->writes.items[i];
         const struct row *row = &txn->rows.items[write->row];
@@ -177,7 +203,7 @@ static enum cc_status cicada_prepare(struct cc *cc, struct txn *txn) {
 }
 
 static void cicada_commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, false);
+    txn_publish(txn, cc->store, /* private_writes */ false);
     timestamp_end(cc, txn);
 }
 

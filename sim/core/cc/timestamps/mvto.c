@@ -27,13 +27,16 @@ static enum cc_status mvto_read(struct cc *cc, struct txn *txn, struct row *row,
         *seen = row->own;
         return CC_OK;
     }
+
     struct version *version = timestamp_visible(cc, txn, row);
     if (version->stamp == 0) {
         return timestamp_wait(cc, txn, version, patience);
     }
+
     timestamp_note_read(txn, row, version);
     /* If no younger transaction has read or written the row, a write needs no further check. */
-    row->claimed = timestamp_version_of(version)->read == txn->id && version == row->record->newest;
+    bool is_youngest = timestamp_version_of(version)->read == txn->id && version == row->record->newest;
+    row->claimed = is_youngest ? CLAIMED : CLAIMED_NOT;
     *seen = version;
     return CC_OK;
 }
@@ -47,6 +50,7 @@ static enum cc_status take(struct cc *cc, struct txn *txn, struct row *row, enum
     if (timestamp_version_of(base)->read > txn->id) {
         return timestamp_refuse(cc, txn, timestamp_version_of(base)->read, CAUSE_READ, row);
     }
+
     if (change == PUT_INSERT) {
         return timestamp_enter_gap(cc, txn, row, timestamp_has_gap_stamp);
     }
@@ -58,31 +62,37 @@ static enum cc_status take(struct cc *cc, struct txn *txn, struct row *row, enum
 
 static enum cc_status mvto_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                  enum patience patience, struct version **base) {
-    *base = row->own != NULL ? row->own : timestamp_visible(cc, txn, row);
+    if (row->own != NULL) {
+        *base = row->own;
+    } else {
+        *base = timestamp_visible(cc, txn, row);
+    }
     if (change == LOCK_SHARE || change == LOCK_UPDATE) {
         return CC_OK; /* mvto_read has just checked the row */
     }
+
     if (row->own == NULL) {
         enum cc_status status = take(cc, txn, row, change, patience, *base);
         if (status != CC_OK) {
             return status;
         }
     }
-    if (change == PUT_DELETE &&
-        *base != row->record->newest) { /* a delete must not go below a younger write (invariant 4) */
+
+    /* A delete must not go below a younger write (invariant 4). */
+    if (change == PUT_DELETE && *base != row->record->newest) {
         return timestamp_refuse(cc, txn, row->record->newest->writer, CAUSE_WROTE, row);
     }
     return CC_OK;
 }
 
 static void mvto_commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, false);
+    txn_publish(txn, cc->store, /* private_writes */ false);
     timestamp_end(cc, txn);
 }
 
 /* Removes the transaction's versions first: they may lie among the old versions that timestamp_end purges. */
 static void mvto_abort(struct cc *cc, struct txn *txn) {
-    txn_undo(txn, cc->store, 0, false);
+    txn_undo(txn, cc->store, 0, /* private_writes */ false);
     timestamp_end(cc, txn);
 }
 

@@ -69,6 +69,7 @@ enum cc_status to_read(struct cc *cc, struct txn *txn, struct row *row, enum int
         *seen = row->own;
         return CC_OK;
     }
+
     struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
     if (newest->writer > txn->id) {
         return timestamp_refuse(cc, txn, newest->writer, CAUSE_WROTE, row);
@@ -76,16 +77,16 @@ enum cc_status to_read(struct cc *cc, struct txn *txn, struct row *row, enum int
     if (newest->stamp == 0) {
         return timestamp_wait(cc, txn, newest, patience);
     }
+
     stamp_read(txn, row);
     /* If no younger transaction has read the row, a write needs no further check. */
-    row->claimed = timestamp_mark_of(row->record)->read == txn->id;
+    bool is_youngest_reader = timestamp_mark_of(row->record)->read == txn->id;
+    row->claimed = is_youngest_reader ? CLAIMED : CLAIMED_NOT;
     *seen = newest;
     return CC_OK;
 }
 
-bool to_is_checked(const struct row *row, enum change change) {
-    return row->own != NULL || change == LOCK_SHARE || change == LOCK_UPDATE;
-}
+bool to_is_checked(const struct row *row, enum change change) { return row->own != NULL || !txn_change_writes(change); }
 
 /* Last step of a claim. An insert checks its gap for younger scans. Any other write of an absent row counts as a
  * read. */
@@ -102,7 +103,10 @@ static enum cc_status enter(struct cc *cc, struct txn *txn, struct row *row, enu
 
 enum cc_status to_take(struct cc *cc, struct txn *txn, struct row *row, enum change change, enum patience patience,
                        const struct version *base) {
-    return base->stamp == 0 ? timestamp_wait(cc, txn, base, patience) : enter(cc, txn, row, change, base);
+    if (base->stamp == 0) {
+        return timestamp_wait(cc, txn, base, patience);
+    }
+    return enter(cc, txn, row, change, base);
 }
 
 static enum cc_status strict_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
@@ -111,6 +115,7 @@ static enum cc_status strict_claim(struct cc *cc, struct txn *txn, struct row *r
     if (to_is_checked(row, change)) {
         return CC_OK;
     }
+
     if (timestamp_mark_of(row->record)->read > txn->id) {
         return timestamp_refuse(cc, txn, timestamp_mark_of(row->record)->read, CAUSE_READ, row);
     }
@@ -122,12 +127,12 @@ static enum cc_status strict_claim(struct cc *cc, struct txn *txn, struct row *r
 
 void to_commit(struct cc *cc, struct txn *txn) {
     for (size_t i = 0; i < txn->writes.count; i++) {
-        struct row *row = &txn->rows.items[txn->writes.items[i].row];
+        struct row *row = txn_written_row(txn, i);
         if (row->own->absent) {
             timestamp_mark_of(row->record)->erased = txn->id;
         }
     }
-    txn_publish(txn, cc->store, false);
+    txn_publish(txn, cc->store, /* private_writes */ false);
     timestamp_end(cc, txn);
 }
 
@@ -136,9 +141,9 @@ void to_commit(struct cc *cc, struct txn *txn) {
 static struct cascade *cascade_of(const struct cc *cc) { return &((struct to_state *)cc->state)->cascade; }
 static bool is_strict(const struct cc *cc) { return ((const struct to_options *)cc->options)->strict; }
 
-static bool is_unrecoverable(const void *chosen) {
-    const struct to_options *o = chosen;
-    return !o->strict && !o->recoverable;
+static bool is_unrecoverable(const void *values) {
+    const struct to_options *chosen = values;
+    return !chosen->strict && !chosen->recoverable;
 }
 
 static enum cc_status raw_read(struct cc *cc, struct txn *txn, struct row *row, enum patience patience,
@@ -148,6 +153,7 @@ static enum cc_status raw_read(struct cc *cc, struct txn *txn, struct row *row, 
         /* A younger transaction wrote the row. The reader aborts even if it has written an older version itself. */
         return timestamp_refuse(cc, txn, (*seen)->writer, CAUSE_WROTE, row);
     }
+
     enum cc_status status = cascade_meet(cc, cascade_of(cc), txn, row, *seen, CASCADE_READ, patience);
     if (status == CC_OK && row->own == NULL) {
         stamp_read(txn, row);
@@ -161,6 +167,7 @@ static enum cc_status raw_claim(struct cc *cc, struct txn *txn, struct row *row,
     if (change == LOCK_SHARE || change == LOCK_UPDATE) {
         return CC_OK; /* raw_read has just checked the row */
     }
+
     if (timestamp_mark_of(row->record)->read > txn->id) {
         return timestamp_refuse(cc, txn, timestamp_mark_of(row->record)->read, CAUSE_READ, row);
     }
@@ -170,22 +177,31 @@ static enum cc_status raw_claim(struct cc *cc, struct txn *txn, struct row *row,
     if (row->own != NULL) {
         return CC_OK;
     }
+
     enum cascade_how how = (*base)->absent ? CASCADE_READ : CASCADE_OVERWRITE;
     enum cc_status status = cascade_meet(cc, cascade_of(cc), txn, row, *base, how, patience);
-    return status == CC_OK ? enter(cc, txn, row, change, *base) : status;
+    if (status != CC_OK) {
+        return status;
+    }
+    return enter(cc, txn, row, change, *base);
 }
 
 /* ---- Entry points for both strict = yes and strict = no ---- */
 
 static enum cc_status read_row(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                enum patience patience, struct version **seen) {
-    return is_strict(cc) ? to_read(cc, txn, row, intent, patience, seen) : raw_read(cc, txn, row, patience, seen);
+    if (is_strict(cc)) {
+        return to_read(cc, txn, row, intent, patience, seen);
+    }
+    return raw_read(cc, txn, row, patience, seen);
 }
 
 static enum cc_status claim_row(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                 enum patience patience, struct version **base) {
-    return is_strict(cc) ? strict_claim(cc, txn, row, change, patience, base)
-                         : raw_claim(cc, txn, row, change, patience, base);
+    if (is_strict(cc)) {
+        return strict_claim(cc, txn, row, change, patience, base);
+    }
+    return raw_claim(cc, txn, row, change, patience, base);
 }
 
 static void start(struct cc *cc) {
