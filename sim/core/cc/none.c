@@ -23,7 +23,7 @@ static enum cc_status none_claim(struct cc *cc, struct txn *txn, struct row *row
     return CC_OK;
 }
 
-static void none_commit(struct cc *cc, struct txn *txn) { txn_publish(txn, cc->store, false); }
+static void none_commit(struct cc *cc, struct txn *txn) { txn_publish(txn, cc->store, /* private_writes */ false); }
 
 const struct cc_ops cc_none = {
     .name = "none",

@@ -8,25 +8,41 @@
 
 enum level product_default_level(const struct cc_ops *ops, const void *options) {
     if (ops->product == NULL) {
-        return ops->engine != NULL && ops->engine->promise != NULL ? ops->engine->promise(options) : ops->level;
+        if (ops->engine != NULL && ops->engine->promise != NULL) {
+            return ops->engine->promise(options);
+        }
+        return ops->level;
     }
+
     const struct option *option = option_find(ops->options, "level");
     const char *name = option->fallback;
     if (options != NULL) {
-        name = option->choices[*(const int *)(const void *)((const char *)options + option->offset)];
+        const int *choice = (const void *)((const char *)options + option->offset);
+        name = option->choices[*choice];
     }
+
     enum level level = LEVEL_COUNT;
-    CHECK(level_parse(name, &level));
+    bool is_known = level_parse(name, &level);
+    CHECK(is_known);
     return level;
 }
 
 enum level product_promise(const struct cc_ops *ops, const void *options, enum level asked) {
-    return ops->product != NULL && ops->product->promise != NULL ? ops->product->promise(options, asked) : asked;
+    if (ops->product == NULL || ops->product->promise == NULL) {
+        return asked;
+    }
+    return ops->product->promise(options, asked);
 }
 
 enum sql_dialect product_dialect(const struct cc_ops *ops, const void *options) {
     const struct engine *engine = ops->engine;
-    return engine == NULL ? SQL_STANDARD : engine->flavour != NULL ? engine->flavour(options) : engine->dialect;
+    if (engine == NULL) {
+        return SQL_STANDARD;
+    }
+    if (engine->flavour != NULL) {
+        return engine->flavour(options);
+    }
+    return engine->dialect;
 }
 
 const char *product_name(const struct cc_ops *ops, const void *options) {
@@ -50,7 +66,11 @@ bool product_add_caveat(const char *name, struct text *out) {
         {"TiDB", "treats FOR SHARE as FOR UPDATE, locks a missing key only to insert it, wakes the first waiter, "
                  "aborts at a lock timeout, and never defers the test for a duplicate"}};
 
-    for (size_t i = 0; name != NULL && i < sizeof unmeasured / sizeof *unmeasured; i++) {
+    if (name == NULL) {
+        return false;
+    }
+
+    for (size_t i = 0; i < sizeof unmeasured / sizeof *unmeasured; i++) {
         if (strcmp(name, unmeasured[i].name) == 0) {
             text_add(out,
                      "the model of %s follows its manual, and was not measured on a server. Unlike the server, it %s",
@@ -62,11 +82,16 @@ bool product_add_caveat(const char *name, struct text *out) {
 }
 
 const char *product_mode(const struct cc_ops *ops, const void *options) {
-    return ops->product != NULL && ops->product->mode != NULL && options != NULL ? ops->product->mode(options) : NULL;
+    if (ops->product == NULL || ops->product->mode == NULL || options == NULL) {
+        return NULL;
+    }
+    return ops->product->mode(options);
 }
 
 void product_describe(const struct cc_ops *ops, const void *options, struct text *out) {
-    const char *name = product_name(ops, options), *mode = product_mode(ops, options);
+    const char *name = product_name(ops, options);
+    const char *mode = product_mode(ops, options);
+
     text_add(out, "%s", name != NULL ? name : "");
     if (ops->product != NULL) {
         text_add(out, " at %s", level_sql_names[product_default_level(ops, options)]);
@@ -81,13 +106,16 @@ void product_add_levels(const struct cc_ops *ops, unsigned levels, struct text *
 }
 
 const char *product_alias(const char *word) {
-    static const char *const aliases[][2] = {
-        {"postgresql", "postgres"}, {"pg", "postgres"},      {"pgsql", "postgres"}, {"psql", "postgres"},
-        {"mssql", "sqlserver"},     {"ms-sql", "sqlserver"}, {"tsql", "sqlserver"}, {"sql-server", "sqlserver"},
-        {"sqlite3", "sqlite"},      {"oracledb", "oracle"},  {"maria", "mariadb"}};
+    static const struct {
+        const char *alias, *algorithm;
+    } aliases[] = {{"postgresql", "postgres"}, {"pg", "postgres"},          {"pgsql", "postgres"},
+                   {"psql", "postgres"},       {"mssql", "sqlserver"},      {"ms-sql", "sqlserver"},
+                   {"tsql", "sqlserver"},      {"sql-server", "sqlserver"}, {"sqlite3", "sqlite"},
+                   {"oracledb", "oracle"},     {"maria", "mariadb"}};
+
     for (size_t i = 0; i < sizeof aliases / sizeof aliases[0]; i++) {
-        if (strcasecmp(word, aliases[i][0]) == 0) {
-            return aliases[i][1];
+        if (strcasecmp(word, aliases[i].alias) == 0) {
+            return aliases[i].algorithm;
         }
     }
     return word;

@@ -145,7 +145,10 @@ const struct cc_ops *const cc_registry[] = {
 const size_t cc_registry_count = sizeof cc_registry / sizeof cc_registry[0];
 
 const char *cc_family(const struct cc_ops *ops) {
-    return ops->engine != NULL ? ops->engine->name : ops->family != NULL ? ops->family : "Other";
+    if (ops->engine != NULL) {
+        return ops->engine->name;
+    }
+    return ops->family != NULL ? ops->family : "Other";
 }
 
 const struct cc_ops *cc_find(const char *name) {
