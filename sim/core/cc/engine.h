@@ -71,8 +71,8 @@ struct engine {
      * cc_ops.statement_end is called only if it fails. */
     enum cc_status (*lock_table)(struct cc *cc, struct txn *txn, struct table *table, enum table_mode mode);
     /* SQL only: the transaction is about to begin, and takes over the locks that its session has kept. It takes the
-     * oldest `most` of them, and releases the others. */
-    void (*join_session)(struct cc *cc, struct txn *txn, int session, size_t most);
+     * oldest `max_count` of them, and releases the others. */
+    void (*join_session)(struct cc *cc, struct txn *txn, int session, size_t max_count);
     /* Called for SAVEPOINT. A later rollback to this savepoint calls cc_ops.rollback with `mark` set to the
      * current txn->statement + 1. */
     void (*savepoint)(struct cc *cc, struct txn *txn);

@@ -138,11 +138,11 @@ static void basic_abort(struct cc *cc, struct txn *txn) {
     locking_abort(cc, txn);
 }
 
-static void basic_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+static void basic_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     if (locking_is_queued(waiting)) {
-        locking_blockers(cc, waiting, out, most);
+        locking_blockers(cc, waiting, out, max_count);
     } else {
-        cascade_blockers(cascade_of(cc), waiting, out, most);
+        cascade_blockers(cascade_of(cc), waiting, out, max_count);
     }
 }
 

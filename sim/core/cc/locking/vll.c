@@ -96,17 +96,17 @@ static void vll_abort(struct cc *cc, struct txn *txn) {
 }
 
 /* Under rules 2 and 4, a transaction also waits for earlier ones with which it has no conflict. */
-static void vll_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+static void vll_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     const struct requester *member = requester_of(waiting);
     bool waits_only_for_conflicts = member->stage == REQUEST_BLOCKED && options_of(cc)->analysis;
     if (member->stage == REQUEST_STARTED || waits_only_for_conflicts) {
-        request_blockers(cc, waiting, out, most);
+        request_blockers(cc, waiting, out, max_count);
         return;
     }
 
     const struct request_table *queue = cc->state;
     const struct requester *other = queue->all.first;
-    for (size_t count = 0; count < most; count++) {
+    for (size_t count = 0; count < max_count; count++) {
         if (other == member || other->stage == REQUEST_JOINED) {
             return;
         }

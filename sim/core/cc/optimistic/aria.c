@@ -411,7 +411,7 @@ static void aria_commit(struct cc *cc, struct txn *txn) {
     aria_end(cc, txn);
 }
 
-static void aria_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+static void aria_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     const struct aria_state *state = cc->state;
     const struct aria_txn *tail = tail_of(waiting);
     if (tail->stage != STAGE_QUEUED && tail->stage != STAGE_BARRIER) {
@@ -420,12 +420,12 @@ static void aria_blockers(struct cc *cc, const struct txn *waiting, struct txn_l
 
     bool has_other_timekeeper = state->timekeeper != NULL && state->timekeeper != waiting;
     bool has_own_timer = tail->timer_batch > state->batches;
-    if (has_other_timekeeper && !has_own_timer && most > 0) {
+    if (has_other_timekeeper && !has_own_timer && max_count > 0) {
         vector_push(out, state->timekeeper);
     }
 
     struct txn *member = state->pending.first;
-    for (size_t count = 0; member != NULL && count < most; count++) {
+    for (size_t count = 0; member != NULL && count < max_count; count++) {
         vector_push(out, member);
         member = roster_next(member);
     }

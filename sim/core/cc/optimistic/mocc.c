@@ -454,11 +454,11 @@ static void mocc_abort(struct cc *cc, struct txn *txn) {
     snapshot_close(cc, txn);
 }
 
-static void mocc_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+static void mocc_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     if (waiting->locks.queued != NULL) {
-        lock_blockers(waiting, out, most, /* line_only */ false);
+        lock_blockers(waiting, out, max_count, /* line_only */ false);
     } else {
-        writelock_blockers(cc, waiting, out, most);
+        writelock_blockers(cc, waiting, out, max_count);
     }
 }
 

@@ -125,15 +125,15 @@ static void occ_abort(struct cc *cc, struct txn *txn) {
     snapshot_close(cc, txn);
 }
 
-static void occ_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+static void occ_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     const struct occ_state *state = cc->state;
-    if (!tail_of(waiting)->queued || most == 0) {
+    if (!tail_of(waiting)->queued || max_count == 0) {
         return;
     }
 
     vector_push(out, state->inside);
     struct txn *ahead = state->first;
-    for (size_t count = 1; ahead != waiting && count < most; count++) {
+    for (size_t count = 1; ahead != waiting && count < max_count; count++) {
         vector_push(out, ahead);
         ahead = tail_of(ahead)->next;
     }

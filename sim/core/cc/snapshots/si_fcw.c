@@ -58,7 +58,7 @@ static void fcw_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     }
 }
 
-static bool lost(struct cc *cc, const struct txn *txn, const struct row *row) {
+static bool has_conflict(struct cc *cc, const struct txn *txn, const struct row *row) {
     const struct fcw_record *tail = tail_of(row);
     const struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
     bool is_changed = newest->stamp > txn->snapshot.stamp;
@@ -67,7 +67,7 @@ static bool lost(struct cc *cc, const struct txn *txn, const struct row *row) {
 }
 
 /* Adds `sign` (1 or -1) to the `writers` or `lockers` count of each row that the transaction wrote or locked. */
-static void seal(struct txn *txn, int sign) {
+static void add_to_sealed_counts(struct txn *txn, int sign) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         struct row *row = &txn->rows.items[i];
         if (row->own != NULL) {
@@ -87,18 +87,18 @@ static enum cc_status fcw_prepare(struct cc *cc, struct txn *txn) {
         }
 
         txn->work.validated++;
-        if (lost(cc, txn, row)) {
+        if (has_conflict(cc, txn, row)) {
             txn_explain(cc, txn, /* other */ 0, CAUSE_CHANGED, row);
             return txn_refuse(txn, REASON_WRITE_CONFLICT);
         }
     }
 
-    seal(txn, 1);
+    add_to_sealed_counts(txn, 1);
     return CC_OK;
 }
 
 static void fcw_commit(struct cc *cc, struct txn *txn) {
-    seal(txn, -1);
+    add_to_sealed_counts(txn, -1);
     txn_publish(txn, cc->store, /* private_writes */ true);
     snapshot_close(cc, txn);
 }

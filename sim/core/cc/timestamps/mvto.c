@@ -42,8 +42,8 @@ static enum cc_status mvto_read(struct cc *cc, struct txn *txn, struct row *row,
 }
 
 /* Checks the transaction's first write of a row. The new version will go directly above `base`. */
-static enum cc_status take(struct cc *cc, struct txn *txn, struct row *row, enum change change, enum patience patience,
-                           struct version *base) {
+static enum cc_status check_first_write(struct cc *cc, struct txn *txn, struct row *row, enum change change,
+                                        enum patience patience, struct version *base) {
     if (base->stamp == 0) {
         return timestamp_wait(cc, txn, base, patience);
     }
@@ -72,7 +72,7 @@ static enum cc_status mvto_claim(struct cc *cc, struct txn *txn, struct row *row
     }
 
     if (row->own == NULL) {
-        enum cc_status status = take(cc, txn, row, change, patience, *base);
+        enum cc_status status = check_first_write(cc, txn, row, change, patience, *base);
         if (status != CC_OK) {
             return status;
         }

@@ -90,8 +90,8 @@ bool to_is_checked(const struct row *row, enum change change) { return row->own 
 
 /* Last step of a claim. An insert checks its gap for younger scans. Any other write of an absent row counts as a
  * read. */
-static enum cc_status enter(struct cc *cc, struct txn *txn, struct row *row, enum change change,
-                            const struct version *base) {
+static enum cc_status finish_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
+                                   const struct version *base) {
     if (change == PUT_INSERT) {
         return timestamp_enter_gap(cc, txn, row, to_bounds_gap);
     }
@@ -106,7 +106,7 @@ enum cc_status to_take(struct cc *cc, struct txn *txn, struct row *row, enum cha
     if (base->stamp == 0) {
         return timestamp_wait(cc, txn, base, patience);
     }
-    return enter(cc, txn, row, change, base);
+    return finish_claim(cc, txn, row, change, base);
 }
 
 static enum cc_status strict_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
@@ -183,7 +183,7 @@ static enum cc_status raw_claim(struct cc *cc, struct txn *txn, struct row *row,
     if (status != CC_OK) {
         return status;
     }
-    return enter(cc, txn, row, change, *base);
+    return finish_claim(cc, txn, row, change, *base);
 }
 
 /* ---- Entry points for both strict = yes and strict = no ---- */
@@ -237,10 +237,10 @@ static void abort_attempt(struct cc *cc, struct txn *txn) {
     timestamp_end(cc, txn);
 }
 
-static void blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
-    timestamp_blockers(cc, waiting, out, most);
+static void blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
+    timestamp_blockers(cc, waiting, out, max_count);
     if (!is_strict(cc)) {
-        cascade_blockers(cascade_of(cc), waiting, out, most);
+        cascade_blockers(cascade_of(cc), waiting, out, max_count);
     }
 }
 

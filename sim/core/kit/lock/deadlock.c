@@ -15,7 +15,7 @@ const char *const deadlock_victim_choices[] = {"youngest",        "oldest",     
 
 const char *const deadlock_rollback_choices[] = {"whole", "partial", NULL};
 
-enum { BACKS_MAX = 10 }; /* limit of partial rollbacks in one attempt */
+enum { PARTIAL_ROLLBACKS_MAX = 10 }; /* limit of partial rollbacks in one attempt */
 
 /* ---- Search ---- */
 
@@ -198,7 +198,7 @@ struct search_visit {
     uint32_t round; /* the first round that made the visit */
 };
 
-struct search_tour {
+struct periodic_search {
     /* A waiter's mark is first_mark + VISIT_STATES * its place in the order of waits + its state. */
     uint64_t first_mark;
     uint32_t round;
@@ -206,30 +206,30 @@ struct search_tour {
     VECTOR(struct search_visit) visits;
 };
 
-static struct search_tour begin_tour(struct cc *cc) {
-    struct search_tour tour = {.first_mark = cc->search_count + 1, .start = cc->waiting_first};
+static struct periodic_search begin_periodic_search(struct cc *cc) {
+    struct periodic_search periodic = {.first_mark = cc->search_count + 1, .start = cc->waiting_first};
     for (struct txn *txn = cc->waiting_first; txn != NULL; txn = txn->wait_next) {
         txn->search.mark = cc->search_count + 1;
         cc->search_count += VISIT_STATES;
     }
     cc->frames.count = 0;
-    return tour;
+    return periodic;
 }
 
-static enum visit_state state_of(const struct search_tour *tour, const struct txn *txn) {
-    return (enum visit_state)((txn->search.mark - tour->first_mark) % VISIT_STATES);
+static enum visit_state state_of(const struct periodic_search *periodic, const struct txn *txn) {
+    return (enum visit_state)((txn->search.mark - periodic->first_mark) % VISIT_STATES);
 }
 
-static void set_state(const struct search_tour *tour, struct txn *txn, enum visit_state state) {
-    txn->search.mark = txn->search.mark - state_of(tour, txn) + state;
+static void set_state(const struct periodic_search *periodic, struct txn *txn, enum visit_state state) {
+    txn->search.mark = txn->search.mark - state_of(periodic, txn) + state;
 }
 
 static struct search_frame *top_frame(const struct cc *cc) { return &cc->frames.items[cc->frames.count - 1]; }
 
 /* Appends `txn` to the path, with a frame that lists its blockers. */
-static void enter(struct cc *cc, struct search_tour *tour, struct txn *txn) {
-    set_state(tour, txn, ON_PATH);
-    vector_push(&tour->visits, ((struct search_visit){.txn = txn, .round = tour->round}));
+static void push_frame(struct cc *cc, struct periodic_search *periodic, struct txn *txn) {
+    set_state(periodic, txn, ON_PATH);
+    vector_push(&periodic->visits, ((struct search_visit){.txn = txn, .round = periodic->round}));
 
     size_t next = cc->frames.count > 0 ? top_frame(cc)->end : 0;
     cc->search.count = next;
@@ -239,23 +239,23 @@ static void enter(struct cc *cc, struct search_tour *tour, struct txn *txn) {
 }
 
 /* Charges and forgets the visits from that of `first` on, or all visits if `first` is NULL. */
-static void end_round(struct cc *cc, struct search_tour *tour, const struct txn *first) {
-    tour->round++;
+static void end_round(struct cc *cc, struct periodic_search *periodic, const struct txn *first) {
+    periodic->round++;
     if (first == NULL) {
-        tour->start = cc->waiting_first;
+        periodic->start = cc->waiting_first;
     }
 
-    while (tour->visits.count > 0) {
-        struct search_visit visit = tour->visits.items[--tour->visits.count];
+    while (periodic->visits.count > 0) {
+        struct search_visit visit = periodic->visits.items[--periodic->visits.count];
         if (is_blocked(cc, visit.txn)) {
-            uint32_t rounds_with_visit = tour->round - visit.round;
+            uint32_t rounds_with_visit = periodic->round - visit.round;
             visit.txn->work.searched += rounds_with_visit;
         }
 
-        if (state_of(tour, visit.txn) == ON_PATH) {
+        if (state_of(periodic, visit.txn) == ON_PATH) {
             cc->frames.count--;
         }
-        set_state(tour, visit.txn, UNSEEN);
+        set_state(periodic, visit.txn, UNSEEN);
         if (visit.txn == first) {
             return;
         }
@@ -264,7 +264,7 @@ static void end_round(struct cc *cc, struct search_tour *tour, const struct txn 
 
 /* The last transaction of the path waits for `txn`, which is also on the path. Appends this cycle and returns its
  * length. */
-static size_t cut_path(struct cc *cc, const struct txn *txn, size_t *begin) {
+static size_t append_cycle(struct cc *cc, const struct txn *txn, size_t *begin) {
     cc->search.count = top_frame(cc)->end;
     *begin = cc->search.count;
 
@@ -278,34 +278,34 @@ static size_t cut_path(struct cc *cc, const struct txn *txn, size_t *begin) {
 
 /* The next transaction to examine, or NULL at the end of the search. Backtracks past the transactions that have no
  * blocker left. If the path becomes empty, the search starts again at the next waiter. */
-static inline struct txn *next_candidate(struct cc *cc, struct search_tour *tour) {
+static inline struct txn *next_candidate(struct cc *cc, struct periodic_search *periodic) {
     while (cc->frames.count > 0) {
         struct search_frame *frame = top_frame(cc);
         if (frame->next < frame->end) {
             return cc->search.items[frame->next++];
         }
-        set_state(tour, frame->txn, FINISHED);
+        set_state(periodic, frame->txn, FINISHED);
         cc->frames.count--;
     }
 
-    struct txn *start = tour->start;
+    struct txn *start = periodic->start;
     if (start != NULL) {
-        tour->start = start->wait_next;
+        periodic->start = start->wait_next;
     }
     return start;
 }
 
 /* Finds the next cycle among all waiting transactions. Returns its length, or 0 if there is none. */
-static size_t find_any_cycle(struct cc *cc, struct search_tour *tour, size_t *begin) {
-    for (struct txn *txn = next_candidate(cc, tour); txn != NULL; txn = next_candidate(cc, tour)) {
+static size_t find_any_cycle(struct cc *cc, struct periodic_search *periodic, size_t *begin) {
+    for (struct txn *txn = next_candidate(cc, periodic); txn != NULL; txn = next_candidate(cc, periodic)) {
         if (!can_wait(txn)) {
             continue;
         }
-        if (state_of(tour, txn) == ON_PATH) {
-            return cut_path(cc, txn, begin);
+        if (state_of(periodic, txn) == ON_PATH) {
+            return append_cycle(cc, txn, begin);
         }
-        if (state_of(tour, txn) == UNSEEN) {
-            enter(cc, tour, txn);
+        if (state_of(periodic, txn) == UNSEEN) {
+            push_frame(cc, periodic, txn);
         }
     }
     return 0;
@@ -408,9 +408,9 @@ static uint32_t first_blocking_statement(const struct txn *holder, const struct 
 }
 
 /* The statement to which the victim rolls back, or 0 if it must abort. */
-static uint32_t mark_of(const struct cc *cc, const struct deadlock_options *options, size_t begin, size_t length,
-                        const struct txn *victim) {
-    if (options->rollback == ROLLBACK_WHOLE || victim->backs >= BACKS_MAX) {
+static uint32_t rollback_statement(const struct cc *cc, const struct deadlock_options *options, size_t begin,
+                                   size_t length, const struct txn *victim) {
+    if (options->rollback == ROLLBACK_WHOLE || victim->backs >= PARTIAL_ROLLBACKS_MAX) {
         return 0;
     }
 
@@ -419,7 +419,7 @@ static uint32_t mark_of(const struct cc *cc, const struct deadlock_options *opti
     return keeps_a_statement ? mark : 0;
 }
 
-void deadlock_forbid_partial(struct txn *txn) { txn->backs = BACKS_MAX; }
+void deadlock_forbid_partial(struct txn *txn) { txn->backs = PARTIAL_ROLLBACKS_MAX; }
 
 static void roll_back_victim(struct cc *cc, struct txn *victim) {
     uint32_t mark = victim->back_to;
@@ -450,7 +450,7 @@ static bool condemn_victims(struct cc *cc, const struct deadlock_options *option
 
         report_cycle(cc, begin, length);
         struct txn *victim = choose_victim(cc, options, begin, length, txn);
-        victim->back_to = mark_of(cc, options, begin, length, victim);
+        victim->back_to = rollback_statement(cc, options, begin, length, victim);
         txn_list_add(&cc->condemned, victim);
         if (victim == txn) {
             return true;
@@ -488,7 +488,7 @@ static bool break_cycles(struct cc *cc, const struct deadlock_options *options, 
 }
 
 /* A periodic search has no requester. The member of the cycle that began to wait last takes that role. */
-static const struct txn *closer_of(const struct cc *cc, size_t begin, size_t length) {
+static const struct txn *latest_waiter(const struct cc *cc, size_t begin, size_t length) {
     const struct txn *last = cc->search.items[begin];
     for (size_t i = begin + 1; i < begin + length; i++) {
         if (cc->search.items[i]->search.mark > last->search.mark) {
@@ -499,27 +499,27 @@ static const struct txn *closer_of(const struct cc *cc, size_t begin, size_t len
 }
 
 bool deadlock_search_all(struct cc *cc, const struct deadlock_options *options) {
-    struct search_tour tour = begin_tour(cc);
+    struct periodic_search periodic = begin_periodic_search(cc);
     for (;;) {
         size_t begin;
-        size_t length = find_any_cycle(cc, &tour, &begin);
+        size_t length = find_any_cycle(cc, &periodic, &begin);
         if (length == 0) {
             break;
         }
 
         report_cycle(cc, begin, length);
-        struct txn *victim = choose_victim(cc, options, begin, length, closer_of(cc, begin, length));
-        victim->back_to = mark_of(cc, options, begin, length, victim);
+        struct txn *victim = choose_victim(cc, options, begin, length, latest_waiter(cc, begin, length));
+        victim->back_to = rollback_statement(cc, options, begin, length, victim);
 
         /* With several sites, the victim's other branches are doomed too, so no visit stays valid. */
         const struct txn *first_invalid = victim->family == NULL ? victim : NULL;
-        end_round(cc, &tour, first_invalid);
+        end_round(cc, &periodic, first_invalid);
         roll_back_victim(cc, victim);
     }
 
-    bool found = tour.round > 0;
-    end_round(cc, &tour, NULL);
-    vector_free(&tour.visits);
+    bool found = periodic.round > 0;
+    end_round(cc, &periodic, NULL);
+    vector_free(&periodic.visits);
     return found;
 }
 

@@ -30,13 +30,13 @@ static inline bool lock_modes_conflict(const struct lock *request, const struct 
 }
 
 /* The first request behind the upgrades at the front of the queue, or NULL. */
-static inline struct lock *lock_first_new_request(const struct lock_queue *more) {
-    return more->upgrades_last != NULL ? more->upgrades_last->next : more->first;
+static inline struct lock *lock_first_new_request(const struct lock_queue *queue) {
+    return queue->upgrades_last != NULL ? queue->upgrades_last->next : queue->first;
 }
 
-/* The length of `list` after `most` further items, capped at SIZE_MAX. */
-static inline size_t lock_list_limit(const struct txn_list *list, size_t most) {
-    return most > SIZE_MAX - list->count ? SIZE_MAX : list->count + most;
+/* The length of `list` after `max_count` further items, capped at SIZE_MAX. */
+static inline size_t lock_list_limit(const struct txn_list *list, size_t max_count) {
+    return max_count > SIZE_MAX - list->count ? SIZE_MAX : list->count + max_count;
 }
 
 /* Inserts `lock` ahead of `next` into a list that is linked by sleeper_next. With NULL for `next`, it appends. */
@@ -75,9 +75,9 @@ bool lock_overtake(struct cc *cc, struct txn *txn, struct row *row, enum lock_mo
 /* Grants a request from any place in the queue. False: a granted lock conflicts. */
 bool lock_grant_early(struct cc *cc, struct lock *request);
 /* Call it when a relaxed request leaves the queue. */
-void lock_forget_relaxed(struct lock_queue *more, struct lock *request);
+void lock_forget_relaxed(struct lock_queue *queue, struct lock *request);
 /* Grants the relaxed requests that may overtake the first request, which is blocked. */
-void lock_grant_relaxed(struct cc *cc, struct lock_queue *more);
+void lock_grant_relaxed(struct cc *cc, struct lock_queue *queue);
 
 /* Converts each thin lock on the record of `row` to a struct lock. `row` belongs to `txn`, but any transactions may
  * own the locks. */
@@ -98,6 +98,6 @@ void lock_add_sleeper(struct cc *cc, struct lock *lock);
 void lock_remove_sleeper(struct lock *lock);
 /* Build the list of sleepers when a record gets its queue object, and clear the list before the object is freed. */
 void lock_find_sleepers(struct cc *cc, struct lock_head *head);
-void lock_forget_sleepers(struct lock_queue *more);
+void lock_forget_sleepers(struct lock_queue *queue);
 
 #endif

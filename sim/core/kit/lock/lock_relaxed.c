@@ -37,15 +37,15 @@ static unsigned conflicts_of(unsigned modes) {
     return barred;
 }
 
-static bool may_overtake(const struct lock_queue *more, enum lock_mode mode) {
+static bool may_overtake(const struct lock_queue *queue, enum lock_mode mode) {
     if (!lock_only_reads((int)mode)) {
         return false;
     }
-    if (more->granted != NULL && conflicts(more->granted, mode)) {
+    if (queue->granted != NULL && conflicts(queue->granted, mode)) {
         return false;
     }
 
-    unsigned waiting_modes = modes_of(more->new_by_mode) | modes_of(more->upgrades_by_mode);
+    unsigned waiting_modes = modes_of(queue->new_by_mode) | modes_of(queue->upgrades_by_mode);
     return (waiting_modes & lock_conflicts[mode]) == 0;
 }
 
@@ -54,13 +54,13 @@ bool lock_acquire_relaxed(struct cc *cc, struct txn *txn, struct row *row, enum 
         return true;
     }
 
-    const struct lock_queue *more = lock_more(lock_head_of(row->record));
-    if (more == NULL) {
+    const struct lock_queue *queue = lock_more(lock_head_of(row->record));
+    if (queue == NULL) {
         return false;
     }
 
     bool is_upgrade = row->lock != NULL;
-    if (!is_upgrade && !may_overtake(more, mode)) {
+    if (!is_upgrade && !may_overtake(queue, mode)) {
         return false;
     }
     return lock_overtake(cc, txn, row, mode);
@@ -77,37 +77,37 @@ void lock_enqueue_relaxed(struct cc *cc, struct txn *txn, struct row *row, enum 
         request->follows_writer = ahead->follows_writer || is_for_writing(ahead->mode);
     }
 
-    struct lock_queue *more = lock_more(request->head);
-    CHECK(more != NULL);
+    struct lock_queue *queue = lock_more(request->head);
+    CHECK(queue != NULL);
     if (request->upgrades == NULL) {
-        more->new_by_mode[request->mode]++;
+        queue->new_by_mode[request->mode]++;
         return;
     }
 
-    more->upgrades_by_mode[request->mode]++;
+    queue->upgrades_by_mode[request->mode]++;
     if (is_for_writing(request->mode)) {
-        lock_link_sleeper(&more->writers_first, &more->writers_last, NULL, request);
+        lock_link_sleeper(&queue->writers_first, &queue->writers_last, NULL, request);
     }
 }
 
-void lock_forget_relaxed(struct lock_queue *more, struct lock *request) {
+void lock_forget_relaxed(struct lock_queue *queue, struct lock *request) {
     if (request->upgrades == NULL) {
-        more->new_by_mode[request->mode]--;
+        queue->new_by_mode[request->mode]--;
         return;
     }
 
-    more->upgrades_by_mode[request->mode]--;
+    queue->upgrades_by_mode[request->mode]--;
     if (is_for_writing(request->mode)) {
-        lock_unlink_sleeper(&more->writers_first, &more->writers_last, request);
+        lock_unlink_sleeper(&queue->writers_first, &queue->writers_last, request);
     }
 }
 
 /* Grants the waiting upgrades that no longer conflict. Once the strongest granted lock conflicts with all of them,
  * only its own holder's upgrade can still be granted. */
-static void grant_upgrades(struct cc *cc, struct lock_queue *more) {
-    for (struct lock *next, *request = more->first; request != NULL && request->upgrades != NULL; request = next) {
-        unsigned barred = lock_conflicts[more->granted->mode];
-        unsigned grantable = modes_of(more->upgrades_by_mode) & ~barred;
+static void grant_upgrades(struct cc *cc, struct lock_queue *queue) {
+    for (struct lock *next, *request = queue->first; request != NULL && request->upgrades != NULL; request = next) {
+        unsigned barred = lock_conflicts[queue->granted->mode];
+        unsigned grantable = modes_of(queue->upgrades_by_mode) & ~barred;
         if (grantable == 0) {
             break;
         }
@@ -115,16 +115,16 @@ static void grant_upgrades(struct cc *cc, struct lock_queue *more) {
         lock_grant_early(cc, request);
     }
 
-    struct lock *own = more->granted->owner->locks.queued;
-    if (own != NULL && own->upgrades == more->granted) {
+    struct lock *own = queue->granted->owner->locks.queued;
+    if (own != NULL && own->upgrades == queue->granted) {
         lock_grant_early(cc, own);
     }
 }
 
 /* The first new request for S or IS. The search starts at the end, because readers do not wait long. */
-static struct lock *first_reader(const struct lock_queue *more) {
-    uint32_t readers_left = more->new_by_mode[MODE_S] + more->new_by_mode[MODE_IS];
-    for (struct lock *request = more->last;; request = request->previous) {
+static struct lock *first_reader(const struct lock_queue *queue) {
+    uint32_t readers_left = queue->new_by_mode[MODE_S] + queue->new_by_mode[MODE_IS];
+    for (struct lock *request = queue->last;; request = request->previous) {
         if (lock_only_reads(request->mode)) {
             readers_left--;
         }
@@ -134,15 +134,15 @@ static struct lock *first_reader(const struct lock_queue *more) {
     }
 }
 
-void lock_grant_relaxed(struct cc *cc, struct lock_queue *more) {
-    if (more->upgrades_last != NULL) {
-        grant_upgrades(cc, more);
+void lock_grant_relaxed(struct cc *cc, struct lock_queue *queue) {
+    if (queue->upgrades_last != NULL) {
+        grant_upgrades(cc, queue);
     }
 
     /* Bit sets of modes: those that new requests wait for, and those of them that may still overtake. */
-    unsigned waiting = modes_of(more->new_by_mode);
+    unsigned waiting = modes_of(queue->new_by_mode);
     unsigned readers = waiting & (mode_bit(MODE_S) | mode_bit(MODE_IS));
-    unsigned barred = lock_conflicts[more->granted->mode] | conflicts_of(modes_of(more->upgrades_by_mode));
+    unsigned barred = lock_conflicts[queue->granted->mode] | conflicts_of(modes_of(queue->upgrades_by_mode));
     unsigned grantable = readers & ~barred;
     if (grantable == 0) {
         return;
@@ -150,7 +150,7 @@ void lock_grant_relaxed(struct cc *cc, struct lock_queue *more) {
 
     /* The requests ahead of the first reader matter only if one of them can block a reader. */
     bool may_block_readers = (conflicts_of(readers) & waiting) != 0;
-    struct lock *request = may_block_readers ? lock_first_new_request(more) : first_reader(more);
+    struct lock *request = may_block_readers ? lock_first_new_request(queue) : first_reader(queue);
 
     for (struct lock *next; request != NULL && grantable != 0; request = next) {
         next = request->next;
@@ -178,10 +178,10 @@ static void add_holders(const struct lock *request, struct txn_list *out, size_t
 }
 
 static void add_upgraders(const struct lock *request, struct txn_list *out, size_t limit) {
-    const struct lock_queue *more = lock_more(request->head);
+    const struct lock_queue *queue = lock_more(request->head);
     bool only_writers = lock_only_reads(request->mode);
 
-    const struct lock *upgrade = only_writers ? more->writers_first : more->first;
+    const struct lock *upgrade = only_writers ? queue->writers_first : queue->first;
     while (upgrade != NULL && upgrade->upgrades != NULL && out->count < limit) {
         bool is_listed_as_holder = lock_modes_conflict(request, upgrade->upgrades);
         if (lock_modes_conflict(request, upgrade) && !is_listed_as_holder) {
@@ -216,14 +216,14 @@ static void add_new_requests_ahead(const struct lock *request, struct txn_list *
     }
 }
 
-void lock_relaxed_blockers(const struct txn *waiting, struct txn_list *out, size_t most, bool for_search) {
+void lock_relaxed_blockers(const struct txn *waiting, struct txn_list *out, size_t max_count, bool for_search) {
     const struct lock *request = waiting->locks.queued;
     if (request == NULL || request->gap) {
-        lock_blockers(waiting, out, most, /* line_only */ false);
+        lock_blockers(waiting, out, max_count, /* line_only */ false);
         return;
     }
 
-    size_t limit = lock_list_limit(out, most);
+    size_t limit = lock_list_limit(out, max_count);
     add_holders(request, out, limit);
 
     /* An upgrade waits only for granted locks. */

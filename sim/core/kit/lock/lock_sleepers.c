@@ -24,12 +24,12 @@ static bool stands_before(const struct lock *a, const struct lock *b) {
 }
 
 /* The sleeper ahead of which `lock` belongs, or NULL for the end of the list. */
-static inline struct lock *find_successor(const struct lock_queue *more, const struct lock *lock) {
-    if (more->sleepers_last != NULL && stands_before(more->sleepers_last, lock)) {
+static inline struct lock *find_successor(const struct lock_queue *queue, const struct lock *lock) {
+    if (queue->sleepers_last != NULL && stands_before(queue->sleepers_last, lock)) {
         return NULL;
     }
 
-    struct lock *next = more->sleepers_first;
+    struct lock *next = queue->sleepers_first;
     while (next != NULL && stands_before(next, lock)) {
         next = next->sleeper_next;
     }
@@ -37,20 +37,20 @@ static inline struct lock *find_successor(const struct lock_queue *more, const s
 }
 
 void lock_add_sleeper(struct cc *cc, struct lock *lock) {
-    struct lock_queue *more = lock_more(lock->head);
-    bool has_list = cc->knows_sleepers && more != NULL;
+    struct lock_queue *queue = lock_more(lock->head);
+    bool has_list = cc->knows_sleepers && queue != NULL;
     if (!has_list || lock->sleeps || lock->mode == MODE_X) {
         return;
     }
 
-    lock_link_sleeper(&more->sleepers_first, &more->sleepers_last, find_successor(more, lock), lock);
+    lock_link_sleeper(&queue->sleepers_first, &queue->sleepers_last, find_successor(queue, lock), lock);
     lock->sleeps = true;
 }
 
 void lock_remove_sleeper(struct lock *lock) {
-    struct lock_queue *more = lock_more(lock->head);
-    CHECK(more != NULL && lock->sleeps);
-    lock_unlink_sleeper(&more->sleepers_first, &more->sleepers_last, lock);
+    struct lock_queue *queue = lock_more(lock->head);
+    CHECK(queue != NULL && lock->sleeps);
+    lock_unlink_sleeper(&queue->sleepers_first, &queue->sleepers_last, lock);
     lock->sleeps = false;
 }
 
@@ -66,9 +66,9 @@ void lock_find_sleepers(struct cc *cc, struct lock_head *head) {
     }
 }
 
-void lock_forget_sleepers(struct lock_queue *more) {
-    while (more->sleepers_first != NULL) {
-        lock_remove_sleeper(more->sleepers_first);
+void lock_forget_sleepers(struct lock_queue *queue) {
+    while (queue->sleepers_first != NULL) {
+        lock_remove_sleeper(queue->sleepers_first);
     }
 }
 

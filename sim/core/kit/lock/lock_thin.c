@@ -95,12 +95,12 @@ void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
     struct lock *newer = NULL;
     for (uintptr_t owners = lock_thin_owners(&thin); owners != 0; owners = lock_older_owners(owners)) {
         struct txn *owner = lock_thin_owner(cc, owners);
-        struct row *its = owner == txn ? row : row_of(owner, row);
-        CHECK(its != NULL && its->lock == NULL);
+        struct row *owner_row = owner == txn ? row : row_of(owner, row);
+        CHECK(owner_row != NULL && owner_row->lock == NULL);
 
-        struct lock *lock = lock_new(cc, owner, its, lock_thin_mode(&thin));
-        note_statements(lock, weaker_of(&thin), its->lock_statements);
-        lock->order = its->lock_order;
+        struct lock *lock = lock_new(cc, owner, owner_row, lock_thin_mode(&thin));
+        note_statements(lock, weaker_of(&thin), owner_row->lock_statements);
+        lock->order = owner_row->lock_order;
         lock->placed = placed--;
         lock->upgrades = NULL;
         lock->aside = false;
@@ -113,7 +113,7 @@ void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
         }
         newer = lock;
 
-        its->lock = lock;
+        owner_row->lock = lock;
         lock_enlist(owner, lock);
     }
 }

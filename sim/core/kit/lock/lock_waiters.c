@@ -65,14 +65,14 @@ static void blockers_in_line(const struct lock *request, struct txn_list *out, s
     }
 }
 
-void lock_blockers(const struct txn *waiting, struct txn_list *out, size_t most, bool line_only) {
+void lock_blockers(const struct txn *waiting, struct txn_list *out, size_t max_count, bool line_only) {
     const struct lock *request = waiting->locks.queued;
     if (request == NULL) {
         return;
     }
 
     size_t begin = out->count;
-    size_t limit = lock_list_limit(out, most);
+    size_t limit = lock_list_limit(out, max_count);
     if (request->gap) {
         gap_blockers(request, out, limit);
     } else if (line_only) {
@@ -96,17 +96,17 @@ void lock_holders(const struct txn *waiting, struct txn_list *out) {
 /* The granted lock of the oldest holder. It is cached until that lock is released or changed, so requests do not
  * scan a long list of readers each time. */
 static const struct lock *oldest_of(const struct lock_head *head) {
-    struct lock_queue *more = lock_more(head);
-    if (more->oldest != NULL) {
-        return more->oldest;
+    struct lock_queue *queue = lock_more(head);
+    if (queue->oldest != NULL) {
+        return queue->oldest;
     }
 
     for (struct lock *lock = lock_granted(head); lock != NULL; lock = lock->next) {
-        if (more->oldest == NULL || lock->owner->age < more->oldest->owner->age) {
-            more->oldest = lock;
+        if (queue->oldest == NULL || lock->owner->age < queue->oldest->owner->age) {
+            queue->oldest = lock;
         }
     }
-    return more->oldest;
+    return queue->oldest;
 }
 
 /* The list of granted locks that can block the request: the gap locks for an insert, otherwise the record's locks. */
@@ -184,11 +184,11 @@ void lock_overtaken(const struct txn *waiting, struct txn_list *out) {
 
 bool lock_is_waited_for(const struct txn *txn) {
     for (const struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
-        const struct lock_queue *more = lock_more(lock->head);
-        if (more == NULL) {
+        const struct lock_queue *queue = lock_more(lock->head);
+        if (queue == NULL) {
             continue;
         }
-        const struct lock *waiter = lock->gap ? more->inserts_first : more->first;
+        const struct lock *waiter = lock->gap ? queue->inserts_first : queue->first;
         if (waiter != NULL) {
             return true;
         }
@@ -200,9 +200,9 @@ bool lock_is_waited_for(const struct txn *txn) {
 
 /* Visits the owners of the requests that conflict with `lock`. For a read lock, the loop stops when only read
  * requests are left, because there may be many. */
-static bool visit_queue(struct cc *cc, const struct lock *lock, const struct lock_queue *more, lock_visit *visit) {
-    size_t left = lock_only_reads(lock->mode) ? more->strong : SIZE_MAX;
-    for (const struct lock *request = more->first; request != NULL && left > 0; request = request->next) {
+static bool visit_queue(struct cc *cc, const struct lock *lock, const struct lock_queue *queue, lock_visit *visit) {
+    size_t left = lock_only_reads(lock->mode) ? queue->strong : SIZE_MAX;
+    for (const struct lock *request = queue->first; request != NULL && left > 0; request = request->next) {
         if (!lock_only_reads(request->mode)) {
             left--;
         }
@@ -215,8 +215,8 @@ static bool visit_queue(struct cc *cc, const struct lock *lock, const struct loc
     return false;
 }
 
-static bool visit_inserts(struct cc *cc, const struct lock *gap, const struct lock_queue *more, lock_visit *visit) {
-    for (const struct lock *request = more->inserts_first; request != NULL; request = request->next) {
+static bool visit_inserts(struct cc *cc, const struct lock *gap, const struct lock_queue *queue, lock_visit *visit) {
+    for (const struct lock *request = queue->inserts_first; request != NULL; request = request->next) {
         if (request->owner != gap->owner && visit(cc, gap->owner, request->owner)) {
             return true;
         }
@@ -226,16 +226,16 @@ static bool visit_inserts(struct cc *cc, const struct lock *gap, const struct lo
 
 bool lock_visit_waiters(struct cc *cc, const struct txn *holder, lock_visit *visit) {
     for (const struct lock *lock = holder->locks.held; lock != NULL; lock = lock->held_next) {
-        const struct lock_queue *more = lock_more(lock->head);
-        if (more == NULL) {
+        const struct lock_queue *queue = lock_more(lock->head);
+        if (queue == NULL) {
             continue;
         }
 
         bool stopped;
         if (lock->gap) {
-            stopped = visit_inserts(cc, lock, more, visit);
+            stopped = visit_inserts(cc, lock, queue, visit);
         } else {
-            stopped = visit_queue(cc, lock, more, visit);
+            stopped = visit_queue(cc, lock, queue, visit);
         }
         if (stopped) {
             return true;

@@ -54,22 +54,22 @@ static bool is_blocked(const struct predicate_lock *entry) {
 
 /* ---- The queue of a table ---- */
 
-static struct predicate_lock *join(struct predicate_locks *locks, struct txn *txn, struct predicate_lock entry) {
-    struct predicate_lock *joined = pool_get(&locks->pool);
+static struct predicate_lock *enqueue(struct predicate_locks *locks, struct txn *txn, struct predicate_lock entry) {
+    struct predicate_lock *queued = pool_get(&locks->pool);
     int index = entry.table->index;
     entry.owner = txn;
     entry.statement = txn->statement;
     entry.previous = locks->lines[index].last;
-    *joined = entry;
+    *queued = entry;
 
     if (entry.previous != NULL) {
-        entry.previous->next = joined;
+        entry.previous->next = queued;
     } else {
-        locks->lines[index].first = joined;
+        locks->lines[index].first = queued;
     }
-    locks->lines[index].last = joined;
+    locks->lines[index].last = queued;
     txn->work.locks++;
-    return joined;
+    return queued;
 }
 
 /* Wakes the owner of an unblocked entry. A scan gets its lock here. A write must repeat its request. */
@@ -86,7 +86,7 @@ static void grant(struct cc *cc, struct predicate_lock *entry) {
 }
 
 /* Removes the entry from its queue, and grants the entries that only it blocked. */
-static void leave(struct cc *cc, struct predicate_locks *locks, struct predicate_lock *entry) {
+static void dequeue(struct cc *cc, struct predicate_locks *locks, struct predicate_lock *entry) {
     int index = entry->table->index;
 
     if (entry->previous != NULL) {
@@ -112,7 +112,7 @@ void predicate_lock_cancel(struct cc *cc, struct predicate_locks *locks, struct 
     struct predicate_lock *entry = txn->predicates.queued;
     if (entry != NULL) {
         txn->predicates.queued = NULL;
-        leave(cc, locks, entry);
+        dequeue(cc, locks, entry);
     }
 }
 
@@ -121,7 +121,7 @@ void predicate_lock_release(struct cc *cc, struct predicate_locks *locks, struct
         struct predicate_lock *entry = txn->predicates.held;
         txn->predicates.held = entry->held_next;
         txn->locks.returned++;
-        leave(cc, locks, entry);
+        dequeue(cc, locks, entry);
     }
 }
 
@@ -138,7 +138,7 @@ bool predicate_lock_scan(struct cc *cc, struct predicate_locks *locks, struct tx
 
     struct predicate_lock predicate = {
         .table = range->table, .first = range->first, .last = range->last, .condition = range->condition};
-    struct predicate_lock *entry = join(locks, txn, predicate);
+    struct predicate_lock *entry = enqueue(locks, txn, predicate);
     entry->waits = is_blocked(entry);
     if (entry->waits) {
         txn->predicates.queued = entry;
@@ -162,7 +162,7 @@ bool predicate_lock_change(struct cc *cc, struct predicate_locks *locks, struct 
                                         .waits = true,
                                         .row = txn_row_number(txn, row),
                                         .after = after};
-        entry = join(locks, txn, change);
+        entry = enqueue(locks, txn, change);
         txn->predicates.queued = entry;
     }
 
@@ -176,7 +176,7 @@ bool predicate_lock_change(struct cc *cc, struct predicate_locks *locks, struct 
 
 /* ---- Blockers ---- */
 
-static bool has(const struct txn_list *list, size_t begin, const struct txn *txn) {
+static bool is_listed(const struct txn_list *list, size_t begin, const struct txn *txn) {
     for (size_t i = begin; i < list->count; i++) {
         if (list->items[i] == txn) {
             return true;
@@ -185,7 +185,7 @@ static bool has(const struct txn_list *list, size_t begin, const struct txn *txn
     return false;
 }
 
-void predicate_lock_blockers(const struct txn *waiting, struct txn_list *out, size_t most, bool holders_only) {
+void predicate_lock_blockers(const struct txn *waiting, struct txn_list *out, size_t max_count, bool holders_only) {
     const struct predicate_lock *entry = waiting->predicates.queued;
     size_t begin = out->count;
     if (entry == NULL) {
@@ -193,13 +193,13 @@ void predicate_lock_blockers(const struct txn *waiting, struct txn_list *out, si
     }
 
     for (struct predicate_lock *ahead = entry->previous; ahead != NULL; ahead = ahead->previous) {
-        if (out->count - begin >= most) {
+        if (out->count - begin >= max_count) {
             return;
         }
         if (holders_only && ahead->waits) {
             continue;
         }
-        if (conflicts(ahead, entry) && !has(out, begin, ahead->owner)) {
+        if (conflicts(ahead, entry) && !is_listed(out, begin, ahead->owner)) {
             vector_push(out, ahead->owner);
         }
     }

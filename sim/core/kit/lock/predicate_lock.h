@@ -63,9 +63,9 @@ void predicate_lock_cancel(struct cc *cc, struct predicate_locks *locks, struct 
 /* Releases the predicate locks of statement `mark` and later statements. 0 releases all. */
 void predicate_lock_release(struct cc *cc, struct predicate_locks *locks, struct txn *txn, uint32_t mark);
 
-/* Adds the blockers of `waiting`, each once, at most `most`: the owners of conflicting entries ahead in the queue.
+/* Adds the blockers of `waiting`, each once, at most `max_count`: the owners of conflicting entries ahead in the queue.
  * With `holders_only`, only granted entries count. */
-void predicate_lock_blockers(const struct txn *waiting, struct txn_list *out, size_t most, bool holders_only);
+void predicate_lock_blockers(const struct txn *waiting, struct txn_list *out, size_t max_count, bool holders_only);
 
 /* A quick test. False: no transaction waits for `txn` in a predicate queue. */
 static inline bool predicate_lock_may_block(const struct txn *txn) {

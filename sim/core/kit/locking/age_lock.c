@@ -193,13 +193,13 @@ void age_lock_hand_over(struct cc *cc, struct age_locks *locks, struct age_entry
     }
 }
 
-void age_lock_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+void age_lock_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     const struct age_lock *lock = tail_of(waiting)->queued;
     if (waiting->locks.queued != NULL) {
-        lock_blockers(waiting, out, most, /* line_only */ false);
+        lock_blockers(waiting, out, max_count, /* line_only */ false);
     } else if (lock == NULL) {
-        writelock_blockers(cc, waiting, out, most);
-    } else if (most > 0) {
+        writelock_blockers(cc, waiting, out, max_count);
+    } else if (max_count > 0) {
         vector_push(out, lock->last->txn);
     }
 }

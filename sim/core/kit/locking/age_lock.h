@@ -126,6 +126,6 @@ void age_lock_release(struct cc *cc, struct age_locks *locks, struct txn *txn);
 
 /* For cc_ops.blockers. It also covers waits for gap locks (lock.h). `ccsim play` shows the entries of every algorithm that
  * has this function. */
-void age_lock_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
+void age_lock_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count);
 
 #endif

@@ -54,7 +54,8 @@ static inline struct table *pages_of(struct cc *cc, struct granules *granules, c
     return pages;
 }
 
-ALWAYS_INLINE uint32_t meet(struct cc *cc, struct txn *txn, struct table *granules, int64_t key, enum granule level) {
+ALWAYS_INLINE uint32_t entry_of(struct cc *cc, struct txn *txn, struct table *granules, int64_t key,
+                                enum granule level) {
     struct row *row = txn_row(txn, cc->store, granules, key);
     if (row->note == GRANULE_ROW) {
         row->note = (uint8_t)level;
@@ -64,19 +65,19 @@ ALWAYS_INLINE uint32_t meet(struct cc *cc, struct txn *txn, struct table *granul
 }
 
 uint32_t granule_of_table(struct cc *cc, struct granules *granules, struct txn *txn, const struct table *table) {
-    return meet(cc, txn, &granules->tables, table->index, GRANULE_TABLE);
+    return entry_of(cc, txn, &granules->tables, table->index, GRANULE_TABLE);
 }
 
 uint32_t granule_meet_above(struct cc *cc, struct granules *granules, struct txn *txn, uint32_t number) {
     const struct row *row = &txn->rows.items[number];
     uint32_t above;
     if (granule_level(row) == GRANULE_ROW) {
-        above = meet(cc, txn, pages_of(cc, granules, row->table), granule_page(cc, row->key), GRANULE_PAGE);
+        above = entry_of(cc, txn, pages_of(cc, granules, row->table), granule_page(cc, row->key), GRANULE_PAGE);
     } else if (granule_level(row) == GRANULE_PAGE) {
         above = granule_of_table(cc, granules, txn, row->table);
     } else {
         CHECK(granule_level(row) == GRANULE_TABLE);
-        above = meet(cc, txn, &granules->database, 0, GRANULE_DATABASE);
+        above = entry_of(cc, txn, &granules->database, 0, GRANULE_DATABASE);
     }
 
     txn->rows.items[number].mark = (uint64_t)above + 1;
@@ -238,7 +239,7 @@ static void note_reads(struct txn *txn) {
 }
 
 /* Notes in the enclosing granule which intention the lock needs there. */
-static void announce(struct cc *cc, struct granules *granules, struct txn *txn, const struct lock *lock) {
+static void note_intention(struct cc *cc, struct granules *granules, struct txn *txn, const struct lock *lock) {
     uint32_t number = lock->row;
     if (granule_level(&txn->rows.items[number]) == GRANULE_DATABASE) {
         return;
@@ -256,7 +257,7 @@ static void announce(struct cc *cc, struct granules *granules, struct txn *txn, 
 }
 
 /* The mode, without intentions, that the lock keeps after a rollback to statement `mark`. */
-static enum lock_mode left(struct lock *lock, uint32_t mark) {
+static enum lock_mode mode_after_rollback(struct lock *lock, uint32_t mark) {
     const struct row *row = lock_row(lock);
     if (lock->gap) {
         return MODE_S;
@@ -268,7 +269,7 @@ static enum lock_mode left(struct lock *lock, uint32_t mark) {
 }
 
 /* The mode, without intentions, that the lock keeps after statement `mark` has failed. */
-static enum lock_mode left_by_failure(struct lock *lock, uint32_t mark) {
+static enum lock_mode mode_after_failure(struct lock *lock, uint32_t mark) {
     const struct row *row = lock_row(lock);
     bool kept = row->kept || (row->note & WAS_KEPT) != 0;
     bool stays = lock_before(lock, mark) != MODE_NONE || kept;
@@ -285,20 +286,20 @@ static enum lock_mode needed_intention(const struct row *row) {
     return (row->note & NEEDS_IS) != 0 ? MODE_IS : MODE_NONE;
 }
 
-/* Weakens each lock to the mode that `left_of` returns, plus the intention that the remaining locks inside need. */
-static void give_back(struct cc *cc, struct granules *granules, struct txn *txn, uint32_t mark,
-                      enum lock_mode (*left_of)(struct lock *lock, uint32_t mark)) {
+/* Weakens each lock to the mode that `kept_mode` returns, plus the intention that the remaining locks inside need. */
+static void weaken_locks(struct cc *cc, struct granules *granules, struct txn *txn, uint32_t mark,
+                         enum lock_mode (*kept_mode)(struct lock *lock, uint32_t mark)) {
     note_reads(txn);
 
     struct lock *next;
     for (struct lock *lock = txn->locks.held; lock != NULL; lock = next) {
         next = lock->held_next;
-        enum lock_mode mode = lock_join(left_of(lock, mark), needed_intention(lock_row(lock)));
+        enum lock_mode mode = lock_join(kept_mode(lock, mark), needed_intention(lock_row(lock)));
         if (mode != (enum lock_mode)lock->mode) {
             lock_weaken(cc, lock, mode);
         }
         if (mode != MODE_NONE) {
-            announce(cc, granules, txn, lock);
+            note_intention(cc, granules, txn, lock);
         }
     }
 
@@ -308,9 +309,9 @@ static void give_back(struct cc *cc, struct granules *granules, struct txn *txn,
 }
 
 void granules_rollback(struct cc *cc, struct granules *granules, struct txn *txn, uint32_t mark) {
-    give_back(cc, granules, txn, mark, left);
+    weaken_locks(cc, granules, txn, mark, mode_after_rollback);
 }
 
 void granules_forget(struct cc *cc, struct granules *granules, struct txn *txn, uint32_t statement) {
-    give_back(cc, granules, txn, statement, left_by_failure);
+    weaken_locks(cc, granules, txn, statement, mode_after_failure);
 }

@@ -19,12 +19,12 @@ static bool is_first_holder_older(const struct cc *cc, const struct lock_head *h
 }
 
 static bool is_last_waiter_older(const struct lock_head *head, const struct txn *txn) {
-    const struct lock_queue *more = lock_more(head);
-    if (more == NULL || more->last == NULL) {
+    const struct lock_queue *queue = lock_more(head);
+    if (queue == NULL || queue->last == NULL) {
         return false;
     }
 
-    const struct txn *waiter = more->last->owner;
+    const struct txn *waiter = queue->last->owner;
     return !waiter->doomed && waiter->age < txn->age;
 }
 

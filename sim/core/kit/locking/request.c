@@ -120,8 +120,8 @@ static bool can_grant(const struct request *request) {
 }
 
 /* Appends a new request to the member's list, and to `queue` unless that is NULL. */
-ALWAYS_INLINE struct request *add(struct cc *cc, struct requester *member, struct request_queue *queue,
-                                  bool exclusive) {
+ALWAYS_INLINE struct request *add_request(struct cc *cc, struct requester *member, struct request_queue *queue,
+                                          bool exclusive) {
     struct request *request = pool_get(&table_of(cc)->requests);
     *request = (struct request){.owner = member, .queue = queue, .exclusive = exclusive, .granted = true};
 
@@ -156,7 +156,7 @@ ALWAYS_INLINE void add_item(struct cc *cc, struct requester *member, const struc
         queue = record_tail(store_record(cc->store, item->table, item->key));
     }
 
-    struct request *request = add(cc, member, queue, item->use != FOOTPRINT_READ);
+    struct request *request = add_request(cc, member, queue, item->use != FOOTPRINT_READ);
     request->table = item->table->index;
     request->first = item->key;
     request->last = item->scan ? item->last : item->key;
@@ -190,7 +190,7 @@ void request_footprint(struct cc *cc, struct txn *txn) {
 
 void request_exclusive(struct cc *cc, struct txn *txn, struct request_queue *queue) {
     if (queue->last == NULL || queue->last->owner != requester_of(txn)) {
-        add(cc, requester_of(txn), queue, /* exclusive */ true);
+        add_request(cc, requester_of(txn), queue, /* exclusive */ true);
     }
 }
 
@@ -317,10 +317,10 @@ static void list_blocker(const struct cc *cc, struct requester *blocker, struct 
     }
 }
 
-void request_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+void request_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     table_of(cc)->listings++;
     const struct requester *member = requester_of(waiting);
-    size_t room = most;
+    size_t room = max_count;
 
     /* Conflicts in the queues of single rows. */
     for (const struct request *request = member->first; request != NULL && room > 0; request = request->sibling) {

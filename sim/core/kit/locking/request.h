@@ -90,6 +90,6 @@ void request_leave(struct cc *cc, struct txn *txn);
 /* Publishes the writes, and calls request_leave. */
 void request_commit(struct cc *cc, struct txn *txn);
 /* The earlier transactions with a conflicting request. */
-void request_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
+void request_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count);
 
 #endif

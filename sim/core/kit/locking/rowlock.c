@@ -2,9 +2,9 @@
 
 #include "sim/core/kit/txn/cause.h"
 
-static void all_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+static void all_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     (void)cc;
-    lock_blockers(waiting, out, most, /* line_only */ false);
+    lock_blockers(waiting, out, max_count, /* line_only */ false);
 }
 
 void rowlock_start(struct cc *cc) {
@@ -12,7 +12,7 @@ void rowlock_start(struct cc *cc) {
     cc->blockers = all_blockers;
 }
 
-static enum cc_status wait_in_line(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
+static enum cc_status wait_in_queue(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
     enum cc_status status = deadlock_on_wait(cc, options, txn);
     if (status != CC_WAIT) {
         lock_cancel(cc, txn);
@@ -24,7 +24,7 @@ static __attribute__((noinline)) enum cc_status take_slowly(struct cc *cc, const
                                                             struct txn *txn, struct row *row, enum lock_mode mode,
                                                             enum patience patience) {
     if (txn->locks.queued != NULL) {
-        return wait_in_line(cc, options, txn);
+        return wait_in_queue(cc, options, txn);
     }
 
     txn->work.locks++;
@@ -41,7 +41,7 @@ static __attribute__((noinline)) enum cc_status take_slowly(struct cc *cc, const
     }
 
     lock_enqueue(cc, txn, row, mode);
-    return wait_in_line(cc, options, txn);
+    return wait_in_queue(cc, options, txn);
 }
 
 enum cc_status rowlock_take(struct cc *cc, const struct deadlock_options *options, struct txn *txn, struct row *row,
@@ -100,7 +100,7 @@ void rowlock_give_back(struct cc *cc, struct txn *txn, struct row *row) {
     lock_weaken(cc, lock, shared ? MODE_S : MODE_NONE);
 }
 
-void rowlock_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+void rowlock_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     (void)cc;
-    lock_blockers(waiting, out, most, /* line_only */ true);
+    lock_blockers(waiting, out, max_count, /* line_only */ true);
 }

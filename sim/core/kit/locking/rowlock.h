@@ -37,6 +37,6 @@ enum cc_status rowlock_claim(struct cc *cc, const struct deadlock_options *optio
 void rowlock_give_back(struct cc *cc, struct txn *txn, struct row *row);
 
 /* For cc_ops.blockers. */
-void rowlock_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
+void rowlock_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count);
 
 #endif

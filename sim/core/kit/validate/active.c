@@ -88,9 +88,9 @@ void active_abort(struct cc *cc, struct txn *txn) {
     leave(cc, txn);
 }
 
-void active_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+void active_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     (void)cc;
-    if (active_tail(waiting)->awaited != NULL && most > 0) {
+    if (active_tail(waiting)->awaited != NULL && max_count > 0) {
         vector_push(out, active_tail(waiting)->awaited);
     }
 }

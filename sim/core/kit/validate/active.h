@@ -89,6 +89,6 @@ void active_seal(struct active_state *state, struct txn *txn);
 enum cc_status active_begin(struct cc *cc, struct txn *txn);
 void active_commit(struct cc *cc, struct txn *txn);
 void active_abort(struct cc *cc, struct txn *txn);
-void active_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
+void active_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count);
 
 #endif

@@ -8,12 +8,12 @@ struct cascade_link {
     struct cascade_link *next_writer, *previous_writer;       /* in the dependent's list of writers */
     struct cascade_link *next_dependent, *previous_dependent; /* in the writer's list of dependents */
     uint32_t row;                                             /* index in dependent->rows */
-    uint32_t since; /* the dependent's first statement that used the version */
-    uint32_t of;    /* the writer's statement that made the version */
-    bool read;      /* false: the version was only overwritten */
+    uint32_t since;            /* the dependent's first statement that used the version */
+    uint32_t writer_statement; /* the writer's statement that made the version */
+    bool read;                 /* false: the version was only overwritten */
 };
 
-enum { STATEMENT_BITS = 0x7fffff }; /* a version stores only these bits of its statement's number */
+enum { STATEMENT_MASK = 0x7fffff }; /* a version stores only these bits of its statement's number */
 
 static struct cascade_txn *tail_of(const struct cascade *cascade, const struct txn *txn) {
     return (struct cascade_txn *)(void *)((char *)txn->tail + cascade->tail_offset);
@@ -87,10 +87,10 @@ static void unlink_pair(struct cascade *cascade, struct cascade_link *link) {
 }
 
 static struct cascade_link *find_link(const struct cascade_txn *tail, uint32_t row, const struct txn *writer,
-                                      uint32_t of) {
+                                      uint32_t writer_statement) {
     /* Recent links are the most likely to match. */
     for (struct cascade_link *link = tail->writers.last; link != NULL; link = link->previous_writer) {
-        if (link->row == row && link->writer == writer && link->of == of) {
+        if (link->row == row && link->writer == writer && link->writer_statement == writer_statement) {
             return link;
         }
     }
@@ -133,7 +133,7 @@ enum cc_status cascade_meet(struct cc *cc, struct cascade *cascade, struct txn *
         link = link_pair(cascade, txn, writer);
         link->row = number;
         link->since = txn->statement;
-        link->of = (uint32_t)version->statement;
+        link->writer_statement = (uint32_t)version->statement;
     }
     if (how == CASCADE_READ) {
         link->read = true;
@@ -174,7 +174,7 @@ void cascade_rollback(struct cc *cc, struct cascade *cascade, struct txn *txn, u
     forget_overwritten(cascade, txn, mark);
     for (struct cascade_link *link = tail_of(cascade, txn)->dependents.first; link != NULL;
          link = link->next_dependent) {
-        if (link->of >= (mark & STATEMENT_BITS)) {
+        if (link->writer_statement >= (mark & STATEMENT_MASK)) {
             doom_dependent(cc, link);
         }
     }
@@ -235,10 +235,11 @@ static bool is_listed(const struct txn_list *list, size_t begin, const struct tx
     return false;
 }
 
-void cascade_blockers(const struct cascade *cascade, const struct txn *waiting, struct txn_list *out, size_t most) {
+void cascade_blockers(const struct cascade *cascade, const struct txn *waiting, struct txn_list *out,
+                      size_t max_count) {
     const struct cascade_txn *tail = tail_of(cascade, waiting);
     if (tail->awaited != NULL) {
-        if (most > 0) {
+        if (max_count > 0) {
             vector_push(out, tail->awaited->writer);
         }
         return;
@@ -246,7 +247,7 @@ void cascade_blockers(const struct cascade *cascade, const struct txn *waiting, 
 
     size_t begin = out->count;
     for (const struct cascade_link *link = tail->writers.first; link != NULL; link = link->next_writer) {
-        if (out->count - begin >= most) {
+        if (out->count - begin >= max_count) {
             return;
         }
         if (!is_listed(out, begin, link->writer)) {

@@ -68,7 +68,7 @@ enum cc_status cascade_prepare(const struct cascade *cascade, const struct txn *
 void cascade_commit(struct cc *cc, struct cascade *cascade, struct txn *txn);
 void cascade_abort(struct cc *cc, struct cascade *cascade, struct txn *txn);
 
-/* Adds the writers that `waiting` waits for, each once, at most `most`. Not for a transaction that waits for a lock. */
-void cascade_blockers(const struct cascade *cascade, const struct txn *waiting, struct txn_list *out, size_t most);
+/* Adds the writers that `waiting` waits for, each once, at most `max_count`. Not for a transaction that waits for a lock. */
+void cascade_blockers(const struct cascade *cascade, const struct txn *waiting, struct txn_list *out, size_t max_count);
 
 #endif

@@ -67,9 +67,9 @@ void safe_time_end(struct cc *cc, struct txn *txn) {
     }
 }
 
-void safe_time_blockers(const struct txn *reader, struct txn_list *out, size_t most) {
+void safe_time_blockers(const struct txn *reader, struct txn_list *out, size_t max_count) {
     struct txn *writer = tail_of(reader)->awaited;
-    for (size_t count = 0; writer != NULL && count < most; count++) {
+    for (size_t count = 0; writer != NULL && count < max_count; count++) {
         vector_push(out, writer);
         writer = tail_of(writer)->previous;
     }

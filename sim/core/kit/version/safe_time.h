@@ -28,6 +28,6 @@ void safe_time_prepare(struct safe_time_list *prepared, struct txn *writer, int6
 enum cc_status safe_time_await(const struct safe_time_list *prepared, struct txn *reader, int64_t ts);
 /* Call it when any transaction commits or aborts. */
 void safe_time_end(struct cc *cc, struct txn *txn);
-void safe_time_blockers(const struct txn *reader, struct txn_list *out, size_t most);
+void safe_time_blockers(const struct txn *reader, struct txn_list *out, size_t max_count);
 
 #endif

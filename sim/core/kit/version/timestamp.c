@@ -89,9 +89,9 @@ void timestamp_wake(struct cc *cc, struct txn *txn) {
     }
 }
 
-void timestamp_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+void timestamp_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     (void)cc;
-    if (tail_of(waiting)->waits_for != NULL && most > 0) {
+    if (tail_of(waiting)->waits_for != NULL && max_count > 0) {
         vector_push(out, tail_of(waiting)->waits_for);
     }
 }

@@ -79,7 +79,7 @@ enum cc_status timestamp_range(struct cc *cc, struct txn *txn, const struct rang
 enum cc_status timestamp_enter_gap(struct cc *cc, struct txn *txn, struct row *row,
                                    bool (*bounds_gap)(const struct record *));
 
-void timestamp_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
+void timestamp_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count);
 
 /* For cc_ops. A rollback wakes the transaction's waiters, because the version that they wait for may be gone. */
 void timestamp_rollback(struct cc *cc, struct txn *txn, uint32_t mark);
