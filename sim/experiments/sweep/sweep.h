@@ -87,7 +87,7 @@ struct experiment {
     } sources; /* names of the files, then of the arguments */
     size_t file_count;
     bool statement_failed; /* in a trial run of the SQL */
-    bool is_live;          /* as in the request */
+    bool is_on_server;     /* as in the request */
     bool is_preset;        /* the user named only a workload, and not the config */
     bool assumes_costs;    /* the command line has SQL files and no config, so the default costs apply */
     bool (*explain_algorithm)(const char *word, struct text *out); /* from the request */

@@ -270,7 +270,7 @@ static char *keys_replace(const struct experiment *sweep, const char *pattern, c
                                                                          : NULL;
         }
         if (value != NULL) {
-            bool needs_mark = sweep->is_live && instead == NULL && is_of_machine(key.bytes);
+            bool needs_mark = sweep->is_on_server && instead == NULL && is_of_machine(key.bytes);
             text_add(&title, "%s%s", value, needs_mark ? " (simulated)" : "");
             at = end;
         } else {

@@ -23,7 +23,7 @@ static struct place place_of(const struct experiment *sweep, const char *key) {
 void sweep_default_series(struct experiment *sweep) {
     enum { SECOND_NS = 1000000000, LONG_RUN_SECONDS = 30, INTERVALS = 60, INTERVAL_SECONDS_MAX = 10 };
     int64_t run_seconds = sweep->own.duration_ns / SECOND_NS;
-    if (!sweep->is_live || run_seconds < LONG_RUN_SECONDS || sweep_find(sweep, "experiment", "series") != NULL) {
+    if (!sweep->is_on_server || run_seconds < LONG_RUN_SECONDS || sweep_find(sweep, "experiment", "series") != NULL) {
         return;
     }
 

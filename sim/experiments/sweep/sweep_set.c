@@ -298,7 +298,7 @@ void sweep_take_sets(struct experiment *sweep, const struct experiment_request *
 
 void sweep_take_seed(struct experiment *sweep, const struct experiment_request *request) {
     bool takes_default =
-        request->is_live && request->default_server_seed != 0 && sweep_find(sweep, "experiment", "seed") == NULL;
+        request->is_on_server && request->default_server_seed != 0 && sweep_find(sweep, "experiment", "seed") == NULL;
     if (!request->has_seed && !takes_default) {
         return;
     }

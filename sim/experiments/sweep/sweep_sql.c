@@ -159,7 +159,7 @@ void sweep_sql_read(struct experiment *sweep, const struct experiment_request *r
     if (sweep->sql == NULL) {
         clear_source(sweep);
     }
-    sweep->sql->is_verbatim = request->is_live;
+    sweep->sql->is_verbatim = request->is_on_server;
 
     for (size_t i = 0; i < request->file_count && request->text == NULL; i++) {
         if (sweep_sql_is_file(request->files[i])) {

@@ -172,7 +172,7 @@ static void check_one_by_one(struct experiment *sweep, size_t *positions) {
 }
 
 static void note_unmeasured_products(struct experiment *sweep) {
-    for (size_t i = 0; i < sweep->candidates.count && !sweep->is_live; i++) {
+    for (size_t i = 0; i < sweep->candidates.count && !sweep->is_on_server; i++) {
         SCOPED_TEXT(note);
         if (product_add_caveat(product_name(sweep->candidates.items[i].spec.algorithm, NULL), &note)) {
             mistakes_add(&sweep->notes, sweep_whole(), "note: %s", note.bytes);
