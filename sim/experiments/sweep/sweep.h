@@ -148,19 +148,19 @@ struct experiment {
 /* --- sweep_read.c: files and keys --- */
 
 /* Reads the files and the arguments. `workload` selects one of several workloads; NULL selects the first. */
-void sweep_read(struct experiment *sweep, const struct experiment_request *request, const char *workload);
+void sweep_read(struct experiment *experiment, const struct experiment_request *request, const char *workload);
 /* Sets the key, replacing what is there. */
-struct setting *sweep_put(struct experiment *sweep, const char *section, const char *key, const char *value,
+struct setting *sweep_put(struct experiment *experiment, const char *section, const char *key, const char *value,
                           struct place place);
-void sweep_drop(struct experiment *sweep, struct setting *setting);
-struct setting *sweep_find(const struct experiment *sweep, const char *section, const char *key);
+void sweep_drop(struct experiment *experiment, struct setting *setting);
+struct setting *sweep_find(const struct experiment *experiment, const char *section, const char *key);
 
 /* Resolves a full key. Returns false with a message if it is unknown. */
-bool sweep_key(const struct experiment *sweep, const char *key, struct target *target, struct text *error);
+bool sweep_key(const struct experiment *experiment, const char *key, struct target *target, struct text *error);
 /* Resolves a key in the algorithm section `scope`: an option of the algorithm (`victim`) or a full key
  * (`restart.delay`). `ops` is NULL if the algorithm is unknown. */
-bool sweep_algorithm_key(const struct experiment *sweep, const char *scope, const struct cc_ops *ops, const char *key,
-                         struct target *target, struct text *error);
+bool sweep_algorithm_key(const struct experiment *experiment, const char *scope, const struct cc_ops *ops,
+                         const char *key, struct target *target, struct text *error);
 /* May the key differ from point to point, or from algorithm to algorithm? */
 bool target_may_differ(const struct target *target);
 struct place sweep_whole(void); /* the place for mistakes without a line: the first file */
@@ -169,38 +169,38 @@ struct place sweep_whole(void); /* the place for mistakes without a line: the fi
 
 /* Fills the empty `keys` with the full keys that the word means. There are several only for an option of several
  * algorithms. A full key means itself. Returns false with a message for an unknown or ambiguous word. `flag` may be NULL. */
-bool sweep_resolve(const struct experiment *sweep, const char *word, const struct experiment_flag *flag,
+bool sweep_resolve(const struct experiment *experiment, const char *word, const struct experiment_flag *flag,
                    struct catalog_names *keys, struct text *error);
 /* Adds the words that sweep_resolve knows. Those of [sites] are left out if the config lacks that section. */
-void sweep_add_short_keys(const struct experiment *sweep, struct catalog_names *words);
+void sweep_add_short_keys(const struct experiment *experiment, struct catalog_names *words);
 /* Adds a note if the flag has the name of a key of the workload or of [sites], but means something else. */
-void sweep_note_hidden_key(struct experiment *sweep, const struct experiment_flag *flag);
+void sweep_note_hidden_key(struct experiment *experiment, const struct experiment_flag *flag);
 /* Adds the valid names of the chosen algorithms and variants. */
-void sweep_add_algorithms(const struct experiment *sweep, struct catalog_names *names);
+void sweep_add_algorithms(const struct experiment *experiment, struct catalog_names *names);
 /* Returns the algorithm or the variant's type, or NULL. */
-const struct cc_ops *sweep_algorithm(const struct experiment *sweep, const char *name);
+const struct cc_ops *sweep_algorithm(const struct experiment *experiment, const char *name);
 
 /* --- sweep_set.c: --set and --seed --- */
 
 /* The workload, its SQL and the algorithms decide which other keys exist, so they are set first. --level comes last, and
  * overrides the level of a single algorithm. */
 enum set_pass { PASS_WORKLOAD, PASS_SQL_AND_ALGORITHMS, PASS_OTHERS, PASS_LEVEL };
-void sweep_take_sets(struct experiment *sweep, const struct experiment_request *request, enum set_pass pass);
-void sweep_divide_load(struct experiment *sweep); /* sweep_demand.c */
-void sweep_take_seed(struct experiment *sweep, const struct experiment_request *request);
+void sweep_take_sets(struct experiment *experiment, const struct experiment_request *request, enum set_pass pass);
+void sweep_divide_load(struct experiment *experiment); /* sweep_demand.c */
+void sweep_take_seed(struct experiment *experiment, const struct experiment_request *request);
 
 /* --- sweep_spelling.c: case, quotes and units --- */
 
 /* Convert ccsim's own words to lower case, in place. For a full key, `section` is "". */
 void sweep_fold_header(char *header);
-void sweep_fold_key(const struct experiment *sweep, const char *section, char *key, const char *value);
-/* Returns a copy of a list of names in the standard spelling. Names of variants keep their case. `sweep` may be NULL. */
-char *sweep_fold_names(const struct experiment *sweep, const char *names);
+void sweep_fold_key(const struct experiment *experiment, const char *section, char *key, const char *value);
+/* Returns a copy of a list of names in the standard spelling. Names of variants keep their case. `experiment` may be NULL. */
+char *sweep_fold_names(const struct experiment *experiment, const char *names);
 /* Converts the value to its standard spelling if it names algorithms, workloads, metrics or keys. */
-void sweep_spell_names(const struct experiment *sweep, struct setting *setting);
+void sweep_spell_names(const struct experiment *experiment, struct setting *setting);
 /* Converts the values that sweep_spell_names skips to their standard spelling. The workload and the variants must be
  * known. */
-void sweep_spell_values(struct experiment *sweep);
+void sweep_spell_values(struct experiment *experiment);
 
 /* --- sweep_list.c: lists and decimal commas --- */
 
@@ -211,133 +211,134 @@ bool sweep_list_fits(const struct option *option, const char *text);
 /* Returns false with a message if the list has a decimal comma or a thousands separator. `option` may be NULL. */
 bool sweep_commas_fit(const struct option *option, const char *text, struct text *error);
 /* Adds a note if the list could also be a number with a decimal comma. */
-void sweep_note_commas(struct experiment *sweep, const struct option *option, const char *text, struct place place);
+void sweep_note_commas(struct experiment *experiment, const struct option *option, const char *text,
+                       struct place place);
 
 /* --- sweep_several.c: several workloads --- */
 
 /* Collects the workload names and selects `chosen` for this sweep, or the first if it is NULL. */
-void sweep_choose_workload(struct experiment *sweep, const char *chosen);
+void sweep_choose_workload(struct experiment *experiment, const char *chosen);
 /* Applies --only workload.name=VALUES by setting left_out. Returns false with a message for an unknown value. */
-bool sweep_keep_workload(struct experiment *sweep, const char *values, struct text *error);
+bool sweep_keep_workload(struct experiment *experiment, const char *values, struct text *error);
 /* Returns the sweep of the point's workload, and converts *number to a number within that sweep. */
-const struct experiment *sweep_owner(const struct experiment *sweep, size_t *number);
+const struct experiment *sweep_owner(const struct experiment *experiment, size_t *number);
 
 /* --- sweep_check.c: sections and settings one by one --- */
 
-void sweep_check_sections(struct experiment *sweep);
+void sweep_check_sections(struct experiment *experiment);
 /* Checks whether `value` is valid for the option. */
 bool sweep_value_fits(const struct option *option, const char *value, struct text *error);
 /* The option that the setting sets or sweeps, or NULL if it is unknown. */
-const struct option *sweep_option_of(const struct experiment *sweep, const struct setting *setting);
-const struct variant *sweep_variant(const struct experiment *sweep, const char *name);
+const struct option *sweep_option_of(const struct experiment *experiment, const struct setting *setting);
+const struct variant *sweep_variant(const struct experiment *experiment, const char *name);
 
 /* --- sweep_axes.c: the grid --- */
 
-void sweep_make_axes(struct experiment *sweep, const struct experiment_request *request);
+void sweep_make_axes(struct experiment *experiment, const struct experiment_request *request);
 /* Stores in `positions` the index of each axis's value at the point. */
-void sweep_positions(const struct experiment *sweep, size_t number, size_t *positions);
+void sweep_positions(const struct experiment *experiment, size_t number, size_t *positions);
 /* Ends the message about an unknown algorithm with a hint. */
-void sweep_add_algorithm_hint(const struct experiment *sweep, const char *name, struct text *out);
+void sweep_add_algorithm_hint(const struct experiment *experiment, const char *name, struct text *out);
 /* `key` may be a short key. Returns NULL unless it means exactly one axis. */
-const struct axis *sweep_find_axis(const struct experiment *sweep, const char *key);
+const struct axis *sweep_find_axis(const struct experiment *experiment, const char *key);
 
 /* --- sweep_point.c: candidates and points --- */
 
-void sweep_make_candidates(struct experiment *sweep);
+void sweep_make_candidates(struct experiment *experiment);
 /* Returns true if the axis applies to the candidate's algorithm. */
-bool sweep_axis_holds(const struct experiment *sweep, const struct axis *axis, const struct candidate *candidate);
+bool sweep_axis_holds(const struct experiment *experiment, const struct axis *axis, const struct candidate *candidate);
 /* Returns the setting of a full key in the candidate's variant or algorithm section, or NULL. */
-const struct setting *sweep_override(const struct experiment *sweep, const struct candidate *candidate,
+const struct setting *sweep_override(const struct experiment *experiment, const struct candidate *candidate,
                                      const char *key);
 /* Returns the setting that applies to the candidate, or NULL if the default applies. Ignores the axes. */
-const struct setting *sweep_setting(const struct experiment *sweep, const struct candidate *candidate, enum area area,
-                                    const struct option *option);
+const struct setting *sweep_setting(const struct experiment *experiment, const struct candidate *candidate,
+                                    enum area area, const struct option *option);
 /* Whether an axis sets the option for the candidate. */
-bool sweep_varies(const struct experiment *sweep, const struct candidate *candidate, const struct option *option);
+bool sweep_varies(const struct experiment *experiment, const struct candidate *candidate, const struct option *option);
 /* Returns the algorithm's own default for an option of [cost] or [restart], or NULL if the common default applies. */
-const char *sweep_own_default(const struct experiment *sweep, const struct candidate *candidate,
+const char *sweep_own_default(const struct experiment *experiment, const struct candidate *candidate,
                               const struct option *option);
 
 /* Builds the point at `positions`, without its number and columns. Returns false with a message if a workload
  * written in the config is invalid there. Free the point in both cases. */
-bool sweep_point(const struct experiment *sweep, const size_t *positions, struct point *point, struct text *error);
+bool sweep_point(const struct experiment *experiment, const size_t *positions, struct point *point, struct text *error);
 
 /* --- sweep_workload.c --- */
 
-void sweep_check_workload(struct experiment *sweep);
+void sweep_check_workload(struct experiment *experiment);
 
 /* --- sweep_against.c --- */
 
-void sweep_take_against(struct experiment *sweep, const struct experiment_against *against);
+void sweep_take_against(struct experiment *experiment, const struct experiment_against *against);
 
 /* --- sweep_calibration.c --- */
 
 /* Whether the points get sweep_move_clients. The candidates must be filled in. `varied` is as in the request. */
-bool sweep_needs_remote_clients(const struct experiment *sweep, const char *varied);
+bool sweep_needs_remote_clients(const struct experiment *experiment, const char *varied);
 /* Replaces a driver on the server's CPUs by clients on other machines. */
 void sweep_move_clients(struct cost_settings *cost);
 /* Whether the costs were fitted to other SQL than the experiment has. */
-bool sweep_has_unfitted_sql(const struct experiment *sweep);
+bool sweep_has_unfitted_sql(const struct experiment *experiment);
 /* A calibration of 0.4.0 keeps its results. It inherits no key from an earlier file that its version lacked. */
-void sweep_keep_old_calibration(struct experiment *sweep);
+void sweep_keep_old_calibration(struct experiment *experiment);
 /* Returns the user's count of the CPUs, or 0. The count in a calibration may be that of another server. */
-int64_t sweep_stated_cpus(const struct experiment *sweep);
+int64_t sweep_stated_cpus(const struct experiment *experiment);
 
 /* --- sweep_shorten.c --- */
 
 /* Shortens the default duration and warm-up of SQL without a config, if the runs would take long. Adds a note then. */
-void sweep_shorten(struct experiment *sweep);
+void sweep_shorten(struct experiment *experiment);
 
 /* --- sweep_sites.c --- */
 
 /* Reports the mistakes of [sites] at a point. Returns false if the settings themselves are invalid. */
-bool sweep_check_sites(struct experiment *sweep, const size_t *positions, const struct point *point);
+bool sweep_check_sites(struct experiment *experiment, const size_t *positions, const struct point *point);
 /* Makes the same checks without reporting, for a point outside the grid. */
-bool sweep_sites_fit(const struct experiment *sweep, const size_t *positions, const struct point *point);
+bool sweep_sites_fit(const struct experiment *experiment, const size_t *positions, const struct point *point);
 /* Adds a note if sites.names has only one name. */
-void sweep_note_sites(struct experiment *sweep);
+void sweep_note_sites(struct experiment *experiment);
 
 /* --- sweep_effect.c --- */
 
 /* Adds a note for each setting that has no effect at any point. All workloads must be loaded, without mistakes. */
-void sweep_note_effects(struct experiment *sweep, const char *varied);
+void sweep_note_effects(struct experiment *experiment, const char *varied);
 
 /* --- sweep_program.c: a workload that is written in the config --- */
 
-bool sweep_has_program(const struct experiment *sweep);
+bool sweep_has_program(const struct experiment *experiment);
 /* Adds the header in the form used in keys: [transaction transfer] becomes `transaction.transfer`. */
 void sweep_add_dotted(const char *header, struct text *out);
 /* Returns the header of the section that a dotted name such as `transaction.transfer` refers to, or NULL. */
-const char *sweep_program_section(const struct experiment *sweep, const char *name);
+const char *sweep_program_section(const struct experiment *experiment, const char *name);
 /* Compiles the workload's sections at the first point of the grid and reports all mistakes. */
-void sweep_check_program(struct experiment *sweep);
+void sweep_check_program(struct experiment *experiment);
 /* Reports the entries that name a site which the point lacks. Returns false if there is such an entry. */
-bool sweep_check_program_sites(struct experiment *sweep, const size_t *positions, const struct run_spec *spec);
+bool sweep_check_program_sites(struct experiment *experiment, const size_t *positions, const struct run_spec *spec);
 /* Compiles the workload at a point into `options`. Returns false with a message if it is invalid there. */
-bool sweep_program(const struct experiment *sweep, const struct candidate *candidate, const size_t *positions,
+bool sweep_program(const struct experiment *experiment, const struct candidate *candidate, const size_t *positions,
                    void *options, struct text *error);
 /* Returns `digest` extended by all entries of the workload at the point. */
-uint64_t sweep_program_digest(const struct experiment *sweep, const struct candidate *candidate,
+uint64_t sweep_program_digest(const struct experiment *experiment, const struct candidate *candidate,
                               const size_t *positions, uint64_t digest);
 
 /* --- sweep_method.c: replications, batches and comparisons --- */
 
 /* Gives a long measured run a series, unless experiment.series is set. */
-void sweep_default_series(struct experiment *sweep);
-void sweep_check_method(struct experiment *sweep);
-int64_t sweep_replications_max(const struct experiment *sweep);
+void sweep_default_series(struct experiment *experiment);
+void sweep_check_method(struct experiment *experiment);
+int64_t sweep_replications_max(const struct experiment *experiment);
 /* Returns true if `compare` names an algorithm that --only has not removed. */
-bool sweep_compares(const struct experiment *sweep);
+bool sweep_compares(const struct experiment *experiment);
 
 /* --- sweep_figure.c --- */
 
-void sweep_make_figures(struct experiment *sweep);
+void sweep_make_figures(struct experiment *experiment);
 
 /* --- sweep_standard_figure.c --- */
 
 /* Adds the sections of the standard figures, so that --set can change them. The files must be read. */
-void sweep_add_standard_figures(struct experiment *sweep);
+void sweep_add_standard_figures(struct experiment *experiment);
 /* Adds the figures of the transaction types, the watches and a measured series. The points must be valid. */
-void sweep_make_sql_figures(struct experiment *sweep);
+void sweep_make_sql_figures(struct experiment *experiment);
 
 #endif

@@ -10,7 +10,7 @@
 enum { NAME_BYTES_MAX = 24 };
 
 /* Adds the file's name without its folder and ending, if a variant can have that name. */
-static void add_name(const struct experiment *sweep, const char *path, struct text *name) {
+static void add_name(const struct experiment *experiment, const char *path, struct text *name) {
     const char *slash = strrchr(path, '/');
     const char *stem = slash != NULL ? slash + 1 : path;
     const char *dot = strrchr(stem, '.');
@@ -21,20 +21,20 @@ static void add_name(const struct experiment *sweep, const char *path, struct te
 
     const char *unused;
     text_add_bytes(name, stem, length);
-    if (sweep_algorithm(sweep, name->bytes) != NULL || catalog_area(name->bytes, &unused) != AREA_UNKNOWN) {
+    if (sweep_algorithm(experiment, name->bytes) != NULL || catalog_area(name->bytes, &unused) != AREA_UNKNOWN) {
         text_clear(name);
     }
 }
 
-static void choose_names(const struct experiment *sweep, const char *file, struct text *base, struct text *other) {
+static void choose_names(const struct experiment *experiment, const char *file, struct text *base, struct text *other) {
     if (file == NULL) {
         text_add(base, "first");
         text_add(other, EXPERIMENT_SECOND_SERVER);
         return;
     }
 
-    add_name(sweep, sweep_sql_last_path(sweep), base);
-    add_name(sweep, file, other);
+    add_name(experiment, sweep_sql_last_path(experiment), base);
+    add_name(experiment, file, other);
     if (base->length == 0 || other->length == 0 || strcmp(base->bytes, other->bytes) == 0) {
         text_clear(base);
         text_clear(other);
@@ -44,88 +44,91 @@ static void choose_names(const struct experiment *sweep, const char *file, struc
 }
 
 /* `algorithm` may itself be a variant, whose settings are then copied. */
-static void add_variant(struct experiment *sweep, const char *name, const char *algorithm) {
-    const struct variant *model = sweep_variant(sweep, algorithm);
+static void add_variant(struct experiment *experiment, const char *name, const char *algorithm) {
+    const struct variant *model = sweep_variant(experiment, algorithm);
     const char *model_section = model != NULL ? model->section : "";
     struct text header = {0};
     text_add(&header, "algorithm %s", name);
 
     struct sweep_section section = {.area = AREA_VARIANT, .header = header.bytes, .place = sweep_whole()};
-    struct variant variant = {
-        .name = header.bytes + strlen("algorithm "), .section = header.bytes, .ops = sweep_algorithm(sweep, algorithm)};
-    vector_push(&sweep->sections, section);
-    vector_push(&sweep->variants, variant);
+    struct variant variant = {.name = header.bytes + strlen("algorithm "),
+                              .section = header.bytes,
+                              .ops = sweep_algorithm(experiment, algorithm)};
+    vector_push(&experiment->sections, section);
+    vector_push(&experiment->variants, variant);
 
-    sweep_put(sweep, header.bytes, "type", variant.ops->name, sweep_whole());
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        struct setting setting = sweep->settings.items[i];
+    sweep_put(experiment, header.bytes, "type", variant.ops->name, sweep_whole());
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        struct setting setting = experiment->settings.items[i];
         if (strcmp(setting.section, model_section) == 0) {
-            sweep_put(sweep, header.bytes, setting.key, setting.value, setting.place);
+            sweep_put(experiment, header.bytes, setting.key, setting.value, setting.place);
         }
     }
 }
 
-static void set_method(struct experiment *sweep, const char *base, const char *other) {
+static void set_method(struct experiment *experiment, const char *base, const char *other) {
     SCOPED_TEXT(both);
     text_add(&both, "%s %s", base, other);
-    bool is_swept = sweep_find(sweep, "sweep", "algorithm") != NULL;
-    sweep_put(sweep, is_swept ? "sweep" : "experiment", "algorithm", both.bytes, sweep_whole());
-    sweep_put(sweep, "experiment", "compare", base, sweep_whole());
+    bool is_swept = sweep_find(experiment, "sweep", "algorithm") != NULL;
+    sweep_put(experiment, is_swept ? "sweep" : "experiment", "algorithm", both.bytes, sweep_whole());
+    sweep_put(experiment, "experiment", "compare", base, sweep_whole());
 
-    if (sweep_find(sweep, "experiment", "title") == NULL) {
+    if (sweep_find(experiment, "experiment", "title") == NULL) {
         text_clear(&both);
         text_add(&both, "%s against %s", other, base);
-        sweep_put(sweep, "experiment", "title", both.bytes, sweep_whole());
+        sweep_put(experiment, "experiment", "title", both.bytes, sweep_whole());
     }
 
     /* SQL without a config and a calibration have three replications, and three pairs give a wide interval. */
-    const struct setting *replications = sweep_find(sweep, "experiment", "replications");
-    const struct setting *fitted = sweep_find(sweep, "experiment", "fitted_to");
-    bool has_default =
-        replications != NULL && replications->place.source < sweep->file_count && strcmp(replications->value, "3") == 0;
-    if (has_default && (sweep->assumes_costs || fitted != NULL)) {
-        sweep_put(sweep, "experiment", "replications", "5", sweep_whole());
+    const struct setting *replications = sweep_find(experiment, "experiment", "replications");
+    const struct setting *fitted = sweep_find(experiment, "experiment", "fitted_to");
+    bool has_default = replications != NULL && replications->place.source < experiment->file_count &&
+                       strcmp(replications->value, "3") == 0;
+    if (has_default && (experiment->assumes_costs || fitted != NULL)) {
+        sweep_put(experiment, "experiment", "replications", "5", sweep_whole());
     }
 }
 
-static void add_variants(struct experiment *sweep, const struct experiment_against *against, const char *algorithm) {
+static void add_variants(struct experiment *experiment, const struct experiment_against *against,
+                         const char *algorithm) {
     SCOPED_TEXT(base);
     SCOPED_TEXT(other);
-    choose_names(sweep, against->file, &base, &other);
-    if (sweep_variant(sweep, base.bytes) != NULL || sweep_variant(sweep, other.bytes) != NULL) {
-        mistakes_add(&sweep->mistakes, sweep_whole(),
+    choose_names(experiment, against->file, &base, &other);
+    if (sweep_variant(experiment, base.bytes) != NULL || sweep_variant(experiment, other.bytes) != NULL) {
+        mistakes_add(&experiment->mistakes, sweep_whole(),
                      "--against needs the names %s and %s, but a variant has one of them", base.bytes, other.bytes);
     } else {
-        add_variant(sweep, base.bytes, algorithm);
-        add_variant(sweep, other.bytes, against->algorithm != NULL ? against->algorithm : algorithm);
+        add_variant(experiment, base.bytes, algorithm);
+        add_variant(experiment, other.bytes, against->algorithm != NULL ? against->algorithm : algorithm);
         if (against->file != NULL) {
-            sweep_sql_replace_last(sweep, &sweep->variants.items[sweep->variants.count - 1], against->file);
+            sweep_sql_replace_last(experiment, &experiment->variants.items[experiment->variants.count - 1],
+                                   against->file);
         }
-        set_method(sweep, base.bytes, other.bytes);
+        set_method(experiment, base.bytes, other.bytes);
     }
 }
 
-void sweep_take_against(struct experiment *sweep, const struct experiment_against *against) {
-    bool is_stored = against->is_server && sweep_variant(sweep, EXPERIMENT_SECOND_SERVER) != NULL &&
-                     sweep_find(sweep, "experiment", "compare") != NULL;
-    if (!experiment_against_is_set(against) || is_stored || sweep->mistakes.count > 0) {
+void sweep_take_against(struct experiment *experiment, const struct experiment_against *against) {
+    bool is_stored = against->is_server && sweep_variant(experiment, EXPERIMENT_SECOND_SERVER) != NULL &&
+                     sweep_find(experiment, "experiment", "compare") != NULL;
+    if (!experiment_against_is_set(against) || is_stored || experiment->mistakes.count > 0) {
         return;
     }
-    if (!sweep_sql_is_used(sweep)) {
-        mistakes_add(&sweep->mistakes, sweep_whole(),
+    if (!sweep_sql_is_used(experiment)) {
+        mistakes_add(&experiment->mistakes, sweep_whole(),
                      "--against compares SQL, and this experiment has none. To compare algorithms, add --compare NAME");
         return;
     }
 
     struct catalog_names algorithms = {0};
-    sweep_add_algorithms(sweep, &algorithms);
-    if (sweep_sql_differs_by_variant(sweep)) {
-        mistakes_add(&sweep->mistakes, sweep_whole(),
+    sweep_add_algorithms(experiment, &algorithms);
+    if (sweep_sql_differs_by_variant(experiment)) {
+        mistakes_add(&experiment->mistakes, sweep_whole(),
                      "--against cannot be used with variants that have their own files");
     } else if (algorithms.count == 1) {
-        add_variants(sweep, against, algorithms.items[0]);
+        add_variants(experiment, against, algorithms.items[0]);
     } else if (algorithms.count > 1) {
-        mistakes_add(&sweep->mistakes, sweep_whole(), "--against needs one algorithm. Choose it, as in -a %s",
+        mistakes_add(&experiment->mistakes, sweep_whole(), "--against needs one algorithm. Choose it, as in -a %s",
                      algorithms.items[0]);
     }
     catalog_names_free(&algorithms);

@@ -16,37 +16,37 @@
 enum { SUGGESTION_BYTES = 160, COMPARED_MAX = 3000 };
 
 /* Whether one argument gave both axes, and zipped them: --victim oldest,youngest with two algorithms. */
-static bool are_twins(const struct experiment *sweep, const struct axis *one, const struct axis *other) {
-    const struct setting *zip = sweep_find(sweep, "sweep", "zip");
-    return zip != NULL && zip->place.source >= sweep->file_count && one->place.source == zip->place.source &&
+static bool are_twins(const struct experiment *experiment, const struct axis *one, const struct axis *other) {
+    const struct setting *zip = sweep_find(experiment, "sweep", "zip");
+    return zip != NULL && zip->place.source >= experiment->file_count && one->place.source == zip->place.source &&
            other->place.source == zip->place.source;
 }
 
 /* Returns the only axis whose key the word matches, or NULL. */
-static const struct axis *only_axis(const struct experiment *sweep, const char *word,
+static const struct axis *only_axis(const struct experiment *experiment, const char *word,
                                     bool (*matches)(const char *word, const char *key)) {
     const struct axis *found = NULL;
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        const struct axis *axis = &sweep->axes.items[i];
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const struct axis *axis = &experiment->axes.items[i];
         if (!matches(word, axis->key)) {
             continue;
         }
         if (found == NULL) {
             found = axis;
-        } else if (!are_twins(sweep, found, axis)) {
+        } else if (!are_twins(experiment, found, axis)) {
             return NULL;
         }
     }
     return found;
 }
 
-const struct axis *sweep_find_axis(const struct experiment *sweep, const char *key) {
+const struct axis *sweep_find_axis(const struct experiment *experiment, const char *key) {
     if (strcmp(key, "experiment.algorithm") == 0) {
         key = "algorithm";
     }
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        if (strcmp(sweep->axes.items[i].key, key) == 0) {
-            return &sweep->axes.items[i];
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        if (strcmp(experiment->axes.items[i].key, key) == 0) {
+            return &experiment->axes.items[i];
         }
     }
     if (strpbrk(key, ".=") != NULL) {
@@ -54,48 +54,49 @@ const struct axis *sweep_find_axis(const struct experiment *sweep, const char *k
     }
 
     /* `round_trip` means cost.round_trip. If that is no axis, it may still mean sites.round_trip. */
-    const struct axis *axis = only_axis(sweep, key, short_key_describes);
-    return axis != NULL ? axis : only_axis(sweep, key, short_key_is_name);
+    const struct axis *axis = only_axis(experiment, key, short_key_describes);
+    return axis != NULL ? axis : only_axis(experiment, key, short_key_is_name);
 }
 
-static void add_axis_names(const struct experiment *sweep, struct catalog_names *names) {
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        vector_push(names, sweep->axes.items[i].key);
+static void add_axis_names(const struct experiment *experiment, struct catalog_names *names) {
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        vector_push(names, experiment->axes.items[i].key);
     }
 }
 
 /* --- the values of one axis --- */
 
-void sweep_add_algorithm_hint(const struct experiment *sweep, const char *name, struct text *out) {
-    if (sweep->explain_algorithm != NULL && sweep->explain_algorithm(name, out)) {
+void sweep_add_algorithm_hint(const struct experiment *experiment, const char *name, struct text *out) {
+    if (experiment->explain_algorithm != NULL && experiment->explain_algorithm(name, out)) {
         return;
     }
     struct catalog_names names = {0};
     char suggestion[SUGGESTION_BYTES];
     catalog_add_algorithms(&names);
-    for (size_t i = 0; i < sweep->variants.count; i++) {
-        vector_push(&names, sweep->variants.items[i].name);
+    for (size_t i = 0; i < experiment->variants.count; i++) {
+        vector_push(&names, experiment->variants.items[i].name);
     }
     text_suggestion(suggestion, sizeof suggestion, product_alias(name), names.items, names.count);
     text_add(out, "%s", suggestion[0] != '\0' ? suggestion : ". `ccsim list algorithms` shows the names");
     catalog_names_free(&names);
 }
 
-static bool algorithm_fits(const struct experiment *sweep, const char *name, struct text *error) {
-    if (cc_find(name) != NULL || sweep_variant(sweep, name) != NULL) {
+static bool algorithm_fits(const struct experiment *experiment, const char *name, struct text *error) {
+    if (cc_find(name) != NULL || sweep_variant(experiment, name) != NULL) {
         return true;
     }
     text_add(error, "unknown algorithm `%s`", name);
-    sweep_add_algorithm_hint(sweep, name, error);
+    sweep_add_algorithm_hint(experiment, name, error);
     return false;
 }
 
 static bool is_algorithm(const struct axis *axis) { return axis->target.area == AREA_EXPERIMENT; }
 
 /* Checks a value of the axis. Any value passes if the option's workload or algorithm is unknown. */
-static bool value_fits(const struct experiment *sweep, const struct axis *axis, const char *value, struct text *error) {
+static bool value_fits(const struct experiment *experiment, const struct axis *axis, const char *value,
+                       struct text *error) {
     if (is_algorithm(axis)) {
-        return algorithm_fits(sweep, value, error);
+        return algorithm_fits(experiment, value, error);
     }
     return axis->target.option == NULL || sweep_value_fits(axis->target.option, value, error);
 }
@@ -109,26 +110,26 @@ static void value_column(const struct axis *axis, const char *value, struct text
     }
 }
 
-static void prefix_key(const struct experiment *sweep, const struct axis *axis, struct text *out) {
-    bool is_set = axis->place.source >= sweep->file_count;
+static void prefix_key(const struct experiment *experiment, const struct axis *axis, struct text *out) {
+    bool is_set = axis->place.source >= experiment->file_count;
     bool stands_there = is_set || strcmp(axis->key, "algorithm") == 0;
     text_add(out, "%s%s", stands_there ? "" : axis->key, stands_there ? "" : ": ");
 }
 
-static void axis_mistake(struct experiment *sweep, const struct axis *axis, const struct text *error) {
+static void axis_mistake(struct experiment *experiment, const struct axis *axis, const struct text *error) {
     SCOPED_TEXT(prefix);
-    prefix_key(sweep, axis, &prefix);
-    mistakes_add(&sweep->mistakes, axis->place, "%s%s", text_string(&prefix), text_string(error));
+    prefix_key(experiment, axis, &prefix);
+    mistakes_add(&experiment->mistakes, axis->place, "%s%s", text_string(&prefix), text_string(error));
 }
 
 /* Reports every unknown algorithm, but only the first invalid value of other axes. */
-static bool check_values(struct experiment *sweep, const struct axis *axis) {
+static bool check_values(struct experiment *experiment, const struct axis *axis) {
     bool good = true;
     for (size_t i = 0; i < axis->values.count && (good || is_algorithm(axis)); i++) {
         SCOPED_TEXT(error);
         const char *value = axis->values.items[i];
-        if (!value_fits(sweep, axis, value, &error)) {
-            axis_mistake(sweep, axis, &error);
+        if (!value_fits(experiment, axis, value, &error)) {
+            axis_mistake(experiment, axis, &error);
             good = false;
         }
     }
@@ -157,141 +158,142 @@ static size_t first_repeated(const struct axis *axis) {
     return found;
 }
 
-static void check_repeats(struct experiment *sweep, const struct axis *axis) {
+static void check_repeats(struct experiment *experiment, const struct axis *axis) {
     size_t repeated = first_repeated(axis);
     if (repeated < axis->values.count) {
         SCOPED_TEXT(error);
         text_add(&error, "the value `%s` is listed twice", axis->values.items[repeated]);
-        axis_mistake(sweep, axis, &error);
+        axis_mistake(experiment, axis, &error);
     }
 }
 
 /* --- axes --- */
 
-static void add_axis(struct experiment *sweep, const char *key, const char *text, struct place place,
+static void add_axis(struct experiment *experiment, const char *key, const char *text, struct place place,
                      const struct target *target) {
     struct axis axis = {.key = mem_string(key), .target = *target, .text = text, .place = place};
     SCOPED_TEXT(error);
     if (!sweep_commas_fit(target->option, text, &error) || !axis_parse(text, &axis.values, &error)) {
-        axis_mistake(sweep, &axis, &error);
-    } else if (check_values(sweep, &axis)) {
-        check_repeats(sweep, &axis);
+        axis_mistake(experiment, &axis, &error);
+    } else if (check_values(experiment, &axis)) {
+        check_repeats(experiment, &axis);
     }
     axis.keeps = mem_new(axis.values.count, sizeof *axis.keeps);
-    vector_push(&sweep->axes, axis);
+    vector_push(&experiment->axes, axis);
 }
 
 static bool is_algorithm_key(const char *key) { return strcmp(key, "algorithm") == 0; }
 
-static void add_swept_key(struct experiment *sweep, const struct setting *setting) {
+static void add_swept_key(struct experiment *experiment, const struct setting *setting) {
     struct target target;
     SCOPED_TEXT(error);
-    if (!sweep_key(sweep, setting->key, &target, &error)) {
-        mistakes_add(&sweep->mistakes, setting->place, "%s", text_string(&error));
+    if (!sweep_key(experiment, setting->key, &target, &error)) {
+        mistakes_add(&experiment->mistakes, setting->place, "%s", text_string(&error));
     } else if (!is_algorithm_key(setting->key) && !target_may_differ(&target)) {
-        mistakes_add(&sweep->mistakes, setting->place, "`%s` cannot be swept", setting->key);
+        mistakes_add(&experiment->mistakes, setting->place, "`%s` cannot be swept", setting->key);
     } else {
-        add_axis(sweep, setting->key, setting->value, setting->place, &target);
+        add_axis(experiment, setting->key, setting->value, setting->place, &target);
     }
 }
 
 /* [experiment]'s list of algorithms is the outermost axis, unless [sweep] has one. */
-static void add_algorithms(struct experiment *sweep) {
-    const struct setting *listed = sweep_find(sweep, "experiment", "algorithm");
-    const struct setting *swept = sweep_find(sweep, "sweep", "algorithm");
+static void add_algorithms(struct experiment *experiment) {
+    const struct setting *listed = sweep_find(experiment, "experiment", "algorithm");
+    const struct setting *swept = sweep_find(experiment, "sweep", "algorithm");
     if (listed == NULL) {
         return;
     }
     if (swept == NULL) {
         struct target target = {.area = AREA_EXPERIMENT};
-        add_axis(sweep, "algorithm", listed->value, listed->place, &target);
+        add_axis(experiment, "algorithm", listed->value, listed->place, &target);
         return;
     }
     struct axis_values values = {0};
     SCOPED_TEXT(error);
     if (axis_parse(listed->value, &values, &error) && values.total > 1) {
-        mistakes_add(&sweep->mistakes, swept->place, "`algorithm` is an axis already: [experiment] has a list of them");
+        mistakes_add(&experiment->mistakes, swept->place,
+                     "`algorithm` is an axis already: [experiment] has a list of them");
     }
     axis_free(&values);
 }
 
-static void add_axes(struct experiment *sweep) {
-    add_algorithms(sweep);
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        const struct setting *setting = &sweep->settings.items[i];
+static void add_axes(struct experiment *experiment) {
+    add_algorithms(experiment);
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        const struct setting *setting = &experiment->settings.items[i];
         if (setting->area == AREA_SWEEP && strcmp(setting->key, "zip") != 0) {
-            add_swept_key(sweep, setting);
+            add_swept_key(experiment, setting);
         }
     }
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        if (is_algorithm_key(sweep->axes.items[i].key)) {
-            sweep->algorithm_axis = i;
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        if (is_algorithm_key(experiment->axes.items[i].key)) {
+            experiment->algorithm_axis = i;
         }
     }
 }
 
 /* --- dimensions --- */
 
-static void unknown_axis(struct experiment *sweep, struct place place, const char *prefix, const char *key) {
+static void unknown_axis(struct experiment *experiment, struct place place, const char *prefix, const char *key) {
     struct catalog_names names = {0};
     char suggestion[SUGGESTION_BYTES];
-    add_axis_names(sweep, &names);
+    add_axis_names(experiment, &names);
     text_suggestion(suggestion, sizeof suggestion, key, names.items, names.count);
     SCOPED_TEXT(list);
     for (size_t i = 0; i < names.count && suggestion[0] == '\0'; i++) {
         text_add(&list, "%s%s", i == 0 ? "; the axes are " : ", ", names.items[i]);
     }
-    mistakes_add(&sweep->mistakes, place, "%s`%s` is not an axis of the sweep%s%s", prefix, key, suggestion,
+    mistakes_add(&experiment->mistakes, place, "%s`%s` is not an axis of the sweep%s%s", prefix, key, suggestion,
                  text_string(&list));
     catalog_names_free(&names);
 }
 
 /* Adds the axis named `key` to the dimension of the zipped axes. */
-static void zip_axis(struct experiment *sweep, const struct setting *zip, struct dimension *dimension,
+static void zip_axis(struct experiment *experiment, const struct setting *zip, struct dimension *dimension,
                      const char *key) {
-    const struct axis *axis = sweep_find_axis(sweep, key);
+    const struct axis *axis = sweep_find_axis(experiment, key);
     if (axis == NULL) {
-        unknown_axis(sweep, zip->place, "zip: ", key);
+        unknown_axis(experiment, zip->place, "zip: ", key);
         return;
     }
-    size_t index = (size_t)(axis - sweep->axes.items);
+    size_t index = (size_t)(axis - experiment->axes.items);
     for (size_t i = 0; i < dimension->axes.count; i++) {
         if (dimension->axes.items[i] == index) {
-            mistakes_add(&sweep->mistakes, zip->place, "zip: `%s` is listed twice", key);
+            mistakes_add(&experiment->mistakes, zip->place, "zip: `%s` is listed twice", key);
             return;
         }
     }
-    const struct axis *first = dimension->axes.count > 0 ? &sweep->axes.items[dimension->axes.items[0]] : axis;
+    const struct axis *first = dimension->axes.count > 0 ? &experiment->axes.items[dimension->axes.items[0]] : axis;
     if (axis->values.total != first->values.total) {
-        mistakes_add(&sweep->mistakes, zip->place, "zip: %s has %" PRIu64 " values, but %s has %" PRIu64, first->key,
-                     first->values.total, axis->key, axis->values.total);
+        mistakes_add(&experiment->mistakes, zip->place, "zip: %s has %" PRIu64 " values, but %s has %" PRIu64,
+                     first->key, first->values.total, axis->key, axis->values.total);
         return;
     }
     vector_push(&dimension->axes, index);
 }
 
-static void make_zip(struct experiment *sweep, struct dimension *dimension) {
-    const struct setting *zip = sweep_find(sweep, "sweep", "zip");
+static void make_zip(struct experiment *experiment, struct dimension *dimension) {
+    const struct setting *zip = sweep_find(experiment, "sweep", "zip");
     struct axis_values keys = {0};
     SCOPED_TEXT(error);
     if (zip == NULL) {
         return;
     }
     if (!axis_parse(zip->value, &keys, &error) || keys.count < 2) {
-        mistakes_add(&sweep->mistakes, zip->place, "zip: needs at least two keys of [sweep]");
+        mistakes_add(&experiment->mistakes, zip->place, "zip: needs at least two keys of [sweep]");
     }
     for (size_t i = 0; i < keys.count && keys.count > 1; i++) {
-        zip_axis(sweep, zip, dimension, keys.items[i]);
+        zip_axis(experiment, zip, dimension, keys.items[i]);
     }
     axis_free(&keys);
 }
 
 /* Creates the dimensions. The zipped axes form one dimension, at the position of the first of them. */
-static void add_dimensions(struct experiment *sweep) {
+static void add_dimensions(struct experiment *experiment) {
     struct dimension zipped = {0};
-    make_zip(sweep, &zipped);
+    make_zip(experiment, &zipped);
     bool placed = false;
-    for (size_t i = 0; i < sweep->axes.count; i++) {
+    for (size_t i = 0; i < experiment->axes.count; i++) {
         bool is_zipped = false;
         for (size_t k = 0; k < zipped.axes.count; k++) {
             is_zipped = is_zipped || zipped.axes.items[k] == i;
@@ -299,9 +301,9 @@ static void add_dimensions(struct experiment *sweep) {
         if (!is_zipped) {
             struct dimension alone = {0};
             vector_push(&alone.axes, i);
-            vector_push(&sweep->dimensions, alone);
+            vector_push(&experiment->dimensions, alone);
         } else if (!placed) {
-            vector_push(&sweep->dimensions, zipped);
+            vector_push(&experiment->dimensions, zipped);
             placed = true;
         }
     }
@@ -313,13 +315,13 @@ static void add_dimensions(struct experiment *sweep) {
 /* --- --only --- */
 
 /* Marks the axis values that equal `value` in any spelling. Returns false if there is none. */
-static bool keep_value(const struct experiment *sweep, struct axis *axis, const char *value) {
+static bool keep_value(const struct experiment *experiment, struct axis *axis, const char *value) {
     SCOPED_TEXT(wanted);
     SCOPED_TEXT(cell);
     bool some = false;
     value_column(axis, value, &wanted);
     for (size_t i = 0; i < axis->values.count; i++) {
-        if (sweep->mistakes.count > 0 && !value_fits(sweep, axis, axis->values.items[i], &cell)) {
+        if (experiment->mistakes.count > 0 && !value_fits(experiment, axis, axis->values.items[i], &cell)) {
             some = true; /* the invalid value of the axis has been reported */
             continue;
         }
@@ -333,12 +335,12 @@ static bool keep_value(const struct experiment *sweep, struct axis *axis, const 
 }
 
 /* Marks the value or the list in `text` as kept. Returns false with a message if the axis lacks one of them. */
-static bool keep_values(const struct experiment *sweep, struct axis *axis, const char *text, struct text *error) {
+static bool keep_values(const struct experiment *experiment, struct axis *axis, const char *text, struct text *error) {
     struct axis_values values = {0};
     const struct option *option = is_algorithm(axis) ? NULL : axis->target.option;
     bool good = true;
     if (option != NULL && sweep_value_fits(option, text, error) &&
-        (option->type != OPTION_WORDS || keep_value(sweep, axis, text))) {
+        (option->type != OPTION_WORDS || keep_value(experiment, axis, text))) {
         vector_push(&values, mem_string(text));
     } else {
         text_clear(error);
@@ -346,8 +348,8 @@ static bool keep_values(const struct experiment *sweep, struct axis *axis, const
     }
     for (size_t i = 0; i < values.count && good; i++) {
         const char *value = values.items[i];
-        good = value_fits(sweep, axis, value, error);
-        if (good && !keep_value(sweep, axis, value)) {
+        good = value_fits(experiment, axis, value, error);
+        if (good && !keep_value(experiment, axis, value)) {
             text_add(error, "matches nothing: `%s` is not a value of the axis %s", value, axis->key);
             good = false;
         }
@@ -357,65 +359,65 @@ static bool keep_values(const struct experiment *sweep, struct axis *axis, const
 }
 
 /* Returns the values of an --only in the standard spelling. */
-static char *spell_only(struct experiment *sweep, const struct axis *axis, const char *text, struct place place) {
+static char *spell_only(struct experiment *experiment, const struct axis *axis, const char *text, struct place place) {
     const struct option *option = axis->target.option;
     if (is_algorithm(axis)) {
-        return sweep_fold_names(sweep, text);
+        return sweep_fold_names(experiment, text);
     }
     if (option == NULL || option->type == OPTION_TEXT) {
         return spelling_unquoted(text);
     }
-    sweep_note_commas(sweep, option, text, place);
+    sweep_note_commas(experiment, option, text, place);
     return option_spelling(option, text);
 }
 
 /* Applies one --only argument. Modifies the string `only`. */
-static void take_only(struct experiment *sweep, char *only, struct place place) {
+static void take_only(struct experiment *experiment, char *only, struct place place) {
     char *equals = strchr(only, '=');
     if (equals == NULL) {
-        mistakes_add(&sweep->mistakes, place, "there is no `=`: expected KEY=VALUE");
+        mistakes_add(&experiment->mistakes, place, "there is no `=`: expected KEY=VALUE");
         return;
     }
     *equals = '\0';
     char *key = text_trim(only);
-    sweep_fold_key(sweep, "", key, equals + 1);
-    const struct axis *found = sweep_find_axis(sweep, key);
+    sweep_fold_key(experiment, "", key, equals + 1);
+    const struct axis *found = sweep_find_axis(experiment, key);
     SCOPED_TEXT(error);
-    if (found == NULL && sweep->workload_names.count > 1 &&
+    if (found == NULL && experiment->workload_names.count > 1 &&
         (strcmp(key, "workload.name") == 0 || strcmp(key, "workload") == 0)) {
-        if (!sweep_keep_workload(sweep, equals + 1, &error)) {
-            mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
+        if (!sweep_keep_workload(experiment, equals + 1, &error)) {
+            mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
         }
         return;
     }
     if (found == NULL) {
-        unknown_axis(sweep, place, "", key);
+        unknown_axis(experiment, place, "", key);
         return;
     }
-    struct axis *axis = &sweep->axes.items[found - sweep->axes.items];
+    struct axis *axis = &experiment->axes.items[found - experiment->axes.items];
     axis->restricted = true;
-    char *values = spell_only(sweep, axis, text_trim(equals + 1), place);
-    if (!keep_values(sweep, axis, values, &error)) {
-        mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
+    char *values = spell_only(experiment, axis, text_trim(equals + 1), place);
+    if (!keep_values(experiment, axis, values, &error)) {
+        mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
     }
     mem_free(values);
 }
 
-static void take_onlys(struct experiment *sweep, const struct experiment_request *request) {
+static void take_onlys(struct experiment *experiment, const struct experiment_request *request) {
     for (size_t i = 0; i < request->only_count; i++) {
         char *copy = spelling_unquoted(request->onlys[i]);
-        take_only(sweep, copy, (struct place){.source = sweep->file_count + request->set_count + i});
+        take_only(experiment, copy, (struct place){.source = experiment->file_count + request->set_count + i});
         mem_free(copy);
     }
 }
 
 /* Collects the positions that --only allows in all axes of the dimension. */
-static void keep_positions(struct experiment *sweep, struct dimension *dimension) {
-    size_t count = sweep->axes.items[dimension->axes.items[0]].values.count;
+static void keep_positions(struct experiment *experiment, struct dimension *dimension) {
+    size_t count = experiment->axes.items[dimension->axes.items[0]].values.count;
     for (size_t position = 0; position < count; position++) {
         bool keeps = true;
         for (size_t k = 0; k < dimension->axes.count; k++) {
-            const struct axis *axis = &sweep->axes.items[dimension->axes.items[k]];
+            const struct axis *axis = &experiment->axes.items[dimension->axes.items[k]];
             keeps = keeps && (!axis->restricted || axis->keeps[position]);
         }
         if (keeps) {
@@ -430,57 +432,57 @@ static uint64_t multiply(uint64_t a, uint64_t b) { return b != 0 && a > UINT64_M
 
 /* Returns the number of points. An axis with more than AXIS_VALUES_MAX values counts in full, whatever --only
  * selects. */
-static uint64_t count_points(const struct experiment *sweep) {
+static uint64_t count_points(const struct experiment *experiment) {
     uint64_t points = 1;
-    for (size_t i = 0; i < sweep->dimensions.count; i++) {
-        const struct dimension *dimension = &sweep->dimensions.items[i];
-        const struct axis *axis = &sweep->axes.items[dimension->axes.items[0]];
+    for (size_t i = 0; i < experiment->dimensions.count; i++) {
+        const struct dimension *dimension = &experiment->dimensions.items[i];
+        const struct axis *axis = &experiment->axes.items[dimension->axes.items[0]];
         bool whole = axis->values.total == axis->values.count;
         points = multiply(points, whole ? dimension->kept.count : axis->values.total);
     }
     return points;
 }
 
-static struct place sweep_place(const struct experiment *sweep) {
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        if (sweep->sections.items[i].area == AREA_SWEEP) {
-            return sweep->sections.items[i].place;
+static struct place sweep_place(const struct experiment *experiment) {
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        if (experiment->sections.items[i].area == AREA_SWEEP) {
+            return experiment->sections.items[i].place;
         }
     }
     return sweep_whole();
 }
 
-static void check_count(struct experiment *sweep) {
-    int64_t replications = sweep_replications_max(sweep);
-    uint64_t points = count_points(sweep);
+static void check_count(struct experiment *experiment) {
+    int64_t replications = sweep_replications_max(experiment);
+    uint64_t points = count_points(experiment);
     uint64_t runs = multiply(points, (uint64_t)replications);
     if (points == 0) {
-        mistakes_add(&sweep->mistakes, sweep_whole(), "--only leaves no point of the sweep");
+        mistakes_add(&experiment->mistakes, sweep_whole(), "--only leaves no point of the sweep");
     } else if (runs > EXPERIMENT_POINTS_MAX) {
-        mistakes_add(&sweep->mistakes, sweep_place(sweep),
+        mistakes_add(&experiment->mistakes, sweep_place(experiment),
                      "the sweep has %" PRIu64 " points; with %" PRId64 " replications each that is more than %d runs",
                      points, replications, EXPERIMENT_POINTS_MAX);
     }
-    sweep->points = sweep->left_out ? 0 : (size_t)points;
+    experiment->points = experiment->left_out ? 0 : (size_t)points;
 }
 
-void sweep_make_axes(struct experiment *sweep, const struct experiment_request *request) {
-    size_t before = sweep->mistakes.count;
-    add_axes(sweep);
-    add_dimensions(sweep);
-    take_onlys(sweep, request);
-    for (size_t i = 0; i < sweep->dimensions.count; i++) {
-        keep_positions(sweep, &sweep->dimensions.items[i]);
+void sweep_make_axes(struct experiment *experiment, const struct experiment_request *request) {
+    size_t before = experiment->mistakes.count;
+    add_axes(experiment);
+    add_dimensions(experiment);
+    take_onlys(experiment, request);
+    for (size_t i = 0; i < experiment->dimensions.count; i++) {
+        keep_positions(experiment, &experiment->dimensions.items[i]);
     }
-    if (sweep->mistakes.count == before) {
-        check_count(sweep);
+    if (experiment->mistakes.count == before) {
+        check_count(experiment);
     }
 }
 
-void sweep_positions(const struct experiment *sweep, size_t number, size_t *positions) {
-    CHECK(number < sweep->points);
-    for (size_t i = sweep->dimensions.count; i-- > 0;) {
-        const struct dimension *dimension = &sweep->dimensions.items[i];
+void sweep_positions(const struct experiment *experiment, size_t number, size_t *positions) {
+    CHECK(number < experiment->points);
+    for (size_t i = experiment->dimensions.count; i-- > 0;) {
+        const struct dimension *dimension = &experiment->dimensions.items[i];
         size_t position = dimension->kept.items[number % dimension->kept.count];
         number /= dimension->kept.count;
         for (size_t k = 0; k < dimension->axes.count; k++) {

@@ -18,47 +18,48 @@ static int64_t cpus_on_axis(const struct axis *axis, size_t position) {
 }
 
 /* Ignores --only, so that a point has the same result alone and in its sweep. */
-static bool has_other_cpus(const struct experiment *sweep) {
+static bool has_other_cpus(const struct experiment *experiment) {
     const struct option *option = option_find(&system_options, "cpus");
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        const struct axis *axis = &sweep->axes.items[i];
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const struct axis *axis = &experiment->axes.items[i];
         for (size_t k = 0; axis->target.option == option && k < axis->values.count; k++) {
-            if (cpus_on_axis(axis, k) != sweep->own.measured_cpus) {
+            if (cpus_on_axis(axis, k) != experiment->own.measured_cpus) {
                 return true;
             }
         }
     }
 
-    for (size_t i = 0; i < sweep->candidates.count; i++) {
-        const struct candidate *candidate = &sweep->candidates.items[i];
-        if (!sweep_varies(sweep, candidate, option) && candidate->spec.system.cpus != sweep->own.measured_cpus) {
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        const struct candidate *candidate = &experiment->candidates.items[i];
+        if (!sweep_varies(experiment, candidate, option) &&
+            candidate->spec.system.cpus != experiment->own.measured_cpus) {
             return true;
         }
     }
     return false;
 }
 
-static bool has_driver(const struct experiment *sweep) {
+static bool has_driver(const struct experiment *experiment) {
     const struct option *option = option_find(&cost_options, "cpu_client");
-    for (size_t i = 0; i < sweep->candidates.count; i++) {
-        const struct candidate *candidate = &sweep->candidates.items[i];
-        if (!distribution_is_zero(&candidate->spec.cost.cpu_client) || sweep_varies(sweep, candidate, option)) {
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        const struct candidate *candidate = &experiment->candidates.items[i];
+        if (!distribution_is_zero(&candidate->spec.cost.cpu_client) || sweep_varies(experiment, candidate, option)) {
             return true;
         }
     }
     return false;
 }
 
-bool sweep_needs_remote_clients(const struct experiment *sweep, const char *varied) {
-    if (!has_driver(sweep) || sweep->own.remote_clients == REMOTE_CLIENTS_NO) {
+bool sweep_needs_remote_clients(const struct experiment *experiment, const char *varied) {
+    if (!has_driver(experiment) || experiment->own.remote_clients == REMOTE_CLIENTS_NO) {
         return false;
     }
-    if (sweep->own.remote_clients == REMOTE_CLIENTS_YES) {
+    if (experiment->own.remote_clients == REMOTE_CLIENTS_YES) {
         return true;
     }
 
     bool will_vary_cpus = varied != NULL && strcmp(varied, "system.cpus") == 0;
-    return sweep->own.measured_cpus > 0 && (will_vary_cpus || has_other_cpus(sweep));
+    return experiment->own.measured_cpus > 0 && (will_vary_cpus || has_other_cpus(experiment));
 }
 
 void sweep_move_clients(struct cost_settings *cost) {
@@ -84,35 +85,35 @@ uint64_t experiment_sql_digest(const struct experiment *experiment) {
     return digest;
 }
 
-bool sweep_has_unfitted_sql(const struct experiment *sweep) {
-    const char *fitted = sweep->own.fitted_sql;
+bool sweep_has_unfitted_sql(const struct experiment *experiment) {
+    const char *fitted = experiment->own.fitted_sql;
     if (fitted[0] == '\0') {
         return false;
     }
-    return sweep_sql_differs_by_variant(sweep) || strtoull(fitted, NULL, 16) != experiment_sql_digest(sweep);
+    return sweep_sql_differs_by_variant(experiment) || strtoull(fitted, NULL, 16) != experiment_sql_digest(experiment);
 }
 
-void sweep_keep_old_calibration(struct experiment *sweep) {
+void sweep_keep_old_calibration(struct experiment *experiment) {
     static const char *const keys[][2] = {
         {"system", "tick"}, {"cost", "cpu_client"}, {"cost", "cpu_move"}, {"experiment", "longer_above"}};
-    const struct setting *fitted = sweep_find(sweep, "experiment", "fitted_to");
-    const struct setting *keeps_cpu = sweep_find(sweep, "system", "keeps_cpu");
+    const struct setting *fitted = sweep_find(experiment, "experiment", "fitted_to");
+    const struct setting *keeps_cpu = sweep_find(experiment, "system", "keeps_cpu");
     if (fitted == NULL || keeps_cpu == NULL || fitted->place.source != keeps_cpu->place.source) {
         return;
     }
 
     size_t calibration = fitted->place.source;
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
-        struct setting *setting = sweep_find(sweep, keys[i][0], keys[i][1]);
+        struct setting *setting = sweep_find(experiment, keys[i][0], keys[i][1]);
         if (setting != NULL && setting->place.source < calibration) {
-            sweep_drop(sweep, setting);
+            sweep_drop(experiment, setting);
         }
     }
 }
 
-int64_t sweep_stated_cpus(const struct experiment *sweep) {
-    const struct setting *fitted = sweep_find(sweep, "experiment", "fitted_to");
-    const struct setting *cpus = sweep_find(sweep, "experiment", "measured_cpus");
+int64_t sweep_stated_cpus(const struct experiment *experiment) {
+    const struct setting *fitted = sweep_find(experiment, "experiment", "fitted_to");
+    const struct setting *cpus = sweep_find(experiment, "experiment", "measured_cpus");
     bool is_of_calibration = fitted != NULL && cpus != NULL && fitted->place.source == cpus->place.source;
-    return is_of_calibration ? 0 : sweep->own.measured_cpus;
+    return is_of_calibration ? 0 : experiment->own.measured_cpus;
 }

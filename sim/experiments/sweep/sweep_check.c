@@ -8,10 +8,10 @@
 
 enum { SUGGESTION_BYTES = 160 };
 
-const struct variant *sweep_variant(const struct experiment *sweep, const char *name) {
-    for (size_t i = 0; i < sweep->variants.count; i++) {
-        if (strcmp(sweep->variants.items[i].name, name) == 0) {
-            return &sweep->variants.items[i];
+const struct variant *sweep_variant(const struct experiment *experiment, const char *name) {
+    for (size_t i = 0; i < experiment->variants.count; i++) {
+        if (strcmp(experiment->variants.items[i].name, name) == 0) {
+            return &experiment->variants.items[i];
         }
     }
     return NULL;
@@ -27,13 +27,13 @@ bool sweep_value_fits(const struct option *option, const char *value, struct tex
 
 /* --- sections --- */
 
-static void unknown_section(struct experiment *sweep, const struct sweep_section *section) {
+static void unknown_section(struct experiment *experiment, const struct sweep_section *section) {
     struct catalog_names names = {0};
     char suggestion[SUGGESTION_BYTES];
     catalog_add_sections(&names);
     vector_push(&names, "figure NAME");
     vector_push(&names, "algorithm NAME");
-    const struct workload_section *own = sweep_has_program(sweep) ? sweep->workload->config.sections : NULL;
+    const struct workload_section *own = sweep_has_program(experiment) ? experiment->workload->config.sections : NULL;
     for (; own != NULL && own->name != NULL; own++) {
         struct text word = {0};
         text_add(&word, own->named ? "%s NAME" : "%s", own->name);
@@ -50,10 +50,10 @@ static void unknown_section(struct experiment *sweep, const struct sweep_section
         lacks_name = lacks_name || strcmp(names.items[i], text_string(&header)) == 0;
     }
     if (lacks_name) {
-        mistakes_add(&sweep->mistakes, section->place, "[%s] needs a name: [%s]", section->header,
+        mistakes_add(&experiment->mistakes, section->place, "[%s] needs a name: [%s]", section->header,
                      text_string(&header));
     } else {
-        mistakes_add(&sweep->mistakes, section->place, "unknown section [%s]%s", section->header, suggestion);
+        mistakes_add(&experiment->mistakes, section->place, "unknown section [%s]%s", section->header, suggestion);
     }
     catalog_names_free(&names);
 }
@@ -64,50 +64,51 @@ static bool is_plain_name(const char *name) {
     return name[0] != '\0' && name[strspn(name, letters)] == '\0';
 }
 
-static void check_variant(struct experiment *sweep, const struct sweep_section *section, const char *name) {
-    const struct setting *type = sweep_find(sweep, section->header, "type");
+static void check_variant(struct experiment *experiment, const struct sweep_section *section, const char *name) {
+    const struct setting *type = sweep_find(experiment, section->header, "type");
     if (cc_find(name) != NULL) {
-        mistakes_add(&sweep->mistakes, section->place, "[%s]: a variant needs a name of its own, `%s` is taken",
+        mistakes_add(&experiment->mistakes, section->place, "[%s]: a variant needs a name of its own, `%s` is taken",
                      section->header, name);
     }
-    if (type == NULL && !sweep->malformed) {
-        mistakes_add(&sweep->mistakes, section->place, "[%s] needs `type`, the algorithm that it is a variant of",
+    if (type == NULL && !experiment->malformed) {
+        mistakes_add(&experiment->mistakes, section->place, "[%s] needs `type`, the algorithm that it is a variant of",
                      section->header);
     } else if (type != NULL && cc_find(type->value) == NULL) {
         SCOPED_TEXT(hint);
-        sweep_add_algorithm_hint(sweep, type->value, &hint);
-        mistakes_add(&sweep->mistakes, type->place, "type: unknown algorithm `%s`%s", type->value, text_string(&hint));
+        sweep_add_algorithm_hint(experiment, type->value, &hint);
+        mistakes_add(&experiment->mistakes, type->place, "type: unknown algorithm `%s`%s", type->value,
+                     text_string(&hint));
     }
 }
 
-static void check_program_section(struct experiment *sweep, const struct sweep_section *section) {
+static void check_program_section(struct experiment *experiment, const struct sweep_section *section) {
     const struct workload_section *kind;
     const struct workload_ops *owner = catalog_program(section->header, &kind);
-    if (sweep->workload != NULL && sweep->workload != owner) {
-        mistakes_add(&sweep->mistakes, section->place, "[%s] is a section of the workload %s, and this is %s",
-                     section->header, owner->name, sweep->workload->name);
+    if (experiment->workload != NULL && experiment->workload != owner) {
+        mistakes_add(&experiment->mistakes, section->place, "[%s] is a section of the workload %s, and this is %s",
+                     section->header, owner->name, experiment->workload->name);
     }
 }
 
-static void check_section(struct experiment *sweep, const struct sweep_section *section) {
+static void check_section(struct experiment *experiment, const struct sweep_section *section) {
     const char *name;
     enum area area = catalog_area(section->header, &name);
     if (area == AREA_UNKNOWN) {
-        unknown_section(sweep, section);
+        unknown_section(experiment, section);
     } else if (name != NULL && !is_plain_name(name)) {
-        mistakes_add(&sweep->mistakes, section->place, "[%s]: a name consists of letters, digits, `_` and `-`",
+        mistakes_add(&experiment->mistakes, section->place, "[%s]: a name consists of letters, digits, `_` and `-`",
                      section->header);
     } else if (area == AREA_PROGRAM) {
-        check_program_section(sweep, section);
+        check_program_section(experiment, section);
     } else if (area == AREA_VARIANT) {
-        check_variant(sweep, section, name);
+        check_variant(experiment, section, name);
     }
 }
 
 /* --- settings --- */
 
 /* Resolves a key in an algorithm's section: a variant's `type`, an option of the algorithm, or a full key. */
-static bool algorithm_option(const struct experiment *sweep, const struct setting *setting,
+static bool algorithm_option(const struct experiment *experiment, const struct setting *setting,
                              const struct option **option, struct text *error) {
     const char *name = NULL;
     struct target target;
@@ -116,9 +117,9 @@ static bool algorithm_option(const struct experiment *sweep, const struct settin
         return true;
     }
     catalog_area(setting->section, &name);
-    const struct variant *variant = name != NULL ? sweep_variant(sweep, name) : NULL;
+    const struct variant *variant = name != NULL ? sweep_variant(experiment, name) : NULL;
     const struct cc_ops *ops = variant != NULL ? variant->ops : cc_find(setting->section);
-    bool known = sweep_algorithm_key(sweep, setting->section, ops, setting->key, &target, error);
+    bool known = sweep_algorithm_key(experiment, setting->section, ops, setting->key, &target, error);
     *option = known ? target.option : NULL;
     return known;
 }
@@ -145,33 +146,33 @@ static void unknown_in_section(const struct setting *setting, const struct optio
 }
 
 /* Finds the setting's option. If its workload or algorithm is unknown, succeeds with *option = NULL. */
-static bool setting_option(const struct experiment *sweep, const struct setting *setting, const struct option **option,
-                           struct text *error) {
+static bool setting_option(const struct experiment *experiment, const struct setting *setting,
+                           const struct option **option, struct text *error) {
     if (setting->area == AREA_ALGORITHM || setting->area == AREA_VARIANT) {
-        return algorithm_option(sweep, setting, option, error);
+        return algorithm_option(experiment, setting, option, error);
     }
     const struct option_table *head = setting->area == AREA_WORKLOAD ? &workload_head_options : NULL;
-    const struct option_table *options = catalog_options(setting->area, NULL, sweep->workload);
+    const struct option_table *options = catalog_options(setting->area, NULL, experiment->workload);
     *option = find_in(head, options, setting->key);
-    if (*option != NULL || (setting->area == AREA_WORKLOAD && sweep->workload == NULL)) {
+    if (*option != NULL || (setting->area == AREA_WORKLOAD && experiment->workload == NULL)) {
         return true;
     }
     unknown_in_section(setting, head, options, error);
     return false;
 }
 
-const struct option *sweep_option_of(const struct experiment *sweep, const struct setting *setting) {
+const struct option *sweep_option_of(const struct experiment *experiment, const struct setting *setting) {
     const struct option *option = NULL;
     const struct workload_section *kind;
     struct target target;
     SCOPED_TEXT(ignored);
     if (setting->area == AREA_SWEEP) {
-        option = sweep_key(sweep, setting->key, &target, &ignored) ? target.option : NULL;
+        option = sweep_key(experiment, setting->key, &target, &ignored) ? target.option : NULL;
     } else if (setting->area == AREA_PROGRAM) {
         const struct workload_ops *workload = catalog_program(setting->section, &kind);
         option = workload->config.section_option(kind->name, setting->key);
     } else if (setting->area != AREA_UNKNOWN) {
-        setting_option(sweep, setting, &option, &ignored);
+        setting_option(experiment, setting, &option, &ignored);
     }
     return option;
 }
@@ -188,19 +189,19 @@ static void check_served(const struct setting *setting, const struct option *opt
     catalog_names_free(&names);
 }
 
-static void check_setting(struct experiment *sweep, const struct setting *setting) {
+static void check_setting(struct experiment *experiment, const struct setting *setting) {
     const struct option *option;
     SCOPED_TEXT(error);
-    bool is_set = setting->place.source >= sweep->file_count; /* the message's prefix `--set KEY=` names the key */
-    if (!setting_option(sweep, setting, &option, &error)) {
-        mistakes_add(&sweep->mistakes, setting->place, "%s", text_string(&error));
+    bool is_set = setting->place.source >= experiment->file_count; /* the message's prefix `--set KEY=` names the key */
+    if (!setting_option(experiment, setting, &option, &error)) {
+        mistakes_add(&experiment->mistakes, setting->place, "%s", text_string(&error));
     } else if (setting->value[0] == '\0') {
         text_add(&error, "the value is missing");
     } else if (option != NULL && sweep_value_fits(option, setting->value, &error)) {
         check_served(setting, option, &error);
     }
     if (option != NULL && error.length > 0) {
-        mistakes_add(&sweep->mistakes, setting->place, "%s%s%s", is_set ? "" : setting->key, is_set ? "" : ": ",
+        mistakes_add(&experiment->mistakes, setting->place, "%s%s%s", is_set ? "" : setting->key, is_set ? "" : ": ",
                      text_string(&error));
     }
 }
@@ -208,85 +209,86 @@ static void check_setting(struct experiment *sweep, const struct setting *settin
 /* --- what is missing --- */
 
 /* Returns the position of the section's header. If the section is missing, returns the first file as a whole. */
-static struct place section_place(const struct experiment *sweep, const char *header, bool *found) {
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        if (strcmp(sweep->sections.items[i].header, header) == 0) {
+static struct place section_place(const struct experiment *experiment, const char *header, bool *found) {
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        if (strcmp(experiment->sections.items[i].header, header) == 0) {
             *found = true;
-            return sweep->sections.items[i].place;
+            return experiment->sections.items[i].place;
         }
     }
     *found = false;
     return sweep_whole();
 }
 
-static void report_missing(struct experiment *sweep, const char *header, const char *needs) {
+static void report_missing(struct experiment *experiment, const char *header, const char *needs) {
     bool found;
-    struct place place = section_place(sweep, header, &found);
+    struct place place = section_place(experiment, header, &found);
     if (found) {
-        mistakes_add(&sweep->mistakes, place, "[%s] needs %s", header, needs);
+        mistakes_add(&experiment->mistakes, place, "[%s] needs %s", header, needs);
     } else {
-        mistakes_add(&sweep->mistakes, place, "the section [%s] is missing; it needs %s", header, needs);
+        mistakes_add(&experiment->mistakes, place, "the section [%s] is missing; it needs %s", header, needs);
     }
 }
 
-static bool is_given(const struct experiment *sweep, const char *section, const char *key, const char *full) {
-    return sweep_find(sweep, section, key) != NULL || sweep_find(sweep, "sweep", full) != NULL;
+static bool is_given(const struct experiment *experiment, const char *section, const char *key, const char *full) {
+    return sweep_find(experiment, section, key) != NULL || sweep_find(experiment, "sweep", full) != NULL;
 }
 
-static void check_presence(struct experiment *sweep) {
-    if (!is_given(sweep, "experiment", "algorithm", "algorithm")) {
-        report_missing(sweep, "experiment", "`algorithm`, unless [sweep] has it");
+static void check_presence(struct experiment *experiment) {
+    if (!is_given(experiment, "experiment", "algorithm", "algorithm")) {
+        report_missing(experiment, "experiment", "`algorithm`, unless [sweep] has it");
     }
-    if (sweep_find(sweep, "workload", "name") == NULL) {
-        report_missing(sweep, "workload", "`name`");
+    if (sweep_find(experiment, "workload", "name") == NULL) {
+        report_missing(experiment, "workload", "`name`");
     }
 }
 
-/* Parses [experiment] into sweep->own. An option with an invalid value keeps its default. */
-static void fill_own(struct experiment *sweep) {
-    options_default(&experiment_options, &sweep->own);
+/* Parses [experiment] into experiment->own. An option with an invalid value keeps its default. */
+static void fill_own(struct experiment *experiment) {
+    options_default(&experiment_options, &experiment->own);
     for (size_t i = 0; i < experiment_options.count; i++) {
         const struct option *option = &experiment_options.options[i];
-        const struct setting *setting = sweep_find(sweep, "experiment", option->name);
+        const struct setting *setting = sweep_find(experiment, "experiment", option->name);
         SCOPED_TEXT(error);
         if (setting != NULL) {
-            option_parse(option, setting->value, &sweep->own, &error);
+            option_parse(option, setting->value, &experiment->own, &error);
         }
     }
 }
 
 /* Says what to do if a flag has replaced the workload, and the config has keys that the new one lacks. */
-static void explain_other_workload(struct experiment *sweep) {
-    const struct setting *name = sweep_find(sweep, "workload", "name");
-    if (name == NULL || name->place.source < sweep->file_count || sweep->workload == NULL || sweep_has_program(sweep)) {
+static void explain_other_workload(struct experiment *experiment) {
+    const struct setting *name = sweep_find(experiment, "workload", "name");
+    if (name == NULL || name->place.source < experiment->file_count || experiment->workload == NULL ||
+        sweep_has_program(experiment)) {
         return;
     }
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        const struct setting *setting = &sweep->settings.items[i];
-        bool is_unknown = setting->area == AREA_WORKLOAD && sweep_option_of(sweep, setting) == NULL;
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        const struct setting *setting = &experiment->settings.items[i];
+        bool is_unknown = setting->area == AREA_WORKLOAD && sweep_option_of(experiment, setting) == NULL;
         if (is_unknown || setting->area == AREA_PROGRAM) {
-            mistakes_add(&sweep->mistakes, name->place,
+            mistakes_add(&experiment->mistakes, name->place,
                          "the config has keys of another workload. Use --workload %s without a config", name->value);
             return;
         }
     }
 }
 
-void sweep_check_sections(struct experiment *sweep) {
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        check_section(sweep, &sweep->sections.items[i]);
+void sweep_check_sections(struct experiment *experiment) {
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        check_section(experiment, &experiment->sections.items[i]);
     }
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        const struct setting *setting = &sweep->settings.items[i];
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        const struct setting *setting = &experiment->settings.items[i];
         if (setting->area != AREA_SWEEP && setting->area != AREA_PROGRAM && setting->area != AREA_UNKNOWN) {
-            check_setting(sweep, setting);
+            check_setting(experiment, setting);
         }
     }
-    if (!sweep->malformed) {
-        check_presence(sweep);
+    if (!experiment->malformed) {
+        check_presence(experiment);
     }
-    if (sweep->mistakes.count > 0) {
-        explain_other_workload(sweep);
+    if (experiment->mistakes.count > 0) {
+        explain_other_workload(experiment);
     }
-    fill_own(sweep);
+    fill_own(experiment);
 }

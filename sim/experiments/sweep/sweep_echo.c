@@ -54,13 +54,13 @@ static const char *default_of(const struct option *option) {
     return (option->flags & (OPTION_REQUIRED | OPTION_OPTIONAL)) != 0 ? NULL : option->fallback;
 }
 
-static void add_options(const struct experiment *sweep, const char *section, const struct option_table *options,
+static void add_options(const struct experiment *experiment, const char *section, const struct option_table *options,
                         struct text *out) {
     for (size_t i = 0; options != NULL && i < options->count; i++) {
         const struct option *option = &options->options[i];
-        const struct setting *setting = sweep_find(sweep, section, option->name);
+        const struct setting *setting = sweep_find(experiment, section, option->name);
         const char *value = setting != NULL ? setting->value : default_of(option);
-        bool lacks_baseline = option == option_find(&experiment_options, "compare") && !sweep_compares(sweep);
+        bool lacks_baseline = option == option_find(&experiment_options, "compare") && !sweep_compares(experiment);
         if (value != NULL && !lacks_baseline) {
             add_line(out, option->name, value);
         } else {
@@ -73,14 +73,14 @@ static void add_header(const char *header, struct text *out) {
     text_add(out, "%s[%s]\n", out->length > 0 ? "\n" : "", header);
 }
 
-static bool is_cut(const struct experiment *sweep, const struct dimension *dimension) {
-    return dimension->kept.count < sweep->axes.items[dimension->axes.items[0]].values.count;
+static bool is_cut(const struct experiment *experiment, const struct dimension *dimension) {
+    return dimension->kept.count < experiment->axes.items[dimension->axes.items[0]].values.count;
 }
 
 /* Adds the axis's values as they were typed, or those that --only kept. */
-static void axis_value(const struct experiment *sweep, const struct axis *axis, const struct dimension *dimension,
+static void axis_value(const struct experiment *experiment, const struct axis *axis, const struct dimension *dimension,
                        struct text *out) {
-    if (!is_cut(sweep, dimension)) {
+    if (!is_cut(experiment, dimension)) {
         text_add(out, "%s", axis->text);
         return;
     }
@@ -89,9 +89,9 @@ static void axis_value(const struct experiment *sweep, const struct axis *axis, 
     }
 }
 
-static const struct dimension *dimension_of(const struct experiment *sweep, size_t axis) {
-    for (size_t i = 0; i < sweep->dimensions.count; i++) {
-        const struct dimension *dimension = &sweep->dimensions.items[i];
+static const struct dimension *dimension_of(const struct experiment *experiment, size_t axis) {
+    for (size_t i = 0; i < experiment->dimensions.count; i++) {
+        const struct dimension *dimension = &experiment->dimensions.items[i];
         for (size_t k = 0; k < dimension->axes.count; k++) {
             if (dimension->axes.items[k] == axis) {
                 return dimension;
@@ -101,40 +101,40 @@ static const struct dimension *dimension_of(const struct experiment *sweep, size
     return NULL;
 }
 
-static void add_axis(const struct experiment *sweep, size_t axis, struct text *out) {
+static void add_axis(const struct experiment *experiment, size_t axis, struct text *out) {
     SCOPED_TEXT(value);
-    axis_value(sweep, &sweep->axes.items[axis], dimension_of(sweep, axis), &value);
-    add_line(out, sweep->axes.items[axis].key, text_string(&value));
+    axis_value(experiment, &experiment->axes.items[axis], dimension_of(experiment, axis), &value);
+    add_line(out, experiment->axes.items[axis].key, text_string(&value));
 }
 
-static bool algorithm_is_swept(const struct experiment *sweep) {
-    return sweep_find(sweep, "sweep", "algorithm") != NULL;
+static bool algorithm_is_swept(const struct experiment *experiment) {
+    return sweep_find(experiment, "sweep", "algorithm") != NULL;
 }
 
 /* Adds [experiment]. It lists the algorithms unless [sweep] does. */
-static void add_experiment(const struct experiment *sweep, struct text *out) {
+static void add_experiment(const struct experiment *experiment, struct text *out) {
     struct option_table before = experiment_options, behind = experiment_options;
     before.count = 1; /* only `title` comes before `algorithm` */
     behind.options += 2;
     behind.count -= 2;
     add_header("experiment", out);
-    add_options(sweep, "experiment", &before, out);
-    if (!algorithm_is_swept(sweep)) {
-        add_axis(sweep, sweep->algorithm_axis, out);
+    add_options(experiment, "experiment", &before, out);
+    if (!algorithm_is_swept(experiment)) {
+        add_axis(experiment, experiment->algorithm_axis, out);
     }
-    add_options(sweep, "experiment", &behind, out);
+    add_options(experiment, "experiment", &behind, out);
 }
 
-static void add_sweep(const struct experiment *sweep, struct text *out) {
-    const struct setting *zip = sweep_find(sweep, "sweep", "zip");
-    bool swept = algorithm_is_swept(sweep);
-    if (sweep->axes.count == 1 && !swept) {
+static void add_sweep(const struct experiment *experiment, struct text *out) {
+    const struct setting *zip = sweep_find(experiment, "sweep", "zip");
+    bool swept = algorithm_is_swept(experiment);
+    if (experiment->axes.count == 1 && !swept) {
         return;
     }
     add_header("sweep", out);
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        if (i != sweep->algorithm_axis || swept) {
-            add_axis(sweep, i, out);
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        if (i != experiment->algorithm_axis || swept) {
+            add_axis(experiment, i, out);
         }
     }
     if (zip != NULL) {
@@ -143,9 +143,9 @@ static void add_sweep(const struct experiment *sweep, struct text *out) {
 }
 
 /* Adds the settings that the user gave for a section, without defaults. */
-static void add_given(const struct experiment *sweep, const char *section, struct text *out) {
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        const struct setting *setting = &sweep->settings.items[i];
+static void add_given(const struct experiment *experiment, const char *section, struct text *out) {
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        const struct setting *setting = &experiment->settings.items[i];
         if (strcmp(setting->section, section) == 0) {
             add_line(out, setting->key, setting->value);
         }
@@ -153,33 +153,33 @@ static void add_given(const struct experiment *sweep, const char *section, struc
 }
 
 /* Adds the sections that define the workload, such as [table NAME]. */
-static void add_program(const struct experiment *sweep, struct text *out) {
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        if (sweep->sections.items[i].area == AREA_PROGRAM) {
-            add_header(sweep->sections.items[i].header, out);
-            add_given(sweep, sweep->sections.items[i].header, out);
+static void add_program(const struct experiment *experiment, struct text *out) {
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        if (experiment->sections.items[i].area == AREA_PROGRAM) {
+            add_header(experiment->sections.items[i].header, out);
+            add_given(experiment, experiment->sections.items[i].header, out);
         }
     }
 }
 
-static void add_own_default(const struct experiment *sweep, const struct candidate *candidate, enum area area,
+static void add_own_default(const struct experiment *experiment, const struct candidate *candidate, enum area area,
                             const char *key, struct text *out) {
     const struct option *option =
-        option_find(catalog_options(area, candidate->ops, sweep->workload), strchr(key, '.') + 1);
-    const char *value = sweep_own_default(sweep, candidate, option);
-    if (value != NULL && !sweep_varies(sweep, candidate, option) &&
-        sweep_setting(sweep, candidate, area, option) == NULL) {
+        option_find(catalog_options(area, candidate->ops, experiment->workload), strchr(key, '.') + 1);
+    const char *value = sweep_own_default(experiment, candidate, option);
+    if (value != NULL && !sweep_varies(experiment, candidate, option) &&
+        sweep_setting(experiment, candidate, area, option) == NULL) {
         add_line(out, key, value);
     }
 }
 
 /* Adds the defaults in which the algorithm differs from [cost] and [restart]. */
-static void add_own_defaults(const struct experiment *sweep, const struct candidate *candidate, struct text *out) {
-    add_own_default(sweep, candidate, AREA_COST, "cost.wake", out);
-    add_own_default(sweep, candidate, AREA_COST, "cost.deadlock", out);
-    add_own_default(sweep, candidate, AREA_COST, "cost.cpu_waiter", out);
-    add_own_default(sweep, candidate, AREA_COST, "cost.cpu_resume", out);
-    add_own_default(sweep, candidate, AREA_RESTART, "restart.delay", out);
+static void add_own_defaults(const struct experiment *experiment, const struct candidate *candidate, struct text *out) {
+    add_own_default(experiment, candidate, AREA_COST, "cost.wake", out);
+    add_own_default(experiment, candidate, AREA_COST, "cost.deadlock", out);
+    add_own_default(experiment, candidate, AREA_COST, "cost.cpu_waiter", out);
+    add_own_default(experiment, candidate, AREA_COST, "cost.cpu_resume", out);
+    add_own_default(experiment, candidate, AREA_RESTART, "restart.delay", out);
 }
 
 void experiment_add_unequal_delays(const struct experiment *experiment, struct text *out) {
@@ -198,36 +198,36 @@ void experiment_add_unequal_delays(const struct experiment *experiment, struct t
 }
 
 /* A variant with its own cost.round_trip may have another default of cost.wake than its algorithm. */
-static void add_variant_wake(const struct experiment *sweep, const char *section, struct text *out) {
-    for (size_t i = 0; i < sweep->candidates.count; i++) {
-        const struct candidate *candidate = &sweep->candidates.items[i];
+static void add_variant_wake(const struct experiment *experiment, const char *section, struct text *out) {
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        const struct candidate *candidate = &experiment->candidates.items[i];
         if (candidate->variant_section != NULL && strcmp(candidate->variant_section, section) == 0) {
-            add_own_default(sweep, candidate, AREA_COST, "cost.wake", out);
+            add_own_default(experiment, candidate, AREA_COST, "cost.wake", out);
             return;
         }
     }
 }
 
-static void add_variants(const struct experiment *sweep, struct text *out) {
-    for (size_t i = 0; i < sweep->variants.count; i++) {
-        add_header(sweep->variants.items[i].section, out);
-        add_given(sweep, sweep->variants.items[i].section, out);
-        add_variant_wake(sweep, sweep->variants.items[i].section, out);
+static void add_variants(const struct experiment *experiment, struct text *out) {
+    for (size_t i = 0; i < experiment->variants.count; i++) {
+        add_header(experiment->variants.items[i].section, out);
+        add_given(experiment, experiment->variants.items[i].section, out);
+        add_variant_wake(experiment, experiment->variants.items[i].section, out);
     }
 }
 
-static bool takes_part(const struct experiment *sweep, const struct cc_ops *ops) {
-    for (size_t i = 0; i < sweep->candidates.count; i++) {
-        if (sweep->candidates.items[i].ops == ops) {
+static bool takes_part(const struct experiment *experiment, const struct cc_ops *ops) {
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        if (experiment->candidates.items[i].ops == ops) {
             return true;
         }
     }
     return false;
 }
 
-static bool has_settings(const struct experiment *sweep, const char *section) {
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        if (strcmp(sweep->settings.items[i].section, section) == 0) {
+static bool has_settings(const struct experiment *experiment, const char *section) {
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        if (strcmp(experiment->settings.items[i].section, section) == 0) {
             return true;
         }
     }
@@ -235,60 +235,60 @@ static bool has_settings(const struct experiment *sweep, const char *section) {
 }
 
 /* Adds all options of the algorithms in use, and the given settings of the other algorithms. */
-static void add_algorithms(const struct experiment *sweep, struct text *out) {
+static void add_algorithms(const struct experiment *experiment, struct text *out) {
     for (size_t i = 0; i < cc_registry_count; i++) {
         const struct cc_ops *ops = cc_registry[i];
         SCOPED_TEXT(section);
-        if (takes_part(sweep, ops)) {
-            add_options(sweep, ops->name, ops->options, &section);
-            add_own_defaults(sweep, &(struct candidate){.ops = ops, .own_section = ops->name}, &section);
+        if (takes_part(experiment, ops)) {
+            add_options(experiment, ops->name, ops->options, &section);
+            add_own_defaults(experiment, &(struct candidate){.ops = ops, .own_section = ops->name}, &section);
         }
-        for (size_t k = 0; k < sweep->settings.count; k++) {
-            const struct setting *setting = &sweep->settings.items[k];
+        for (size_t k = 0; k < experiment->settings.count; k++) {
+            const struct setting *setting = &experiment->settings.items[k];
             bool is_own = ops->options != NULL && option_find(ops->options, setting->key) != NULL;
-            if (strcmp(setting->section, ops->name) == 0 && !(takes_part(sweep, ops) && is_own)) {
+            if (strcmp(setting->section, ops->name) == 0 && !(takes_part(experiment, ops) && is_own)) {
                 add_line(&section, setting->key, setting->value);
             }
         }
-        if (section.length > 0 || has_settings(sweep, ops->name)) {
+        if (section.length > 0 || has_settings(experiment, ops->name)) {
             add_header(ops->name, out);
             text_add(out, "%s", text_string(&section));
         }
     }
 }
 
-static void add_figures(const struct experiment *sweep, struct text *out) {
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        const struct sweep_section *section = &sweep->sections.items[i];
-        for (size_t k = 0; section->area == AREA_FIGURE && k < sweep->figures.count; k++) {
+static void add_figures(const struct experiment *experiment, struct text *out) {
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        const struct sweep_section *section = &experiment->sections.items[i];
+        for (size_t k = 0; section->area == AREA_FIGURE && k < experiment->figures.count; k++) {
             const char *name;
             catalog_area(section->header, &name);
-            if (strcmp(sweep->figures.items[k].name, name) == 0 && has_settings(sweep, section->header)) {
+            if (strcmp(experiment->figures.items[k].name, name) == 0 && has_settings(experiment, section->header)) {
                 add_header(section->header, out);
-                add_given(sweep, section->header, out);
+                add_given(experiment, section->header, out);
             }
         }
     }
 }
 
 /* Adds [workload]. If there are several workloads, each also gets a [workload NAME]. */
-static void add_workloads(const struct experiment *sweep, struct text *out) {
+static void add_workloads(const struct experiment *experiment, struct text *out) {
     add_header("workload", out);
-    if (sweep->workload_names.count <= 1) {
-        add_options(sweep, "workload", &workload_head_options, out);
-        add_options(sweep, "workload", sweep->workload->options, out);
+    if (experiment->workload_names.count <= 1) {
+        add_options(experiment, "workload", &workload_head_options, out);
+        add_options(experiment, "workload", experiment->workload->options, out);
         return;
     }
     SCOPED_TEXT(names);
-    for (size_t i = 0; i <= sweep->others.count; i++) {
-        const struct experiment *part = i == 0 ? sweep : sweep->others.items[i - 1];
+    for (size_t i = 0; i <= experiment->others.count; i++) {
+        const struct experiment *part = i == 0 ? experiment : experiment->others.items[i - 1];
         if (!part->left_out) {
             text_add(&names, "%s%s", names.length > 0 ? " " : "", part->workload->name);
         }
     }
     add_line(out, "name", text_string(&names));
-    for (size_t i = 0; i <= sweep->others.count; i++) {
-        const struct experiment *part = i == 0 ? sweep : sweep->others.items[i - 1];
+    for (size_t i = 0; i <= experiment->others.count; i++) {
+        const struct experiment *part = i == 0 ? experiment : experiment->others.items[i - 1];
         if (!part->left_out) {
             text_add(out, "\n[workload %s]\n", part->workload->name);
             add_options(part, "workload", part->workload->options, out);
@@ -297,12 +297,12 @@ static void add_workloads(const struct experiment *sweep, struct text *out) {
 }
 
 /* Adds [sites] if the experiment sets or sweeps one of its options. */
-static void add_sites(const struct experiment *sweep, struct text *out) {
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        const struct option *option = sweep_option_of(sweep, &sweep->settings.items[i]);
+static void add_sites(const struct experiment *experiment, struct text *out) {
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        const struct option *option = sweep_option_of(experiment, &experiment->settings.items[i]);
         if (option != NULL && option == option_find(&sites_options, option->name)) {
             add_header("sites", out);
-            add_options(sweep, "sites", &sites_options, out);
+            add_options(experiment, "sites", &sites_options, out);
             return;
         }
     }

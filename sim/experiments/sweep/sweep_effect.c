@@ -21,15 +21,15 @@ enum { COMBINATIONS_MAX = 10000 }; /* a setting that needs more checks gets no n
 
 /* The point at which a condition is tested. */
 struct scene {
-    const struct experiment *sweep;
+    const struct experiment *experiment;
     const struct run_spec *spec;
     const char *varied; /* as in experiment_request */
 };
 
 /* Whether a transaction of a mix has this key, which overrides an option of another section. */
-static bool program_sets(const struct experiment *sweep, const char *name) {
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        const struct setting *setting = &sweep->settings.items[i];
+static bool program_sets(const struct experiment *experiment, const char *name) {
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        const struct setting *setting = &experiment->settings.items[i];
         const char *dot = strrchr(setting->key, '.');
         if ((setting->area == AREA_PROGRAM || strstr(setting->key, "transaction.") != NULL) &&
             strcmp(dot != NULL ? dot + 1 : setting->key, name) == 0) {
@@ -61,8 +61,8 @@ static bool has_ample_pool(const struct scene *scene) {
 
 static bool restarts_at_once(const struct scene *scene) {
     const struct run_spec *spec = scene->spec;
-    bool sends_rollback = spec->cost.begin_trip || program_sets(scene->sweep, "begin");
-    return option_is(&restart_options, &spec->restart, "delay", "0") && !program_sets(scene->sweep, "delay") &&
+    bool sends_rollback = spec->cost.begin_trip || program_sets(scene->experiment, "begin");
+    return option_is(&restart_options, &spec->restart, "delay", "0") && !program_sets(scene->experiment, "delay") &&
            (!sends_rollback || distribution_is_zero(&spec->cost.round_trip));
 }
 
@@ -140,12 +140,12 @@ static const void *values_in(const struct scene *scene, enum area area) {
     case AREA_SITES: return &scene->spec->sites;
     case AREA_WORKLOAD: return scene->spec->workload_options;
     case AREA_ALGORITHM: return scene->spec->algorithm_options;
-    default: return &scene->sweep->own;
+    default: return &scene->experiment->own;
     }
 }
 
 static const struct option_table *table_in(const struct scene *scene, enum area area) {
-    return catalog_options(area, scene->spec->algorithm, scene->sweep->workload);
+    return catalog_options(area, scene->spec->algorithm, scene->experiment->workload);
 }
 
 static bool key_is(const struct scene *scene, enum area area, const char *key, const char *value) {
@@ -154,10 +154,11 @@ static bool key_is(const struct scene *scene, enum area area, const char *key, c
     }
     struct target target = {.area = area, .option = option_find(table_in(scene, area), key)};
     SCOPED_TEXT(ignored);
-    bool is_known = target.option != NULL || (sweep_key(scene->sweep, key, &target, &ignored) && target.option != NULL);
+    bool is_known =
+        target.option != NULL || (sweep_key(scene->experiment, key, &target, &ignored) && target.option != NULL);
     bool is_equal = is_known && sweep_value_fits(target.option, value, &ignored) &&
                     option_is(table_in(scene, target.area), values_in(scene, target.area), target.option->name, value);
-    return is_equal && !program_sets(scene->sweep, last_component(key));
+    return is_equal && !program_sets(scene->experiment, last_component(key));
 }
 
 /* Splits `term` in place. If it holds, adds it to `reason` with only the value that applies. */
@@ -214,29 +215,29 @@ static bool is_same_place(struct place a, struct place b) {
 }
 
 /* Whether the candidate takes the option from the setting at `place`. */
-static bool takes_from(const struct experiment *sweep, const struct candidate *candidate, enum area area,
+static bool takes_from(const struct experiment *experiment, const struct candidate *candidate, enum area area,
                        const struct option *option, struct place place) {
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        const struct axis *axis = &sweep->axes.items[i];
-        if (axis->target.option == option && sweep_axis_holds(sweep, axis, candidate)) {
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const struct axis *axis = &experiment->axes.items[i];
+        if (axis->target.option == option && sweep_axis_holds(experiment, axis, candidate)) {
             return is_same_place(axis->place, place);
         }
     }
-    const struct setting *setting = sweep_setting(sweep, candidate, area, option);
+    const struct setting *setting = sweep_setting(experiment, candidate, area, option);
     return setting != NULL && is_same_place(setting->place, place);
 }
 
-static void look_at_point(const struct experiment *sweep, const size_t *positions, enum area area,
+static void look_at_point(const struct experiment *experiment, const size_t *positions, enum area area,
                           const struct option *option, struct finding *finding) {
-    const struct candidate *candidate = &sweep->candidates.items[positions[sweep->algorithm_axis]];
-    if (!takes_from(sweep, candidate, area, option, finding->place)) {
+    const struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
+    if (!takes_from(experiment, candidate, area, option, finding->place)) {
         return;
     }
     struct point point;
     SCOPED_TEXT(reason);
-    struct scene scene = {sweep, &point.spec, finding->varied};
-    const char *own = sweep_own_default(sweep, candidate, option);
-    if (!sweep_point(sweep, positions, &point, &reason) || !is_without_effect(&scene, area, option, &reason)) {
+    struct scene scene = {experiment, &point.spec, finding->varied};
+    const char *own = sweep_own_default(experiment, candidate, option);
+    if (!sweep_point(experiment, positions, &point, &reason) || !is_without_effect(&scene, area, option, &reason)) {
         finding->has_effect = true;
     } else if (((option->flags & OPTION_OPTIONAL) != 0 || !option_is(table_in(&scene, area), values_in(&scene, area),
                                                                      option->name, own ? own : option->fallback)) &&
@@ -247,11 +248,11 @@ static void look_at_point(const struct experiment *sweep, const size_t *position
 }
 
 /* The number of values of the dimension that must be tried. --only is ignored. */
-static size_t values_to_try(const struct experiment *sweep, const struct dimension *dimension,
+static size_t values_to_try(const struct experiment *experiment, const struct dimension *dimension,
                             const struct option *option) {
     for (size_t k = 0; k < dimension->axes.count; k++) {
-        const struct axis *axis = &sweep->axes.items[dimension->axes.items[k]];
-        if (dimension->axes.items[k] == sweep->algorithm_axis || axis->target.option == option ||
+        const struct axis *axis = &experiment->axes.items[dimension->axes.items[k]];
+        if (dimension->axes.items[k] == experiment->algorithm_axis || axis->target.option == option ||
             mentions(strstr(option->help, CONDITION_START), last_component(axis->key))) {
             return axis->values.count;
         }
@@ -259,14 +260,14 @@ static size_t values_to_try(const struct experiment *sweep, const struct dimensi
     return 1;
 }
 
-static void look_at_grid(const struct experiment *sweep, enum area area, const struct option *option,
+static void look_at_grid(const struct experiment *experiment, enum area area, const struct option *option,
                          struct finding *finding) {
-    size_t *positions = mem_new(sweep->axes.count, sizeof *positions);
+    size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
     for (size_t number = 0; !finding->has_effect; number++) {
         size_t rest = number;
-        for (size_t i = 0; i < sweep->dimensions.count; i++) {
-            const struct dimension *dimension = &sweep->dimensions.items[i];
-            size_t count = values_to_try(sweep, dimension, option);
+        for (size_t i = 0; i < experiment->dimensions.count; i++) {
+            const struct dimension *dimension = &experiment->dimensions.items[i];
+            size_t count = values_to_try(experiment, dimension, option);
             for (size_t k = 0; k < dimension->axes.count; k++) {
                 positions[dimension->axes.items[k]] = rest % count;
             }
@@ -276,95 +277,95 @@ static void look_at_grid(const struct experiment *sweep, enum area area, const s
             break;
         }
         finding->has_effect = number == COMBINATIONS_MAX;
-        look_at_point(sweep, positions, area, option, finding);
+        look_at_point(experiment, positions, area, option, finding);
     }
     mem_free(positions);
 }
 
-static enum area area_of(const struct experiment *sweep, const struct setting *setting) {
+static enum area area_of(const struct experiment *experiment, const struct setting *setting) {
     struct target target = {.area = setting->area == AREA_VARIANT ? AREA_ALGORITHM : setting->area};
     SCOPED_TEXT(ignored);
     if (setting->area == AREA_SWEEP || strchr(setting->key, '.') != NULL) {
-        sweep_key(sweep, setting->key, &target, &ignored);
+        sweep_key(experiment, setting->key, &target, &ignored);
     }
     return target.area;
 }
 
 /* Judges the setting at finding->place in the sweep of one workload. */
-static void look_at_setting(const struct experiment *sweep, struct finding *finding) {
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        const struct setting *setting = &sweep->settings.items[i];
+static void look_at_setting(const struct experiment *experiment, struct finding *finding) {
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        const struct setting *setting = &experiment->settings.items[i];
         const struct option *option =
-            is_same_place(setting->place, finding->place) ? sweep_option_of(sweep, setting) : NULL;
+            is_same_place(setting->place, finding->place) ? sweep_option_of(experiment, setting) : NULL;
         if (option == NULL) {
             continue;
         }
-        enum area area = area_of(sweep, setting);
+        enum area area = area_of(experiment, setting);
         if (area == AREA_PROGRAM || strstr(option->help, CONDITION_START) == NULL) {
             finding->has_effect = true;
         } else {
-            look_at_grid(sweep, area, option, finding);
+            look_at_grid(experiment, area, option, finding);
         }
     }
 }
 
 /* Whether the setting is in the section of an algorithm that does not run. A config may keep such sections if the
  * command line chooses the algorithms. */
-static bool is_for_absent_algorithm(const struct experiment *sweep, const struct setting *setting) {
+static bool is_for_absent_algorithm(const struct experiment *experiment, const struct setting *setting) {
     bool is_absent = setting->area == AREA_ALGORITHM &&
-                     setting->place.source >= sweep->axes.items[sweep->algorithm_axis].place.source;
-    for (size_t i = 0; i < sweep->candidates.count && is_absent; i++) {
-        is_absent = strcmp(sweep->candidates.items[i].own_section, setting->section) != 0;
+                     setting->place.source >= experiment->axes.items[experiment->algorithm_axis].place.source;
+    for (size_t i = 0; i < experiment->candidates.count && is_absent; i++) {
+        is_absent = strcmp(experiment->candidates.items[i].own_section, setting->section) != 0;
     }
-    for (size_t i = 0; i < sweep->variants.count && is_absent; i++) {
-        is_absent = strcmp(sweep->variants.items[i].ops->name, setting->section) != 0;
+    for (size_t i = 0; i < experiment->variants.count && is_absent; i++) {
+        is_absent = strcmp(experiment->variants.items[i].ops->name, setting->section) != 0;
     }
     return is_absent;
 }
 
-static const struct experiment *workload_component(const struct experiment *sweep, size_t number) {
-    return number == 0 ? sweep : sweep->others.items[number - 1];
+static const struct experiment *workload_component(const struct experiment *experiment, size_t number) {
+    return number == 0 ? experiment : experiment->others.items[number - 1];
 }
 
-static void note_setting(struct experiment *sweep, const struct setting *setting, const char *varied) {
-    if (sweep->is_preset && setting->place.source < sweep->file_count) {
+static void note_setting(struct experiment *experiment, const struct setting *setting, const char *varied) {
+    if (experiment->is_preset && setting->place.source < experiment->file_count) {
         return; /* the user did not write this setting */
     }
     struct finding finding = {.place = setting->place, .varied = varied};
-    if (is_for_absent_algorithm(sweep, setting)) {
-        mistakes_add(&sweep->notes, setting->place, "note: %s has no effect, because %s does not run", setting->key,
-                     setting->section);
+    if (is_for_absent_algorithm(experiment, setting)) {
+        mistakes_add(&experiment->notes, setting->place, "note: %s has no effect, because %s does not run",
+                     setting->key, setting->section);
         return;
     }
-    for (size_t i = 0; i <= sweep->others.count; i++) {
-        look_at_setting(workload_component(sweep, i), &finding);
+    for (size_t i = 0; i <= experiment->others.count; i++) {
+        look_at_setting(workload_component(experiment, i), &finding);
     }
     if (!finding.has_effect && finding.reasons.length > 0) {
-        mistakes_add(&sweep->notes, setting->place, "note: %s has no effect with %s", setting->key,
+        mistakes_add(&experiment->notes, setting->place, "note: %s has no effect with %s", setting->key,
                      finding.reasons.bytes);
     }
     text_free(&finding.reasons);
 }
 
-static bool has_setting_at(const struct experiment *sweep, struct place place) {
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        if (is_same_place(sweep->settings.items[i].place, place)) {
+static bool has_setting_at(const struct experiment *experiment, struct place place) {
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        if (is_same_place(experiment->settings.items[i].place, place)) {
             return true;
         }
     }
     return false;
 }
 
-void sweep_note_effects(struct experiment *sweep, const char *varied) {
-    for (size_t number = 0; number <= sweep->others.count; number++) {
-        const struct experiment *component = workload_component(sweep, number);
+void sweep_note_effects(struct experiment *experiment, const char *varied) {
+    for (size_t number = 0; number <= experiment->others.count; number++) {
+        const struct experiment *component = workload_component(experiment, number);
         for (size_t i = 0; i < component->settings.count; i++) {
             bool is_new = true;
             for (size_t earlier = 0; earlier < number && is_new; earlier++) {
-                is_new = !has_setting_at(workload_component(sweep, earlier), component->settings.items[i].place);
+                is_new = !has_setting_at(workload_component(experiment, earlier), component->settings.items[i].place);
             }
             if (is_new) {
-                note_setting(sweep, &component->settings.items[i], varied);
+                note_setting(experiment, &component->settings.items[i], varied);
             }
         }
     }

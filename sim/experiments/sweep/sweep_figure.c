@@ -34,13 +34,14 @@ static const struct column_kind ordinates[] = {
 static const struct column_kind value_of_map = {false, true, false, NULL, "not a metric"};
 static const struct column_kind an_axis = {true, false, false, NULL, "not an axis of the sweep"};
 
-static void add_columns(const struct experiment *sweep, const struct column_kind *kind, struct catalog_names *names) {
+static void add_columns(const struct experiment *experiment, const struct column_kind *kind,
+                        struct catalog_names *names) {
     size_t count = 0;
     const struct metric *metrics = metrics_all(&count);
-    for (size_t i = 0; kind->axes && i < sweep->axes.count; i++) {
-        vector_push(names, sweep->axes.items[i].key);
+    for (size_t i = 0; kind->axes && i < experiment->axes.count; i++) {
+        vector_push(names, experiment->axes.items[i].key);
     }
-    if (kind->axes && sweep->workload_names.count > 1) {
+    if (kind->axes && experiment->workload_names.count > 1) {
         vector_push(names, "workload");
     }
     for (size_t i = 0; kind->metrics && i < count; i++) {
@@ -55,10 +56,10 @@ static void add_columns(const struct experiment *sweep, const struct column_kind
 }
 
 /* Checks whether `name` is a column of this kind. Aliases such as experiment.algorithm are accepted. */
-static bool is_column(const struct experiment *sweep, const struct column_kind *kind, const char *name) {
+static bool is_column(const struct experiment *experiment, const struct column_kind *kind, const char *name) {
     struct catalog_names names = {0};
-    bool is_one = kind->axes && (strcmp(name, "workload") == 0 || sweep_find_axis(sweep, name) != NULL);
-    add_columns(sweep, kind, &names);
+    bool is_one = kind->axes && (strcmp(name, "workload") == 0 || sweep_find_axis(experiment, name) != NULL);
+    add_columns(experiment, kind, &names);
     for (size_t i = 0; i < names.count; i++) {
         is_one = is_one || strcmp(names.items[i], name) == 0;
     }
@@ -67,8 +68,8 @@ static bool is_column(const struct experiment *sweep, const struct column_kind *
 }
 
 /* Returns the metric of this kind for which a short name such as `p99` stands. Returns any other name unchanged. */
-static const char *full_name(const struct experiment *sweep, const struct column_kind *kind, const char *name) {
-    if (is_column(sweep, kind, name)) {
+static const char *full_name(const struct experiment *experiment, const struct column_kind *kind, const char *name) {
+    if (is_column(experiment, kind, name)) {
         return name;
     }
     /* A figure shows the wait of the table. In an objective, `wait` is the wait of the committed transactions. */
@@ -79,7 +80,7 @@ static const char *full_name(const struct experiment *sweep, const struct column
     struct metric_name parsed;
     SCOPED_TEXT(unused);
     bool is_metric = metric_name_parse(name, &parsed, &unused) && parsed.type[0] == '\0';
-    if (is_metric && is_column(sweep, kind, metric_at(parsed.metric)->name)) {
+    if (is_metric && is_column(experiment, kind, metric_at(parsed.metric)->name)) {
         return metric_at(parsed.metric)->name;
     }
     return name;
@@ -97,26 +98,26 @@ static const char *column_advice(const struct column_kind *kind, const char *nam
     return suggestion;
 }
 
-static void refuse_column(struct experiment *sweep, const struct setting *setting, const char *key, const char *name,
-                          const struct column_kind *kind) {
+static void refuse_column(struct experiment *experiment, const struct setting *setting, const char *key,
+                          const char *name, const struct column_kind *kind) {
     struct catalog_names names = {0};
     char suggestion[SUGGESTION_BYTES];
     const char *meant = name;
-    add_columns(sweep, kind, &names);
+    add_columns(experiment, kind, &names);
     for (size_t i = 0; i < names.count; i++) {
         meant = strcmp(label_heading(names.items[i]), name) == 0 ? names.items[i] : meant;
     }
     text_suggestion(suggestion, sizeof suggestion, meant, names.items, names.count);
-    mistakes_add(&sweep->mistakes, setting->place, "%s: `%s` is %s%s", key, name, kind->what,
+    mistakes_add(&experiment->mistakes, setting->place, "%s: `%s` is %s%s", key, name, kind->what,
                  column_advice(kind, name, suggestion));
     catalog_names_free(&names);
 }
 
-static void check_column(struct experiment *sweep, const char *section, const char *key,
+static void check_column(struct experiment *experiment, const char *section, const char *key,
                          const struct column_kind *kind) {
-    const struct setting *setting = sweep_find(sweep, section, key);
-    if (setting != NULL && !is_column(sweep, kind, full_name(sweep, kind, setting->value))) {
-        refuse_column(sweep, setting, key, setting->value, kind);
+    const struct setting *setting = sweep_find(experiment, section, key);
+    if (setting != NULL && !is_column(experiment, kind, full_name(experiment, kind, setting->value))) {
+        refuse_column(experiment, setting, key, setting->value, kind);
     }
 }
 
@@ -130,16 +131,16 @@ static void add_once(struct catalog_names *names, const char *name) {
 }
 
 /* Finds the metrics that the setting lists. A word may be a pattern such as aborts_*. */
-static void metrics_find(struct experiment *sweep, const struct setting *setting, const struct column_kind *kind,
+static void metrics_find(struct experiment *experiment, const struct setting *setting, const struct column_kind *kind,
                          struct catalog_names *found) {
     struct catalog_names known = {0};
-    add_columns(sweep, kind, &known);
+    add_columns(experiment, kind, &known);
     char *words = mem_string(setting->value), *rest = NULL, *word = strtok_r(words, " \t\n,", &rest);
     if (word == NULL) {
-        refuse_column(sweep, setting, "y", setting->value, kind);
+        refuse_column(experiment, setting, "y", setting->value, kind);
     }
     for (; word != NULL; word = strtok_r(NULL, " \t\n,", &rest)) {
-        const char *pattern = full_name(sweep, kind, word);
+        const char *pattern = full_name(experiment, kind, word);
         bool matches = false;
         for (size_t i = 0; i < known.count; i++) {
             if (fnmatch(pattern, known.items[i], 0) == 0) {
@@ -148,7 +149,7 @@ static void metrics_find(struct experiment *sweep, const struct setting *setting
             }
         }
         if (!matches) {
-            refuse_column(sweep, setting, "y", word, kind);
+            refuse_column(experiment, setting, "y", word, kind);
         }
     }
     mem_free(words);
@@ -156,23 +157,23 @@ static void metrics_find(struct experiment *sweep, const struct setting *setting
 }
 
 /* Checks the metrics in y, and returns their names, separated by blanks. Returns NULL if there are none. */
-static char *metrics_of(struct experiment *sweep, const char *section, const struct figure_settings *settings) {
-    const struct setting *setting = sweep_find(sweep, section, "y");
+static char *metrics_of(struct experiment *experiment, const char *section, const struct figure_settings *settings) {
+    const struct setting *setting = sweep_find(experiment, section, "y");
     if (setting == NULL) {
         return settings->y[0] != '\0' ? mem_string(settings->y) : NULL;
     }
     struct catalog_names metrics = {0}, units = {0};
     struct text list = {0};
-    metrics_find(sweep, setting, &ordinates[settings->source], &metrics);
+    metrics_find(experiment, setting, &ordinates[settings->source], &metrics);
     for (size_t i = 0; i < metrics.count; i++) {
         text_add(&list, "%s%s", i > 0 ? " " : "", metrics.items[i]);
         add_once(&units, label_unit(metrics.items[i], NULL));
     }
     if (units.count > 1 && figure_is_stacked((enum figure_kind)settings->kind)) {
-        mistakes_add(&sweep->mistakes, setting->place,
+        mistakes_add(&experiment->mistakes, setting->place,
                      "y: metrics with different units cannot be stacked. Set kind = bars, or list fewer metrics");
     } else if (units.count > FIGURE_UNITS_MAX) {
-        mistakes_add(&sweep->mistakes, setting->place,
+        mistakes_add(&experiment->mistakes, setting->place,
                      "y: the metrics have %zu units, and a figure shows at most %d. Move some to another figure",
                      units.count, FIGURE_UNITS_MAX);
     }
@@ -184,16 +185,16 @@ static char *metrics_of(struct experiment *sweep, const char *section, const str
 static char *text_or_null(const char *text) { return text[0] != '\0' ? mem_string(text) : NULL; }
 
 /* Returns a copy of the column's name, with an alias resolved. Returns NULL for an empty name. */
-static char *column_name(const struct experiment *sweep, const char *name) {
-    const struct axis *axis = sweep_find_axis(sweep, name);
-    return text_or_null(axis != NULL ? axis->key : full_name(sweep, &abscissae[FIGURE_SUMMARY], name));
+static char *column_name(const struct experiment *experiment, const char *name) {
+    const struct axis *axis = sweep_find_axis(experiment, name);
+    return text_or_null(axis != NULL ? axis->key : full_name(experiment, &abscissae[FIGURE_SUMMARY], name));
 }
 
-struct figure_settings *sweep_figure_settings(const struct experiment *sweep, const char *section) {
+struct figure_settings *sweep_figure_settings(const struct experiment *experiment, const char *section) {
     struct figure_settings *settings = mem_new(1, sizeof *settings);
     options_default(&figure_options, settings);
     for (size_t i = 0; i < figure_options.count; i++) {
-        const struct setting *setting = sweep_find(sweep, section, figure_options.options[i].name);
+        const struct setting *setting = sweep_find(experiment, section, figure_options.options[i].name);
         SCOPED_TEXT(error);
         if (setting != NULL) {
             option_parse(&figure_options.options[i], setting->value, settings, &error);
@@ -223,20 +224,20 @@ static void complete_all(struct figure_settings *settings) {
 }
 
 /* The value of a full key as it was typed, or its default. NULL if the key is unknown or has no value. */
-static const char *value_of(const struct experiment *sweep, const char *key) {
-    const struct axis *axis = sweep_find_axis(sweep, key);
+static const char *value_of(const struct experiment *experiment, const char *key) {
+    const struct axis *axis = sweep_find_axis(experiment, key);
     if (axis != NULL) {
         return axis->text;
     }
     struct target target;
     SCOPED_TEXT(error);
-    bool known = sweep_key(sweep, key, &target, &error) && target.option != NULL;
+    bool known = sweep_key(experiment, key, &target, &error) && target.option != NULL;
     if (!known || (target.scope != NULL && target.area != AREA_ALGORITHM)) {
         return NULL;
     }
     const struct catalog_section *fixed = catalog_section_of(target.area);
     const char *section = fixed != NULL ? fixed->name : target.scope != NULL ? target.scope : target.section;
-    const struct setting *setting = section != NULL ? sweep_find(sweep, section, label_short(key)) : NULL;
+    const struct setting *setting = section != NULL ? sweep_find(experiment, section, label_short(key)) : NULL;
     bool has_default = fixed != NULL && (target.option->flags & (OPTION_REQUIRED | OPTION_OPTIONAL)) == 0;
     return setting != NULL ? setting->value : has_default ? target.option->fallback : NULL;
 }
@@ -253,7 +254,7 @@ static bool is_of_machine(const char *key) {
 }
 
 /* Replaces each {section.key} by the key's value, or by `instead` unless that is NULL. Other text in braces stays. */
-static char *keys_replace(const struct experiment *sweep, const char *pattern, const char *instead) {
+static char *keys_replace(const struct experiment *experiment, const char *pattern, const char *instead) {
     struct text title = {0};
     SCOPED_TEXT(key);
     for (const char *at = pattern; *at != '\0'; at++) {
@@ -265,12 +266,12 @@ static char *keys_replace(const struct experiment *sweep, const char *pattern, c
             bool is_key = strchr(name, '.') != NULL && strpbrk(name, "{( ") == NULL;
             struct target target;
             SCOPED_TEXT(unused);
-            value = instead == NULL                                      ? value_of(sweep, name)
-                    : is_key && sweep_key(sweep, name, &target, &unused) ? instead
-                                                                         : NULL;
+            value = instead == NULL                                           ? value_of(experiment, name)
+                    : is_key && sweep_key(experiment, name, &target, &unused) ? instead
+                                                                              : NULL;
         }
         if (value != NULL) {
-            bool needs_mark = sweep->is_on_server && instead == NULL && is_of_machine(key.bytes);
+            bool needs_mark = experiment->is_on_server && instead == NULL && is_of_machine(key.bytes);
             text_add(&title, "%s%s", value, needs_mark ? " (simulated)" : "");
             at = end;
         } else {
@@ -280,30 +281,31 @@ static char *keys_replace(const struct experiment *sweep, const char *pattern, c
     return title.bytes != NULL ? title.bytes : mem_string("");
 }
 
-static char *title_of(const struct experiment *sweep, const char *pattern) {
-    return keys_replace(sweep, pattern, NULL);
+static char *title_of(const struct experiment *experiment, const char *pattern) {
+    return keys_replace(experiment, pattern, NULL);
 }
 
 /* Returns the checked pattern (finding.h) with the values of keys filled in, or NULL if it is empty. */
-static char *sentence_of(struct experiment *sweep, const char *section, const char *key, const char *pattern) {
+static char *sentence_of(struct experiment *experiment, const char *section, const char *key, const char *pattern) {
     if (pattern[0] == '\0') {
         return NULL;
     }
-    char *sentence = title_of(sweep, pattern);
+    char *sentence = title_of(experiment, pattern);
     SCOPED_TEXT(error);
     /* --set can give a key a value that is not a number, so the check reads each {section.key} as 1. */
-    char *neutral = keys_replace(sweep, pattern, "1");
+    char *neutral = keys_replace(experiment, pattern, "1");
     if (!finding_check(neutral, strcmp(key, "caption") != 0, &error)) {
-        mistakes_add(&sweep->mistakes, sweep_find(sweep, section, key)->place, "%s: %s", key, text_string(&error));
+        mistakes_add(&experiment->mistakes, sweep_find(experiment, section, key)->place, "%s: %s", key,
+                     text_string(&error));
     }
     mem_free(neutral);
     return sentence;
 }
 
 /* Returns the VALUE of AXIS=VALUE, or else the whole key. */
-static const char *value_named(const struct experiment *sweep, const char *key) {
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        const char *value = label_after_axis(sweep->axes.items[i].key, key);
+static const char *value_named(const struct experiment *experiment, const char *key) {
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const char *value = label_after_axis(experiment->axes.items[i].key, key);
         if (value != key) {
             return value;
         }
@@ -312,37 +314,37 @@ static const char *value_named(const struct experiment *sweep, const char *key) 
 }
 
 /* Checks one key of `names`. Numbers, algorithms and metrics may be absent from this figure. */
-static void check_named(struct experiment *sweep, struct place place, const char *key) {
+static void check_named(struct experiment *experiment, struct place place, const char *key) {
     static const char *const infinite[] = {"unlimited", NULL};
     static const struct column_kind metrics = {false, true, true, infinite, NULL};
     struct catalog_names known = {0};
-    add_columns(sweep, &metrics, &known);
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        for (size_t k = 0; k < sweep->axes.items[i].values.count; k++) {
-            vector_push(&known, sweep->axes.items[i].values.items[k]);
+    add_columns(experiment, &metrics, &known);
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        for (size_t k = 0; k < experiment->axes.items[i].values.count; k++) {
+            vector_push(&known, experiment->axes.items[i].values.items[k]);
         }
     }
-    for (size_t i = 0; i < sweep->variants.count; i++) {
-        vector_push(&known, sweep->variants.items[i].name);
+    for (size_t i = 0; i < experiment->variants.count; i++) {
+        vector_push(&known, experiment->variants.items[i].name);
     }
-    for (size_t i = 0; i < sweep->workload_names.count; i++) {
-        vector_push(&known, sweep->workload_names.items[i]);
+    for (size_t i = 0; i < experiment->workload_names.count; i++) {
+        vector_push(&known, experiment->workload_names.items[i]);
     }
     size_t count = known.count;
     add_once(&known, key);
     /* Another file or an argument may have replaced the values that the key refers to. The last source is --seed. */
-    bool may_be_replaced = place.source + 2 < sweep->sources.count;
+    bool may_be_replaced = place.source + 2 < experiment->sources.count;
     if (known.count > count && !may_be_replaced && !isfinite(rows_value(key)) && cc_find(key) == NULL) {
         char suggestion[SUGGESTION_BYTES];
         text_suggestion(suggestion, sizeof suggestion, key, known.items, count);
-        mistakes_add(&sweep->mistakes, place, "names: `%s` is neither a value of an axis nor a metric%s", key,
+        mistakes_add(&experiment->mistakes, place, "names: `%s` is neither a value of an axis nor a metric%s", key,
                      suggestion);
     }
     catalog_names_free(&known);
 }
 
-static void check_names(struct experiment *sweep, const char *section, const char *names) {
-    const struct setting *setting = sweep_find(sweep, section, "names");
+static void check_names(struct experiment *experiment, const char *section, const char *names) {
+    const struct setting *setting = sweep_find(experiment, section, "names");
     if (setting == NULL || names[0] == '\0') {
         return;
     }
@@ -352,54 +354,55 @@ static void check_names(struct experiment *sweep, const char *section, const cha
         char *name = strsep(&rest, "|");
         char *key = strsep(&name, ":");
         if (name == NULL || name[strspn(name, " \t\n")] == '\0') {
-            mistakes_add(&sweep->mistakes, setting->place,
+            mistakes_add(&experiment->mistakes, setting->place,
                          "names: each entry needs a colon and a name, as in `2pl: Locks | occ: No locks`");
             break;
         }
-        check_named(sweep, setting->place, value_named(sweep, text_trim(key)));
+        check_named(experiment, setting->place, value_named(experiment, text_trim(key)));
     }
     mem_free(entries);
 }
 
-static void add_words(struct experiment *sweep, const char *section, const struct figure_settings *settings,
+static void add_words(struct experiment *experiment, const char *section, const struct figure_settings *settings,
                       struct figure *figure) {
     figure->only = text_or_null(settings->only);
     figure->names = text_or_null(settings->names);
-    figure->finding = sentence_of(sweep, section, "finding", settings->finding);
-    figure->note = sentence_of(sweep, section, "note", settings->note);
-    figure->caption = sentence_of(sweep, section, "caption", settings->caption);
-    figure->note_at = settings->note_at[0] != '\0' ? title_of(sweep, settings->note_at) : NULL;
+    figure->finding = sentence_of(experiment, section, "finding", settings->finding);
+    figure->note = sentence_of(experiment, section, "note", settings->note);
+    figure->caption = sentence_of(experiment, section, "caption", settings->caption);
+    figure->note_at = settings->note_at[0] != '\0' ? title_of(experiment, settings->note_at) : NULL;
     figure->limits = settings->limits;
     bool is_over_metric = figure->x != NULL && metric_find(figure->x) != NULL;
     if (settings->limits && (settings->kind != FIGURE_CURVES || settings->source != FIGURE_SUMMARY || is_over_metric)) {
-        mistakes_add(&sweep->mistakes, sweep_find(sweep, section, "limits")->place,
+        mistakes_add(&experiment->mistakes, sweep_find(experiment, section, "limits")->place,
                      "limits: needs kind = curves, source = summary, and an axis of the sweep as x");
     }
-    figure->variant_count = sweep->variants.count;
+    figure->variant_count = experiment->variants.count;
     figure->variants = mem_new(figure->variant_count + 1, sizeof *figure->variants);
     for (size_t i = 0; i < figure->variant_count; i++) {
-        figure->variants[i] = (struct figure_variant){sweep->variants.items[i].name, sweep->variants.items[i].ops};
+        figure->variants[i] =
+            (struct figure_variant){experiment->variants.items[i].name, experiment->variants.items[i].ops};
     }
-    check_names(sweep, section, settings->names);
+    check_names(experiment, section, settings->names);
     if (figure->note != NULL && figure->kind == FIGURE_MAP) {
-        mistakes_add(&sweep->mistakes, sweep_find(sweep, section, "note")->place,
+        mistakes_add(&experiment->mistakes, sweep_find(experiment, section, "note")->place,
                      "note: a map takes no note. Use caption");
     }
 }
 
-static void add_figure(struct experiment *sweep, const char *section, const char *name,
+static void add_figure(struct experiment *experiment, const char *section, const char *name,
                        const struct figure_settings *settings) {
     bool is_map = settings->kind == FIGURE_MAP;
     bool is_summary = settings->source == FIGURE_SUMMARY;
     struct figure figure = {
         .kind = (enum figure_kind)settings->kind,
         .name = mem_string(name),
-        .title = title_of(sweep, settings->title[0] != '\0' ? settings->title : sweep->title),
+        .title = title_of(experiment, settings->title[0] != '\0' ? settings->title : experiment->title),
         .source = (enum figure_source)settings->source,
-        .x = is_summary ? column_name(sweep, settings->x) : text_or_null(settings->x),
-        .y = is_map ? column_name(sweep, settings->y) : metrics_of(sweep, section, settings),
-        .group = column_name(sweep, settings->group),
-        .value = is_map ? mem_string(full_name(sweep, &value_of_map, settings->value)) : NULL,
+        .x = is_summary ? column_name(experiment, settings->x) : text_or_null(settings->x),
+        .y = is_map ? column_name(experiment, settings->y) : metrics_of(experiment, section, settings),
+        .group = column_name(experiment, settings->group),
+        .value = is_map ? mem_string(full_name(experiment, &value_of_map, settings->value)) : NULL,
         .lowest = is_map && settings->lowest,
         .log_x = settings->log == FIGURE_LOG_X || settings->log == FIGURE_LOG_XY,
         .log_y = settings->log == FIGURE_LOG_Y || settings->log == FIGURE_LOG_XY,
@@ -410,76 +413,78 @@ static void add_figure(struct experiment *sweep, const char *section, const char
     if (figure.y_label == NULL && (has_several || figure.kind == FIGURE_SHARES)) {
         figure.y_label = mem_string("");
     }
-    add_words(sweep, section, settings, &figure);
-    vector_push(&sweep->figures, figure);
+    add_words(experiment, section, settings, &figure);
+    vector_push(&experiment->figures, figure);
 }
 
-static void check_given(struct experiment *sweep, const struct sweep_section *section, const char *key, bool needs) {
-    if (needs && !sweep->malformed && sweep_find(sweep, section->header, key) == NULL) {
-        mistakes_add(&sweep->mistakes, section->place, "[%s] needs `%s`", section->header, key);
+static void check_given(struct experiment *experiment, const struct sweep_section *section, const char *key,
+                        bool needs) {
+    if (needs && !experiment->malformed && sweep_find(experiment, section->header, key) == NULL) {
+        mistakes_add(&experiment->mistakes, section->place, "[%s] needs `%s`", section->header, key);
     }
 }
 
 /* Checks that the experiment writes the file from which the figure is drawn. */
-static void check_source(struct experiment *sweep, const char *section, int source) {
-    const struct setting *setting = sweep_find(sweep, section, "source");
-    if ((source == FIGURE_SERIES && sweep->own.series_ns == 0) ||
-        (source == FIGURE_HISTOGRAMS && !sweep->own.histograms)) {
-        mistakes_add(&sweep->mistakes, setting->place, "source: there is no %s.csv without experiment.%s",
+static void check_source(struct experiment *experiment, const char *section, int source) {
+    const struct setting *setting = sweep_find(experiment, section, "source");
+    if ((source == FIGURE_SERIES && experiment->own.series_ns == 0) ||
+        (source == FIGURE_HISTOGRAMS && !experiment->own.histograms)) {
+        mistakes_add(&experiment->mistakes, setting->place, "source: there is no %s.csv without experiment.%s",
                      figure_sources[source], source == FIGURE_SERIES ? "series (such as 1s)" : "histograms = yes");
     }
 }
 
-struct figure *sweep_make_figure(struct experiment *sweep, const struct sweep_section *section,
+struct figure *sweep_make_figure(struct experiment *experiment, const struct sweep_section *section,
                                  struct figure_settings *settings) {
     bool is_map = settings->kind == FIGURE_MAP, is_curves = settings->kind == FIGURE_CURVES;
     if (!is_curves && settings->source != FIGURE_SUMMARY) {
-        mistakes_add(&sweep->mistakes, section->place, "[%s]: a %s is drawn from the summary", section->header,
+        mistakes_add(&experiment->mistakes, section->place, "[%s]: a %s is drawn from the summary", section->header,
                      is_map ? "map" : "bar chart");
     }
     if (figure_is_stacked((enum figure_kind)settings->kind) && settings->log >= FIGURE_LOG_Y) {
-        mistakes_add(&sweep->mistakes, section->place, "[%s]: stacked bars need a linear y axis. Set log = none",
+        mistakes_add(&experiment->mistakes, section->place, "[%s]: stacked bars need a linear y axis. Set log = none",
                      section->header);
     }
 
     bool has_default_axes = section->is_standard_figure && !is_map;
-    check_given(sweep, section, "x", !has_default_axes && settings->source == FIGURE_SUMMARY);
-    check_given(sweep, section, "y", !has_default_axes && settings->source != FIGURE_HISTOGRAMS);
-    check_given(sweep, section, "group", is_map && !section->is_standard_figure);
-    check_given(sweep, section, "note_at", settings->note[0] != '\0' && !is_map);
-    check_column(sweep, section->header, "x", is_curves ? &abscissae[settings->source] : &an_axis);
+    check_given(experiment, section, "x", !has_default_axes && settings->source == FIGURE_SUMMARY);
+    check_given(experiment, section, "y", !has_default_axes && settings->source != FIGURE_HISTOGRAMS);
+    check_given(experiment, section, "group", is_map && !section->is_standard_figure);
+    check_given(experiment, section, "note_at", settings->note[0] != '\0' && !is_map);
+    check_column(experiment, section->header, "x", is_curves ? &abscissae[settings->source] : &an_axis);
     if (is_map) {
-        check_column(sweep, section->header, "y", &an_axis);
+        check_column(experiment, section->header, "y", &an_axis);
     }
-    check_column(sweep, section->header, "group", &an_axis);
-    check_column(sweep, section->header, "value", &value_of_map);
-    check_source(sweep, section->header, settings->source);
+    check_column(experiment, section->header, "group", &an_axis);
+    check_column(experiment, section->header, "value", &value_of_map);
+    check_source(experiment, section->header, settings->source);
 
     const char *name;
     catalog_area(section->header, &name);
     complete_all(settings);
-    add_figure(sweep, section->header, name, settings);
-    struct figure *figure = &sweep->figures.items[sweep->figures.count - 1];
+    add_figure(experiment, section->header, name, settings);
+    struct figure *figure = &experiment->figures.items[experiment->figures.count - 1];
     figure->is_standard = section->is_standard_figure;
     return figure;
 }
 
-static void make_own_figure(struct experiment *sweep, const struct sweep_section *section) {
-    sweep_update_axes(sweep, section->header);
-    if (sweep_names_lost_axis(sweep, section->header, "x") || sweep_names_lost_axis(sweep, section->header, "y")) {
+static void make_own_figure(struct experiment *experiment, const struct sweep_section *section) {
+    sweep_update_axes(experiment, section->header);
+    if (sweep_names_lost_axis(experiment, section->header, "x") ||
+        sweep_names_lost_axis(experiment, section->header, "y")) {
         return; /* a map needs both of its axes */
     }
-    struct figure_settings *settings = sweep_figure_settings(sweep, section->header);
-    sweep_make_figure(sweep, section, settings);
+    struct figure_settings *settings = sweep_figure_settings(experiment, section->header);
+    sweep_make_figure(experiment, section, settings);
     mem_free(settings);
 }
 
-void sweep_make_figures(struct experiment *sweep) {
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        const struct sweep_section *section = &sweep->sections.items[i];
+void sweep_make_figures(struct experiment *experiment) {
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        const struct sweep_section *section = &experiment->sections.items[i];
         if (section->area == AREA_FIGURE && !section->is_standard_figure) {
-            make_own_figure(sweep, section);
+            make_own_figure(experiment, section);
         }
     }
-    sweep_make_standard_figures(sweep);
+    sweep_make_standard_figures(experiment);
 }

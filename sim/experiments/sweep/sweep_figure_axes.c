@@ -8,11 +8,11 @@
 
 /* ---- The settings that vary ---- */
 
-static const struct dimension *dimension_with(const struct experiment *sweep, const struct axis *axis) {
-    for (size_t i = 0; i < sweep->dimensions.count; i++) {
-        const struct dimension *dimension = &sweep->dimensions.items[i];
+static const struct dimension *dimension_with(const struct experiment *experiment, const struct axis *axis) {
+    for (size_t i = 0; i < experiment->dimensions.count; i++) {
+        const struct dimension *dimension = &experiment->dimensions.items[i];
         for (size_t k = 0; k < dimension->axes.count; k++) {
-            if (&sweep->axes.items[dimension->axes.items[k]] == axis) {
+            if (&experiment->axes.items[dimension->axes.items[k]] == axis) {
                 return dimension;
             }
         }
@@ -20,12 +20,12 @@ static const struct dimension *dimension_with(const struct experiment *sweep, co
     return NULL;
 }
 
-struct figure_x sweep_describe_x(const struct experiment *sweep, const char *key) {
+struct figure_x sweep_describe_x(const struct experiment *experiment, const char *key) {
     if (strcmp(key, "workload") == 0) {
-        return (struct figure_x){.key = "workload", .values = sweep->workload_names.count, .has_words = true};
+        return (struct figure_x){.key = "workload", .values = experiment->workload_names.count, .has_words = true};
     }
-    const struct axis *axis = sweep_find_axis(sweep, key);
-    const struct dimension *dimension = dimension_with(sweep, axis);
+    const struct axis *axis = sweep_find_axis(experiment, key);
+    const struct dimension *dimension = dimension_with(experiment, axis);
     if (axis == NULL || dimension == NULL) {
         return (struct figure_x){.key = key};
     }
@@ -43,10 +43,11 @@ struct figure_x sweep_describe_x(const struct experiment *sweep, const char *key
     return x;
 }
 
-struct figure_x sweep_choose_x(const struct experiment *sweep) {
-    struct figure_x best = sweep_describe_x(sweep, sweep->workload_names.count > 1 ? "workload" : "algorithm");
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        struct figure_x x = sweep_describe_x(sweep, sweep->axes.items[i].key);
+struct figure_x sweep_choose_x(const struct experiment *experiment) {
+    struct figure_x best =
+        sweep_describe_x(experiment, experiment->workload_names.count > 1 ? "workload" : "algorithm");
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        struct figure_x x = sweep_describe_x(experiment, experiment->axes.items[i].key);
         if (figure_x_is_preferred(&x, &best)) {
             best = x;
         }
@@ -56,31 +57,31 @@ struct figure_x sweep_choose_x(const struct experiment *sweep) {
 
 /* ---- Changing a section ---- */
 
-static bool is_from_file(const struct experiment *sweep, const struct setting *setting) {
-    return setting != NULL && setting->place.source < sweep->file_count;
+static bool is_from_file(const struct experiment *experiment, const struct setting *setting) {
+    return setting != NULL && setting->place.source < experiment->file_count;
 }
 
 /* Removes the key, unless the command line gave it. */
-static void forget(struct experiment *sweep, const char *section, const char *key) {
-    struct setting *setting = sweep_find(sweep, section, key);
-    if (is_from_file(sweep, setting)) {
-        sweep_drop(sweep, setting);
+static void forget(struct experiment *experiment, const char *section, const char *key) {
+    struct setting *setting = sweep_find(experiment, section, key);
+    if (is_from_file(experiment, setting)) {
+        sweep_drop(experiment, setting);
     }
 }
 
 /* Whether a later file or the command line has set `axis`, after a file set `key`. */
-static bool is_outdated(const struct experiment *sweep, const char *section, const char *key, const char *axis) {
-    const struct setting *setting = sweep_find(sweep, section, key);
-    const struct setting *change = sweep_find(sweep, section, axis);
-    return is_from_file(sweep, setting) && change != NULL && change->place.source > setting->place.source;
+static bool is_outdated(const struct experiment *experiment, const char *section, const char *key, const char *axis) {
+    const struct setting *setting = sweep_find(experiment, section, key);
+    const struct setting *change = sweep_find(experiment, section, axis);
+    return is_from_file(experiment, setting) && change != NULL && change->place.source > setting->place.source;
 }
 
 struct scales {
     bool is_log_x, is_log_y;
 };
 
-static struct scales scales_of(const struct experiment *sweep, const char *section) {
-    struct figure_settings *settings = sweep_figure_settings(sweep, section);
+static struct scales scales_of(const struct experiment *experiment, const char *section) {
+    struct figure_settings *settings = sweep_figure_settings(experiment, section);
     struct scales scales = {.is_log_x = settings->log == FIGURE_LOG_X || settings->log == FIGURE_LOG_XY,
                             .is_log_y = settings->log == FIGURE_LOG_Y || settings->log == FIGURE_LOG_XY};
     mem_free(settings);
@@ -88,87 +89,88 @@ static struct scales scales_of(const struct experiment *sweep, const char *secti
 }
 
 /* Sets the key `log`, unless the command line gave it. */
-static void scales_put(struct experiment *sweep, const char *section, struct scales scales) {
-    const struct setting *log = sweep_find(sweep, section, "log");
-    if (log != NULL && !is_from_file(sweep, log)) {
+static void scales_put(struct experiment *experiment, const char *section, struct scales scales) {
+    const struct setting *log = sweep_find(experiment, section, "log");
+    if (log != NULL && !is_from_file(experiment, log)) {
         return;
     }
     if (scales.is_log_x) {
-        sweep_put(sweep, section, "log", scales.is_log_y ? "xy" : "x", sweep_whole());
+        sweep_put(experiment, section, "log", scales.is_log_y ? "xy" : "x", sweep_whole());
     } else {
-        sweep_put(sweep, section, "log", scales.is_log_y ? "y" : "none", sweep_whole());
+        sweep_put(experiment, section, "log", scales.is_log_y ? "y" : "none", sweep_whole());
     }
 }
 
-static void forget_outdated(struct experiment *sweep, const char *section) {
-    if (is_outdated(sweep, section, "x_label", "x")) {
-        forget(sweep, section, "x_label");
+static void forget_outdated(struct experiment *experiment, const char *section) {
+    if (is_outdated(experiment, section, "x_label", "x")) {
+        forget(experiment, section, "x_label");
     }
-    if (is_outdated(sweep, section, "y_label", "y")) {
-        forget(sweep, section, "y_label");
+    if (is_outdated(experiment, section, "y_label", "y")) {
+        forget(experiment, section, "y_label");
     }
 
-    bool has_new_x = is_outdated(sweep, section, "log", "x");
-    bool has_new_y = is_outdated(sweep, section, "log", "y");
+    bool has_new_x = is_outdated(experiment, section, "log", "x");
+    bool has_new_y = is_outdated(experiment, section, "log", "y");
     if (!has_new_x && !has_new_y) {
         return;
     }
-    struct scales scales = scales_of(sweep, section);
+    struct scales scales = scales_of(experiment, section);
     if (has_new_x) {
-        struct figure_x x = sweep_describe_x(sweep, sweep_find(sweep, section, "x")->value);
+        struct figure_x x = sweep_describe_x(experiment, sweep_find(experiment, section, "x")->value);
         scales.is_log_x = figure_x_is_wide(&x);
     }
     if (has_new_y) {
         scales.is_log_y = false;
     }
-    scales_put(sweep, section, scales);
+    scales_put(experiment, section, scales);
 }
 
-bool sweep_names_lost_axis(const struct experiment *sweep, const char *section, const char *key) {
-    const struct setting *setting = sweep_find(sweep, section, key);
-    return is_from_file(sweep, setting) && sweep->alternative != NULL &&
-           strcmp(setting->value, sweep->alternative) == 0;
+bool sweep_names_lost_axis(const struct experiment *experiment, const char *section, const char *key) {
+    const struct setting *setting = sweep_find(experiment, section, key);
+    return is_from_file(experiment, setting) && experiment->alternative != NULL &&
+           strcmp(setting->value, experiment->alternative) == 0;
 }
 
-static bool needs_other_x(const struct experiment *sweep, const char *section, const struct figure_settings *settings) {
+static bool needs_other_x(const struct experiment *experiment, const char *section,
+                          const struct figure_settings *settings) {
     if (settings->source != FIGURE_SUMMARY || settings->kind == FIGURE_MAP) {
         return false;
     }
-    if (sweep_names_lost_axis(sweep, section, "x")) {
+    if (sweep_names_lost_axis(experiment, section, "x")) {
         return true;
     }
-    if (settings->kind != FIGURE_CURVES || !is_from_file(sweep, sweep_find(sweep, section, "x"))) {
+    if (settings->kind != FIGURE_CURVES || !is_from_file(experiment, sweep_find(experiment, section, "x"))) {
         return false;
     }
-    return sweep_describe_x(sweep, settings->x).values == 1 && sweep_choose_x(sweep).values > 1;
+    return sweep_describe_x(experiment, settings->x).values == 1 && sweep_choose_x(experiment).values > 1;
 }
 
-static void replace_x(struct experiment *sweep, const char *section) {
+static void replace_x(struct experiment *experiment, const char *section) {
     static const char *const about_old_x[] = {"x_label", "finding", "note", "note_at", "caption", "limits"};
     for (size_t i = 0; i < sizeof about_old_x / sizeof about_old_x[0]; i++) {
-        forget(sweep, section, about_old_x[i]);
+        forget(experiment, section, about_old_x[i]);
     }
 
-    struct figure_x x = sweep_choose_x(sweep);
-    sweep_put(sweep, section, "x", x.key, sweep_whole());
+    struct figure_x x = sweep_choose_x(experiment);
+    sweep_put(experiment, section, "x", x.key, sweep_whole());
 
     /* Words get bars, and a bar needs an axis that starts at zero. */
-    bool is_log_y = scales_of(sweep, section).is_log_y && !x.has_words;
-    scales_put(sweep, section, (struct scales){.is_log_x = figure_x_is_wide(&x), .is_log_y = is_log_y});
+    bool is_log_y = scales_of(experiment, section).is_log_y && !x.has_words;
+    scales_put(experiment, section, (struct scales){.is_log_x = figure_x_is_wide(&x), .is_log_y = is_log_y});
 }
 
-void sweep_update_axes(struct experiment *sweep, const char *section) {
-    if (sweep->mistakes.count > 0) {
+void sweep_update_axes(struct experiment *experiment, const char *section) {
+    if (experiment->mistakes.count > 0) {
         return; /* the axes may have invalid values */
     }
-    forget_outdated(sweep, section);
+    forget_outdated(experiment, section);
 
-    struct figure_settings *settings = sweep_figure_settings(sweep, section);
-    if (needs_other_x(sweep, section, settings)) {
-        replace_x(sweep, section);
+    struct figure_settings *settings = sweep_figure_settings(experiment, section);
+    if (needs_other_x(experiment, section, settings)) {
+        replace_x(experiment, section);
     }
-    if (settings->kind != FIGURE_MAP && sweep_names_lost_axis(sweep, section, "group")) {
-        forget(sweep, section, "group");
+    if (settings->kind != FIGURE_MAP && sweep_names_lost_axis(experiment, section, "group")) {
+        forget(experiment, section, "group");
     }
     mem_free(settings);
 }

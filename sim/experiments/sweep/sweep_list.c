@@ -65,12 +65,13 @@ static bool is_tight_list(const char *text) {
     return commas > 1 && strpbrk(text, " (") == NULL;
 }
 
-void sweep_note_commas(struct experiment *sweep, const struct option *option, const char *text, struct place place) {
+void sweep_note_commas(struct experiment *experiment, const struct option *option, const char *text,
+                       struct place place) {
     SCOPED_TEXT(error);
     char *pointed = spelling_with_points(text);
     if (pointed != NULL && !is_tight_list(text) && sweep_commas_fit(option, text, &error) &&
         sweep_list_fits(option, pointed)) {
-        mistakes_add(&sweep->notes, place,
+        mistakes_add(&experiment->notes, place,
                      "note: `%s` is read as a list. For a decimal number, write `%s`. For a list without this note, "
                      "put a blank after the comma",
                      text, pointed);

@@ -10,24 +10,25 @@
 
 enum { PIECES_MAX = 100000, BATCHES_MIN = 10, SUGGESTION_BYTES = 160 };
 
-int64_t sweep_replications_max(const struct experiment *sweep) {
-    return sweep->own.precision > 0 ? sweep->own.replications_max : sweep->own.replications;
+int64_t sweep_replications_max(const struct experiment *experiment) {
+    return experiment->own.precision > 0 ? experiment->own.replications_max : experiment->own.replications;
 }
 
 /* Returns the place where a key of [experiment] is set, or the whole file if it is not set. */
-static struct place place_of(const struct experiment *sweep, const char *key) {
-    const struct setting *setting = sweep_find(sweep, "experiment", key);
+static struct place place_of(const struct experiment *experiment, const char *key) {
+    const struct setting *setting = sweep_find(experiment, "experiment", key);
     return setting != NULL ? setting->place : sweep_whole();
 }
 
-void sweep_default_series(struct experiment *sweep) {
+void sweep_default_series(struct experiment *experiment) {
     enum { SECOND_NS = 1000000000, LONG_RUN_SECONDS = 30, INTERVALS = 60, INTERVAL_SECONDS_MAX = 10 };
-    int64_t run_seconds = sweep->own.duration_ns / SECOND_NS;
-    if (!sweep->is_on_server || run_seconds < LONG_RUN_SECONDS || sweep_find(sweep, "experiment", "series") != NULL) {
+    int64_t run_seconds = experiment->own.duration_ns / SECOND_NS;
+    if (!experiment->is_on_server || run_seconds < LONG_RUN_SECONDS ||
+        sweep_find(experiment, "experiment", "series") != NULL) {
         return;
     }
 
-    const struct setting *burst = sweep_find(sweep, "system", "burst");
+    const struct setting *burst = sweep_find(experiment, "system", "burst");
     if (burst != NULL && strcmp(burst->value, "no") != 0) {
         return; /* a burst's duration is only a time limit */
     }
@@ -39,37 +40,37 @@ void sweep_default_series(struct experiment *sweep) {
 
     char value[32];
     snprintf(value, sizeof value, "%" PRId64 "s", seconds);
-    sweep_put(sweep, "experiment", "series", value, sweep_whole());
-    sweep->own.series_ns = seconds * SECOND_NS;
+    sweep_put(experiment, "experiment", "series", value, sweep_whole());
+    experiment->own.series_ns = seconds * SECOND_NS;
 }
 
 /* Limits the length of a series, because a run keeps it in memory. */
-static void check_series(struct experiment *sweep) {
-    int64_t piece_ns = sweep->own.series_ns;
-    if (piece_ns > 0 && sweep->own.duration_ns / piece_ns > PIECES_MAX) {
-        mistakes_add(&sweep->mistakes, place_of(sweep, "series"),
+static void check_series(struct experiment *experiment) {
+    int64_t piece_ns = experiment->own.series_ns;
+    if (piece_ns > 0 && experiment->own.duration_ns / piece_ns > PIECES_MAX) {
+        mistakes_add(&experiment->mistakes, place_of(experiment, "series"),
                      "series: a run would have %" PRId64 " intervals, and the limit is %d. Set a longer interval",
-                     sweep->own.duration_ns / piece_ns, PIECES_MAX);
+                     experiment->own.duration_ns / piece_ns, PIECES_MAX);
     }
 }
 
 /* A number of replications from the command line or a later file overrides a precision that cannot work with it. */
-static void prefer_later_replications(struct experiment *sweep) {
-    struct experiment_settings *own = &sweep->own;
-    struct place place = place_of(sweep, "replications");
-    size_t source = place_of(sweep, "precision").source;
-    bool is_later =
-        source < sweep->file_count && source < place.source && place_of(sweep, "replications_max").source <= source;
+static void prefer_later_replications(struct experiment *experiment) {
+    struct experiment_settings *own = &experiment->own;
+    struct place place = place_of(experiment, "replications");
+    size_t source = place_of(experiment, "precision").source;
+    bool is_later = source < experiment->file_count && source < place.source &&
+                    place_of(experiment, "replications_max").source <= source;
     bool conflicts = own->replications < 2 || own->replications > own->replications_max;
 
     if (own->precision > 0 && is_later && conflicts) {
         own->precision = 0;
-        sweep_put(sweep, "experiment", "precision", "0", place);
+        sweep_put(experiment, "experiment", "precision", "0", place);
     }
 }
 
-static void check_precision(struct experiment *sweep) {
-    const struct experiment_settings *own = &sweep->own;
+static void check_precision(struct experiment *experiment) {
+    const struct experiment_settings *own = &experiment->own;
     if (metric_find(own->precision_of) == NULL) {
         size_t count;
         const struct metric *metrics = metrics_all(&count);
@@ -79,76 +80,76 @@ static void check_precision(struct experiment *sweep) {
             vector_push(&names, metrics[i].name);
         }
         text_suggestion(suggestion, sizeof suggestion, own->precision_of, names.items, names.count);
-        mistakes_add(&sweep->mistakes, place_of(sweep, "precision_of"), "precision_of: `%s` is not a metric%s",
-                     own->precision_of, suggestion);
+        mistakes_add(&experiment->mistakes, place_of(experiment, "precision_of"),
+                     "precision_of: `%s` is not a metric%s", own->precision_of, suggestion);
         catalog_names_free(&names);
     }
     if (own->precision > 0 && own->replications < 2) {
-        mistakes_add(&sweep->mistakes, place_of(sweep, "precision"),
+        mistakes_add(&experiment->mistakes, place_of(experiment, "precision"),
                      "precision: a confidence interval needs at least 2 replications. Set replications = 5 or more");
     } else if (own->precision > 0 && own->replications_max < own->replications) {
-        mistakes_add(&sweep->mistakes, place_of(sweep, "replications_max"),
+        mistakes_add(&experiment->mistakes, place_of(experiment, "replications_max"),
                      "replications_max: %" PRId64 " is less than the %" PRId64 " initial replications",
                      own->replications_max, own->replications);
     }
 }
 
-static void check_batches(struct experiment *sweep) {
-    const struct experiment_settings *own = &sweep->own;
+static void check_batches(struct experiment *experiment) {
+    const struct experiment_settings *own = &experiment->own;
     if (own->batches > 0 && own->batches < BATCHES_MIN) {
-        mistakes_add(&sweep->mistakes, place_of(sweep, "batches"),
+        mistakes_add(&experiment->mistakes, place_of(experiment, "batches"),
                      "batches: fewer than %d give no reliable interval. Set 20 to 30", BATCHES_MIN);
     } else if (own->batches > 0 && own->replications > 1) {
-        mistakes_add(&sweep->mistakes, place_of(sweep, "batches"),
+        mistakes_add(&experiment->mistakes, place_of(experiment, "batches"),
                      "batches: the experiment has %" PRId64 " replications, but batches need replications = 1",
                      own->replications);
     } else if (own->batches > 0 && own->duration_ns < own->batches) {
-        mistakes_add(&sweep->mistakes, place_of(sweep, "batches"),
+        mistakes_add(&experiment->mistakes, place_of(experiment, "batches"),
                      "batches: the duration cannot be divided into %" PRId64 " parts", own->batches);
     }
 }
 
 /* An open system ignores system.burst. */
-static bool has_burst(const struct experiment *sweep) {
+static bool has_burst(const struct experiment *experiment) {
     const struct option *burst = option_find(&system_options, "burst");
     const struct option *terminals = option_find(&system_options, "terminals");
     bool found = false;
-    for (size_t i = 0; i < sweep->candidates.count; i++) {
-        const struct candidate *candidate = &sweep->candidates.items[i];
-        bool is_closed = candidate->spec.system.terminals > 0 || sweep_varies(sweep, candidate, terminals);
-        found = found || (is_closed && (candidate->spec.system.burst || sweep_varies(sweep, candidate, burst)));
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        const struct candidate *candidate = &experiment->candidates.items[i];
+        bool is_closed = candidate->spec.system.terminals > 0 || sweep_varies(experiment, candidate, terminals);
+        found = found || (is_closed && (candidate->spec.system.burst || sweep_varies(experiment, candidate, burst)));
     }
     return found;
 }
 
-static void check_burst(struct experiment *sweep) {
-    if (sweep->own.warmup_ns != 0 && has_burst(sweep)) {
-        mistakes_add(&sweep->mistakes, place_of(sweep, "warmup"),
+static void check_burst(struct experiment *experiment) {
+    if (experiment->own.warmup_ns != 0 && has_burst(experiment)) {
+        mistakes_add(&experiment->mistakes, place_of(experiment, "warmup"),
                      "warmup: system.burst is measured from its start. Set experiment.warmup = 0");
     }
-    if (sweep->own.batches > 0 && has_burst(sweep)) {
-        mistakes_add(&sweep->mistakes, place_of(sweep, "batches"),
+    if (experiment->own.batches > 0 && has_burst(experiment)) {
+        mistakes_add(&experiment->mistakes, place_of(experiment, "batches"),
                      "batches: system.burst has no steady state to divide. Use replications instead");
     }
 }
 
 /* Returns the index of the baseline on the algorithm axis, or the number of algorithms if it is absent. */
-static size_t base_position(const struct experiment *sweep) {
-    const struct axis_values *algorithms = &sweep->axes.items[sweep->algorithm_axis].values;
+static size_t base_position(const struct experiment *experiment) {
+    const struct axis_values *algorithms = &experiment->axes.items[experiment->algorithm_axis].values;
     size_t position = 0;
-    while (position < algorithms->count && strcmp(algorithms->items[position], sweep->own.compare) != 0) {
+    while (position < algorithms->count && strcmp(algorithms->items[position], experiment->own.compare) != 0) {
         position++;
     }
     return position;
 }
 
 /* Returns the dimension of the algorithm axis. One step along it changes the point's number by *stride. */
-static const struct dimension *algorithms_of(const struct experiment *sweep, size_t *stride) {
+static const struct dimension *algorithms_of(const struct experiment *experiment, size_t *stride) {
     *stride = 1;
-    for (size_t i = sweep->dimensions.count; i-- > 0;) {
-        const struct dimension *dimension = &sweep->dimensions.items[i];
+    for (size_t i = experiment->dimensions.count; i-- > 0;) {
+        const struct dimension *dimension = &experiment->dimensions.items[i];
         for (size_t k = 0; k < dimension->axes.count; k++) {
-            if (dimension->axes.items[k] == sweep->algorithm_axis) {
+            if (dimension->axes.items[k] == experiment->algorithm_axis) {
                 return dimension;
             }
         }
@@ -159,18 +160,18 @@ static const struct dimension *algorithms_of(const struct experiment *sweep, siz
 }
 
 /* Returns the index of the baseline in dimension->kept, or kept.count if it is absent. */
-static size_t base_kept(const struct experiment *sweep, const struct dimension *dimension) {
-    size_t position = base_position(sweep), kept = 0;
+static size_t base_kept(const struct experiment *experiment, const struct dimension *dimension) {
+    size_t position = base_position(experiment), kept = 0;
     while (kept < dimension->kept.count && dimension->kept.items[kept] != position) {
         kept++;
     }
     return kept;
 }
 
-bool sweep_compares(const struct experiment *sweep) {
+bool sweep_compares(const struct experiment *experiment) {
     size_t stride;
-    const struct dimension *dimension = algorithms_of(sweep, &stride);
-    return sweep->own.compare[0] != '\0' && base_kept(sweep, dimension) < dimension->kept.count;
+    const struct dimension *dimension = algorithms_of(experiment, &stride);
+    return experiment->own.compare[0] != '\0' && base_kept(experiment, dimension) < dimension->kept.count;
 }
 
 bool experiment_compared_to(const struct experiment *experiment, size_t number, size_t *base) {
@@ -183,30 +184,30 @@ bool experiment_compared_to(const struct experiment *experiment, size_t number, 
     return here != there;
 }
 
-static void check_compare(struct experiment *sweep) {
-    const char *name = sweep->own.compare;
+static void check_compare(struct experiment *experiment) {
+    const char *name = experiment->own.compare;
     size_t stride;
-    if (name[0] == '\0' || sweep->mistakes.count > 0) {
+    if (name[0] == '\0' || experiment->mistakes.count > 0) {
         return;
     }
-    const struct axis_values *algorithms = &sweep->axes.items[sweep->algorithm_axis].values;
-    if (base_position(sweep) == algorithms->count) {
+    const struct axis_values *algorithms = &experiment->axes.items[experiment->algorithm_axis].values;
+    if (base_position(experiment) == algorithms->count) {
         char suggestion[SUGGESTION_BYTES];
         text_suggestion(suggestion, sizeof suggestion, name, (const char *const *)algorithms->items, algorithms->count);
-        mistakes_add(&sweep->mistakes, place_of(sweep, "compare"),
+        mistakes_add(&experiment->mistakes, place_of(experiment, "compare"),
                      "compare: `%s` is not one of the algorithms of the sweep%s", name, suggestion);
-    } else if (algorithms_of(sweep, &stride)->axes.count > 1) {
+    } else if (algorithms_of(experiment, &stride)->axes.count > 1) {
         mistakes_add(
-            &sweep->mistakes, place_of(sweep, "compare"),
+            &experiment->mistakes, place_of(experiment, "compare"),
             "compare: the algorithm is zipped with another axis, so no two algorithms run with the same settings");
     }
 }
 
-void sweep_check_method(struct experiment *sweep) {
-    check_series(sweep);
-    prefer_later_replications(sweep);
-    check_precision(sweep);
-    check_batches(sweep);
-    check_burst(sweep);
-    check_compare(sweep);
+void sweep_check_method(struct experiment *experiment) {
+    check_series(experiment);
+    prefer_later_replications(experiment);
+    check_precision(experiment);
+    check_batches(experiment);
+    check_burst(experiment);
+    check_compare(experiment);
 }

@@ -21,32 +21,33 @@ enum { RUN_AREAS = sizeof run_areas / sizeof run_areas[0] };
 
 /* Finds an option in an algorithm's section. The algorithm's options appear there by name, other options by full
  * key. */
-static const struct setting *section_setting(const struct experiment *sweep, const char *section, enum area area,
+static const struct setting *section_setting(const struct experiment *experiment, const char *section, enum area area,
                                              const char *name) {
     if (section == NULL || area == AREA_ALGORITHM) {
-        return section != NULL ? sweep_find(sweep, section, name) : NULL;
+        return section != NULL ? sweep_find(experiment, section, name) : NULL;
     }
     SCOPED_TEXT(key);
     text_add(&key, "%s.%s", catalog_section_of(area)->name, name);
-    const struct setting *setting = sweep_find(sweep, section, text_string(&key));
+    const struct setting *setting = sweep_find(experiment, section, text_string(&key));
     return setting;
 }
 
-const struct setting *sweep_override(const struct experiment *sweep, const struct candidate *candidate,
+const struct setting *sweep_override(const struct experiment *experiment, const struct candidate *candidate,
                                      const char *key) {
     const struct setting *setting =
-        candidate->variant_section != NULL ? sweep_find(sweep, candidate->variant_section, key) : NULL;
-    return setting == NULL && candidate->own_section != NULL ? sweep_find(sweep, candidate->own_section, key) : setting;
+        candidate->variant_section != NULL ? sweep_find(experiment, candidate->variant_section, key) : NULL;
+    return setting == NULL && candidate->own_section != NULL ? sweep_find(experiment, candidate->own_section, key)
+                                                             : setting;
 }
 
-const struct setting *sweep_setting(const struct experiment *sweep, const struct candidate *candidate, enum area area,
-                                    const struct option *option) {
-    const struct setting *setting = section_setting(sweep, candidate->variant_section, area, option->name);
+const struct setting *sweep_setting(const struct experiment *experiment, const struct candidate *candidate,
+                                    enum area area, const struct option *option) {
+    const struct setting *setting = section_setting(experiment, candidate->variant_section, area, option->name);
     if (setting == NULL) {
-        setting = section_setting(sweep, candidate->own_section, area, option->name);
+        setting = section_setting(experiment, candidate->own_section, area, option->name);
     }
     if (setting == NULL && area != AREA_ALGORITHM) {
-        setting = sweep_find(sweep, catalog_section_of(area)->name, option->name);
+        setting = sweep_find(experiment, catalog_section_of(area)->name, option->name);
     }
     return setting;
 }
@@ -54,18 +55,18 @@ const struct setting *sweep_setting(const struct experiment *sweep, const struct
 static bool is_same(const char *a, const char *b) { return a != NULL && b != NULL && strcmp(a, b) == 0; }
 
 /* Returns the setting of the axis's option in an algorithm's section, or NULL. */
-static const struct setting *axis_setting(const struct experiment *sweep, const char *section,
+static const struct setting *axis_setting(const struct experiment *experiment, const char *section,
                                           const struct axis *axis) {
     const struct target *target = &axis->target;
     if (target->area != AREA_PROGRAM) {
-        return section_setting(sweep, section, target->area, target->option->name);
+        return section_setting(experiment, section, target->area, target->option->name);
     }
     const char *key = target->scope != NULL ? strchr(axis->key, '.') + 1 : axis->key;
-    return section != NULL ? sweep_find(sweep, section, key) : NULL;
+    return section != NULL ? sweep_find(experiment, section, key) : NULL;
 }
 
 /* An axis such as 2pl.victim also applies to variants of 2pl, unless the variant sets that option itself. */
-bool sweep_axis_holds(const struct experiment *sweep, const struct axis *axis, const struct candidate *candidate) {
+bool sweep_axis_holds(const struct experiment *experiment, const struct axis *axis, const struct candidate *candidate) {
     const struct target *target = &axis->target;
     if (target->area == AREA_EXPERIMENT || target->option == NULL) {
         return false;
@@ -74,35 +75,37 @@ bool sweep_axis_holds(const struct experiment *sweep, const struct axis *axis, c
         return true;
     }
     return is_same(target->scope, candidate->own_section) &&
-           axis_setting(sweep, candidate->variant_section, axis) == NULL;
+           axis_setting(experiment, candidate->variant_section, axis) == NULL;
 }
 
-bool sweep_varies(const struct experiment *sweep, const struct candidate *candidate, const struct option *option) {
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        if (sweep->axes.items[i].target.option == option && sweep_axis_holds(sweep, &sweep->axes.items[i], candidate)) {
+bool sweep_varies(const struct experiment *experiment, const struct candidate *candidate, const struct option *option) {
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        if (experiment->axes.items[i].target.option == option &&
+            sweep_axis_holds(experiment, &experiment->axes.items[i], candidate)) {
             return true;
         }
     }
     return false;
 }
 
-static void refuse_override(struct experiment *sweep, const struct axis *axis, const char *section) {
-    const struct setting *setting = axis_setting(sweep, section, axis);
+static void refuse_override(struct experiment *experiment, const struct axis *axis, const char *section) {
+    const struct setting *setting = axis_setting(experiment, section, axis);
     if (setting == NULL) {
         return;
     }
 
     const char *name;
     SCOPED_TEXT(advice);
-    if (catalog_area(section, &name) == AREA_VARIANT && sweep_algorithm(sweep, name) != NULL) {
-        text_add(&advice, ". Choose algorithms other than %s: add -a %s", name, sweep_algorithm(sweep, name)->name);
+    if (catalog_area(section, &name) == AREA_VARIANT && sweep_algorithm(experiment, name) != NULL) {
+        text_add(&advice, ". Choose algorithms other than %s: add -a %s", name,
+                 sweep_algorithm(experiment, name)->name);
     }
-    mistakes_add(&sweep->mistakes, setting->place, "[%s] cannot set `%s`: it is an axis of the sweep%s", section,
+    mistakes_add(&experiment->mistakes, setting->place, "[%s] cannot set `%s`: it is an axis of the sweep%s", section,
                  axis->key, text_string(&advice));
 }
 
-static bool is_first_of_section(const struct experiment *sweep, const struct candidate *candidate) {
-    const struct candidate *first = sweep->candidates.items;
+static bool is_first_of_section(const struct experiment *experiment, const struct candidate *candidate) {
+    const struct candidate *first = experiment->candidates.items;
     while (!is_same(first->own_section, candidate->own_section)) {
         first++;
     }
@@ -110,24 +113,25 @@ static bool is_first_of_section(const struct experiment *sweep, const struct can
 }
 
 /* Reports each algorithm section that sets a key which is swept for all algorithms. */
-static void check_overrides(struct experiment *sweep, const struct axis *axis) {
-    for (size_t i = 0; i < sweep->candidates.count && axis->target.scope == NULL && axis->target.option != NULL; i++) {
-        const struct candidate *candidate = &sweep->candidates.items[i];
-        refuse_override(sweep, axis, candidate->variant_section);
-        if (is_first_of_section(sweep, candidate)) {
-            refuse_override(sweep, axis, candidate->own_section);
+static void check_overrides(struct experiment *experiment, const struct axis *axis) {
+    for (size_t i = 0; i < experiment->candidates.count && axis->target.scope == NULL && axis->target.option != NULL;
+         i++) {
+        const struct candidate *candidate = &experiment->candidates.items[i];
+        refuse_override(experiment, axis, candidate->variant_section);
+        if (is_first_of_section(experiment, candidate)) {
+            refuse_override(experiment, axis, candidate->own_section);
         }
     }
 }
 
 /* Reports an axis that applies to none of the experiment's algorithms. All its values would give the same runs. */
-static void check_concerns(struct experiment *sweep, const struct axis *axis) {
+static void check_concerns(struct experiment *experiment, const struct axis *axis) {
     bool concerns = axis->target.scope == NULL || axis->target.option == NULL;
-    for (size_t i = 0; i < sweep->candidates.count && !concerns; i++) {
-        concerns = sweep_axis_holds(sweep, axis, &sweep->candidates.items[i]);
+    for (size_t i = 0; i < experiment->candidates.count && !concerns; i++) {
+        concerns = sweep_axis_holds(experiment, axis, &experiment->candidates.items[i]);
     }
     if (!concerns) {
-        mistakes_add(&sweep->mistakes, axis->place, "the axis `%s` concerns no algorithm of this experiment",
+        mistakes_add(&experiment->mistakes, axis->place, "the axis `%s` concerns no algorithm of this experiment",
                      axis->key);
     }
 }
@@ -153,20 +157,20 @@ static void parse_known(const struct option *option, const char *text, void *val
     CHECK_MSG(fits, "%s: %s", option->name, text_string(&error));
 }
 
-static bool has_round_trip(const struct experiment *sweep, const struct candidate *candidate) {
+static bool has_round_trip(const struct experiment *experiment, const struct candidate *candidate) {
     const struct option *option = option_find(&cost_options, "round_trip");
-    const struct setting *setting = sweep_setting(sweep, candidate, AREA_COST, option);
+    const struct setting *setting = sweep_setting(experiment, candidate, AREA_COST, option);
     struct cost_settings cost = {0};
     if (setting != NULL) {
         parse_known(option, setting->value, &cost);
     }
-    return !distribution_is_zero(&cost.round_trip) || sweep_varies(sweep, candidate, option);
+    return !distribution_is_zero(&cost.round_trip) || sweep_varies(experiment, candidate, option);
 }
 
-const char *sweep_own_default(const struct experiment *sweep, const struct candidate *candidate,
+const char *sweep_own_default(const struct experiment *experiment, const struct candidate *candidate,
                               const struct option *option) {
     const struct engine *engine = candidate->ops->engine;
-    const char *assumed = sweep->assumes_costs ? sweep_sql_assumed_cost(candidate->ops, option) : NULL;
+    const char *assumed = experiment->assumes_costs ? sweep_sql_assumed_cost(candidate->ops, option) : NULL;
     if (assumed != NULL) {
         return assumed;
     }
@@ -179,13 +183,13 @@ const char *sweep_own_default(const struct experiment *sweep, const struct candi
     if (engine != NULL && option == option_find(&cost_options, "wake")) {
         /* Without a round trip, the transaction that has released a lock would request it again at once, and always
          * overtake the waiters. */
-        return engine->wake == NULL || has_round_trip(sweep, candidate) ? engine->wake : "0";
+        return engine->wake == NULL || has_round_trip(experiment, candidate) ? engine->wake : "0";
     }
     return NULL;
 }
 
-static void fill_area(const struct experiment *sweep, struct candidate *candidate, enum area area) {
-    const struct option_table *options = catalog_options(area, candidate->ops, sweep->workload);
+static void fill_area(const struct experiment *experiment, struct candidate *candidate, enum area area) {
+    const struct option_table *options = catalog_options(area, candidate->ops, experiment->workload);
     if (options == NULL) {
         return;
     }
@@ -193,8 +197,8 @@ static void fill_area(const struct experiment *sweep, struct candidate *candidat
     options_default(options, values);
     for (size_t i = 0; i < options->count; i++) {
         const struct option *option = &options->options[i];
-        const struct setting *setting = sweep_setting(sweep, candidate, area, option);
-        const char *value = setting != NULL ? setting->value : sweep_own_default(sweep, candidate, option);
+        const struct setting *setting = sweep_setting(experiment, candidate, area, option);
+        const char *value = setting != NULL ? setting->value : sweep_own_default(experiment, candidate, option);
         if (value != NULL) {
             parse_known(option, value, values);
         }
@@ -205,27 +209,27 @@ static void *new_options(const struct option_table *options) {
     return options != NULL ? mem_new(1, options->size) : NULL;
 }
 
-static void fill_candidate(const struct experiment *sweep, struct candidate *candidate) {
+static void fill_candidate(const struct experiment *experiment, struct candidate *candidate) {
     candidate->algorithm_options = new_options(candidate->ops->options);
-    candidate->workload_options = new_options(sweep->workload->options);
+    candidate->workload_options = new_options(experiment->workload->options);
     candidate->spec = (struct run_spec){
         .algorithm = candidate->ops,
-        .workload = sweep->workload,
-        .seed = (uint64_t)sweep->own.seed,
+        .workload = experiment->workload,
+        .seed = (uint64_t)experiment->own.seed,
         .replication = 1,
-        .warmup_ns = sweep->own.warmup_ns,
-        .duration_ns = sweep->own.duration_ns,
-        .certify = sweep->own.certify,
-        .series_ns = sweep->own.series_ns,
-        .batches = sweep->own.batches,
+        .warmup_ns = experiment->own.warmup_ns,
+        .duration_ns = experiment->own.duration_ns,
+        .certify = experiment->own.certify,
+        .series_ns = experiment->own.series_ns,
+        .batches = experiment->own.batches,
     };
     for (size_t i = 0; i < RUN_AREAS; i++) {
-        fill_area(sweep, candidate, run_areas[i]);
+        fill_area(experiment, candidate, run_areas[i]);
     }
 }
 
-static struct candidate name_candidate(const struct experiment *sweep, const char *name) {
-    const struct variant *variant = sweep_variant(sweep, name);
+static struct candidate name_candidate(const struct experiment *experiment, const char *name) {
+    const struct variant *variant = sweep_variant(experiment, name);
     const struct cc_ops *ops = variant != NULL ? variant->ops : cc_find(name);
     return (struct candidate){.name = name,
                               .ops = ops,
@@ -235,30 +239,31 @@ static struct candidate name_candidate(const struct experiment *sweep, const cha
 
 /* --- terminals or arrivals --- */
 
-static bool has_value(const struct experiment *sweep, const struct candidate *candidate, const char *name) {
+static bool has_value(const struct experiment *experiment, const struct candidate *candidate, const char *name) {
     const struct option *option = option_find(&system_options, name);
-    bool given = sweep_setting(sweep, candidate, AREA_SYSTEM, option) != NULL;
-    for (size_t i = 0; i < sweep->axes.count && !given; i++) {
-        const struct axis *axis = &sweep->axes.items[i];
-        given = axis->target.option == option && sweep_axis_holds(sweep, axis, candidate);
+    bool given = sweep_setting(experiment, candidate, AREA_SYSTEM, option) != NULL;
+    for (size_t i = 0; i < experiment->axes.count && !given; i++) {
+        const struct axis *axis = &experiment->axes.items[i];
+        given = axis->target.option == option && sweep_axis_holds(experiment, axis, candidate);
     }
     return given;
 }
 
 /* Checks that exactly one of terminals and arrival_rate is set for the candidate. */
-static bool check_load(struct experiment *sweep, const struct candidate *candidate) {
-    bool closed = has_value(sweep, candidate, "terminals"), open = has_value(sweep, candidate, "arrival_rate");
-    if (closed != open || sweep->has_only_own_load) {
+static bool check_load(struct experiment *experiment, const struct candidate *candidate) {
+    bool closed = has_value(experiment, candidate, "terminals"),
+         open = has_value(experiment, candidate, "arrival_rate");
+    if (closed != open || experiment->has_only_own_load) {
         return true;
     }
-    const struct setting *plain = sweep_find(sweep, "system", "arrival_rate");
-    const struct setting *swept = sweep_find(sweep, "sweep", "system.arrival_rate");
+    const struct setting *plain = sweep_find(experiment, "system", "arrival_rate");
+    const struct setting *swept = sweep_find(experiment, "sweep", "system.arrival_rate");
     if (closed) {
         struct place place = swept != NULL ? swept->place : plain != NULL ? plain->place : sweep_whole();
-        mistakes_add(&sweep->mistakes, place,
+        mistakes_add(&experiment->mistakes, place,
                      "both system.terminals and system.arrival_rate are given; remove one of them");
     } else {
-        mistakes_add(&sweep->mistakes, sweep_whole(), "neither system.terminals nor system.arrival_rate is given");
+        mistakes_add(&experiment->mistakes, sweep_whole(), "neither system.terminals nor system.arrival_rate is given");
     }
     return false;
 }
@@ -289,39 +294,41 @@ static void lengthen(struct run_spec *spec, int64_t above_clients) {
     }
 }
 
-bool sweep_point(const struct experiment *sweep, const size_t *positions, struct point *point, struct text *error) {
-    const struct candidate *candidate = &sweep->candidates.items[positions[sweep->algorithm_axis]];
+bool sweep_point(const struct experiment *experiment, const size_t *positions, struct point *point,
+                 struct text *error) {
+    const struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
     *point = (struct point){.spec = candidate->spec, .algorithm = candidate->name};
     point->algorithm_options = copy_options(candidate->algorithm_options, candidate->ops->options);
-    point->workload_options = copy_options(candidate->workload_options, sweep->workload->options);
+    point->workload_options = copy_options(candidate->workload_options, experiment->workload->options);
     point->spec.algorithm_options = point->algorithm_options;
     point->spec.workload_options = point->workload_options;
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        const struct axis *axis = &sweep->axes.items[i];
-        if (axis->target.area != AREA_PROGRAM && sweep_axis_holds(sweep, axis, candidate)) {
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const struct axis *axis = &experiment->axes.items[i];
+        if (axis->target.area != AREA_PROGRAM && sweep_axis_holds(experiment, axis, candidate)) {
             apply_axis(axis, positions[i], point);
         }
     }
 
-    lengthen(&point->spec, sweep->own.longer_above);
-    if (sweep->has_remote_clients) {
+    lengthen(&point->spec, experiment->own.longer_above);
+    if (experiment->has_remote_clients) {
         sweep_move_clients(&point->spec.cost);
     }
 
-    if (sweep_has_program(sweep) && !sweep_program(sweep, candidate, positions, point->workload_options, error)) {
+    if (sweep_has_program(experiment) &&
+        !sweep_program(experiment, candidate, positions, point->workload_options, error)) {
         return false;
     }
-    return !sweep_sql_is_used(sweep) ||
-           sweep->workload->files.attach(point->workload_options, sweep_sql_of(sweep, candidate->name), &point->spec,
-                                         error);
+    return !sweep_sql_is_used(experiment) ||
+           experiment->workload->files.attach(point->workload_options, sweep_sql_of(experiment, candidate->name),
+                                              &point->spec, error);
 }
 
-static void add_columns(const struct experiment *sweep, const size_t *positions, struct text *out) {
+static void add_columns(const struct experiment *experiment, const size_t *positions, struct text *out) {
     SCOPED_TEXT(cell);
     bool first = true;
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        const struct axis *axis = &sweep->axes.items[i];
-        if (i == sweep->algorithm_axis) {
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const struct axis *axis = &experiment->axes.items[i];
+        if (i == experiment->algorithm_axis) {
             continue;
         }
         text_clear(&cell);
@@ -399,39 +406,39 @@ void experiment_tell_settings(const struct experiment *experiment, size_t number
 /* --- building the candidates --- */
 
 /* Creates a candidate for each algorithm. Unknown names are skipped; they have been reported already. */
-static void name_candidates(struct experiment *sweep, const struct axis *algorithms) {
+static void name_candidates(struct experiment *experiment, const struct axis *algorithms) {
     for (size_t i = 0; algorithms != NULL && i < algorithms->values.count; i++) {
-        struct candidate candidate = name_candidate(sweep, algorithms->values.items[i]);
+        struct candidate candidate = name_candidate(experiment, algorithms->values.items[i]);
         if (candidate.ops != NULL) {
-            vector_push(&sweep->candidates, candidate);
+            vector_push(&experiment->candidates, candidate);
         }
     }
 }
 
-static void check_loads(struct experiment *sweep) {
+static void check_loads(struct experiment *experiment) {
     static const struct candidate any = {0};
-    bool sound = sweep->candidates.count > 0 || check_load(sweep, &any);
-    for (size_t i = 0; i < sweep->candidates.count && sound; i++) {
-        sound = check_load(sweep, &sweep->candidates.items[i]);
+    bool sound = experiment->candidates.count > 0 || check_load(experiment, &any);
+    for (size_t i = 0; i < experiment->candidates.count && sound; i++) {
+        sound = check_load(experiment, &experiment->candidates.items[i]);
     }
 }
 
-void sweep_make_candidates(struct experiment *sweep) {
-    name_candidates(sweep, sweep_find_axis(sweep, "algorithm"));
-    for (size_t i = 0; i < sweep->axes.count && sweep->candidates.count > 0; i++) {
-        check_overrides(sweep, &sweep->axes.items[i]);
-        check_concerns(sweep, &sweep->axes.items[i]);
+void sweep_make_candidates(struct experiment *experiment) {
+    name_candidates(experiment, sweep_find_axis(experiment, "algorithm"));
+    for (size_t i = 0; i < experiment->axes.count && experiment->candidates.count > 0; i++) {
+        check_overrides(experiment, &experiment->axes.items[i]);
+        check_concerns(experiment, &experiment->axes.items[i]);
     }
-    bool is_sound = sweep->mistakes.count == 0;
-    if (!sweep->malformed) {
-        check_loads(sweep);
+    bool is_sound = experiment->mistakes.count == 0;
+    if (!experiment->malformed) {
+        check_loads(experiment);
     }
     if (!is_sound) {
         return;
     }
-    for (size_t i = 0; i < sweep->candidates.count; i++) {
-        fill_candidate(sweep, &sweep->candidates.items[i]);
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        fill_candidate(experiment, &experiment->candidates.items[i]);
     }
-    sweep_check_workload(sweep);
-    sweep_note_sites(sweep);
+    sweep_check_workload(experiment);
+    sweep_note_sites(experiment);
 }

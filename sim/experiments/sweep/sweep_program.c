@@ -33,8 +33,8 @@ static void script_free(struct sweep_script *script) {
     vector_free(&script->origins);
 }
 
-bool sweep_has_program(const struct experiment *sweep) {
-    return sweep->workload != NULL && sweep->workload->config.compile != NULL;
+bool sweep_has_program(const struct experiment *experiment) {
+    return experiment->workload != NULL && experiment->workload->config.compile != NULL;
 }
 
 void sweep_add_dotted(const char *header, struct text *out) {
@@ -45,10 +45,10 @@ void sweep_add_dotted(const char *header, struct text *out) {
     text_add(out, *header != '\0' ? ".%s" : "%s", header);
 }
 
-const char *sweep_program_section(const struct experiment *sweep, const char *name) {
+const char *sweep_program_section(const struct experiment *experiment, const char *name) {
     const char *found = NULL;
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        const struct sweep_section *section = &sweep->sections.items[i];
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        const struct sweep_section *section = &experiment->sections.items[i];
         SCOPED_TEXT(dotted);
         sweep_add_dotted(section->header, &dotted);
         if (section->area == AREA_PROGRAM && strcmp(text_string(&dotted), name) == 0) {
@@ -60,23 +60,24 @@ const char *sweep_program_section(const struct experiment *sweep, const char *na
 
 /* ---- The entries at a point ---- */
 
-static const struct setting *overriding(const struct experiment *sweep, const struct candidate *candidate,
+static const struct setting *overriding(const struct experiment *experiment, const struct candidate *candidate,
                                         const char *header, const char *key) {
     SCOPED_TEXT(full);
     sweep_add_dotted(header, &full);
     text_add(&full, ".%s", key);
-    const struct setting *setting = candidate != NULL ? sweep_override(sweep, candidate, text_string(&full)) : NULL;
+    const struct setting *setting =
+        candidate != NULL ? sweep_override(experiment, candidate, text_string(&full)) : NULL;
     return setting;
 }
 
 /* Returns the axis that sweeps this key for the candidate, or NULL. A NULL candidate matches any axis of the key. */
-static const struct axis *sweeping(const struct experiment *sweep, const struct candidate *candidate,
+static const struct axis *sweeping(const struct experiment *experiment, const struct candidate *candidate,
                                    const char *header, const char *key) {
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        const struct axis *axis = &sweep->axes.items[i];
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const struct axis *axis = &experiment->axes.items[i];
         const char *dot = strrchr(axis->key, '.');
         if (axis->target.area == AREA_PROGRAM && axis->values.count > 0 && strcmp(axis->target.section, header) == 0 &&
-            strcmp(dot + 1, key) == 0 && (candidate == NULL || sweep_axis_holds(sweep, axis, candidate))) {
+            strcmp(dot + 1, key) == 0 && (candidate == NULL || sweep_axis_holds(experiment, axis, candidate))) {
             return axis;
         }
     }
@@ -89,13 +90,14 @@ static void add_entry(struct sweep_script *script, const struct workload_entry *
     vector_push(&script->origins, *origin);
 }
 
-static void add_key(const struct experiment *sweep, const struct candidate *candidate, const size_t *positions,
+static void add_key(const struct experiment *experiment, const struct candidate *candidate, const size_t *positions,
                     const char *header, const char *key, const struct setting *setting, struct sweep_script *script) {
-    const struct setting *override = overriding(sweep, candidate, header, key);
-    const struct axis *axis = sweeping(sweep, candidate, header, key);
+    const struct setting *override = overriding(experiment, candidate, header, key);
+    const struct axis *axis = sweeping(experiment, candidate, header, key);
     struct sweep_origin origin = {.setting = override != NULL ? override : setting, .axis = axis};
     CHECK(axis != NULL || origin.setting != NULL);
-    const char *value = axis != NULL ? axis->values.items[positions[axis - sweep->axes.items]] : origin.setting->value;
+    const char *value =
+        axis != NULL ? axis->values.items[positions[axis - experiment->axes.items]] : origin.setting->value;
     add_entry(script, &(struct workload_entry){header, key, value}, &origin);
 }
 
@@ -110,55 +112,55 @@ static bool has_key(const struct sweep_script *script, const char *header, const
 }
 
 /* Adds the section's keys that are set only by an axis or in an algorithm's section. */
-static void add_others(const struct experiment *sweep, const struct candidate *candidate, const size_t *positions,
+static void add_others(const struct experiment *experiment, const struct candidate *candidate, const size_t *positions,
                        const char *header, struct sweep_script *script) {
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        const struct axis *axis = &sweep->axes.items[i];
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const struct axis *axis = &experiment->axes.items[i];
         if (axis->target.area == AREA_PROGRAM && strcmp(axis->target.section, header) == 0) {
             const char *key = strrchr(axis->key, '.') + 1;
-            if (!has_key(script, header, key) && sweeping(sweep, candidate, header, key) != NULL) {
-                add_key(sweep, candidate, positions, header, key, NULL, script);
+            if (!has_key(script, header, key) && sweeping(experiment, candidate, header, key) != NULL) {
+                add_key(experiment, candidate, positions, header, key, NULL, script);
             }
         }
     }
     SCOPED_TEXT(dotted);
     sweep_add_dotted(header, &dotted);
     text_add(&dotted, ".");
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        const char *key = sweep->settings.items[i].key;
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        const char *key = experiment->settings.items[i].key;
         if (strncmp(key, text_string(&dotted), dotted.length) == 0) {
             key += dotted.length;
-            if (!has_key(script, header, key) && overriding(sweep, candidate, header, key) != NULL) {
-                add_key(sweep, candidate, positions, header, key, NULL, script);
+            if (!has_key(script, header, key) && overriding(experiment, candidate, header, key) != NULL) {
+                add_key(experiment, candidate, positions, header, key, NULL, script);
             }
         }
     }
 }
 
-static void write_script(const struct experiment *sweep, const struct candidate *candidate, const size_t *positions,
-                         struct sweep_script *script) {
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        const struct sweep_section *section = &sweep->sections.items[i];
+static void write_script(const struct experiment *experiment, const struct candidate *candidate,
+                         const size_t *positions, struct sweep_script *script) {
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        const struct sweep_section *section = &experiment->sections.items[i];
         const struct workload_section *kind;
-        if (section->area != AREA_PROGRAM || catalog_program(section->header, &kind) != sweep->workload) {
+        if (section->area != AREA_PROGRAM || catalog_program(section->header, &kind) != experiment->workload) {
             continue;
         }
         add_entry(script, &(struct workload_entry){section->header, NULL, NULL},
                   &(struct sweep_origin){.section = section});
-        for (size_t k = 0; k < sweep->settings.count; k++) {
-            const struct setting *setting = &sweep->settings.items[k];
+        for (size_t k = 0; k < experiment->settings.count; k++) {
+            const struct setting *setting = &experiment->settings.items[k];
             if (strcmp(setting->section, section->header) == 0) {
-                add_key(sweep, candidate, positions, section->header, setting->key, setting, script);
+                add_key(experiment, candidate, positions, section->header, setting->key, setting, script);
             }
         }
-        add_others(sweep, candidate, positions, section->header, script);
+        add_others(experiment, candidate, positions, section->header, script);
     }
 }
 
 /* ---- Mistakes ---- */
 
 struct complaints {
-    struct experiment *sweep;
+    struct experiment *experiment;
     const struct sweep_script *script;
 };
 
@@ -179,43 +181,43 @@ static struct place place_of(const struct setting *setting, size_t at) {
 
 static void complain(void *context, size_t entry, size_t at, const char *sentence) {
     const struct complaints *complaints = context;
-    struct experiment *sweep = complaints->sweep;
+    struct experiment *experiment = complaints->experiment;
     if (entry == WORKLOAD_NO_ENTRY) {
-        mistakes_add(&sweep->mistakes, sweep_find(sweep, "workload", "name")->place, "%s", sentence);
+        mistakes_add(&experiment->mistakes, sweep_find(experiment, "workload", "name")->place, "%s", sentence);
         return;
     }
     const struct sweep_origin *origin = &complaints->script->origins.items[entry];
     if (origin->axis != NULL) {
-        mistakes_add(&sweep->mistakes, origin->axis->place, "%s: %s", origin->axis->key, sentence);
+        mistakes_add(&experiment->mistakes, origin->axis->place, "%s: %s", origin->axis->key, sentence);
     } else if (origin->section != NULL) {
-        mistakes_add(&sweep->mistakes, origin->section->place, "%s", sentence);
+        mistakes_add(&experiment->mistakes, origin->section->place, "%s", sentence);
     } else {
-        mistakes_add(&sweep->mistakes, place_of(origin->setting, at), "%s", sentence);
+        mistakes_add(&experiment->mistakes, place_of(origin->setting, at), "%s", sentence);
     }
 }
 
-void sweep_check_program(struct experiment *sweep) {
-    if (!sweep_has_program(sweep)) {
+void sweep_check_program(struct experiment *experiment) {
+    if (!sweep_has_program(experiment)) {
         return;
     }
     struct sweep_script script = {0};
-    size_t *positions = mem_new(sweep->axes.count + 1, sizeof *positions);
-    void *options = mem_new(1, sweep->workload->options->size);
-    write_script(sweep, NULL, positions, &script);
-    struct complaints complaints = {sweep, &script};
+    size_t *positions = mem_new(experiment->axes.count + 1, sizeof *positions);
+    void *options = mem_new(1, experiment->workload->options->size);
+    write_script(experiment, NULL, positions, &script);
+    struct complaints complaints = {experiment, &script};
     struct workload_faults faults = {&complaints, complain};
-    if (sweep->workload->config.compile(options, script.entries.items, script.entries.count, &faults)) {
-        sweep->workload->config.discard(options);
+    if (experiment->workload->config.compile(options, script.entries.items, script.entries.count, &faults)) {
+        experiment->workload->config.discard(options);
     }
     mem_free(options);
     mem_free(positions);
     script_free(&script);
 }
 
-bool sweep_check_program_sites(struct experiment *sweep, const size_t *positions, const struct run_spec *spec) {
+bool sweep_check_program_sites(struct experiment *experiment, const size_t *positions, const struct run_spec *spec) {
     struct sweep_script script = {0};
     bool good = true;
-    write_script(sweep, &sweep->candidates.items[positions[sweep->algorithm_axis]], positions, &script);
+    write_script(experiment, &experiment->candidates.items[positions[experiment->algorithm_axis]], positions, &script);
     for (size_t i = 0; i < script.entries.count; i++) {
         const struct workload_entry *entry = &script.entries.items[i];
         const struct workload_section *kind;
@@ -223,7 +225,7 @@ bool sweep_check_program_sites(struct experiment *sweep, const size_t *positions
         const struct option *option = entry->key != NULL ? option_find(kind->options, entry->key) : NULL;
         SCOPED_TEXT(error);
         if (option != NULL && option->type == OPTION_NAME && !geography_accepts(spec, option, entry->value, &error)) {
-            complain(&(struct complaints){sweep, &script}, i, WORKLOAD_WHOLE, text_string(&error));
+            complain(&(struct complaints){experiment, &script}, i, WORKLOAD_WHOLE, text_string(&error));
             good = false;
         }
     }
@@ -249,21 +251,21 @@ static void keep_first(void *context, size_t entry, size_t at, const char *sente
     }
 }
 
-bool sweep_program(const struct experiment *sweep, const struct candidate *candidate, const size_t *positions,
+bool sweep_program(const struct experiment *experiment, const struct candidate *candidate, const size_t *positions,
                    void *options, struct text *error) {
     struct sweep_script script = {0};
-    write_script(sweep, candidate, positions, &script);
+    write_script(experiment, candidate, positions, &script);
     struct first_fault first = {&script, error};
     struct workload_faults faults = {&first, keep_first};
-    bool good = sweep->workload->config.compile(options, script.entries.items, script.entries.count, &faults);
+    bool good = experiment->workload->config.compile(options, script.entries.items, script.entries.count, &faults);
     script_free(&script);
     return good;
 }
 
-uint64_t sweep_program_digest(const struct experiment *sweep, const struct candidate *candidate,
+uint64_t sweep_program_digest(const struct experiment *experiment, const struct candidate *candidate,
                               const size_t *positions, uint64_t digest) {
     struct sweep_script script = {0};
-    write_script(sweep, candidate, positions, &script);
+    write_script(experiment, candidate, positions, &script);
     for (size_t i = 0; i < script.entries.count; i++) {
         const struct workload_entry *entry = &script.entries.items[i];
         digest = text_digest(digest, entry->section);

@@ -35,9 +35,9 @@ static void add_key(struct catalog_names *keys, const char *header, const char *
 /* --- the keys of an experiment --- */
 
 /* Adds the variables that the config sets or sweeps: those of [variables], and each `let` of a transaction. */
-static void add_config_variables(const struct experiment *sweep, struct catalog_names *keys) {
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        const struct setting *setting = &sweep->settings.items[i];
+static void add_config_variables(const struct experiment *experiment, struct catalog_names *keys) {
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        const struct setting *setting = &experiment->settings.items[i];
         bool is_let = setting->area == AREA_PROGRAM && strncmp(setting->key, "let ", strlen("let ")) == 0;
         if (is_let || strcmp(setting->section, "variables") == 0) {
             add_key(keys, setting->section, setting->key);
@@ -68,20 +68,20 @@ static void add_sql_variables(const char *sql, struct catalog_names *keys) {
     }
 }
 
-static void add_options_and_variables(const struct experiment *sweep, struct catalog_names *keys) {
-    catalog_add_keys(keys, "workload", catalog_options(AREA_WORKLOAD, NULL, sweep->workload));
-    add_config_variables(sweep, keys);
-    if (sweep_sql_is_used(sweep) && sweep->sql != NULL) {
-        add_sql_variables(text_string(&sweep->sql->text), keys);
+static void add_options_and_variables(const struct experiment *experiment, struct catalog_names *keys) {
+    catalog_add_keys(keys, "workload", catalog_options(AREA_WORKLOAD, NULL, experiment->workload));
+    add_config_variables(experiment, keys);
+    if (sweep_sql_is_used(experiment) && experiment->sql != NULL) {
+        add_sql_variables(text_string(&experiment->sql->text), keys);
     }
 }
 
-static void add_workload_keys(const struct experiment *sweep, struct catalog_names *keys) {
-    add_options_and_variables(sweep, keys);
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        const char *header = sweep->sections.items[i].header;
+static void add_workload_keys(const struct experiment *experiment, struct catalog_names *keys) {
+    add_options_and_variables(experiment, keys);
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        const char *header = experiment->sections.items[i].header;
         const struct workload_section *kind;
-        if (catalog_program(header, &kind) != sweep->workload || kind == NULL) {
+        if (catalog_program(header, &kind) != experiment->workload || kind == NULL) {
             continue;
         }
         for (size_t k = 0; k < kind->options->count; k++) {
@@ -93,15 +93,15 @@ static void add_workload_keys(const struct experiment *sweep, struct catalog_nam
     }
 }
 
-const struct cc_ops *sweep_algorithm(const struct experiment *sweep, const char *name) {
-    const struct variant *variant = sweep_variant(sweep, name);
+const struct cc_ops *sweep_algorithm(const struct experiment *experiment, const char *name) {
+    const struct variant *variant = sweep_variant(experiment, name);
     return variant != NULL ? variant->ops : cc_find(name);
 }
 
-void sweep_add_algorithms(const struct experiment *sweep, struct catalog_names *names) {
-    const struct setting *list = sweep_find(sweep, "sweep", "algorithm");
+void sweep_add_algorithms(const struct experiment *experiment, struct catalog_names *names) {
+    const struct setting *list = sweep_find(experiment, "sweep", "algorithm");
     if (list == NULL) {
-        list = sweep_find(sweep, "experiment", "algorithm");
+        list = sweep_find(experiment, "experiment", "algorithm");
     }
     if (list == NULL) {
         return;
@@ -111,33 +111,33 @@ void sweep_add_algorithms(const struct experiment *sweep, struct catalog_names *
     vector_push(&names->own, rest);
     while (rest != NULL) {
         const char *name = strsep(&rest, ", \t");
-        if (sweep_algorithm(sweep, name) != NULL) {
+        if (sweep_algorithm(experiment, name) != NULL) {
             vector_push(names, name);
         }
     }
 }
 
-static void add_algorithm_keys(const struct experiment *sweep, struct catalog_names *keys) {
+static void add_algorithm_keys(const struct experiment *experiment, struct catalog_names *keys) {
     struct catalog_names names = {0};
-    sweep_add_algorithms(sweep, &names);
+    sweep_add_algorithms(experiment, &names);
     for (size_t i = 0; i < names.count; i++) {
-        catalog_add_keys(keys, names.items[i], sweep_algorithm(sweep, names.items[i])->options);
+        catalog_add_keys(keys, names.items[i], sweep_algorithm(experiment, names.items[i])->options);
     }
     catalog_names_free(&names);
 }
 
-static void add_site_keys(const struct experiment *sweep, struct catalog_names *keys) {
-    (void)sweep;
+static void add_site_keys(const struct experiment *experiment, struct catalog_names *keys) {
+    (void)experiment;
     catalog_add_keys(keys, "sites", catalog_section_of(AREA_SITES)->options);
 }
 
-typedef void key_source(const struct experiment *sweep, struct catalog_names *keys);
+typedef void key_source(const struct experiment *experiment, struct catalog_names *keys);
 
 /* Adds the source's keys that have this name. */
-static void add_matches(const struct experiment *sweep, key_source *source, const char *word,
+static void add_matches(const struct experiment *experiment, key_source *source, const char *word,
                         struct catalog_names *matches) {
     struct catalog_names keys = {0};
-    source(sweep, &keys);
+    source(experiment, &keys);
     for (size_t i = 0; i < keys.count; i++) {
         if (short_key_is_name(word, keys.items[i])) {
             add_once(matches, keys.items[i]);
@@ -147,9 +147,9 @@ static void add_matches(const struct experiment *sweep, key_source *source, cons
 }
 
 /* Adds the names of the source's keys. */
-static void add_words(const struct experiment *sweep, key_source *source, struct catalog_names *words) {
+static void add_words(const struct experiment *experiment, key_source *source, struct catalog_names *words) {
     struct catalog_names keys = {0};
-    source(sweep, &keys);
+    source(experiment, &keys);
     for (size_t i = 0; i < keys.count; i++) {
         SCOPED_TEXT(name);
         short_key_add_name(keys.items[i], &name);
@@ -158,27 +158,27 @@ static void add_words(const struct experiment *sweep, key_source *source, struct
     catalog_names_free(&keys);
 }
 
-static bool has_sites(const struct experiment *sweep) {
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        if (sweep->sections.items[i].area == AREA_SITES) {
+static bool has_sites(const struct experiment *experiment) {
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        if (experiment->sections.items[i].area == AREA_SITES) {
             return true;
         }
     }
     return false;
 }
 
-void sweep_add_short_keys(const struct experiment *sweep, struct catalog_names *words) {
+void sweep_add_short_keys(const struct experiment *experiment, struct catalog_names *words) {
     for (size_t i = 0; i < short_key_alias_count; i++) {
         vector_push(words, short_key_aliases[i].word);
     }
     for (size_t i = 0; i < catalog_section_count; i++) {
         enum area area = catalog_sections[i].area;
-        if (area != AREA_WORKLOAD && (area != AREA_SITES || has_sites(sweep))) {
+        if (area != AREA_WORKLOAD && (area != AREA_SITES || has_sites(experiment))) {
             catalog_add_options(words, catalog_sections[i].options);
         }
     }
-    add_words(sweep, add_workload_keys, words);
-    add_words(sweep, add_algorithm_keys, words);
+    add_words(experiment, add_workload_keys, words);
+    add_words(experiment, add_algorithm_keys, words);
 }
 
 /* --- resolving --- */
@@ -190,7 +190,7 @@ static void add_list(const struct catalog_names *names, const char *last, struct
 }
 
 /* Adds the section that has the word, or else a similar word. */
-static void add_hint(const struct experiment *sweep, const char *word, struct text *out) {
+static void add_hint(const struct experiment *experiment, const char *word, struct text *out) {
     size_t length = out->length;
     const char *synonym = short_key_synonym(word);
     catalog_owner(synonym != NULL ? synonym : word, out);
@@ -199,7 +199,7 @@ static void add_hint(const struct experiment *sweep, const char *word, struct te
     }
 
     struct catalog_names words = {0};
-    sweep_add_short_keys(sweep, &words);
+    sweep_add_short_keys(experiment, &words);
     const char *nearest = text_nearest(word, words.items, words.count);
     if (nearest != NULL) {
         text_add(out, "; did you mean %s?", nearest);
@@ -221,34 +221,34 @@ static const char *option_labelled(const struct workload_ops *workload, const ch
     return NULL;
 }
 
-static void refuse_unknown(const struct experiment *sweep, const char *word, const struct experiment_flag *flag,
+static void refuse_unknown(const struct experiment *experiment, const char *word, const struct experiment_flag *flag,
                            struct text *error) {
     if (flag != NULL && flag->is_key) {
         text_add(error, "there is no flag or key `%s`", flag->name);
     } else {
         text_add(error, "unknown key `%s`", word);
     }
-    const char *labelled = option_labelled(sweep->workload, word);
+    const char *labelled = option_labelled(experiment->workload, word);
     if (labelled != NULL) {
         text_add(error, "; did you mean %s?", labelled);
     } else if (flag != NULL && flag->hint != NULL) {
         text_add(error, "%s", flag->hint);
     } else {
-        add_hint(sweep, word, error);
+        add_hint(experiment, word, error);
     }
 
     struct catalog_names words = {0};
-    add_words(sweep, add_workload_keys, &words);
-    if (sweep->workload != NULL && words.count > 0) {
-        text_add(error, "\nThe workload %s has: ", sweep->workload->name);
+    add_words(experiment, add_workload_keys, &words);
+    if (experiment->workload != NULL && words.count > 0) {
+        text_add(error, "\nThe workload %s has: ", experiment->workload->name);
         add_list(&words, ", ", error);
-        text_add(error, " (ccsim help %s)", sweep->workload->name);
+        text_add(error, " (ccsim help %s)", experiment->workload->name);
     }
     catalog_names_free(&words);
 }
 
 /* Adds the keys that have this name, if any. Returns false if the word is ambiguous. */
-static bool find_keys(const struct experiment *sweep, const char *word, struct catalog_names *keys,
+static bool find_keys(const struct experiment *experiment, const char *word, struct catalog_names *keys,
                       struct text *error) {
     struct text fixed = {0};
     if (strchr(word, '.') != NULL) {
@@ -261,18 +261,18 @@ static bool find_keys(const struct experiment *sweep, const char *word, struct c
         return true;
     }
 
-    add_matches(sweep, add_workload_keys, word, keys);
+    add_matches(experiment, add_workload_keys, word, keys);
     if (keys->count > 1) {
-        add_matches(sweep, add_algorithm_keys, word, keys);
+        add_matches(experiment, add_algorithm_keys, word, keys);
         text_add(error, "several sections have the key `%s`. Write ", word);
         add_list(keys, " or ", error);
         return false;
     }
     if (keys->count == 0) {
-        add_matches(sweep, add_algorithm_keys, word, keys);
+        add_matches(experiment, add_algorithm_keys, word, keys);
     }
     if (keys->count == 0) {
-        add_matches(sweep, add_site_keys, word, keys);
+        add_matches(experiment, add_site_keys, word, keys);
     }
     return true;
 }
@@ -284,57 +284,57 @@ static const struct short_key_words site_meanings[] = {
     {{NULL}, NULL},
 };
 
-static bool find_synonym(const struct experiment *sweep, const char *word, struct catalog_names *keys,
+static bool find_synonym(const struct experiment *experiment, const char *word, struct catalog_names *keys,
                          struct text *error) {
     const char *meanings = short_key_look_up(site_meanings, word);
-    if (meanings != NULL && has_sites(sweep)) {
+    if (meanings != NULL && has_sites(experiment)) {
         text_add(error, "with sites, `%s` is ambiguous. Write %s", word, meanings);
         return false;
     }
     const char *synonym = short_key_synonym(word);
-    return synonym == NULL || find_keys(sweep, synonym, keys, error);
+    return synonym == NULL || find_keys(experiment, synonym, keys, error);
 }
 
-bool sweep_resolve(const struct experiment *sweep, const char *word, const struct experiment_flag *flag,
+bool sweep_resolve(const struct experiment *experiment, const char *word, const struct experiment_flag *flag,
                    struct catalog_names *keys, struct text *error) {
-    if (!find_keys(sweep, word, keys, error)) {
+    if (!find_keys(experiment, word, keys, error)) {
         return false;
     }
-    if (keys->count == 0 && !find_synonym(sweep, word, keys, error)) {
+    if (keys->count == 0 && !find_synonym(experiment, word, keys, error)) {
         return false;
     }
     if (keys->count == 0) {
-        refuse_unknown(sweep, word, flag, error);
+        refuse_unknown(experiment, word, flag, error);
     }
     return keys->count > 0;
 }
 
 /* --- hidden keys --- */
 
-static bool accepts(const struct experiment *sweep, const char *key, const char *value) {
+static bool accepts(const struct experiment *experiment, const char *key, const char *value) {
     struct target target;
     SCOPED_TEXT(ignored);
-    bool is_known = sweep_key(sweep, key, &target, &ignored) && target.option != NULL;
+    bool is_known = sweep_key(experiment, key, &target, &ignored) && target.option != NULL;
     return is_known && sweep_list_fits(target.option, value);
 }
 
-void sweep_note_hidden_key(struct experiment *sweep, const struct experiment_flag *flag) {
+void sweep_note_hidden_key(struct experiment *experiment, const struct experiment_flag *flag) {
     if (flag->meaning == NULL) {
         return;
     }
     struct catalog_names keys = {0};
-    add_matches(sweep, add_options_and_variables, flag->name, &keys);
-    if (has_sites(sweep)) {
-        add_matches(sweep, add_site_keys, flag->name, &keys);
+    add_matches(experiment, add_options_and_variables, flag->name, &keys);
+    if (has_sites(experiment)) {
+        add_matches(experiment, add_site_keys, flag->name, &keys);
     }
 
-    if (keys.count > 0 && accepts(sweep, keys.items[0], flag->value)) {
+    if (keys.count > 0 && accepts(experiment, keys.items[0], flag->value)) {
         SCOPED_TEXT(set);
         SCOPED_TEXT(quoted);
         text_add(&set, "%s=%s", keys.items[0], flag->value);
         text_add_shell_word(&quoted, set.bytes);
-        vector_push(&sweep->sources, mem_string(flag->typed));
-        mistakes_add(&sweep->notes, (struct place){.source = sweep->sources.count - 1},
+        vector_push(&experiment->sources, mem_string(flag->typed));
+        mistakes_add(&experiment->notes, (struct place){.source = experiment->sources.count - 1},
                      "note: this sets %s. For the key of the same name, write --set %s", flag->meaning, quoted.bytes);
     }
     catalog_names_free(&keys);

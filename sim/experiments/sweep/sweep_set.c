@@ -22,105 +22,106 @@ static void split_key(const struct target *target, const char *full, const char 
 }
 
 /* terminals and arrival_rate exclude each other, so a --set of one removes the other. */
-static void drop_alternative(struct experiment *sweep, const char *key) {
+static void drop_alternative(struct experiment *experiment, const char *key) {
     static const char *const pair[2] = {"system.terminals", "system.arrival_rate"};
     const char *other = strcmp(key, pair[0]) == 0 ? pair[1] : strcmp(key, pair[1]) == 0 ? pair[0] : NULL;
     if (other == NULL) {
         return;
     }
-    struct setting *plain = sweep_find(sweep, "system", strchr(other, '.') + 1);
-    if (plain != NULL && plain->place.source < sweep->file_count) {
-        sweep_drop(sweep, plain);
+    struct setting *plain = sweep_find(experiment, "system", strchr(other, '.') + 1);
+    if (plain != NULL && plain->place.source < experiment->file_count) {
+        sweep_drop(experiment, plain);
     }
-    struct setting *swept = sweep_find(sweep, "sweep", other);
-    if (swept != NULL && swept->place.source < sweep->file_count) {
-        sweep_drop(sweep, swept);
-        sweep->alternative = other;
+    struct setting *swept = sweep_find(experiment, "sweep", other);
+    if (swept != NULL && swept->place.source < experiment->file_count) {
+        sweep_drop(experiment, swept);
+        experiment->alternative = other;
     }
 }
 
 /* `rest` is the NAME.key of figure.NAME.key. The key and the value are checked later, like those from a file. */
-static void set_figure_key(struct experiment *sweep, const char *rest, const char *value, struct place place) {
+static void set_figure_key(struct experiment *experiment, const char *rest, const char *value, struct place place) {
     SCOPED_TEXT(figures);
     size_t length = strcspn(rest, ".");
     const char *header = NULL, *name;
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        if (catalog_area(sweep->sections.items[i].header, &name) == AREA_FIGURE) {
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        if (catalog_area(experiment->sections.items[i].header, &name) == AREA_FIGURE) {
             text_add(&figures, "%s%s", figures.length == 0 ? "The figures are: " : ", ", name);
             if (strlen(name) == length && strncmp(name, rest, length) == 0) {
-                header = sweep->sections.items[i].header;
+                header = experiment->sections.items[i].header;
             }
         }
     }
     const char *advice = figures.length > 0 ? figures.bytes : "Add a section [figure NAME] to the config";
     if (rest[length] == '\0') {
-        mistakes_add(&sweep->mistakes, place, "the key of a figure is written figure.NAME.key. %s", advice);
+        mistakes_add(&experiment->mistakes, place, "the key of a figure is written figure.NAME.key. %s", advice);
     } else if (header == NULL) {
-        mistakes_add(&sweep->mistakes, place, "there is no figure `%.*s`. %s", (int)length, rest, advice);
+        mistakes_add(&experiment->mistakes, place, "there is no figure `%.*s`. %s", (int)length, rest, advice);
     } else {
-        sweep_spell_names(sweep, sweep_put(sweep, header, rest + length + 1, value, place));
+        sweep_spell_names(experiment, sweep_put(experiment, header, rest + length + 1, value, place));
     }
 }
 
-static void set_key(struct experiment *sweep, const char *full, const char *value, struct place place) {
+static void set_key(struct experiment *experiment, const char *full, const char *value, struct place place) {
     static const char figure[] = "figure.";
     struct target target;
     SCOPED_TEXT(error);
     const char *section, *key;
-    bool known = sweep_key(sweep, full, &target, &error);
+    bool known = sweep_key(experiment, full, &target, &error);
     bool good = known && sweep_commas_fit(target.option, value, &error);
     if (!known && strncmp(full, figure, strlen(figure)) == 0) {
-        set_figure_key(sweep, full + strlen(figure), value, place);
+        set_figure_key(experiment, full + strlen(figure), value, place);
     } else if (!good) {
-        mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
+        mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
     }
     if (!good) {
         return;
     }
     const char *column = strcmp(full, "experiment.algorithm") == 0 ? "algorithm" : full;
     bool is_algorithm = strcmp(column, "algorithm") == 0;
-    bool sweeps = sweep_find(sweep, "sweep", column) != NULL ||
+    bool sweeps = sweep_find(experiment, "sweep", column) != NULL ||
                   (!is_algorithm && target.option != NULL && sweep_is_list(target.option, value));
     split_key(&target, full, &section, &key);
-    sweep_spell_names(sweep, sweep_put(sweep, sweeps ? "sweep" : section, sweeps ? column : key, value, place));
-    drop_alternative(sweep, full);
+    sweep_spell_names(experiment,
+                      sweep_put(experiment, sweeps ? "sweep" : section, sweeps ? column : key, value, place));
+    drop_alternative(experiment, full);
 }
 
 /* Sets the same option of several algorithms. With a list of values, their axes advance together. Otherwise each
  * algorithm would be run again for every value of the other algorithms. */
-static void set_keys(struct experiment *sweep, const struct catalog_names *keys, const char *value,
+static void set_keys(struct experiment *experiment, const struct catalog_names *keys, const char *value,
                      struct place place) {
-    size_t mistakes = sweep->mistakes.count;
+    size_t mistakes = experiment->mistakes.count;
     size_t axes = 0;
     SCOPED_TEXT(zip);
-    for (size_t i = 0; i < keys->count && sweep->mistakes.count == mistakes; i++) {
-        set_key(sweep, keys->items[i], value, place);
-        if (sweep_find(sweep, "sweep", keys->items[i]) != NULL) {
+    for (size_t i = 0; i < keys->count && experiment->mistakes.count == mistakes; i++) {
+        set_key(experiment, keys->items[i], value, place);
+        if (sweep_find(experiment, "sweep", keys->items[i]) != NULL) {
             text_add(&zip, "%s%s", axes > 0 ? " " : "", keys->items[i]);
             axes++;
         }
     }
 
-    if (axes > 1 && sweep_find(sweep, "sweep", "zip") == NULL) {
-        sweep_put(sweep, "sweep", "zip", zip.bytes, place);
+    if (axes > 1 && sweep_find(experiment, "sweep", "zip") == NULL) {
+        sweep_put(experiment, "sweep", "zip", zip.bytes, place);
     }
 }
 
 /* Like set_keys, for a value that may have a short form. */
-static void set_short_value(struct experiment *sweep, const struct catalog_names *keys, const char *value,
+static void set_short_value(struct experiment *experiment, const struct catalog_names *keys, const char *value,
                             struct place place) {
     struct target target;
     SCOPED_TEXT(ignored);
-    bool is_known = sweep_key(sweep, keys->items[0], &target, &ignored);
+    bool is_known = sweep_key(experiment, keys->items[0], &target, &ignored);
 
     SCOPED_TEXT(message);
     char *expanded = short_value_expand(keys->items[0], is_known ? target.option : NULL, value, &message);
     if (expanded == NULL) {
-        mistakes_add(&sweep->mistakes, place, "%s", message.bytes);
+        mistakes_add(&experiment->mistakes, place, "%s", message.bytes);
     } else {
-        set_keys(sweep, keys, expanded, place);
+        set_keys(experiment, keys, expanded, place);
         if (message.length > 0) {
-            mistakes_add(&sweep->notes, place, "note: %s", message.bytes);
+            mistakes_add(&experiment->notes, place, "note: %s", message.bytes);
         }
     }
     mem_free(expanded);
@@ -137,15 +138,15 @@ static bool has_levels(const struct cc_ops *ops, const char *levels, struct text
 }
 
 /* --set level=LEVEL, or --level: sets the option `level` of every algorithm of the experiment. */
-static void set_level(struct experiment *sweep, const char *value, struct place place) {
+static void set_level(struct experiment *experiment, const char *value, struct place place) {
     struct catalog_names names = {0};
     struct catalog_names keys = {0};
     SCOPED_TEXT(error);
     char *levels = spelling_plain(value);
-    sweep_add_algorithms(sweep, &names);
+    sweep_add_algorithms(experiment, &names);
 
     for (size_t i = 0; i < names.count && error.length == 0; i++) {
-        const struct cc_ops *ops = sweep_algorithm(sweep, names.items[i]);
+        const struct cc_ops *ops = sweep_algorithm(experiment, names.items[i]);
         if (has_levels(ops, levels, &error)) {
             struct text key = {0};
             text_add(&key, "%s.level", names.items[i]);
@@ -156,9 +157,9 @@ static void set_level(struct experiment *sweep, const char *value, struct place 
         }
     }
     if (error.length > 0) {
-        mistakes_add(&sweep->mistakes, place, "%s", error.bytes);
+        mistakes_add(&experiment->mistakes, place, "%s", error.bytes);
     } else {
-        set_keys(sweep, &keys, levels, place);
+        set_keys(experiment, &keys, levels, place);
     }
 
     catalog_names_free(&names);
@@ -167,9 +168,9 @@ static void set_level(struct experiment *sweep, const char *value, struct place 
 }
 
 /* Whether the workload declares its accesses in advance, with any options. */
-static bool has_footprints(const struct experiment *sweep) {
-    for (size_t i = 0; i < sweep->workload_names.count; i++) {
-        const struct workload_ops *workload = workload_find(sweep->workload_names.items[i]);
+static bool has_footprints(const struct experiment *experiment) {
+    for (size_t i = 0; i < experiment->workload_names.count; i++) {
+        const struct workload_ops *workload = workload_find(experiment->workload_names.items[i]);
         if (workload == NULL || workload->footprint.list == NULL || workload->footprint.is_known != NULL) {
             return false;
         }
@@ -177,7 +178,7 @@ static bool has_footprints(const struct experiment *sweep) {
     return true;
 }
 
-static void set_all_algorithms(struct experiment *sweep, struct place place) {
+static void set_all_algorithms(struct experiment *experiment, struct place place) {
     SCOPED_TEXT(names);
     struct text left_out = {0};
     for (size_t i = 0; i < cc_registry_count; i++) {
@@ -185,16 +186,16 @@ static void set_all_algorithms(struct experiment *sweep, struct place place) {
         if (strcmp(ops->name, "none") == 0) {
             continue; /* its runs are meant to fail their checks */
         }
-        if ((ops->flags & CC_NEEDS_FOOTPRINT) != 0 && !has_footprints(sweep)) {
+        if ((ops->flags & CC_NEEDS_FOOTPRINT) != 0 && !has_footprints(experiment)) {
             text_add(&left_out, " %s,", ops->name);
         } else {
             text_add(&names, " %s", ops->name);
         }
     }
 
-    set_key(sweep, "algorithm", text_string(&names), place);
+    set_key(experiment, "algorithm", text_string(&names), place);
     if (left_out.length > 0) {
-        mistakes_add(&sweep->notes, place, "note: this leaves out%s which must know all accesses in advance",
+        mistakes_add(&experiment->notes, place, "note: this leaves out%s which must know all accesses in advance",
                      left_out.bytes);
     }
     text_free(&left_out);
@@ -207,19 +208,19 @@ static const struct short_key_words algorithm_spellings[] = {
 };
 
 /* Sets the algorithms. An unknown name may be another spelling, such as `postgresql` or `wait_die`. */
-static void set_algorithms(struct experiment *sweep, const char *list, struct place place) {
+static void set_algorithms(struct experiment *experiment, const char *list, struct place place) {
     char *copy = mem_string(list);
     SCOPED_TEXT(names);
     for (char *rest = copy; rest != NULL;) {
         const char *name = strsep(&rest, ",");
-        if (sweep_algorithm(sweep, name) == NULL) {
+        if (sweep_algorithm(experiment, name) == NULL) {
             const char *spelled = short_key_look_up(algorithm_spellings, name);
             name = spelled != NULL ? spelled : product_alias(name);
         }
         text_add(&names, "%s%s", name, rest != NULL ? "," : "");
     }
 
-    set_key(sweep, "algorithm", text_string(&names), place);
+    set_key(experiment, "algorithm", text_string(&names), place);
     mem_free(copy);
 }
 
@@ -252,33 +253,33 @@ static enum set_pass pass_of(const char *word) {
 }
 
 /* Applies one --set WORD=VALUE. `value` is NULL if there is no `=`. */
-static void take_set(struct experiment *sweep, const char *word, const char *value, const struct experiment_flag *flag,
-                     struct place place) {
+static void take_set(struct experiment *experiment, const char *word, const char *value,
+                     const struct experiment_flag *flag, struct place place) {
     SCOPED_TEXT(error);
     struct catalog_names keys = {0};
     if (word[0] == '\0') {
-        mistakes_add(&sweep->mistakes, place, "there is no key: expected KEY=VALUE");
+        mistakes_add(&experiment->mistakes, place, "there is no key: expected KEY=VALUE");
     } else if (value == NULL) {
-        mistakes_add(&sweep->mistakes, place, "there is no `=`: expected KEY=VALUE");
-    } else if (!set_is_sound(value, &error) || !sweep_resolve(sweep, word, flag, &keys, &error)) {
+        mistakes_add(&experiment->mistakes, place, "there is no `=`: expected KEY=VALUE");
+    } else if (!set_is_sound(value, &error) || !sweep_resolve(experiment, word, flag, &keys, &error)) {
         if (flag != NULL && flag->is_key) { /* the value of an unknown flag may be a password */
-            char *typed = sweep->sources.items[place.source];
+            char *typed = experiment->sources.items[place.source];
             typed[strcspn(typed, " =")] = '\0';
         }
-        mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
+        mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
     } else if (pass_of(word) == PASS_LEVEL) {
-        set_level(sweep, value, place);
-    } else if (names_algorithm(word) && strcmp(value, "all") == 0 && sweep_variant(sweep, value) == NULL) {
-        set_all_algorithms(sweep, place);
+        set_level(experiment, value, place);
+    } else if (names_algorithm(word) && strcmp(value, "all") == 0 && sweep_variant(experiment, value) == NULL) {
+        set_all_algorithms(experiment, place);
     } else if (names_algorithm(word)) {
-        set_algorithms(sweep, value, place);
+        set_algorithms(experiment, value, place);
     } else {
-        set_short_value(sweep, &keys, value, place);
+        set_short_value(experiment, &keys, value, place);
     }
     catalog_names_free(&keys);
 }
 
-void sweep_take_sets(struct experiment *sweep, const struct experiment_request *request, enum set_pass pass) {
+void sweep_take_sets(struct experiment *experiment, const struct experiment_request *request, enum set_pass pass) {
     for (size_t i = 0; i < request->set_count; i++) {
         char *copy = spelling_unquoted(request->sets[i]);
         char *value = copy;
@@ -287,24 +288,24 @@ void sweep_take_sets(struct experiment *sweep, const struct experiment_request *
             value = text_trim(value);
         }
 
-        sweep_fold_key(sweep, "", word, value != NULL ? value : "");
+        sweep_fold_key(experiment, "", word, value != NULL ? value : "");
         if (pass_of(word) == pass) {
-            struct place place = {.source = sweep->file_count + i};
-            take_set(sweep, word, value, experiment_flag_of(request, request->sets[i]), place);
+            struct place place = {.source = experiment->file_count + i};
+            take_set(experiment, word, value, experiment_flag_of(request, request->sets[i]), place);
         }
         mem_free(copy);
     }
 }
 
-void sweep_take_seed(struct experiment *sweep, const struct experiment_request *request) {
-    bool takes_default =
-        request->is_on_server && request->default_server_seed != 0 && sweep_find(sweep, "experiment", "seed") == NULL;
+void sweep_take_seed(struct experiment *experiment, const struct experiment_request *request) {
+    bool takes_default = request->is_on_server && request->default_server_seed != 0 &&
+                         sweep_find(experiment, "experiment", "seed") == NULL;
     if (!request->has_seed && !takes_default) {
         return;
     }
 
     SCOPED_TEXT(value);
-    struct place place = {.source = sweep->sources.count - 1};
+    struct place place = {.source = experiment->sources.count - 1};
     text_add(&value, "%" PRIu64, request->has_seed ? request->seed : request->default_server_seed);
-    sweep_put(sweep, "experiment", "seed", text_string(&value), place);
+    sweep_put(experiment, "experiment", "seed", text_string(&value), place);
 }

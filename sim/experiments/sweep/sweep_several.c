@@ -21,34 +21,34 @@ static const char *name_in(const char *header) {
     return header + strspn(header, " ");
 }
 
-static void split(const char *value, struct experiment *sweep) {
+static void split(const char *value, struct experiment *experiment) {
     char *copy = mem_string(value), *rest = NULL;
     for (char *word = strtok_r(copy, " \t,", &rest); word != NULL; word = strtok_r(NULL, " \t,", &rest)) {
-        vector_push(&sweep->workload_names, mem_string(word));
+        vector_push(&experiment->workload_names, mem_string(word));
     }
     mem_free(copy);
 }
 
-static bool is_among(const struct experiment *sweep, const char *name) {
-    for (size_t i = 0; i < sweep->workload_names.count; i++) {
-        if (strcmp(sweep->workload_names.items[i], name) == 0) {
+static bool is_among(const struct experiment *experiment, const char *name) {
+    for (size_t i = 0; i < experiment->workload_names.count; i++) {
+        if (strcmp(experiment->workload_names.items[i], name) == 0) {
             return true;
         }
     }
     return false;
 }
 
-static void check_names(struct experiment *sweep, struct place place) {
-    for (size_t i = 0; i < sweep->workload_names.count; i++) {
-        const char *name = sweep->workload_names.items[i];
+static void check_names(struct experiment *experiment, struct place place) {
+    for (size_t i = 0; i < experiment->workload_names.count; i++) {
+        const char *name = experiment->workload_names.items[i];
         const struct workload_ops *workload = workload_find(name);
-        if (sweep->workload_names.count > 1 && workload != NULL && workload->config.compile != NULL) {
-            mistakes_add(&sweep->mistakes, place, "%s is written in the config and cannot be one of several workloads",
-                         name);
+        if (experiment->workload_names.count > 1 && workload != NULL && workload->config.compile != NULL) {
+            mistakes_add(&experiment->mistakes, place,
+                         "%s is written in the config and cannot be one of several workloads", name);
         }
         for (size_t k = 0; k < i; k++) {
-            if (strcmp(name, sweep->workload_names.items[k]) == 0) {
-                mistakes_add(&sweep->mistakes, place, "the workload %s is listed twice", name);
+            if (strcmp(name, experiment->workload_names.items[k]) == 0) {
+                mistakes_add(&experiment->mistakes, place, "the workload %s is listed twice", name);
             }
         }
     }
@@ -56,9 +56,9 @@ static void check_names(struct experiment *sweep, struct place place) {
 
 /* Merges [workload NAME] of the workload `own` into [workload], overriding its keys. Drops the sections of other
  * workloads. */
-static void merge_sections(struct experiment *sweep, const char *own) {
-    for (size_t i = sweep->settings.count; i-- > 0;) {
-        struct setting *setting = &sweep->settings.items[i];
+static void merge_sections(struct experiment *experiment, const char *own) {
+    for (size_t i = experiment->settings.count; i-- > 0;) {
+        struct setting *setting = &experiment->settings.items[i];
         const char *name = name_in(setting->section);
         if (name == NULL || workload_find(name) == NULL) {
             continue;
@@ -68,79 +68,80 @@ static void merge_sections(struct experiment *sweep, const char *own) {
             struct place place = setting->place;
             struct ini_pieces pieces = setting->pieces;
             setting->pieces = (struct ini_pieces){0};
-            struct setting *merged = sweep_put(sweep, "workload", key, value, place);
+            struct setting *merged = sweep_put(experiment, "workload", key, value, place);
             vector_free(&merged->pieces);
             merged->pieces = pieces;
             mem_free(key);
             mem_free(value);
-            setting = &sweep->settings.items[i];
+            setting = &experiment->settings.items[i];
         }
-        sweep_drop(sweep, setting);
+        sweep_drop(experiment, setting);
     }
     size_t kept = 0;
-    for (size_t i = 0; i < sweep->sections.count; i++) {
-        struct sweep_section *section = &sweep->sections.items[i];
+    for (size_t i = 0; i < experiment->sections.count; i++) {
+        struct sweep_section *section = &experiment->sections.items[i];
         const char *name = name_in(section->header);
         if (name != NULL && workload_find(name) != NULL) {
             mem_free(section->header);
         } else {
-            sweep->sections.items[kept++] = *section;
+            experiment->sections.items[kept++] = *section;
         }
     }
-    sweep->sections.count = kept;
+    experiment->sections.count = kept;
 }
 
-void sweep_choose_workload(struct experiment *sweep, const char *chosen) {
-    struct setting *swept = sweep_find(sweep, "sweep", "workload.name");
+void sweep_choose_workload(struct experiment *experiment, const char *chosen) {
+    struct setting *swept = sweep_find(experiment, "sweep", "workload.name");
     if (swept != NULL) {
         char *value = mem_string(swept->value);
         struct place place = swept->place;
-        sweep_drop(sweep, swept);
-        sweep_put(sweep, "workload", "name", value, place);
+        sweep_drop(experiment, swept);
+        sweep_put(experiment, "workload", "name", value, place);
         mem_free(value);
     }
-    struct setting *setting = sweep_find(sweep, "workload", "name");
+    struct setting *setting = sweep_find(experiment, "workload", "name");
     if (setting == NULL) {
         return;
     }
-    split(setting->value, sweep);
-    check_names(sweep, setting->place);
-    if (sweep->workload_names.count > 0) {
-        const char *own = chosen != NULL ? chosen : sweep->workload_names.items[0];
+    split(setting->value, experiment);
+    check_names(experiment, setting->place);
+    if (experiment->workload_names.count > 0) {
+        const char *own = chosen != NULL ? chosen : experiment->workload_names.items[0];
         mem_free(setting->value);
         setting->value = mem_string(own);
-        merge_sections(sweep, own);
-        sweep->workload = workload_find(own);
+        merge_sections(experiment, own);
+        experiment->workload = workload_find(own);
     }
 }
 
-bool sweep_keep_workload(struct experiment *sweep, const char *values, struct text *error) {
+bool sweep_keep_workload(struct experiment *experiment, const char *values, struct text *error) {
     char *copy = sweep_fold_names(NULL, values), *rest = NULL;
-    const char *own = sweep_find(sweep, "workload", "name") != NULL ? sweep_find(sweep, "workload", "name")->value : "";
+    const char *own =
+        sweep_find(experiment, "workload", "name") != NULL ? sweep_find(experiment, "workload", "name")->value : "";
     bool good = true;
-    sweep->left_out = true;
+    experiment->left_out = true;
     for (const char *word = strtok_r(copy, " \t,", &rest); word != NULL; word = strtok_r(NULL, " \t,", &rest)) {
-        if (!is_among(sweep, word)) {
+        if (!is_among(experiment, word)) {
             text_add(error, "matches nothing: `%s` is not among the workloads of this experiment", word);
             good = false;
             break;
         }
-        sweep->left_out = sweep->left_out && strcmp(word, own) != 0;
+        experiment->left_out = experiment->left_out && strcmp(word, own) != 0;
     }
     mem_free(copy);
     return good;
 }
 
-const struct experiment *sweep_owner(const struct experiment *sweep, size_t *number) {
-    if (*number < sweep->points) {
-        return sweep;
+const struct experiment *sweep_owner(const struct experiment *experiment, size_t *number) {
+    if (*number < experiment->points) {
+        return experiment;
     }
-    *number -= sweep->points;
-    for (size_t i = 0; i < sweep->others.count; i++) {
-        if (*number < sweep->others.items[i]->points) {
-            return sweep->others.items[i];
+    *number -= experiment->points;
+    for (size_t i = 0; i < experiment->others.count; i++) {
+        if (*number < experiment->others.items[i]->points) {
+            return experiment->others.items[i];
         }
-        *number -= sweep->others.items[i]->points;
+        *number -= experiment->others.items[i]->points;
     }
     CHECK_MSG(false, "the experiment has no such point");
     return NULL;

@@ -67,24 +67,24 @@ static bool names_instants(const struct run_spec *spec) {
 }
 
 /* Without a config, no axes are zipped. */
-static uint64_t grid_size(const struct experiment *sweep) {
+static uint64_t grid_size(const struct experiment *experiment) {
     uint64_t size = 1;
-    for (size_t i = 0; i < sweep->axes.count && size <= EXPERIMENT_POINTS_MAX; i++) {
-        size *= sweep->axes.items[i].values.count;
+    for (size_t i = 0; i < experiment->axes.count && size <= EXPERIMENT_POINTS_MAX; i++) {
+        size *= experiment->axes.items[i].values.count;
     }
     return size;
 }
 
 /* Probes a point of the whole grid. Only the points that --only keeps are known to be valid. */
-static struct sweep_probe probe_point(const struct experiment *sweep, uint64_t number) {
-    size_t *positions = mem_new(sweep->axes.count, sizeof *positions);
-    for (size_t i = sweep->axes.count; i-- > 0; number /= sweep->axes.items[i].values.count) {
-        positions[i] = (size_t)(number % sweep->axes.items[i].values.count);
+static struct sweep_probe probe_point(const struct experiment *experiment, uint64_t number) {
+    size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
+    for (size_t i = experiment->axes.count; i-- > 0; number /= experiment->axes.items[i].values.count) {
+        positions[i] = (size_t)(number % experiment->axes.items[i].values.count);
     }
     struct point point;
     SCOPED_TEXT(ignored);
     struct sweep_probe found = {0};
-    if (sweep_point(sweep, positions, &point, &ignored) && sweep_sites_fit(sweep, positions, &point)) {
+    if (sweep_point(experiment, positions, &point, &ignored) && sweep_sites_fit(experiment, positions, &point)) {
         found = names_instants(&point.spec) ? (struct sweep_probe){0, INFINITY} : probe(point.spec);
     }
     point_free(&point);
@@ -92,8 +92,8 @@ static struct sweep_probe probe_point(const struct experiment *sweep, uint64_t n
     return found;
 }
 
-static bool is_default(const struct experiment *sweep, const char *key) {
-    return sweep_find(sweep, "experiment", key)->place.source < sweep->file_count;
+static bool is_default(const struct experiment *experiment, const char *key) {
+    return sweep_find(experiment, "experiment", key)->place.source < experiment->file_count;
 }
 
 static double work_of(double work_per_ns, int64_t duration_ns) {
@@ -101,10 +101,10 @@ static double work_of(double work_per_ns, int64_t duration_ns) {
 }
 
 /* `all` has the mean rate of work and the largest `least_ns`. A warm-up from --set does not count as work. */
-static int64_t choose_duration(const struct experiment *sweep, struct sweep_probe all) {
-    double runs = (double)grid_size(sweep) * (double)sweep->own.replications;
+static int64_t choose_duration(const struct experiment *experiment, struct sweep_probe all) {
+    double runs = (double)grid_size(experiment) * (double)experiment->own.replications;
     double work_per_ns = all.work_per_ns * fmin(runs / DEFAULT_RUNS, 1);
-    int64_t duration_ns = sweep->own.duration_ns;
+    int64_t duration_ns = experiment->own.duration_ns;
     bool is_long = work_of(work_per_ns, duration_ns) > LONG_WORK;
     for (size_t i = 0; i < sizeof durations_ms / sizeof *durations_ms && is_long; i++) {
         if (work_of(work_per_ns, duration_ns) > SHORT_WORK && (double)(durations_ms[i] * MS) >= all.least_ns) {
@@ -114,47 +114,48 @@ static int64_t choose_duration(const struct experiment *sweep, struct sweep_prob
     return duration_ns;
 }
 
-static void put_time(struct experiment *sweep, const char *key, int64_t ns) {
+static void put_time(struct experiment *experiment, const char *key, int64_t ns) {
     SCOPED_TEXT(value);
     text_add(&value, "%" PRId64 "ms", ns / MS);
-    if (is_default(sweep, key)) {
-        sweep_put(sweep, "experiment", key, value.bytes, sweep_whole());
+    if (is_default(experiment, key)) {
+        sweep_put(experiment, "experiment", key, value.bytes, sweep_whole());
     }
 }
 
-static void take_duration(struct experiment *sweep, int64_t duration_ns) {
+static void take_duration(struct experiment *experiment, int64_t duration_ns) {
     mistakes_add(
-        &sweep->notes, sweep_whole(),
+        &experiment->notes, sweep_whole(),
         "note: each run is shortened from %" PRId64 " s to %g s, because this SQL takes long to simulate. Short "
         "runs can miss rare events, such as deadlocks. For full runs, add --set experiment.duration=%" PRId64 "s",
-        sweep->own.duration_ns / MS / 1000, (double)duration_ns / 1e9, sweep->own.duration_ns / MS / 1000);
-    sweep->own.warmup_ns = is_default(sweep, "warmup") ? duration_ns / WARMUP_DIVISOR : sweep->own.warmup_ns;
-    sweep->own.duration_ns = duration_ns;
-    put_time(sweep, "warmup", sweep->own.warmup_ns);
-    put_time(sweep, "duration", duration_ns);
-    for (size_t i = 0; i < sweep->candidates.count; i++) {
-        sweep->candidates.items[i].spec.warmup_ns = sweep->own.warmup_ns;
-        sweep->candidates.items[i].spec.duration_ns = duration_ns;
+        experiment->own.duration_ns / MS / 1000, (double)duration_ns / 1e9, experiment->own.duration_ns / MS / 1000);
+    experiment->own.warmup_ns =
+        is_default(experiment, "warmup") ? duration_ns / WARMUP_DIVISOR : experiment->own.warmup_ns;
+    experiment->own.duration_ns = duration_ns;
+    put_time(experiment, "warmup", experiment->own.warmup_ns);
+    put_time(experiment, "duration", duration_ns);
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        experiment->candidates.items[i].spec.warmup_ns = experiment->own.warmup_ns;
+        experiment->candidates.items[i].spec.duration_ns = duration_ns;
     }
 }
 
-void sweep_shorten(struct experiment *sweep) {
-    if (!is_default(sweep, "duration")) {
+void sweep_shorten(struct experiment *experiment) {
+    if (!is_default(experiment, "duration")) {
         return;
     }
-    uint64_t size = grid_size(sweep), count = size < PROBES_MAX ? size : PROBES_MAX;
+    uint64_t size = grid_size(experiment), count = size < PROBES_MAX ? size : PROBES_MAX;
     struct sweep_probe all = {0};
     for (uint64_t i = 0; i < count && can_shorten(all); i++) {
-        struct sweep_probe one = probe_point(sweep, count > 1 ? i * (size - 1) / (count - 1) : 0);
+        struct sweep_probe one = probe_point(experiment, count > 1 ? i * (size - 1) / (count - 1) : 0);
         all.work_per_ns += one.work_per_ns / (double)count;
         all.least_ns = fmax(all.least_ns, one.least_ns);
-        vector_push(&sweep->work, one.work_per_ns);
+        vector_push(&experiment->work, one.work_per_ns);
     }
-    if (!can_shorten(all) || count != size || count != sweep->points) {
-        vector_free(&sweep->work);
+    if (!can_shorten(all) || count != size || count != experiment->points) {
+        vector_free(&experiment->work);
     }
-    int64_t duration_ns = choose_duration(sweep, all);
-    if (duration_ns < sweep->own.duration_ns) {
-        take_duration(sweep, duration_ns);
+    int64_t duration_ns = choose_duration(experiment, all);
+    if (duration_ns < experiment->own.duration_ns) {
+        take_duration(experiment, duration_ns);
     }
 }

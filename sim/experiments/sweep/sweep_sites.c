@@ -4,44 +4,46 @@
 #include "sim/experiments/sweep/sweep.h"
 
 /* Returns where the option of [sites] gets its value for the candidate, or NULL if it has its default. */
-static const struct place *origin_of(const struct experiment *sweep, const struct candidate *candidate,
+static const struct place *origin_of(const struct experiment *experiment, const struct candidate *candidate,
                                      const char *name) {
     const struct option *option = option_find(&sites_options, name);
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        const struct axis *axis = &sweep->axes.items[i];
-        if (axis->target.option == option && sweep_axis_holds(sweep, axis, candidate)) {
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const struct axis *axis = &experiment->axes.items[i];
+        if (axis->target.option == option && sweep_axis_holds(experiment, axis, candidate)) {
             return &axis->place;
         }
     }
-    const struct setting *setting = sweep_setting(sweep, candidate, AREA_SITES, option);
+    const struct setting *setting = sweep_setting(experiment, candidate, AREA_SITES, option);
     return setting != NULL ? &setting->place : NULL;
 }
 
-static const struct place *origin_of_sites(const struct experiment *sweep, const struct candidate *candidate) {
-    const struct place *count = origin_of(sweep, candidate, "count");
-    return count != NULL ? count : origin_of(sweep, candidate, "names");
+static const struct place *origin_of_sites(const struct experiment *experiment, const struct candidate *candidate) {
+    const struct place *count = origin_of(experiment, candidate, "count");
+    return count != NULL ? count : origin_of(experiment, candidate, "names");
 }
 
-bool sweep_check_sites(struct experiment *sweep, const size_t *positions, const struct point *point) {
-    struct candidate *candidate = &sweep->candidates.items[positions[sweep->algorithm_axis]];
+bool sweep_check_sites(struct experiment *experiment, const size_t *positions, const struct point *point) {
+    struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
     SCOPED_TEXT(error);
     const char *wrong = geography_check(&point->spec, &error);
     if (wrong != NULL) {
-        struct place place = *origin_of(sweep, candidate, wrong);
-        bool is_set = place.source >= sweep->file_count; /* the prefix `--set KEY=` names the key */
-        mistakes_add(&sweep->mistakes, place, "%s%s%s", is_set ? "" : wrong, is_set ? "" : ": ", text_string(&error));
+        struct place place = *origin_of(experiment, candidate, wrong);
+        bool is_set = place.source >= experiment->file_count; /* the prefix `--set KEY=` names the key */
+        mistakes_add(&experiment->mistakes, place, "%s%s%s", is_set ? "" : wrong, is_set ? "" : ": ",
+                     text_string(&error));
     } else if (!candidate->sites_reported && !spec_fits_sites(&point->spec, &error)) {
         candidate->sites_reported = true;
-        mistakes_add(&sweep->mistakes, *origin_of_sites(sweep, candidate), "%s", text_string(&error));
+        mistakes_add(&experiment->mistakes, *origin_of_sites(experiment, candidate), "%s", text_string(&error));
     }
     if (point->spec.sites.count == 0 && geography_count(&point->spec) == 1) {
         candidate->has_one_site = true;
     }
-    return wrong == NULL && (!sweep_has_program(sweep) || sweep_check_program_sites(sweep, positions, &point->spec));
+    return wrong == NULL &&
+           (!sweep_has_program(experiment) || sweep_check_program_sites(experiment, positions, &point->spec));
 }
 
-bool sweep_sites_fit(const struct experiment *sweep, const size_t *positions, const struct point *point) {
-    struct experiment scratch = *sweep;
+bool sweep_sites_fit(const struct experiment *experiment, const size_t *positions, const struct point *point) {
+    struct experiment scratch = *experiment;
     SCOPED_TEXT(error);
     scratch.mistakes = (struct mistakes){0};
     bool fits = spec_fits_sites(&point->spec, &error) && sweep_check_sites(&scratch, positions, point);
@@ -49,11 +51,11 @@ bool sweep_sites_fit(const struct experiment *sweep, const size_t *positions, co
     return fits;
 }
 
-void sweep_note_sites(struct experiment *sweep) {
-    for (size_t i = 0; i < sweep->candidates.count; i++) {
-        const struct place *sites = origin_of_sites(sweep, &sweep->candidates.items[i]);
-        if (sites != NULL && sweep->candidates.items[i].has_one_site) {
-            mistakes_add(&sweep->notes, *sites,
+void sweep_note_sites(struct experiment *experiment) {
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        const struct place *sites = origin_of_sites(experiment, &experiment->candidates.items[i]);
+        if (sites != NULL && experiment->candidates.items[i].has_one_site) {
+            mistakes_add(&experiment->notes, *sites,
                          "note: one name means one site, where [sites] has no effect. In [sweep], join the names of "
                          "one value with slashes: us/eu/asia");
         }

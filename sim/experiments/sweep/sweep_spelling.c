@@ -11,10 +11,10 @@
 
 /* --- headers and keys --- */
 
-static bool names_variant(const struct experiment *sweep, const char *word) {
-    for (size_t i = 0; i < sweep->sections.count; i++) {
+static bool names_variant(const struct experiment *experiment, const char *word) {
+    for (size_t i = 0; i < experiment->sections.count; i++) {
         const char *name;
-        if (catalog_area(sweep->sections.items[i].header, &name) == AREA_VARIANT && strcmp(name, word) == 0) {
+        if (catalog_area(experiment->sections.items[i].header, &name) == AREA_VARIANT && strcmp(name, word) == 0) {
             return true;
         }
     }
@@ -22,8 +22,8 @@ static bool names_variant(const struct experiment *sweep, const char *word) {
 }
 
 /* Converts a word to lower case, unless it is the exact name of a variant, algorithm, workload or option. With
- * `sweep` NULL, variants do not count. */
-static void fold_word(const struct experiment *sweep, char *text, size_t length) {
+ * `experiment` NULL, variants do not count. */
+static void fold_word(const struct experiment *experiment, char *text, size_t length) {
     if (strcspn(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") >= length) {
         return;
     }
@@ -32,7 +32,7 @@ static void fold_word(const struct experiment *sweep, char *text, size_t length)
     text_add_bytes(&word, text, length);
     catalog_owner(word.bytes, &owner);
     if (owner.length == 0 && cc_find(word.bytes) == NULL && workload_find(word.bytes) == NULL &&
-        (sweep == NULL || !names_variant(sweep, word.bytes))) {
+        (experiment == NULL || !names_variant(experiment, word.bytes))) {
         spelling_lower(text, length);
     }
 }
@@ -73,12 +73,12 @@ static bool is_users_key(const char *section, const char *key, const char *value
     return !is_option;
 }
 
-void sweep_fold_key(const struct experiment *sweep, const char *section, char *key, const char *value) {
+void sweep_fold_key(const struct experiment *experiment, const char *section, char *key, const char *value) {
     struct text inner = {0};
     text_add(&inner, "%s", section);
     while (!is_users_key(inner.bytes, key, value)) {
         size_t length = strcspn(key, ". \t");
-        fold_word(key[length] == '.' ? sweep : NULL, key, length);
+        fold_word(key[length] == '.' ? experiment : NULL, key, length);
         if (key[length] != '.') {
             break;
         }
@@ -92,23 +92,23 @@ void sweep_fold_key(const struct experiment *sweep, const char *section, char *k
 
 /* --- values --- */
 
-char *sweep_fold_names(const struct experiment *sweep, const char *names) {
+char *sweep_fold_names(const struct experiment *experiment, const char *names) {
     char *folded = spelling_plain(names);
     for (char *word = folded; *word != '\0'; word += strspn(word, " \t,")) {
         size_t length = strcspn(word, " \t,");
-        fold_word(sweep, word, length);
+        fold_word(experiment, word, length);
         word += length;
     }
     return folded;
 }
 
-static char *fold_keys(const struct experiment *sweep, const char *keys, bool is_list) {
+static char *fold_keys(const struct experiment *experiment, const char *keys, bool is_list) {
     char *folded = spelling_plain(keys);
     for (char *key = folded; *key != '\0'; key += strspn(key, " \t,")) {
         size_t length = strcspn(key, is_list ? " \t," : "");
         char separator = key[length];
         key[length] = '\0';
-        sweep_fold_key(sweep, "", key, "");
+        sweep_fold_key(experiment, "", key, "");
         key[length] = separator;
         key += length;
     }
@@ -163,16 +163,16 @@ static enum value_kind kind_of(const struct setting *setting) {
     return VALUE_OTHER;
 }
 
-void sweep_spell_names(const struct experiment *sweep, struct setting *setting) {
+void sweep_spell_names(const struct experiment *experiment, struct setting *setting) {
     enum value_kind kind = kind_of(setting);
     if (kind == VALUE_OTHER) {
         return;
     }
     blank_comments(setting);
     if (kind == VALUE_KEY || kind == VALUE_KEYS) {
-        replace_value(setting, fold_keys(sweep, setting->value, kind == VALUE_KEYS));
+        replace_value(setting, fold_keys(experiment, setting->value, kind == VALUE_KEYS));
     } else {
-        replace_value(setting, sweep_fold_names(kind == VALUE_ALGORITHMS ? sweep : NULL, setting->value));
+        replace_value(setting, sweep_fold_names(kind == VALUE_ALGORITHMS ? experiment : NULL, setting->value));
     }
 }
 
@@ -190,17 +190,17 @@ static void unquote(struct setting *setting) {
     replace_value(setting, inner);
 }
 
-void sweep_spell_values(struct experiment *sweep) {
-    for (size_t i = 0; i < sweep->settings.count; i++) {
-        struct setting *setting = &sweep->settings.items[i];
-        const struct option *option = sweep_option_of(sweep, setting);
+void sweep_spell_values(struct experiment *experiment) {
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        struct setting *setting = &experiment->settings.items[i];
+        const struct option *option = sweep_option_of(experiment, setting);
         if (option == NULL || option->type == OPTION_TEXT) {
             unquote(setting);
             continue;
         }
         blank_comments(setting);
         if (setting->area == AREA_SWEEP) {
-            sweep_note_commas(sweep, option, setting->value, setting->place);
+            sweep_note_commas(experiment, option, setting->value, setting->place);
         }
         replace_value(setting, option_spelling(option, setting->value));
     }

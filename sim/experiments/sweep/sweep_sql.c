@@ -45,7 +45,7 @@ const char *sweep_sql_assumed_cost(const struct cc_ops *algorithm, const struct 
     return NULL;
 }
 
-/* The files are read before the config has chosen its workload, so this cannot use sweep->workload. */
+/* The files are read before the config has chosen its workload, so this cannot use experiment->workload. */
 static const struct workload_files *files(void) { return &workload_find("sql")->files; }
 
 bool sweep_sql_is_file(const char *name) { return files()->is_file(name); }
@@ -58,7 +58,7 @@ bool sweep_sql_is_alone(const struct experiment_request *request) {
     return is_alone;
 }
 
-bool sweep_sql_is_used(const struct experiment *sweep) { return sweep->workload == workload_find("sql"); }
+bool sweep_sql_is_used(const struct experiment *experiment) { return experiment->workload == workload_find("sql"); }
 
 void sweep_sql_config(const struct experiment_request *request, size_t source, struct text *out) {
     if (source == 0 && sweep_sql_is_alone(request)) {
@@ -96,46 +96,48 @@ static void free_source(struct workload_source *source) {
     }
 }
 
-static void clear_source(struct experiment *sweep) {
-    free_source(sweep->sql);
-    sweep->sql = mem_new(1, files()->source_size);
+static void clear_source(struct experiment *experiment) {
+    free_source(experiment->sql);
+    experiment->sql = mem_new(1, files()->source_size);
 }
 
-static bool is_embedded(const struct experiment *sweep) { return sweep->sql != NULL && sweep->sql->is_embedded; }
-
-void sweep_sql_embed(struct experiment *sweep, const char *path, const struct ini *ini) {
-    clear_source(sweep);
-    files()->embed(sweep->sql, path, ini->sql_line, &ini->sql);
+static bool is_embedded(const struct experiment *experiment) {
+    return experiment->sql != NULL && experiment->sql->is_embedded;
 }
 
-void sweep_sql_echo(const struct experiment *sweep, struct text *out) {
-    if (is_embedded(sweep)) {
-        text_add(out, "\n[sql]\n%s", text_string(&sweep->sql->text));
+void sweep_sql_embed(struct experiment *experiment, const char *path, const struct ini *ini) {
+    clear_source(experiment);
+    files()->embed(experiment->sql, path, ini->sql_line, &ini->sql);
+}
+
+void sweep_sql_echo(const struct experiment *experiment, struct text *out) {
+    if (is_embedded(experiment)) {
+        text_add(out, "\n[sql]\n%s", text_string(&experiment->sql->text));
     }
 }
 
 /* Returns the experiment's source for files, which replace a section [sql]. */
-static struct workload_source *source_for_files(struct experiment *sweep) {
-    if (is_embedded(sweep)) {
-        bool is_verbatim = sweep->sql->is_verbatim;
-        clear_source(sweep);
-        sweep->sql->is_verbatim = is_verbatim;
+static struct workload_source *source_for_files(struct experiment *experiment) {
+    if (is_embedded(experiment)) {
+        bool is_verbatim = experiment->sql->is_verbatim;
+        clear_source(experiment);
+        experiment->sql->is_verbatim = is_verbatim;
     }
-    return sweep->sql;
+    return experiment->sql;
 }
 
-static void add_file(struct experiment *sweep, struct workload_source *source, const char *word, struct place place,
-                     struct text *value) {
+static void add_file(struct experiment *experiment, struct workload_source *source, const char *word,
+                     struct place place, struct text *value) {
     SCOPED_TEXT(error);
     if (!files()->add(source, word, &error)) {
-        mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
+        mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
     }
     text_add(value, "%s", value->length > 0 ? " " : "");
     sweep_sql_add_path(word, value);
 }
 
 /* A path in a config starts at the config's folder. */
-static void add_named(struct experiment *sweep, struct workload_source *source,
+static void add_named(struct experiment *experiment, struct workload_source *source,
                       const struct experiment_request *request, const struct setting *setting, struct text *value) {
     bool is_in_file = setting->place.source < request->file_count && request->text == NULL;
     const char *config = is_in_file ? request->files[setting->place.source] : "", *slash = strrchr(config, '/');
@@ -143,119 +145,119 @@ static void add_named(struct experiment *sweep, struct workload_source *source,
         SCOPED_TEXT(path);
         text_add_bytes(&path, config, slash != NULL && *at != '/' ? (size_t)(slash + 1 - config) : 0);
         at = take_path(at, &path);
-        add_file(sweep, source, text_string(&path), setting->place, value);
+        add_file(experiment, source, text_string(&path), setting->place, value);
     }
 }
 
-bool sweep_sql_needs_files(const struct experiment *sweep) {
-    return sweep_sql_is_used(sweep) && (!is_embedded(sweep) || sweep_sql_differs_by_variant(sweep));
+bool sweep_sql_needs_files(const struct experiment *experiment) {
+    return sweep_sql_is_used(experiment) && (!is_embedded(experiment) || sweep_sql_differs_by_variant(experiment));
 }
 
-void sweep_sql_read(struct experiment *sweep, const struct experiment_request *request) {
-    const struct setting *named = sweep_find(sweep, "workload", "file");
-    const struct setting *swept = sweep_find(sweep, "sweep", "workload.file");
+void sweep_sql_read(struct experiment *experiment, const struct experiment_request *request) {
+    const struct setting *named = sweep_find(experiment, "workload", "file");
+    const struct setting *swept = sweep_find(experiment, "sweep", "workload.file");
     SCOPED_TEXT(value);
     struct place place = named != NULL ? named->place : sweep_whole();
-    if (sweep->sql == NULL) {
-        clear_source(sweep);
+    if (experiment->sql == NULL) {
+        clear_source(experiment);
     }
-    sweep->sql->is_verbatim = request->is_on_server;
+    experiment->sql->is_verbatim = request->is_on_server;
 
     for (size_t i = 0; i < request->file_count && request->text == NULL; i++) {
         if (sweep_sql_is_file(request->files[i])) {
-            add_file(sweep, source_for_files(sweep), request->files[i], (struct place){.source = i}, &value);
+            add_file(experiment, source_for_files(experiment), request->files[i], (struct place){.source = i}, &value);
         }
     }
-    if (files()->path(sweep->sql, 0) != NULL && !sweep_sql_is_used(sweep)) {
-        mistakes_add(&sweep->mistakes, place, "SQL needs the workload sql, but another workload is named");
-    } else if (sweep_sql_is_used(sweep)) {
+    if (files()->path(experiment->sql, 0) != NULL && !sweep_sql_is_used(experiment)) {
+        mistakes_add(&experiment->mistakes, place, "SQL needs the workload sql, but another workload is named");
+    } else if (sweep_sql_is_used(experiment)) {
         bool is_set_by_flag = named != NULL && named->place.source >= request->file_count;
         if (value.length == 0 && named != NULL) {
-            add_named(sweep, source_for_files(sweep), request, named, &value);
+            add_named(experiment, source_for_files(experiment), request, named, &value);
         } else if (is_set_by_flag && strcmp(named->value, text_string(&value)) != 0) {
-            mistakes_add(&sweep->mistakes, place,
+            mistakes_add(&experiment->mistakes, place,
                          "workload.file conflicts with the argument %s. Name the SQL in only one way",
                          text_string(&value));
         }
         if (swept != NULL) {
-            mistakes_add(&sweep->mistakes, swept->place,
+            mistakes_add(&experiment->mistakes, swept->place,
                          "workload.file cannot be swept. Compare two files with --against");
         } else if (value.length > 0) {
-            sweep_put(sweep, "workload", "file", text_string(&value), place);
-        } else if (!is_embedded(sweep)) {
-            mistakes_add(&sweep->mistakes, place, "[workload] needs `file`, or the config a section [sql]");
+            sweep_put(experiment, "workload", "file", text_string(&value), place);
+        } else if (!is_embedded(experiment)) {
+            mistakes_add(&experiment->mistakes, place, "[workload] needs `file`, or the config a section [sql]");
         }
     }
     for (size_t i = 0; i < request->file_count && !request->has_server; i++) {
-        text_add(&sweep->sql->arguments, i > 0 ? " %s" : "%s", request->files[i]);
+        text_add(&experiment->sql->arguments, i > 0 ? " %s" : "%s", request->files[i]);
     }
-    sweep->assumes_costs = sweep_sql_is_alone(request);
+    experiment->assumes_costs = sweep_sql_is_alone(request);
 }
 
 /* ---- Variants with their own files ---- */
 
-static void add_own_source(const struct experiment *sweep, struct variant *variant) {
+static void add_own_source(const struct experiment *experiment, struct variant *variant) {
     variant->sql = mem_new(1, files()->source_size);
-    variant->sql->is_verbatim = sweep->sql->is_verbatim;
+    variant->sql->is_verbatim = experiment->sql->is_verbatim;
 }
 
-static void set_own_files(struct experiment *sweep, const struct variant *variant, struct text *paths,
+static void set_own_files(struct experiment *experiment, const struct variant *variant, struct text *paths,
                           struct place place) {
-    if (sweep->sql->arguments.length > 0) {
+    if (experiment->sql->arguments.length > 0) {
         text_add(&variant->sql->arguments, "%s", text_string(paths));
     }
-    sweep_put(sweep, variant->section, "workload.file", text_string(paths), place);
+    sweep_put(experiment, variant->section, "workload.file", text_string(paths), place);
     text_free(paths);
 }
 
-void sweep_sql_read_variants(struct experiment *sweep, const struct experiment_request *request) {
-    for (size_t i = 0; i < sweep->variants.count && sweep_sql_is_used(sweep); i++) {
-        struct variant *variant = &sweep->variants.items[i];
-        const struct setting *named = sweep_find(sweep, variant->section, "workload.file");
+void sweep_sql_read_variants(struct experiment *experiment, const struct experiment_request *request) {
+    for (size_t i = 0; i < experiment->variants.count && sweep_sql_is_used(experiment); i++) {
+        struct variant *variant = &experiment->variants.items[i];
+        const struct setting *named = sweep_find(experiment, variant->section, "workload.file");
         if (named != NULL && named->value[0] != '\0') {
             struct text paths = {0};
-            add_own_source(sweep, variant);
-            add_named(sweep, variant->sql, request, named, &paths);
-            set_own_files(sweep, variant, &paths, named->place);
+            add_own_source(experiment, variant);
+            add_named(experiment, variant->sql, request, named, &paths);
+            set_own_files(experiment, variant, &paths, named->place);
         }
     }
 }
 
-void sweep_sql_replace_last(struct experiment *sweep, struct variant *variant, const char *path) {
+void sweep_sql_replace_last(struct experiment *experiment, struct variant *variant, const char *path) {
     struct text paths = {0};
     SCOPED_TEXT(word);
-    add_own_source(sweep, variant);
+    add_own_source(experiment, variant);
 
-    const char *rest = is_embedded(sweep) ? "" : sweep_find(sweep, "workload", "file")->value;
+    const char *rest = is_embedded(experiment) ? "" : sweep_find(experiment, "workload", "file")->value;
     for (rest = take_path(rest, &word); *rest != '\0'; rest = take_path(rest, &word)) {
-        add_file(sweep, variant->sql, text_string(&word), sweep_whole(), &paths);
+        add_file(experiment, variant->sql, text_string(&word), sweep_whole(), &paths);
         text_clear(&word);
     }
 
     /* The new script keeps the weight of the old one, unless it has its own. */
-    const char *weight = is_embedded(sweep) ? "" : text_string(&word) + strlen(sweep_sql_last_path(sweep));
+    const char *weight = is_embedded(experiment) ? "" : text_string(&word) + strlen(sweep_sql_last_path(experiment));
     SCOPED_TEXT(last);
     text_add(&last, "%s%s", path, strchr(path, '@') == NULL ? weight : "");
-    add_file(sweep, variant->sql, last.bytes, sweep_whole(), &paths);
-    set_own_files(sweep, variant, &paths, sweep_whole());
+    add_file(experiment, variant->sql, last.bytes, sweep_whole(), &paths);
+    set_own_files(experiment, variant, &paths, sweep_whole());
 }
 
-const char *sweep_sql_last_path(const struct experiment *sweep) {
+const char *sweep_sql_last_path(const struct experiment *experiment) {
     size_t last = 0;
-    while (files()->path(sweep->sql, last + 1) != NULL) {
+    while (files()->path(experiment->sql, last + 1) != NULL) {
         last++;
     }
-    return files()->path(sweep->sql, last);
+    return files()->path(experiment->sql, last);
 }
 
-struct workload_source *sweep_sql_of(const struct experiment *sweep, const char *algorithm) {
-    const struct variant *variant = sweep_variant(sweep, algorithm);
-    return variant != NULL && variant->sql != NULL ? variant->sql : sweep->sql;
+struct workload_source *sweep_sql_of(const struct experiment *experiment, const char *algorithm) {
+    const struct variant *variant = sweep_variant(experiment, algorithm);
+    return variant != NULL && variant->sql != NULL ? variant->sql : experiment->sql;
 }
 
-bool sweep_sql_differs_by_variant(const struct experiment *sweep) {
-    for (size_t i = 0; i < sweep->variants.count; i++) {
-        if (sweep->variants.items[i].sql != NULL) {
+bool sweep_sql_differs_by_variant(const struct experiment *experiment) {
+    for (size_t i = 0; i < experiment->variants.count; i++) {
+        if (experiment->variants.items[i].sql != NULL) {
             return true;
         }
     }
@@ -264,7 +266,7 @@ bool sweep_sql_differs_by_variant(const struct experiment *sweep) {
 
 /* ---- Mistakes and trials ---- */
 
-static bool report_in(struct experiment *sweep, const struct workload_source *source, const char *error) {
+static bool report_in(struct experiment *experiment, const struct workload_source *source, const char *error) {
     for (size_t i = 0; source != NULL && files()->path(source, i) != NULL; i++) {
         const char *path = files()->path(source, i);
         size_t length = strlen(path);
@@ -272,8 +274,8 @@ static bool report_in(struct experiment *sweep, const struct workload_source *so
             struct text place = {0};
             length += strspn(error + length, ":0123456789");
             text_add_bytes(&place, error, length - 1);
-            vector_push(&sweep->sources, place.bytes);
-            mistakes_add(&sweep->mistakes, (struct place){.source = sweep->sources.count - 1}, "%s",
+            vector_push(&experiment->sources, place.bytes);
+            mistakes_add(&experiment->mistakes, (struct place){.source = experiment->sources.count - 1}, "%s",
                          error + length + 1);
             return true;
         }
@@ -281,10 +283,10 @@ static bool report_in(struct experiment *sweep, const struct workload_source *so
     return false;
 }
 
-bool sweep_sql_report(struct experiment *sweep, const char *error) {
-    bool is_reported = report_in(sweep, sweep->sql, error);
-    for (size_t i = 0; i < sweep->variants.count && !is_reported; i++) {
-        is_reported = report_in(sweep, sweep->variants.items[i].sql, error);
+bool sweep_sql_report(struct experiment *experiment, const char *error) {
+    bool is_reported = report_in(experiment, experiment->sql, error);
+    for (size_t i = 0; i < experiment->variants.count && !is_reported; i++) {
+        is_reported = report_in(experiment, experiment->variants.items[i].sql, error);
     }
     return is_reported;
 }
@@ -311,9 +313,9 @@ struct run_result sweep_sql_try(const struct run_spec *spec, size_t rounds, sour
     return result;
 }
 
-void sweep_sql_free(struct experiment *sweep) {
-    free_source(sweep->sql);
-    for (size_t i = 0; i < sweep->variants.count; i++) {
-        free_source(sweep->variants.items[i].sql);
+void sweep_sql_free(struct experiment *experiment) {
+    free_source(experiment->sql);
+    for (size_t i = 0; i < experiment->variants.count; i++) {
+        free_source(experiment->variants.items[i].sql);
     }
 }

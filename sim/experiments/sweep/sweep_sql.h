@@ -9,9 +9,9 @@
 bool sweep_sql_is_file(const char *name);
 /* Whether the request has SQL files and no config, so that the default costs apply. */
 bool sweep_sql_is_alone(const struct experiment_request *request);
-bool sweep_sql_is_used(const struct experiment *sweep);
+bool sweep_sql_is_used(const struct experiment *experiment);
 /* Whether the SQL comes from files, and not from a section [sql]. */
-bool sweep_sql_needs_files(const struct experiment *sweep);
+bool sweep_sql_needs_files(const struct experiment *experiment);
 
 /* The config with the default costs, and these costs in words. The config ends in [experiment], without an algorithm. */
 const char *sweep_sql_default_config(void);
@@ -25,26 +25,26 @@ void sweep_sql_add_path(const char *path, struct text *out);
 /* Adds the config that the request's SQL file number `source` stands for. */
 void sweep_sql_config(const struct experiment_request *request, size_t source, struct text *out);
 /* Takes the section [sql] of a config. It replaces that of an earlier config. */
-void sweep_sql_embed(struct experiment *sweep, const char *path, const struct ini *ini);
+void sweep_sql_embed(struct experiment *experiment, const char *path, const struct ini *ini);
 /* Adds the section [sql], if the runs use it. */
-void sweep_sql_echo(const struct experiment *sweep, struct text *out);
+void sweep_sql_echo(const struct experiment *experiment, struct text *out);
 /* Reads the files that the request or workload.file names. They replace a section [sql]. */
-void sweep_sql_read(struct experiment *sweep, const struct experiment_request *request);
+void sweep_sql_read(struct experiment *experiment, const struct experiment_request *request);
 /* Reads the files of the variants that set workload.file. */
-void sweep_sql_read_variants(struct experiment *sweep, const struct experiment_request *request);
+void sweep_sql_read_variants(struct experiment *experiment, const struct experiment_request *request);
 /* Gives the variant the experiment's files, with `path` in place of the last one. */
-void sweep_sql_replace_last(struct experiment *sweep, struct variant *variant, const char *path);
-const char *sweep_sql_last_path(const struct experiment *sweep);
+void sweep_sql_replace_last(struct experiment *experiment, struct variant *variant, const char *path);
+const char *sweep_sql_last_path(const struct experiment *experiment);
 /* The SQL that this algorithm or variant runs. */
-struct workload_source *sweep_sql_of(const struct experiment *sweep, const char *algorithm);
-bool sweep_sql_differs_by_variant(const struct experiment *sweep);
+struct workload_source *sweep_sql_of(const struct experiment *experiment, const char *algorithm);
+bool sweep_sql_differs_by_variant(const struct experiment *experiment);
 /* Reports an error that begins with a place in an SQL file. Returns false for any other error. */
-bool sweep_sql_report(struct experiment *sweep, const char *error);
+bool sweep_sql_report(struct experiment *experiment, const char *error);
 /* Describes the SQL of a run. With another workload, the text is empty. */
 struct source_facts sweep_sql_facts(const struct run_spec *spec);
 /* Simulates a trial: the set-up, and then one client that runs each type `rounds` times. The result shows mistakes
  * and slow types before the real runs start. The caller frees it. `miss` may be NULL. */
 struct run_result sweep_sql_try(const struct run_spec *spec, size_t rounds, source_miss *miss, void *context);
-void sweep_sql_free(struct experiment *sweep);
+void sweep_sql_free(struct experiment *experiment);
 
 #endif

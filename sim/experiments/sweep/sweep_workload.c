@@ -20,9 +20,9 @@ static bool varies_sites(const struct target *target) {
 
 /* Returns true if the dimension can affect the check. The algorithm can: its section may set workload options, and
  * it supports only certain isolation levels. */
-static bool varies_workload(const struct experiment *sweep, const struct dimension *dimension) {
+static bool varies_workload(const struct experiment *experiment, const struct dimension *dimension) {
     for (size_t k = 0; k < dimension->axes.count; k++) {
-        const struct target *target = &sweep->axes.items[dimension->axes.items[k]].target;
+        const struct target *target = &experiment->axes.items[dimension->axes.items[k]].target;
         enum area area = target->area;
         if (varies_sites(target) || area == AREA_WORKLOAD || area == AREA_PROGRAM ||
             (area == AREA_EXPERIMENT && dimension->kept.count <= WORKLOADS_CHECKED_MAX)) {
@@ -33,10 +33,10 @@ static bool varies_workload(const struct experiment *sweep, const struct dimensi
 }
 
 /* Adds the values of the workload's axes to a message: ` (with workload.rows = 4)`. */
-static void add_where(const struct experiment *sweep, const size_t *positions, struct text *out) {
+static void add_where(const struct experiment *experiment, const size_t *positions, struct text *out) {
     const char *separator = " (with ";
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        const struct axis *axis = &sweep->axes.items[i];
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const struct axis *axis = &experiment->axes.items[i];
         if (axis->target.area == AREA_WORKLOAD || axis->target.area == AREA_PROGRAM) {
             text_add(out, "%s%s = %s", separator, axis->key, axis->values.items[positions[i]]);
             separator = ", ";
@@ -57,33 +57,33 @@ static void add_workloads_with_footprints(struct text *out) {
 }
 
 /* Checks that the workload declares its accesses in advance, if the algorithm needs that. */
-static bool declares_accesses(const struct experiment *sweep, const struct point *point, struct text *error) {
+static bool declares_accesses(const struct experiment *experiment, const struct point *point, struct text *error) {
     const struct run_spec *spec = &point->spec;
     if ((spec->algorithm->flags & CC_NEEDS_FOOTPRINT) == 0 ||
-        workload_has_footprints(sweep->workload, spec->workload_options)) {
+        workload_has_footprints(experiment->workload, spec->workload_options)) {
         return true;
     }
     text_add(error,
              "%s must know all accesses of a transaction in advance, and this workload does not declare them%s. Choose "
              "another algorithm or one of these workloads: ",
-             spec->algorithm->name, sweep->workload->footprint.list != NULL ? " with these options" : "");
+             spec->algorithm->name, experiment->workload->footprint.list != NULL ? " with these options" : "");
     add_workloads_with_footprints(error);
     return false;
 }
 
-static void report_mistake(struct experiment *sweep, const size_t *positions, struct text *error) {
-    add_where(sweep, positions, error);
-    if (sweep_sql_report(sweep, text_string(error))) {
+static void report_mistake(struct experiment *experiment, const size_t *positions, struct text *error) {
+    add_where(experiment, positions, error);
+    if (sweep_sql_report(experiment, text_string(error))) {
         return;
     }
-    const struct setting *name = sweep_find(sweep, "workload", "name");
-    mistakes_add(&sweep->mistakes, name->place, "workload %s: %s", sweep->workload->name, text_string(error));
+    const struct setting *name = sweep_find(experiment, "workload", "name");
+    mistakes_add(&experiment->mistakes, name->place, "workload %s: %s", experiment->workload->name, text_string(error));
 }
 
 /* Reports isolation levels that the workload requests and the algorithm lacks, once for each algorithm. */
-static void check_levels(struct experiment *sweep, const size_t *positions, const struct point *point) {
-    struct candidate *candidate = &sweep->candidates.items[positions[sweep->algorithm_axis]];
-    unsigned missing = sweep->workload->requests.levels(point->workload_options) & ~candidate->ops->levels;
+static void check_levels(struct experiment *experiment, const size_t *positions, const struct point *point) {
+    struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
+    unsigned missing = experiment->workload->requests.levels(point->workload_options) & ~candidate->ops->levels;
     if (missing == 0 || candidate->levels_reported) {
         return;
     }
@@ -93,7 +93,7 @@ static void check_levels(struct experiment *sweep, const size_t *positions, cons
     product_add_levels(candidate->ops, missing, &error);
     text_add(&error, ", which %s cannot run; it can run ", candidate->name);
     product_add_levels(candidate->ops, candidate->ops->levels, &error);
-    report_mistake(sweep, positions, &error);
+    report_mistake(experiment, positions, &error);
 }
 
 static bool honours_timeouts(const struct point *point, struct text *error) {
@@ -108,28 +108,29 @@ static bool honours_timeouts(const struct point *point, struct text *error) {
     return type == NULL;
 }
 
-static bool check_workload_at(struct experiment *sweep, const size_t *positions) {
+static bool check_workload_at(struct experiment *experiment, const size_t *positions) {
     struct point point;
     SCOPED_TEXT(error);
-    bool sound = sweep_point(sweep, positions, &point, &error);
-    sound = sound && (sweep->workload->check == NULL || sweep->workload->check(point.workload_options, &error));
-    sound = sound && declares_accesses(sweep, &point, &error) && honours_timeouts(&point, &error);
-    if (sound && sweep_sql_is_used(sweep)) {
+    bool sound = sweep_point(experiment, positions, &point, &error);
+    sound =
+        sound && (experiment->workload->check == NULL || experiment->workload->check(point.workload_options, &error));
+    sound = sound && declares_accesses(experiment, &point, &error) && honours_timeouts(&point, &error);
+    if (sound && sweep_sql_is_used(experiment)) {
         struct run_result trial = sweep_sql_try(&point.spec, 1, NULL, NULL);
-        sweep->statement_failed |= trial.statement_failed;
+        experiment->statement_failed |= trial.statement_failed;
         sound = trial.status != RUN_WORKLOAD_MISTAKE && trial.status != RUN_NO_SUCH_LEVEL;
         text_add(&error, "%s", sound ? "" : text_string(&trial.message));
         if (sound && trial.audit_message.length > 0) {
-            mistakes_add(&sweep->notes, sweep_whole(), "note: %s", text_string(&trial.audit_message));
+            mistakes_add(&experiment->notes, sweep_whole(), "note: %s", text_string(&trial.audit_message));
         }
         run_result_free(&trial);
     }
     if (!sound) {
-        report_mistake(sweep, positions, &error);
-    } else if (sweep->workload->requests.levels != NULL) {
-        check_levels(sweep, positions, &point);
+        report_mistake(experiment, positions, &error);
+    } else if (experiment->workload->requests.levels != NULL) {
+        check_levels(experiment, positions, &point);
     }
-    sound = sound && sweep_check_sites(sweep, positions, &point);
+    sound = sound && sweep_check_sites(experiment, positions, &point);
     point_free(&point);
     return sound;
 }
@@ -141,29 +142,29 @@ static void place_dimension(const struct dimension *dimension, size_t index, siz
 }
 
 /* Checks every combination of the relevant dimensions. Stops at the first invalid one. */
-static void check_combinations(struct experiment *sweep, size_t combinations, size_t *positions) {
+static void check_combinations(struct experiment *experiment, size_t combinations, size_t *positions) {
     for (size_t number = 0; number < combinations; number++) {
         size_t rest = number;
-        for (size_t i = 0; i < sweep->dimensions.count; i++) {
-            const struct dimension *dimension = &sweep->dimensions.items[i];
-            if (varies_workload(sweep, dimension)) {
+        for (size_t i = 0; i < experiment->dimensions.count; i++) {
+            const struct dimension *dimension = &experiment->dimensions.items[i];
+            if (varies_workload(experiment, dimension)) {
                 place_dimension(dimension, rest % dimension->kept.count, positions);
                 rest /= dimension->kept.count;
             }
         }
-        if (!check_workload_at(sweep, positions)) {
+        if (!check_workload_at(experiment, positions)) {
             return;
         }
     }
 }
 
 /* Checks each dimension separately, with the other dimensions at their first value. */
-static void check_one_by_one(struct experiment *sweep, size_t *positions) {
-    for (size_t i = 0; i < sweep->dimensions.count; i++) {
-        const struct dimension *dimension = &sweep->dimensions.items[i];
-        for (size_t k = 0; k < dimension->kept.count && varies_workload(sweep, dimension); k++) {
+static void check_one_by_one(struct experiment *experiment, size_t *positions) {
+    for (size_t i = 0; i < experiment->dimensions.count; i++) {
+        const struct dimension *dimension = &experiment->dimensions.items[i];
+        for (size_t k = 0; k < dimension->kept.count && varies_workload(experiment, dimension); k++) {
             place_dimension(dimension, k, positions);
-            if (!check_workload_at(sweep, positions)) {
+            if (!check_workload_at(experiment, positions)) {
                 return;
             }
         }
@@ -171,35 +172,35 @@ static void check_one_by_one(struct experiment *sweep, size_t *positions) {
     }
 }
 
-static void note_unmeasured_products(struct experiment *sweep) {
-    for (size_t i = 0; i < sweep->candidates.count && !sweep->is_on_server; i++) {
+static void note_unmeasured_products(struct experiment *experiment) {
+    for (size_t i = 0; i < experiment->candidates.count && !experiment->is_on_server; i++) {
         SCOPED_TEXT(note);
-        if (product_add_caveat(product_name(sweep->candidates.items[i].spec.algorithm, NULL), &note)) {
-            mistakes_add(&sweep->notes, sweep_whole(), "note: %s", note.bytes);
+        if (product_add_caveat(product_name(experiment->candidates.items[i].spec.algorithm, NULL), &note)) {
+            mistakes_add(&experiment->notes, sweep_whole(), "note: %s", note.bytes);
         }
     }
 }
 
-void sweep_check_workload(struct experiment *sweep) {
-    note_unmeasured_products(sweep);
+void sweep_check_workload(struct experiment *experiment) {
+    note_unmeasured_products(experiment);
 
     size_t combinations = 1;
     bool sweeps_sites = false;
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        const struct target *target = &sweep->axes.items[i].target;
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const struct target *target = &experiment->axes.items[i].target;
         sweeps_sites = sweeps_sites || (target->area == AREA_SITES && varies_sites(target));
     }
-    size_t *positions = mem_new(sweep->axes.count, sizeof *positions);
-    for (size_t i = 0; i < sweep->dimensions.count; i++) {
-        const struct dimension *dimension = &sweep->dimensions.items[i];
+    size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
+    for (size_t i = 0; i < experiment->dimensions.count; i++) {
+        const struct dimension *dimension = &experiment->dimensions.items[i];
         place_dimension(dimension, 0, positions);
         combinations *=
-            varies_workload(sweep, dimension) ? dimension->kept.count : 1; /* at most the number of points */
+            varies_workload(experiment, dimension) ? dimension->kept.count : 1; /* at most the number of points */
     }
     if (combinations <= WORKLOADS_CHECKED_MAX || sweeps_sites) {
-        check_combinations(sweep, combinations, positions);
+        check_combinations(experiment, combinations, positions);
     } else {
-        check_one_by_one(sweep, positions);
+        check_one_by_one(experiment, positions);
     }
     mem_free(positions);
 }
