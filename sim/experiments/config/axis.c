@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/core/base/wide.h"
@@ -71,26 +72,34 @@ static struct decimal decimal_shorten(struct decimal d) {
 /* Parses a number such as `-12.50` and sets *end after it. Returns false if there is none or it has too many digits. */
 static bool decimal_parse(const char *text, struct decimal *out, const char **end) {
     bool negative = *text == '-';
-    const char *at = text + (negative ? 1 : 0);
-    struct decimal d = {0};
-    int digits = 0;
+    const char *first = negative ? text + 1 : text;
+
+    struct decimal number = {0};
     bool behind_point = false;
-    for (; isdigit((unsigned char)*at) || (*at == '.' && !behind_point && isdigit((unsigned char)at[1])); at++) {
-        if (*at == '.') {
+    const char *at = first;
+    for (; *at != '\0'; at++) {
+        if (*at == '.' && !behind_point && isdigit((unsigned char)at[1])) {
             behind_point = true;
             continue;
         }
-        if (d.digits >= digits_limit / 10 || d.places == PLACES_MAX) {
+        if (!isdigit((unsigned char)*at)) {
+            break;
+        }
+        if (number.digits >= digits_limit / 10 || number.places == PLACES_MAX) {
             return false;
         }
-        d.digits = d.digits * 10 + (*at - '0');
-        d.places += behind_point ? 1 : 0;
-        digits++;
+        number.digits = number.digits * 10 + (*at - '0');
+        if (behind_point) {
+            number.places++;
+        }
     }
-    d.digits = negative ? -d.digits : d.digits;
-    *out = decimal_shorten(d);
+
+    if (negative) {
+        number.digits = -number.digits;
+    }
+    *out = decimal_shorten(number);
     *end = at;
-    return digits > 0;
+    return at > first;
 }
 
 /* Extends `d` to `places` decimal places without changing its value. Returns false on overflow. */
@@ -104,19 +113,25 @@ static bool decimal_widen(struct decimal *d, int places) {
     return true;
 }
 
+static bool digits_fit(wide_int digits) { return wide_less(digits, wide_of(digits_limit)); }
+
 /* Multiplies and rounds the magnitude half up to 17 digits. Returns false if the integer part does not fit. */
 static bool decimal_multiply(struct decimal a, struct decimal b, struct decimal *out) {
     wide_int digits = wide_signed_product(imaxabs(a.digits), imaxabs(b.digits));
-    int sign = (a.digits < 0) == (b.digits < 0) ? 1 : -1;
     int places = a.places + b.places;
-    while ((!wide_less(digits, wide_of(digits_limit)) && places > 0) || places > PLACES_MAX) {
+    for (; places > 0; places--) {
+        if (digits_fit(digits) && places <= PLACES_MAX) {
+            break;
+        }
         digits = wide_divide(wide_add(digits, wide_of(5)), 10);
-        places--;
     }
-    if (!wide_less(digits, wide_of(digits_limit))) {
+    if (!digits_fit(digits)) {
         return false;
     }
-    *out = decimal_shorten((struct decimal){.digits = sign * (int64_t)wide_low(digits), .places = places});
+
+    int a_sign = a.digits < 0 ? -1 : 1;
+    int b_sign = b.digits < 0 ? -1 : 1;
+    *out = decimal_shorten((struct decimal){.digits = (int64_t)wide_low(digits) * a_sign * b_sign, .places = places});
     return true;
 }
 
@@ -129,7 +144,12 @@ static int decimal_compare(struct decimal a, struct decimal b) {
     for (int places = b.places; places < a.places; places++) {
         right = wide_multiply(right, wide_of(10));
     }
-    return (int64_t)wide_high(wide_subtract(left, right)) < 0 ? -1 : !wide_equal(left, right);
+
+    if (wide_equal(left, right)) {
+        return 0;
+    }
+    bool is_difference_negative = (int64_t)wide_high(wide_subtract(left, right)) < 0;
+    return is_difference_negative ? -1 : 1;
 }
 
 static void decimal_print(struct decimal d, const char *unit, char *buffer, size_t size) {
@@ -139,6 +159,7 @@ static void decimal_print(struct decimal d, const char *unit, char *buffer, size
     for (int i = 0; i < d.places; i++) {
         scale *= 10;
     }
+
     const char *sign = d.digits < 0 ? "-" : "";
     if (d.places == 0) {
         snprintf(buffer, size, "%s%" PRIu64 "%s", sign, digits, unit);
@@ -164,6 +185,7 @@ static bool quantity_parse(const char *text, struct quantity *out, struct text *
         text_add(error, "`%s` in a range is not a number of at most %d digits", text, DIGITS_MAX);
         return false;
     }
+
     out->unit = unit_find(end);
     if (out->unit == NULL) {
         text_add(error, "`%s` in a range has an unknown unit `%s`", text, end);
@@ -186,7 +208,9 @@ static const struct axis_unit *common_unit(const struct quantity *quantities, si
         if (unit != NULL && unit->family != other->family) {
             return NULL;
         }
-        unit = unit == NULL || other->factor < unit->factor ? other : unit;
+        if (unit == NULL || other->factor < unit->factor) {
+            unit = other;
+        }
     }
     return unit != NULL ? unit : &units[0];
 }
@@ -226,30 +250,37 @@ static bool range_check(const struct axis_range *range, const char *text, struct
 /* Parses a range from its three parts. `text` is the whole range, for error messages. */
 static bool range_make(const char *text, const char *from, const char *to, const char *step, struct axis_range *range,
                        struct text *error) {
-    struct quantity q[3];
-    range->multiplies = step[0] == '*';
-    if (!quantity_parse(from, &q[0], error) || !quantity_parse(to, &q[1], error) ||
-        !quantity_parse(step + 1, &q[2], error)) {
-        return false;
+    enum { FROM, TO, STEP, PARTS };
+    const char *words[PARTS] = {[FROM] = from, [TO] = to, [STEP] = step + 1};
+    struct quantity parts[PARTS];
+    for (size_t i = 0; i < PARTS; i++) {
+        if (!quantity_parse(words[i], &parts[i], error)) {
+            return false;
+        }
     }
-    if (range->multiplies && q[2].unit->family != FAMILY_PLAIN) {
+
+    range->multiplies = step[0] == '*';
+    if (range->multiplies && parts[STEP].unit->family != FAMILY_PLAIN) {
         text_add(error, "the factor of the range `%s` must be a number without a unit", text);
         return false;
     }
-    size_t with_unit = range->multiplies ? 2 : 3;
-    range->unit = common_unit(q, with_unit);
+
+    size_t parts_with_unit = range->multiplies ? PARTS - 1 : PARTS;
+    range->unit = common_unit(parts, parts_with_unit);
     if (range->unit == NULL) {
         text_add(error, "the units of the range `%s` do not go together", text);
         return false;
     }
-    for (size_t i = 0; i < with_unit; i++) {
-        if (!quantity_convert(&q[i], range->unit)) {
+    for (size_t i = 0; i < parts_with_unit; i++) {
+        if (!quantity_convert(&parts[i], range->unit)) {
             return too_many_digits(error, text);
         }
     }
-    range->from = q[0].number;
-    range->to = q[1].number;
-    range->step = q[2].number;
+
+    range->from = parts[FROM].number;
+    range->to = parts[TO].number;
+    range->step = parts[STEP].number;
+
     return range_check(range, text, error);
 }
 
@@ -269,14 +300,16 @@ static void keep_decimal(struct axis_values *values, struct decimal number, cons
 /* Expands FROM..TO +STEP. Values beyond AXIS_VALUES_MAX are only counted. */
 static bool expand_sum(const struct axis_range *range, const char *text, struct axis_values *values,
                        struct text *error) {
-    struct decimal from = range->from, to = range->to, step = range->step;
-    int places = from.places > step.places ? from.places : step.places;
-    places = to.places > places ? to.places : places;
+    struct decimal from = range->from;
+    struct decimal to = range->to;
+    struct decimal step = range->step;
+    int places = MAX(step.places, MAX(from.places, to.places));
     if (!decimal_widen(&from, places) || !decimal_widen(&to, places) || !decimal_widen(&step, places)) {
         return too_many_digits(error, text);
     }
+
     uint64_t steps = (uint64_t)(to.digits - from.digits) / (uint64_t)step.digits;
-    uint64_t kept = steps < AXIS_VALUES_MAX ? steps : AXIS_VALUES_MAX;
+    uint64_t kept = MIN(steps, AXIS_VALUES_MAX);
     for (uint64_t i = 0; i <= kept; i++) {
         keep_decimal(values, (struct decimal){.digits = from.digits + (int64_t)i * step.digits, .places = places},
                      range->unit);
@@ -302,21 +335,31 @@ static bool expand_product(const struct axis_range *range, const char *text, str
 
 /* --- lists --- */
 
+static bool is_separator(char c) { return is_blank(c) || c == ','; }
+
 /* Cuts the next value off *rest, in place. A value ends at a blank or comma outside brackets. Returns NULL if no
  * value is left. */
 static char *next_token(char **rest) {
     char *at = *rest;
-    while (is_blank(*at) || *at == ',') {
+    while (is_separator(*at)) {
         at++;
     }
     if (*at == '\0') {
         return NULL;
     }
+
     char *token = at;
-    int depth = 0;
-    for (; *at != '\0' && (depth > 0 || !(is_blank(*at) || *at == ',')); at++) {
-        depth += *at == '(' ? 1 : *at == ')' && depth > 0 ? -1 : 0;
+    for (int depth = 0; *at != '\0'; at++) {
+        if (depth == 0 && is_separator(*at)) {
+            break;
+        }
+        if (*at == '(') {
+            depth++;
+        } else if (*at == ')' && depth > 0) {
+            depth--;
+        }
     }
+
     *rest = *at == '\0' ? at : at + 1;
     *at = '\0';
     return token;
@@ -330,14 +373,19 @@ static bool take_step(char *to, char **rest, char *step, size_t size) {
         *glued = '\0';
         return true;
     }
+
     while (is_blank(**rest)) {
         (*rest)++;
     }
     if (**rest != '*' && **rest != '+') {
         return false;
     }
+
     char *token = next_token(rest);
-    char *number = token[1] == '\0' ? next_token(rest) : token + 1;
+    char *number = token + 1;
+    if (*number == '\0') {
+        number = next_token(rest);
+    }
     snprintf(step, size, "%c%s", token[0], number != NULL ? number : "");
     return true;
 }
@@ -350,24 +398,32 @@ static bool expand_range(char *token, char *dots, char **rest, struct axis_value
         text_add(error, "the range `%s..%s` has no step, such as +1 or *2", token, to);
         return false;
     }
+
     SCOPED_TEXT(shown);
     struct axis_range range;
     text_add(&shown, "%s..%s %s", token, to, step);
-    bool good = range_make(text_string(&shown), token, to, step, &range, error) &&
-                (range.multiplies ? expand_product : expand_sum)(&range, text_string(&shown), values, error);
-    return good;
+    if (!range_make(text_string(&shown), token, to, step, &range, error)) {
+        return false;
+    }
+
+    if (range.multiplies) {
+        return expand_product(&range, text_string(&shown), values, error);
+    }
+    return expand_sum(&range, text_string(&shown), values, error);
 }
 
 static bool parse_tokens(char *text, struct axis_values *values, struct text *error) {
     char *rest = text;
-    for (char *token; (token = next_token(&rest)) != NULL;) {
-        char *dots = strchr(token, '(') == NULL ? strstr(token, "..") : NULL;
-        if (dots == NULL) {
+    for (char *token = next_token(&rest); token != NULL; token = next_token(&rest)) {
+        char *dots = strstr(token, "..");
+        bool is_range = dots != NULL && strchr(token, '(') == NULL;
+        if (!is_range) {
             keep(values, token);
         } else if (!expand_range(token, dots, &rest, values, error)) {
             return false;
         }
     }
+
     if (values->total == 0) {
         text_add(error, "there is no value");
         return false;

@@ -26,13 +26,14 @@ void figure_x_add(struct figure_x *x, const char *cell) {
 
 struct figure_x figure_x_of_column(const struct cells *data, size_t column) {
     struct figure_x x = {.key = cells_at(data, 0, column)};
-    size_t *places = cells_number_values(data, &column, 1);
+    size_t *value_numbers = cells_number_values(data, &column, 1);
     for (size_t row = 1; row < data->rows; row++) {
-        if (places[row] == x.values) {
+        bool is_new_value = value_numbers[row] == x.values;
+        if (is_new_value) {
             figure_x_add(&x, cells_at(data, row, column));
         }
     }
-    mem_free(places);
+    mem_free(value_numbers);
     return x;
 }
 

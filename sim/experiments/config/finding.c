@@ -30,33 +30,55 @@ static double fail(struct finding_reader *finding, const char *what, const char 
 
 static bool take(struct finding_reader *finding, const char *token) {
     finding->at += strspn(finding->at, " \t\n");
-    bool found = !finding->failed && strncmp(finding->at, token, strlen(token)) == 0;
-    finding->at += found ? strlen(token) : 0;
-    return found;
+    if (finding->failed || strncmp(finding->at, token, strlen(token)) != 0) {
+        return false;
+    }
+    finding->at += strlen(token);
+    return true;
 }
 
 static double fail_here(struct finding_reader *finding, const char *what) {
-    return fail(finding, what, *finding->at != '\0' ? finding->at : "the end",
-                *finding->at != '\0' ? strlen(finding->at) : 7);
+    const char *rest = *finding->at != '\0' ? finding->at : "the end";
+    return fail(finding, what, rest, strlen(rest));
 }
 
 static double value_at(struct finding_reader *finding, const char *metric, const char *point) {
     const struct cells *summary = finding->summary;
     struct selection selection = {0};
     finding->failed = !selection_add(&selection, summary, point, finding->error);
-    size_t column = cells_column(summary, metric), count = 0;
-    double value = (double)NAN;
-    SCOPED_TEXT(spread);
-    text_add(&spread, "%s_ci95", metric);
-    for (size_t row = 1; column < summary->width && row < summary->rows; row++) {
-        if (selection_has(&selection, summary, row)) {
-            value = finding->mean = rows_value(cells_at(summary, row, column));
-            finding->half_width = rows_value(cells_named(summary, row, spread.bytes));
-            count++;
+
+    size_t column = cells_column(summary, metric);
+    SCOPED_TEXT(half_width_name);
+    text_add(&half_width_name, "%s_ci95", metric);
+    size_t matches = 0;
+    for (size_t row = 1; row < summary->rows; row++) {
+        if (column < summary->width && selection_has(&selection, summary, row)) {
+            finding->mean = rows_value(cells_at(summary, row, column));
+            finding->half_width = rows_value(cells_named(summary, row, half_width_name.bytes));
+            matches++;
         }
     }
     vector_free(&selection.terms);
-    return count > 1 ? fail(finding, "several points match", point, strlen(point)) : value;
+
+    if (matches > 1) {
+        return fail(finding, "several points match", point, strlen(point));
+    }
+    return matches == 1 ? finding->mean : (double)NAN;
+}
+
+/* Reads up to the bracket that closes the point. The point's values may have brackets of their own. */
+static void read_point(struct finding_reader *finding, struct text *point) {
+    for (int depth = 0; *finding->at != '\0'; finding->at++) {
+        if (*finding->at == ')' && depth == 0) {
+            return;
+        }
+        if (*finding->at == '(') {
+            depth++;
+        } else if (*finding->at == ')') {
+            depth--;
+        }
+        text_add_bytes(point, finding->at, 1);
+    }
 }
 
 /* Reads `metric(point)`. */
@@ -65,8 +87,8 @@ static double read_metric(struct finding_reader *finding) {
     if (length == 0) {
         return fail_here(finding, "expected a number or a metric at");
     }
+
     SCOPED_TEXT(metric);
-    SCOPED_TEXT(point);
     text_add_bytes(&metric, finding->at, length);
     finding->at += length;
     if (metric_find(text_string(&metric)) == NULL) {
@@ -74,14 +96,17 @@ static double read_metric(struct finding_reader *finding) {
     } else if (!take(finding, "(")) {
         fail(finding, "a point such as (occ, 8) must follow", metric.bytes, length);
     }
-    for (int depth = 0; *finding->at != '\0' && (depth > 0 || *finding->at != ')'); finding->at++) {
-        depth += (*finding->at == '(') - (*finding->at == ')');
-        text_add_bytes(&point, finding->at, 1);
+
+    SCOPED_TEXT(point);
+    read_point(finding, &point);
+    if (!take(finding, ")")) {
+        return fail_here(finding, "expected ) at");
     }
-    double value = !take(finding, ")")        ? fail_here(finding, "expected ) at")
-                   : finding->summary != NULL ? value_at(finding, metric.bytes, text_string(&point))
-                                              : 1;
-    return value;
+
+    if (finding->summary == NULL) {
+        return 1; /* any number will do for a check of the syntax */
+    }
+    return value_at(finding, metric.bytes, text_string(&point));
 }
 
 static double read_sum(struct finding_reader *finding);
@@ -92,35 +117,55 @@ static double read_factor(struct finding_reader *finding) {
     }
     if (take(finding, "(")) {
         double value = read_sum(finding);
-        return take(finding, ")") ? value : fail_here(finding, "expected ) at");
+        if (!take(finding, ")")) {
+            return fail_here(finding, "expected ) at");
+        }
+        return value;
     }
+
     size_t length = strspn(finding->at, "0123456789.");
     if (length == 0) {
         return read_metric(finding);
     }
+
     SCOPED_TEXT(digits);
     double value = 0;
     text_add_bytes(&digits, finding->at, length);
-    value = text_parse_number(digits.bytes, &value) ? value : fail_here(finding, "expected a number at");
+    if (!text_parse_number(digits.bytes, &value)) {
+        value = fail_here(finding, "expected a number at");
+    }
     finding->at += length;
-    return take(finding, "%") ? value / 100 : value;
+    if (take(finding, "%")) {
+        value /= 100;
+    }
+    return value;
 }
 
 static double read_product(struct finding_reader *finding) {
     double value = read_factor(finding);
-    for (bool times; (times = take(finding, "*")) || take(finding, "/");) {
-        double factor = read_factor(finding);
-        value = times ? value * factor : factor != 0 ? value / factor : (double)NAN;
+    while (true) {
+        if (take(finding, "*")) {
+            value *= read_factor(finding);
+        } else if (take(finding, "/")) {
+            double divisor = read_factor(finding);
+            value = divisor != 0 ? value / divisor : (double)NAN;
+        } else {
+            return value;
+        }
     }
-    return value;
 }
 
 static double read_sum(struct finding_reader *finding) {
     double value = read_product(finding);
-    for (bool plus; (plus = take(finding, "+")) || take(finding, "-");) {
-        value += plus ? read_product(finding) : -read_product(finding);
+    while (true) {
+        if (take(finding, "+")) {
+            value += read_product(finding);
+        } else if (take(finding, "-")) {
+            value -= read_product(finding);
+        } else {
+            return value;
+        }
     }
-    return value;
 }
 
 /* Reads one side of a comparison. Its half-width is NaN unless the side is the mean of one metric. */
@@ -133,38 +178,78 @@ static double read_side(struct finding_reader *finding, double *half_width) {
 
 /* A comparison with a missing value is false. So is < or > between two means that differ only by noise. */
 static bool read_condition(struct finding_reader *finding) {
-    double left_width, right_width = (double)NAN, left = read_side(finding, &left_width);
-    bool less = take(finding, "<"), more = !less && take(finding, ">"), equal = take(finding, "=");
-    double right =
-        less || more || equal ? read_side(finding, &right_width) : fail_here(finding, "expected <, > or = at");
     finding->conditions++;
-    if (!equal && (left - right) * (left - right) < left_width * left_width + right_width * right_width) {
+    double left_width;
+    double left = read_side(finding, &left_width);
+
+    bool accepts_less = take(finding, "<");
+    bool accepts_greater = false;
+    if (!accepts_less) {
+        accepts_greater = take(finding, ">");
+    }
+    bool accepts_equal = take(finding, "=");
+    if (!accepts_less && !accepts_greater && !accepts_equal) {
+        fail_here(finding, "expected <, > or = at");
+        return false;
+    }
+
+    double right_width;
+    double right = read_side(finding, &right_width);
+    double difference = left - right;
+    bool is_within_noise = difference * difference < left_width * left_width + right_width * right_width;
+    if (is_within_noise && !accepts_equal) {
         finding->is_noise = true;
         return false;
     }
-    return (less && left < right) || (more && left > right) || (equal && left == right);
+
+    if (left < right) {
+        return accepts_less;
+    }
+    if (left > right) {
+        return accepts_greater;
+    }
+    return accepts_equal && left == right;
 }
 
 /* Rounds to two digits, or to a whole number between 100 and 1000. A share just below 100% must not become "100%". */
 static void add_rounded(double value, struct text *out) {
-    double size = fabs(value), unit = size == 0 || (size >= 100 && size < 1000) ? 1 : pow(10, floor(log10(size)) - 1);
-    label_add_number(size >= 99.5 && size < 100 ? trunc(value * 10) / 10 : round(value / unit) * unit, out);
+    double size = fabs(value);
+    if (size >= 99.5 && size < 100) {
+        label_add_number(trunc(value * 10) / 10, out);
+        return;
+    }
+
+    bool has_three_digits = size >= 100 && size < 1000;
+    double unit = 1;
+    if (size != 0 && !has_three_digits) {
+        unit = pow(10, floor(log10(size)) - 1);
+    }
+    label_add_number(round(value / unit) * unit, out);
 }
 
+/* Reads `{if CONDITION}` or `{FORMULA}`. */
 static void read_braces(struct finding_reader *finding, struct text *out) {
-    const char *start = finding->at++;
-    bool is_condition = take(finding, "if ");
-    double value = is_condition ? read_condition(finding) : read_sum(finding);
+    const char *start = finding->at;
+    finding->at++;
+
+    const char *problem = NULL;
+    if (take(finding, "if ")) {
+        if (!read_condition(finding)) {
+            problem = finding->is_noise ? "the difference is within the noise in" : "the results do not meet";
+        }
+    } else {
+        double value = read_sum(finding);
+        if (isfinite(value)) {
+            add_rounded(value, out);
+        } else {
+            problem = "the results have no value for";
+        }
+    }
+
     if (!take(finding, "}")) {
         fail_here(finding, "expected } at");
-    } else if (finding->summary != NULL && (is_condition ? value == 0 : !isfinite(value))) {
-        fail(finding,
-             finding->is_noise ? "the difference is within the noise in"
-             : is_condition    ? "the results do not meet"
-                               : "the results have no value for",
-             start, (size_t)(finding->at - start));
-    } else if (!is_condition && isfinite(value)) {
-        add_rounded(value, out);
+    } else if (problem != NULL && finding->summary != NULL) {
+        fail(finding, problem, start, (size_t)(finding->at - start));
     }
 }
 
@@ -178,8 +263,14 @@ static char *read_sentence(struct finding_reader *finding) {
             finding->at++;
         }
     }
-    char *sentence = finding->failed ? NULL : mem_string(out.length > 0 ? text_trim(out.bytes) : "");
-    return sentence;
+
+    if (finding->failed) {
+        return NULL;
+    }
+    if (out.length == 0) {
+        return mem_string("");
+    }
+    return mem_string(text_trim(out.bytes));
 }
 
 bool finding_check(const char *pattern, bool is_claim, struct text *error) {

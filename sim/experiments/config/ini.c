@@ -42,14 +42,17 @@ static bool read_raw_line(FILE *stream, struct text *line) {
     enum { LINE_ROOM = INI_LINE_BYTES + 8 }; /* the extra bytes leave room for a byte order mark */
     text_clear(line);
     text_add_bytes(line, "", 0);
+
     int byte = getc(stream);
     for (; byte != EOF && byte != '\n' && byte != '\r'; byte = getc(stream)) {
         if (line->length < LINE_ROOM) {
-            text_add_bytes(line, &(char){(char)byte}, 1);
+            char kept = (char)byte;
+            text_add_bytes(line, &kept, 1);
         } else if (byte == 0) {
             break; /* binary data may have no line end */
         }
     }
+
     if (byte == '\r') {
         int next = getc(stream);
         if (next != '\n' && next != EOF) {
@@ -59,15 +62,28 @@ static bool read_raw_line(FILE *stream, struct text *line) {
     return byte != EOF || line->length > 0;
 }
 
-static bool is_text_byte(unsigned char byte) { return byte == '\t' || byte == '\r' || (byte >= 0x20 && byte != 0x7f); }
+static bool is_text_byte(unsigned char byte) {
+    bool is_control = byte < 0x20 || byte == 0x7f;
+    return !is_control || byte == '\t' || byte == '\r';
+}
+
+static bool is_utf8_continuation(char byte) { return ((unsigned char)byte & 0xc0) == 0x80; }
 
 /* Returns the length of the UTF-8 sequence that starts with `lead`, or 0 if `lead` is invalid. */
 static size_t utf8_length(unsigned char lead) {
-    return lead < 0x80                   ? 1
-           : lead >= 0xc2 && lead < 0xe0 ? 2
-           : (lead & 0xf0) == 0xe0       ? 3
-           : lead >= 0xf0 && lead < 0xf5 ? 4
-                                         : 0;
+    if (lead < 0x80) {
+        return 1;
+    }
+    if (lead >= 0xc2 && lead < 0xe0) {
+        return 2;
+    }
+    if (lead >= 0xe0 && lead < 0xf0) {
+        return 3;
+    }
+    if (lead >= 0xf0 && lead < 0xf5) {
+        return 4;
+    }
+    return 0;
 }
 
 /* Returns the first control byte or invalid UTF-8 byte, or -1. If the line was `cut`, its last character may be
@@ -79,11 +95,12 @@ static int binary_byte(const char *line, size_t length, bool cut) {
         if (!is_text_byte(lead) || bytes == 0) {
             return lead;
         }
+
         for (size_t k = 1; k < bytes; k++) {
             if (i + k == length && cut) {
                 return -1;
             }
-            if (i + k >= length || ((unsigned char)line[i + k] & 0xc0) != 0x80) {
+            if (i + k >= length || !is_utf8_continuation(line[i + k])) {
                 return lead;
             }
         }
@@ -97,19 +114,29 @@ static bool is_blank(char c) { return isspace((unsigned char)c) != 0; }
 /* Returns the column (from 1) at which the value starts. libinih accepts `:` as well as `=`. */
 static size_t column_of_value(const char *line) {
     size_t at = strcspn(line, "=:");
-    at += line[at] != '\0';
+    if (line[at] != '\0') {
+        at++;
+    }
     return at + strspn(line + at, " \t") + 1;
 }
 
 /* Ends the line where its comment starts. A `;` inside a value that is quoted as a whole starts no comment. */
 static void cut_comment(char *line) {
-    char *first = line + strspn(line, " \t"), *value = line + column_of_value(line) - 1;
-    const char *closed = value + spelling_quoted_length(value);
-    const char *behind = closed + strspn(closed, " \t");
+    char *first = line + strspn(line, " \t");
+    if (*first == ';' || *first == '#') {
+        *first = '\0';
+        return;
+    }
+
+    const char *value = line + column_of_value(line) - 1;
+    const char *quotes_end = value + spelling_quoted_length(value);
+    const char *behind = quotes_end + strspn(quotes_end, " \t");
     bool is_quoted = *behind == '\0' || *behind == ';';
-    for (char *at = first; *at != '\0'; at++) {
-        bool is_mark = *at == ';' || (*at == '#' && (at == first || *first == '['));
-        if (is_mark && (at == first || is_blank(at[-1])) && !(is_quoted && at >= value && at < closed)) {
+
+    const char *marks = *first == '[' ? ";#" : ";";
+    for (char *at = strpbrk(first, marks); at != NULL; at = strpbrk(at + 1, marks)) {
+        bool is_in_quotes = is_quoted && at >= value && at < quotes_end;
+        if (is_blank(at[-1]) && !is_in_quotes) {
             *at = '\0';
             return;
         }
@@ -126,39 +153,47 @@ static bool looks_like_key(const char *text) {
     return length > 0 && *behind == '=';
 }
 
-/* Starts a section and reports `mistake` unless it is NULL. An invalid header starts a section with an empty name. */
-static bool open_section(struct ini_input *reader, const char *name, const char *mistake) {
-    if (mistake != NULL) {
-        mistakes_add(reader->mistakes, here(reader), "%s", mistake);
-    }
+static void open_section(struct ini_input *reader, const char *name) {
     vector_push(&reader->ini->sections, ((struct ini_section){.name = mem_string(name), .line = reader->line}));
-    reader->has_key = reader->drops = false;
-    return mistake == NULL;
+    reader->has_key = false;
+    reader->drops = false;
+}
+
+/* Reports an invalid header, and starts a section with an empty name for its keys. Returns false. */
+static bool reject_section(struct ini_input *reader, const char *mistake) {
+    mistakes_add(reader->mistakes, here(reader), "%s", mistake);
+    open_section(reader, "");
+    return false;
 }
 
 /* Parses a section header and starts the section. Modifies `header`. */
 static bool take_section(struct ini_input *reader, char *header) {
     char *end = strchr(header, ']');
     if (end == NULL) {
-        return open_section(reader, "", "the section header has no `]`");
+        return reject_section(reader, "the section header has no `]`");
     }
+
     *end = '\0';
     char *name = text_trim(header + 1);
     if (text_trim(end + 1)[0] != '\0') {
-        return open_section(reader, "", "unexpected text after the `]` of the section header");
+        return reject_section(reader, "unexpected text after the `]` of the section header");
     }
     if (name[0] == '\0' || strlen(name) > INI_NAME_BYTES) {
-        return open_section(reader, "", "the name of a section has 1 to 49 bytes");
+        return reject_section(reader, "the name of a section has 1 to 49 bytes");
     }
+
     if (strcasecmp(name, "sql") != 0) {
-        return open_section(reader, name, NULL);
+        open_section(reader, name);
+        return true;
     }
+
     if (reader->ini->sql_line > 0) {
-        return open_section(reader, "", "a config has at most one section [sql]");
+        return reject_section(reader, "a config has at most one section [sql]");
     }
     reader->in_sql = true;
     reader->ini->sql_line = reader->line;
-    return open_section(reader, "", NULL);
+    open_section(reader, "");
+    return true;
 }
 
 /* Accepts a continuation line, unless it looks like an indented header or key. */
@@ -182,11 +217,15 @@ static bool take_line(struct ini_input *reader, const char *line) {
     while (is_blank(*text)) {
         text++;
     }
-    reader->continues = reader->expects_call = false;
+
+    reader->continues = false;
+    reader->expects_call = false;
     if (*text == '\0') {
         return true;
     }
-    if (text > line && reader->has_key) {
+
+    bool is_indented = text > line;
+    if (is_indented && reader->has_key) {
         reader->expects_call = true;
         reader->column = (size_t)(text - line) + 1;
         return take_continuation(reader, text);
@@ -197,6 +236,7 @@ static bool take_line(struct ini_input *reader, const char *line) {
         mem_free(header);
         return good;
     }
+
     reader->expects_call = true;
     reader->column = column_of_value(line);
     return true;
@@ -213,13 +253,20 @@ static void settle(struct ini_input *reader) {
 /* Removes byte order marks. Before the value, it also removes the other invisible characters of web pages, and turns
  * their no-break spaces into blanks. */
 static void clean_line(char *line) {
-    const char *end = line + strlen(line), *value = line + column_of_value(line) - 1;
+    const char *end = line + strlen(line);
+    const char *value = line + column_of_value(line) - 1;
     char *to = line;
     for (const char *from = line; from < end;) {
-        size_t rest = (size_t)(end - from), blank = from <= value ? encoding_blank_length(from, rest) : 0;
-        size_t mark = from <= value ? encoding_invisible_length(from, rest) : encoding_mark_length(from, rest);
-        if (mark > 0) {
-            from += mark;
+        size_t rest = (size_t)(end - from);
+        size_t invisible = encoding_mark_length(from, rest);
+        size_t blank = 0;
+        if (from <= value) {
+            invisible = encoding_invisible_length(from, rest);
+            blank = encoding_blank_length(from, rest);
+        }
+
+        if (invisible > 0) {
+            from += invisible;
         } else if (blank > 0) {
             *to++ = ' ';
             from += blank;
@@ -234,14 +281,47 @@ static void clean_line(char *line) {
 static void describe(struct text *description, const char *line) {
     line += strspn(line, " \t");
     line += strspn(line, ";#");
-    line += *line == ' ' || *line == '\t';
-    size_t length = line[strspn(line, "-=#; \t")] != '\0' ? strlen(line) : 0;
+    if (*line == ' ' || *line == '\t') {
+        line++;
+    }
+
+    bool is_rule = line[strspn(line, "-=#; \t")] == '\0';
+    size_t length = is_rule ? 0 : strlen(line);
     while (length > 0 && is_blank(line[length - 1])) {
         length--;
     }
     if (length > 0 || description->length > 0) {
         text_add(description, "%.*s\n", (int)length, line);
     }
+}
+
+/* If the line belongs to the section [sql], moves it to the SQL and leaves an empty line. */
+static void take_sql_line(struct ini_input *reader) {
+    struct text *line = &reader->text;
+    if (line->bytes[0] == '[') {
+        reader->in_sql = false;
+    }
+    if (reader->in_sql && line->length <= INI_LINE_BYTES && reader->line <= INI_LINES_MAX) {
+        text_add_bytes(&reader->ini->sql, line->bytes, line->length);
+        text_add(&reader->ini->sql, "\n");
+        text_clear(line);
+    }
+}
+
+/* Removes the line's comment and invisible characters. A comment before the first section joins the description. */
+static void strip_line(struct ini_input *reader) {
+    struct text *line = &reader->text;
+    if (line->length <= INI_LINE_BYTES) {
+        clean_line(line->bytes);
+        char first = line->bytes[strspn(line->bytes, " \t")];
+        bool is_comment_or_empty = first == ';' || first == '#' || first == '\0';
+        if (reader->ini->sections.count == 0 && is_comment_or_empty) {
+            describe(&reader->ini->description, line->bytes);
+        }
+    }
+
+    cut_comment(line->bytes);
+    line->length = strlen(line->bytes);
 }
 
 /* Reads the next line into reader->text. Returns false at the end of the file, or if the rest cannot be read. */
@@ -251,23 +331,21 @@ static bool next_line(struct ini_input *reader) {
         return false;
     }
     reader->line++;
-    reader->in_sql = reader->in_sql && line->bytes[0] != '[';
-    if (reader->in_sql && line->length <= INI_LINE_BYTES && reader->line <= INI_LINES_MAX) {
-        text_add_bytes(&reader->ini->sql, line->bytes, line->length);
-        text_add(&reader->ini->sql, "\n");
-        text_clear(line);
-    }
+    take_sql_line(reader);
+
+    /* A comment may have any bytes but zero. A line with a zero byte is therefore checked with its comment. */
     const char *problem = encoding_problem(line->bytes, line->length);
-    int binary = strlen(line->bytes) < line->length ? binary_byte(line->bytes, line->length, false) : -1;
-    if (line->length <= INI_LINE_BYTES) {
-        clean_line(line->bytes);
-        if (reader->ini->sections.count == 0 && strchr(";#", line->bytes[strspn(line->bytes, " \t")]) != NULL) {
-            describe(&reader->ini->description, line->bytes);
-        }
+    bool has_zero_byte = strlen(line->bytes) < line->length;
+    int binary = -1;
+    if (has_zero_byte) {
+        binary = binary_byte(line->bytes, line->length, /* cut */ false);
     }
-    cut_comment(line->bytes);
-    line->length = strlen(line->bytes);
-    binary = binary >= 0 ? binary : binary_byte(line->bytes, line->length, line->length > INI_LINE_BYTES);
+    strip_line(reader);
+    if (!has_zero_byte) {
+        bool is_cut = line->length > INI_LINE_BYTES;
+        binary = binary_byte(line->bytes, line->length, is_cut);
+    }
+
     if (problem != NULL) {
         mistakes_add(reader->mistakes, here(reader), "%s", problem);
     } else if (reader->line > INI_LINES_MAX) {
@@ -289,20 +367,25 @@ static bool next_line(struct ini_input *reader) {
 static char *read_line(char *buffer, int size, void *user) {
     struct ini_input *reader = user;
     settle(reader);
-    reader->ended = reader->ended || !next_line(reader);
-    if (reader->ended) {
+    if (reader->ended || !next_line(reader)) {
+        reader->ended = true;
         return NULL;
     }
-    bool is_long = reader->text.length > INI_LINE_BYTES;
-    bool usable = !is_long && take_line(reader, reader->text.bytes);
-    if (is_long) {
+
+    bool usable = false;
+    if (reader->text.length > INI_LINE_BYTES) {
         mistakes_add(reader->mistakes, here(reader),
                      "the line is longer than %d bytes. Continue the value on indented lines", INI_LINE_BYTES);
+    } else {
+        usable = take_line(reader, reader->text.bytes);
     }
     if (!usable) {
-        reader->expects_call = reader->continues = false;
+        reader->expects_call = false;
+        reader->continues = false;
     }
-    snprintf(buffer, (size_t)size, "%.*s\n", size - 2, usable ? reader->text.bytes : "");
+
+    int room = size - 2; /* the line end and the terminator must fit too */
+    snprintf(buffer, (size_t)size, "%.*s\n", room, usable ? reader->text.bytes : "");
     return buffer;
 }
 
@@ -331,6 +414,7 @@ static bool admit_key(struct ini_input *reader, const char *key) {
         mistakes_add(reader->mistakes, here(reader), "`%s` stands before any [section]", key);
         return false;
     }
+
     const char *section = ini->sections.items[ini->sections.count - 1].name;
     const struct ini_entry *first = find_entry(ini, section, key);
     if (first != NULL) {
@@ -344,16 +428,25 @@ static bool admit_key(struct ini_input *reader, const char *key) {
 /* Appends one line's part to the value of the last entry. */
 static void extend(struct ini_input *reader, const char *more) {
     struct ini_entry *entry = &reader->ini->entries.items[reader->ini->entries.count - 1];
-    text_add_bytes(&reader->value, " ", reader->value.length > 0);
-    vector_push(&entry->pieces, ((struct ini_piece){reader->value.length, reader->line, reader->column}));
+    if (reader->value.length > 0) {
+        text_add(&reader->value, " ");
+    }
+    struct ini_piece piece = {.offset = reader->value.length, .line = reader->line, .column = reader->column};
+    vector_push(&entry->pieces, piece);
     text_add_bytes(&reader->value, more, strlen(more));
     entry->value = reader->value.bytes;
+
     for (; *more != '\0'; more++) {
-        reader->open_brackets += (*more == '(') - (*more == ')');
+        if (*more == '(') {
+            reader->open_brackets++;
+        } else if (*more == ')') {
+            reader->open_brackets--;
+        }
     }
 }
 
-/* libinih's handler; the reader supplies the section and the value, because the library truncates them. */
+/* libinih's handler, which returns 1 for success. The reader supplies the section and the value, because the library
+ * truncates them. */
 static int take_entry(void *user, const char *section, const char *key, const char *truncated) {
     (void)section;
     (void)truncated;
@@ -361,21 +454,20 @@ static int take_entry(void *user, const char *section, const char *key, const ch
     const char *value = text_trim(reader->text.bytes + reader->column - 1);
     struct ini *ini = reader->ini;
     reader->expects_call = false;
+
     if (reader->continues) {
         if (!reader->drops) {
             extend(reader, value);
         }
         return 1;
     }
+
     reader->has_key = true;
     reader->value = (struct text){0};
     reader->open_brackets = 0;
     reader->drops = !admit_key(reader, key);
     if (!reader->drops) {
-        struct ini_entry entry = {.section = ini->sections.count - 1,
-                                  .key = mem_string(key),
-
-                                  .line = reader->line};
+        struct ini_entry entry = {.section = ini->sections.count - 1, .key = mem_string(key), .line = reader->line};
         vector_push(&ini->entries, entry);
         extend(reader, value);
     }

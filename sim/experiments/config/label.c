@@ -25,13 +25,14 @@ static const char *option_unit(const struct option *option) {
 }
 
 const char *label_heading(const char *column) {
-    static const char *const headings[][2] = {{"throughput_tps", "commits/s"}, {"throughput_tps_ci95", "+-"},
-                                              {"abort_rate", "aborted"},       {METRIC_WAIT_PER_COMMIT, "wait ms"},
-                                              {"response_p50_ms", "p50 ms"},   {"response_p99_ms", "p99 ms"},
-                                              {"fairness_jain", "fairness"}};
+    static const struct {
+        const char *column, *heading;
+    } headings[] = {{"throughput_tps", "commits/s"},     {"throughput_tps_ci95", "+-"}, {"abort_rate", "aborted"},
+                    {METRIC_WAIT_PER_COMMIT, "wait ms"}, {"response_p50_ms", "p50 ms"}, {"response_p99_ms", "p99 ms"},
+                    {"fairness_jain", "fairness"}};
     for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
-        if (strcmp(column, headings[i][0]) == 0) {
-            return headings[i][1];
+        if (strcmp(column, headings[i].column) == 0) {
+            return headings[i].heading;
         }
     }
     return column;
@@ -44,17 +45,26 @@ const char *label_short(const char *column) {
 
 const char *label_after_axis(const char *column, const char *words) {
     size_t length = strcspn(words, " =");
-    const char *name = memchr(words, '.', length) != NULL ? column : label_short(column);
     const char *equals = words + length + strspn(words + length, " ");
+    if (*equals != '=') {
+        return words;
+    }
+
+    bool has_section = memchr(words, '.', length) != NULL;
+    const char *name = has_section ? column : label_short(column);
     bool is_named = strlen(name) == length && strncmp(name, words, length) == 0;
-    bool is_meant = *equals == '=' && (is_named || short_key_names(words, column));
-    return is_meant ? equals + 1 + strspn(equals + 1, " ") : words;
+    if (!is_named && !short_key_names(words, column)) {
+        return words;
+    }
+
+    const char *value = equals + 1;
+    return value + strspn(value, " ");
 }
 
+static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
+
 /* Whether the column is clients.TYPE or rates.TYPE, which give one transaction type its own load. */
-static bool is_own_load(const char *column) {
-    return strncmp(column, "clients.", strlen("clients.")) == 0 || strncmp(column, "rates.", strlen("rates.")) == 0;
-}
+static bool is_own_load(const char *column) { return starts_with(column, "clients.") || starts_with(column, "rates."); }
 
 const char *label_distinct(const char *column, char *const *header, size_t count) {
     if (short_key_shown(column) != column) {
@@ -80,13 +90,15 @@ struct label_meaning {
 
 static struct label_meaning option_meaning(const char *owner, const struct option_table *table, const char *key) {
     const struct option *option = table != NULL ? option_find(table, key) : NULL;
-    return (struct label_meaning){label_words(owner, key), option != NULL ? option_unit(option) : "", NULL};
+    return (struct label_meaning){.words = label_words(owner, key), .unit = option != NULL ? option_unit(option) : ""};
 }
 
 static struct label_meaning workload_meaning(const char *name, const char *key) {
     const struct workload_ops *workload = workload_find(name);
     struct label_meaning meaning = option_meaning(name, workload != NULL ? workload->options : NULL, key);
-    meaning.words = meaning.words != NULL ? meaning.words : label_words("workload", key);
+    if (meaning.words == NULL) {
+        meaning.words = label_words("workload", key);
+    }
     return meaning;
 }
 
@@ -101,44 +113,72 @@ static struct label_meaning algorithm_meaning(const char *name, const char *key)
     return option_meaning("algorithm", algorithm != NULL ? algorithm->options : NULL, key);
 }
 
-/* The meaning of a column that begins with `section` and a dot. `rest` follows the dot. */
-static struct label_meaning section_meaning(const char *section, const char *rest, const char *workload_name) {
+/* Returns the workload's own kind of section with this name, such as `table`, or NULL. */
+static const struct workload_section *find_workload_section(const char *workload_name, const char *name) {
     const struct workload_ops *workload = workload_find(workload_name);
-    const char *key = label_short(rest), *name;
-    for (size_t i = 0;
-         workload != NULL && workload->config.sections != NULL && workload->config.sections[i].name != NULL; i++) {
-        if (strcmp(workload->config.sections[i].name, section) == 0) {
-            struct label_meaning meaning = option_meaning(section, workload->config.sections[i].options, key);
-            meaning.subject = key != rest ? rest : NULL;
-            return meaning;
+    if (workload == NULL || workload->config.sections == NULL) {
+        return NULL;
+    }
+    for (const struct workload_section *section = workload->config.sections; section->name != NULL; section++) {
+        if (strcmp(section->name, name) == 0) {
+            return section;
         }
     }
+    return NULL;
+}
+
+/* The meaning of a column that begins with `section` and a dot. `rest` follows the dot. */
+static struct label_meaning section_meaning(const char *section, const char *rest, const char *workload_name) {
+    const char *key = label_short(rest);
+    const struct workload_section *own_section = find_workload_section(workload_name, section);
+    if (own_section != NULL) {
+        struct label_meaning meaning = option_meaning(section, own_section->options, key);
+        if (key != rest) { /* SECTION.SUBJECT.KEY */
+            meaning.subject = rest;
+        }
+        return meaning;
+    }
+
+    const char *name;
     enum area area = catalog_area(section, &name);
     if (area == AREA_WORKLOAD) {
         return workload_meaning(workload_name, key);
     }
     const struct option_table *table = catalog_options(area, NULL, NULL);
-    return table != NULL ? option_meaning(section, table, key) : algorithm_meaning(section, key);
+    if (table != NULL) {
+        return option_meaning(section, table, key);
+    }
+    return algorithm_meaning(section, key);
+}
+
+static struct label_meaning metric_meaning(const char *name) {
+    const struct metric *metric = metric_find(name);
+    return (struct label_meaning){.words = label_words("metric", name), .unit = metric != NULL ? metric->unit : ""};
 }
 
 static struct label_meaning meaning_of(const char *column, const char *workload) {
     if (is_own_load(column)) {
-        return (struct label_meaning){column[0] == 'c' ? "clients" : "arrivals per second", "", label_short(column)};
+        const char *words = starts_with(column, "clients.") ? "clients" : "arrivals per second";
+        return (struct label_meaning){.words = words, .unit = "", .subject = label_short(column)};
     }
-    const char *whole = column;
-    const struct metric *metric = metric_find(column);
-    struct label_meaning meaning = {label_words("metric", column), metric != NULL ? metric->unit : "", NULL};
-    /* An algorithm's name may precede a full key: `2pl.restart.delay`. */
-    for (const char *dot; meaning.subject == NULL && (dot = strchr(column, '.')) != NULL; column = dot + 1) {
-        char *section = mem_string(column);
-        section[dot - column] = '\0';
-        meaning = section_meaning(section, dot + 1, workload != NULL ? workload : "");
-        mem_free(section);
+    if (strchr(column, '.') == NULL) {
+        return metric_meaning(column);
     }
-    metric =
-        meaning.words == NULL && strncmp(whole, "variables.", strlen("variables.")) != 0 ? metric_find(column) : NULL;
-    if (metric != NULL && column != whole) { /* TYPE.METRIC */
-        return (struct label_meaning){label_words("metric", column), metric->unit, whole};
+
+    /* Each part is tried as the section, because an algorithm's name may precede a full key: `2pl.restart.delay`. */
+    struct label_meaning meaning = {.unit = ""};
+    const char *rest = column;
+    while (meaning.subject == NULL && strchr(rest, '.') != NULL) {
+        SCOPED_TEXT(section);
+        text_add_bytes(&section, rest, strcspn(rest, "."));
+        rest += section.length + 1;
+        meaning = section_meaning(text_string(&section), rest, workload != NULL ? workload : "");
+    }
+
+    bool is_key = meaning.words != NULL || starts_with(column, "variables.");
+    if (!is_key && metric_find(rest) != NULL) { /* TYPE.METRIC */
+        meaning = metric_meaning(rest);
+        meaning.subject = column;
     }
     return meaning;
 }
@@ -157,7 +197,11 @@ static bool is_measure(const char *unit) {
 void label_add_words(const char *column, const char *workload, struct text *out) {
     struct label_meaning meaning = meaning_of(column, workload);
     const char *words = meaning.words != NULL ? meaning.words : label_short(column);
-    for (words += strncmp(words, "let ", 4) == 0 ? 4 : 0; *words != '\0'; words++) {
+    if (starts_with(words, "let ")) {
+        words += strlen("let ");
+    }
+
+    for (; *words != '\0'; words++) {
         text_add_bytes(out, *words == '_' ? " " : words, 1);
     }
     if (meaning.subject != NULL) {
@@ -185,21 +229,45 @@ void label_add_value(const char *column, const char *workload, const char *cell,
     }
 }
 
+/* Adds a number with commas between its thousands. */
+static void add_grouped(const char *number, struct text *out) {
+    if (*number == '-') {
+        text_add(out, "-");
+        number++;
+    }
+
+    size_t whole_digits = strcspn(number, ".");
+    for (size_t i = 0; i < whole_digits; i++) {
+        if (i > 0 && (whole_digits - i) % 3 == 0) {
+            text_add(out, ",");
+        }
+        text_add(out, "%c", number[i]);
+    }
+    text_add(out, "%s", number + whole_digits);
+}
+
 void label_add_number(double value, struct text *out) {
-    static const char *const words[] = {"million", "billion", "trillion"};
+    static const struct {
+        double size;
+        const char *word;
+    } units[] = {{1e6, "million"}, {1e9, "billion"}, {1e12, "trillion"}};
     char digits[32];
     double size = fabs(value);
-    for (int i = 0; i < 3; i++) {
-        double unit = pow(1000, i + 2), hundredths = size / unit * 100;
-        if (size >= unit && size < 1000 * unit && fabs(hundredths - round(hundredths)) < 1e-6) {
-            text_add(out, "%s %s", text_number(digits, value / unit), words[i]);
+
+    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
+        double unit = units[i].size;
+        double hundredths = size / unit * 100;
+        bool fits_two_decimals = fabs(hundredths - round(hundredths)) < 1e-6;
+        if (size >= unit && size < 1000 * unit && fits_two_decimals) {
+            text_add(out, "%s %s", text_number(digits, value / unit), units[i].word);
             return;
         }
     }
-    const char *at = text_number(digits, value);
-    bool is_grouped = size >= 10000 && strchr(at, 'e') == NULL;
-    for (size_t left = strcspn(at, "."); *at != '\0'; at++) {
-        left -= left > 0;
-        text_add(out, "%c%s", *at, is_grouped && *at != '-' && left > 0 && left % 3 == 0 ? "," : "");
+
+    text_number(digits, value);
+    if (size >= 10000 && strchr(digits, 'e') == NULL) {
+        add_grouped(digits, out);
+    } else {
+        text_add(out, "%s", digits);
     }
 }

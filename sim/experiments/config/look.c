@@ -92,7 +92,10 @@ static const struct {
 
 struct look look_of(const struct cc_ops *algorithm) {
     const char *family = algorithm->engine != NULL ? algorithm->engine->name : algorithm->family;
-    family = family != NULL ? family : algorithm->name;
+    if (family == NULL) {
+        family = algorithm->name;
+    }
+
     for (size_t i = 0; i < sizeof looks / sizeof looks[0]; i++) {
         if (strcmp(looks[i].name, algorithm->name) == 0 || strcmp(looks[i].name, family) == 0) {
             return looks[i].look;

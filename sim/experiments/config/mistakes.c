@@ -16,6 +16,7 @@ void mistakes_add(struct mistakes *mistakes, struct place place, const char *for
     if (mistakes->count == MISTAKES_MAX) {
         return;
     }
+
     va_list arguments, again;
     va_start(arguments, format);
     va_copy(again, arguments);
@@ -25,6 +26,7 @@ void mistakes_add(struct mistakes *mistakes, struct place place, const char *for
     vsnprintf(sentence, (size_t)length + 1, format, again);
     va_end(again);
     va_end(arguments);
+
     vector_push(mistakes, ((struct mistake){.place = place, .sentence = sentence}));
 }
 
@@ -32,10 +34,13 @@ static bool stands_before(struct place a, struct place b) {
     if (a.source != b.source) {
         return a.source < b.source;
     }
-    if (a.line != b.line) {
-        return a.line != 0 && (b.line == 0 || a.line < b.line);
+    if (a.line == b.line) {
+        return a.column < b.column;
     }
-    return a.column < b.column;
+    if (a.line == 0 || b.line == 0) {
+        return b.line == 0; /* a mistake about the whole source follows those of its lines */
+    }
+    return a.line < b.line;
 }
 
 static void sort(struct mistakes *mistakes) {
@@ -57,9 +62,11 @@ void mistakes_print(struct mistakes *mistakes, const char *const *names, struct 
         text_add(out, "%s", names[place->source]);
         if (place->line != 0) {
             text_add(out, ":%zu", place->line);
-        }
-        if (place->column > (place->line != 0 ? 0 : 1)) { /* the start of a flag's value needs no number */
-            text_add(out, place->line != 0 ? ":%zu" : ": byte %zu", place->column);
+            if (place->column > 0) {
+                text_add(out, ":%zu", place->column);
+            }
+        } else if (place->column > 1) { /* the start of a flag's value needs no number */
+            text_add(out, ": byte %zu", place->column);
         }
         text_add(out, ": %s\n", mistake->sentence);
     }

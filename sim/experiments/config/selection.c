@@ -8,16 +8,26 @@
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/csv/rows.h"
 
-/* Whether the cell holds the value as a config spells it. Cells have times in ms, and shares as fractions. */
-static bool is_value(const char *cell, const char *word) {
+/* Returns the word's number as a cell would have it, or NaN. Cells have times in ms, and shares as fractions. */
+static double number_of(const char *word) {
     double number = 0;
+    if (text_parse_number(word, &number) || text_parse_share(word, &number)) {
+        return number;
+    }
     int64_t ns = 0;
-    if (strcasecmp(cell, word) == 0 || (strcmp(cell, "inf") == 0 && strcasecmp(word, "unlimited") == 0)) {
+    if (text_parse_duration(word, &ns)) {
+        return (double)ns / 1e6;
+    }
+    return (double)NAN;
+}
+
+/* Whether the cell holds the value as a config spells it. */
+static bool is_value(const char *cell, const char *word) {
+    bool is_unlimited = strcmp(cell, "inf") == 0 && strcasecmp(word, "unlimited") == 0;
+    if (is_unlimited || strcasecmp(cell, word) == 0) {
         return true;
     }
-    if (!text_parse_number(word, &number) && !text_parse_share(word, &number)) {
-        number = text_parse_duration(word, &ns) ? (double)ns / 1e6 : (double)NAN;
-    }
+    double number = number_of(word);
     return fabs(rows_value(cell) - number) <= 1e-9 * fabs(number);
 }
 
@@ -33,14 +43,22 @@ static bool names_column(const struct cells *data, const char *key, const char *
 
 /* Returns the number of axes that have the value. `key` restricts the search unless it is NULL. */
 static size_t term_find(const struct cells *data, const char *key, const char *word, struct selection_term *term) {
+    if (data->rows == 0 || *word == '\0') {
+        return 0;
+    }
+
     size_t found = 0;
-    for (size_t column = 0; data->rows > 0 && column < data->width; column++) {
+    for (size_t column = 0; column < data->width; column++) {
         const char *name = cells_at(data, 0, column);
-        if (strcmp(name, "replications") == 0 || strcmp(name, "replication") == 0) {
+        bool is_after_axes = strcmp(name, "replications") == 0 || strcmp(name, "replication") == 0;
+        if (is_after_axes) {
             break;
         }
-        bool is_meant = key == NULL || names_column(data, key, name);
-        for (size_t row = 1; is_meant && row < data->rows; row++) {
+        if (key != NULL && !names_column(data, key, name)) {
+            continue;
+        }
+
+        for (size_t row = 1; row < data->rows; row++) {
             if (is_value(cells_at(data, row, column), word)) {
                 *term = (struct selection_term){column, cells_at(data, row, column)};
                 found++;
@@ -53,10 +71,19 @@ static size_t term_find(const struct cells *data, const char *key, const char *w
 
 /* Cuts off the next word, which may be empty. A blank or comma inside brackets belongs to the word. */
 static char *word_cut(char **rest) {
-    char *word = *rest, *at = word;
-    for (int depth = 0; *at != '\0' && (depth > 0 || strchr(", \t\n", *at) == NULL); at++) {
-        depth += (*at == '(') - (*at == ')');
+    char *word = *rest;
+    char *at = word;
+    for (int depth = 0; *at != '\0'; at++) {
+        if (depth <= 0 && strchr(", \t\n", *at) != NULL) {
+            break;
+        }
+        if (*at == '(') {
+            depth++;
+        } else if (*at == ')') {
+            depth--;
+        }
     }
+
     *rest = *at != '\0' ? at + 1 : NULL;
     *at = '\0';
     return word;
@@ -66,38 +93,64 @@ static char *word_cut(char **rest) {
 static void close_up_equals(char *words) {
     char *out = words;
     for (const char *at = words; *at != '\0'; at++) {
-        bool is_beside = at[strspn(at, " \t")] == '=' || (out > words && out[-1] == '=');
-        if (!is_beside || (*at != ' ' && *at != '\t')) {
-            *out++ = *at;
+        if (*at == ' ' || *at == '\t') {
+            bool precedes_equals = at[strspn(at, " \t")] == '=';
+            bool follows_equals = out > words && out[-1] == '=';
+            if (precedes_equals || follows_equals) {
+                continue;
+            }
         }
+        *out++ = *at;
     }
     *out = '\0';
+}
+
+/* Reports a value that no axis has, or that several have. `key` is NULL if the user wrote none before the value. */
+static void report_value(const char *key, const char *value, size_t axes, struct text *error) {
+    SCOPED_TEXT(typed);
+    if (key != NULL) {
+        text_add(&typed, "%s=", key);
+    }
+    text_add(&typed, "%s", value);
+
+    if (axes > 1) {
+        text_add(error, "several axes have the value `%s`: write section.key=VALUE", typed.bytes);
+    } else {
+        text_add(error, "no point has `%s`", typed.bytes);
+    }
 }
 
 bool selection_add(struct selection *selection, const struct cells *data, const char *words, struct text *error) {
     char *copy = mem_string(words);
     close_up_equals(copy);
+
     const char *key = NULL;
     bool good = true;
     for (char *rest = copy; rest != NULL;) {
         char *word = word_cut(&rest);
-        bool has_key = strchr(word, '=') != NULL;
-        key = has_key ? strsep(&word, "=") : key;
-        struct selection_term term = {0};
-        size_t found = *word != '\0' ? term_find(data, key, word, &term) : 0;
-        if (found == 0 && !has_key && *word != '\0') {
-            found = term_find(data, NULL, word, &term);
+        if (*word == '\0') {
+            continue;
         }
-        if (found == 1) {
+        bool has_key = strchr(word, '=') != NULL;
+        if (has_key) {
+            key = strsep(&word, "=");
+        }
+
+        /* A value without a key is sought under the previous key, as in `cpus=4,8`, and then on all axes. */
+        struct selection_term term = {0};
+        size_t axes = term_find(data, key, word, &term);
+        if (axes == 0 && !has_key) {
+            axes = term_find(data, NULL, word, &term);
+        }
+
+        if (axes == 1) {
             vector_push(&selection->terms, term);
-        } else if (good && (has_key || *word != '\0')) {
-            text_add(error,
-                     found > 1 ? "several axes have the value `%s%s%s`: write section.key=VALUE"
-                               : "no point has `%s%s%s`",
-                     has_key ? key : "", has_key ? "=" : "", word);
+        } else if (good) {
+            report_value(has_key ? key : NULL, word, axes, error);
             good = false;
         }
     }
+
     mem_free(copy);
     return good;
 }
@@ -111,15 +164,22 @@ bool selection_mentions(const struct selection *selection, size_t column) {
     return false;
 }
 
-bool selection_has(const struct selection *selection, const struct cells *data, size_t row) {
-    const struct selection_term *terms = selection->terms.items;
-    bool has = true;
-    for (size_t i = 0; has && i < selection->terms.count; i++) {
-        size_t column = terms[i].column;
-        has = false;
-        for (size_t k = 0; column < data->width && k < selection->terms.count; k++) {
-            has |= terms[k].column == column && strcmp(cells_at(data, row, column), terms[k].cell) == 0;
+static bool has_term(const struct selection *selection, size_t column, const char *cell) {
+    for (size_t i = 0; i < selection->terms.count; i++) {
+        const struct selection_term *term = &selection->terms.items[i];
+        if (term->column == column && strcmp(term->cell, cell) == 0) {
+            return true;
         }
     }
-    return has;
+    return false;
+}
+
+bool selection_has(const struct selection *selection, const struct cells *data, size_t row) {
+    for (size_t i = 0; i < selection->terms.count; i++) {
+        size_t column = selection->terms.items[i].column;
+        if (column >= data->width || !has_term(selection, column, cells_at(data, row, column))) {
+            return false;
+        }
+    }
+    return true;
 }

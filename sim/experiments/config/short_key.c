@@ -71,11 +71,18 @@ static bool is_same(const char *word, const char *name) {
     return *word == '\0' && *name == '\0';
 }
 
+static bool matches_entry(const char *word, const char *entry) {
+    bool is_short_flag = word[0] == '-' && strlen(word) == 2;
+    if (is_short_flag) {
+        return strcmp(word, entry) == 0;
+    }
+    return is_same(word, entry);
+}
+
 const char *short_key_look_up(const struct short_key_words *table, const char *word) {
-    bool is_letter = word[0] == '-' && strlen(word) == 2;
     for (const struct short_key_words *row = table; row->text != NULL; row++) {
         for (size_t i = 0; i < SHORT_KEY_WORDS_MAX && row->words[i] != NULL; i++) {
-            if (strcmp(word, row->words[i]) == 0 || (!is_letter && is_same(word, row->words[i]))) {
+            if (matches_entry(word, row->words[i])) {
                 return row->text;
             }
         }
@@ -146,8 +153,7 @@ void short_key_add_name(const char *key, struct text *out) {
 bool short_key_is_name(const char *word, const char *key) {
     SCOPED_TEXT(name);
     short_key_add_name(key, &name);
-    bool is_name = is_same(word, text_string(&name));
-    return is_name;
+    return is_same(word, text_string(&name));
 }
 
 bool short_key_names(const char *argument, const char *key) {
@@ -173,5 +179,9 @@ bool short_key_describes(const char *argument, const char *key) {
     word[strcspn(word, "=")] = '\0';
     const char *synonym = short_key_synonym(text_trim(word));
     mem_free(word);
-    return short_key_names(argument, key) || (synonym != NULL && short_key_names(synonym, key));
+
+    if (short_key_names(argument, key)) {
+        return true;
+    }
+    return synonym != NULL && short_key_names(synonym, key);
 }

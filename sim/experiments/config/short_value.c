@@ -12,17 +12,34 @@ enum { RANGE_PARTS = 3, SINGLE_STEPS_MAX = 10 };
 
 /* --- units --- */
 
+/* Parses a list or a range. Returns false unless all its values are numbers without a unit. */
+static bool parse_bare_numbers(const char *list, struct axis_values *values) {
+    SCOPED_TEXT(ignored);
+    if (spelling_has_digit_groups(list, &ignored) || !axis_parse(list, values, &ignored)) {
+        return false;
+    }
+
+    for (size_t i = 0; i < values->count; i++) {
+        double number;
+        if (!text_parse_number(values->items[i], &number)) {
+            return false;
+        }
+    }
+    return values->count == values->total;
+}
+
 /* Adds the values of a list or a range, each with the unit. Returns false unless all are bare numbers. */
 static bool add_with_unit(const char *list, const char *unit, struct text *out) {
     struct axis_values values = {0};
-    SCOPED_TEXT(ignored);
     char *standard = spelling_standard(list);
-    bool is_bare = !spelling_has_digit_groups(standard, &ignored) && axis_parse(standard, &values, &ignored) &&
-                   values.count == values.total;
-    for (size_t i = 0; is_bare && i < values.count; i++) {
-        double number;
-        is_bare = text_parse_number(values.items[i], &number);
-        text_add(out, "%s%s%s", i > 0 ? "," : "", values.items[i], unit);
+    bool is_bare = parse_bare_numbers(standard, &values);
+    if (is_bare) {
+        for (size_t i = 0; i < values.count; i++) {
+            if (i > 0) {
+                text_add(out, ",");
+            }
+            text_add(out, "%s%s", values.items[i], unit);
+        }
     }
 
     mem_free(standard);
@@ -35,7 +52,8 @@ char *short_value_with_unit(const char *key, const char *value) {
                    strcasecmp(key, "experiment.series") == 0;
     bool is_rate = strcasecmp(key, "system.arrival_rate") == 0 || strncasecmp(key, "rates.", strlen("rates.")) == 0;
     bool may_have_decimal_comma = is_time && strchr(value, ',') != NULL; /* these times take no list */
-    if ((!is_time && !is_rate) || may_have_decimal_comma || strcmp(value, "0") == 0) {
+    bool has_obvious_unit = is_time || is_rate;
+    if (!has_obvious_unit || may_have_decimal_comma || strcmp(value, "0") == 0) {
         return mem_string(value);
     }
 
@@ -53,14 +71,15 @@ char *short_value_with_unit(const char *key, const char *value) {
 static size_t read_range(const char *value, double numbers[RANGE_PARTS]) {
     char *copy = mem_string(value);
     char *dots = strstr(copy, "..");
-    if (dots != NULL && dots[2] != '.') {
+    if (dots != NULL && dots[2] != '.') { /* `1..8` becomes `1 :8`, so that each separator is one character */
         dots[0] = ' ';
         dots[1] = ':';
     }
 
     size_t count = 0;
     for (char *rest = copy; rest != NULL; count++) {
-        if (count == RANGE_PARTS || !text_parse_number(text_trim(strsep(&rest, ":-")), &numbers[count])) {
+        const char *part = text_trim(strsep(&rest, ":-"));
+        if (count == RANGE_PARTS || !text_parse_number(part, &numbers[count])) {
             count = 0;
             break;
         }
@@ -131,7 +150,9 @@ static void add_replaced(const struct short_key_words *table, const char *list, 
         const char *word = strsep(&rest, ",");
         const char *meant = short_key_look_up(table, word);
         text_add(out, "%s", meant != NULL ? meant : word);
-        text_add(out, "%s", rest != NULL ? "," : "");
+        if (rest != NULL) {
+            text_add(out, ",");
+        }
     }
     mem_free(copy);
 }
@@ -152,11 +173,12 @@ static bool add_delays(const char *list, struct text *out, struct text *message)
 
 static bool lacks_time_unit(const char *value, struct text *message) {
     SCOPED_TEXT(example);
-    bool lacks = strpbrk(value, "123456789") != NULL && add_with_unit(value, "ms", &example);
-    if (lacks) {
-        text_add(message, "`%s` has no unit (ns, us, ms, s, min, h). For milliseconds, write %s", value, example.bytes);
+    bool is_nonzero = strpbrk(value, "123456789") != NULL;
+    if (!is_nonzero || !add_with_unit(value, "ms", &example)) {
+        return false;
     }
-    return lacks;
+    text_add(message, "`%s` has no unit (ns, us, ms, s, min, h). For milliseconds, write %s", value, example.bytes);
+    return true;
 }
 
 static bool add_expanded(const char *key, const struct option *option, const char *value, struct text *out,
@@ -164,10 +186,12 @@ static bool add_expanded(const char *key, const struct option *option, const cha
     double numbers[RANGE_PARTS];
     size_t count = read_range(value, numbers);
     if (count > 1 && takes_bare_numbers(option)) {
-        bool is_clear = add_range(option, numbers, count, out);
-        text_add(message, "%s '%s'", is_clear ? "this is read as" : "the range needs a step. Write, for example,",
-                 out->bytes);
-        return is_clear;
+        if (!add_range(option, numbers, count, out)) {
+            text_add(message, "the range needs a step. Write, for example, '%s'", out->bytes);
+            return false;
+        }
+        text_add(message, "this is read as '%s'", out->bytes);
+        return true;
     }
 
     bool is_delay = strcmp(key, "restart.delay") == 0;
@@ -196,9 +220,8 @@ char *short_value_expand(const char *key, const struct option *option, const cha
     }
 
     SCOPED_TEXT(expanded);
-    char *result = NULL;
-    if (add_expanded(key, option, value, &expanded, message)) {
-        result = short_value_with_unit(key, text_string(&expanded));
+    if (!add_expanded(key, option, value, &expanded, message)) {
+        return NULL;
     }
-    return result;
+    return short_value_with_unit(key, text_string(&expanded));
 }
