@@ -25,7 +25,10 @@ double cells_number(const struct cells *data, size_t row, size_t column) {
 
 bool cells_are_empty(const struct cells *data, const char *name) {
     size_t column = cells_column(data, name);
-    for (size_t row = 1; row < data->rows && column < data->width; row++) {
+    if (column == data->width) {
+        return true;
+    }
+    for (size_t row = 1; row < data->rows; row++) {
         if (cells_at(data, row, column)[0] != '\0') {
             return false;
         }
@@ -39,11 +42,13 @@ double cells_read_value(const void *row, const char *name) {
 }
 
 int cells_compare_points(const struct cells *a, size_t a_row, const struct cells *b, size_t b_row, size_t keys) {
-    int order = 0;
-    for (size_t column = 0; column < keys && order == 0; column++) {
-        order = strcmp(cells_at(a, a_row, column), cells_at(b, b_row, column));
+    for (size_t column = 0; column < keys; column++) {
+        int order = strcmp(cells_at(a, a_row, column), cells_at(b, b_row, column));
+        if (order != 0) {
+            return order;
+        }
     }
-    return order;
+    return 0;
 }
 
 bool cells_same_point(const struct cells *a, size_t a_row, const struct cells *b, size_t b_row, size_t keys) {
@@ -51,7 +56,8 @@ bool cells_same_point(const struct cells *a, size_t a_row, const struct cells *b
 }
 
 size_t cells_find_point(const struct cells *file, const struct cells *summary, size_t row) {
-    size_t found = 0, keys = cells_keys(summary);
+    size_t keys = cells_keys(summary);
+    size_t found = 0;
     while (found < file->rows && !cells_same_point(file, found, summary, row, keys)) {
         found++;
     }
@@ -64,21 +70,33 @@ struct cells_value {
 };
 
 size_t *cells_number_values(const struct cells *data, const size_t *columns, size_t count) {
-    size_t *numbers = mem_new(data->rows + 1, sizeof *numbers), distinct = 0;
-    struct cells_value *values = mem_new(data->rows + 1, sizeof *values), *index = NULL;
-    for (size_t row = 1; row < data->rows && count > 0; row++) {
-        struct cells_value *value = &values[distinct], *found;
+    size_t *numbers = mem_new(data->rows + 1, sizeof *numbers);
+    if (count == 0) {
+        return numbers;
+    }
+
+    struct cells_value *values = mem_new(data->rows + 1, sizeof *values);
+    struct cells_value *index = NULL;
+    size_t distinct = 0;
+    for (size_t row = 1; row < data->rows; row++) {
+        /* The row's key is built in the first unused item, and stays there if it is new. */
+        struct cells_value *value = &values[distinct];
         text_clear(&value->key);
         for (size_t i = 0; i < count; i++) {
             const char *cell = cells_at(data, row, columns[i]);
             text_add_bytes(&value->key, cell, strlen(cell) + 1);
         }
+
+        struct cells_value *found;
         HASH_FIND(hh, index, value->key.bytes, (unsigned)value->key.length, found);
         if (found == NULL) {
             HASH_ADD_KEYPTR(hh, index, value->key.bytes, (unsigned)value->key.length, value);
+            found = value;
+            distinct++;
         }
-        numbers[row] = found != NULL ? (size_t)(found - values) : distinct++;
+        numbers[row] = (size_t)(found - values);
     }
+
     HASH_CLEAR(hh, index);
     for (size_t i = 0; i <= distinct; i++) {
         text_free(&values[i].key);

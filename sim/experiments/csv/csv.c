@@ -16,20 +16,26 @@ static bool split(struct csv *csv, const char *path) {
     VECTOR(char *) cells = {0};
     bool good = true;
     char *next = csv->content + encoding_mark_length(csv->content, strlen(csv->content));
-    for (; good && next != NULL; csv->cells.rows++) {
+    while (next != NULL) {
         char *record[CELLS_MAX];
         size_t count;
         next = rows_split(next, record, CELLS_MAX, &count);
-        csv->cells.width = csv->cells.rows == 0 ? count : csv->cells.width;
-        good = count == csv->cells.width && count <= CELLS_MAX;
-        for (size_t i = 0; good && i < count; i++) {
+        if (csv->cells.rows == 0) {
+            csv->cells.width = count;
+        }
+        csv->cells.rows++;
+
+        if (count != csv->cells.width || count > CELLS_MAX) {
+            fprintf(stderr, "ccsim: %s: record %zu has %zu cells, its header has %zu\n", path, csv->cells.rows, count,
+                    csv->cells.width);
+            good = false;
+            break;
+        }
+        for (size_t i = 0; i < count; i++) {
             vector_push(&cells, record[i]);
         }
-        if (!good) {
-            fprintf(stderr, "ccsim: %s: record %zu has %zu cells, its header has %zu\n", path, csv->cells.rows + 1,
-                    count, csv->cells.width);
-        }
     }
+
     csv->cells.cells = cells.items;
     return good;
 }
@@ -53,6 +59,7 @@ void csv_take(struct csv *csv, struct text *content, size_t rows) {
         vector_push(&cells, content->bytes + at);
     }
     CHECK(rows > 0 && cells.count % rows == 0);
+
     mem_free(csv->content);
     mem_free(csv->cells.cells);
     csv->content = content->bytes;
@@ -63,22 +70,32 @@ void csv_take(struct csv *csv, struct text *content, size_t rows) {
 void csv_add(const struct cells *cells, struct text *out) {
     for (size_t i = 0; i < cells->rows * cells->width; i++) {
         rows_quoted(out, cells->cells[i]);
-        text_add_bytes(out, (i + 1) % cells->width > 0 ? "," : "\n", 1);
+        bool ends_row = (i + 1) % cells->width == 0;
+        text_add_bytes(out, ends_row ? "\n" : ",", 1);
     }
+}
+
+static int compare_numbers(double a, double b) {
+    if (a < b) {
+        return -1;
+    }
+    return a > b ? 1 : 0;
 }
 
 static int by_rank(const void *left, const void *right) {
     const struct csv_rank *a = left, *b = right;
-    return a->first != b->first ? (a->first > b->first) - (a->first < b->first)
-                                : (a->second > b->second) - (a->second < b->second);
+    if (a->first != b->first) {
+        return compare_numbers(a->first, b->first);
+    }
+    return compare_numbers(a->second, b->second);
 }
 
 char **csv_sorted(const struct cells *cells, struct csv_rank *ranks) {
     sort_stable(ranks, cells->rows - 1, sizeof *ranks, by_rank);
     char **sorted = mem_new(cells->rows * cells->width, sizeof *sorted);
     for (size_t row = 0; row < cells->rows; row++) {
-        memcpy(sorted + row * cells->width, cells->cells + (row > 0 ? ranks[row - 1].row : 0) * cells->width,
-               cells->width * sizeof *sorted);
+        size_t source = row > 0 ? ranks[row - 1].row : 0; /* the header stays first */
+        memcpy(&sorted[row * cells->width], &cells->cells[source * cells->width], cells->width * sizeof *sorted);
     }
     return sorted;
 }

@@ -1,9 +1,11 @@
 /* csv_read.c - finds the separator and the header of a CSV file, picks its columns by name, and cleans its numbers. */
 #include <ctype.h>
 #include <errno.h>
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "sim/core/base/memory.h"
@@ -11,7 +13,6 @@
 #include "sim/core/base/text/text.h"
 #include "sim/experiments/csv/csv.h"
 #include "sim/system/outfile.h"
-#include <math.h>
 
 /* ---- Numbers as spreadsheets write them: 0,5  1,234.5  1.234,5  1 234  12.5%  1,00E-05 ---- */
 
@@ -24,12 +25,16 @@ enum { NUMERAL_GROUPS = 4 };
 enum numeral_result { NUMERAL_GOOD, NUMERAL_NO_NUMBER, NUMERAL_AMBIGUOUS };
 
 enum { NUMERAL_BYTES = 400, GROUP = 3 };
-static const char digits[] = "0123456789", minus_sign[] = "\u2212";
+static const char digits[] = "0123456789";
+static const char minus_sign[] = "\u2212";
 
 /* Returns the length of the sign that may separate thousands here, or 0. */
 static size_t gap_length(const char *at, char decimal) {
     static const char *const gaps[] = {",", ".", " ", "'", "\u00a0", "\u202f", "\u2019"};
-    for (size_t i = 0; *at != decimal && i < sizeof gaps / sizeof gaps[0]; i++) {
+    if (*at == decimal) {
+        return 0;
+    }
+    for (size_t i = 0; i < sizeof gaps / sizeof gaps[0]; i++) {
         if (strncmp(at, gaps[i], strlen(gaps[i])) == 0) {
             return strlen(gaps[i]);
         }
@@ -37,54 +42,93 @@ static size_t gap_length(const char *at, char decimal) {
     return 0;
 }
 
+/* Adds the digits before the decimal mark, without thousands separators. Returns the rest of the cell. */
+static const char *take_whole_part(const char *at, char decimal, struct text *plain) {
+    size_t count = strspn(at, digits);
+    bool may_group = count >= 1 && count <= GROUP && *at != '0';
+    text_add_bytes(plain, at, count);
+    at += count;
+    if (!may_group) {
+        return at;
+    }
+
+    size_t gap = gap_length(at, decimal);
+    while (gap > 0 && strspn(at + gap, digits) == GROUP) {
+        text_add_bytes(plain, at + gap, GROUP);
+        at += gap + GROUP;
+        gap = gap_length(at, decimal);
+    }
+    return at;
+}
+
+/* Whether the rest of a cell is a percent sign. A space may precede the sign. */
+static bool is_percent_sign(const char *rest, char decimal) {
+    if (strpbrk(rest, ".,") != NULL) {
+        return false;
+    }
+    return strcmp(rest + gap_length(rest, decimal), "%") == 0;
+}
+
 /* Returns the cell's value with this decimal mark, or NaN. */
 static double value_with(const char *cell, char decimal) {
-    char plain[NUMERAL_BYTES], *to = plain;
-    if (strlen(cell) >= sizeof plain) {
+    if (strlen(cell) >= NUMERAL_BYTES) {
         return (double)NAN;
     }
-    if (*cell == '-' || strncmp(cell, minus_sign, strlen(minus_sign)) == 0) {
-        cell += *cell == '-' ? 1 : strlen(minus_sign);
-        *to++ = '-';
+
+    SCOPED_TEXT(plain); /* the number as C writes it */
+    const char *at = cell;
+    if (*at == '-' || strncmp(at, minus_sign, strlen(minus_sign)) == 0) {
+        at += *at == '-' ? 1 : strlen(minus_sign);
+        text_add_bytes(&plain, "-", 1);
     }
-    size_t count = strspn(cell, digits);
-    bool may_group = count >= 1 && count <= GROUP && *cell != '0';
-    to = mempcpy(to, cell, count);
-    cell += count;
-    for (size_t gap = gap_length(cell, decimal); may_group && gap > 0 && strspn(cell + gap, digits) == GROUP;
-         gap = gap_length(cell, decimal)) {
-        to = mempcpy(to, cell + gap, GROUP);
-        cell += gap + GROUP;
+    at = take_whole_part(at, decimal, &plain);
+    if (*at == decimal) {
+        text_add_bytes(&plain, ".", 1);
+        at++;
     }
-    if (*cell == decimal) {
-        *to++ = '.';
-        cell++;
-    }
-    count = strspn(cell, "0123456789eE+-");
-    *(char *)mempcpy(to, cell, count) = '\0';
-    cell += count;
-    bool is_percent =
-        *cell != '\0' && strcmp(cell + (strpbrk(cell, ".,") == NULL ? gap_length(cell, decimal) : 0), "%") == 0;
+    size_t fraction_length = strspn(at, "0123456789eE+-");
+    text_add_bytes(&plain, at, fraction_length);
+    at += fraction_length;
+
     double value;
-    if ((*cell != '\0' && !is_percent) || !text_parse_number(plain, &value)) {
+    if (!text_parse_number(text_string(&plain), &value)) {
         return (double)NAN;
     }
-    return is_percent ? value / 100 : value;
+    if (*at == '\0') {
+        return value;
+    }
+    return is_percent_sign(at, decimal) ? value / 100 : (double)NAN;
 }
 
 static unsigned numeral_marks(const char *cell) {
-    return (isnan(value_with(cell, '.')) ? 0U : NUMERAL_POINT) | (isnan(value_with(cell, ',')) ? 0U : NUMERAL_COMMA);
+    unsigned marks = 0;
+    if (!isnan(value_with(cell, '.'))) {
+        marks |= NUMERAL_POINT;
+    }
+    if (!isnan(value_with(cell, ','))) {
+        marks |= NUMERAL_COMMA;
+    }
+    return marks;
+}
+
+static bool is_one_mark(unsigned marks) { return marks == NUMERAL_POINT || marks == NUMERAL_COMMA; }
+
+/* Whether the cell has the sign that separates thousands under this decimal mark. */
+static bool has_other_mark(const char *cell, unsigned mark) {
+    char other = mark == NUMERAL_POINT ? ',' : '.';
+    return strchr(cell, other) != NULL;
 }
 
 /* Adds the number as ccsim writes it, or nothing for an empty cell or NA. `file_marks` is the set of decimal marks that
  * the file uses. It decides for a cell that has two readings. The reading with thousands also needs NUMERAL_GROUPS,
  * because one cell may have been typed with the other decimal mark. */
 static enum numeral_result numeral_add(const char *cell, unsigned file_marks, struct text *out) {
-    static const char *const words[][2] = {{"", ""},     {"NA", ""},     {"NaN", ""},
-                                           {"#N/A", ""}, {"inf", "inf"}, {"-inf", "-inf"}};
+    static const struct {
+        const char *found, *written;
+    } words[] = {{"", ""}, {"NA", ""}, {"NaN", ""}, {"#N/A", ""}, {"inf", "inf"}, {"-inf", "-inf"}};
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        if (strcasecmp(cell, words[i][0]) == 0) {
-            text_add(out, "%s", words[i][1]);
+        if (strcasecmp(cell, words[i].found) == 0) {
+            text_add(out, "%s", words[i].written);
             return NUMERAL_GOOD;
         }
     }
@@ -92,18 +136,28 @@ static enum numeral_result numeral_add(const char *cell, unsigned file_marks, st
         text_add(out, "%s", cell);
         return NUMERAL_GOOD;
     }
-    double point = value_with(cell, '.'), comma = value_with(cell, ',');
-    if (isnan(point) && isnan(comma)) {
+
+    double with_point = value_with(cell, '.');
+    double with_comma = value_with(cell, ',');
+    if (isnan(with_point) && isnan(with_comma)) {
         return NUMERAL_NO_NUMBER;
     }
-    unsigned mark = file_marks & NUMERAL_EITHER;
-    bool is_settled = (mark == NUMERAL_POINT || mark == NUMERAL_COMMA) &&
-                      ((file_marks & NUMERAL_GROUPS) != 0 || strchr(cell, mark == NUMERAL_POINT ? ',' : '.') == NULL);
-    if (fabs(point - comma) > 0 && !is_settled) {
-        return NUMERAL_AMBIGUOUS;
+
+    double value = isnan(with_point) ? with_comma : with_point;
+    bool has_two_readings = fabs(with_point - with_comma) > 0; /* false if one is NaN */
+    if (has_two_readings) {
+        unsigned mark = file_marks & NUMERAL_EITHER;
+        if (!is_one_mark(mark)) {
+            return NUMERAL_AMBIGUOUS;
+        }
+        if (has_other_mark(cell, mark) && (file_marks & NUMERAL_GROUPS) == 0) {
+            return NUMERAL_AMBIGUOUS;
+        }
+        value = mark == NUMERAL_COMMA ? with_comma : with_point;
     }
+
     char buffer[32];
-    text_add(out, "%s", text_number(buffer, isnan(point) || (!isnan(comma) && mark == NUMERAL_COMMA) ? comma : point));
+    text_add(out, "%s", text_number(buffer, value));
     return NUMERAL_GOOD;
 }
 
@@ -134,28 +188,51 @@ static const char *cell_of(const struct csv_reader *reader, size_t column) {
     return column < reader->starts.count ? reader->record.bytes + reader->starts.items[column] : "";
 }
 
+/* `at` follows an opening quote. Returns the text after the closing quote. A doubled quote stands for one. */
 static const char *take_quoted(struct csv_reader *reader, const char *at) {
-    for (; *at != '\0' && (*at != '"' || at[1] == '"'); at++) {
-        at += *at == '"';
-        reader->next_line += *at == '\n';
+    for (; *at != '\0'; at++) {
+        if (at[0] == '"' && at[1] == '"') {
+            at++;
+        } else if (*at == '"') {
+            return at + 1;
+        } else if (*at == '\n') {
+            reader->next_line++;
+        }
         text_add_bytes(&reader->record, at, 1);
     }
-    reader->is_quote_open = *at == '\0';
-    return at + !reader->is_quote_open;
+
+    reader->is_quote_open = true;
+    return at;
 }
 
 static const char *take_cell(struct csv_reader *reader, const char *at) {
     const char ends[] = {reader->separator, '\r', '\n', '\0'};
     vector_push(&reader->starts, reader->record.length);
     at += strspn(at, " ");
-    at = *at == '"' ? take_quoted(reader, at + 1) : at;
-    size_t length = strcspn(at, ends), kept = length;
-    while (kept > 0 && (at[kept - 1] == ' ' || at[kept - 1] == '\t')) {
+    if (*at == '"') {
+        at = take_quoted(reader, at + 1);
+    }
+
+    size_t length = strcspn(at, ends);
+    size_t kept = length;
+    while (kept > 0 && isblank((unsigned char)at[kept - 1])) {
         kept--;
     }
     text_add_bytes(&reader->record, at, kept);
     text_add_bytes(&reader->record, "", 1);
     return at + length;
+}
+
+static const char *skip_line_end(const char *at) {
+    if (at[0] == '\r' && at[1] == '\n') {
+        return at + 2;
+    }
+    return *at == '\0' ? at : at + 1;
+}
+
+static const char *skip_byte_order_mark(const char *at) {
+    enum { MARK_BYTES = 3 };
+    return at + encoding_mark_length(at, strnlen(at, MARK_BYTES));
 }
 
 /* Reads the next record that has a cell with content. Returns false at the end of the file. */
@@ -165,14 +242,16 @@ static bool take_record(struct csv_reader *reader) {
         reader->starts.count = 0;
         reader->is_quote_open = false;
         reader->line = reader->next_line;
-        const char *at = take_cell(reader, reader->next + encoding_mark_length(reader->next, strnlen(reader->next, 3)));
+
+        const char *at = take_cell(reader, skip_byte_order_mark(reader->next));
         while (*at == reader->separator) {
             at = take_cell(reader, at + 1);
         }
-        at += at[0] == '\r' && at[1] == '\n';
-        reader->next = at + (*at != '\0');
+        reader->next = skip_line_end(at);
         reader->next_line++;
-        if (reader->record.length > reader->starts.count) {
+
+        size_t terminators = reader->starts.count;
+        if (reader->record.length > terminators) {
             return true;
         }
     }
@@ -183,12 +262,14 @@ static bool take_record(struct csv_reader *reader) {
 
 /* A heading may have capitals, and blanks for underscores. */
 static bool is_name(const char *heading, const char *name) {
-    while (*name != '\0' &&
-           (tolower((unsigned char)*heading) == tolower((unsigned char)*name) || (*heading == ' ' && *name == '_'))) {
-        heading++;
-        name++;
+    for (; *name != '\0'; heading++, name++) {
+        bool is_same_letter = tolower((unsigned char)*heading) == tolower((unsigned char)*name);
+        bool is_blank_for_underscore = *heading == ' ' && *name == '_';
+        if (!is_same_letter && !is_blank_for_underscore) {
+            return false;
+        }
     }
-    return *heading == '\0' && *name == '\0';
+    return *heading == '\0';
 }
 
 static size_t column_named(const struct csv_reader *reader, const char *name, size_t from) {
@@ -198,30 +279,46 @@ static size_t column_named(const struct csv_reader *reader, const char *name, si
     return from;
 }
 
+/* Counts the wanted columns that the current record names. */
+static size_t count_wanted_names(const struct csv_reader *reader) {
+    size_t count = 0;
+    for (size_t i = 0; i < reader->wanted.cells.width; i++) {
+        if (column_named(reader, reader->wanted.cells.cells[i], 0) < reader->starts.count) {
+            count++;
+        }
+    }
+    return count;
+}
+
 /* The header is the record with the most wanted names, under any separator. It becomes the current record. */
 static bool header_find(struct csv_reader *reader, const char *content) {
     const char *best_start = content;
-    size_t best = 0, best_line = 1;
+    size_t best_line = 1;
     char best_separator = ',';
-    for (const char *separator = ",;\t|"; *separator != '\0'; separator++) {
-        reader->separator = *separator;
+    size_t best_count = 0;
+
+    static const char separators[] = {',', ';', '\t', '|'};
+    for (size_t i = 0; i < sizeof separators; i++) {
+        reader->separator = separators[i];
         reader->next = content;
         reader->next_line = 1;
         for (int record = 0; record < HEADER_RECORDS; record++) {
             const char *start = reader->next;
-            size_t line = reader->next_line, found = 0;
-            bool exists = take_record(reader);
-            for (size_t i = 0; exists && i < reader->wanted.cells.width; i++) {
-                found += column_named(reader, reader->wanted.cells.cells[i], 0) < reader->starts.count;
+            size_t line = reader->next_line;
+            if (!take_record(reader)) {
+                break;
             }
-            if (found > best) {
-                best = found;
+
+            size_t count = count_wanted_names(reader);
+            if (count > best_count) {
+                best_count = count;
                 best_start = start;
                 best_line = line;
-                best_separator = *separator;
+                best_separator = separators[i];
             }
         }
     }
+
     reader->separator = best_separator;
     reader->next = best_start;
     reader->next_line = best_line;
@@ -239,18 +336,21 @@ static bool columns_choose(struct csv_reader *reader) {
                     reader->line, name, layout->restore);
             return false;
         }
-        if (column < width && column_named(reader, name, column + 1) < width) {
+        if (column == width) {
+            continue;
+        }
+        if (column_named(reader, name, column + 1) < width) {
             fprintf(stderr, "ccsim: %s:%zu: two columns are named %s. Rename or remove one\n", reader->path,
                     reader->line, name);
             return false;
         }
-        if (column < width) {
-            vector_push(&reader->sources, column);
-            vector_push(&reader->types, layout->type_of(name, i, layout->context));
-            csv_push(&reader->kept, name);
-            reader->header_width = column >= reader->header_width ? column + 1 : reader->header_width;
-        }
+
+        vector_push(&reader->sources, column);
+        vector_push(&reader->types, layout->type_of(name, i, layout->context));
+        csv_push(&reader->kept, name);
+        reader->header_width = MAX(reader->header_width, column + 1);
     }
+
     vector_push(&reader->lines, reader->line);
     return true;
 }
@@ -261,11 +361,12 @@ static bool columns_choose(struct csv_reader *reader) {
 static bool rows_take(struct csv_reader *reader) {
     size_t width = reader->starts.count;
     while (take_record(reader)) {
-        size_t count = reader->starts.count;
         if (reader->is_quote_open) {
             fprintf(stderr, "ccsim: %s:%zu: a quote is not closed\n", reader->path, reader->line);
             return false;
         }
+
+        size_t count = reader->starts.count;
         while (count > width && cell_of(reader, count - 1)[0] == '\0') {
             count--;
         }
@@ -274,7 +375,9 @@ static bool rows_take(struct csv_reader *reader) {
                     reader->path, reader->line, reader->starts.count, width, reader->layout->restore);
             return false;
         }
-        if (strcasecmp(cell_of(reader, reader->sources.items[0]), reader->kept.bytes) == 0) {
+
+        const char *first_heading = reader->kept.bytes;
+        if (strcasecmp(cell_of(reader, reader->sources.items[0]), first_heading) == 0) {
             continue; /* a repeated header */
         }
         for (size_t i = 0; i < reader->sources.count; i++) {
@@ -282,7 +385,9 @@ static bool rows_take(struct csv_reader *reader) {
         }
         vector_push(&reader->lines, reader->line);
     }
-    if (reader->lines.count < 2 && !reader->layout->may_be_empty) {
+
+    bool has_only_header = reader->lines.count < 2;
+    if (has_only_header && !reader->layout->may_be_empty) {
         fprintf(stderr, "ccsim: %s:%zu: the file has no rows. To restore it: %s\n", reader->path,
                 reader->lines.items[0], reader->layout->restore);
         return false;
@@ -294,57 +399,93 @@ static bool rows_take(struct csv_reader *reader) {
  * and writes decimal points has no decimal commas. */
 static unsigned marks_find(const struct csv_reader *reader, const struct cells *cells) {
     unsigned marks = 0;
-    for (size_t i = cells->width; i < cells->rows * cells->width; i++) {
-        if (reader->types.items[i % cells->width] == CSV_NUMBER && strpbrk(cells->cells[i], ".,") != NULL) {
-            unsigned its = numeral_marks(cells->cells[i]);
-            marks |= its != NUMERAL_EITHER ? its : 0;
-            if ((its == NUMERAL_POINT || its == NUMERAL_COMMA) &&
-                strchr(cells->cells[i], its == NUMERAL_POINT ? ',' : '.') != NULL) {
+    for (size_t row = 1; row < cells->rows; row++) {
+        for (size_t column = 0; column < cells->width; column++) {
+            const char *cell = cells_at(cells, row, column);
+            if (reader->types.items[column] != CSV_NUMBER || strpbrk(cell, ".,") == NULL) {
+                continue;
+            }
+
+            unsigned mark = numeral_marks(cell);
+            if (!is_one_mark(mark)) {
+                continue;
+            }
+            marks |= mark;
+            if (has_other_mark(cell, mark)) {
                 marks |= NUMERAL_GROUPS;
             }
         }
     }
-    return (marks & NUMERAL_COMMA) == 0 && reader->separator == ',' ? NUMERAL_POINT | NUMERAL_GROUPS : marks;
+
+    if (reader->separator == ',' && (marks & NUMERAL_COMMA) == 0) {
+        return NUMERAL_POINT | NUMERAL_GROUPS;
+    }
+    return marks;
+}
+
+/* Pushes a cell in the form in which ccsim wrote it. Returns NULL, or what is wrong with the cell. */
+static const char *push_clean(const struct csv_reader *reader, size_t column, const char *cell, unsigned marks,
+                              struct text *clean) {
+    enum csv_type type = reader->types.items[column];
+    if (type == CSV_TEXT) {
+        bool is_missing = column > 0 && strcmp(cell, "NA") == 0;
+        csv_push(clean, is_missing ? "" : cell);
+        return NULL;
+    }
+
+    enum numeral_result result = numeral_add(cell, marks, clean);
+    if (result == NUMERAL_GOOD) {
+        csv_push(clean, ""); /* ends the number that was just added */
+        return NULL;
+    }
+    if (result == NUMERAL_AMBIGUOUS) {
+        return "has a decimal mark or a thousands separator; the file does not show which";
+    }
+    if (type == CSV_NUMBER) {
+        return "is not a number";
+    }
+
+    csv_push(clean, cell); /* a word on an axis */
+    return NULL;
 }
 
 static bool numbers_clean(const struct csv_reader *reader, struct csv *csv) {
     const struct cells *cells = &csv->cells;
     unsigned marks = marks_find(reader, cells);
-    struct text clean = {0};
-    const size_t width = cells->width;
-    for (size_t i = 0; i < cells->rows * width; i++) {
-        const char *cell = cells->cells[i];
-        /* NOLINTNEXTLINE(clang-analyzer-core.DivideZero): a table of width 0 has no cells */
-        enum csv_type type = i < width ? CSV_TEXT : reader->types.items[i % width];
-        enum numeral_result result = type == CSV_TEXT ? NUMERAL_NO_NUMBER : numeral_add(cell, marks, &clean);
-        if (result == NUMERAL_AMBIGUOUS || (result == NUMERAL_NO_NUMBER && type == CSV_NUMBER)) {
-            fprintf(stderr, "ccsim: %s:%zu: `%s' in the column %s %s. To restore the file: %s\n", reader->path,
-                    csv->lines[i / cells->width], cell, cells->cells[i % cells->width],
-                    result == NUMERAL_AMBIGUOUS
-                        ? "has a decimal mark or a thousands separator; the file does not show which"
-                        : "is not a number",
-                    reader->layout->restore);
-            text_free(&clean);
-            return false;
+    SCOPED_TEXT(clean);
+    csv_push_cells(&clean, cells, 0, cells->width);
+
+    for (size_t row = 1; row < cells->rows; row++) {
+        for (size_t column = 0; column < cells->width; column++) {
+            const char *cell = cells_at(cells, row, column);
+            const char *problem = push_clean(reader, column, cell, marks, &clean);
+            if (problem != NULL) {
+                fprintf(stderr, "ccsim: %s:%zu: `%s' in the column %s %s. To restore the file: %s\n", reader->path,
+                        csv->lines[row], cell, cells_at(cells, 0, column), problem, reader->layout->restore);
+                return false;
+            }
         }
-        csv_push(&clean, result == NUMERAL_GOOD || (type == CSV_TEXT && strcmp(cell, "NA") == 0 && i % cells->width > 0)
-                             ? ""
-                             : cell);
     }
+
     csv_take(csv, &clean, cells->rows);
     return true;
 }
 
 /* ---- The file ---- */
 
+/* A file that is longer than the string `content` has a zero byte. Returns false with a message then. */
 static bool is_text(const char *path, const char *content) {
     struct stat facts;
-    size_t length = strlen(content), size = stat(path, &facts) == 0 ? (size_t)facts.st_size : length, line = 1;
-    if (size <= length) {
+    size_t length = strlen(content);
+    if (stat(path, &facts) != 0 || (size_t)facts.st_size <= length) {
         return true;
     }
+
+    size_t line = 1;
     for (size_t i = 0; i < length; i++) {
-        line += content[i] == '\n';
+        if (content[i] == '\n') {
+            line++;
+        }
     }
     const char *problem = encoding_problem(content, length + 1);
     fprintf(stderr, "ccsim: %s:%zu: %s\n", path, line,
@@ -353,15 +494,26 @@ static bool is_text(const char *path, const char *content) {
 }
 
 static bool cells_read(struct csv_reader *reader, struct csv *csv) {
+    if (!is_text(reader->path, csv->content)) {
+        return false;
+    }
+    if (!csv_parse(&reader->wanted, reader->layout->header, reader->path)) {
+        return false;
+    }
+
     if (!header_find(reader, csv->content)) {
         fprintf(stderr, "ccsim: %s:1: the file is empty. To restore it: %s\n", reader->path, reader->layout->restore);
         return false;
     }
-    bool good = columns_choose(reader) && rows_take(reader);
-    csv->lines = reader->lines.items;
+    if (!columns_choose(reader)) {
+        return false;
+    }
+    bool good = rows_take(reader);
+    csv->lines = reader->lines.items; /* csv_free frees them, even after a failure */
     if (!good) {
         return false;
     }
+
     csv_take(csv, &reader->kept, reader->lines.count);
     return numbers_clean(reader, csv);
 }
@@ -372,9 +524,10 @@ enum exit_code csv_read(struct csv *csv, const char *path, const struct csv_layo
         fprintf(stderr, "ccsim: %s: %s\n", path, strerror(errno));
         return EXIT_CODE_INCOMPLETE;
     }
+
     struct csv_reader reader = {.path = path, .layout = layout};
-    bool good =
-        is_text(path, csv->content) && csv_parse(&reader.wanted, layout->header, path) && cells_read(&reader, csv);
+    bool good = cells_read(&reader, csv);
+
     csv_free(&reader.wanted);
     text_free(&reader.record);
     text_free(&reader.kept);

@@ -3,16 +3,25 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* Another version may have stored fewer or more tables. The message is always the last part of an outcome. */
 enum { SECTIONS_MAX = 32 };
 
 void outcome_add(const struct outcome *outcome, struct text *out) {
-    text_add(out, "%s", outcome->refused ? "refused" : outcome->broken ? "broken" : "ok");
+    if (outcome->refused) {
+        text_add(out, "refused");
+    } else if (outcome->broken) {
+        text_add(out, "broken");
+    } else {
+        text_add(out, "ok");
+    }
+
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         text_add(out, " %zu", outcome->tables[i].length);
     }
     text_add(out, " %zu:", outcome->sentence.length);
+
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         text_add_bytes(out, outcome->tables[i].bytes, outcome->tables[i].length);
     }
@@ -22,37 +31,54 @@ void outcome_add(const struct outcome *outcome, struct text *out) {
 /* If the text at `*at` starts with `word`, skips the word and returns true. */
 static bool take_word(const char **at, const char *end, const char *word) {
     size_t length = strlen(word);
-    bool found = (size_t)(end - *at) > length && memcmp(*at, word, length) == 0;
-    *at += found ? length : 0;
-    return found;
+    if ((size_t)(end - *at) <= length || memcmp(*at, word, length) != 0) {
+        return false;
+    }
+    *at += length;
+    return true;
 }
 
 static bool take_length(const char **at, const char *end, size_t *length) {
+    enum { DIGITS_MAX = 18 };
     const char *digits = *at;
+    size_t room = MIN((size_t)(end - digits), DIGITS_MAX);
+
+    size_t count = 0;
     *length = 0;
-    while (*at < end && **at >= '0' && **at <= '9' && *at - digits < 18) {
-        *length = *length * 10 + (size_t)(*(*at)++ - '0');
+    while (count < room && digits[count] >= '0' && digits[count] <= '9') {
+        *length = *length * 10 + (size_t)(digits[count] - '0');
+        count++;
     }
-    return *at > digits;
+    *at += count;
+    return count > 0;
 }
 
 bool outcome_read(const char *bytes, size_t length, struct outcome *outcome) {
-    const char *at = bytes, *end = bytes + length;
+    const char *at = bytes;
+    const char *end = bytes + length;
     *outcome = (struct outcome){0};
-    outcome->refused = take_word(&at, end, "refused");
-    outcome->broken = !outcome->refused && take_word(&at, end, "broken");
-    if (!outcome->refused && !outcome->broken && !take_word(&at, end, "ok")) {
+    if (take_word(&at, end, "refused")) {
+        outcome->refused = true;
+    } else if (take_word(&at, end, "broken")) {
+        outcome->broken = true;
+    } else if (!take_word(&at, end, "ok")) {
         return false;
     }
-    size_t lengths[SECTIONS_MAX], count = 0;
+
+    size_t lengths[SECTIONS_MAX];
+    size_t count = 0;
     while (count < SECTIONS_MAX && take_word(&at, end, " ")) {
-        if (!take_length(&at, end, &lengths[count++])) {
+        if (!take_length(&at, end, &lengths[count])) {
             return false;
         }
+        count++;
     }
-    if (count == 0 || at == end || *at++ != ':') {
+    if (count == 0 || at == end || *at != ':') {
         return false;
     }
+    at++;
+
+    /* A table that the text lacks is empty, but its pointer is valid. */
     for (size_t i = 0; i < OUTCOME_TABLES; i++) {
         outcome->tables[i].bytes = at;
     }

@@ -18,7 +18,11 @@ static int by_point(const void *a, const void *b, void *context) {
 
 struct point_index point_index_new(const struct cells *file, size_t keys) {
     struct point_index index = {.file = file, .keys = keys, .rows = mem_new(file->rows + 1, sizeof(size_t))};
-    for (size_t row = 1; row < file->rows && keys <= file->width; row++) {
+    if (keys > file->width) {
+        return index;
+    }
+
+    for (size_t row = 1; row < file->rows; row++) {
         index.rows[index.count++] = row;
     }
     qsort_r(index.rows, index.count, sizeof *index.rows, by_point, &index);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/digest.h"
@@ -28,10 +29,14 @@ void rows_quoted(struct text *row, const char *cell) {
         text_add_bytes(row, cell, strlen(cell));
         return;
     }
+
     text_add_bytes(row, "\"", 1);
     for (const char *p = cell; *p != '\0'; p++) {
-        text_add_bytes(row, "\"\"", *p == '"' ? 2 : 0);
-        text_add_bytes(row, p, *p == '"' ? 0 : 1);
+        if (*p == '"') {
+            text_add_bytes(row, "\"\"", 2);
+        } else {
+            text_add_bytes(row, p, 1);
+        }
     }
     text_add_bytes(row, "\"", 1);
 }
@@ -121,13 +126,15 @@ void rows_place_cells(const struct rows_place *place, struct text *row) {
 
 void rows_add_lines(const struct text *place, const char *lines, size_t length, struct text *out) {
     const char *end = lines + length;
-    for (const char *line = lines, *next; line < end; line = next) {
-        next = memchr(line, '\n', (size_t)(end - line));
-        CHECK(next != NULL);
-        next++;
+    for (const char *line = lines; line < end;) {
+        const char *line_end = memchr(line, '\n', (size_t)(end - line));
+        CHECK(line_end != NULL);
+        const char *next = line_end + 1;
+
         text_add_bytes(out, place->bytes, place->length);
         text_add_bytes(out, ",", 1);
         text_add_bytes(out, line, (size_t)(next - line));
+        line = next;
     }
 }
 
@@ -160,23 +167,24 @@ void rows_runs_cells(const struct run_result *result, struct text *row) {
     text_add_bytes(row, "\n", 1);
 }
 
-enum { CELLS_BESIDE_METRICS = ROWS_RUN_METRICS + 2 };
+enum { CELLS_BESIDE_METRICS = ROWS_RUN_METRICS + 2 /* audit and digest */ };
 
 struct rows_run rows_run_read(const char *text) {
     size_t cell_count;
     metrics_all(&cell_count);
     cell_count += CELLS_BESIDE_METRICS;
-    struct rows_run row = {mem_string(text), mem_new(cell_count, sizeof(char *))};
-    char *end = row.bytes + strlen(row.bytes);
-    CHECK(end > row.bytes && end[-1] == '\n');
-    *--end = '\0';
-    for (size_t i = cell_count; i-- > 0;) {
-        while (end > row.bytes && end[-1] != ',') {
-            end--;
-        }
-        CHECK(end > row.bytes);
-        row.cells[i] = end;
-        *--end = '\0';
+    struct rows_run row = {.bytes = mem_string(text), .cells = mem_new(cell_count, sizeof(char *))};
+
+    size_t length = strlen(row.bytes);
+    CHECK(length > 0 && row.bytes[length - 1] == '\n');
+    row.bytes[length - 1] = '\0';
+
+    /* Cut the cells off from the end, because the first ones may be quoted. */
+    for (size_t i = cell_count; i > 0; i--) {
+        char *comma = strrchr(row.bytes, ',');
+        CHECK(comma != NULL);
+        *comma = '\0';
+        row.cells[i - 1] = comma + 1;
     }
     return row;
 }
@@ -193,10 +201,10 @@ double rows_runs_metric(const char *cells, size_t length, size_t metric) {
         CHECK(from != NULL);
         from++;
     }
+
     SCOPED_TEXT(cell);
     text_add_bytes(&cell, from, strcspn(from, ",\n"));
-    double value = rows_value(text_string(&cell));
-    return value;
+    return rows_value(text_string(&cell));
 }
 
 static int audit_of(const char *word) {
@@ -216,6 +224,7 @@ static double mean_of(const struct rows_run *rows, size_t count, size_t cell, do
             values[defined++] = value;
         }
     }
+
     if (half_width != NULL) {
         *half_width = statistics_half_width95(values, defined);
     }
@@ -231,8 +240,10 @@ static void metric_cells(const struct rows_run *rows, size_t count, const struct
     for (size_t i = 0; i < metric_count; i++) {
         double half_width;
         rows_cell_number(row, mean_of(rows, count, ROWS_RUN_METRICS + i, values, &half_width));
-        bool from_batches = count == 1 && batches != NULL;
-        rows_cell_number(row, from_batches ? rows_batches_half_width(batches, metrics[i].name) : half_width);
+        if (count == 1 && batches != NULL) {
+            half_width = rows_batches_half_width(batches, metrics[i].name);
+        }
+        rows_cell_number(row, half_width);
     }
     mem_free(values);
 }
@@ -241,23 +252,28 @@ void rows_summary_row(const char *const *runs, size_t count, const struct rows_b
     CHECK(count >= 1);
     size_t metric_count;
     metrics_all(&metric_count);
-    size_t cell_count = metric_count + CELLS_BESIDE_METRICS;
+    size_t audit_cell = ROWS_RUN_METRICS + metric_count;
+    size_t digest_cell = audit_cell + 1;
+
     struct rows_run *rows = mem_new(count, sizeof *rows);
-    double *values = mem_new(count, sizeof *values);
-    int audit = RUN_AUDIT_NONE;
+    int worst_audit = RUN_AUDIT_NONE;
     uint64_t digest = 0;
     for (size_t r = 0; r < count; r++) {
         rows[r] = rows_run_read(runs[r]);
-        int its_audit = audit_of(rows[r].cells[cell_count - 2]);
-        audit = its_audit > audit ? its_audit : audit;
-        digest = digest_add(digest, strtoull(rows[r].cells[cell_count - 1], NULL, 16));
+        int audit = audit_of(rows[r].cells[audit_cell]);
+        worst_audit = MAX(worst_audit, audit);
+        digest = digest_add(digest, strtoull(rows[r].cells[digest_cell], NULL, 16));
     }
+
+    double *values = mem_new(count, sizeof *values);
+    bool is_measured = rows[0].cells[digest_cell][0] == '\0';
     text_add(row, "%s,%zu,%s", rows[0].bytes, count, rows[0].cells[ROWS_RUN_SEED]);
     rows_cell_number(row, mean_of(rows, count, ROWS_RUN_SIM_SECONDS, values, NULL));
     metric_cells(rows, count, batches, row);
-    rows_cell(row, audit_words[audit]);
-    cell_digest(row, digest, rows[0].cells[cell_count - 1][0] == '\0');
+    rows_cell(row, audit_words[worst_audit]);
+    cell_digest(row, digest, is_measured);
     text_add(row, ",\n");
+
     for (size_t r = 0; r < count; r++) {
         rows_run_free(&rows[r]);
     }
@@ -278,11 +294,14 @@ static char *cell_end(char *from) {
     if (*from != '"') {
         return from + strcspn(from, ",\r\n");
     }
+
     char *to = from;
     for (char *p = from + 1; *p != '\0'; p++) {
-        if (*p == '"' && *++p != '"') {
+        if (p[0] == '"' && p[1] == '"') {
+            p++; /* a doubled quote stands for one */
+        } else if (*p == '"') {
             *to = '\0';
-            return p;
+            return p + 1;
         }
         *to++ = *p;
     }
@@ -292,20 +311,26 @@ static char *cell_end(char *from) {
 
 char *rows_split(char *record, char **cells, size_t room, size_t *count) {
     *count = 0;
-    for (char *from = record;;) {
-        char *end = cell_end(from);
-        char separator = *end;
+    char *next = record;
+    char separator = ',';
+    while (separator == ',') {
+        char *end = cell_end(next);
+        separator = *end;
         *end = '\0';
         if (*count < room) {
-            cells[*count] = from;
+            cells[*count] = next;
         }
-        ++*count;
-        if (separator != ',') {
-            end += separator == '\r' && end[1] == '\n' ? 1 : 0;
-            return separator == '\0' || end[1] == '\0' ? NULL : end + 1;
-        }
-        from = end + 1;
+        (*count)++;
+        next = end + 1;
     }
+
+    if (separator == '\0') {
+        return NULL;
+    }
+    if (separator == '\r' && *next == '\n') {
+        next++;
+    }
+    return *next != '\0' ? next : NULL;
 }
 
 double rows_value(const char *cell) {

@@ -40,19 +40,30 @@ static void pairs_make(struct paired_runs *pairs, const char *const *runs, size_
                        size_t base_count) {
     *pairs =
         (struct paired_runs){.runs = mem_new(count, sizeof *pairs->runs), .base = mem_new(count, sizeof *pairs->base)};
-    for (size_t i = 0, k = 0; i < count && k < base_count;) {
-        struct rows_run run = rows_run_read(runs[i]), base = rows_run_read(base_runs[k]);
-        uint64_t replication = replication_of(&run), its = replication_of(&base);
-        i += replication <= its;
-        k += its <= replication;
-        if (replication == its) {
+
+    size_t next = 0, base_next = 0;
+    while (next < count && base_next < base_count) {
+        struct rows_run run = rows_run_read(runs[next]);
+        struct rows_run base = rows_run_read(base_runs[base_next]);
+        if (replication_of(&run) == replication_of(&base)) {
             pairs->runs[pairs->count] = run;
-            pairs->base[pairs->count++] = base;
-        } else {
-            rows_run_free(&run);
-            rows_run_free(&base);
+            pairs->base[pairs->count] = base;
+            pairs->count++;
+            next++;
+            base_next++;
+            continue;
         }
+
+        /* The run with the lower replication has no partner. */
+        if (replication_of(&run) < replication_of(&base)) {
+            next++;
+        } else {
+            base_next++;
+        }
+        rows_run_free(&run);
+        rows_run_free(&base);
     }
+
     pairs->values = mem_new(pairs->count, sizeof *pairs->values);
     pairs->base_values = mem_new(pairs->count, sizeof *pairs->base_values);
 }
@@ -69,14 +80,18 @@ static void pairs_free(struct paired_runs *pairs) {
 }
 
 static void metric_cells(const struct paired_runs *pairs, const char *metric, struct text *row) {
-    size_t cell = ROWS_RUN_METRICS + metric_number(metric), defined = 0;
+    size_t cell = ROWS_RUN_METRICS + metric_number(metric);
+    size_t defined = 0;
     for (size_t i = 0; i < pairs->count; i++) {
-        double value = rows_value(pairs->runs[i].cells[cell]), base = rows_value(pairs->base[i].cells[cell]);
+        double value = rows_value(pairs->runs[i].cells[cell]);
+        double base = rows_value(pairs->base[i].cells[cell]);
         if (!isnan(value) && !isnan(base)) {
             pairs->values[defined] = value;
-            pairs->base_values[defined++] = base;
+            pairs->base_values[defined] = base;
+            defined++;
         }
     }
+
     struct statistics_pair pair = statistics_compare(pairs->values, pairs->base_values, defined);
     const double cells[ENDINGS] = {pair.difference, pair.difference_ci95, pair.ratio, pair.ratio_ci95, pair.narrower};
     for (size_t e = 0; e < ENDINGS; e++) {
@@ -88,6 +103,7 @@ bool rows_compare_row(const char *const *runs, size_t count, const char *base, c
                       size_t base_count, struct text *row) {
     struct paired_runs pairs;
     pairs_make(&pairs, runs, count, base_runs, base_count);
+
     bool any = pairs.count > 0;
     if (any) {
         text_add(row, "%s", pairs.runs[0].bytes);
@@ -98,6 +114,7 @@ bool rows_compare_row(const char *const *runs, size_t count, const char *base, c
         }
         text_add(row, "\n");
     }
+
     pairs_free(&pairs);
     return any;
 }

@@ -52,25 +52,24 @@ static double dead(const struct piece *p) {
 static const struct column {
     const char *name;
     double (*get)(const struct piece *piece);
-    /* adds_up: the run's value is the sum over its intervals. tells_dependence: the column counts towards
-     * rows_batches.lag1. */
-    bool adds_up, tells_dependence;
+    bool adds_up;          /* the run's value is the sum over its intervals */
+    bool tells_dependence; /* the column counts towards rows_batches.lag1 */
 } columns[] = {
-    {"time_s", time_of, false, false},
-    {"throughput_tps", throughput, false, true},
-    {"commits", commits, true, false},
-    {"aborts", aborts, true, false},
-    {"rollbacks", rollbacks, true, false},
-    {"abort_rate", abort_rate, false, false},
-    {"waits", waits, true, false},
-    {"wait_mean_ms", wait, false, false},
-    {"response_mean_ms", response, false, true},
-    {"blocked_mean", blocked, false, false},
-    {"active_mean", active, false, false},
-    {"versions_mean", versions, false, false},
-    {"versions_dead_mean", dead, false, false},
-    {METRIC_WAIT_PER_COMMIT, wait_per_commit, false, false},
-    {ROWS_SERIES_P99, p99, false, false},
+    {.name = "time_s", .get = time_of},
+    {.name = "throughput_tps", .get = throughput, .tells_dependence = true},
+    {.name = "commits", .get = commits, .adds_up = true},
+    {.name = "aborts", .get = aborts, .adds_up = true},
+    {.name = "rollbacks", .get = rollbacks, .adds_up = true},
+    {.name = "abort_rate", .get = abort_rate},
+    {.name = "waits", .get = waits, .adds_up = true},
+    {.name = "wait_mean_ms", .get = wait},
+    {.name = "response_mean_ms", .get = response, .tells_dependence = true},
+    {.name = "blocked_mean", .get = blocked},
+    {.name = "active_mean", .get = active},
+    {.name = "versions_mean", .get = versions},
+    {.name = "versions_dead_mean", .get = dead},
+    {.name = METRIC_WAIT_PER_COMMIT, .get = wait_per_commit},
+    {.name = ROWS_SERIES_P99, .get = p99},
 };
 enum { COLUMNS = sizeof columns / sizeof columns[0], TIME_COLUMN = 0 };
 _Static_assert((int)COLUMNS <= (int)ROWS_BATCH_COLUMNS, "room for all of them");
@@ -95,13 +94,14 @@ void rows_series_cells_from(const struct run_samples *samples, size_t first, str
         piece.from = samples->items[first - 1];
     }
 
-    for (size_t s = first; s < samples->count; s++, piece.from = piece.to) {
+    for (size_t s = first; s < samples->count; s++) {
         SCOPED_TEXT(row);
         piece.to = samples->items[s];
         for (size_t i = 0; i < COLUMNS; i++) {
             rows_cell_number(&row, columns[i].get(&piece));
         }
         text_add(lines, "%s\n", text_string(&row));
+        piece.from = piece.to;
     }
 }
 
@@ -117,27 +117,51 @@ static size_t batch_values(char *const *cells, size_t batches, size_t column, do
     return defined;
 }
 
+/* Sets the column's half-width from its values in `count` batches, and updates lag1. */
+static void summarize_column(size_t column, const double *values, size_t count, struct rows_batches *out) {
+    if (column == TIME_COLUMN) {
+        out->half_widths[column] = (double)NAN;
+        return;
+    }
+
+    out->half_widths[column] = statistics_half_width95(values, count);
+    if (columns[column].adds_up) {
+        out->half_widths[column] *= (double)count;
+    }
+
+    if (columns[column].tells_dependence) {
+        double lag1 = statistics_lag1(values, count);
+        if (lag1 > out->lag1) {
+            out->lag1 = lag1;
+        }
+    }
+}
+
 void rows_batches_read(const char *lines, size_t length, struct rows_batches *out) {
     char *copy = mem_new(length + 1, 1);
     memcpy(copy, lines, length);
     for (size_t i = 0; i < length; i++) {
-        out->count += copy[i] == '\n';
+        if (copy[i] == '\n') {
+            out->count++;
+        }
     }
+
     char **cells = mem_new(out->count * COLUMNS + 1, sizeof *cells);
-    double *values = mem_new(out->count + 1, sizeof *values);
     char *next = copy;
-    for (size_t b = 0; b < out->count; b++) {
+    for (size_t batch = 0; batch < out->count; batch++) {
         size_t count;
-        next = rows_split(next, cells + b * COLUMNS, COLUMNS, &count);
-        CHECK(count == COLUMNS && (next != NULL) == (b + 1 < out->count));
+        CHECK(next != NULL);
+        next = rows_split(next, &cells[batch * COLUMNS], COLUMNS, &count);
+        CHECK(count == COLUMNS);
     }
-    for (size_t c = 0; c < COLUMNS; c++) {
-        size_t defined = batch_values(cells, out->count, c, values);
-        double half_width = c == TIME_COLUMN ? (double)NAN : statistics_half_width95(values, defined);
-        out->half_widths[c] = columns[c].adds_up ? half_width * (double)defined : half_width;
-        double lag1 = columns[c].tells_dependence ? statistics_lag1(values, defined) : (double)NAN;
-        out->lag1 = lag1 > out->lag1 ? lag1 : out->lag1;
+    CHECK(out->count == 0 || next == NULL);
+
+    double *values = mem_new(out->count + 1, sizeof *values);
+    for (size_t column = 0; column < COLUMNS; column++) {
+        size_t defined = batch_values(cells, out->count, column, values);
+        summarize_column(column, values, defined, out);
     }
+
     mem_free(values);
     mem_free(cells);
     mem_free(copy);

@@ -13,7 +13,8 @@ void rows_waits_header(const char *const *axes, size_t axis_count, struct text *
 }
 
 void rows_waits_cells(const struct blames *blames, struct text *lines) {
-    for (const struct blame_entry *blame = NULL; (blame = blames_next(blames, blame)) != NULL;) {
+    for (const struct blame_entry *blame = blames_next(blames, NULL); blame != NULL;
+         blame = blames_next(blames, blame)) {
         SCOPED_TEXT(row);
         rows_cell(&row, blame_kind_names[blame->kind]);
         for (int i = 0; i < BLAME_WORDS; i++) {

@@ -19,12 +19,13 @@ static double wait_of(struct cells_row row, const struct point_index *index, dou
     struct cells runs = point_index_rows(index, row);
     double *values = mem_new(runs.rows + 1, sizeof *values);
     size_t count = 0;
-    for (struct cells_row run = {&runs, 1}; run.row < runs.rows; run.row++) {
+    for (struct cells_row run = {.file = &runs, .row = 1}; run.row < runs.rows; run.row++) {
         double value = cells_read_value(&run, METRIC_WAIT_PER_COMMIT);
         if (!isnan(value)) {
             values[count++] = value;
         }
     }
+
     double mean = statistics_mean(values, count);
     *half_width = statistics_half_width95(values, count);
     mem_free(values);
