@@ -145,6 +145,16 @@ struct experiment {
     struct experiment_facts facts;
 };
 
+/* Whether the place is in a config, and not on the command line. */
+static inline bool sweep_is_in_file(const struct experiment *experiment, struct place place) {
+    return place.source < experiment->file_count;
+}
+
+/* Returns the sweep of a workload. `number` runs from 0 to others.count. */
+static inline const struct experiment *sweep_of_workload(const struct experiment *experiment, size_t number) {
+    return number == 0 ? experiment : experiment->others.items[number - 1];
+}
+
 /* --- sweep_read.c: files and keys --- */
 
 /* Reads the files and the arguments. `workload` selects one of several workloads; NULL selects the first. */
@@ -161,6 +171,8 @@ bool sweep_key(const struct experiment *experiment, const char *key, struct targ
  * (`restart.delay`). `ops` is NULL if the algorithm is unknown. */
 bool sweep_algorithm_key(const struct experiment *experiment, const char *scope, const struct cc_ops *ops,
                          const char *key, struct target *target, struct text *error);
+/* Returns the header of the section in which a config sets the key. */
+const char *target_section(const struct target *target);
 /* May the key differ from point to point, or from algorithm to algorithm? */
 bool target_may_differ(const struct target *target);
 struct place sweep_whole(void); /* the place for mistakes without a line: the first file */
@@ -228,6 +240,8 @@ const struct experiment *sweep_owner(const struct experiment *experiment, size_t
 void sweep_check_sections(struct experiment *experiment);
 /* Checks whether `value` is valid for the option. */
 bool sweep_value_fits(const struct option *option, const char *value, struct text *error);
+/* Adds a mistake about the value of a key. */
+void sweep_report_value(struct experiment *experiment, struct place place, const char *key, const char *problem);
 /* The option that the setting sets or sweeps, or NULL if it is unknown. */
 const struct option *sweep_option_of(const struct experiment *experiment, const struct setting *setting);
 const struct variant *sweep_variant(const struct experiment *experiment, const char *name);
@@ -235,6 +249,8 @@ const struct variant *sweep_variant(const struct experiment *experiment, const c
 /* --- sweep_axes.c: the grid --- */
 
 void sweep_make_axes(struct experiment *experiment, const struct experiment_request *request);
+/* Returns the dimension that has the axis with this index. Each axis has one. */
+const struct dimension *sweep_dimension_of(const struct experiment *experiment, size_t axis);
 /* Stores in `positions` the index of each axis's value at the point. */
 void sweep_positions(const struct experiment *experiment, size_t number, size_t *positions);
 /* Ends the message about an unknown algorithm with a hint. */
@@ -255,6 +271,9 @@ const struct setting *sweep_setting(const struct experiment *experiment, const s
                                     enum area area, const struct option *option);
 /* Whether an axis sets the option for the candidate. */
 bool sweep_varies(const struct experiment *experiment, const struct candidate *candidate, const struct option *option);
+/* Returns the place of the axis or setting that gives the candidate this option, or NULL if the default applies. */
+const struct place *sweep_origin_of(const struct experiment *experiment, const struct candidate *candidate,
+                                    enum area area, const struct option *option);
 /* Returns the algorithm's own default for an option of [cost] or [restart], or NULL if the common default applies. */
 const char *sweep_own_default(const struct experiment *experiment, const struct candidate *candidate,
                               const struct option *option);

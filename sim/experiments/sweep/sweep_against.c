@@ -21,7 +21,9 @@ static void add_name(const struct experiment *experiment, const char *path, stru
 
     const char *unused;
     text_add_bytes(name, stem, length);
-    if (sweep_algorithm(experiment, name->bytes) != NULL || catalog_area(name->bytes, &unused) != AREA_UNKNOWN) {
+    bool is_taken =
+        sweep_algorithm(experiment, name->bytes) != NULL || catalog_area(name->bytes, &unused) != AREA_UNKNOWN;
+    if (is_taken) {
         text_clear(name);
     }
 }
@@ -59,7 +61,7 @@ static void add_variant(struct experiment *experiment, const char *name, const c
 
     sweep_put(experiment, header.bytes, "type", variant.ops->name, sweep_whole());
     for (size_t i = 0; i < experiment->settings.count; i++) {
-        struct setting setting = experiment->settings.items[i];
+        struct setting setting = experiment->settings.items[i]; /* a copy, because sweep_put may move the array */
         if (strcmp(setting.section, model_section) == 0) {
             sweep_put(experiment, header.bytes, setting.key, setting.value, setting.place);
         }
@@ -74,17 +76,16 @@ static void set_method(struct experiment *experiment, const char *base, const ch
     sweep_put(experiment, "experiment", "compare", base, sweep_whole());
 
     if (sweep_find(experiment, "experiment", "title") == NULL) {
-        text_clear(&both);
-        text_add(&both, "%s against %s", other, base);
-        sweep_put(experiment, "experiment", "title", both.bytes, sweep_whole());
+        SCOPED_TEXT(title);
+        text_add(&title, "%s against %s", other, base);
+        sweep_put(experiment, "experiment", "title", title.bytes, sweep_whole());
     }
 
     /* SQL without a config and a calibration have three replications, and three pairs give a wide interval. */
     const struct setting *replications = sweep_find(experiment, "experiment", "replications");
-    const struct setting *fitted = sweep_find(experiment, "experiment", "fitted_to");
-    bool has_default = replications != NULL && replications->place.source < experiment->file_count &&
-                       strcmp(replications->value, "3") == 0;
-    if (has_default && (experiment->assumes_costs || fitted != NULL)) {
+    bool is_config_generated = experiment->assumes_costs || sweep_find(experiment, "experiment", "fitted_to") != NULL;
+    bool is_from_config = replications != NULL && sweep_is_in_file(experiment, replications->place);
+    if (is_config_generated && is_from_config && strcmp(replications->value, "3") == 0) {
         sweep_put(experiment, "experiment", "replications", "5", sweep_whole());
     }
 }
@@ -97,15 +98,16 @@ static void add_variants(struct experiment *experiment, const struct experiment_
     if (sweep_variant(experiment, base.bytes) != NULL || sweep_variant(experiment, other.bytes) != NULL) {
         mistakes_add(&experiment->mistakes, sweep_whole(),
                      "--against needs the names %s and %s, but a variant has one of them", base.bytes, other.bytes);
-    } else {
-        add_variant(experiment, base.bytes, algorithm);
-        add_variant(experiment, other.bytes, against->algorithm != NULL ? against->algorithm : algorithm);
-        if (against->file != NULL) {
-            sweep_sql_replace_last(experiment, &experiment->variants.items[experiment->variants.count - 1],
-                                   against->file);
-        }
-        set_method(experiment, base.bytes, other.bytes);
+        return;
     }
+
+    add_variant(experiment, base.bytes, algorithm);
+    add_variant(experiment, other.bytes, against->algorithm != NULL ? against->algorithm : algorithm);
+    if (against->file != NULL) {
+        struct variant *other_variant = &experiment->variants.items[experiment->variants.count - 1];
+        sweep_sql_replace_last(experiment, other_variant, against->file);
+    }
+    set_method(experiment, base.bytes, other.bytes);
 }
 
 void sweep_take_against(struct experiment *experiment, const struct experiment_against *against) {

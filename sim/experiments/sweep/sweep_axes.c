@@ -18,8 +18,10 @@ enum { SUGGESTION_BYTES = 160, COMPARED_MAX = 3000 };
 /* Whether one argument gave both axes, and zipped them: --victim oldest,youngest with two algorithms. */
 static bool are_twins(const struct experiment *experiment, const struct axis *one, const struct axis *other) {
     const struct setting *zip = sweep_find(experiment, "sweep", "zip");
-    return zip != NULL && zip->place.source >= experiment->file_count && one->place.source == zip->place.source &&
-           other->place.source == zip->place.source;
+    if (zip == NULL || sweep_is_in_file(experiment, zip->place)) {
+        return false;
+    }
+    return one->place.source == zip->place.source && other->place.source == zip->place.source;
 }
 
 /* Returns the only axis whose key the word matches, or NULL. */
@@ -55,7 +57,10 @@ const struct axis *sweep_find_axis(const struct experiment *experiment, const ch
 
     /* `round_trip` means cost.round_trip. If that is no axis, it may still mean sites.round_trip. */
     const struct axis *axis = only_axis(experiment, key, short_key_describes);
-    return axis != NULL ? axis : only_axis(experiment, key, short_key_is_name);
+    if (axis != NULL) {
+        return axis;
+    }
+    return only_axis(experiment, key, short_key_is_name);
 }
 
 static void add_axis_names(const struct experiment *experiment, struct catalog_names *names) {
@@ -70,12 +75,14 @@ void sweep_add_algorithm_hint(const struct experiment *experiment, const char *n
     if (experiment->explain_algorithm != NULL && experiment->explain_algorithm(name, out)) {
         return;
     }
+
     struct catalog_names names = {0};
     char suggestion[SUGGESTION_BYTES];
     catalog_add_algorithms(&names);
     for (size_t i = 0; i < experiment->variants.count; i++) {
         vector_push(&names, experiment->variants.items[i].name);
     }
+
     text_suggestion(suggestion, sizeof suggestion, product_alias(name), names.items, names.count);
     text_add(out, "%s", suggestion[0] != '\0' ? suggestion : ". `ccsim list algorithms` shows the names");
     catalog_names_free(&names);
@@ -110,30 +117,39 @@ static void value_column(const struct axis *axis, const char *value, struct text
     }
 }
 
-static void prefix_key(const struct experiment *experiment, const struct axis *axis, struct text *out) {
-    bool is_set = axis->place.source >= experiment->file_count;
-    bool stands_there = is_set || strcmp(axis->key, "algorithm") == 0;
-    text_add(out, "%s%s", stands_there ? "" : axis->key, stands_there ? "" : ": ");
-}
-
 static void axis_mistake(struct experiment *experiment, const struct axis *axis, const struct text *error) {
-    SCOPED_TEXT(prefix);
-    prefix_key(experiment, axis, &prefix);
-    mistakes_add(&experiment->mistakes, axis->place, "%s%s", text_string(&prefix), text_string(error));
+    if (strcmp(axis->key, "algorithm") == 0) {
+        mistakes_add(&experiment->mistakes, axis->place, "%s", text_string(error));
+    } else {
+        sweep_report_value(experiment, axis->place, axis->key, text_string(error));
+    }
 }
 
 /* Reports every unknown algorithm, but only the first invalid value of other axes. */
 static bool check_values(struct experiment *experiment, const struct axis *axis) {
     bool good = true;
-    for (size_t i = 0; i < axis->values.count && (good || is_algorithm(axis)); i++) {
+    for (size_t i = 0; i < axis->values.count; i++) {
         SCOPED_TEXT(error);
-        const char *value = axis->values.items[i];
-        if (!value_fits(experiment, axis, value, &error)) {
-            axis_mistake(experiment, axis, &error);
-            good = false;
+        if (value_fits(experiment, axis, axis->values.items[i], &error)) {
+            continue;
         }
+
+        axis_mistake(experiment, axis, &error);
+        if (!is_algorithm(axis)) {
+            return false;
+        }
+        good = false;
     }
     return good;
+}
+
+static bool equals_earlier_cell(const struct text *cells, size_t index) {
+    for (size_t i = 0; i < index; i++) {
+        if (strcmp(text_string(&cells[i]), text_string(&cells[index])) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Returns the index of the first duplicate value, or the number of values if there is none. Axes longer than
@@ -143,14 +159,17 @@ static size_t first_repeated(const struct axis *axis) {
     if (count > COMPARED_MAX) {
         return count;
     }
+
     size_t found = count;
     struct text *cells = mem_new(count, sizeof *cells);
     for (size_t i = 0; i < count; i++) {
         value_column(axis, axis->values.items[i], &cells[i]);
-        for (size_t k = 0; k < i && found == count; k++) {
-            found = strcmp(text_string(&cells[i]), text_string(&cells[k])) == 0 ? i : count;
+        if (equals_earlier_cell(cells, i)) {
+            found = i;
+            break;
         }
     }
+
     for (size_t i = 0; i < count; i++) {
         text_free(&cells[i]);
     }
@@ -178,6 +197,7 @@ static void add_axis(struct experiment *experiment, const char *key, const char 
     } else if (check_values(experiment, &axis)) {
         check_repeats(experiment, &axis);
     }
+
     axis.keeps = mem_new(axis.values.count, sizeof *axis.keeps);
     vector_push(&experiment->axes, axis);
 }
@@ -208,6 +228,7 @@ static void add_algorithms(struct experiment *experiment) {
         add_axis(experiment, "algorithm", listed->value, listed->place, &target);
         return;
     }
+
     struct axis_values values = {0};
     SCOPED_TEXT(error);
     if (axis_parse(listed->value, &values, &error) && values.total > 1) {
@@ -225,6 +246,7 @@ static void add_axes(struct experiment *experiment) {
             add_swept_key(experiment, setting);
         }
     }
+
     for (size_t i = 0; i < experiment->axes.count; i++) {
         if (is_algorithm_key(experiment->axes.items[i].key)) {
             experiment->algorithm_axis = i;
@@ -234,17 +256,41 @@ static void add_axes(struct experiment *experiment) {
 
 /* --- dimensions --- */
 
+static bool dimension_has(const struct dimension *dimension, size_t axis) {
+    for (size_t i = 0; i < dimension->axes.count; i++) {
+        if (dimension->axes.items[i] == axis) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const struct dimension *sweep_dimension_of(const struct experiment *experiment, size_t axis) {
+    for (size_t i = 0; i < experiment->dimensions.count; i++) {
+        if (dimension_has(&experiment->dimensions.items[i], axis)) {
+            return &experiment->dimensions.items[i];
+        }
+    }
+    return NULL;
+}
+
 static void unknown_axis(struct experiment *experiment, struct place place, const char *prefix, const char *key) {
     struct catalog_names names = {0};
     char suggestion[SUGGESTION_BYTES];
     add_axis_names(experiment, &names);
     text_suggestion(suggestion, sizeof suggestion, key, names.items, names.count);
-    SCOPED_TEXT(list);
-    for (size_t i = 0; i < names.count && suggestion[0] == '\0'; i++) {
-        text_add(&list, "%s%s", i == 0 ? "; the axes are " : ", ", names.items[i]);
+
+    SCOPED_TEXT(hint);
+    if (suggestion[0] != '\0') {
+        text_add(&hint, "%s", suggestion);
+    } else if (names.count > 0) {
+        text_add(&hint, "; the axes are ");
+        for (size_t i = 0; i < names.count; i++) {
+            text_add(&hint, "%s%s", text_separator(i, names.count, ", "), names.items[i]);
+        }
     }
-    mistakes_add(&experiment->mistakes, place, "%s`%s` is not an axis of the sweep%s%s", prefix, key, suggestion,
-                 text_string(&list));
+
+    mistakes_add(&experiment->mistakes, place, "%s`%s` is not an axis of the sweep%s", prefix, key, text_string(&hint));
     catalog_names_free(&names);
 }
 
@@ -256,13 +302,13 @@ static void zip_axis(struct experiment *experiment, const struct setting *zip, s
         unknown_axis(experiment, zip->place, "zip: ", key);
         return;
     }
+
     size_t index = (size_t)(axis - experiment->axes.items);
-    for (size_t i = 0; i < dimension->axes.count; i++) {
-        if (dimension->axes.items[i] == index) {
-            mistakes_add(&experiment->mistakes, zip->place, "zip: `%s` is listed twice", key);
-            return;
-        }
+    if (dimension_has(dimension, index)) {
+        mistakes_add(&experiment->mistakes, zip->place, "zip: `%s` is listed twice", key);
+        return;
     }
+
     const struct axis *first = dimension->axes.count > 0 ? &experiment->axes.items[dimension->axes.items[0]] : axis;
     if (axis->values.total != first->values.total) {
         mistakes_add(&experiment->mistakes, zip->place, "zip: %s has %" PRIu64 " values, but %s has %" PRIu64,
@@ -274,16 +320,19 @@ static void zip_axis(struct experiment *experiment, const struct setting *zip, s
 
 static void make_zip(struct experiment *experiment, struct dimension *dimension) {
     const struct setting *zip = sweep_find(experiment, "sweep", "zip");
-    struct axis_values keys = {0};
-    SCOPED_TEXT(error);
     if (zip == NULL) {
         return;
     }
+
+    struct axis_values keys = {0};
+    SCOPED_TEXT(error);
     if (!axis_parse(zip->value, &keys, &error) || keys.count < 2) {
         mistakes_add(&experiment->mistakes, zip->place, "zip: needs at least two keys of [sweep]");
     }
-    for (size_t i = 0; i < keys.count && keys.count > 1; i++) {
-        zip_axis(experiment, zip, dimension, keys.items[i]);
+    if (keys.count >= 2) {
+        for (size_t i = 0; i < keys.count; i++) {
+            zip_axis(experiment, zip, dimension, keys.items[i]);
+        }
     }
     axis_free(&keys);
 }
@@ -292,13 +341,10 @@ static void make_zip(struct experiment *experiment, struct dimension *dimension)
 static void add_dimensions(struct experiment *experiment) {
     struct dimension zipped = {0};
     make_zip(experiment, &zipped);
+
     bool placed = false;
     for (size_t i = 0; i < experiment->axes.count; i++) {
-        bool is_zipped = false;
-        for (size_t k = 0; k < zipped.axes.count; k++) {
-            is_zipped = is_zipped || zipped.axes.items[k] == i;
-        }
-        if (!is_zipped) {
+        if (!dimension_has(&zipped, i)) {
             struct dimension alone = {0};
             vector_push(&alone.axes, i);
             vector_push(&experiment->dimensions, alone);
@@ -307,6 +353,7 @@ static void add_dimensions(struct experiment *experiment) {
             placed = true;
         }
     }
+
     if (!placed) {
         vector_free(&zipped.axes);
     }
@@ -317,44 +364,73 @@ static void add_dimensions(struct experiment *experiment) {
 /* Marks the axis values that equal `value` in any spelling. Returns false if there is none. */
 static bool keep_value(const struct experiment *experiment, struct axis *axis, const char *value) {
     SCOPED_TEXT(wanted);
-    SCOPED_TEXT(cell);
-    bool some = false;
     value_column(axis, value, &wanted);
+
+    SCOPED_TEXT(cell);
+    SCOPED_TEXT(ignored);
+    bool found = false;
     for (size_t i = 0; i < axis->values.count; i++) {
-        if (experiment->mistakes.count > 0 && !value_fits(experiment, axis, axis->values.items[i], &cell)) {
-            some = true; /* the invalid value of the axis has been reported */
+        if (experiment->mistakes.count > 0 && !value_fits(experiment, axis, axis->values.items[i], &ignored)) {
+            found = true; /* the invalid value of the axis has been reported, so a second message is not needed */
             continue;
         }
+
         text_clear(&cell);
         value_column(axis, axis->values.items[i], &cell);
         if (strcmp(text_string(&cell), text_string(&wanted)) == 0) {
-            axis->keeps[i] = some = true;
+            axis->keeps[i] = true;
+            found = true;
         }
     }
-    return some;
+    return found;
+}
+
+/* Like keep_value. Returns false with a message if the value is invalid, or if the axis lacks it. */
+static bool keep_checked_value(const struct experiment *experiment, struct axis *axis, const char *value,
+                               struct text *error) {
+    if (!value_fits(experiment, axis, value, error)) {
+        return false;
+    }
+    if (!keep_value(experiment, axis, value)) {
+        text_add(error, "matches nothing: `%s` is not a value of the axis %s", value, axis->key);
+        return false;
+    }
+    return true;
+}
+
+static bool keep_list(const struct experiment *experiment, struct axis *axis, const struct axis_values *list,
+                      struct text *error) {
+    for (size_t i = 0; i < list->count; i++) {
+        if (!keep_checked_value(experiment, axis, list->items[i], error)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* Marks the value or the list in `text` as kept. Returns false with a message if the axis lacks one of them. */
 static bool keep_values(const struct experiment *experiment, struct axis *axis, const char *text, struct text *error) {
-    struct axis_values values = {0};
     const struct option *option = is_algorithm(axis) ? NULL : axis->target.option;
-    bool good = true;
-    if (option != NULL && sweep_value_fits(option, text, error) &&
-        (option->type != OPTION_WORDS || keep_value(experiment, axis, text))) {
-        vector_push(&values, mem_string(text));
-    } else {
-        text_clear(error);
-        good = sweep_commas_fit(option, text, error) && axis_parse(text, &values, error);
-    }
-    for (size_t i = 0; i < values.count && good; i++) {
-        const char *value = values.items[i];
-        good = value_fits(experiment, axis, value, error);
-        if (good && !keep_value(experiment, axis, value)) {
-            text_add(error, "matches nothing: `%s` is not a value of the axis %s", value, axis->key);
-            good = false;
+    SCOPED_TEXT(ignored);
+    if (option != NULL && sweep_value_fits(option, text, &ignored)) {
+        if (option->type != OPTION_WORDS) {
+            return keep_checked_value(experiment, axis, text, error);
+        }
+        /* OPTION_WORDS accepts any text. If the axis lacks this text as a whole, it is read as a list. */
+        if (keep_value(experiment, axis, text)) {
+            return true;
         }
     }
-    axis_free(&values);
+
+    if (!sweep_commas_fit(option, text, error)) {
+        return false;
+    }
+    struct axis_values list = {0};
+    bool good = axis_parse(text, &list, error);
+    if (good) {
+        good = keep_list(experiment, axis, &list, error);
+    }
+    axis_free(&list);
     return good;
 }
 
@@ -378,13 +454,15 @@ static void take_only(struct experiment *experiment, char *only, struct place pl
         mistakes_add(&experiment->mistakes, place, "there is no `=`: expected KEY=VALUE");
         return;
     }
+
     *equals = '\0';
     char *key = text_trim(only);
     sweep_fold_key(experiment, "", key, equals + 1);
     const struct axis *found = sweep_find_axis(experiment, key);
+
     SCOPED_TEXT(error);
-    if (found == NULL && experiment->workload_names.count > 1 &&
-        (strcmp(key, "workload.name") == 0 || strcmp(key, "workload") == 0)) {
+    bool names_workload = strcmp(key, "workload.name") == 0 || strcmp(key, "workload") == 0;
+    if (found == NULL && names_workload && experiment->workload_names.count > 1) {
         if (!sweep_keep_workload(experiment, equals + 1, &error)) {
             mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
         }
@@ -394,7 +472,9 @@ static void take_only(struct experiment *experiment, char *only, struct place pl
         unknown_axis(experiment, place, "", key);
         return;
     }
-    struct axis *axis = &experiment->axes.items[found - experiment->axes.items];
+
+    size_t index = (size_t)(found - experiment->axes.items);
+    struct axis *axis = &experiment->axes.items[index];
     axis->restricted = true;
     char *values = spell_only(experiment, axis, text_trim(equals + 1), place);
     if (!keep_values(experiment, axis, values, &error)) {
@@ -411,16 +491,21 @@ static void take_onlys(struct experiment *experiment, const struct experiment_re
     }
 }
 
+static bool is_position_kept(const struct experiment *experiment, const struct dimension *dimension, size_t position) {
+    for (size_t i = 0; i < dimension->axes.count; i++) {
+        const struct axis *axis = &experiment->axes.items[dimension->axes.items[i]];
+        if (axis->restricted && !axis->keeps[position]) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Collects the positions that --only allows in all axes of the dimension. */
 static void keep_positions(struct experiment *experiment, struct dimension *dimension) {
     size_t count = experiment->axes.items[dimension->axes.items[0]].values.count;
     for (size_t position = 0; position < count; position++) {
-        bool keeps = true;
-        for (size_t k = 0; k < dimension->axes.count; k++) {
-            const struct axis *axis = &experiment->axes.items[dimension->axes.items[k]];
-            keeps = keeps && (!axis->restricted || axis->keeps[position]);
-        }
-        if (keeps) {
+        if (is_position_kept(experiment, dimension, position)) {
             vector_push(&dimension->kept, position);
         }
     }
@@ -428,7 +513,13 @@ static void keep_positions(struct experiment *experiment, struct dimension *dime
 
 /* --- counting the points --- */
 
-static uint64_t multiply(uint64_t a, uint64_t b) { return b != 0 && a > UINT64_MAX / b ? UINT64_MAX : a * b; }
+/* Returns UINT64_MAX if the product overflows. */
+static uint64_t multiply(uint64_t a, uint64_t b) {
+    if (b != 0 && a > UINT64_MAX / b) {
+        return UINT64_MAX;
+    }
+    return a * b;
+}
 
 /* Returns the number of points. An axis with more than AXIS_VALUES_MAX values counts in full, whatever --only
  * selects. */
@@ -471,6 +562,7 @@ void sweep_make_axes(struct experiment *experiment, const struct experiment_requ
     add_axes(experiment);
     add_dimensions(experiment);
     take_onlys(experiment, request);
+
     for (size_t i = 0; i < experiment->dimensions.count; i++) {
         keep_positions(experiment, &experiment->dimensions.items[i]);
     }

@@ -22,7 +22,10 @@ static bool has_other_cpus(const struct experiment *experiment) {
     const struct option *option = option_find(&system_options, "cpus");
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const struct axis *axis = &experiment->axes.items[i];
-        for (size_t k = 0; axis->target.option == option && k < axis->values.count; k++) {
+        if (axis->target.option != option) {
+            continue;
+        }
+        for (size_t k = 0; k < axis->values.count; k++) {
             if (cpus_on_axis(axis, k) != experiment->own.measured_cpus) {
                 return true;
             }
@@ -57,9 +60,12 @@ bool sweep_needs_remote_clients(const struct experiment *experiment, const char 
     if (experiment->own.remote_clients == REMOTE_CLIENTS_YES) {
         return true;
     }
+    if (experiment->own.measured_cpus <= 0) {
+        return false;
+    }
 
     bool will_vary_cpus = varied != NULL && strcmp(varied, "system.cpus") == 0;
-    return experiment->own.measured_cpus > 0 && (will_vary_cpus || has_other_cpus(experiment));
+    return will_vary_cpus || has_other_cpus(experiment);
 }
 
 void sweep_move_clients(struct cost_settings *cost) {
@@ -76,7 +82,7 @@ uint64_t experiment_sql_digest(const struct experiment *experiment) {
         return digest;
     }
 
-    /* Other indentation and other ends of lines make no other SQL. */
+    /* White space is skipped, so that new indentation or other line ends keep the digest. */
     for (const char *at = text_string(&experiment->sql->text); *at != '\0'; at++) {
         if (strchr(" \t\r\n", *at) == NULL) {
             digest = digest_add(digest, (unsigned char)*at);
@@ -94,8 +100,11 @@ bool sweep_has_unfitted_sql(const struct experiment *experiment) {
 }
 
 void sweep_keep_old_calibration(struct experiment *experiment) {
-    static const char *const keys[][2] = {
-        {"system", "tick"}, {"cost", "cpu_client"}, {"cost", "cpu_move"}, {"experiment", "longer_above"}};
+    static const struct {
+        const char *section, *key;
+    } newer_keys[] = {{"system", "tick"}, {"cost", "cpu_client"}, {"cost", "cpu_move"}, {"experiment", "longer_above"}};
+
+    /* A calibration is a file that sets both of these keys. */
     const struct setting *fitted = sweep_find(experiment, "experiment", "fitted_to");
     const struct setting *keeps_cpu = sweep_find(experiment, "system", "keeps_cpu");
     if (fitted == NULL || keeps_cpu == NULL || fitted->place.source != keeps_cpu->place.source) {
@@ -103,8 +112,8 @@ void sweep_keep_old_calibration(struct experiment *experiment) {
     }
 
     size_t calibration = fitted->place.source;
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
-        struct setting *setting = sweep_find(experiment, keys[i][0], keys[i][1]);
+    for (size_t i = 0; i < sizeof newer_keys / sizeof *newer_keys; i++) {
+        struct setting *setting = sweep_find(experiment, newer_keys[i].section, newer_keys[i].key);
         if (setting != NULL && setting->place.source < calibration) {
             sweep_drop(experiment, setting);
         }

@@ -25,34 +25,51 @@ bool sweep_value_fits(const struct option *option, const char *value, struct tex
     return option_parse(&alone, value, &any, error);
 }
 
+void sweep_report_value(struct experiment *experiment, struct place place, const char *key, const char *problem) {
+    if (sweep_is_in_file(experiment, place)) {
+        mistakes_add(&experiment->mistakes, place, "%s: %s", key, problem);
+    } else { /* the message begins with the argument, which names the key */
+        mistakes_add(&experiment->mistakes, place, "%s", problem);
+    }
+}
+
 /* --- sections --- */
+
+/* Adds the headers that the experiment may have, with the word NAME where the user chooses a name. */
+static void add_valid_headers(const struct experiment *experiment, struct catalog_names *names) {
+    catalog_add_sections(names);
+    vector_push(names, "figure NAME");
+    vector_push(names, "algorithm NAME");
+    if (!sweep_has_program(experiment) || experiment->workload->config.sections == NULL) {
+        return;
+    }
+
+    for (const struct workload_section *own = experiment->workload->config.sections; own->name != NULL; own++) {
+        struct text header = {0};
+        text_add(&header, "%s", own->name);
+        if (own->named) {
+            text_add(&header, " NAME");
+        }
+        vector_push(&names->own, header.bytes);
+        vector_push(names, header.bytes);
+    }
+}
 
 static void unknown_section(struct experiment *experiment, const struct sweep_section *section) {
     struct catalog_names names = {0};
-    char suggestion[SUGGESTION_BYTES];
-    catalog_add_sections(&names);
-    vector_push(&names, "figure NAME");
-    vector_push(&names, "algorithm NAME");
-    const struct workload_section *own = sweep_has_program(experiment) ? experiment->workload->config.sections : NULL;
-    for (; own != NULL && own->name != NULL; own++) {
-        struct text word = {0};
-        text_add(&word, own->named ? "%s NAME" : "%s", own->name);
-        vector_push(&names.own, word.bytes);
-        vector_push(&names, word.bytes);
-    }
-    SCOPED_TEXT(header); /* the header with NAME in place of the user's name */
-    text_add(&header, "%.*s%s", (int)strcspn(section->header, " "), section->header,
-             strchr(section->header, ' ') != NULL ? " NAME" : "");
-    text_suggestion(suggestion, sizeof suggestion, text_string(&header), names.items, names.count);
-    text_add(&header, " NAME");
-    bool lacks_name = false;
-    for (size_t i = 0; i < names.count; i++) {
-        lacks_name = lacks_name || strcmp(names.items[i], text_string(&header)) == 0;
-    }
-    if (lacks_name) {
+    add_valid_headers(experiment, &names);
+
+    bool has_name = strchr(section->header, ' ') != NULL;
+    SCOPED_TEXT(named_form);
+    text_add(&named_form, "%.*s NAME", (int)strcspn(section->header, " "), section->header);
+
+    if (!has_name && catalog_names_has(&names, named_form.bytes)) {
         mistakes_add(&experiment->mistakes, section->place, "[%s] needs a name: [%s]", section->header,
-                     text_string(&header));
+                     named_form.bytes);
     } else {
+        char suggestion[SUGGESTION_BYTES];
+        const char *form = has_name ? named_form.bytes : section->header;
+        text_suggestion(suggestion, sizeof suggestion, form, names.items, names.count);
         mistakes_add(&experiment->mistakes, section->place, "unknown section [%s]%s", section->header, suggestion);
     }
     catalog_names_free(&names);
@@ -65,11 +82,12 @@ static bool is_plain_name(const char *name) {
 }
 
 static void check_variant(struct experiment *experiment, const struct sweep_section *section, const char *name) {
-    const struct setting *type = sweep_find(experiment, section->header, "type");
     if (cc_find(name) != NULL) {
         mistakes_add(&experiment->mistakes, section->place, "[%s]: a variant needs a name of its own, `%s` is taken",
                      section->header, name);
     }
+
+    const struct setting *type = sweep_find(experiment, section->header, "type");
     if (type == NULL && !experiment->malformed) {
         mistakes_add(&experiment->mistakes, section->place, "[%s] needs `type`, the algorithm that it is a variant of",
                      section->header);
@@ -110,15 +128,17 @@ static void check_section(struct experiment *experiment, const struct sweep_sect
 /* Resolves a key in an algorithm's section: a variant's `type`, an option of the algorithm, or a full key. */
 static bool algorithm_option(const struct experiment *experiment, const struct setting *setting,
                              const struct option **option, struct text *error) {
-    const char *name = NULL;
-    struct target target;
     if (setting->area == AREA_VARIANT && strcmp(setting->key, "type") == 0) {
         *option = &variant_head_options.options[0];
         return true;
     }
+
+    const char *name = NULL;
     catalog_area(setting->section, &name);
     const struct variant *variant = name != NULL ? sweep_variant(experiment, name) : NULL;
     const struct cc_ops *ops = variant != NULL ? variant->ops : cc_find(setting->section);
+
+    struct target target;
     bool known = sweep_algorithm_key(experiment, setting->section, ops, setting->key, &target, error);
     *option = known ? target.option : NULL;
     return known;
@@ -127,22 +147,26 @@ static bool algorithm_option(const struct experiment *experiment, const struct s
 static const struct option *find_in(const struct option_table *head, const struct option_table *options,
                                     const char *key) {
     const struct option *option = head != NULL ? option_find(head, key) : NULL;
-    return option != NULL || options == NULL ? option : option_find(options, key);
+    if (option == NULL && options != NULL) {
+        option = option_find(options, key);
+    }
+    return option;
 }
 
 static void unknown_in_section(const struct setting *setting, const struct option_table *head,
                                const struct option_table *options, struct text *error) {
-    struct catalog_names names = {0};
-    SCOPED_TEXT(owner);
-    char suggestion[SUGGESTION_BYTES];
-    catalog_owner(setting->key, &owner);
-    if (owner.length == 0) {
+    SCOPED_TEXT(hint);
+    catalog_owner(setting->key, &hint);
+    if (hint.length == 0) {
+        struct catalog_names names = {0};
+        char suggestion[SUGGESTION_BYTES];
         catalog_add_options(&names, head);
         catalog_add_options(&names, options);
-        text_add(&owner, "%s", text_suggestion(suggestion, sizeof suggestion, setting->key, names.items, names.count));
+        text_add(&hint, "%s", text_suggestion(suggestion, sizeof suggestion, setting->key, names.items, names.count));
+        catalog_names_free(&names);
     }
-    text_add(error, "unknown key `%s` in [%s]%s", setting->key, setting->section, text_string(&owner));
-    catalog_names_free(&names);
+
+    text_add(error, "unknown key `%s` in [%s]%s", setting->key, setting->section, text_string(&hint));
 }
 
 /* Finds the setting's option. If its workload or algorithm is unknown, succeeds with *option = NULL. */
@@ -151,24 +175,30 @@ static bool setting_option(const struct experiment *experiment, const struct set
     if (setting->area == AREA_ALGORITHM || setting->area == AREA_VARIANT) {
         return algorithm_option(experiment, setting, option, error);
     }
+
     const struct option_table *head = setting->area == AREA_WORKLOAD ? &workload_head_options : NULL;
     const struct option_table *options = catalog_options(setting->area, NULL, experiment->workload);
     *option = find_in(head, options, setting->key);
-    if (*option != NULL || (setting->area == AREA_WORKLOAD && experiment->workload == NULL)) {
+    bool is_of_unknown_workload = setting->area == AREA_WORKLOAD && experiment->workload == NULL;
+    if (*option != NULL || is_of_unknown_workload) {
         return true;
     }
+
     unknown_in_section(setting, head, options, error);
     return false;
 }
 
 const struct option *sweep_option_of(const struct experiment *experiment, const struct setting *setting) {
     const struct option *option = NULL;
-    const struct workload_section *kind;
-    struct target target;
     SCOPED_TEXT(ignored);
+
     if (setting->area == AREA_SWEEP) {
-        option = sweep_key(experiment, setting->key, &target, &ignored) ? target.option : NULL;
+        struct target target;
+        if (sweep_key(experiment, setting->key, &target, &ignored)) {
+            option = target.option;
+        }
     } else if (setting->area == AREA_PROGRAM) {
+        const struct workload_section *kind;
         const struct workload_ops *workload = catalog_program(setting->section, &kind);
         option = workload->config.section_option(kind->name, setting->key);
     } else if (setting->area != AREA_UNKNOWN) {
@@ -179,63 +209,56 @@ const struct option *sweep_option_of(const struct experiment *experiment, const 
 
 /* Checks that workload.name names a workload. Parsing does not check this, because the option accepts any text. */
 static void check_served(const struct setting *setting, const struct option *option, struct text *error) {
+    bool is_workload_name = option == &workload_head_options.options[0];
+    if (!is_workload_name || workload_find(setting->value) != NULL) {
+        return;
+    }
+
     struct catalog_names names = {0};
     char suggestion[SUGGESTION_BYTES];
-    if (option == &workload_head_options.options[0] && workload_find(setting->value) == NULL) {
-        catalog_add_workloads(&names);
-        text_suggestion(suggestion, sizeof suggestion, setting->value, names.items, names.count);
-        text_add(error, "unknown workload `%s`%s", setting->value, suggestion);
-    }
+    catalog_add_workloads(&names);
+    text_suggestion(suggestion, sizeof suggestion, setting->value, names.items, names.count);
+    text_add(error, "unknown workload `%s`%s", setting->value, suggestion);
     catalog_names_free(&names);
 }
 
 static void check_setting(struct experiment *experiment, const struct setting *setting) {
     const struct option *option;
     SCOPED_TEXT(error);
-    bool is_set = setting->place.source >= experiment->file_count; /* the message's prefix `--set KEY=` names the key */
     if (!setting_option(experiment, setting, &option, &error)) {
         mistakes_add(&experiment->mistakes, setting->place, "%s", text_string(&error));
-    } else if (setting->value[0] == '\0') {
+        return;
+    }
+    if (option == NULL) {
+        return; /* its workload or algorithm is unknown, which has its own message */
+    }
+
+    if (setting->value[0] == '\0') {
         text_add(&error, "the value is missing");
-    } else if (option != NULL && sweep_value_fits(option, setting->value, &error)) {
+    } else if (sweep_value_fits(option, setting->value, &error)) {
         check_served(setting, option, &error);
     }
-    if (option != NULL && error.length > 0) {
-        mistakes_add(&experiment->mistakes, setting->place, "%s%s%s", is_set ? "" : setting->key, is_set ? "" : ": ",
-                     text_string(&error));
+    if (error.length > 0) {
+        sweep_report_value(experiment, setting->place, setting->key, text_string(&error));
     }
 }
 
 /* --- what is missing --- */
 
-/* Returns the position of the section's header. If the section is missing, returns the first file as a whole. */
-static struct place section_place(const struct experiment *experiment, const char *header, bool *found) {
+static void report_missing(struct experiment *experiment, const char *header, const char *needs) {
     for (size_t i = 0; i < experiment->sections.count; i++) {
-        if (strcmp(experiment->sections.items[i].header, header) == 0) {
-            *found = true;
-            return experiment->sections.items[i].place;
+        const struct sweep_section *section = &experiment->sections.items[i];
+        if (strcmp(section->header, header) == 0) {
+            mistakes_add(&experiment->mistakes, section->place, "[%s] needs %s", header, needs);
+            return;
         }
     }
-    *found = false;
-    return sweep_whole();
-}
-
-static void report_missing(struct experiment *experiment, const char *header, const char *needs) {
-    bool found;
-    struct place place = section_place(experiment, header, &found);
-    if (found) {
-        mistakes_add(&experiment->mistakes, place, "[%s] needs %s", header, needs);
-    } else {
-        mistakes_add(&experiment->mistakes, place, "the section [%s] is missing; it needs %s", header, needs);
-    }
-}
-
-static bool is_given(const struct experiment *experiment, const char *section, const char *key, const char *full) {
-    return sweep_find(experiment, section, key) != NULL || sweep_find(experiment, "sweep", full) != NULL;
+    mistakes_add(&experiment->mistakes, sweep_whole(), "the section [%s] is missing; it needs %s", header, needs);
 }
 
 static void check_presence(struct experiment *experiment) {
-    if (!is_given(experiment, "experiment", "algorithm", "algorithm")) {
+    if (sweep_find(experiment, "experiment", "algorithm") == NULL &&
+        sweep_find(experiment, "sweep", "algorithm") == NULL) {
         report_missing(experiment, "experiment", "`algorithm`, unless [sweep] has it");
     }
     if (sweep_find(experiment, "workload", "name") == NULL) {
@@ -259,10 +282,11 @@ static void fill_own(struct experiment *experiment) {
 /* Says what to do if a flag has replaced the workload, and the config has keys that the new one lacks. */
 static void explain_other_workload(struct experiment *experiment) {
     const struct setting *name = sweep_find(experiment, "workload", "name");
-    if (name == NULL || name->place.source < experiment->file_count || experiment->workload == NULL ||
-        sweep_has_program(experiment)) {
+    bool is_set_by_flag = name != NULL && !sweep_is_in_file(experiment, name->place);
+    if (!is_set_by_flag || experiment->workload == NULL || sweep_has_program(experiment)) {
         return;
     }
+
     for (size_t i = 0; i < experiment->settings.count; i++) {
         const struct setting *setting = &experiment->settings.items[i];
         bool is_unknown = setting->area == AREA_WORKLOAD && sweep_option_of(experiment, setting) == NULL;
@@ -284,6 +308,7 @@ void sweep_check_sections(struct experiment *experiment) {
             check_setting(experiment, setting);
         }
     }
+
     if (!experiment->malformed) {
         check_presence(experiment);
     }

@@ -18,7 +18,11 @@ static char *name_in(const struct setting *setting, const char *section) {
 }
 
 static const char *loaded_type(const struct setting *setting) {
-    return name_in(setting, "clients") != NULL ? name_in(setting, "clients") : name_in(setting, "rates");
+    const char *type = name_in(setting, "clients");
+    if (type != NULL) {
+        return type;
+    }
+    return name_in(setting, "rates");
 }
 
 static struct setting *find(const struct experiment *experiment, const char *section, const char *type) {
@@ -31,48 +35,65 @@ static struct setting *find(const struct experiment *experiment, const char *sec
     return NULL;
 }
 
-/* Returns NULL if no type has its own load, or if the SQL has a mistake. The points report that mistake. */
+static bool has_own_load(const struct experiment *experiment) {
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        if (loaded_type(&experiment->settings.items[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns NULL if the SQL has a mistake. The points report that mistake. */
 static const struct source_types *types_of(const struct experiment *experiment) {
     VECTOR(char *) variables = {0};
-    bool has_own = false;
     for (size_t i = 0; i < experiment->settings.count; i++) {
         char *name = name_in(&experiment->settings.items[i], "variables");
-        has_own |= loaded_type(&experiment->settings.items[i]) != NULL;
         if (name != NULL) {
             vector_push(&variables, name);
         }
     }
+
     const struct source_types *types =
-        has_own ? experiment->workload->files.types(experiment->sql, variables.items, variables.count) : NULL;
+        experiment->workload->files.types(experiment->sql, variables.items, variables.count);
     vector_free(&variables);
     return types;
 }
 
 static void check_name(struct experiment *experiment, const struct source_types *types, const struct setting *setting) {
     const char *name = loaded_type(setting);
-    SCOPED_TEXT(names);
-    for (size_t i = 0; name != NULL && i < types->count; i++) {
-        text_add(&names, "%s%s", i > 0 ? ", " : "", types->items[i].name);
-        name = sql_same_name(types->items[i].name, name) ? NULL : name;
+    if (name == NULL) {
+        return;
     }
-    if (name != NULL) {
-        mistakes_add(&experiment->mistakes, setting->place, "the SQL has no type `%s`. Its types are %s", name,
-                     text_string(&names));
-    }
-}
 
-static bool is_in_file(const struct experiment *experiment, const struct setting *setting) {
-    return setting->place.source < experiment->file_count;
+    SCOPED_TEXT(names);
+    for (size_t i = 0; i < types->count; i++) {
+        if (sql_same_name(types->items[i].name, name)) {
+            return;
+        }
+        text_add(&names, "%s%s", text_separator(i, types->count, ", "), types->items[i].name);
+    }
+    mistakes_add(&experiment->mistakes, setting->place, "the SQL has no type `%s`. Its types are %s", name,
+                 text_string(&names));
 }
 
 /* A type's clients and rate exclude each other, so a --set of one removes the other. Returns whether it has one. */
 static bool choose_own_load(struct experiment *experiment, const char *type) {
-    struct setting *clients = find(experiment, "clients", type), *rate = find(experiment, "rates", type);
-    if (clients == NULL || rate == NULL) {
-        return clients != rate;
+    struct setting *clients = find(experiment, "clients", type);
+    struct setting *rate = find(experiment, "rates", type);
+    if (clients == NULL && rate == NULL) {
+        return false;
     }
-    if (is_in_file(experiment, clients) != is_in_file(experiment, rate)) {
-        sweep_drop(experiment, is_in_file(experiment, clients) ? clients : rate);
+    if (clients == NULL || rate == NULL) {
+        return true;
+    }
+
+    bool clients_are_in_file = sweep_is_in_file(experiment, clients->place);
+    bool rate_is_in_file = sweep_is_in_file(experiment, rate->place);
+    if (clients_are_in_file && !rate_is_in_file) {
+        sweep_drop(experiment, clients);
+    } else if (rate_is_in_file && !clients_are_in_file) {
+        sweep_drop(experiment, rate);
     } else {
         mistakes_add(&experiment->mistakes, rate->place, "`%s` has both clients and a rate; remove one of them", type);
     }
@@ -80,32 +101,52 @@ static bool choose_own_load(struct experiment *experiment, const char *type) {
 }
 
 static void drop_shared_load(struct experiment *experiment, const char *key) {
-    for (struct setting *setting; (setting = find(experiment, "system", strchr(key, '.') + 1)) != NULL;) {
-        if (!is_in_file(experiment, setting)) {
+    const char *name = key + strlen("system.");
+    struct setting *setting = find(experiment, "system", name);
+    while (setting != NULL) {
+        if (!sweep_is_in_file(experiment, setting->place)) {
             mistakes_add(&experiment->mistakes, setting->place,
                          "every type has its own load, so %s has no effect. Use clients.TYPE or rates.TYPE", key);
         }
-        experiment->alternative = setting->area == AREA_SWEEP ? key : experiment->alternative;
+        if (setting->area == AREA_SWEEP) {
+            experiment->alternative = key;
+        }
+
         sweep_drop(experiment, setting);
+        setting = find(experiment, "system", name);
     }
 }
 
+static bool has_zero_weight(const struct experiment *experiment, const struct source_type *type) {
+    const struct setting *weight = find(experiment, "weights", type->name);
+    if (weight != NULL) {
+        return strcmp(weight->value, "0") == 0;
+    }
+    return type->weight == 0;
+}
+
 void sweep_divide_load(struct experiment *experiment) {
-    const struct source_types *types =
-        sweep_sql_is_used(experiment) && experiment->mistakes.count == 0 ? types_of(experiment) : NULL;
+    if (!sweep_sql_is_used(experiment) || experiment->mistakes.count > 0 || !has_own_load(experiment)) {
+        return;
+    }
+    const struct source_types *types = types_of(experiment);
     if (types == NULL) {
         return;
     }
+
     for (size_t i = 0; i < experiment->settings.count; i++) {
         check_name(experiment, types, &experiment->settings.items[i]);
     }
+
     experiment->has_only_own_load = true;
     for (size_t i = 0; i < types->count; i++) {
         const struct source_type *type = &types->items[i];
-        const struct setting *weight = find(experiment, "weights", type->name);
-        bool is_off = weight != NULL ? strcmp(weight->value, "0") == 0 : type->weight == 0;
-        experiment->has_only_own_load &= choose_own_load(experiment, type->name) || is_off;
+        bool has_load = choose_own_load(experiment, type->name);
+        if (!has_load && !has_zero_weight(experiment, type)) {
+            experiment->has_only_own_load = false;
+        }
     }
+
     if (experiment->has_only_own_load) {
         drop_shared_load(experiment, "system.terminals");
         drop_shared_load(experiment, "system.arrival_rate");

@@ -5,22 +5,25 @@
  * `compare` is left out. */
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/spelling.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
-enum { KEY_WIDTH = 14, LINE_WIDTH = 110 };
+enum { KEY_WIDTH = 14, LINE_WIDTH = 110, INDENT = 4 };
 
 /* Adds the value, wrapped at blanks into indented lines. */
 static void add_wrapped(struct text *out, const char *value, size_t column) {
     while (*value != '\0') {
         size_t word = strcspn(value, " ");
-        if (column + word > LINE_WIDTH && column > 4 && strchr("#[", *value) == NULL) {
+        bool may_start_line = *value != '#' && *value != '['; /* these would start a comment or a header */
+        if (column + word > LINE_WIDTH && column > INDENT && may_start_line) {
             text_add(out, "\n   ");
-            column = 4;
+            column = INDENT;
         }
+
         text_add(out, " %.*s", (int)word, value);
         column += word + 1;
         value += word;
@@ -32,22 +35,24 @@ static void add_wrapped(struct text *out, const char *value, size_t column) {
 /* Returns true if the value needs quotes, because the config reader would otherwise strip a comment or quotes from
  * it. */
 static bool needs_quotes(const char *value) {
-    return value[0] == ';' || strstr(value, " ;") != NULL || strstr(value, "\t;") != NULL ||
-           (value[0] != '\0' && spelling_quoted_length(value) == strlen(value));
+    bool has_comment_mark = value[0] == ';' || strstr(value, " ;") != NULL || strstr(value, "\t;") != NULL;
+    bool is_quoted = value[0] != '\0' && spelling_quoted_length(value) == strlen(value);
+    return has_comment_mark || is_quoted;
 }
 
 static void add_line(struct text *out, const char *key, const char *value) {
     text_add(out, "%-*s =", KEY_WIDTH, key);
-    if (needs_quotes(value)) {
-        text_add(out,
-                 strchr(value, '"') == NULL    ? " \"%s\"\n"
-                 : strchr(value, '\'') == NULL ? " '%s'\n"
-                                               : " “%s”\n",
-                 value);
-        return;
+
+    if (!needs_quotes(value)) {
+        size_t key_length = strlen(key);
+        add_wrapped(out, value, MAX(key_length, KEY_WIDTH) + strlen(" ="));
+    } else if (strchr(value, '"') == NULL) {
+        text_add(out, " \"%s\"\n", value);
+    } else if (strchr(value, '\'') == NULL) {
+        text_add(out, " '%s'\n", value);
+    } else {
+        text_add(out, " “%s”\n", value);
     }
-    size_t width = strlen(key) > KEY_WIDTH ? strlen(key) : KEY_WIDTH;
-    add_wrapped(out, value, width + 2);
 }
 
 static const char *default_of(const struct option *option) {
@@ -56,7 +61,11 @@ static const char *default_of(const struct option *option) {
 
 static void add_options(const struct experiment *experiment, const char *section, const struct option_table *options,
                         struct text *out) {
-    for (size_t i = 0; options != NULL && i < options->count; i++) {
+    if (options == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < options->count; i++) {
         const struct option *option = &options->options[i];
         const struct setting *setting = sweep_find(experiment, section, option->name);
         const char *value = setting != NULL ? setting->value : default_of(option);
@@ -70,7 +79,10 @@ static void add_options(const struct experiment *experiment, const char *section
 }
 
 static void add_header(const char *header, struct text *out) {
-    text_add(out, "%s[%s]\n", out->length > 0 ? "\n" : "", header);
+    if (out->length > 0) {
+        text_add(out, "\n");
+    }
+    text_add(out, "[%s]\n", header);
 }
 
 static bool is_cut(const struct experiment *experiment, const struct dimension *dimension) {
@@ -85,25 +97,16 @@ static void axis_value(const struct experiment *experiment, const struct axis *a
         return;
     }
     for (size_t i = 0; i < dimension->kept.count; i++) {
-        text_add(out, "%s%s", i == 0 ? "" : " ", axis->values.items[dimension->kept.items[i]]);
-    }
-}
-
-static const struct dimension *dimension_of(const struct experiment *experiment, size_t axis) {
-    for (size_t i = 0; i < experiment->dimensions.count; i++) {
-        const struct dimension *dimension = &experiment->dimensions.items[i];
-        for (size_t k = 0; k < dimension->axes.count; k++) {
-            if (dimension->axes.items[k] == axis) {
-                return dimension;
-            }
+        if (i > 0) {
+            text_add(out, " ");
         }
+        text_add(out, "%s", axis->values.items[dimension->kept.items[i]]);
     }
-    return NULL;
 }
 
 static void add_axis(const struct experiment *experiment, size_t axis, struct text *out) {
     SCOPED_TEXT(value);
-    axis_value(experiment, &experiment->axes.items[axis], dimension_of(experiment, axis), &value);
+    axis_value(experiment, &experiment->axes.items[axis], sweep_dimension_of(experiment, axis), &value);
     add_line(out, experiment->axes.items[axis].key, text_string(&value));
 }
 
@@ -113,10 +116,13 @@ static bool algorithm_is_swept(const struct experiment *experiment) {
 
 /* Adds [experiment]. It lists the algorithms unless [sweep] does. */
 static void add_experiment(const struct experiment *experiment, struct text *out) {
-    struct option_table before = experiment_options, behind = experiment_options;
-    before.count = 1; /* only `title` comes before `algorithm` */
-    behind.options += 2;
-    behind.count -= 2;
+    enum { ALGORITHM_INDEX = 1 }; /* in experiment_options, only `title` comes before `algorithm` */
+    struct option_table before = experiment_options;
+    before.count = ALGORITHM_INDEX;
+    struct option_table behind = experiment_options;
+    behind.options += ALGORITHM_INDEX + 1;
+    behind.count -= ALGORITHM_INDEX + 1;
+
     add_header("experiment", out);
     add_options(experiment, "experiment", &before, out);
     if (!algorithm_is_swept(experiment)) {
@@ -131,6 +137,7 @@ static void add_sweep(const struct experiment *experiment, struct text *out) {
     if (experiment->axes.count == 1 && !swept) {
         return;
     }
+
     add_header("sweep", out);
     for (size_t i = 0; i < experiment->axes.count; i++) {
         if (i != experiment->algorithm_axis || swept) {
@@ -167,8 +174,7 @@ static void add_own_default(const struct experiment *experiment, const struct ca
     const struct option *option =
         option_find(catalog_options(area, candidate->ops, experiment->workload), strchr(key, '.') + 1);
     const char *value = sweep_own_default(experiment, candidate, option);
-    if (value != NULL && !sweep_varies(experiment, candidate, option) &&
-        sweep_setting(experiment, candidate, area, option) == NULL) {
+    if (value != NULL && sweep_origin_of(experiment, candidate, area, option) == NULL) {
         add_line(out, key, value);
     }
 }
@@ -184,16 +190,24 @@ static void add_own_defaults(const struct experiment *experiment, const struct c
 
 void experiment_add_unequal_delays(const struct experiment *experiment, struct text *out) {
     const struct option *option = option_find(&restart_options, "delay");
-    const char *names[2] = {0}; /* an algorithm that restarts at once, and one that waits */
-    for (size_t i = experiment->candidates.count; i-- > 0;) {
+    const char *immediate = NULL; /* the first algorithm with each of the two defaults */
+    const char *adaptive = NULL;
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
         const struct candidate *candidate = &experiment->candidates.items[i];
-        if (!sweep_varies(experiment, candidate, option) &&
-            sweep_setting(experiment, candidate, AREA_RESTART, option) == NULL) {
-            names[sweep_own_default(experiment, candidate, option) != NULL] = candidate->name;
+        if (sweep_origin_of(experiment, candidate, AREA_RESTART, option) != NULL) {
+            continue;
+        }
+
+        bool is_adaptive = sweep_own_default(experiment, candidate, option) != NULL;
+        if (is_adaptive && adaptive == NULL) {
+            adaptive = candidate->name;
+        } else if (!is_adaptive && immediate == NULL) {
+            immediate = candidate->name;
         }
     }
-    if (names[0] != NULL && names[1] != NULL) {
-        text_add(out, "the defaults of restart.delay differ: adaptive for %s, 0 for %s.", names[1], names[0]);
+
+    if (immediate != NULL && adaptive != NULL) {
+        text_add(out, "the defaults of restart.delay differ: adaptive for %s, 0 for %s.", adaptive, immediate);
     }
 }
 
@@ -239,17 +253,20 @@ static void add_algorithms(const struct experiment *experiment, struct text *out
     for (size_t i = 0; i < cc_registry_count; i++) {
         const struct cc_ops *ops = cc_registry[i];
         SCOPED_TEXT(section);
-        if (takes_part(experiment, ops)) {
+        bool is_in_use = takes_part(experiment, ops);
+        if (is_in_use) {
             add_options(experiment, ops->name, ops->options, &section);
             add_own_defaults(experiment, &(struct candidate){.ops = ops, .own_section = ops->name}, &section);
         }
+
         for (size_t k = 0; k < experiment->settings.count; k++) {
             const struct setting *setting = &experiment->settings.items[k];
-            bool is_own = ops->options != NULL && option_find(ops->options, setting->key) != NULL;
-            if (strcmp(setting->section, ops->name) == 0 && !(takes_part(experiment, ops) && is_own)) {
+            bool is_listed_above = is_in_use && ops->options != NULL && option_find(ops->options, setting->key) != NULL;
+            if (strcmp(setting->section, ops->name) == 0 && !is_listed_above) {
                 add_line(&section, setting->key, setting->value);
             }
         }
+
         if (section.length > 0 || has_settings(experiment, ops->name)) {
             add_header(ops->name, out);
             text_add(out, "%s", text_string(&section));
@@ -260,10 +277,13 @@ static void add_algorithms(const struct experiment *experiment, struct text *out
 static void add_figures(const struct experiment *experiment, struct text *out) {
     for (size_t i = 0; i < experiment->sections.count; i++) {
         const struct sweep_section *section = &experiment->sections.items[i];
-        for (size_t k = 0; section->area == AREA_FIGURE && k < experiment->figures.count; k++) {
-            const char *name;
-            catalog_area(section->header, &name);
-            if (strcmp(experiment->figures.items[k].name, name) == 0 && has_settings(experiment, section->header)) {
+        const char *name;
+        if (catalog_area(section->header, &name) != AREA_FIGURE || !has_settings(experiment, section->header)) {
+            continue;
+        }
+
+        for (size_t k = 0; k < experiment->figures.count; k++) {
+            if (strcmp(experiment->figures.items[k].name, name) == 0) {
                 add_header(section->header, out);
                 add_given(experiment, section->header, out);
             }
@@ -279,16 +299,22 @@ static void add_workloads(const struct experiment *experiment, struct text *out)
         add_options(experiment, "workload", experiment->workload->options, out);
         return;
     }
+
     SCOPED_TEXT(names);
     for (size_t i = 0; i <= experiment->others.count; i++) {
-        const struct experiment *part = i == 0 ? experiment : experiment->others.items[i - 1];
-        if (!part->left_out) {
-            text_add(&names, "%s%s", names.length > 0 ? " " : "", part->workload->name);
+        const struct experiment *part = sweep_of_workload(experiment, i);
+        if (part->left_out) {
+            continue;
         }
+        if (names.length > 0) {
+            text_add(&names, " ");
+        }
+        text_add(&names, "%s", part->workload->name);
     }
     add_line(out, "name", text_string(&names));
+
     for (size_t i = 0; i <= experiment->others.count; i++) {
-        const struct experiment *part = i == 0 ? experiment : experiment->others.items[i - 1];
+        const struct experiment *part = sweep_of_workload(experiment, i);
         if (!part->left_out) {
             text_add(out, "\n[workload %s]\n", part->workload->name);
             add_options(part, "workload", part->workload->options, out);
@@ -317,6 +343,7 @@ static void add_config(const struct experiment *experiment, bool with_figures, s
         add_header(section->name, &echo);
         add_options(experiment, section->name, section->options, &echo);
     }
+
     add_sites(experiment, &echo);
     add_workloads(experiment, &echo);
     add_program(experiment, &echo);
@@ -327,9 +354,14 @@ static void add_config(const struct experiment *experiment, bool with_figures, s
         add_figures(experiment, &echo);
     }
     sweep_sql_echo(experiment, &echo);
+
     text_add(out, "%s", text_string(&echo));
 }
 
-void experiment_echo(const struct experiment *experiment, struct text *out) { add_config(experiment, true, out); }
+void experiment_echo(const struct experiment *experiment, struct text *out) {
+    add_config(experiment, /* with_figures */ true, out);
+}
 
-void experiment_echo_runs(const struct experiment *experiment, struct text *out) { add_config(experiment, false, out); }
+void experiment_echo_runs(const struct experiment *experiment, struct text *out) {
+    add_config(experiment, /* with_figures */ false, out);
+}

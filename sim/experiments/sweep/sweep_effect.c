@@ -14,6 +14,7 @@
 #include "sim/core/cc/product.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/core/exec/spec/geography.h"
+#include "sim/experiments/config/label.h"
 #include "sim/experiments/sweep/sweep.h"
 
 #define CONDITION_START "No effect with "
@@ -30,9 +31,8 @@ struct scene {
 static bool program_sets(const struct experiment *experiment, const char *name) {
     for (size_t i = 0; i < experiment->settings.count; i++) {
         const struct setting *setting = &experiment->settings.items[i];
-        const char *dot = strrchr(setting->key, '.');
-        if ((setting->area == AREA_PROGRAM || strstr(setting->key, "transaction.") != NULL) &&
-            strcmp(dot != NULL ? dot + 1 : setting->key, name) == 0) {
+        bool is_of_program = setting->area == AREA_PROGRAM || strstr(setting->key, "transaction.") != NULL;
+        if (is_of_program && strcmp(label_short(setting->key), name) == 0) {
             return true;
         }
     }
@@ -52,18 +52,25 @@ static bool adds_connections(const struct type_rules *rules) { return rules->con
 static bool has_ample_pool(const struct scene *scene) {
     const struct run_spec *spec = scene->spec;
     const struct system_settings *system = &spec->system;
-    bool has_enough = is_closed(scene) && !demand_of(spec).has_own &&
-                      system->mpl >= system->terminals * system->connections &&
-                      !workload_has_rule(spec->workload, spec->workload_options, adds_connections);
-    return (system->mpl == OPTION_UNLIMITED || has_enough) &&
-           !workload_has_rule(spec->workload, spec->workload_options, has_own_pool);
+    if (workload_has_rule(spec->workload, spec->workload_options, has_own_pool)) {
+        return false;
+    }
+    if (system->mpl == OPTION_UNLIMITED) {
+        return true;
+    }
+
+    bool is_demand_known = is_closed(scene) && !demand_of(spec).has_own &&
+                           !workload_has_rule(spec->workload, spec->workload_options, adds_connections);
+    return is_demand_known && system->mpl >= system->terminals * system->connections;
 }
 
 static bool restarts_at_once(const struct scene *scene) {
     const struct run_spec *spec = scene->spec;
+    bool has_delay =
+        !option_is(&restart_options, &spec->restart, "delay", "0") || program_sets(scene->experiment, "delay");
     bool sends_rollback = spec->cost.begin_trip || program_sets(scene->experiment, "begin");
-    return option_is(&restart_options, &spec->restart, "delay", "0") && !program_sets(scene->experiment, "delay") &&
-           (!sends_rollback || distribution_is_zero(&spec->cost.round_trip));
+    bool rollback_takes_time = sends_rollback && !distribution_is_zero(&spec->cost.round_trip);
+    return !has_delay && !rollback_takes_time;
 }
 
 static bool locks_in_place(const struct scene *scene) {
@@ -90,44 +97,61 @@ static bool has_no_replica(const struct scene *scene) {
     return engine == NULL || !engine->has_replica;
 }
 
+enum { PHRASE_KEYS_MAX = 6 };
+
 static const struct phrase {
     const char *words;
     bool (*holds)(const struct scene *scene);
-    const char *keys; /* the keys that `holds` reads */
+    const char *keys[PHRASE_KEYS_MAX]; /* the keys that `holds` reads */
 } phrases[] = {
-    {"a closed system", is_closed, "system.terminals system.arrival_rate"},
-    {"an open system", is_open, "system.terminals system.arrival_rate"},
-    {"one site", has_one_site, "sites.names sites.count"},
-    {"a pool (system.mpl) that never runs out", has_ample_pool,
-     "system.mpl system.terminals system.arrival_rate system.connections transaction.connections transaction.mpl"},
-    {"immediate restarts", restarts_at_once, "restart.delay cost.begin_trip cost.round_trip transaction.delay"},
-    {"locking algorithms that write in place", locks_in_place, ""},
-    {"algorithms that do not model a distributed database", is_local, ""},
-    {"algorithms that keep no old versions", keeps_no_versions, ""},
-    {"algorithms that ignore pages", knows_no_pages, ""},
-    {"algorithms that have no synchronous replica", has_no_replica, ""},
+    {"a closed system", is_closed, {"system.terminals", "system.arrival_rate"}},
+    {"an open system", is_open, {"system.terminals", "system.arrival_rate"}},
+    {"one site", has_one_site, {"sites.names", "sites.count"}},
+    {"a pool (system.mpl) that never runs out",
+     has_ample_pool,
+     {"system.mpl", "system.terminals", "system.arrival_rate", "system.connections", "transaction.connections",
+      "transaction.mpl"}},
+    {"immediate restarts",
+     restarts_at_once,
+     {"restart.delay", "cost.begin_trip", "cost.round_trip", "transaction.delay"}},
+    {"locking algorithms that write in place", locks_in_place, {NULL}},
+    {"algorithms that do not model a distributed database", is_local, {NULL}},
+    {"algorithms that keep no old versions", keeps_no_versions, {NULL}},
+    {"algorithms that ignore pages", knows_no_pages, {NULL}},
+    {"algorithms that have no synchronous replica", has_no_replica, {NULL}},
 };
 enum { PHRASE_COUNT = sizeof phrases / sizeof phrases[0] };
 
 /* --- conditions --- */
 
-static const char *last_component(const char *key) { return strrchr(key, '.') != NULL ? strrchr(key, '.') + 1 : key; }
+static bool phrase_reads(const struct phrase *phrase, const char *name) {
+    for (size_t i = 0; i < PHRASE_KEYS_MAX && phrase->keys[i] != NULL; i++) {
+        if (strstr(phrase->keys[i], name) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* Whether the conditions in `text` may depend on the option with this name. */
 static bool mentions(const char *text, const char *name) {
-    bool found = strstr(text, name) != NULL;
-    for (size_t i = 0; i < PHRASE_COUNT && !found; i++) {
-        found = strstr(text, phrases[i].words) != NULL && strstr(phrases[i].keys, name) != NULL;
+    for (size_t i = 0; i < PHRASE_COUNT; i++) {
+        if (strstr(text, phrases[i].words) != NULL && phrase_reads(&phrases[i], name)) {
+            return true;
+        }
     }
-    return found;
+    return strstr(text, name) != NULL;
 }
 
 /* Returns *rest up to the separator, and advances *rest past it. After the last piece, *rest is NULL. */
 static char *take_piece(char **rest, const char *separator) {
-    char *piece = *rest, *end = strstr(piece, separator);
-    *rest = end != NULL ? end + strlen(separator) : NULL;
-    if (end != NULL) {
+    char *piece = *rest;
+    char *end = strstr(piece, separator);
+    if (end == NULL) {
+        *rest = NULL;
+    } else {
         *end = '\0';
+        *rest = end + strlen(separator);
     }
     return piece;
 }
@@ -152,29 +176,39 @@ static bool key_is(const struct scene *scene, enum area area, const char *key, c
     if (strcmp(key, "algorithm") == 0) {
         return strcmp(scene->spec->algorithm->name, value) == 0;
     }
+    if (program_sets(scene->experiment, label_short(key))) {
+        return false;
+    }
+
+    /* The key is an option of the same section, or else a full key. */
     struct target target = {.area = area, .option = option_find(table_in(scene, area), key)};
     SCOPED_TEXT(ignored);
-    bool is_known =
-        target.option != NULL || (sweep_key(scene->experiment, key, &target, &ignored) && target.option != NULL);
-    bool is_equal = is_known && sweep_value_fits(target.option, value, &ignored) &&
-                    option_is(table_in(scene, target.area), values_in(scene, target.area), target.option->name, value);
-    return is_equal && !program_sets(scene->experiment, last_component(key));
+    if (target.option == NULL && !sweep_key(scene->experiment, key, &target, &ignored)) {
+        return false;
+    }
+    if (target.option == NULL || !sweep_value_fits(target.option, value, &ignored)) {
+        return false;
+    }
+    return option_is(table_in(scene, target.area), values_in(scene, target.area), target.option->name, value);
 }
 
 /* Splits `term` in place. If it holds, adds it to `reason` with only the value that applies. */
 static bool term_holds(const struct scene *scene, enum area area, char *term, struct text *reason) {
-    if (scene->varied != NULL && mentions(term, last_component(scene->varied))) {
+    if (scene->varied != NULL && mentions(term, label_short(scene->varied))) {
         return false;
     }
+
     for (size_t i = 0; i < PHRASE_COUNT; i++) {
         if (strcmp(term, phrases[i].words) == 0) {
             text_add(reason, "%s", term);
             return phrases[i].holds(scene);
         }
     }
+
     const char *key = take_piece(&term, " = ");
     while (term != NULL) {
-        const char *value = take_piece(&term, strstr(term, ", ") != NULL ? ", " : " or ");
+        const char *separator = strstr(term, ", ") != NULL ? ", " : " or ";
+        const char *value = take_piece(&term, separator);
         if (key_is(scene, area, key, value)) {
             text_add(reason, "%s = %s", key, value);
             return true;
@@ -183,22 +217,36 @@ static bool term_holds(const struct scene *scene, enum area area, char *term, st
     return false;
 }
 
+/* Whether all terms of a condition hold. `reason` then has them. Splits `terms` in place. */
+static bool all_terms_hold(const struct scene *scene, enum area area, char *terms, struct text *reason) {
+    text_clear(reason);
+    while (terms != NULL) {
+        if (reason->length > 0) {
+            text_add(reason, " and ");
+        }
+        char *term = take_piece(&terms, " and ");
+        if (!term_holds(scene, area, term, reason)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Whether one of the option's conditions holds. `reason` then has that condition. */
 static bool is_without_effect(const struct scene *scene, enum area area, const struct option *option,
                               struct text *reason) {
-    char *copy = mem_string(option->help), *sentences = copy;
-    bool holds = false;
-    take_piece(&sentences, CONDITION_START);
-    while (sentences != NULL && !holds) {
-        char *terms = take_piece(&sentences, ". " CONDITION_START);
-        text_clear(reason);
-        for (holds = true; terms != NULL && holds;) {
-            text_add(reason, "%s", reason->length > 0 ? " and " : "");
-            holds = term_holds(scene, area, take_piece(&terms, " and "), reason);
+    SCOPED_TEXT(help);
+    text_add(&help, "%s", option->help);
+    char *conditions = help.bytes;
+    take_piece(&conditions, CONDITION_START); /* skips the option's description */
+
+    while (conditions != NULL) {
+        char *terms = take_piece(&conditions, ". " CONDITION_START);
+        if (all_terms_hold(scene, area, terms, reason)) {
+            return true;
         }
     }
-    mem_free(copy);
-    return holds;
+    return false;
 }
 
 /* --- one setting over the grid --- */
@@ -214,35 +262,44 @@ static bool is_same_place(struct place a, struct place b) {
     return a.source == b.source && a.line == b.line && a.column == b.column;
 }
 
-/* Whether the candidate takes the option from the setting at `place`. */
-static bool takes_from(const struct experiment *experiment, const struct candidate *candidate, enum area area,
-                       const struct option *option, struct place place) {
-    for (size_t i = 0; i < experiment->axes.count; i++) {
-        const struct axis *axis = &experiment->axes.items[i];
-        if (axis->target.option == option && sweep_axis_holds(experiment, axis, candidate)) {
-            return is_same_place(axis->place, place);
-        }
+static bool changes_default(const struct scene *scene, const struct candidate *candidate, enum area area,
+                            const struct option *option) {
+    if ((option->flags & OPTION_OPTIONAL) != 0) {
+        return true; /* it has no default */
     }
-    const struct setting *setting = sweep_setting(experiment, candidate, area, option);
-    return setting != NULL && is_same_place(setting->place, place);
+    const char *own_default = sweep_own_default(scene->experiment, candidate, option);
+    const char *value = own_default != NULL ? own_default : option->fallback;
+    return !option_is(table_in(scene, area), values_in(scene, area), option->name, value);
+}
+
+static void add_reason_once(struct text *reasons, const char *reason) {
+    if (strstr(text_string(reasons), reason) != NULL) {
+        return;
+    }
+    if (reasons->length > 0) {
+        text_add(reasons, ", or with ");
+    }
+    text_add(reasons, "%s", reason);
 }
 
 static void look_at_point(const struct experiment *experiment, const size_t *positions, enum area area,
                           const struct option *option, struct finding *finding) {
     const struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
-    if (!takes_from(experiment, candidate, area, option, finding->place)) {
-        return;
+    const struct place *origin = sweep_origin_of(experiment, candidate, area, option);
+    if (origin == NULL || !is_same_place(*origin, finding->place)) {
+        return; /* the candidate does not take the option from this setting */
     }
+
     struct point point;
+    SCOPED_TEXT(ignored);
+    bool is_valid = sweep_point(experiment, positions, &point, &ignored);
+
     SCOPED_TEXT(reason);
-    struct scene scene = {experiment, &point.spec, finding->varied};
-    const char *own = sweep_own_default(experiment, candidate, option);
-    if (!sweep_point(experiment, positions, &point, &reason) || !is_without_effect(&scene, area, option, &reason)) {
+    struct scene scene = {.experiment = experiment, .spec = &point.spec, .varied = finding->varied};
+    if (!is_valid || !is_without_effect(&scene, area, option, &reason)) {
         finding->has_effect = true;
-    } else if (((option->flags & OPTION_OPTIONAL) != 0 || !option_is(table_in(&scene, area), values_in(&scene, area),
-                                                                     option->name, own ? own : option->fallback)) &&
-               strstr(text_string(&finding->reasons), reason.bytes) == NULL) {
-        text_add(&finding->reasons, "%s%s", finding->reasons.length > 0 ? ", or with " : "", reason.bytes);
+    } else if (changes_default(&scene, candidate, area, option)) {
+        add_reason_once(&finding->reasons, reason.bytes);
     }
     point_free(&point);
 }
@@ -250,33 +307,42 @@ static void look_at_point(const struct experiment *experiment, const size_t *pos
 /* The number of values of the dimension that must be tried. --only is ignored. */
 static size_t values_to_try(const struct experiment *experiment, const struct dimension *dimension,
                             const struct option *option) {
+    const char *conditions = strstr(option->help, CONDITION_START);
     for (size_t k = 0; k < dimension->axes.count; k++) {
         const struct axis *axis = &experiment->axes.items[dimension->axes.items[k]];
-        if (dimension->axes.items[k] == experiment->algorithm_axis || axis->target.option == option ||
-            mentions(strstr(option->help, CONDITION_START), last_component(axis->key))) {
+        bool is_algorithm = dimension->axes.items[k] == experiment->algorithm_axis;
+        if (is_algorithm || axis->target.option == option || mentions(conditions, label_short(axis->key))) {
             return axis->values.count;
         }
     }
     return 1;
 }
 
+/* Sets `positions` to combination `number` of the values to try. Returns false after the last combination. */
+static bool choose_combination(const struct experiment *experiment, const struct option *option, size_t number,
+                               size_t *positions) {
+    size_t rest = number;
+    for (size_t i = 0; i < experiment->dimensions.count; i++) {
+        const struct dimension *dimension = &experiment->dimensions.items[i];
+        size_t count = values_to_try(experiment, dimension, option);
+        for (size_t k = 0; k < dimension->axes.count; k++) {
+            positions[dimension->axes.items[k]] = rest % count;
+        }
+        rest /= count;
+    }
+    return rest == 0;
+}
+
 static void look_at_grid(const struct experiment *experiment, enum area area, const struct option *option,
                          struct finding *finding) {
     size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
     for (size_t number = 0; !finding->has_effect; number++) {
-        size_t rest = number;
-        for (size_t i = 0; i < experiment->dimensions.count; i++) {
-            const struct dimension *dimension = &experiment->dimensions.items[i];
-            size_t count = values_to_try(experiment, dimension, option);
-            for (size_t k = 0; k < dimension->axes.count; k++) {
-                positions[dimension->axes.items[k]] = rest % count;
-            }
-            rest /= count;
-        }
-        if (rest > 0) {
+        if (!choose_combination(experiment, option, number, positions)) {
             break;
         }
-        finding->has_effect = number == COMBINATIONS_MAX;
+        if (number == COMBINATIONS_MAX) {
+            finding->has_effect = true; /* it may have one at a point that was not tried */
+        }
         look_at_point(experiment, positions, area, option, finding);
     }
     mem_free(positions);
@@ -295,11 +361,14 @@ static enum area area_of(const struct experiment *experiment, const struct setti
 static void look_at_setting(const struct experiment *experiment, struct finding *finding) {
     for (size_t i = 0; i < experiment->settings.count; i++) {
         const struct setting *setting = &experiment->settings.items[i];
-        const struct option *option =
-            is_same_place(setting->place, finding->place) ? sweep_option_of(experiment, setting) : NULL;
+        if (!is_same_place(setting->place, finding->place)) {
+            continue;
+        }
+        const struct option *option = sweep_option_of(experiment, setting);
         if (option == NULL) {
             continue;
         }
+
         enum area area = area_of(experiment, setting);
         if (area == AREA_PROGRAM || strstr(option->help, CONDITION_START) == NULL) {
             finding->has_effect = true;
@@ -312,33 +381,38 @@ static void look_at_setting(const struct experiment *experiment, struct finding 
 /* Whether the setting is in the section of an algorithm that does not run. A config may keep such sections if the
  * command line chooses the algorithms. */
 static bool is_for_absent_algorithm(const struct experiment *experiment, const struct setting *setting) {
-    bool is_absent = setting->area == AREA_ALGORITHM &&
-                     setting->place.source >= experiment->axes.items[experiment->algorithm_axis].place.source;
-    for (size_t i = 0; i < experiment->candidates.count && is_absent; i++) {
-        is_absent = strcmp(experiment->candidates.items[i].own_section, setting->section) != 0;
+    const struct axis *algorithms = &experiment->axes.items[experiment->algorithm_axis];
+    bool algorithms_are_chosen_later = algorithms->place.source > setting->place.source;
+    if (setting->area != AREA_ALGORITHM || algorithms_are_chosen_later) {
+        return false;
     }
-    for (size_t i = 0; i < experiment->variants.count && is_absent; i++) {
-        is_absent = strcmp(experiment->variants.items[i].ops->name, setting->section) != 0;
-    }
-    return is_absent;
-}
 
-static const struct experiment *workload_component(const struct experiment *experiment, size_t number) {
-    return number == 0 ? experiment : experiment->others.items[number - 1];
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        if (strcmp(experiment->candidates.items[i].own_section, setting->section) == 0) {
+            return false;
+        }
+    }
+    for (size_t i = 0; i < experiment->variants.count; i++) {
+        if (strcmp(experiment->variants.items[i].ops->name, setting->section) == 0) {
+            return false;
+        }
+    }
+    return true;
 }
 
 static void note_setting(struct experiment *experiment, const struct setting *setting, const char *varied) {
-    if (experiment->is_preset && setting->place.source < experiment->file_count) {
+    if (experiment->is_preset && sweep_is_in_file(experiment, setting->place)) {
         return; /* the user did not write this setting */
     }
-    struct finding finding = {.place = setting->place, .varied = varied};
     if (is_for_absent_algorithm(experiment, setting)) {
         mistakes_add(&experiment->notes, setting->place, "note: %s has no effect, because %s does not run",
                      setting->key, setting->section);
         return;
     }
+
+    struct finding finding = {.place = setting->place, .varied = varied};
     for (size_t i = 0; i <= experiment->others.count; i++) {
-        look_at_setting(workload_component(experiment, i), &finding);
+        look_at_setting(sweep_of_workload(experiment, i), &finding);
     }
     if (!finding.has_effect && finding.reasons.length > 0) {
         mistakes_add(&experiment->notes, setting->place, "note: %s has no effect with %s", setting->key,
@@ -356,16 +430,22 @@ static bool has_setting_at(const struct experiment *experiment, struct place pla
     return false;
 }
 
+static bool is_in_earlier_workload(const struct experiment *experiment, size_t workload, struct place place) {
+    for (size_t earlier = 0; earlier < workload; earlier++) {
+        if (has_setting_at(sweep_of_workload(experiment, earlier), place)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void sweep_note_effects(struct experiment *experiment, const char *varied) {
     for (size_t number = 0; number <= experiment->others.count; number++) {
-        const struct experiment *component = workload_component(experiment, number);
+        const struct experiment *component = sweep_of_workload(experiment, number);
         for (size_t i = 0; i < component->settings.count; i++) {
-            bool is_new = true;
-            for (size_t earlier = 0; earlier < number && is_new; earlier++) {
-                is_new = !has_setting_at(workload_component(experiment, earlier), component->settings.items[i].place);
-            }
-            if (is_new) {
-                note_setting(experiment, &component->settings.items[i], varied);
+            const struct setting *setting = &component->settings.items[i];
+            if (!is_in_earlier_workload(experiment, number, setting->place)) {
+                note_setting(experiment, setting, varied);
             }
         }
     }

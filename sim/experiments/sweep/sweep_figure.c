@@ -16,53 +16,67 @@ enum { SUGGESTION_BYTES = 160 };
 
 /* The columns that a figure's x, y, group or value may name. */
 struct column_kind {
-    bool axes, metrics, pieces; /* allow sweep axes, metrics, columns of series.csv except time_s */
-    const char *const *others;  /* further allowed names, NULL-terminated; may be NULL */
-    const char *what;
+    bool axes, metrics;
+    bool series;               /* the columns of series.csv, except time_s */
+    const char *const *others; /* further allowed names, NULL-terminated; may be NULL */
+    const char *what;          /* describes any other name, for the message */
 };
 
-static const char *const measured[] = {"response", "wait", NULL}, *const time_only[] = {"time_s", NULL};
+static const char *const measured[] = {"response", "wait", NULL};
+static const char *const time_only[] = {"time_s", NULL};
 static const struct column_kind abscissae[] = {
-    [FIGURE_SUMMARY] = {true, true, false, NULL, "neither an axis of the sweep nor a metric"},
-    [FIGURE_SERIES] = {false, false, false, time_only, "not allowed: the x axis of a series is time_s"},
-    [FIGURE_HISTOGRAMS] = {false, false, false, measured, "neither response nor wait: only they have histograms"}};
+    [FIGURE_SUMMARY] = {.axes = true, .metrics = true, .what = "neither an axis of the sweep nor a metric"},
+    [FIGURE_SERIES] = {.others = time_only, .what = "not allowed: the x axis of a series is time_s"},
+    [FIGURE_HISTOGRAMS] = {.others = measured, .what = "neither response nor wait: only they have histograms"}};
 static const struct column_kind ordinates[] = {
-    [FIGURE_SUMMARY] = {false, true, false, NULL, "not a metric"},
-    [FIGURE_SERIES] = {false, false, true, NULL, "not a column of series.csv"},
-    [FIGURE_HISTOGRAMS] = {false, false, false, NULL,
-                           "not allowed: the y axis of a histogram is the share of transactions"}};
-static const struct column_kind value_of_map = {false, true, false, NULL, "not a metric"};
-static const struct column_kind an_axis = {true, false, false, NULL, "not an axis of the sweep"};
+    [FIGURE_SUMMARY] = {.metrics = true, .what = "not a metric"},
+    [FIGURE_SERIES] = {.series = true, .what = "not a column of series.csv"},
+    [FIGURE_HISTOGRAMS] = {.what = "not allowed: the y axis of a histogram is the share of transactions"}};
+static const struct column_kind value_of_map = {.metrics = true, .what = "not a metric"};
+static const struct column_kind an_axis = {.axes = true, .what = "not an axis of the sweep"};
 
 static void add_columns(const struct experiment *experiment, const struct column_kind *kind,
                         struct catalog_names *names) {
-    size_t count = 0;
-    const struct metric *metrics = metrics_all(&count);
-    for (size_t i = 0; kind->axes && i < experiment->axes.count; i++) {
-        vector_push(names, experiment->axes.items[i].key);
+    if (kind->axes) {
+        for (size_t i = 0; i < experiment->axes.count; i++) {
+            vector_push(names, experiment->axes.items[i].key);
+        }
+        if (experiment->workload_names.count > 1) {
+            vector_push(names, "workload");
+        }
     }
-    if (kind->axes && experiment->workload_names.count > 1) {
-        vector_push(names, "workload");
+
+    if (kind->metrics) {
+        size_t count = 0;
+        const struct metric *metrics = metrics_all(&count);
+        for (size_t i = 0; i < count; i++) {
+            vector_push(names, metrics[i].name);
+        }
     }
-    for (size_t i = 0; kind->metrics && i < count; i++) {
-        vector_push(names, metrics[i].name);
+
+    if (kind->series) {
+        for (size_t i = 1; rows_series_column(i) != NULL; i++) {
+            vector_push(names, rows_series_column(i));
+        }
     }
-    for (size_t i = 1; kind->pieces && rows_series_column(i) != NULL; i++) {
-        vector_push(names, rows_series_column(i));
-    }
-    for (const char *const *other = kind->others; other != NULL && *other != NULL; other++) {
-        vector_push(names, *other);
+
+    if (kind->others != NULL) {
+        for (size_t i = 0; kind->others[i] != NULL; i++) {
+            vector_push(names, kind->others[i]);
+        }
     }
 }
 
 /* Checks whether `name` is a column of this kind. Aliases such as experiment.algorithm are accepted. */
 static bool is_column(const struct experiment *experiment, const struct column_kind *kind, const char *name) {
-    struct catalog_names names = {0};
-    bool is_one = kind->axes && (strcmp(name, "workload") == 0 || sweep_find_axis(experiment, name) != NULL);
-    add_columns(experiment, kind, &names);
-    for (size_t i = 0; i < names.count; i++) {
-        is_one = is_one || strcmp(names.items[i], name) == 0;
+    bool is_axis = strcmp(name, "workload") == 0 || sweep_find_axis(experiment, name) != NULL;
+    if (kind->axes && is_axis) {
+        return true;
     }
+
+    struct catalog_names names = {0};
+    add_columns(experiment, kind, &names);
+    bool is_one = catalog_names_has(&names, name);
     catalog_names_free(&names);
     return is_one;
 }
@@ -101,12 +115,17 @@ static const char *column_advice(const struct column_kind *kind, const char *nam
 static void refuse_column(struct experiment *experiment, const struct setting *setting, const char *key,
                           const char *name, const struct column_kind *kind) {
     struct catalog_names names = {0};
-    char suggestion[SUGGESTION_BYTES];
-    const char *meant = name;
     add_columns(experiment, kind, &names);
+
+    /* The user may have written a heading of the printed table, such as `aborted`. */
+    const char *meant = name;
     for (size_t i = 0; i < names.count; i++) {
-        meant = strcmp(label_heading(names.items[i]), name) == 0 ? names.items[i] : meant;
+        if (strcmp(label_heading(names.items[i]), name) == 0) {
+            meant = names.items[i];
+        }
     }
+
+    char suggestion[SUGGESTION_BYTES];
     text_suggestion(suggestion, sizeof suggestion, meant, names.items, names.count);
     mistakes_add(&experiment->mistakes, setting->place, "%s: `%s` is %s%s", key, name, kind->what,
                  column_advice(kind, name, suggestion));
@@ -122,12 +141,9 @@ static void check_column(struct experiment *experiment, const char *section, con
 }
 
 static void add_once(struct catalog_names *names, const char *name) {
-    for (size_t i = 0; i < names->count; i++) {
-        if (strcmp(names->items[i], name) == 0) {
-            return;
-        }
+    if (!catalog_names_has(names, name)) {
+        vector_push(names, name);
     }
-    vector_push(names, name);
 }
 
 /* Finds the metrics that the setting lists. A word may be a pattern such as aborts_*. */
@@ -135,10 +151,14 @@ static void metrics_find(struct experiment *experiment, const struct setting *se
                          struct catalog_names *found) {
     struct catalog_names known = {0};
     add_columns(experiment, kind, &known);
-    char *words = mem_string(setting->value), *rest = NULL, *word = strtok_r(words, " \t\n,", &rest);
+
+    char *words = mem_string(setting->value);
+    char *rest = NULL;
+    char *word = strtok_r(words, " \t\n,", &rest);
     if (word == NULL) {
         refuse_column(experiment, setting, "y", setting->value, kind);
     }
+
     for (; word != NULL; word = strtok_r(NULL, " \t\n,", &rest)) {
         const char *pattern = full_name(experiment, kind, word);
         bool matches = false;
@@ -152,23 +172,36 @@ static void metrics_find(struct experiment *experiment, const struct setting *se
             refuse_column(experiment, setting, "y", word, kind);
         }
     }
+
     mem_free(words);
     catalog_names_free(&known);
+}
+
+static char *text_or_null(const char *text) {
+    if (text[0] == '\0') {
+        return NULL;
+    }
+    return mem_string(text);
 }
 
 /* Checks the metrics in y, and returns their names, separated by blanks. Returns NULL if there are none. */
 static char *metrics_of(struct experiment *experiment, const char *section, const struct figure_settings *settings) {
     const struct setting *setting = sweep_find(experiment, section, "y");
     if (setting == NULL) {
-        return settings->y[0] != '\0' ? mem_string(settings->y) : NULL;
+        return text_or_null(settings->y);
     }
+
     struct catalog_names metrics = {0}, units = {0};
     struct text list = {0};
     metrics_find(experiment, setting, &ordinates[settings->source], &metrics);
     for (size_t i = 0; i < metrics.count; i++) {
-        text_add(&list, "%s%s", i > 0 ? " " : "", metrics.items[i]);
+        if (i > 0) {
+            text_add(&list, " ");
+        }
+        text_add(&list, "%s", metrics.items[i]);
         add_once(&units, label_unit(metrics.items[i], NULL));
     }
+
     if (units.count > 1 && figure_is_stacked((enum figure_kind)settings->kind)) {
         mistakes_add(&experiment->mistakes, setting->place,
                      "y: metrics with different units cannot be stacked. Set kind = bars, or list fewer metrics");
@@ -177,17 +210,19 @@ static char *metrics_of(struct experiment *experiment, const char *section, cons
                      "y: the metrics have %zu units, and a figure shows at most %d. Move some to another figure",
                      units.count, FIGURE_UNITS_MAX);
     }
+
     catalog_names_free(&metrics);
     catalog_names_free(&units);
     return list.bytes;
 }
 
-static char *text_or_null(const char *text) { return text[0] != '\0' ? mem_string(text) : NULL; }
-
 /* Returns a copy of the column's name, with an alias resolved. Returns NULL for an empty name. */
 static char *column_name(const struct experiment *experiment, const char *name) {
     const struct axis *axis = sweep_find_axis(experiment, name);
-    return text_or_null(axis != NULL ? axis->key : full_name(experiment, &abscissae[FIGURE_SUMMARY], name));
+    if (axis != NULL) {
+        return text_or_null(axis->key);
+    }
+    return text_or_null(full_name(experiment, &abscissae[FIGURE_SUMMARY], name));
 }
 
 struct figure_settings *sweep_figure_settings(const struct experiment *experiment, const char *section) {
@@ -229,17 +264,25 @@ static const char *value_of(const struct experiment *experiment, const char *key
     if (axis != NULL) {
         return axis->text;
     }
+
     struct target target;
     SCOPED_TEXT(error);
-    bool known = sweep_key(experiment, key, &target, &error) && target.option != NULL;
-    if (!known || (target.scope != NULL && target.area != AREA_ALGORITHM)) {
+    if (!sweep_key(experiment, key, &target, &error) || target.option == NULL) {
         return NULL;
     }
-    const struct catalog_section *fixed = catalog_section_of(target.area);
-    const char *section = fixed != NULL ? fixed->name : target.scope != NULL ? target.scope : target.section;
-    const struct setting *setting = section != NULL ? sweep_find(experiment, section, label_short(key)) : NULL;
-    bool has_default = fixed != NULL && (target.option->flags & (OPTION_REQUIRED | OPTION_OPTIONAL)) == 0;
-    return setting != NULL ? setting->value : has_default ? target.option->fallback : NULL;
+    bool is_override = target.scope != NULL && target.area != AREA_ALGORITHM; /* such as 2pl.restart.delay */
+    if (is_override) {
+        return NULL;
+    }
+
+    const struct setting *setting = sweep_find(experiment, target_section(&target), label_short(key));
+    if (setting != NULL) {
+        return setting->value;
+    }
+
+    bool is_of_fixed_section = catalog_section_of(target.area) != NULL;
+    bool has_default = (target.option->flags & (OPTION_REQUIRED | OPTION_OPTIONAL)) == 0;
+    return is_of_fixed_section && has_default ? target.option->fallback : NULL;
 }
 
 /* Whether the key describes the simulated machine, and so says nothing about a real server. */
@@ -253,36 +296,54 @@ static bool is_of_machine(const char *key) {
     return false;
 }
 
-/* Replaces each {section.key} by the key's value, or by `instead` unless that is NULL. Other text in braces stays. */
-static char *keys_replace(const struct experiment *experiment, const char *pattern, const char *instead) {
-    struct text title = {0};
-    SCOPED_TEXT(key);
-    for (const char *at = pattern; *at != '\0'; at++) {
-        const char *end = *at == '{' ? strchr(at, '}') : NULL, *value = NULL;
-        if (end != NULL) {
-            text_clear(&key);
-            text_add_bytes(&key, at + 1, (size_t)(end - at - 1));
-            const char *name = text_string(&key);
-            bool is_key = strchr(name, '.') != NULL && strpbrk(name, "{( ") == NULL;
-            struct target target;
-            SCOPED_TEXT(unused);
-            value = instead == NULL                                           ? value_of(experiment, name)
-                    : is_key && sweep_key(experiment, name, &target, &unused) ? instead
-                                                                              : NULL;
-        }
-        if (value != NULL) {
-            bool needs_mark = experiment->is_on_server && instead == NULL && is_of_machine(key.bytes);
-            text_add(&title, "%s%s", value, needs_mark ? " (simulated)" : "");
-            at = end;
-        } else {
-            text_add_bytes(&title, at, 1);
-        }
+/* Adds the text that replaces {key}. Returns false and adds nothing if the braces must stay as they are. */
+typedef bool key_replacer(const struct experiment *experiment, const char *key, struct text *out);
+
+static bool replace_by_value(const struct experiment *experiment, const char *key, struct text *out) {
+    const char *value = value_of(experiment, key);
+    if (value == NULL) {
+        return false;
     }
-    return title.bytes != NULL ? title.bytes : mem_string("");
+
+    text_add(out, "%s", value);
+    if (experiment->is_on_server && is_of_machine(key)) {
+        text_add(out, " (simulated)");
+    }
+    return true;
+}
+
+static bool replace_by_one(const struct experiment *experiment, const char *key, struct text *out) {
+    struct target target;
+    SCOPED_TEXT(unused);
+    bool looks_like_key = strchr(key, '.') != NULL && strpbrk(key, "{( ") == NULL;
+    if (!looks_like_key || !sweep_key(experiment, key, &target, &unused)) {
+        return false;
+    }
+    text_add(out, "1");
+    return true;
+}
+
+/* Returns a copy of the pattern in which each {section.key} is replaced. Other text in braces stays. */
+static char *keys_replace(const struct experiment *experiment, const char *pattern, key_replacer *replace) {
+    SCOPED_TEXT(result);
+    for (const char *at = pattern; *at != '\0'; at++) {
+        const char *closing = strchr(at, '}');
+        if (*at == '{' && closing != NULL) {
+            const char *inside = at + 1;
+            SCOPED_TEXT(key);
+            text_add_bytes(&key, inside, (size_t)(closing - inside));
+            if (replace(experiment, text_string(&key), &result)) {
+                at = closing;
+                continue;
+            }
+        }
+        text_add_bytes(&result, at, 1);
+    }
+    return mem_string(text_string(&result));
 }
 
 static char *title_of(const struct experiment *experiment, const char *pattern) {
-    return keys_replace(experiment, pattern, NULL);
+    return keys_replace(experiment, pattern, replace_by_value);
 }
 
 /* Returns the checked pattern (finding.h) with the values of keys filled in, or NULL if it is empty. */
@@ -290,16 +351,18 @@ static char *sentence_of(struct experiment *experiment, const char *section, con
     if (pattern[0] == '\0') {
         return NULL;
     }
-    char *sentence = title_of(experiment, pattern);
-    SCOPED_TEXT(error);
+
     /* --set can give a key a value that is not a number, so the check reads each {section.key} as 1. */
-    char *neutral = keys_replace(experiment, pattern, "1");
-    if (!finding_check(neutral, strcmp(key, "caption") != 0, &error)) {
+    char *neutral = keys_replace(experiment, pattern, replace_by_one);
+    bool is_claim = strcmp(key, "caption") != 0;
+    SCOPED_TEXT(error);
+    if (!finding_check(neutral, is_claim, &error)) {
         mistakes_add(&experiment->mistakes, sweep_find(experiment, section, key)->place, "%s: %s", key,
                      text_string(&error));
     }
     mem_free(neutral);
-    return sentence;
+
+    return title_of(experiment, pattern);
 }
 
 /* Returns the VALUE of AXIS=VALUE, or else the whole key. */
@@ -315,8 +378,15 @@ static const char *value_named(const struct experiment *experiment, const char *
 
 /* Checks one key of `names`. Numbers, algorithms and metrics may be absent from this figure. */
 static void check_named(struct experiment *experiment, struct place place, const char *key) {
+    /* Another file or an argument may have replaced the values that the key refers to. */
+    size_t seed_source = experiment->sources.count - 1; /* --seed is always listed, and replaces none */
+    bool has_later_source = place.source + 1 < seed_source;
+    if (has_later_source || isfinite(rows_value(key)) || cc_find(key) != NULL) {
+        return;
+    }
+
     static const char *const infinite[] = {"unlimited", NULL};
-    static const struct column_kind metrics = {false, true, true, infinite, NULL};
+    static const struct column_kind metrics = {.metrics = true, .series = true, .others = infinite};
     struct catalog_names known = {0};
     add_columns(experiment, &metrics, &known);
     for (size_t i = 0; i < experiment->axes.count; i++) {
@@ -330,13 +400,10 @@ static void check_named(struct experiment *experiment, struct place place, const
     for (size_t i = 0; i < experiment->workload_names.count; i++) {
         vector_push(&known, experiment->workload_names.items[i]);
     }
-    size_t count = known.count;
-    add_once(&known, key);
-    /* Another file or an argument may have replaced the values that the key refers to. The last source is --seed. */
-    bool may_be_replaced = place.source + 2 < experiment->sources.count;
-    if (known.count > count && !may_be_replaced && !isfinite(rows_value(key)) && cc_find(key) == NULL) {
+
+    if (!catalog_names_has(&known, key)) {
         char suggestion[SUGGESTION_BYTES];
-        text_suggestion(suggestion, sizeof suggestion, key, known.items, count);
+        text_suggestion(suggestion, sizeof suggestion, key, known.items, known.count);
         mistakes_add(&experiment->mistakes, place, "names: `%s` is neither a value of an axis nor a metric%s", key,
                      suggestion);
     }
@@ -370,19 +437,25 @@ static void add_words(struct experiment *experiment, const char *section, const 
     figure->finding = sentence_of(experiment, section, "finding", settings->finding);
     figure->note = sentence_of(experiment, section, "note", settings->note);
     figure->caption = sentence_of(experiment, section, "caption", settings->caption);
-    figure->note_at = settings->note_at[0] != '\0' ? title_of(experiment, settings->note_at) : NULL;
+    if (settings->note_at[0] != '\0') {
+        figure->note_at = title_of(experiment, settings->note_at);
+    }
+
     figure->limits = settings->limits;
     bool is_over_metric = figure->x != NULL && metric_find(figure->x) != NULL;
-    if (settings->limits && (settings->kind != FIGURE_CURVES || settings->source != FIGURE_SUMMARY || is_over_metric)) {
+    bool can_show_limits = settings->kind == FIGURE_CURVES && settings->source == FIGURE_SUMMARY && !is_over_metric;
+    if (settings->limits && !can_show_limits) {
         mistakes_add(&experiment->mistakes, sweep_find(experiment, section, "limits")->place,
                      "limits: needs kind = curves, source = summary, and an axis of the sweep as x");
     }
+
     figure->variant_count = experiment->variants.count;
     figure->variants = mem_new(figure->variant_count + 1, sizeof *figure->variants);
     for (size_t i = 0; i < figure->variant_count; i++) {
-        figure->variants[i] =
-            (struct figure_variant){experiment->variants.items[i].name, experiment->variants.items[i].ops};
+        const struct variant *variant = &experiment->variants.items[i];
+        figure->variants[i] = (struct figure_variant){.name = variant->name, .type = variant->ops};
     }
+
     check_names(experiment, section, settings->names);
     if (figure->note != NULL && figure->kind == FIGURE_MAP) {
         mistakes_add(&experiment->mistakes, sweep_find(experiment, section, "note")->place,
@@ -392,65 +465,93 @@ static void add_words(struct experiment *experiment, const char *section, const 
 
 static void add_figure(struct experiment *experiment, const char *section, const char *name,
                        const struct figure_settings *settings) {
-    bool is_map = settings->kind == FIGURE_MAP;
-    bool is_summary = settings->source == FIGURE_SUMMARY;
     struct figure figure = {
         .kind = (enum figure_kind)settings->kind,
         .name = mem_string(name),
         .title = title_of(experiment, settings->title[0] != '\0' ? settings->title : experiment->title),
         .source = (enum figure_source)settings->source,
-        .x = is_summary ? column_name(experiment, settings->x) : text_or_null(settings->x),
-        .y = is_map ? column_name(experiment, settings->y) : metrics_of(experiment, section, settings),
         .group = column_name(experiment, settings->group),
-        .value = is_map ? mem_string(full_name(experiment, &value_of_map, settings->value)) : NULL,
-        .lowest = is_map && settings->lowest,
         .log_x = settings->log == FIGURE_LOG_X || settings->log == FIGURE_LOG_XY,
         .log_y = settings->log == FIGURE_LOG_Y || settings->log == FIGURE_LOG_XY,
         .x_label = text_or_null(settings->x_label),
         .y_label = text_or_null(settings->y_label),
     };
-    bool has_several = !is_map && figure.y != NULL && strchr(figure.y, ' ') != NULL;
-    if (figure.y_label == NULL && (has_several || figure.kind == FIGURE_SHARES)) {
-        figure.y_label = mem_string("");
+
+    if (settings->source == FIGURE_SUMMARY) {
+        figure.x = column_name(experiment, settings->x);
+    } else {
+        figure.x = text_or_null(settings->x);
     }
+
+    if (settings->kind == FIGURE_MAP) {
+        figure.y = column_name(experiment, settings->y);
+        figure.value = mem_string(full_name(experiment, &value_of_map, settings->value));
+        figure.lowest = settings->lowest;
+    } else {
+        figure.y = metrics_of(experiment, section, settings);
+        bool has_several_metrics = figure.y != NULL && strchr(figure.y, ' ') != NULL;
+        bool derives_label = has_several_metrics || figure.kind == FIGURE_SHARES;
+        if (figure.y_label == NULL && derives_label) {
+            figure.y_label = mem_string(""); /* each graph derives an empty label from its metrics */
+        }
+    }
+
     add_words(experiment, section, settings, &figure);
     vector_push(&experiment->figures, figure);
 }
 
-static void check_given(struct experiment *experiment, const struct sweep_section *section, const char *key,
-                        bool needs) {
-    if (needs && !experiment->malformed && sweep_find(experiment, section->header, key) == NULL) {
+static void require_key(struct experiment *experiment, const struct sweep_section *section, const char *key) {
+    if (!experiment->malformed && sweep_find(experiment, section->header, key) == NULL) {
         mistakes_add(&experiment->mistakes, section->place, "[%s] needs `%s`", section->header, key);
+    }
+}
+
+static void check_required_keys(struct experiment *experiment, const struct sweep_section *section,
+                                const struct figure_settings *settings) {
+    bool is_map = settings->kind == FIGURE_MAP;
+    bool has_default_axes = section->is_standard_figure && !is_map;
+
+    if (!has_default_axes && settings->source == FIGURE_SUMMARY) {
+        require_key(experiment, section, "x");
+    }
+    if (!has_default_axes && settings->source != FIGURE_HISTOGRAMS) {
+        require_key(experiment, section, "y");
+    }
+    if (is_map && !section->is_standard_figure) {
+        require_key(experiment, section, "group");
+    }
+    if (!is_map && settings->note[0] != '\0') {
+        require_key(experiment, section, "note_at");
     }
 }
 
 /* Checks that the experiment writes the file from which the figure is drawn. */
 static void check_source(struct experiment *experiment, const char *section, int source) {
     const struct setting *setting = sweep_find(experiment, section, "source");
-    if ((source == FIGURE_SERIES && experiment->own.series_ns == 0) ||
-        (source == FIGURE_HISTOGRAMS && !experiment->own.histograms)) {
-        mistakes_add(&experiment->mistakes, setting->place, "source: there is no %s.csv without experiment.%s",
-                     figure_sources[source], source == FIGURE_SERIES ? "series (such as 1s)" : "histograms = yes");
+    if (source == FIGURE_SERIES && experiment->own.series_ns == 0) {
+        mistakes_add(&experiment->mistakes, setting->place,
+                     "source: there is no series.csv without experiment.series (such as 1s)");
+    } else if (source == FIGURE_HISTOGRAMS && !experiment->own.histograms) {
+        mistakes_add(&experiment->mistakes, setting->place,
+                     "source: there is no histograms.csv without experiment.histograms = yes");
     }
 }
 
 struct figure *sweep_make_figure(struct experiment *experiment, const struct sweep_section *section,
                                  struct figure_settings *settings) {
-    bool is_map = settings->kind == FIGURE_MAP, is_curves = settings->kind == FIGURE_CURVES;
+    bool is_map = settings->kind == FIGURE_MAP;
+    bool is_curves = settings->kind == FIGURE_CURVES;
     if (!is_curves && settings->source != FIGURE_SUMMARY) {
         mistakes_add(&experiment->mistakes, section->place, "[%s]: a %s is drawn from the summary", section->header,
                      is_map ? "map" : "bar chart");
     }
-    if (figure_is_stacked((enum figure_kind)settings->kind) && settings->log >= FIGURE_LOG_Y) {
+    bool is_log_y = settings->log == FIGURE_LOG_Y || settings->log == FIGURE_LOG_XY;
+    if (figure_is_stacked((enum figure_kind)settings->kind) && is_log_y) {
         mistakes_add(&experiment->mistakes, section->place, "[%s]: stacked bars need a linear y axis. Set log = none",
                      section->header);
     }
 
-    bool has_default_axes = section->is_standard_figure && !is_map;
-    check_given(experiment, section, "x", !has_default_axes && settings->source == FIGURE_SUMMARY);
-    check_given(experiment, section, "y", !has_default_axes && settings->source != FIGURE_HISTOGRAMS);
-    check_given(experiment, section, "group", is_map && !section->is_standard_figure);
-    check_given(experiment, section, "note_at", settings->note[0] != '\0' && !is_map);
+    check_required_keys(experiment, section, settings);
     check_column(experiment, section->header, "x", is_curves ? &abscissae[settings->source] : &an_axis);
     if (is_map) {
         check_column(experiment, section->header, "y", &an_axis);

@@ -8,27 +8,16 @@
 
 /* ---- The settings that vary ---- */
 
-static const struct dimension *dimension_with(const struct experiment *experiment, const struct axis *axis) {
-    for (size_t i = 0; i < experiment->dimensions.count; i++) {
-        const struct dimension *dimension = &experiment->dimensions.items[i];
-        for (size_t k = 0; k < dimension->axes.count; k++) {
-            if (&experiment->axes.items[dimension->axes.items[k]] == axis) {
-                return dimension;
-            }
-        }
-    }
-    return NULL;
-}
-
 struct figure_x sweep_describe_x(const struct experiment *experiment, const char *key) {
     if (strcmp(key, "workload") == 0) {
         return (struct figure_x){.key = "workload", .values = experiment->workload_names.count, .has_words = true};
     }
     const struct axis *axis = sweep_find_axis(experiment, key);
-    const struct dimension *dimension = dimension_with(experiment, axis);
-    if (axis == NULL || dimension == NULL) {
+    if (axis == NULL) {
         return (struct figure_x){.key = key};
     }
+
+    const struct dimension *dimension = sweep_dimension_of(experiment, (size_t)(axis - experiment->axes.items));
     if (axis->target.option == NULL || strcmp(axis->key, "algorithm") == 0) {
         return (struct figure_x){.key = axis->key, .values = dimension->kept.count, .has_words = true};
     }
@@ -58,7 +47,7 @@ struct figure_x sweep_choose_x(const struct experiment *experiment) {
 /* ---- Changing a section ---- */
 
 static bool is_from_file(const struct experiment *experiment, const struct setting *setting) {
-    return setting != NULL && setting->place.source < experiment->file_count;
+    return setting != NULL && sweep_is_in_file(experiment, setting->place);
 }
 
 /* Removes the key, unless the command line gave it. */
@@ -114,6 +103,7 @@ static void forget_outdated(struct experiment *experiment, const char *section) 
     if (!has_new_x && !has_new_y) {
         return;
     }
+
     struct scales scales = scales_of(experiment, section);
     if (has_new_x) {
         struct figure_x x = sweep_describe_x(experiment, sweep_find(experiment, section, "x")->value);
@@ -139,6 +129,7 @@ static bool needs_other_x(const struct experiment *experiment, const char *secti
     if (sweep_names_lost_axis(experiment, section, "x")) {
         return true;
     }
+
     if (settings->kind != FIGURE_CURVES || !is_from_file(experiment, sweep_find(experiment, section, "x"))) {
         return false;
     }

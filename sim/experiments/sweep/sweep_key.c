@@ -14,10 +14,15 @@ uint64_t experiment_run_key(const struct experiment *experiment, size_t number, 
     experiment = sweep_owner(experiment, &number);
     experiment_point(experiment, number, &point);
     const struct run_spec *spec = &point.spec;
-    uint64_t key = text_digest(text_digest(0, spec->algorithm->name), spec->workload->name);
+
+    uint64_t key = text_digest(0, spec->algorithm->name);
+    key = text_digest(key, spec->workload->name);
     key = option_digest(spec->algorithm->options, spec->algorithm_options, key);
-    key = sweep_sql_is_used(experiment) ? spec->workload->files.digest(sweep_sql_of(experiment, point.algorithm), key)
-                                        : option_digest(spec->workload->options, spec->workload_options, key);
+    if (sweep_sql_is_used(experiment)) {
+        key = spec->workload->files.digest(sweep_sql_of(experiment, point.algorithm), key);
+    } else {
+        key = option_digest(spec->workload->options, spec->workload_options, key);
+    }
     if (sweep_has_program(experiment)) {
         size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
         sweep_positions(experiment, number, positions);
@@ -25,15 +30,22 @@ uint64_t experiment_run_key(const struct experiment *experiment, size_t number, 
         key = sweep_program_digest(experiment, candidate, positions, key);
         mem_free(positions);
     }
+
     key = option_digest(&system_options, &spec->system, key);
     key = option_digest(&cost_options, &spec->cost, key);
     key = option_digest(&restart_options, &spec->restart, key);
     key = geography_digest(spec, key);
-    key = digest_add(digest_add(key, (uint64_t)spec->warmup_ns), (uint64_t)spec->duration_ns);
-    key = digest_add(digest_add(key, spec->transactions_max), spec->certify);
-    key = digest_add(digest_add(key, (uint64_t)spec->series_ns), experiment->facts.histograms);
+
+    key = digest_add(key, (uint64_t)spec->warmup_ns);
+    key = digest_add(key, (uint64_t)spec->duration_ns);
+    key = digest_add(key, spec->transactions_max);
+    key = digest_add(key, spec->certify);
+    key = digest_add(key, (uint64_t)spec->series_ns);
+    key = digest_add(key, experiment->facts.histograms);
     key = digest_add(key, (uint64_t)spec->batches);
-    key = digest_add(digest_add(key, spec->seed), replication);
+    key = digest_add(key, spec->seed);
+    key = digest_add(key, replication);
+
     point_free(&point);
     return key;
 }

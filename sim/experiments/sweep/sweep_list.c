@@ -9,50 +9,83 @@
 #include "sim/core/base/text/spelling.h"
 #include "sim/experiments/sweep/sweep.h"
 
+static bool all_values_fit(const struct option *option, const struct axis_values *values) {
+    SCOPED_TEXT(ignored);
+    for (size_t i = 0; i < values->count; i++) {
+        if (!sweep_value_fits(option, values->items[i], &ignored)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 bool sweep_list_fits(const struct option *option, const char *text) {
     SCOPED_TEXT(error);
     struct axis_values values = {0};
     char *standard = option_spelling(option, text);
-    bool fits = axis_parse(standard, &values, &error);
-    for (size_t i = 0; i < values.count && fits; i++) {
-        fits = sweep_value_fits(option, values.items[i], &error);
-    }
+    bool fits = axis_parse(standard, &values, &error) && all_values_fit(option, &values);
     mem_free(standard);
     axis_free(&values);
     return fits;
 }
 
-/* Returns true if the text has a word like `0,5ms` outside brackets: digits, a single comma, digits and a unit. */
+/* Whether the word is like `0,5ms`: digits, a single comma, digits and a unit. */
+static bool is_comma_number_with_unit(const char *word) {
+    static const char digits[] = "0123456789";
+    const char *comma = word + strspn(word, digits);
+    if (comma == word || *comma != ',') {
+        return false;
+    }
+
+    const char *fraction = comma + 1;
+    const char *unit = fraction + strspn(fraction, digits);
+    const char *end = unit + strcspn(unit, " \t,");
+    bool has_fraction = unit > fraction;
+    bool has_unit = end > unit && strchr(".eE", *unit) == NULL;
+    bool list_goes_on = *end == ',' && isalnum((unsigned char)end[1]);
+    return has_fraction && has_unit && !list_goes_on;
+}
+
+/* Whether the text has such a word outside brackets. */
 static bool has_comma_before_unit(const char *text) {
     int depth = 0;
     for (const char *at = text; *at != '\0'; at++) {
-        depth += (*at == '(') - (*at == ')');
-        size_t whole = depth == 0 && (at == text || isspace((unsigned char)at[-1])) ? strspn(at, "0123456789") : 0;
-        if (whole == 0 || at[whole] != ',' || !isdigit((unsigned char)at[whole + 1])) {
-            continue;
+        if (*at == '(') {
+            depth++;
+        } else if (*at == ')') {
+            depth--;
         }
-        const char *unit = at + whole + 1 + strspn(at + whole + 1, "0123456789");
-        const char *end = unit + strcspn(unit, " \t,");
-        if (end > unit && strchr(".eE", *unit) == NULL && !(*end == ',' && isalnum((unsigned char)end[1]))) {
+
+        bool starts_word = at == text || isspace((unsigned char)at[-1]);
+        if (depth == 0 && starts_word && is_comma_number_with_unit(at)) {
             return true;
         }
     }
     return false;
 }
 
+static bool has_decimal_comma(const struct option *option, const char *text) {
+    char *pointed = spelling_with_points(text);
+    if (pointed == NULL) {
+        return false;
+    }
+    bool fits_only_with_points = sweep_list_fits(option, pointed) && !sweep_list_fits(option, text);
+    mem_free(pointed);
+    return fits_only_with_points || has_comma_before_unit(text);
+}
+
 bool sweep_commas_fit(const struct option *option, const char *text, struct text *error) {
     if (option == NULL || option->type == OPTION_TEXT) {
         return true;
     }
-    char *standard = option_spelling(option, text), *pointed = spelling_with_points(standard);
+
+    char *standard = option_spelling(option, text);
     bool fits = !spelling_has_digit_groups(standard, error);
-    if (fits && pointed != NULL &&
-        (has_comma_before_unit(standard) || (sweep_list_fits(option, pointed) && !sweep_list_fits(option, standard)))) {
+    if (fits && has_decimal_comma(option, standard)) {
         spelling_refuse_comma(standard, error);
         fits = false;
     }
     mem_free(standard);
-    mem_free(pointed);
     return fits;
 }
 
@@ -67,10 +100,13 @@ static bool is_tight_list(const char *text) {
 
 void sweep_note_commas(struct experiment *experiment, const struct option *option, const char *text,
                        struct place place) {
+    if (is_tight_list(text)) {
+        return;
+    }
+
     SCOPED_TEXT(error);
     char *pointed = spelling_with_points(text);
-    if (pointed != NULL && !is_tight_list(text) && sweep_commas_fit(option, text, &error) &&
-        sweep_list_fits(option, pointed)) {
+    if (pointed != NULL && sweep_commas_fit(option, text, &error) && sweep_list_fits(option, pointed)) {
         mistakes_add(&experiment->notes, place,
                      "note: `%s` is read as a list. For a decimal number, write `%s`. For a list without this note, "
                      "put a blank after the comma",
@@ -89,19 +125,29 @@ static bool is_profile(const struct option *option, const struct axis_values *wo
 /* OPTION_WORDS accepts any text, but a single value with several words begins with a name. */
 static bool is_one_value(const struct option *option, const char *text, struct text *error) {
     if (option->type == OPTION_WORDS) {
-        return isalpha((unsigned char)text[0]) && text[strcspn(text, "( ,:=")] != '(';
+        char after_name = text[strcspn(text, "( ,:=")];
+        return isalpha((unsigned char)text[0]) && after_name != '(';
     }
     return sweep_value_fits(option, text, error);
 }
 
-bool sweep_is_list(const struct option *option, const char *text) {
-    SCOPED_TEXT(error);
+static bool has_several_values(const struct option *option, const char *text) {
+    bool has_range = strstr(text, "..") != NULL;
+    if (has_range) {
+        return true;
+    }
+
+    SCOPED_TEXT(ignored);
     struct axis_values values = {0};
-    char *standard = option_spelling(option, text);
-    bool is_list = !is_one_value(option, standard, &error) &&
-                   (strstr(standard, "..") != NULL ||
-                    (axis_parse(standard, &values, &error) && values.total > 1 && !is_profile(option, &values)));
-    mem_free(standard);
+    bool has_several = axis_parse(text, &values, &ignored) && values.total > 1 && !is_profile(option, &values);
     axis_free(&values);
+    return has_several;
+}
+
+bool sweep_is_list(const struct option *option, const char *text) {
+    SCOPED_TEXT(ignored);
+    char *standard = option_spelling(option, text);
+    bool is_list = !is_one_value(option, standard, &ignored) && has_several_values(option, standard);
+    mem_free(standard);
     return is_list;
 }

@@ -35,6 +35,7 @@ void sweep_default_series(struct experiment *experiment) {
 
     int64_t seconds = (run_seconds + INTERVALS - 1) / INTERVALS;
     if (seconds > INTERVAL_SECONDS_MAX) {
+        /* The second term keeps a very long run within the limit on intervals. */
         seconds = INTERVAL_SECONDS_MAX + run_seconds / PIECES_MAX;
     }
 
@@ -58,12 +59,15 @@ static void check_series(struct experiment *experiment) {
 static void prefer_later_replications(struct experiment *experiment) {
     struct experiment_settings *own = &experiment->own;
     struct place place = place_of(experiment, "replications");
-    size_t source = place_of(experiment, "precision").source;
-    bool is_later = source < experiment->file_count && source < place.source &&
-                    place_of(experiment, "replications_max").source <= source;
+    struct place precision = place_of(experiment, "precision");
+    bool is_later = sweep_is_in_file(experiment, precision) && place.source > precision.source;
+    bool has_later_max = place_of(experiment, "replications_max").source > precision.source;
     bool conflicts = own->replications < 2 || own->replications > own->replications_max;
 
-    if (own->precision > 0 && is_later && conflicts) {
+    if (!is_later || has_later_max) {
+        return;
+    }
+    if (own->precision > 0 && conflicts) {
         own->precision = 0;
         sweep_put(experiment, "experiment", "precision", "0", place);
     }
@@ -84,6 +88,7 @@ static void check_precision(struct experiment *experiment) {
                      "precision_of: `%s` is not a metric%s", own->precision_of, suggestion);
         catalog_names_free(&names);
     }
+
     if (own->precision > 0 && own->replications < 2) {
         mistakes_add(&experiment->mistakes, place_of(experiment, "precision"),
                      "precision: a confidence interval needs at least 2 replications. Set replications = 5 or more");
@@ -113,13 +118,15 @@ static void check_batches(struct experiment *experiment) {
 static bool has_burst(const struct experiment *experiment) {
     const struct option *burst = option_find(&system_options, "burst");
     const struct option *terminals = option_find(&system_options, "terminals");
-    bool found = false;
     for (size_t i = 0; i < experiment->candidates.count; i++) {
         const struct candidate *candidate = &experiment->candidates.items[i];
         bool is_closed = candidate->spec.system.terminals > 0 || sweep_varies(experiment, candidate, terminals);
-        found = found || (is_closed && (candidate->spec.system.burst || sweep_varies(experiment, candidate, burst)));
+        bool may_burst = candidate->spec.system.burst || sweep_varies(experiment, candidate, burst);
+        if (is_closed && may_burst) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 static void check_burst(struct experiment *experiment) {
@@ -143,25 +150,26 @@ static size_t base_position(const struct experiment *experiment) {
     return position;
 }
 
-/* Returns the dimension of the algorithm axis. One step along it changes the point's number by *stride. */
-static const struct dimension *algorithms_of(const struct experiment *experiment, size_t *stride) {
-    *stride = 1;
-    for (size_t i = experiment->dimensions.count; i-- > 0;) {
-        const struct dimension *dimension = &experiment->dimensions.items[i];
-        for (size_t k = 0; k < dimension->axes.count; k++) {
-            if (dimension->axes.items[k] == experiment->algorithm_axis) {
-                return dimension;
-            }
-        }
-        *stride *= dimension->kept.count;
+static const struct dimension *algorithms_of(const struct experiment *experiment) {
+    const struct dimension *dimension = sweep_dimension_of(experiment, experiment->algorithm_axis);
+    CHECK(dimension != NULL);
+    return dimension;
+}
+
+/* Returns how much one step along the dimension changes a point's number. */
+static size_t stride_of(const struct experiment *experiment, const struct dimension *dimension) {
+    size_t index = (size_t)(dimension - experiment->dimensions.items);
+    size_t stride = 1;
+    for (size_t inner = index + 1; inner < experiment->dimensions.count; inner++) {
+        stride *= experiment->dimensions.items[inner].kept.count;
     }
-    CHECK(false);
-    return NULL;
+    return stride;
 }
 
 /* Returns the index of the baseline in dimension->kept, or kept.count if it is absent. */
 static size_t base_kept(const struct experiment *experiment, const struct dimension *dimension) {
-    size_t position = base_position(experiment), kept = 0;
+    size_t position = base_position(experiment);
+    size_t kept = 0;
     while (kept < dimension->kept.count && dimension->kept.items[kept] != position) {
         kept++;
     }
@@ -169,34 +177,36 @@ static size_t base_kept(const struct experiment *experiment, const struct dimens
 }
 
 bool sweep_compares(const struct experiment *experiment) {
-    size_t stride;
-    const struct dimension *dimension = algorithms_of(experiment, &stride);
+    const struct dimension *dimension = algorithms_of(experiment);
     return experiment->own.compare[0] != '\0' && base_kept(experiment, dimension) < dimension->kept.count;
 }
 
 bool experiment_compared_to(const struct experiment *experiment, size_t number, size_t *base) {
-    size_t stride, of_all = number;
-    const struct experiment *owner = sweep_owner(experiment, &number);
-    const struct dimension *dimension = algorithms_of(owner, &stride);
-    size_t here = number / stride % dimension->kept.count, there = base_kept(owner, dimension);
-    CHECK(there < dimension->kept.count);
-    *base = of_all + there * stride - here * stride;
-    return here != there;
+    size_t number_in_owner = number;
+    const struct experiment *owner = sweep_owner(experiment, &number_in_owner);
+    const struct dimension *dimension = algorithms_of(owner);
+    size_t stride = stride_of(owner, dimension);
+
+    size_t own_index = number_in_owner / stride % dimension->kept.count;
+    size_t base_index = base_kept(owner, dimension);
+    CHECK(base_index < dimension->kept.count);
+    *base = number - own_index * stride + base_index * stride;
+    return own_index != base_index;
 }
 
 static void check_compare(struct experiment *experiment) {
     const char *name = experiment->own.compare;
-    size_t stride;
     if (name[0] == '\0' || experiment->mistakes.count > 0) {
         return;
     }
+
     const struct axis_values *algorithms = &experiment->axes.items[experiment->algorithm_axis].values;
     if (base_position(experiment) == algorithms->count) {
         char suggestion[SUGGESTION_BYTES];
         text_suggestion(suggestion, sizeof suggestion, name, (const char *const *)algorithms->items, algorithms->count);
         mistakes_add(&experiment->mistakes, place_of(experiment, "compare"),
                      "compare: `%s` is not one of the algorithms of the sweep%s", name, suggestion);
-    } else if (algorithms_of(experiment, &stride)->axes.count > 1) {
+    } else if (algorithms_of(experiment)->axes.count > 1) {
         mistakes_add(
             &experiment->mistakes, place_of(experiment, "compare"),
             "compare: the algorithm is zipped with another axis, so no two algorithms run with the same settings");

@@ -23,21 +23,28 @@ enum { RUN_AREAS = sizeof run_areas / sizeof run_areas[0] };
  * key. */
 static const struct setting *section_setting(const struct experiment *experiment, const char *section, enum area area,
                                              const char *name) {
-    if (section == NULL || area == AREA_ALGORITHM) {
-        return section != NULL ? sweep_find(experiment, section, name) : NULL;
+    if (section == NULL) {
+        return NULL;
     }
+    if (area == AREA_ALGORITHM) {
+        return sweep_find(experiment, section, name);
+    }
+
     SCOPED_TEXT(key);
     text_add(&key, "%s.%s", catalog_section_of(area)->name, name);
-    const struct setting *setting = sweep_find(experiment, section, text_string(&key));
-    return setting;
+    return sweep_find(experiment, section, text_string(&key));
 }
 
 const struct setting *sweep_override(const struct experiment *experiment, const struct candidate *candidate,
                                      const char *key) {
-    const struct setting *setting =
-        candidate->variant_section != NULL ? sweep_find(experiment, candidate->variant_section, key) : NULL;
-    return setting == NULL && candidate->own_section != NULL ? sweep_find(experiment, candidate->own_section, key)
-                                                             : setting;
+    const struct setting *setting = NULL;
+    if (candidate->variant_section != NULL) {
+        setting = sweep_find(experiment, candidate->variant_section, key);
+    }
+    if (setting == NULL && candidate->own_section != NULL) {
+        setting = sweep_find(experiment, candidate->own_section, key);
+    }
+    return setting;
 }
 
 const struct setting *sweep_setting(const struct experiment *experiment, const struct candidate *candidate,
@@ -61,8 +68,15 @@ static const struct setting *axis_setting(const struct experiment *experiment, c
     if (target->area != AREA_PROGRAM) {
         return section_setting(experiment, section, target->area, target->option->name);
     }
-    const char *key = target->scope != NULL ? strchr(axis->key, '.') + 1 : axis->key;
-    return section != NULL ? sweep_find(experiment, section, key) : NULL;
+    if (section == NULL) {
+        return NULL;
+    }
+
+    const char *key = axis->key;
+    if (target->scope != NULL) {
+        key = strchr(key, '.') + 1; /* skips the algorithm's name */
+    }
+    return sweep_find(experiment, section, key);
 }
 
 /* An axis such as 2pl.victim also applies to variants of 2pl, unless the variant sets that option itself. */
@@ -78,14 +92,30 @@ bool sweep_axis_holds(const struct experiment *experiment, const struct axis *ax
            axis_setting(experiment, candidate->variant_section, axis) == NULL;
 }
 
-bool sweep_varies(const struct experiment *experiment, const struct candidate *candidate, const struct option *option) {
+/* Returns the first axis that sets the option for the candidate, or NULL. */
+static const struct axis *axis_of(const struct experiment *experiment, const struct candidate *candidate,
+                                  const struct option *option) {
     for (size_t i = 0; i < experiment->axes.count; i++) {
-        if (experiment->axes.items[i].target.option == option &&
-            sweep_axis_holds(experiment, &experiment->axes.items[i], candidate)) {
-            return true;
+        const struct axis *axis = &experiment->axes.items[i];
+        if (axis->target.option == option && sweep_axis_holds(experiment, axis, candidate)) {
+            return axis;
         }
     }
-    return false;
+    return NULL;
+}
+
+bool sweep_varies(const struct experiment *experiment, const struct candidate *candidate, const struct option *option) {
+    return axis_of(experiment, candidate, option) != NULL;
+}
+
+const struct place *sweep_origin_of(const struct experiment *experiment, const struct candidate *candidate,
+                                    enum area area, const struct option *option) {
+    const struct axis *axis = axis_of(experiment, candidate, option);
+    if (axis != NULL) {
+        return &axis->place;
+    }
+    const struct setting *setting = sweep_setting(experiment, candidate, area, option);
+    return setting != NULL ? &setting->place : NULL;
 }
 
 static void refuse_override(struct experiment *experiment, const struct axis *axis, const char *section) {
@@ -114,8 +144,11 @@ static bool is_first_of_section(const struct experiment *experiment, const struc
 
 /* Reports each algorithm section that sets a key which is swept for all algorithms. */
 static void check_overrides(struct experiment *experiment, const struct axis *axis) {
-    for (size_t i = 0; i < experiment->candidates.count && axis->target.scope == NULL && axis->target.option != NULL;
-         i++) {
+    if (axis->target.scope != NULL || axis->target.option == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
         const struct candidate *candidate = &experiment->candidates.items[i];
         refuse_override(experiment, axis, candidate->variant_section);
         if (is_first_of_section(experiment, candidate)) {
@@ -126,14 +159,17 @@ static void check_overrides(struct experiment *experiment, const struct axis *ax
 
 /* Reports an axis that applies to none of the experiment's algorithms. All its values would give the same runs. */
 static void check_concerns(struct experiment *experiment, const struct axis *axis) {
-    bool concerns = axis->target.scope == NULL || axis->target.option == NULL;
-    for (size_t i = 0; i < experiment->candidates.count && !concerns; i++) {
-        concerns = sweep_axis_holds(experiment, axis, &experiment->candidates.items[i]);
+    if (axis->target.scope == NULL || axis->target.option == NULL) {
+        return;
     }
-    if (!concerns) {
-        mistakes_add(&experiment->mistakes, axis->place, "the axis `%s` concerns no algorithm of this experiment",
-                     axis->key);
+
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        if (sweep_axis_holds(experiment, axis, &experiment->candidates.items[i])) {
+            return;
+        }
     }
+    mistakes_add(&experiment->mistakes, axis->place, "the axis `%s` concerns no algorithm of this experiment",
+                 axis->key);
 }
 
 /* --- the settings of a candidate --- */
@@ -169,21 +205,28 @@ static bool has_round_trip(const struct experiment *experiment, const struct can
 
 const char *sweep_own_default(const struct experiment *experiment, const struct candidate *candidate,
                               const struct option *option) {
-    const struct engine *engine = candidate->ops->engine;
-    const char *assumed = experiment->assumes_costs ? sweep_sql_assumed_cost(candidate->ops, option) : NULL;
-    if (assumed != NULL) {
-        return assumed;
+    if (experiment->assumes_costs) {
+        const char *assumed = sweep_sql_assumed_cost(candidate->ops, option);
+        if (assumed != NULL) {
+            return assumed;
+        }
     }
+
     if (option == option_find(&restart_options, "delay")) {
         return (candidate->ops->flags & CC_RESTART_ADAPTIVE) != 0 ? "adaptive" : NULL;
     }
-    if (engine != NULL && option == option_find(&cost_options, "deadlock")) {
+
+    const struct engine *engine = candidate->ops->engine;
+    if (engine == NULL) {
+        return NULL;
+    }
+    if (option == option_find(&cost_options, "deadlock")) {
         return engine->deadlock;
     }
-    if (engine != NULL && option == option_find(&cost_options, "wake")) {
+    if (option == option_find(&cost_options, "wake") && engine->wake != NULL) {
         /* Without a round trip, the transaction that has released a lock would request it again at once, and always
          * overtake the waiters. */
-        return engine->wake == NULL || has_round_trip(experiment, candidate) ? engine->wake : "0";
+        return has_round_trip(experiment, candidate) ? engine->wake : "0";
     }
     return NULL;
 }
@@ -193,6 +236,7 @@ static void fill_area(const struct experiment *experiment, struct candidate *can
     if (options == NULL) {
         return;
     }
+
     void *values = area_values(&candidate->spec, candidate->algorithm_options, candidate->workload_options, area);
     options_default(options, values);
     for (size_t i = 0; i < options->count; i++) {
@@ -206,7 +250,10 @@ static void fill_area(const struct experiment *experiment, struct candidate *can
 }
 
 static void *new_options(const struct option_table *options) {
-    return options != NULL ? mem_new(1, options->size) : NULL;
+    if (options == NULL) {
+        return NULL;
+    }
+    return mem_new(1, options->size);
 }
 
 static void fill_candidate(const struct experiment *experiment, struct candidate *candidate) {
@@ -223,49 +270,57 @@ static void fill_candidate(const struct experiment *experiment, struct candidate
         .series_ns = experiment->own.series_ns,
         .batches = experiment->own.batches,
     };
+
     for (size_t i = 0; i < RUN_AREAS; i++) {
         fill_area(experiment, candidate, run_areas[i]);
     }
 }
 
 static struct candidate name_candidate(const struct experiment *experiment, const char *name) {
+    struct candidate candidate = {.name = name, .ops = sweep_algorithm(experiment, name)};
+    if (candidate.ops != NULL) {
+        candidate.own_section = candidate.ops->name;
+    }
+
     const struct variant *variant = sweep_variant(experiment, name);
-    const struct cc_ops *ops = variant != NULL ? variant->ops : cc_find(name);
-    return (struct candidate){.name = name,
-                              .ops = ops,
-                              .own_section = ops != NULL ? ops->name : NULL,
-                              .variant_section = variant != NULL ? variant->section : NULL};
+    if (variant != NULL) {
+        candidate.variant_section = variant->section;
+    }
+    return candidate;
 }
 
 /* --- terminals or arrivals --- */
 
 static bool has_value(const struct experiment *experiment, const struct candidate *candidate, const char *name) {
-    const struct option *option = option_find(&system_options, name);
-    bool given = sweep_setting(experiment, candidate, AREA_SYSTEM, option) != NULL;
-    for (size_t i = 0; i < experiment->axes.count && !given; i++) {
-        const struct axis *axis = &experiment->axes.items[i];
-        given = axis->target.option == option && sweep_axis_holds(experiment, axis, candidate);
+    return sweep_origin_of(experiment, candidate, AREA_SYSTEM, option_find(&system_options, name)) != NULL;
+}
+
+static struct place place_of_arrival_rate(const struct experiment *experiment) {
+    const struct setting *rate = sweep_find(experiment, "sweep", "system.arrival_rate");
+    if (rate == NULL) {
+        rate = sweep_find(experiment, "system", "arrival_rate");
     }
-    return given;
+    return rate != NULL ? rate->place : sweep_whole();
 }
 
 /* Checks that exactly one of terminals and arrival_rate is set for the candidate. */
 static bool check_load(struct experiment *experiment, const struct candidate *candidate) {
-    bool closed = has_value(experiment, candidate, "terminals"),
-         open = has_value(experiment, candidate, "arrival_rate");
-    if (closed != open || experiment->has_only_own_load) {
+    if (experiment->has_only_own_load) {
         return true;
     }
-    const struct setting *plain = sweep_find(experiment, "system", "arrival_rate");
-    const struct setting *swept = sweep_find(experiment, "sweep", "system.arrival_rate");
-    if (closed) {
-        struct place place = swept != NULL ? swept->place : plain != NULL ? plain->place : sweep_whole();
-        mistakes_add(&experiment->mistakes, place,
+
+    bool has_terminals = has_value(experiment, candidate, "terminals");
+    bool has_rate = has_value(experiment, candidate, "arrival_rate");
+    if (has_terminals && has_rate) {
+        mistakes_add(&experiment->mistakes, place_of_arrival_rate(experiment),
                      "both system.terminals and system.arrival_rate are given; remove one of them");
-    } else {
-        mistakes_add(&experiment->mistakes, sweep_whole(), "neither system.terminals nor system.arrival_rate is given");
+        return false;
     }
-    return false;
+    if (!has_terminals && !has_rate) {
+        mistakes_add(&experiment->mistakes, sweep_whole(), "neither system.terminals nor system.arrival_rate is given");
+        return false;
+    }
+    return true;
 }
 
 /* --- points --- */
@@ -276,7 +331,12 @@ static void apply_axis(const struct axis *axis, size_t position, struct point *p
 }
 
 static void *copy_options(const void *options, const struct option_table *table) {
-    return options != NULL ? memcpy(mem_new(1, table->size), options, table->size) : NULL;
+    if (options == NULL) {
+        return NULL;
+    }
+    void *copy = mem_new(1, table->size);
+    memcpy(copy, options, table->size);
+    return copy;
 }
 
 /* On a saturated system, the response time grows with the clients. A run must last for several response times. */
@@ -302,6 +362,7 @@ bool sweep_point(const struct experiment *experiment, const size_t *positions, s
     point->workload_options = copy_options(candidate->workload_options, experiment->workload->options);
     point->spec.algorithm_options = point->algorithm_options;
     point->spec.workload_options = point->workload_options;
+
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const struct axis *axis = &experiment->axes.items[i];
         if (axis->target.area != AREA_PROGRAM && sweep_axis_holds(experiment, axis, candidate)) {
@@ -318,9 +379,11 @@ bool sweep_point(const struct experiment *experiment, const size_t *positions, s
         !sweep_program(experiment, candidate, positions, point->workload_options, error)) {
         return false;
     }
-    return !sweep_sql_is_used(experiment) ||
-           experiment->workload->files.attach(point->workload_options, sweep_sql_of(experiment, candidate->name),
-                                              &point->spec, error);
+    if (!sweep_sql_is_used(experiment)) {
+        return true;
+    }
+    struct workload_source *sql = sweep_sql_of(experiment, candidate->name);
+    return experiment->workload->files.attach(point->workload_options, sql, &point->spec, error);
 }
 
 static void add_columns(const struct experiment *experiment, const size_t *positions, struct text *out) {
@@ -331,9 +394,12 @@ static void add_columns(const struct experiment *experiment, const size_t *posit
         if (i == experiment->algorithm_axis) {
             continue;
         }
+
         text_clear(&cell);
         option_column(axis->target.option, axis->values.items[positions[i]], &cell);
-        text_add(out, "%s", first ? "" : ",");
+        if (!first) {
+            text_add(out, ",");
+        }
         rows_quoted(out, text_string(&cell));
         first = false;
     }
@@ -347,6 +413,7 @@ void experiment_point(const struct experiment *experiment, size_t number, struct
     SCOPED_TEXT(error);
     bool sound = sweep_point(experiment, positions, point, &error);
     CHECK_MSG(sound, "%s", text_string(&error));
+
     point->number = of_all;
     add_columns(experiment, positions, &point->columns);
     mem_free(positions);
@@ -379,6 +446,7 @@ static void add_point(const struct experiment *experiment, size_t number, enum p
     if (experiment->workload_names.count > 1) {
         add_argument(before, "workload.name", experiment->workload->name, out);
     }
+
     size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
     sweep_positions(experiment, number, positions);
     for (size_t i = 0; i < experiment->axes.count; i++) {
@@ -386,7 +454,8 @@ static void add_point(const struct experiment *experiment, size_t number, enum p
         if (form == POINT_WITHOUT_ALGORITHM && i == experiment->algorithm_axis) {
             continue;
         }
-        add_argument(before, as_flags ? axis->key : short_key_shown(axis->key), axis->values.items[positions[i]], out);
+        const char *key = as_flags ? axis->key : short_key_shown(axis->key);
+        add_argument(before, key, axis->values.items[positions[i]], out);
     }
     mem_free(positions);
 }
@@ -407,7 +476,10 @@ void experiment_tell_settings(const struct experiment *experiment, size_t number
 
 /* Creates a candidate for each algorithm. Unknown names are skipped; they have been reported already. */
 static void name_candidates(struct experiment *experiment, const struct axis *algorithms) {
-    for (size_t i = 0; algorithms != NULL && i < algorithms->values.count; i++) {
+    if (algorithms == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < algorithms->values.count; i++) {
         struct candidate candidate = name_candidate(experiment, algorithms->values.items[i]);
         if (candidate.ops != NULL) {
             vector_push(&experiment->candidates, candidate);
@@ -417,18 +489,26 @@ static void name_candidates(struct experiment *experiment, const struct axis *al
 
 static void check_loads(struct experiment *experiment) {
     static const struct candidate any = {0};
-    bool sound = experiment->candidates.count > 0 || check_load(experiment, &any);
-    for (size_t i = 0; i < experiment->candidates.count && sound; i++) {
-        sound = check_load(experiment, &experiment->candidates.items[i]);
+    if (experiment->candidates.count == 0) {
+        check_load(experiment, &any);
+    }
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        if (!check_load(experiment, &experiment->candidates.items[i])) {
+            return; /* the message names no algorithm, so one is enough */
+        }
     }
 }
 
 void sweep_make_candidates(struct experiment *experiment) {
     name_candidates(experiment, sweep_find_axis(experiment, "algorithm"));
-    for (size_t i = 0; i < experiment->axes.count && experiment->candidates.count > 0; i++) {
-        check_overrides(experiment, &experiment->axes.items[i]);
-        check_concerns(experiment, &experiment->axes.items[i]);
+    if (experiment->candidates.count > 0) {
+        for (size_t i = 0; i < experiment->axes.count; i++) {
+            check_overrides(experiment, &experiment->axes.items[i]);
+            check_concerns(experiment, &experiment->axes.items[i]);
+        }
     }
+
+    /* A mistake in the load does not prevent the checks of the workload. Any earlier mistake does. */
     bool is_sound = experiment->mistakes.count == 0;
     if (!experiment->malformed) {
         check_loads(experiment);
@@ -436,6 +516,7 @@ void sweep_make_candidates(struct experiment *experiment) {
     if (!is_sound) {
         return;
     }
+
     for (size_t i = 0; i < experiment->candidates.count; i++) {
         fill_candidate(experiment, &experiment->candidates.items[i]);
     }

@@ -42,7 +42,9 @@ void sweep_add_dotted(const char *header, struct text *out) {
     text_add_bytes(out, header, word);
     header += word;
     header += strspn(header, " ");
-    text_add(out, *header != '\0' ? ".%s" : "%s", header);
+    if (*header != '\0') {
+        text_add(out, ".%s", header);
+    }
 }
 
 const char *sweep_program_section(const struct experiment *experiment, const char *name) {
@@ -62,12 +64,21 @@ const char *sweep_program_section(const struct experiment *experiment, const cha
 
 static const struct setting *overriding(const struct experiment *experiment, const struct candidate *candidate,
                                         const char *header, const char *key) {
+    if (candidate == NULL) {
+        return NULL;
+    }
     SCOPED_TEXT(full);
     sweep_add_dotted(header, &full);
     text_add(&full, ".%s", key);
-    const struct setting *setting =
-        candidate != NULL ? sweep_override(experiment, candidate, text_string(&full)) : NULL;
-    return setting;
+    return sweep_override(experiment, candidate, text_string(&full));
+}
+
+/* Returns the key that the axis sweeps in this section, or NULL if the axis belongs to another section. */
+static const char *key_swept_in(const struct axis *axis, const char *header) {
+    if (axis->target.area != AREA_PROGRAM || strcmp(axis->target.section, header) != 0) {
+        return NULL;
+    }
+    return strrchr(axis->key, '.') + 1;
 }
 
 /* Returns the axis that sweeps this key for the candidate, or NULL. A NULL candidate matches any axis of the key. */
@@ -75,9 +86,11 @@ static const struct axis *sweeping(const struct experiment *experiment, const st
                                    const char *header, const char *key) {
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const struct axis *axis = &experiment->axes.items[i];
-        const char *dot = strrchr(axis->key, '.');
-        if (axis->target.area == AREA_PROGRAM && axis->values.count > 0 && strcmp(axis->target.section, header) == 0 &&
-            strcmp(dot + 1, key) == 0 && (candidate == NULL || sweep_axis_holds(experiment, axis, candidate))) {
+        const char *swept = key_swept_in(axis, header);
+        if (swept == NULL || strcmp(swept, key) != 0 || axis->values.count == 0) {
+            continue;
+        }
+        if (candidate == NULL || sweep_axis_holds(experiment, axis, candidate)) {
             return axis;
         }
     }
@@ -90,15 +103,22 @@ static void add_entry(struct sweep_script *script, const struct workload_entry *
     vector_push(&script->origins, *origin);
 }
 
+/* `setting` is the key's setting in its own section, or NULL if it has none there. */
 static void add_key(const struct experiment *experiment, const struct candidate *candidate, const size_t *positions,
                     const char *header, const char *key, const struct setting *setting, struct sweep_script *script) {
     const struct setting *override = overriding(experiment, candidate, header, key);
     const struct axis *axis = sweeping(experiment, candidate, header, key);
     struct sweep_origin origin = {.setting = override != NULL ? override : setting, .axis = axis};
-    CHECK(axis != NULL || origin.setting != NULL);
-    const char *value =
-        axis != NULL ? axis->values.items[positions[axis - experiment->axes.items]] : origin.setting->value;
-    add_entry(script, &(struct workload_entry){header, key, value}, &origin);
+
+    struct workload_entry entry = {.section = header, .key = key};
+    if (axis != NULL) {
+        size_t index = (size_t)(axis - experiment->axes.items);
+        entry.value = axis->values.items[positions[index]];
+    } else {
+        CHECK(origin.setting != NULL);
+        entry.value = origin.setting->value;
+    }
+    add_entry(script, &entry, &origin);
 }
 
 static bool has_key(const struct sweep_script *script, const char *header, const char *key) {
@@ -115,14 +135,12 @@ static bool has_key(const struct sweep_script *script, const char *header, const
 static void add_others(const struct experiment *experiment, const struct candidate *candidate, const size_t *positions,
                        const char *header, struct sweep_script *script) {
     for (size_t i = 0; i < experiment->axes.count; i++) {
-        const struct axis *axis = &experiment->axes.items[i];
-        if (axis->target.area == AREA_PROGRAM && strcmp(axis->target.section, header) == 0) {
-            const char *key = strrchr(axis->key, '.') + 1;
-            if (!has_key(script, header, key) && sweeping(experiment, candidate, header, key) != NULL) {
-                add_key(experiment, candidate, positions, header, key, NULL, script);
-            }
+        const char *key = key_swept_in(&experiment->axes.items[i], header);
+        if (key != NULL && !has_key(script, header, key) && sweeping(experiment, candidate, header, key) != NULL) {
+            add_key(experiment, candidate, positions, header, key, NULL, script);
         }
     }
+
     SCOPED_TEXT(dotted);
     sweep_add_dotted(header, &dotted);
     text_add(&dotted, ".");
@@ -145,7 +163,8 @@ static void write_script(const struct experiment *experiment, const struct candi
         if (section->area != AREA_PROGRAM || catalog_program(section->header, &kind) != experiment->workload) {
             continue;
         }
-        add_entry(script, &(struct workload_entry){section->header, NULL, NULL},
+
+        add_entry(script, &(struct workload_entry){.section = section->header},
                   &(struct sweep_origin){.section = section});
         for (size_t k = 0; k < experiment->settings.count; k++) {
             const struct setting *setting = &experiment->settings.items[k];
@@ -186,6 +205,7 @@ static void complain(void *context, size_t entry, size_t at, const char *sentenc
         mistakes_add(&experiment->mistakes, sweep_find(experiment, "workload", "name")->place, "%s", sentence);
         return;
     }
+
     const struct sweep_origin *origin = &complaints->script->origins.items[entry];
     if (origin->axis != NULL) {
         mistakes_add(&experiment->mistakes, origin->axis->place, "%s: %s", origin->axis->key, sentence);
@@ -200,15 +220,18 @@ void sweep_check_program(struct experiment *experiment) {
     if (!sweep_has_program(experiment)) {
         return;
     }
+
     struct sweep_script script = {0};
     size_t *positions = mem_new(experiment->axes.count + 1, sizeof *positions);
     void *options = mem_new(1, experiment->workload->options->size);
-    write_script(experiment, NULL, positions, &script);
+    write_script(experiment, /* candidate */ NULL, positions, &script);
+
     struct complaints complaints = {experiment, &script};
     struct workload_faults faults = {&complaints, complain};
     if (experiment->workload->config.compile(options, script.entries.items, script.entries.count, &faults)) {
         experiment->workload->config.discard(options);
     }
+
     mem_free(options);
     mem_free(positions);
     script_free(&script);
@@ -216,19 +239,28 @@ void sweep_check_program(struct experiment *experiment) {
 
 bool sweep_check_program_sites(struct experiment *experiment, const size_t *positions, const struct run_spec *spec) {
     struct sweep_script script = {0};
+    const struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
+    write_script(experiment, candidate, positions, &script);
+
+    struct complaints complaints = {.experiment = experiment, .script = &script};
     bool good = true;
-    write_script(experiment, &experiment->candidates.items[positions[experiment->algorithm_axis]], positions, &script);
     for (size_t i = 0; i < script.entries.count; i++) {
         const struct workload_entry *entry = &script.entries.items[i];
+        if (entry->key == NULL) {
+            continue; /* a header */
+        }
+
         const struct workload_section *kind;
         catalog_program(entry->section, &kind);
-        const struct option *option = entry->key != NULL ? option_find(kind->options, entry->key) : NULL;
+        const struct option *option = option_find(kind->options, entry->key);
+        bool may_name_site = option != NULL && option->type == OPTION_NAME;
         SCOPED_TEXT(error);
-        if (option != NULL && option->type == OPTION_NAME && !geography_accepts(spec, option, entry->value, &error)) {
-            complain(&(struct complaints){experiment, &script}, i, WORKLOAD_WHOLE, text_string(&error));
+        if (may_name_site && !geography_accepts(spec, option, entry->value, &error)) {
+            complain(&complaints, i, WORKLOAD_WHOLE, text_string(&error));
             good = false;
         }
     }
+
     script_free(&script);
     return good;
 }
@@ -241,14 +273,18 @@ struct first_fault {
 static void keep_first(void *context, size_t entry, size_t at, const char *sentence) {
     const struct first_fault *first = context;
     (void)at;
-    if (first->error->length == 0) {
-        const struct workload_entry *about = entry != WORKLOAD_NO_ENTRY ? &first->script->entries.items[entry] : NULL;
-        if (about != NULL) {
-            text_add(first->error, "[%s] %s%s", about->section, about->key != NULL ? about->key : "",
-                     about->key != NULL ? ": " : "");
-        }
-        text_add(first->error, "%s", sentence);
+    if (first->error->length > 0) {
+        return;
     }
+
+    if (entry != WORKLOAD_NO_ENTRY) {
+        const struct workload_entry *about = &first->script->entries.items[entry];
+        text_add(first->error, "[%s] ", about->section);
+        if (about->key != NULL) {
+            text_add(first->error, "%s: ", about->key);
+        }
+    }
+    text_add(first->error, "%s", sentence);
 }
 
 bool sweep_program(const struct experiment *experiment, const struct candidate *candidate, const size_t *positions,

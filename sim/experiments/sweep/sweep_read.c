@@ -38,6 +38,7 @@ struct setting *sweep_put(struct experiment *experiment, const char *section, co
         setting->pieces.count = 0;
         return setting;
     }
+
     const char *name;
     struct setting added = {.area = catalog_area(section, &name),
                             .section = mem_string(section),
@@ -66,10 +67,10 @@ static void add_section(struct experiment *experiment, const char *header, struc
             return;
         }
     }
+
     const char *name;
-    vector_push(
-        &experiment->sections,
-        ((struct sweep_section){.area = catalog_area(header, &name), .header = mem_string(header), .place = place}));
+    struct sweep_section section = {.area = catalog_area(header, &name), .header = mem_string(header), .place = place};
+    vector_push(&experiment->sections, section);
 }
 
 /* In [sweep], `experiment.algorithm` is an alias of `algorithm`. */
@@ -84,12 +85,14 @@ static void take_entry(struct experiment *experiment, const struct ini *ini, con
     sweep_fold_key(experiment, section, entry->key, entry->value);
     const char *key = canonical_key(section, entry->key);
     struct place place = {.source = source, .line = entry->line};
+
     const struct setting *old = sweep_find(experiment, section, key);
     if (old != NULL && old->place.source == source) { /* two spellings of one key; ini.c reports exact duplicates */
         mistakes_add(&experiment->mistakes, place, "`%s` is %s already, since line %zu", entry->key,
                      old->area == AREA_SWEEP ? "an axis" : "set", old->place.line);
         return;
     }
+
     struct setting *setting = sweep_put(experiment, section, key, entry->value, place);
     for (size_t i = 0; i < entry->pieces.count; i++) {
         vector_push(&setting->pieces, entry->pieces.items[i]);
@@ -101,19 +104,22 @@ static void take_entry(struct experiment *experiment, const struct ini *ini, con
 static struct ini read_file(struct experiment *experiment, const struct experiment_request *request, size_t source) {
     struct ini ini = {0};
     size_t before = experiment->mistakes.count;
-    if (request->text == NULL && sweep_sql_is_file(request->files[source])) {
+    if (request->text != NULL) {
+        ini_read_text(&ini, request->text, source, &experiment->mistakes);
+    } else if (sweep_sql_is_file(request->files[source])) {
         SCOPED_TEXT(config);
         sweep_sql_config(request, source, &config);
         ini_read_text(&ini, text_string(&config), source, &experiment->mistakes);
         for (size_t i = 0; i < ini.entries.count; i++) {
-            ini.entries.items[i].line = 0; /* these are no lines of the file */
+            ini.entries.items[i].line = 0; /* the config is generated, so its lines are not in the file */
         }
-    } else if (request->text == NULL) {
-        ini_read(&ini, request->files[source], source, &experiment->mistakes);
     } else {
-        ini_read_text(&ini, request->text, source, &experiment->mistakes);
+        ini_read(&ini, request->files[source], source, &experiment->mistakes);
     }
-    experiment->malformed = experiment->malformed || experiment->mistakes.count > before;
+    if (experiment->mistakes.count > before) {
+        experiment->malformed = true;
+    }
+
     for (size_t i = 0; i < ini.sections.count; i++) {
         const struct ini_section *section = &ini.sections.items[i];
         if (section->name[0] != '\0') {
@@ -130,13 +136,17 @@ static void read_files(struct experiment *experiment, const struct experiment_re
     for (size_t source = 0; source < request->file_count; source++) {
         files[source] = read_file(experiment, request, source);
     }
+
     experiment->description =
         mem_string(request->description != NULL ? request->description : text_string(&files[0].description));
+
     for (size_t source = 0; source < request->file_count; source++) {
         struct ini *ini = &files[source];
         for (size_t i = 0; i < ini->entries.count; i++) {
-            if (ini->sections.items[ini->entries.items[i].section].name[0] != '\0') {
-                take_entry(experiment, ini, &ini->entries.items[i], source);
+            const struct ini_entry *entry = &ini->entries.items[i];
+            bool has_valid_header = ini->sections.items[entry->section].name[0] != '\0';
+            if (has_valid_header) {
+                take_entry(experiment, ini, entry, source);
             }
         }
         if (ini->sql_line > 0) {
@@ -148,6 +158,16 @@ static void read_files(struct experiment *experiment, const struct experiment_re
 }
 
 /* --- keys --- */
+
+const char *target_section(const struct target *target) {
+    if (target->scope != NULL) {
+        return target->scope;
+    }
+    if (target->section != NULL) {
+        return target->section;
+    }
+    return catalog_section_of(target->area)->name;
+}
 
 bool target_may_differ(const struct target *target) {
     switch (target->area) {
@@ -172,16 +192,17 @@ static void add_all_keys(const struct experiment *experiment, struct catalog_nam
     if (experiment->workload != NULL) {
         catalog_add_keys(names, "workload", experiment->workload->options);
     }
+
     for (size_t i = 0; i < experiment->sections.count; i++) {
         const struct workload_section *kind;
         const char *header = experiment->sections.items[i].header;
         if (catalog_program(header, &kind) == experiment->workload && kind != NULL) {
             SCOPED_TEXT(name);
-            text_add(&name, "%s%s%s", kind->name, kind->named ? "." : "",
-                     kind->named ? header + strlen(kind->name) + strspn(header + strlen(kind->name), " ") : "");
+            sweep_add_dotted(header, &name);
             catalog_add_keys(names, text_string(&name), kind->options);
         }
     }
+
     for (size_t i = 0; i < cc_registry_count; i++) {
         catalog_add_keys(names, cc_registry[i]->name, cc_registry[i]->options);
     }
@@ -190,28 +211,39 @@ static void add_all_keys(const struct experiment *experiment, struct catalog_nam
 /* Returns true if the key has no section or a known one. The message can then name the section to which the key
  * belongs. */
 static bool names_section(const struct experiment *experiment, const char *key) {
-    const char *ignored, *dot = strchr(key, '.');
-    char section[KEY_BYTES + 1];
-    if (dot == NULL || dot - key > KEY_BYTES) {
-        return dot == NULL;
+    const char *dot = strchr(key, '.');
+    if (dot == NULL) {
+        return true;
     }
+    if (dot - key > KEY_BYTES) {
+        return false;
+    }
+
+    const char *ignored;
+    char section[KEY_BYTES + 1];
     snprintf(section, sizeof section, "%.*s", (int)(dot - key), key);
     return catalog_area(section, &ignored) != AREA_UNKNOWN || sweep_variant(experiment, section) != NULL;
 }
 
 static bool unknown_key(const struct experiment *experiment, const char *key, struct text *error) {
-    struct catalog_names names = {0};
-    SCOPED_TEXT(owner);
-    char suggestion[SUGGESTION_BYTES];
+    SCOPED_TEXT(hint);
     const char *dot = strrchr(key, '.');
     if (names_section(experiment, key)) {
-        catalog_owner(dot != NULL ? dot + 1 : key, &owner);
+        catalog_owner(dot != NULL ? dot + 1 : key, &hint);
     }
-    add_all_keys(experiment, &names);
-    text_suggestion(suggestion, sizeof suggestion, key, names.items, names.count);
-    text_add(error, "unknown key `%s`%s%s", key, owner.length > 0 ? text_string(&owner) : suggestion,
-             dot == NULL ? " (a key is written section.key)" : "");
-    catalog_names_free(&names);
+
+    if (hint.length == 0) {
+        struct catalog_names names = {0};
+        char suggestion[SUGGESTION_BYTES];
+        add_all_keys(experiment, &names);
+        text_add(&hint, "%s", text_suggestion(suggestion, sizeof suggestion, key, names.items, names.count));
+        catalog_names_free(&names);
+    }
+
+    text_add(error, "unknown key `%s`%s", key, text_string(&hint));
+    if (dot == NULL) {
+        text_add(error, " (a key is written section.key)");
+    }
     return false;
 }
 
@@ -225,19 +257,31 @@ static bool workload_key(const struct experiment *experiment, const char *key, s
     return target->option != NULL || experiment->workload == NULL;
 }
 
+/* Resolves one of the algorithm's own options. If the algorithm is unknown, every key is accepted. */
+static bool own_option_key(const struct experiment *experiment, const struct cc_ops *ops, const char *key,
+                           struct target *target, struct text *error) {
+    if (ops == NULL) {
+        return true;
+    }
+    if (ops->options != NULL) {
+        target->option = option_find(ops->options, key);
+    }
+    if (target->option != NULL) {
+        return true;
+    }
+
+    SCOPED_TEXT(full);
+    text_add(&full, "%s.%s", ops->name, key);
+    return unknown_key(experiment, text_string(&full), error);
+}
+
 bool sweep_algorithm_key(const struct experiment *experiment, const char *scope, const struct cc_ops *ops,
                          const char *key, struct target *target, struct text *error) {
     *target = (struct target){.area = AREA_ALGORITHM, .scope = scope};
     if (strchr(key, '.') == NULL) {
-        target->option = ops != NULL && ops->options != NULL ? option_find(ops->options, key) : NULL;
-        if (target->option != NULL || ops == NULL) {
-            return true;
-        }
-        SCOPED_TEXT(full);
-        text_add(&full, "%s.%s", ops->name, key);
-        unknown_key(experiment, text_string(&full), error);
-        return false;
+        return own_option_key(experiment, ops, key, target, error);
     }
+
     if (!sweep_key(experiment, key, target, error)) {
         return false;
     }
@@ -255,9 +299,12 @@ static bool fixed_key(const struct experiment *experiment, enum area area, const
     if (area == AREA_WORKLOAD) {
         return workload_key(experiment, rest, target);
     }
-    bool is_fixed = area == AREA_EXPERIMENT || area == AREA_SYSTEM || area == AREA_COST || area == AREA_RESTART ||
-                    area == AREA_SITES;
-    target->option = is_fixed ? option_find(catalog_options(area, NULL, NULL), rest) : NULL;
+
+    const struct catalog_section *section = catalog_section_of(area);
+    if (section == NULL || section->options == NULL) {
+        return false;
+    }
+    target->option = option_find(section->options, rest);
     return target->option != NULL;
 }
 
@@ -265,14 +312,20 @@ static bool fixed_key(const struct experiment *experiment, enum area area, const
  * there is no such key. */
 static bool program_key(const struct experiment *experiment, const char *key, struct target *target) {
     const char *dot = strrchr(key, '.');
-    char section[KEY_BYTES + 1], word[KEY_BYTES + 1];
     if (!sweep_has_program(experiment) || dot == NULL || dot - key > KEY_BYTES) {
         return false;
     }
+
+    char section[KEY_BYTES + 1]; /* `transaction.transfer` */
     snprintf(section, sizeof section, "%.*s", (int)(dot - key), key);
-    snprintf(word, sizeof word, "%.*s", (int)strcspn(section, "."), section);
     const char *header = sweep_program_section(experiment, section);
-    const struct option *option = header != NULL ? experiment->workload->config.section_option(word, dot + 1) : NULL;
+    if (header == NULL) {
+        return false;
+    }
+
+    char kind[KEY_BYTES + 1]; /* `transaction` */
+    snprintf(kind, sizeof kind, "%.*s", (int)strcspn(section, "."), section);
+    const struct option *option = experiment->workload->config.section_option(kind, dot + 1);
     *target = (struct target){.area = AREA_PROGRAM, .option = option, .section = header};
     return option != NULL;
 }
@@ -282,26 +335,32 @@ bool sweep_key(const struct experiment *experiment, const char *key, struct targ
     if (program_key(experiment, key, target)) {
         return true;
     }
+
     *target = (struct target){.area = AREA_UNKNOWN};
     if (strcmp(key, "algorithm") == 0) {
         key = "experiment.algorithm";
     }
-    const char *name, *dot = strchr(key, '.');
-    char section[KEY_BYTES + 1];
+    const char *dot = strchr(key, '.');
     if (dot == NULL || dot - key > KEY_BYTES) {
         return unknown_key(experiment, key, error);
     }
+    char section[KEY_BYTES + 1];
     snprintf(section, sizeof section, "%.*s", (int)(dot - key), key);
-    const struct variant *variant = sweep_variant(experiment, section);
-    const struct cc_ops *ops = cc_find(section);
-    if (fixed_key(experiment, catalog_area(section, &name), dot + 1, target)) {
+    const char *rest = dot + 1;
+
+    const char *unused;
+    if (fixed_key(experiment, catalog_area(section, &unused), rest, target)) {
         return true;
     }
+    const struct variant *variant = sweep_variant(experiment, section);
     if (variant != NULL) {
-        return sweep_algorithm_key(experiment, variant->section, variant->ops, dot + 1, target, error);
+        return sweep_algorithm_key(experiment, variant->section, variant->ops, rest, target, error);
     }
-    return ops != NULL ? sweep_algorithm_key(experiment, ops->name, ops, dot + 1, target, error)
-                       : unknown_key(experiment, key, error);
+    const struct cc_ops *ops = cc_find(section);
+    if (ops != NULL) {
+        return sweep_algorithm_key(experiment, ops->name, ops, rest, target, error);
+    }
+    return unknown_key(experiment, key, error);
 }
 
 /* --- reading a request --- */
@@ -328,6 +387,7 @@ static void name_sources(struct experiment *experiment, const struct experiment_
         add_source(experiment, "", is_stdin ? "standard input" : request->files[i]);
     }
     experiment->file_count = request->file_count;
+
     for (size_t i = 0; i < request->set_count; i++) {
         add_argument(experiment, request, "--set ", request->sets[i]);
     }
@@ -343,27 +403,43 @@ static void find_variants(struct experiment *experiment) {
         const char *name;
         if (catalog_area(section->header, &name) == AREA_VARIANT) {
             const struct setting *type = sweep_find(experiment, section->header, "type");
-            vector_push(&experiment->variants, ((struct variant){.name = name,
-                                                                 .section = section->header,
-                                                                 .ops = type != NULL ? cc_find(type->value) : NULL}));
+            struct variant variant = {.name = name, .section = section->header};
+            if (type != NULL) {
+                variant.ops = cc_find(type->value);
+            }
+            vector_push(&experiment->variants, variant);
         }
     }
+}
+
+static bool is_section_used(const struct experiment *experiment, const struct experiment_request *request,
+                            const char *name) {
+    char prefix[KEY_BYTES];
+    snprintf(prefix, sizeof prefix, "%s.", name);
+    if (request->varied != NULL && strcasestr(request->varied, prefix) != NULL) {
+        return true;
+    }
+
+    for (size_t i = 0; i < request->set_count; i++) {
+        const char *key_end = request->sets[i] + strcspn(request->sets[i], "=");
+        const char *found = strcasestr(request->sets[i], prefix);
+        if (found != NULL && found < key_end) {
+            return true;
+        }
+    }
+
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        if (strstr(experiment->settings.items[i].key, prefix) != NULL) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A section is part of the key of a run, so it is added only if one of its keys is set or swept. */
 static void add_section_if_used(struct experiment *experiment, const struct experiment_request *request,
                                 const char *name) {
-    char prefix[KEY_BYTES];
-    snprintf(prefix, sizeof prefix, "%s.", name);
-    bool is_used = request->varied != NULL && strcasestr(request->varied, prefix) != NULL;
-    for (size_t i = 0; i < request->set_count; i++) {
-        const char *found = strcasestr(request->sets[i], prefix);
-        is_used |= found != NULL && found < request->sets[i] + strcspn(request->sets[i], "=");
-    }
-    for (size_t i = 0; i < experiment->settings.count; i++) {
-        is_used |= strstr(experiment->settings.items[i].key, prefix) != NULL;
-    }
-    if (is_used && sweep_variant(experiment, name) == NULL) {
+    if (is_section_used(experiment, request, name) && sweep_variant(experiment, name) == NULL) {
         add_section(experiment, name, sweep_whole());
     }
 }
@@ -375,6 +451,7 @@ void sweep_read(struct experiment *experiment, const struct experiment_request *
     read_files(experiment, request);
     sweep_keep_old_calibration(experiment);
     find_variants(experiment);
+
     sweep_take_sets(experiment, request, PASS_WORKLOAD);
     sweep_choose_workload(experiment, workload);
     if (sweep_sql_is_used(experiment)) { /* a key of these sections can be set or swept without their header */
@@ -383,6 +460,7 @@ void sweep_read(struct experiment *experiment, const struct experiment_request *
         add_section_if_used(experiment, request, "clients");
         add_section_if_used(experiment, request, "rates");
     }
+
     sweep_add_standard_figures(experiment);
     sweep_take_sets(experiment, request, PASS_SQL_AND_ALGORITHMS);
     sweep_sql_read(experiment, request);
@@ -390,9 +468,11 @@ void sweep_read(struct experiment *experiment, const struct experiment_request *
     sweep_sql_read_variants(experiment, request);
     sweep_take_against(experiment, &request->against);
     sweep_take_sets(experiment, request, PASS_LEVEL);
+
     sweep_take_seed(experiment, request);
     sweep_spell_values(experiment);
     sweep_divide_load(experiment);
+
     for (size_t i = 0; i < request->flag_count; i++) {
         sweep_note_hidden_key(experiment, &request->flags[i]);
     }

@@ -84,9 +84,11 @@ static void add_workload_keys(const struct experiment *experiment, struct catalo
         if (catalog_program(header, &kind) != experiment->workload || kind == NULL) {
             continue;
         }
+
         for (size_t k = 0; k < kind->options->count; k++) {
             const char *name = kind->options->options[k].name;
-            if (strstr(name, "NAME") == NULL) {
+            bool is_placeholder = strstr(name, "NAME") != NULL;
+            if (!is_placeholder) {
                 add_key(keys, header, name);
             }
         }
@@ -171,12 +173,15 @@ void sweep_add_short_keys(const struct experiment *experiment, struct catalog_na
     for (size_t i = 0; i < short_key_alias_count; i++) {
         vector_push(words, short_key_aliases[i].word);
     }
+
     for (size_t i = 0; i < catalog_section_count; i++) {
         enum area area = catalog_sections[i].area;
-        if (area != AREA_WORKLOAD && (area != AREA_SITES || has_sites(experiment))) {
+        bool is_unused_sites = area == AREA_SITES && !has_sites(experiment);
+        if (area != AREA_WORKLOAD && !is_unused_sites) {
             catalog_add_options(words, catalog_sections[i].options);
         }
     }
+
     add_words(experiment, add_workload_keys, words);
     add_words(experiment, add_algorithm_keys, words);
 }
@@ -212,9 +217,13 @@ static void add_hint(const struct experiment *experiment, const char *word, stru
 /* Returns the workload's option that figures label with this word, such as `rows` for `accounts`, or NULL. */
 static const char *option_labelled(const struct workload_ops *workload, const char *word) {
     const struct option_table *options = catalog_options(AREA_WORKLOAD, NULL, workload);
-    for (size_t i = 0; options != NULL && i < options->count; i++) {
+    if (options == NULL || strlen(word) < LABEL_PART_MIN) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < options->count; i++) {
         const char *label = label_words(workload->name, options->options[i].name);
-        if (label != NULL && strlen(word) >= LABEL_PART_MIN && strstr(label, word) != NULL) {
+        if (label != NULL && strstr(label, word) != NULL) {
             return options->options[i].name;
         }
     }
@@ -228,6 +237,7 @@ static void refuse_unknown(const struct experiment *experiment, const char *word
     } else {
         text_add(error, "unknown key `%s`", word);
     }
+
     const char *labelled = option_labelled(experiment->workload, word);
     if (labelled != NULL) {
         text_add(error, "; did you mean %s?", labelled);
@@ -250,14 +260,13 @@ static void refuse_unknown(const struct experiment *experiment, const char *word
 /* Adds the keys that have this name, if any. Returns false if the word is ambiguous. */
 static bool find_keys(const struct experiment *experiment, const char *word, struct catalog_names *keys,
                       struct text *error) {
-    struct text fixed = {0};
     if (strchr(word, '.') != NULL) {
         add_once(keys, word);
         return true;
     }
+    SCOPED_TEXT(fixed);
     if (short_key_fixed(word, &fixed)) {
         add_once(keys, fixed.bytes);
-        text_free(&fixed);
         return true;
     }
 
@@ -292,7 +301,10 @@ static bool find_synonym(const struct experiment *experiment, const char *word, 
         return false;
     }
     const char *synonym = short_key_synonym(word);
-    return synonym == NULL || find_keys(experiment, synonym, keys, error);
+    if (synonym == NULL) {
+        return true;
+    }
+    return find_keys(experiment, synonym, keys, error);
 }
 
 bool sweep_resolve(const struct experiment *experiment, const char *word, const struct experiment_flag *flag,

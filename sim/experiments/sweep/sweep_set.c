@@ -11,29 +11,31 @@
 #include "sim/experiments/config/short_value.h"
 #include "sim/experiments/sweep/sweep.h"
 
-/* Splits a full key into the section and the key that a config file would use. The results are not copies. They stay
- * valid as long as `full` does. */
-static void split_key(const struct target *target, const char *full, const char **section, const char **key) {
-    const char *dot = target->section != NULL && target->scope == NULL ? strrchr(full, '.') : strchr(full, '.');
-    *section = target->scope != NULL     ? target->scope
-               : target->section != NULL ? target->section
-                                         : catalog_section_of(target->area)->name;
-    *key = dot != NULL ? dot + 1 : full;
+/* Returns the part of a full key that a config file would write below the header target_section. */
+static const char *key_in_section(const struct target *target, const char *full) {
+    /* A workload's section may have a dot of its own: `transaction.transfer.weight`. */
+    bool is_in_workload_section = target->section != NULL && target->scope == NULL;
+    const char *dot = is_in_workload_section ? strrchr(full, '.') : strchr(full, '.');
+    return dot != NULL ? dot + 1 : full;
 }
 
 /* terminals and arrival_rate exclude each other, so a --set of one removes the other. */
 static void drop_alternative(struct experiment *experiment, const char *key) {
-    static const char *const pair[2] = {"system.terminals", "system.arrival_rate"};
-    const char *other = strcmp(key, pair[0]) == 0 ? pair[1] : strcmp(key, pair[1]) == 0 ? pair[0] : NULL;
-    if (other == NULL) {
+    const char *other;
+    if (strcmp(key, "system.terminals") == 0) {
+        other = "system.arrival_rate";
+    } else if (strcmp(key, "system.arrival_rate") == 0) {
+        other = "system.terminals";
+    } else {
         return;
     }
-    struct setting *plain = sweep_find(experiment, "system", strchr(other, '.') + 1);
-    if (plain != NULL && plain->place.source < experiment->file_count) {
+
+    struct setting *plain = sweep_find(experiment, "system", other + strlen("system."));
+    if (plain != NULL && sweep_is_in_file(experiment, plain->place)) {
         sweep_drop(experiment, plain);
     }
     struct setting *swept = sweep_find(experiment, "sweep", other);
-    if (swept != NULL && swept->place.source < experiment->file_count) {
+    if (swept != NULL && sweep_is_in_file(experiment, swept->place)) {
         sweep_drop(experiment, swept);
         experiment->alternative = other;
     }
@@ -43,22 +45,28 @@ static void drop_alternative(struct experiment *experiment, const char *key) {
 static void set_figure_key(struct experiment *experiment, const char *rest, const char *value, struct place place) {
     SCOPED_TEXT(figures);
     size_t length = strcspn(rest, ".");
-    const char *header = NULL, *name;
+    const char *header = NULL;
     for (size_t i = 0; i < experiment->sections.count; i++) {
-        if (catalog_area(experiment->sections.items[i].header, &name) == AREA_FIGURE) {
-            text_add(&figures, "%s%s", figures.length == 0 ? "The figures are: " : ", ", name);
-            if (strlen(name) == length && strncmp(name, rest, length) == 0) {
-                header = experiment->sections.items[i].header;
-            }
+        const char *name;
+        if (catalog_area(experiment->sections.items[i].header, &name) != AREA_FIGURE) {
+            continue;
+        }
+        const char *before = figures.length == 0 ? "The figures are: " : ", ";
+        text_add(&figures, "%s%s", before, name);
+        if (strlen(name) == length && strncmp(name, rest, length) == 0) {
+            header = experiment->sections.items[i].header;
         }
     }
+
     const char *advice = figures.length > 0 ? figures.bytes : "Add a section [figure NAME] to the config";
     if (rest[length] == '\0') {
         mistakes_add(&experiment->mistakes, place, "the key of a figure is written figure.NAME.key. %s", advice);
     } else if (header == NULL) {
         mistakes_add(&experiment->mistakes, place, "there is no figure `%.*s`. %s", (int)length, rest, advice);
     } else {
-        sweep_spell_names(experiment, sweep_put(experiment, header, rest + length + 1, value, place));
+        const char *key = rest + length + 1;
+        struct setting *setting = sweep_put(experiment, header, key, value, place);
+        sweep_spell_names(experiment, setting);
     }
 }
 
@@ -66,24 +74,30 @@ static void set_key(struct experiment *experiment, const char *full, const char 
     static const char figure[] = "figure.";
     struct target target;
     SCOPED_TEXT(error);
-    const char *section, *key;
-    bool known = sweep_key(experiment, full, &target, &error);
-    bool good = known && sweep_commas_fit(target.option, value, &error);
-    if (!known && strncmp(full, figure, strlen(figure)) == 0) {
+    bool is_known = sweep_key(experiment, full, &target, &error);
+    if (!is_known && strncmp(full, figure, strlen(figure)) == 0) {
         set_figure_key(experiment, full + strlen(figure), value, place);
-    } else if (!good) {
-        mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
-    }
-    if (!good) {
         return;
     }
+    if (!is_known || !sweep_commas_fit(target.option, value, &error)) {
+        mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
+        return;
+    }
+
     const char *column = strcmp(full, "experiment.algorithm") == 0 ? "algorithm" : full;
-    bool is_algorithm = strcmp(column, "algorithm") == 0;
-    bool sweeps = sweep_find(experiment, "sweep", column) != NULL ||
-                  (!is_algorithm && target.option != NULL && sweep_is_list(target.option, value));
-    split_key(&target, full, &section, &key);
-    sweep_spell_names(experiment,
-                      sweep_put(experiment, sweeps ? "sweep" : section, sweeps ? column : key, value, place));
+    bool is_axis = sweep_find(experiment, "sweep", column) != NULL;
+    bool may_become_axis = strcmp(column, "algorithm") != 0 && target.option != NULL;
+    if (!is_axis && may_become_axis) {
+        is_axis = sweep_is_list(target.option, value);
+    }
+
+    struct setting *setting;
+    if (is_axis) {
+        setting = sweep_put(experiment, "sweep", column, value, place);
+    } else {
+        setting = sweep_put(experiment, target_section(&target), key_in_section(&target, full), value, place);
+    }
+    sweep_spell_names(experiment, setting);
     drop_alternative(experiment, full);
 }
 
@@ -94,11 +108,17 @@ static void set_keys(struct experiment *experiment, const struct catalog_names *
     size_t mistakes = experiment->mistakes.count;
     size_t axes = 0;
     SCOPED_TEXT(zip);
-    for (size_t i = 0; i < keys->count && experiment->mistakes.count == mistakes; i++) {
+    for (size_t i = 0; i < keys->count; i++) {
         set_key(experiment, keys->items[i], value, place);
         if (sweep_find(experiment, "sweep", keys->items[i]) != NULL) {
-            text_add(&zip, "%s%s", axes > 0 ? " " : "", keys->items[i]);
+            if (axes > 0) {
+                text_add(&zip, " ");
+            }
+            text_add(&zip, "%s", keys->items[i]);
             axes++;
+        }
+        if (experiment->mistakes.count > mistakes) {
+            break;
         }
     }
 
@@ -118,23 +138,26 @@ static void set_short_value(struct experiment *experiment, const struct catalog_
     char *expanded = short_value_expand(keys->items[0], is_known ? target.option : NULL, value, &message);
     if (expanded == NULL) {
         mistakes_add(&experiment->mistakes, place, "%s", message.bytes);
-    } else {
-        set_keys(experiment, keys, expanded, place);
-        if (message.length > 0) {
-            mistakes_add(&experiment->notes, place, "note: %s", message.bytes);
-        }
+        return;
+    }
+
+    set_keys(experiment, keys, expanded, place);
+    if (message.length > 0) {
+        mistakes_add(&experiment->notes, place, "note: %s", message.bytes);
     }
     mem_free(expanded);
 }
 
 static bool has_levels(const struct cc_ops *ops, const char *levels, struct text *error) {
-    char *copy = mem_string(levels);
-    bool has_all = true;
-    for (char *rest = copy; rest != NULL && has_all;) {
-        has_all = spec_has_level(ops, text_trim(strsep(&rest, ",")), error);
+    SCOPED_TEXT(copy);
+    text_add_bytes(&copy, levels, strlen(levels));
+    for (char *rest = copy.bytes; rest != NULL;) {
+        const char *level = text_trim(strsep(&rest, ","));
+        if (!spec_has_level(ops, level, error)) {
+            return false;
+        }
     }
-    mem_free(copy);
-    return has_all;
+    return true;
 }
 
 /* --set level=LEVEL, or --level: sets the option `level` of every algorithm of the experiment. */
@@ -145,17 +168,21 @@ static void set_level(struct experiment *experiment, const char *value, struct p
     char *levels = spelling_plain(value);
     sweep_add_algorithms(experiment, &names);
 
-    for (size_t i = 0; i < names.count && error.length == 0; i++) {
+    for (size_t i = 0; i < names.count; i++) {
         const struct cc_ops *ops = sweep_algorithm(experiment, names.items[i]);
-        if (has_levels(ops, levels, &error)) {
-            struct text key = {0};
-            text_add(&key, "%s.level", names.items[i]);
-            vector_push(&keys.own, key.bytes);
-            vector_push(&keys, key.bytes);
-        } else if (ops->product == NULL) {
-            text_add(&error, ". Choose one, as in -a postgres. Or compare fixed levels: -a mvcc-rc,si,ssi");
+        if (!has_levels(ops, levels, &error)) {
+            if (ops->product == NULL) {
+                text_add(&error, ". Choose one, as in -a postgres. Or compare fixed levels: -a mvcc-rc,si,ssi");
+            }
+            break;
         }
+
+        struct text key = {0};
+        text_add(&key, "%s.level", names.items[i]);
+        vector_push(&keys.own, key.bytes);
+        vector_push(&keys, key.bytes);
     }
+
     if (error.length > 0) {
         mistakes_add(&experiment->mistakes, place, "%s", error.bytes);
     } else {
@@ -180,7 +207,7 @@ static bool has_footprints(const struct experiment *experiment) {
 
 static void set_all_algorithms(struct experiment *experiment, struct place place) {
     SCOPED_TEXT(names);
-    struct text left_out = {0};
+    SCOPED_TEXT(left_out);
     for (size_t i = 0; i < cc_registry_count; i++) {
         const struct cc_ops *ops = cc_registry[i];
         if (strcmp(ops->name, "none") == 0) {
@@ -198,7 +225,6 @@ static void set_all_algorithms(struct experiment *experiment, struct place place
         mistakes_add(&experiment->notes, place, "note: this leaves out%s which must know all accesses in advance",
                      left_out.bytes);
     }
-    text_free(&left_out);
 }
 
 static const struct short_key_words algorithm_spellings[] = {
@@ -217,7 +243,10 @@ static void set_algorithms(struct experiment *experiment, const char *list, stru
             const char *spelled = short_key_look_up(algorithm_spellings, name);
             name = spelled != NULL ? spelled : product_alias(name);
         }
-        text_add(&names, "%s%s", name, rest != NULL ? "," : "");
+        text_add(&names, "%s", name);
+        if (rest != NULL) {
+            text_add(&names, ",");
+        }
     }
 
     set_key(experiment, "algorithm", text_string(&names), place);
@@ -232,7 +261,8 @@ static bool set_is_sound(const char *value, struct text *error) {
             text_add(error, "the value has a control character");
             return false;
         }
-        if (*at == ';' && !is_quoted && (at == value || at[-1] == ' ')) {
+        bool starts_word = at == value || at[-1] == ' ';
+        if (*at == ';' && starts_word && !is_quoted) {
             text_add(error, "a value cannot have a `;` after a blank: a comment would start there");
             return false;
         }
@@ -255,13 +285,18 @@ static enum set_pass pass_of(const char *word) {
 /* Applies one --set WORD=VALUE. `value` is NULL if there is no `=`. */
 static void take_set(struct experiment *experiment, const char *word, const char *value,
                      const struct experiment_flag *flag, struct place place) {
-    SCOPED_TEXT(error);
-    struct catalog_names keys = {0};
     if (word[0] == '\0') {
         mistakes_add(&experiment->mistakes, place, "there is no key: expected KEY=VALUE");
-    } else if (value == NULL) {
+        return;
+    }
+    if (value == NULL) {
         mistakes_add(&experiment->mistakes, place, "there is no `=`: expected KEY=VALUE");
-    } else if (!set_is_sound(value, &error) || !sweep_resolve(experiment, word, flag, &keys, &error)) {
+        return;
+    }
+
+    SCOPED_TEXT(error);
+    struct catalog_names keys = {0};
+    if (!set_is_sound(value, &error) || !sweep_resolve(experiment, word, flag, &keys, &error)) {
         if (flag != NULL && flag->is_key) { /* the value of an unknown flag may be a password */
             char *typed = experiment->sources.items[place.source];
             typed[strcspn(typed, " =")] = '\0';

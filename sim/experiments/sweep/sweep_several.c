@@ -22,7 +22,8 @@ static const char *name_in(const char *header) {
 }
 
 static void split(const char *value, struct experiment *experiment) {
-    char *copy = mem_string(value), *rest = NULL;
+    char *copy = mem_string(value);
+    char *rest = NULL;
     for (char *word = strtok_r(copy, " \t,", &rest); word != NULL; word = strtok_r(NULL, " \t,", &rest)) {
         vector_push(&experiment->workload_names, mem_string(word));
     }
@@ -54,34 +55,41 @@ static void check_names(struct experiment *experiment, struct place place) {
     }
 }
 
+/* Whether the header is [workload NAME] with the name of an existing workload. */
+static bool is_workload_header(const char *header) {
+    const char *name = name_in(header);
+    return name != NULL && workload_find(name) != NULL;
+}
+
+/* Sets the same key in [workload], which takes over the setting's pieces. */
+static void copy_to_workload(struct experiment *experiment, size_t index) {
+    struct setting setting = experiment->settings.items[index]; /* a copy, because sweep_put may move the array */
+    experiment->settings.items[index].pieces = (struct ini_pieces){0};
+
+    struct setting *merged = sweep_put(experiment, "workload", setting.key, setting.value, setting.place);
+    vector_free(&merged->pieces);
+    merged->pieces = setting.pieces;
+}
+
 /* Merges [workload NAME] of the workload `own` into [workload], overriding its keys. Drops the sections of other
  * workloads. */
 static void merge_sections(struct experiment *experiment, const char *own) {
+    /* Backwards, because a drop moves the later settings. */
     for (size_t i = experiment->settings.count; i-- > 0;) {
-        struct setting *setting = &experiment->settings.items[i];
-        const char *name = name_in(setting->section);
-        if (name == NULL || workload_find(name) == NULL) {
+        const char *header = experiment->settings.items[i].section;
+        if (!is_workload_header(header)) {
             continue;
         }
-        if (strcmp(name, own) == 0) {
-            char *key = mem_string(setting->key), *value = mem_string(setting->value);
-            struct place place = setting->place;
-            struct ini_pieces pieces = setting->pieces;
-            setting->pieces = (struct ini_pieces){0};
-            struct setting *merged = sweep_put(experiment, "workload", key, value, place);
-            vector_free(&merged->pieces);
-            merged->pieces = pieces;
-            mem_free(key);
-            mem_free(value);
-            setting = &experiment->settings.items[i];
+        if (strcmp(name_in(header), own) == 0) {
+            copy_to_workload(experiment, i);
         }
-        sweep_drop(experiment, setting);
+        sweep_drop(experiment, &experiment->settings.items[i]);
     }
+
     size_t kept = 0;
     for (size_t i = 0; i < experiment->sections.count; i++) {
         struct sweep_section *section = &experiment->sections.items[i];
-        const char *name = name_in(section->header);
-        if (name != NULL && workload_find(name) != NULL) {
+        if (is_workload_header(section->header)) {
             mem_free(section->header);
         } else {
             experiment->sections.items[kept++] = *section;
@@ -91,6 +99,7 @@ static void merge_sections(struct experiment *experiment, const char *own) {
 }
 
 void sweep_choose_workload(struct experiment *experiment, const char *chosen) {
+    /* A list in [sweep] means the same as one in [workload]. */
     struct setting *swept = sweep_find(experiment, "sweep", "workload.name");
     if (swept != NULL) {
         char *value = mem_string(swept->value);
@@ -99,12 +108,14 @@ void sweep_choose_workload(struct experiment *experiment, const char *chosen) {
         sweep_put(experiment, "workload", "name", value, place);
         mem_free(value);
     }
+
     struct setting *setting = sweep_find(experiment, "workload", "name");
     if (setting == NULL) {
         return;
     }
     split(setting->value, experiment);
     check_names(experiment, setting->place);
+
     if (experiment->workload_names.count > 0) {
         const char *own = chosen != NULL ? chosen : experiment->workload_names.items[0];
         mem_free(setting->value);
@@ -115,9 +126,11 @@ void sweep_choose_workload(struct experiment *experiment, const char *chosen) {
 }
 
 bool sweep_keep_workload(struct experiment *experiment, const char *values, struct text *error) {
-    char *copy = sweep_fold_names(NULL, values), *rest = NULL;
-    const char *own =
-        sweep_find(experiment, "workload", "name") != NULL ? sweep_find(experiment, "workload", "name")->value : "";
+    const struct setting *name = sweep_find(experiment, "workload", "name");
+    const char *own = name != NULL ? name->value : "";
+    char *copy = sweep_fold_names(NULL, values);
+    char *rest = NULL;
+
     bool good = true;
     experiment->left_out = true;
     for (const char *word = strtok_r(copy, " \t,", &rest); word != NULL; word = strtok_r(NULL, " \t,", &rest)) {
@@ -126,22 +139,22 @@ bool sweep_keep_workload(struct experiment *experiment, const char *values, stru
             good = false;
             break;
         }
-        experiment->left_out = experiment->left_out && strcmp(word, own) != 0;
+        if (strcmp(word, own) == 0) {
+            experiment->left_out = false;
+        }
     }
+
     mem_free(copy);
     return good;
 }
 
 const struct experiment *sweep_owner(const struct experiment *experiment, size_t *number) {
-    if (*number < experiment->points) {
-        return experiment;
-    }
-    *number -= experiment->points;
-    for (size_t i = 0; i < experiment->others.count; i++) {
-        if (*number < experiment->others.items[i]->points) {
-            return experiment->others.items[i];
+    for (size_t i = 0; i <= experiment->others.count; i++) {
+        const struct experiment *owner = sweep_of_workload(experiment, i);
+        if (*number < owner->points) {
+            return owner;
         }
-        *number -= experiment->others.items[i]->points;
+        *number -= owner->points;
     }
     CHECK_MSG(false, "the experiment has no such point");
     return NULL;

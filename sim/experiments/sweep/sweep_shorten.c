@@ -6,6 +6,7 @@
  * The probes ignore --only, so a replay and a shard have the duration of the whole experiment. */
 #include <inttypes.h>
 #include <math.h>
+#include <sys/param.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/experiments/preload/preload.h"
@@ -17,6 +18,8 @@ enum {
     SHORT_WORK = 1200000,
     DEFAULT_RUNS = 21,     /* a smaller experiment may use the work of this many runs */
     PROBE_WORK = 100000,   /* a probe stops after this work, unless it has seen too little of the transactions */
+    PROBE_GROWTH = 4,      /* a probe that was too short is repeated with this many times the work */
+    PROBE_DIVISOR = 3,     /* a probe is long enough if it covers a third of the shortest duration that it suggests */
     PROBES_MAX = 21,       /* a larger grid is sampled */
     WINDOW_RESPONSES = 10, /* the duration stays above this many mean response times of each point */
     WARMUP_DIVISOR = 5,    /* the default warm-up keeps its share of the duration */
@@ -32,29 +35,48 @@ struct sweep_probe {
 
 static bool can_shorten(struct sweep_probe probe) { return probe.least_ns <= (double)(durations_ms[0] * MS); }
 
+static struct sweep_probe evaluate_probe(const struct run_result *result, int64_t slowest_type_ns) {
+    double simulated_ns = result->sim_seconds * 1e9;
+    double ended = (double)(result->commits + result->rollbacks + result->gave_up);
+    double mean_response_ns = ended > 0 ? result->live_area_ns / ended : simulated_ns;
+    double longest_ns = fmax((double)run_longest_ns(result), (double)slowest_type_ns);
+    return (struct sweep_probe){
+        .work_per_ns = (double)(result->events + result->program_work) / simulated_ns,
+        .least_ns = fmax(WINDOW_RESPONSES * fmin(mean_response_ns, simulated_ns), WARMUP_DIVISOR * longest_ns),
+    };
+}
+
 /* The warm-up must outlast the longest transaction. The trial finds a slow type even if the probe never draws it. */
 static struct sweep_probe probe(struct run_spec spec) {
-    struct run_result trial = sweep_sql_try(&spec, 1, NULL, NULL);
+    struct run_result trial = sweep_sql_try(&spec, /* rounds */ 1, /* miss */ NULL, /* context */ NULL);
     int64_t slowest_type_ns = run_longest_ns(&trial);
-    struct sweep_probe found = {0, WARMUP_DIVISOR * (double)slowest_type_ns};
     run_result_free(&trial);
-    spec.duration_ns += spec.warmup_ns > 0 ? spec.warmup_ns : 0;
-    spec.warmup_ns = spec.batches = 0;
+
+    /* The probe measures the run from its start. */
+    if (spec.warmup_ns > 0) {
+        spec.duration_ns += spec.warmup_ns;
+    }
+    spec.warmup_ns = 0;
+    spec.batches = 0;
     spec.series_ns = MS;
     spec.certify = false;
     spec.work_max = PROBE_WORK;
-    for (bool is_enough = false; !is_enough && can_shorten(found); spec.work_max *= 4) {
+
+    struct sweep_probe found = {.least_ns = WARMUP_DIVISOR * (double)slowest_type_ns};
+    while (can_shorten(found)) {
         struct run_result result;
         preload_simulate(&spec, &result);
-        double ended = (double)(result.commits + result.rollbacks + result.gave_up), ns = result.sim_seconds * 1e9;
-        if (result.status == RUN_OK || result.status == RUN_WORK_DONE) { /* the runs report any other status */
-            double mean_ns = ended > 0 ? result.live_area_ns / ended : ns;
-            double longest_ns = fmax((double)run_longest_ns(&result), (double)slowest_type_ns);
-            found.work_per_ns = (double)(result.events + result.program_work) / ns;
-            found.least_ns = fmax(WINDOW_RESPONSES * fmin(mean_ns, ns), WARMUP_DIVISOR * longest_ns);
+        bool was_cut_off = result.status == RUN_WORK_DONE;
+        if (result.status == RUN_OK || was_cut_off) { /* the runs report any other status */
+            found = evaluate_probe(&result, slowest_type_ns);
         }
-        is_enough = result.status != RUN_WORK_DONE || 3 * ns >= found.least_ns;
+        double simulated_ns = result.sim_seconds * 1e9;
         run_result_free(&result);
+
+        if (!was_cut_off || PROBE_DIVISOR * simulated_ns >= found.least_ns) {
+            break;
+        }
+        spec.work_max *= PROBE_GROWTH;
     }
     return found;
 }
@@ -78,22 +100,30 @@ static uint64_t grid_size(const struct experiment *experiment) {
 /* Probes a point of the whole grid. Only the points that --only keeps are known to be valid. */
 static struct sweep_probe probe_point(const struct experiment *experiment, uint64_t number) {
     size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
-    for (size_t i = experiment->axes.count; i-- > 0; number /= experiment->axes.items[i].values.count) {
-        positions[i] = (size_t)(number % experiment->axes.items[i].values.count);
+    for (size_t i = experiment->axes.count; i-- > 0;) {
+        size_t values = experiment->axes.items[i].values.count;
+        positions[i] = (size_t)(number % values);
+        number /= values;
     }
+
     struct point point;
     SCOPED_TEXT(ignored);
     struct sweep_probe found = {0};
     if (sweep_point(experiment, positions, &point, &ignored) && sweep_sites_fit(experiment, positions, &point)) {
-        found = names_instants(&point.spec) ? (struct sweep_probe){0, INFINITY} : probe(point.spec);
+        if (names_instants(&point.spec)) {
+            found.least_ns = INFINITY;
+        } else {
+            found = probe(point.spec);
+        }
     }
+
     point_free(&point);
     mem_free(positions);
     return found;
 }
 
 static bool is_default(const struct experiment *experiment, const char *key) {
-    return sweep_find(experiment, "experiment", key)->place.source < experiment->file_count;
+    return sweep_is_in_file(experiment, sweep_find(experiment, "experiment", key)->place);
 }
 
 static double work_of(double work_per_ns, int64_t duration_ns) {
@@ -106,9 +136,14 @@ static int64_t choose_duration(const struct experiment *experiment, struct sweep
     double work_per_ns = all.work_per_ns * fmin(runs / DEFAULT_RUNS, 1);
     int64_t duration_ns = experiment->own.duration_ns;
     bool is_long = work_of(work_per_ns, duration_ns) > LONG_WORK;
-    for (size_t i = 0; i < sizeof durations_ms / sizeof *durations_ms && is_long; i++) {
-        if (work_of(work_per_ns, duration_ns) > SHORT_WORK && (double)(durations_ms[i] * MS) >= all.least_ns) {
-            duration_ns = durations_ms[i] * MS;
+    if (!is_long) {
+        return duration_ns;
+    }
+
+    for (size_t i = 0; i < sizeof durations_ms / sizeof *durations_ms; i++) {
+        int64_t shorter_ns = durations_ms[i] * MS;
+        if (work_of(work_per_ns, duration_ns) > SHORT_WORK && (double)shorter_ns >= all.least_ns) {
+            duration_ns = shorter_ns;
         }
     }
     return duration_ns;
@@ -117,22 +152,24 @@ static int64_t choose_duration(const struct experiment *experiment, struct sweep
 static void put_time(struct experiment *experiment, const char *key, int64_t ns) {
     SCOPED_TEXT(value);
     text_add(&value, "%" PRId64 "ms", ns / MS);
-    if (is_default(experiment, key)) {
-        sweep_put(experiment, "experiment", key, value.bytes, sweep_whole());
-    }
+    sweep_put(experiment, "experiment", key, value.bytes, sweep_whole());
 }
 
 static void take_duration(struct experiment *experiment, int64_t duration_ns) {
+    int64_t full_seconds = experiment->own.duration_ns / MS / 1000;
     mistakes_add(
         &experiment->notes, sweep_whole(),
         "note: each run is shortened from %" PRId64 " s to %g s, because this SQL takes long to simulate. Short "
         "runs can miss rare events, such as deadlocks. For full runs, add --set experiment.duration=%" PRId64 "s",
-        experiment->own.duration_ns / MS / 1000, (double)duration_ns / 1e9, experiment->own.duration_ns / MS / 1000);
-    experiment->own.warmup_ns =
-        is_default(experiment, "warmup") ? duration_ns / WARMUP_DIVISOR : experiment->own.warmup_ns;
+        full_seconds, (double)duration_ns / 1e9, full_seconds);
+
+    if (is_default(experiment, "warmup")) {
+        experiment->own.warmup_ns = duration_ns / WARMUP_DIVISOR;
+        put_time(experiment, "warmup", experiment->own.warmup_ns);
+    }
     experiment->own.duration_ns = duration_ns;
-    put_time(experiment, "warmup", experiment->own.warmup_ns);
     put_time(experiment, "duration", duration_ns);
+
     for (size_t i = 0; i < experiment->candidates.count; i++) {
         experiment->candidates.items[i].spec.warmup_ns = experiment->own.warmup_ns;
         experiment->candidates.items[i].spec.duration_ns = duration_ns;
@@ -143,17 +180,24 @@ void sweep_shorten(struct experiment *experiment) {
     if (!is_default(experiment, "duration")) {
         return;
     }
-    uint64_t size = grid_size(experiment), count = size < PROBES_MAX ? size : PROBES_MAX;
+
+    /* The probes are spread evenly from the first point to the last. */
+    uint64_t size = grid_size(experiment);
+    uint64_t count = MIN(size, PROBES_MAX);
     struct sweep_probe all = {0};
     for (uint64_t i = 0; i < count && can_shorten(all); i++) {
-        struct sweep_probe one = probe_point(experiment, count > 1 ? i * (size - 1) / (count - 1) : 0);
+        uint64_t number = count > 1 ? i * (size - 1) / (count - 1) : 0;
+        struct sweep_probe one = probe_point(experiment, number);
         all.work_per_ns += one.work_per_ns / (double)count;
         all.least_ns = fmax(all.least_ns, one.least_ns);
         vector_push(&experiment->work, one.work_per_ns);
     }
-    if (!can_shorten(all) || count != size || count != experiment->points) {
+
+    bool has_work_of_each_point = can_shorten(all) && count == size && count == experiment->points;
+    if (!has_work_of_each_point) {
         vector_free(&experiment->work);
     }
+
     int64_t duration_ns = choose_duration(experiment, all);
     if (duration_ns < experiment->own.duration_ns) {
         take_duration(experiment, duration_ns);

@@ -6,15 +6,7 @@
 /* Returns where the option of [sites] gets its value for the candidate, or NULL if it has its default. */
 static const struct place *origin_of(const struct experiment *experiment, const struct candidate *candidate,
                                      const char *name) {
-    const struct option *option = option_find(&sites_options, name);
-    for (size_t i = 0; i < experiment->axes.count; i++) {
-        const struct axis *axis = &experiment->axes.items[i];
-        if (axis->target.option == option && sweep_axis_holds(experiment, axis, candidate)) {
-            return &axis->place;
-        }
-    }
-    const struct setting *setting = sweep_setting(experiment, candidate, AREA_SITES, option);
-    return setting != NULL ? &setting->place : NULL;
+    return sweep_origin_of(experiment, candidate, AREA_SITES, option_find(&sites_options, name));
 }
 
 static const struct place *origin_of_sites(const struct experiment *experiment, const struct candidate *candidate) {
@@ -24,29 +16,37 @@ static const struct place *origin_of_sites(const struct experiment *experiment, 
 
 bool sweep_check_sites(struct experiment *experiment, const size_t *positions, const struct point *point) {
     struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
-    SCOPED_TEXT(error);
-    const char *wrong = geography_check(&point->spec, &error);
-    if (wrong != NULL) {
-        struct place place = *origin_of(experiment, candidate, wrong);
-        bool is_set = place.source >= experiment->file_count; /* the prefix `--set KEY=` names the key */
-        mistakes_add(&experiment->mistakes, place, "%s%s%s", is_set ? "" : wrong, is_set ? "" : ": ",
-                     text_string(&error));
-    } else if (!candidate->sites_reported && !spec_fits_sites(&point->spec, &error)) {
-        candidate->sites_reported = true;
-        mistakes_add(&experiment->mistakes, *origin_of_sites(experiment, candidate), "%s", text_string(&error));
-    }
     if (point->spec.sites.count == 0 && geography_count(&point->spec) == 1) {
         candidate->has_one_site = true;
     }
-    return wrong == NULL &&
-           (!sweep_has_program(experiment) || sweep_check_program_sites(experiment, positions, &point->spec));
+
+    SCOPED_TEXT(error);
+    const char *wrong_key = geography_check(&point->spec, &error);
+    if (wrong_key != NULL) {
+        sweep_report_value(experiment, *origin_of(experiment, candidate, wrong_key), wrong_key, text_string(&error));
+        return false;
+    }
+
+    if (!candidate->sites_reported && !spec_fits_sites(&point->spec, &error)) {
+        candidate->sites_reported = true;
+        mistakes_add(&experiment->mistakes, *origin_of_sites(experiment, candidate), "%s", text_string(&error));
+    }
+
+    if (sweep_has_program(experiment)) {
+        return sweep_check_program_sites(experiment, positions, &point->spec);
+    }
+    return true;
 }
 
 bool sweep_sites_fit(const struct experiment *experiment, const size_t *positions, const struct point *point) {
-    struct experiment scratch = *experiment;
     SCOPED_TEXT(error);
+    if (!spec_fits_sites(&point->spec, &error)) {
+        return false;
+    }
+
+    struct experiment scratch = *experiment;
     scratch.mistakes = (struct mistakes){0};
-    bool fits = spec_fits_sites(&point->spec, &error) && sweep_check_sites(&scratch, positions, point);
+    bool fits = sweep_check_sites(&scratch, positions, point);
     mistakes_free(&scratch.mistakes);
     return fits;
 }
@@ -54,13 +54,16 @@ bool sweep_sites_fit(const struct experiment *experiment, const size_t *position
 void sweep_note_sites(struct experiment *experiment) {
     for (size_t i = 0; i < experiment->candidates.count; i++) {
         const struct place *sites = origin_of_sites(experiment, &experiment->candidates.items[i]);
-        if (sites != NULL && experiment->candidates.items[i].has_one_site) {
+        if (sites == NULL) {
+            continue;
+        }
+
+        /* Only the first candidate with sites counts, so the note appears once. */
+        if (experiment->candidates.items[i].has_one_site) {
             mistakes_add(&experiment->notes, *sites,
                          "note: one name means one site, where [sites] has no effect. In [sweep], join the names of "
                          "one value with slashes: us/eu/asia");
         }
-        if (sites != NULL) {
-            return;
-        }
+        return;
     }
 }

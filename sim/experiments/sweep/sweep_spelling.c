@@ -4,6 +4,7 @@
  * may have any case. Names that the user chose keep their case, and they take precedence over ccsim's words. */
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/spelling.h"
@@ -24,15 +25,19 @@ static bool names_variant(const struct experiment *experiment, const char *word)
 /* Converts a word to lower case, unless it is the exact name of a variant, algorithm, workload or option. With
  * `experiment` NULL, variants do not count. */
 static void fold_word(const struct experiment *experiment, char *text, size_t length) {
-    if (strcspn(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") >= length) {
+    bool has_capital = strcspn(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") < length;
+    if (!has_capital) {
         return;
     }
+
     SCOPED_TEXT(word);
     SCOPED_TEXT(owner);
     text_add_bytes(&word, text, length);
     catalog_owner(word.bytes, &owner);
-    if (owner.length == 0 && cc_find(word.bytes) == NULL && workload_find(word.bytes) == NULL &&
-        (experiment == NULL || !names_variant(experiment, word.bytes))) {
+    bool is_option = owner.length > 0;
+    bool is_registered = cc_find(word.bytes) != NULL || workload_find(word.bytes) != NULL;
+    bool is_variant = experiment != NULL && names_variant(experiment, word.bytes);
+    if (!is_option && !is_registered && !is_variant) {
         spelling_lower(text, length);
     }
 }
@@ -44,7 +49,8 @@ void sweep_fold_header(char *header) {
         header[length] = ' ';
     }
     if (strncmp(header, "workload ", length + 1) == 0) {
-        fold_word(NULL, header + length + 1, strlen(header + length + 1));
+        char *name = header + length + 1;
+        fold_word(NULL, name, strlen(name));
     }
 }
 
@@ -64,30 +70,40 @@ static bool is_users_key(const char *section, const char *key, const char *value
     if (workload == NULL || workload->config.section_option(kind->name, key) == NULL) {
         return false;
     }
-    bool is_option = false;
+
     for (size_t i = 0; i < kind->options->count; i++) {
         const struct option *option = &kind->options->options[i];
-        is_option = is_option || (option->type != OPTION_TEXT && strcasecmp(option->name, key) == 0 &&
-                                  sweep_list_fits(option, value));
+        if (option->type != OPTION_TEXT && strcasecmp(option->name, key) == 0 && sweep_list_fits(option, value)) {
+            return false;
+        }
     }
-    return !is_option;
+    return true;
 }
 
 void sweep_fold_key(const struct experiment *experiment, const char *section, char *key, const char *value) {
-    struct text inner = {0};
-    text_add(&inner, "%s", section);
-    while (!is_users_key(inner.bytes, key, value)) {
-        size_t length = strcspn(key, ". \t");
-        fold_word(key[length] == '.' ? experiment : NULL, key, length);
-        if (key[length] != '.') {
-            break;
+    SCOPED_TEXT(owner); /* the section to which the rest of the key belongs */
+    text_add(&owner, "%s", section);
+
+    /* Each round folds one of the words between the dots. */
+    char *word = key;
+    while (!is_users_key(owner.bytes, word, value)) {
+        size_t length = strcspn(word, ". \t");
+        if (word[length] != '.') {
+            fold_word(NULL, word, length); /* the last word is an option, never a variant */
+            return;
         }
-        text_clear(&inner);
-        text_add_bytes(&inner, key, length);
-        char *name_end = takes_name(key, length) ? strchr(key + length + 1, '.') : NULL;
-        key = name_end != NULL ? name_end + 1 : key + length + 1;
+
+        fold_word(experiment, word, length);
+        text_clear(&owner);
+        text_add_bytes(&owner, word, length);
+        word += length + 1;
+
+        /* The NAME in `figure.NAME.x` keeps its case. */
+        char *name_end = strchr(word, '.');
+        if (name_end != NULL && takes_name(owner.bytes, owner.length)) {
+            word = name_end + 1;
+        }
     }
-    text_free(&inner);
 }
 
 /* --- values --- */
@@ -105,7 +121,7 @@ char *sweep_fold_names(const struct experiment *experiment, const char *names) {
 static char *fold_keys(const struct experiment *experiment, const char *keys, bool is_list) {
     char *folded = spelling_plain(keys);
     for (char *key = folded; *key != '\0'; key += strspn(key, " \t,")) {
-        size_t length = strcspn(key, is_list ? " \t," : "");
+        size_t length = is_list ? strcspn(key, " \t,") : strlen(key);
         char separator = key[length];
         key[length] = '\0';
         sweep_fold_key(experiment, "", key, "");
@@ -119,8 +135,13 @@ static char *fold_keys(const struct experiment *experiment, const char *keys, bo
 static void blank_comments(struct setting *setting) {
     size_t length = strlen(setting->value);
     for (size_t i = 0; i < setting->pieces.count; i++) {
-        size_t end = i + 1 < setting->pieces.count ? setting->pieces.items[i + 1].offset : length;
-        for (size_t at = setting->pieces.items[i].offset + 1; at < end && end <= length; at++) {
+        bool is_last = i + 1 == setting->pieces.count;
+        size_t end = is_last ? length : setting->pieces.items[i + 1].offset;
+        if (end > length) {
+            continue;
+        }
+
+        for (size_t at = setting->pieces.items[i].offset + 1; at < end; at++) {
             if (setting->value[at] == '#' && strchr(" \t", setting->value[at - 1]) != NULL) {
                 memset(setting->value + at, ' ', end - at);
             }
@@ -155,6 +176,7 @@ static enum value_kind kind_of(const struct setting *setting) {
         {"group", AREA_FIGURE, VALUE_KEY},
         {"value", AREA_FIGURE, VALUE_KEY},
     };
+
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         if (kinds[i].area == setting->area && strcmp(kinds[i].key, setting->key) == 0) {
             return kinds[i].kind;
@@ -168,11 +190,14 @@ void sweep_spell_names(const struct experiment *experiment, struct setting *sett
     if (kind == VALUE_OTHER) {
         return;
     }
+
     blank_comments(setting);
     if (kind == VALUE_KEY || kind == VALUE_KEYS) {
         replace_value(setting, fold_keys(experiment, setting->value, kind == VALUE_KEYS));
-    } else {
-        replace_value(setting, sweep_fold_names(kind == VALUE_ALGORITHMS ? experiment : NULL, setting->value));
+    } else if (kind == VALUE_ALGORITHMS) {
+        replace_value(setting, sweep_fold_names(experiment, setting->value));
+    } else { /* the value cannot name a variant */
+        replace_value(setting, sweep_fold_names(NULL, setting->value));
     }
 }
 
@@ -183,7 +208,7 @@ static void unquote(struct setting *setting) {
     size_t shift = (size_t)(strstr(setting->value, inner) - setting->value);
     for (size_t i = 0; i < setting->pieces.count; i++) {
         struct ini_piece *piece = &setting->pieces.items[i];
-        size_t moved = piece->offset < shift ? piece->offset : shift;
+        size_t moved = MIN(piece->offset, shift);
         piece->offset -= moved;
         piece->column += shift - moved;
     }
@@ -198,6 +223,7 @@ void sweep_spell_values(struct experiment *experiment) {
             unquote(setting);
             continue;
         }
+
         blank_comments(setting);
         if (setting->area == AREA_SWEEP) {
             sweep_note_commas(experiment, option, setting->value, setting->place);

@@ -36,9 +36,10 @@ const char *sweep_sql_assumed_cost(const struct cc_ops *algorithm, const struct 
                    {"mysql", "cpu_resume", "100us"},
                    {"mariadb", "cpu_resume", "100us"},
                    {"mysql", "deadlock", "lognormal(100us, 0.5)"}};
+
     for (size_t i = 0; i < sizeof assumed / sizeof *assumed; i++) {
-        if (strncmp(algorithm->name, assumed[i].family, strlen(assumed[i].family)) == 0 &&
-            cost == option_find(&cost_options, assumed[i].cost)) {
+        bool is_of_family = strncmp(algorithm->name, assumed[i].family, strlen(assumed[i].family)) == 0;
+        if (is_of_family && cost == option_find(&cost_options, assumed[i].cost)) {
             return assumed[i].value;
         }
     }
@@ -51,11 +52,15 @@ static const struct workload_files *files(void) { return &workload_find("sql")->
 bool sweep_sql_is_file(const char *name) { return files()->is_file(name); }
 
 bool sweep_sql_is_alone(const struct experiment_request *request) {
-    bool is_alone = request->text == NULL;
-    for (size_t i = 0; i < request->file_count; i++) {
-        is_alone &= sweep_sql_is_file(request->files[i]);
+    if (request->text != NULL) {
+        return false;
     }
-    return is_alone;
+    for (size_t i = 0; i < request->file_count; i++) {
+        if (!sweep_sql_is_file(request->files[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 bool sweep_sql_is_used(const struct experiment *experiment) { return experiment->workload == workload_find("sql"); }
@@ -77,13 +82,19 @@ void sweep_sql_config(const struct experiment_request *request, size_t source, s
 
 void sweep_sql_add_path(const char *path, struct text *out) {
     for (size_t i = 0; path[i] != '\0'; i++) {
-        text_add(out, "%s%c", strchr(" \\", path[i]) != NULL ? "\\" : "", path[i]);
+        if (path[i] == ' ' || path[i] == '\\') {
+            text_add(out, "\\");
+        }
+        text_add(out, "%c", path[i]);
     }
 }
 
+/* Reads a path as sweep_sql_add_path writes it. Returns the start of the next path. */
 static const char *take_path(const char *at, struct text *path) {
     for (; *at != '\0' && *at != ' '; at++) {
-        at += at[0] == '\\' && at[1] != '\0';
+        if (at[0] == '\\' && at[1] != '\0') {
+            at++;
+        }
         text_add_bytes(path, at, 1);
     }
     return at + strspn(at, " ");
@@ -132,7 +143,9 @@ static void add_file(struct experiment *experiment, struct workload_source *sour
     if (!files()->add(source, word, &error)) {
         mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
     }
-    text_add(value, "%s", value->length > 0 ? " " : "");
+    if (value->length > 0) {
+        text_add(value, " ");
+    }
     sweep_sql_add_path(word, value);
 }
 
@@ -140,56 +153,84 @@ static void add_file(struct experiment *experiment, struct workload_source *sour
 static void add_named(struct experiment *experiment, struct workload_source *source,
                       const struct experiment_request *request, const struct setting *setting, struct text *value) {
     bool is_in_file = setting->place.source < request->file_count && request->text == NULL;
-    const char *config = is_in_file ? request->files[setting->place.source] : "", *slash = strrchr(config, '/');
+    const char *config = is_in_file ? request->files[setting->place.source] : "";
+    const char *slash = strrchr(config, '/');
+    size_t folder_length = slash != NULL ? (size_t)(slash + 1 - config) : 0;
+
     for (const char *at = setting->value; *at != '\0';) {
         SCOPED_TEXT(path);
-        text_add_bytes(&path, config, slash != NULL && *at != '/' ? (size_t)(slash + 1 - config) : 0);
+        if (*at != '/') {
+            text_add_bytes(&path, config, folder_length);
+        }
         at = take_path(at, &path);
         add_file(experiment, source, text_string(&path), setting->place, value);
     }
 }
 
 bool sweep_sql_needs_files(const struct experiment *experiment) {
-    return sweep_sql_is_used(experiment) && (!is_embedded(experiment) || sweep_sql_differs_by_variant(experiment));
+    if (!sweep_sql_is_used(experiment)) {
+        return false;
+    }
+    return !is_embedded(experiment) || sweep_sql_differs_by_variant(experiment);
+}
+
+static struct place place_of_file_key(const struct experiment *experiment) {
+    const struct setting *named = sweep_find(experiment, "workload", "file");
+    return named != NULL ? named->place : sweep_whole();
+}
+
+/* `paths` lists the SQL files among the arguments. If there are none, reads the files that workload.file names. Then
+ * sets that key to the files that were read. */
+static void resolve_file_key(struct experiment *experiment, const struct experiment_request *request,
+                             struct text *paths) {
+    const struct setting *named = sweep_find(experiment, "workload", "file");
+    struct place place = place_of_file_key(experiment);
+    bool is_set_by_flag = named != NULL && !sweep_is_in_file(experiment, place);
+    if (paths->length == 0 && named != NULL) {
+        add_named(experiment, source_for_files(experiment), request, named, paths);
+    } else if (is_set_by_flag && strcmp(named->value, text_string(paths)) != 0) {
+        mistakes_add(&experiment->mistakes, place,
+                     "workload.file conflicts with the argument %s. Name the SQL in only one way", text_string(paths));
+    }
+
+    const struct setting *swept = sweep_find(experiment, "sweep", "workload.file");
+    if (swept != NULL) {
+        mistakes_add(&experiment->mistakes, swept->place,
+                     "workload.file cannot be swept. Compare two files with --against");
+    } else if (paths->length > 0) {
+        sweep_put(experiment, "workload", "file", text_string(paths), place);
+    } else if (!is_embedded(experiment)) {
+        mistakes_add(&experiment->mistakes, place, "[workload] needs `file`, or the config a section [sql]");
+    }
 }
 
 void sweep_sql_read(struct experiment *experiment, const struct experiment_request *request) {
-    const struct setting *named = sweep_find(experiment, "workload", "file");
-    const struct setting *swept = sweep_find(experiment, "sweep", "workload.file");
-    SCOPED_TEXT(value);
-    struct place place = named != NULL ? named->place : sweep_whole();
     if (experiment->sql == NULL) {
         clear_source(experiment);
     }
     experiment->sql->is_verbatim = request->is_on_server;
 
-    for (size_t i = 0; i < request->file_count && request->text == NULL; i++) {
-        if (sweep_sql_is_file(request->files[i])) {
-            add_file(experiment, source_for_files(experiment), request->files[i], (struct place){.source = i}, &value);
+    SCOPED_TEXT(paths);
+    for (size_t i = 0; i < request->file_count; i++) {
+        if (request->text == NULL && sweep_sql_is_file(request->files[i])) {
+            add_file(experiment, source_for_files(experiment), request->files[i], (struct place){.source = i}, &paths);
         }
     }
-    if (files()->path(experiment->sql, 0) != NULL && !sweep_sql_is_used(experiment)) {
-        mistakes_add(&experiment->mistakes, place, "SQL needs the workload sql, but another workload is named");
-    } else if (sweep_sql_is_used(experiment)) {
-        bool is_set_by_flag = named != NULL && named->place.source >= request->file_count;
-        if (value.length == 0 && named != NULL) {
-            add_named(experiment, source_for_files(experiment), request, named, &value);
-        } else if (is_set_by_flag && strcmp(named->value, text_string(&value)) != 0) {
-            mistakes_add(&experiment->mistakes, place,
-                         "workload.file conflicts with the argument %s. Name the SQL in only one way",
-                         text_string(&value));
-        }
-        if (swept != NULL) {
-            mistakes_add(&experiment->mistakes, swept->place,
-                         "workload.file cannot be swept. Compare two files with --against");
-        } else if (value.length > 0) {
-            sweep_put(experiment, "workload", "file", text_string(&value), place);
-        } else if (!is_embedded(experiment)) {
-            mistakes_add(&experiment->mistakes, place, "[workload] needs `file`, or the config a section [sql]");
-        }
+
+    bool has_sql = files()->path(experiment->sql, 0) != NULL;
+    if (sweep_sql_is_used(experiment)) {
+        resolve_file_key(experiment, request, &paths);
+    } else if (has_sql) {
+        mistakes_add(&experiment->mistakes, place_of_file_key(experiment),
+                     "SQL needs the workload sql, but another workload is named");
     }
-    for (size_t i = 0; i < request->file_count && !request->has_server; i++) {
-        text_add(&experiment->sql->arguments, i > 0 ? " %s" : "%s", request->files[i]);
+
+    /* A refusal of the SQL repeats the arguments when it suggests --on. */
+    if (!request->has_server) {
+        text_add(&experiment->sql->arguments, "%s", request->files[0]);
+        for (size_t i = 1; i < request->file_count; i++) {
+            text_add(&experiment->sql->arguments, " %s", request->files[i]);
+        }
     }
     experiment->assumes_costs = sweep_sql_is_alone(request);
 }
@@ -201,21 +242,24 @@ static void add_own_source(const struct experiment *experiment, struct variant *
     variant->sql->is_verbatim = experiment->sql->is_verbatim;
 }
 
-static void set_own_files(struct experiment *experiment, const struct variant *variant, struct text *paths,
+static void set_own_files(struct experiment *experiment, const struct variant *variant, const struct text *paths,
                           struct place place) {
     if (experiment->sql->arguments.length > 0) {
         text_add(&variant->sql->arguments, "%s", text_string(paths));
     }
     sweep_put(experiment, variant->section, "workload.file", text_string(paths), place);
-    text_free(paths);
 }
 
 void sweep_sql_read_variants(struct experiment *experiment, const struct experiment_request *request) {
-    for (size_t i = 0; i < experiment->variants.count && sweep_sql_is_used(experiment); i++) {
+    if (!sweep_sql_is_used(experiment)) {
+        return;
+    }
+
+    for (size_t i = 0; i < experiment->variants.count; i++) {
         struct variant *variant = &experiment->variants.items[i];
         const struct setting *named = sweep_find(experiment, variant->section, "workload.file");
         if (named != NULL && named->value[0] != '\0') {
-            struct text paths = {0};
+            SCOPED_TEXT(paths);
             add_own_source(experiment, variant);
             add_named(experiment, variant->sql, request, named, &paths);
             set_own_files(experiment, variant, &paths, named->place);
@@ -224,20 +268,28 @@ void sweep_sql_read_variants(struct experiment *experiment, const struct experim
 }
 
 void sweep_sql_replace_last(struct experiment *experiment, struct variant *variant, const char *path) {
-    struct text paths = {0};
-    SCOPED_TEXT(word);
     add_own_source(experiment, variant);
+    SCOPED_TEXT(paths);
+    SCOPED_TEXT(last);
+    text_add(&last, "%s", path);
 
-    const char *rest = is_embedded(experiment) ? "" : sweep_find(experiment, "workload", "file")->value;
-    for (rest = take_path(rest, &word); *rest != '\0'; rest = take_path(rest, &word)) {
-        add_file(experiment, variant->sql, text_string(&word), sweep_whole(), &paths);
-        text_clear(&word);
+    if (!is_embedded(experiment)) {
+        /* Keep all files but the last, which stays in `word`. */
+        SCOPED_TEXT(word);
+        const char *rest = take_path(sweep_find(experiment, "workload", "file")->value, &word);
+        while (*rest != '\0') {
+            add_file(experiment, variant->sql, text_string(&word), sweep_whole(), &paths);
+            text_clear(&word);
+            rest = take_path(rest, &word);
+        }
+
+        /* The new script keeps the @weight of the old one, unless it has its own. */
+        if (strchr(path, '@') == NULL) {
+            const char *weight = text_string(&word) + strlen(sweep_sql_last_path(experiment));
+            text_add(&last, "%s", weight);
+        }
     }
 
-    /* The new script keeps the weight of the old one, unless it has its own. */
-    const char *weight = is_embedded(experiment) ? "" : text_string(&word) + strlen(sweep_sql_last_path(experiment));
-    SCOPED_TEXT(last);
-    text_add(&last, "%s%s", path, strchr(path, '@') == NULL ? weight : "");
     add_file(experiment, variant->sql, last.bytes, sweep_whole(), &paths);
     set_own_files(experiment, variant, &paths, sweep_whole());
 }
@@ -266,48 +318,70 @@ bool sweep_sql_differs_by_variant(const struct experiment *experiment) {
 
 /* ---- Mistakes and trials ---- */
 
+/* Reports an error of the form `PATH:LINE: message`. Returns false unless PATH is a file of the source. */
 static bool report_in(struct experiment *experiment, const struct workload_source *source, const char *error) {
-    for (size_t i = 0; source != NULL && files()->path(source, i) != NULL; i++) {
+    if (source == NULL) {
+        return false;
+    }
+
+    for (size_t i = 0; files()->path(source, i) != NULL; i++) {
         const char *path = files()->path(source, i);
-        size_t length = strlen(path);
-        if (strncmp(error, path, length) == 0 && error[length] == ':') {
-            struct text place = {0};
-            length += strspn(error + length, ":0123456789");
-            text_add_bytes(&place, error, length - 1);
-            vector_push(&experiment->sources, place.bytes);
-            mistakes_add(&experiment->mistakes, (struct place){.source = experiment->sources.count - 1}, "%s",
-                         error + length + 1);
+        size_t path_length = strlen(path);
+        if (strncmp(error, path, path_length) != 0 || error[path_length] != ':') {
+            continue;
+        }
+
+        /* PATH:LINE becomes the name of a new source of mistakes. */
+        size_t last_colon = path_length + strspn(error + path_length, ":0123456789") - 1;
+        struct text name = {0};
+        text_add_bytes(&name, error, last_colon);
+        vector_push(&experiment->sources, name.bytes);
+
+        const char *message = error + last_colon + strlen(": ");
+        mistakes_add(&experiment->mistakes, (struct place){.source = experiment->sources.count - 1}, "%s", message);
+        return true;
+    }
+    return false;
+}
+
+bool sweep_sql_report(struct experiment *experiment, const char *error) {
+    if (report_in(experiment, experiment->sql, error)) {
+        return true;
+    }
+    for (size_t i = 0; i < experiment->variants.count; i++) {
+        if (report_in(experiment, experiment->variants.items[i].sql, error)) {
             return true;
         }
     }
     return false;
 }
 
-bool sweep_sql_report(struct experiment *experiment, const char *error) {
-    bool is_reported = report_in(experiment, experiment->sql, error);
-    for (size_t i = 0; i < experiment->variants.count && !is_reported; i++) {
-        is_reported = report_in(experiment, experiment->variants.items[i].sql, error);
-    }
-    return is_reported;
-}
-
 struct source_facts sweep_sql_facts(const struct run_spec *spec) {
     const struct workload_files *own = &spec->workload->files;
-    return own->facts != NULL ? own->facts(spec->workload_options) : (struct source_facts){.text = ""};
+    if (own->facts == NULL) {
+        return (struct source_facts){.text = ""};
+    }
+    return own->facts(spec->workload_options);
 }
 
 struct run_result sweep_sql_try(const struct run_spec *spec, size_t rounds, source_miss *miss, void *context) {
     void *options = options_new(spec->workload->options, spec->workload_options);
     struct run_spec trial = *spec;
-    struct run_result result = {0};
     trial.workload_options = options;
     trial.system.terminals = 1;
     trial.system.arrival_rate.count = 0;
     trial.transactions_max = rounds * spec->workload->types.count(options);
-    trial.warmup_ns = trial.series_ns = trial.batches = 0;
+    trial.warmup_ns = 0;
+    trial.series_ns = 0;
+    trial.batches = 0;
+
+    struct run_result result = {0};
     if (spec->workload->files.make_trial(options, miss, context)) {
-        /* preload_simulate would call `miss` in another process. */
-        (miss != NULL ? run_simulate : preload_simulate)(&trial, &result);
+        if (miss != NULL) {
+            run_simulate(&trial, &result); /* lint: run_simulate, a fork would call `miss` in another process */
+        } else {
+            preload_simulate(&trial, &result);
+        }
     }
     mem_free(options);
     return result;

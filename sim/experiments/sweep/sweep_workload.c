@@ -14,8 +14,10 @@ enum { WORKLOADS_CHECKED_MAX = 2000 };
 
 /* Whether the axis can affect sweep_check_sites. */
 static bool varies_sites(const struct target *target) {
-    return (target->area == AREA_SITES && target->option->type != OPTION_DISTRIBUTION) ||
-           (target->area == AREA_ALGORITHM && strcmp(target->option->name, "rollback") == 0);
+    if (target->area == AREA_SITES) {
+        return target->option->type != OPTION_DISTRIBUTION;
+    }
+    return target->area == AREA_ALGORITHM && strcmp(target->option->name, "rollback") == 0;
 }
 
 /* Returns true if the dimension can affect the check. The algorithm can: its section may set workload options, and
@@ -23,9 +25,11 @@ static bool varies_sites(const struct target *target) {
 static bool varies_workload(const struct experiment *experiment, const struct dimension *dimension) {
     for (size_t k = 0; k < dimension->axes.count; k++) {
         const struct target *target = &experiment->axes.items[dimension->axes.items[k]].target;
-        enum area area = target->area;
-        if (varies_sites(target) || area == AREA_WORKLOAD || area == AREA_PROGRAM ||
-            (area == AREA_EXPERIMENT && dimension->kept.count <= WORKLOADS_CHECKED_MAX)) {
+        if (varies_sites(target) || target->area == AREA_WORKLOAD || target->area == AREA_PROGRAM) {
+            return true;
+        }
+        bool is_algorithm = target->area == AREA_EXPERIMENT;
+        if (is_algorithm && dimension->kept.count <= WORKLOADS_CHECKED_MAX) {
             return true;
         }
     }
@@ -34,25 +38,34 @@ static bool varies_workload(const struct experiment *experiment, const struct di
 
 /* Adds the values of the workload's axes to a message: ` (with workload.rows = 4)`. */
 static void add_where(const struct experiment *experiment, const size_t *positions, struct text *out) {
-    const char *separator = " (with ";
+    SCOPED_TEXT(values);
+    const char *separator = "";
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const struct axis *axis = &experiment->axes.items[i];
         if (axis->target.area == AREA_WORKLOAD || axis->target.area == AREA_PROGRAM) {
-            text_add(out, "%s%s = %s", separator, axis->key, axis->values.items[positions[i]]);
+            text_add(&values, "%s%s = %s", separator, axis->key, axis->values.items[positions[i]]);
             separator = ", ";
         }
     }
-    text_add(out, "%s", separator[0] == ',' ? ")" : "");
+
+    if (values.length > 0) {
+        text_add(out, " (with %s)", values.bytes);
+    }
 }
 
 static void add_workloads_with_footprints(struct text *out) {
     const char *separator = "";
     for (size_t i = 0; i < workload_registry_count; i++) {
-        if (workload_registry[i]->footprint.list != NULL) {
-            text_add(out, "%s%s%s", separator, workload_registry[i]->name,
-                     workload_registry[i]->footprint.is_known != NULL ? " (with some options)" : "");
-            separator = ", ";
+        const struct workload_ops *workload = workload_registry[i];
+        if (workload->footprint.list == NULL) {
+            continue;
         }
+
+        text_add(out, "%s%s", separator, workload->name);
+        if (workload->footprint.is_known != NULL) {
+            text_add(out, " (with some options)");
+        }
+        separator = ", ";
     }
 }
 
@@ -63,10 +76,13 @@ static bool declares_accesses(const struct experiment *experiment, const struct 
         workload_has_footprints(experiment->workload, spec->workload_options)) {
         return true;
     }
-    text_add(error,
-             "%s must know all accesses of a transaction in advance, and this workload does not declare them%s. Choose "
-             "another algorithm or one of these workloads: ",
-             spec->algorithm->name, experiment->workload->footprint.list != NULL ? " with these options" : "");
+
+    text_add(error, "%s must know all accesses of a transaction in advance, and this workload does not declare them",
+             spec->algorithm->name);
+    if (experiment->workload->footprint.list != NULL) {
+        text_add(error, " with these options");
+    }
+    text_add(error, ". Choose another algorithm or one of these workloads: ");
     add_workloads_with_footprints(error);
     return false;
 }
@@ -87,6 +103,7 @@ static void check_levels(struct experiment *experiment, const size_t *positions,
     if (missing == 0 || candidate->levels_reported) {
         return;
     }
+
     SCOPED_TEXT(error);
     candidate->levels_reported = true;
     text_add(&error, "some transactions ask for ");
@@ -108,29 +125,52 @@ static bool honours_timeouts(const struct point *point, struct text *error) {
     return type == NULL;
 }
 
+/* Simulates a trial of the SQL. Returns false with a message if the trial finds a mistake. */
+static bool passes_trial(struct experiment *experiment, const struct point *point, struct text *error) {
+    struct run_result trial = sweep_sql_try(&point->spec, /* rounds */ 1, /* miss */ NULL, /* context */ NULL);
+    if (trial.statement_failed) {
+        experiment->statement_failed = true;
+    }
+
+    bool has_mistake = trial.status == RUN_WORKLOAD_MISTAKE || trial.status == RUN_NO_SUCH_LEVEL;
+    if (has_mistake) {
+        text_add(error, "%s", text_string(&trial.message));
+    } else if (trial.audit_message.length > 0) {
+        mistakes_add(&experiment->notes, sweep_whole(), "note: %s", text_string(&trial.audit_message));
+    }
+
+    run_result_free(&trial);
+    return !has_mistake;
+}
+
+/* Returns false with a message if the workload cannot run at the point. */
+static bool can_run(struct experiment *experiment, const struct point *point, struct text *error) {
+    const struct workload_ops *workload = experiment->workload;
+    if (workload->check != NULL && !workload->check(point->workload_options, error)) {
+        return false;
+    }
+    if (!declares_accesses(experiment, point, error) || !honours_timeouts(point, error)) {
+        return false;
+    }
+    if (sweep_sql_is_used(experiment)) {
+        return passes_trial(experiment, point, error);
+    }
+    return true;
+}
+
 static bool check_workload_at(struct experiment *experiment, const size_t *positions) {
     struct point point;
     SCOPED_TEXT(error);
-    bool sound = sweep_point(experiment, positions, &point, &error);
-    sound =
-        sound && (experiment->workload->check == NULL || experiment->workload->check(point.workload_options, &error));
-    sound = sound && declares_accesses(experiment, &point, &error) && honours_timeouts(&point, &error);
-    if (sound && sweep_sql_is_used(experiment)) {
-        struct run_result trial = sweep_sql_try(&point.spec, 1, NULL, NULL);
-        experiment->statement_failed |= trial.statement_failed;
-        sound = trial.status != RUN_WORKLOAD_MISTAKE && trial.status != RUN_NO_SUCH_LEVEL;
-        text_add(&error, "%s", sound ? "" : text_string(&trial.message));
-        if (sound && trial.audit_message.length > 0) {
-            mistakes_add(&experiment->notes, sweep_whole(), "note: %s", text_string(&trial.audit_message));
-        }
-        run_result_free(&trial);
-    }
-    if (!sound) {
+    if (!sweep_point(experiment, positions, &point, &error) || !can_run(experiment, &point, &error)) {
         report_mistake(experiment, positions, &error);
-    } else if (experiment->workload->requests.levels != NULL) {
+        point_free(&point);
+        return false;
+    }
+
+    if (experiment->workload->requests.levels != NULL) {
         check_levels(experiment, positions, &point);
     }
-    sound = sound && sweep_check_sites(experiment, positions, &point);
+    bool sound = sweep_check_sites(experiment, positions, &point);
     point_free(&point);
     return sound;
 }
@@ -152,6 +192,7 @@ static void check_combinations(struct experiment *experiment, size_t combination
                 rest /= dimension->kept.count;
             }
         }
+
         if (!check_workload_at(experiment, positions)) {
             return;
         }
@@ -162,7 +203,11 @@ static void check_combinations(struct experiment *experiment, size_t combination
 static void check_one_by_one(struct experiment *experiment, size_t *positions) {
     for (size_t i = 0; i < experiment->dimensions.count; i++) {
         const struct dimension *dimension = &experiment->dimensions.items[i];
-        for (size_t k = 0; k < dimension->kept.count && varies_workload(experiment, dimension); k++) {
+        if (!varies_workload(experiment, dimension)) {
+            continue;
+        }
+
+        for (size_t k = 0; k < dimension->kept.count; k++) {
             place_dimension(dimension, k, positions);
             if (!check_workload_at(experiment, positions)) {
                 return;
@@ -173,7 +218,11 @@ static void check_one_by_one(struct experiment *experiment, size_t *positions) {
 }
 
 static void note_unmeasured_products(struct experiment *experiment) {
-    for (size_t i = 0; i < experiment->candidates.count && !experiment->is_on_server; i++) {
+    if (experiment->is_on_server) {
+        return;
+    }
+
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
         SCOPED_TEXT(note);
         if (product_add_caveat(product_name(experiment->candidates.items[i].spec.algorithm, NULL), &note)) {
             mistakes_add(&experiment->notes, sweep_whole(), "note: %s", note.bytes);
@@ -184,19 +233,24 @@ static void note_unmeasured_products(struct experiment *experiment) {
 void sweep_check_workload(struct experiment *experiment) {
     note_unmeasured_products(experiment);
 
-    size_t combinations = 1;
     bool sweeps_sites = false;
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const struct target *target = &experiment->axes.items[i].target;
-        sweeps_sites = sweeps_sites || (target->area == AREA_SITES && varies_sites(target));
+        if (target->area == AREA_SITES && varies_sites(target)) {
+            sweeps_sites = true;
+        }
     }
+
+    size_t combinations = 1; /* at most the number of points, so it cannot overflow */
     size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
     for (size_t i = 0; i < experiment->dimensions.count; i++) {
         const struct dimension *dimension = &experiment->dimensions.items[i];
         place_dimension(dimension, 0, positions);
-        combinations *=
-            varies_workload(experiment, dimension) ? dimension->kept.count : 1; /* at most the number of points */
+        if (varies_workload(experiment, dimension)) {
+            combinations *= dimension->kept.count;
+        }
     }
+
     if (combinations <= WORKLOADS_CHECKED_MAX || sweeps_sites) {
         check_combinations(experiment, combinations, positions);
     } else {
