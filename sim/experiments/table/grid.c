@@ -2,10 +2,11 @@
 #include "sim/experiments/table/grid.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/text/terminal.h"
 
-enum { GUTTER = 2, HEADING_LINES = 2, INDENT = 2 };
+enum { GUTTER = 2, NARROW_GUTTER = 1, HEADING_LINES = 2, INDENT = 2 };
 
 struct placed {
     const struct grid_column *column;
@@ -20,32 +21,44 @@ struct layout {
     size_t gutter;
 };
 
-static size_t larger(size_t a, size_t b) { return a > b ? a : b; }
-
 /* Returns the position at which a line break makes the heading narrowest, or 0 if there is none. A heading can break
  * at a blank, before a slash or after an underscore. */
 static size_t heading_break(const char *heading) {
-    size_t length = strlen(heading), best = 0;
+    size_t length = strlen(heading);
+    size_t best = 0;
+    size_t best_width = length;
     for (size_t at = 1; at < length; at++) {
         bool allowed = heading[at] == ' ' || heading[at] == '/' || heading[at - 1] == '_';
-        if (allowed && larger(at, length - at) < larger(best, length - best)) {
+        size_t width = MAX(at, length - at);
+        if (allowed && width < best_width) {
             best = at;
+            best_width = width;
         }
     }
     return best;
 }
 
+static void widen_for(struct placed *placed, const char *text) {
+    size_t width = terminal_text_width(text);
+    placed->width = MAX(placed->width, width);
+}
+
 static struct placed place(const struct grid_column *column, size_t rows, bool compact) {
     struct placed placed = {.column = column};
     for (size_t row = 0; row < rows; row++) {
-        placed.width = larger(placed.width, terminal_text_width(column->cells[row]));
+        widen_for(&placed, column->cells[row]);
     }
-    const char *heading = column->heading;
-    size_t at = compact && terminal_text_width(heading) > placed.width ? heading_break(heading) : 0;
-    text_add_bytes(&placed.heading[0], heading, at);
-    text_add(&placed.heading[1], "%s", heading + at + strspn(heading + at, " "));
+
+    size_t break_at = 0;
+    if (compact && terminal_text_width(column->heading) > placed.width) {
+        break_at = heading_break(column->heading);
+    }
+    const char *second_line = column->heading + break_at;
+    text_add_bytes(&placed.heading[0], column->heading, break_at);
+    text_add(&placed.heading[1], "%s", second_line + strspn(second_line, " "));
+
     for (size_t line = 0; line < HEADING_LINES; line++) {
-        placed.width = larger(placed.width, terminal_text_width(text_string(&placed.heading[line])));
+        widen_for(&placed, text_string(&placed.heading[line]));
     }
     return placed;
 }
@@ -63,7 +76,8 @@ static struct layout layout_new(const struct grid *grid, bool compact) {
     struct layout layout = {.grid = grid, .gutter = GUTTER};
     for (size_t c = 0; c < grid->columns.count; c++) {
         const struct grid_column *column = &grid->columns.items[c];
-        if (compact && c >= grid->keys && column->words && is_constant(column, grid->rows)) {
+        bool may_become_note = compact && c >= grid->keys && column->words;
+        if (may_become_note && is_constant(column, grid->rows)) {
             text_add(&layout.notes, "\n%s in every row: %s\n", column->heading, column->cells[0]);
         } else {
             vector_push(&layout.columns, place(column, grid->rows, compact));
@@ -83,13 +97,23 @@ static void layout_free(struct layout *layout) {
 
 /* A panel is a table of the key columns and the columns [from, end). Returns the end of the widest panel that fits. */
 static size_t panel_end(const struct layout *layout, size_t from, size_t width) {
-    size_t used = 0, end = from, count = layout->columns.count;
+    size_t used = 0;
     for (size_t c = 0; c < layout->grid->keys; c++) {
         used += layout->columns.items[c].width + layout->gutter;
     }
-    for (size_t c = from; c < count && used + layout->columns.items[c].width <= width; c++) {
+
+    size_t end = from;
+    for (size_t c = from; c < layout->columns.count; c++) {
+        if (used + layout->columns.items[c].width > width) {
+            break;
+        }
         used += layout->columns.items[c].width + layout->gutter;
-        end = c + 1 < count && layout->columns.items[c + 1].column->attached ? end : c + 1;
+
+        size_t next = c + 1;
+        bool is_next_attached = next < layout->columns.count && layout->columns.items[next].column->attached;
+        if (!is_next_attached) {
+            end = next;
+        }
     }
     return end;
 }
@@ -97,54 +121,92 @@ static size_t panel_end(const struct layout *layout, size_t from, size_t width) 
 /* Returns the number of panels that the table needs, or 0 if some column does not fit beside the key columns. */
 static size_t panel_count(const struct layout *layout, size_t width) {
     size_t panels = 0;
-    for (size_t from = layout->grid->keys, end; from < layout->columns.count; from = end, panels++) {
-        end = panel_end(layout, from, width);
+    size_t from = layout->grid->keys;
+    while (from < layout->columns.count) {
+        size_t end = panel_end(layout, from, width);
         if (end == from) {
             return 0;
         }
+        panels++;
+        from = end;
     }
     return panels;
 }
 
-/* Adds one line of a panel, unless it is empty. `line` counts the heading's lines first, then the rows. */
+/* Adds a padded cell and the gutter after it. `line` counts the heading's lines first, then the rows. */
+static void add_cell(const struct layout *layout, size_t column, size_t line, struct text *out) {
+    const struct placed *placed = &layout->columns.items[column];
+    const char *cell;
+    if (line < HEADING_LINES) {
+        cell = text_string(&placed->heading[line]);
+    } else {
+        cell = placed->column->cells[line - HEADING_LINES];
+    }
+
+    int padding = (int)(placed->width - terminal_text_width(cell));
+    if (placed->column->words) {
+        text_add(out, "%s%*s", cell, padding, "");
+    } else {
+        text_add(out, "%*s%s", padding, "", cell);
+    }
+    text_add(out, "%*s", (int)layout->gutter, "");
+}
+
+/* Adds one line of a panel without its trailing blanks, unless it is empty. */
 static void panel_add_line(const struct layout *layout, size_t from, size_t end, size_t line, struct text *out) {
-    size_t start = out->length, blanks = 0;
-    for (size_t c = 0; c < end; c = c + 1 == layout->grid->keys ? from : c + 1) {
-        const struct placed *placed = &layout->columns.items[c];
-        const char *cell =
-            line < HEADING_LINES ? text_string(&placed->heading[line]) : placed->column->cells[line - HEADING_LINES];
-        size_t padding = placed->width - terminal_text_width(cell), before = placed->column->words ? 0 : padding;
-        text_add(out, "%*s%s", (int)(blanks + before), "", cell);
-        blanks = padding - before + layout->gutter;
+    SCOPED_TEXT(cells);
+    for (size_t c = 0; c < layout->grid->keys; c++) {
+        add_cell(layout, c, line, &cells);
     }
-    while (out->length > start && out->bytes[out->length - 1] == ' ') {
-        out->bytes[--out->length] = '\0';
+    for (size_t c = from; c < end; c++) {
+        add_cell(layout, c, line, &cells);
     }
-    text_add(out, "%s", out->length > start ? "\n" : "");
+
+    size_t length = cells.length;
+    while (length > 0 && cells.bytes[length - 1] == ' ') {
+        length--;
+    }
+    if (length > 0) {
+        text_add(out, "%.*s\n", (int)length, cells.bytes);
+    }
 }
 
 static void add_panels(const struct layout *layout, size_t width, struct text *out) {
     const struct grid *grid = layout->grid;
-    for (size_t from = grid->keys, end; from < layout->columns.count; from = end) {
-        end = panel_end(layout, from, width);
-        for (size_t line = 0; line < HEADING_LINES + grid->rows; line++) {
-            bool gap =
-                line >= HEADING_LINES ? grid->starts_group[line - HEADING_LINES] : line == 0 && from > grid->keys;
-            text_add(out, "%s", gap ? "\n" : "");
+    size_t from = grid->keys;
+    while (from < layout->columns.count) {
+        bool is_first_panel = from == grid->keys;
+        if (!is_first_panel) {
+            text_add(out, "\n");
+        }
+
+        size_t end = panel_end(layout, from, width);
+        for (size_t line = 0; line < HEADING_LINES; line++) {
             panel_add_line(layout, from, end, line, out);
         }
+        for (size_t row = 0; row < grid->rows; row++) {
+            if (grid->starts_group[row]) {
+                text_add(out, "\n");
+            }
+            panel_add_line(layout, from, end, HEADING_LINES + row, out);
+        }
+        from = end;
     }
+
     terminal_add_wrapped(out, text_string(&layout->notes), INDENT, width);
 }
 
 static void add_paragraphs(const struct grid *grid, size_t width, struct text *out) {
     SCOPED_TEXT(words);
     for (size_t row = 0; row < grid->rows; row++) {
+        if (row > 0) {
+            text_add(out, "\n");
+        }
+
         for (size_t c = 0; c < grid->columns.count; c++) {
             const struct grid_column *column = &grid->columns.items[c];
             text_clear(&words);
             text_add(&words, "%s: %s", column->heading, column->cells[row]);
-            text_add(out, "%s", c == 0 && row > 0 ? "\n" : "");
             terminal_add_wrapped(out, text_trim(words.bytes), INDENT, width);
             text_add(out, "\n");
         }
@@ -152,14 +214,19 @@ static void add_paragraphs(const struct grid *grid, size_t width, struct text *o
 }
 
 void grid_add(const struct grid *grid, size_t width, struct text *out) {
-    struct layout layout = layout_new(grid, false);
+    struct layout layout = layout_new(grid, /* compact */ false);
     if (panel_count(&layout, width) != 1) {
         layout_free(&layout);
-        layout = layout_new(grid, true);
-        size_t panels = panel_count(&layout, width);
-        layout.gutter = 1;
-        layout.gutter = panel_count(&layout, width) == panels ? GUTTER : 1;
+        layout = layout_new(grid, /* compact */ true);
+
+        /* A narrow gutter is used only if it saves a panel, or lets the table fit at all. */
+        struct layout narrow = layout;
+        narrow.gutter = NARROW_GUTTER;
+        if (panel_count(&narrow, width) != panel_count(&layout, width)) {
+            layout.gutter = NARROW_GUTTER;
+        }
     }
+
     if (panel_count(&layout, width) > 0) {
         add_panels(&layout, width, out);
     } else {
@@ -184,8 +251,10 @@ void grid_free(struct grid *grid) {
 void grid_rows_add(struct grid_rows *rows, const char *cell) { vector_push(&rows->cells, mem_string(cell)); }
 
 void grid_rows_end(struct grid_rows *rows, size_t width, struct text *out) {
-    struct grid grid = {.keys = 1, .rows = rows->cells.count / rows->columns - 1};
+    size_t rows_with_headings = rows->cells.count / rows->columns;
+    struct grid grid = {.keys = 1, .rows = rows_with_headings - 1};
     grid.starts_group = mem_new(grid.rows, sizeof *grid.starts_group);
+
     for (size_t c = 0; c < rows->columns; c++) {
         struct grid_column column = {.heading = rows->cells.items[c], .words = c == 0 || c == rows->text_column};
         column.cells = mem_new(grid.rows, sizeof *column.cells);
@@ -194,6 +263,7 @@ void grid_rows_end(struct grid_rows *rows, size_t width, struct text *out) {
         }
         vector_push(&grid.columns, column);
     }
+
     grid_add(&grid, width, out);
     grid_free(&grid);
     vector_free(&rows->cells);

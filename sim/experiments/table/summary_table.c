@@ -6,6 +6,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
@@ -21,7 +22,8 @@
 /* KIND_SPREAD is the half-width of the previous column. A KIND_COUNT column is hidden if all its values are 0. */
 enum kind { KIND_TEXT, KIND_NUMBER, KIND_SPREAD, KIND_PERCENT, KIND_COUNT, KIND_EXACT_PERCENT };
 
-enum { DECIMALS_MAX = 9, PIPE_WIDTH = 80 };
+enum { DECIMALS_USUAL = 3, DECIMALS_MAX = 9, PIPE_WIDTH = 80, NOTE_INDENT = 2 };
+enum { ALGORITHM_COLUMN, WORKLOAD_COLUMN };
 
 struct sheet {
     const struct cells *summary;
@@ -56,7 +58,14 @@ static const char *cell_of(const struct sheet *sheet, size_t row, size_t cell) {
 
 static size_t cell_named(const struct sheet *sheet, const char *name) { return cells_column(sheet->summary, name); }
 
-static const char *workload_of(const struct sheet *sheet) { return cell_of(sheet, sheet->rows > 1 ? 1 : 0, 1); }
+static const char *workload_of(const struct sheet *sheet) {
+    size_t row = sheet->rows > 1 ? 1 : 0; /* a summary may have only its header */
+    return cell_of(sheet, row, WORKLOAD_COLUMN);
+}
+
+static bool is_starved(const struct sheet *sheet, size_t row) {
+    return cell_of(sheet, row, sheet->starvation)[0] != '\0';
+}
 
 static void sheet_read(struct sheet *sheet, const struct cells *summary) {
     sheet->summary = summary;
@@ -66,7 +75,10 @@ static void sheet_read(struct sheet *sheet, const struct cells *summary) {
 }
 
 static bool any_filled(const struct sheet *sheet, size_t cell) {
-    for (size_t r = 1; r < sheet->rows && cell < sheet->width; r++) {
+    if (cell >= sheet->width) {
+        return false;
+    }
+    for (size_t r = 1; r < sheet->rows; r++) {
         if (cell_of(sheet, r, cell)[0] != '\0') {
             return true;
         }
@@ -78,10 +90,27 @@ static int decimals_of(const struct sheet *sheet, size_t cell) {
     double largest = 0;
     for (size_t r = 1; r < sheet->rows; r++) {
         double value = fabs(rows_value(cell_of(sheet, r, cell)));
-        largest = isfinite(value) && value > largest ? value : largest;
+        if (isfinite(value) && value > largest) {
+            largest = value;
+        }
     }
-    int decimals = largest >= 1e5 ? 0 : largest >= 100 ? 1 : largest >= 10 ? 2 : 3;
-    while (sheet->in_words && largest > 0 && largest < 0.01 && decimals < DECIMALS_MAX) {
+
+    if (largest >= 1e5) {
+        return 0;
+    }
+    if (largest >= 100) {
+        return 1;
+    }
+    if (largest >= 10) {
+        return 2;
+    }
+    if (!sheet->in_words || largest == 0) {
+        return DECIMALS_USUAL;
+    }
+
+    /* A document shows two significant digits of the largest value, even if that is tiny. */
+    int decimals = DECIMALS_USUAL;
+    while (largest < 0.01 && decimals < DECIMALS_MAX) {
         largest *= 10;
         decimals++;
     }
@@ -95,7 +124,8 @@ static void cell_show(const char *cell, enum kind kind, int decimals, struct tex
     } else if (kind == KIND_TEXT || !isfinite(value)) {
         text_add(out, "%s", strcmp(cell, "inf") == 0 ? "unlimited" : cell);
     } else if (kind == KIND_PERCENT) {
-        text_add(out, "%.*f%%", decimals > 3 ? decimals - 2 : 1, 100 * value);
+        int percent_decimals = MAX(decimals - 2, 1);
+        text_add(out, "%.*f%%", percent_decimals, 100 * value);
     } else if (kind == KIND_EXACT_PERCENT) {
         text_add(out, "%.9g%%", 100 * value);
     } else {
@@ -103,35 +133,60 @@ static void cell_show(const char *cell, enum kind kind, int decimals, struct tex
     }
 }
 
+static bool any_word(const struct sheet *sheet, size_t cell) {
+    for (size_t r = 1; r < sheet->rows; r++) {
+        const char *content = cell_of(sheet, r, cell);
+        if (content[0] != '\0' && isnan(rows_value(content))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the formatted cells of a column of the summary, for the grid. */
+static char **column_show(const struct sheet *sheet, size_t cell, enum kind kind, int decimals, bool marks_starved) {
+    char **cells = mem_new(sheet->rows, sizeof *cells);
+    for (size_t r = 1; r < sheet->rows; r++) {
+        struct text text = {0};
+        cell_show(cell_of(sheet, r, cell), kind, decimals, &text);
+        if (marks_starved) {
+            text_add(&text, "%c", is_starved(sheet, r) ? '*' : ' ');
+        }
+        cells[r - 1] = text.bytes;
+    }
+    return cells;
+}
+
 static void column_add(struct sheet *sheet, size_t cell, const char *heading, const char *unit, enum kind kind) {
     bool filled = any_filled(sheet, cell);
     if (!filled && kind != KIND_TEXT) {
         return;
     }
+
     struct text title = {0};
-    text_add(&title, "%s%s%s", heading, unit[0] != '\0' ? " " : "", unit);
-    struct grid_column column = {.heading = title.bytes,
-                                 .cells = mem_new(sheet->rows, sizeof(char *)),
-                                 .words = cell == 0 || !filled,
-                                 .attached = kind == KIND_SPREAD};
-    int decimals = decimals_of(sheet, kind == KIND_SPREAD ? cell - 1 : cell);
-    if (kind == KIND_SPREAD && label_is_share(cell_of(sheet, 0, cell - 1), workload_of(sheet))) {
+    text_add(&title, "%s", heading);
+    if (unit[0] != '\0') {
+        text_add(&title, " %s", unit);
+    }
+
+    /* A half-width has the format of its mean, which is the previous column. */
+    bool is_spread = kind == KIND_SPREAD;
+    size_t mean = is_spread ? cell - 1 : cell;
+    if (is_spread && label_is_share(cell_of(sheet, 0, mean), workload_of(sheet))) {
         kind = KIND_PERCENT;
     }
-    bool marked =
+
+    bool marks_starved =
         kind == KIND_NUMBER && starvation_distorts(cell_of(sheet, 0, cell)) && any_filled(sheet, sheet->starvation);
-    for (size_t r = 1; r < sheet->rows; r++) {
-        const char *content = cell_of(sheet, r, cell);
-        struct text text = {0};
-        cell_show(content, kind, decimals, &text);
-        if (marked) {
-            text_add(&text, "%s", cell_of(sheet, r, sheet->starvation)[0] != '\0' ? "*" : " ");
-        }
-        column.cells[r - 1] = text.bytes;
-        column.words = column.words || (content[0] != '\0' && isnan(rows_value(content)));
+    if (marks_starved) {
+        sheet->has_marks = true;
     }
+
+    struct grid_column column = {.heading = title.bytes,
+                                 .cells = column_show(sheet, cell, kind, decimals_of(sheet, mean), marks_starved),
+                                 .words = cell == ALGORITHM_COLUMN || !filled || any_word(sheet, cell),
+                                 .attached = is_spread};
     vector_push(&sheet->grid.columns, column);
-    sheet->has_marks = sheet->has_marks || marked;
     vector_push(&sheet->sources, cell);
 }
 
@@ -141,32 +196,46 @@ static void simulated_add(struct sheet *sheet, size_t cell) {
     const char *metric = cell_of(sheet, 0, cell);
     text_add(&name, SUMMARY_SIMULATED "%s", metric);
     size_t simulated = cell_named(sheet, text_string(&name));
-    if (any_filled(sheet, simulated)) {
-        struct grid_column column = {
-            .heading = mem_string("simulated"), .cells = mem_new(sheet->rows, sizeof(char *)), .attached = true};
-        enum kind kind = label_is_share(metric, workload_of(sheet)) ? KIND_PERCENT : KIND_NUMBER;
-        int decimals = decimals_of(sheet, cell);
-        for (size_t r = 1; r < sheet->rows; r++) {
-            struct text text = {0};
-            cell_show(cell_of(sheet, r, simulated), kind, decimals, &text);
-            column.cells[r - 1] = text.bytes;
-        }
-        vector_push(&sheet->grid.columns, column);
-        vector_push(&sheet->sources, simulated);
+    if (!any_filled(sheet, simulated)) {
+        return;
     }
+
+    enum kind kind = label_is_share(metric, workload_of(sheet)) ? KIND_PERCENT : KIND_NUMBER;
+    struct grid_column column = {.heading = mem_string("simulated"), .attached = true};
+    column.cells = column_show(sheet, simulated, kind, decimals_of(sheet, cell), /* marks_starved */ false);
+    vector_push(&sheet->grid.columns, column);
+    vector_push(&sheet->sources, simulated);
+}
+
+static bool differs_from_row_above(const struct sheet *sheet, size_t row, size_t cell) {
+    return strcmp(cell_of(sheet, row, cell), cell_of(sheet, row - 1, cell)) != 0;
 }
 
 static size_t moves(const struct sheet *sheet, size_t cell) {
     size_t count = 0;
     for (size_t r = 2; r < sheet->rows; r++) {
-        count += strcmp(cell_of(sheet, r, cell), cell_of(sheet, r - 1, cell)) != 0;
+        if (differs_from_row_above(sheet, r, cell)) {
+            count++;
+        }
     }
     return count;
 }
 
 static bool any_counted(const struct sheet *sheet, size_t cell) {
-    for (size_t r = 1; r < sheet->rows && cell < sheet->width; r++) {
+    if (cell >= sheet->width) {
+        return false;
+    }
+    for (size_t r = 1; r < sheet->rows; r++) {
         if (rows_value(cell_of(sheet, r, cell)) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_heading(const struct sheet *sheet, const char *heading) {
+    for (size_t c = 0; c < sheet->grid.columns.count; c++) {
+        if (strcmp(sheet->grid.columns.items[c].heading, heading) == 0) {
             return true;
         }
     }
@@ -175,35 +244,43 @@ static bool any_counted(const struct sheet *sheet, size_t cell) {
 
 static void column_add_in_words(struct sheet *sheet, size_t cell, enum kind kind, enum kind kind_of_share) {
     const char *name = cell_of(sheet, 0, cell);
-    SCOPED_TEXT(heading);
-    label_add(name, workload_of(sheet), &heading);
-    bool is_taken = false;
-    for (size_t c = 0; c < sheet->grid.columns.count; c++) {
-        is_taken = is_taken || strcmp(sheet->grid.columns.items[c].heading, text_string(&heading)) == 0;
+    SCOPED_TEXT(label);
+    label_add(name, workload_of(sheet), &label);
+    const char *heading = text_string(&label);
+    if (has_heading(sheet, heading)) {
+        heading = name;
     }
-    column_add(sheet, cell, is_taken ? name : text_string(&heading), "",
-               !any_filled(sheet, cell)                   ? KIND_TEXT
-               : label_is_share(name, workload_of(sheet)) ? kind_of_share
-                                                          : kind);
+
+    if (!any_filled(sheet, cell)) {
+        kind = KIND_TEXT; /* an empty column of another kind would be left out */
+    } else if (label_is_share(name, workload_of(sheet))) {
+        kind = kind_of_share;
+    }
+    column_add(sheet, cell, heading, "", kind);
 }
 
 /* Adds the columns that identify a point: the algorithm, the workload if it varies, and the axes. */
 static void keys_choose(struct sheet *sheet) {
-    size_t end = cell_named(sheet, "replications");
-    CHECK(end >= 2 && end < sheet->width);
-    if (!sheet->is_brief || end == CELLS_FIRST_AXIS || moves(sheet, 0) > 0) {
-        column_add(sheet, 0, "algorithm", "", KIND_TEXT);
+    size_t end = cells_keys(sheet->summary);
+    CHECK(end >= CELLS_FIRST_AXIS && end < sheet->width);
+
+    bool has_axes = end > CELLS_FIRST_AXIS;
+    bool omits_algorithm = sheet->is_brief && has_axes && moves(sheet, ALGORITHM_COLUMN) == 0;
+    if (!omits_algorithm) {
+        column_add(sheet, ALGORITHM_COLUMN, "algorithm", "", KIND_TEXT);
     }
-    if (moves(sheet, 1) > 0) {
-        column_add(sheet, 1, "workload", "", KIND_TEXT);
+    if (moves(sheet, WORKLOAD_COLUMN) > 0) {
+        column_add(sheet, WORKLOAD_COLUMN, "workload", "", KIND_TEXT);
     }
-    for (size_t i = 2; i < end; i++) {
+
+    for (size_t i = CELLS_FIRST_AXIS; i < end; i++) {
         const char *name = cell_of(sheet, 0, i);
         if (sheet->in_words) {
             column_add_in_words(sheet, i, KIND_TEXT, KIND_EXACT_PERCENT);
         } else {
-            column_add(sheet, i, label_distinct(name, sheet->summary->cells, end),
-                       label_is_share(name, workload_of(sheet)) ? "" : label_unit(name, workload_of(sheet)), KIND_TEXT);
+            const char *heading = label_distinct(name, sheet->summary->cells, end);
+            const char *unit = label_is_share(name, workload_of(sheet)) ? "" : label_unit(name, workload_of(sheet));
+            column_add(sheet, i, heading, unit, KIND_TEXT);
         }
     }
     sheet->grid.keys = sheet->grid.columns.count;
@@ -218,18 +295,24 @@ static void gave_up_choose(struct sheet *sheet) {
     if (!any_counted(sheet, cell_named(sheet, "gave_up"))) {
         return;
     }
+
     struct grid_column column = {.heading = mem_string("gave up"), .cells = mem_new(sheet->rows, sizeof(char *))};
     for (size_t r = 1; r < sheet->rows; r++) {
         double gave_up = count_of(sheet, r, "gave_up");
         double percent = 100 * gave_up / (gave_up + count_of(sheet, r, "commits") + count_of(sheet, r, "rollbacks"));
+
         struct text text = {0};
         if (isnan(percent)) {
             text_add(&text, "-");
+        } else if (percent > 0 && percent < 0.05) { /* one decimal would show 0.0% */
+            int decimals = (int)ceil(-log10(percent));
+            text_add(&text, "%.*f%%", decimals, percent);
         } else {
-            text_add(&text, "%.*f%%", percent > 0 && percent < 0.05 ? (int)ceil(-log10(percent)) : 1, percent);
+            text_add(&text, "%.1f%%", percent);
         }
         column.cells[r - 1] = text.bytes;
     }
+
     vector_push(&sheet->grid.columns, column);
     vector_push(&sheet->sources, cell_named(sheet, "gave_up"));
 }
@@ -249,16 +332,28 @@ const char *summary_stored_metric(const struct cells *summary, const char *metri
     return is_lacking ? "wait_mean_ms" : metric;
 }
 
+static bool is_worth_showing(const struct sheet *sheet, const struct shown *metric, size_t cell) {
+    if (metric->kind == KIND_COUNT) {
+        return any_counted(sheet, cell);
+    }
+    if (metric->kind == KIND_TEXT) {
+        return any_filled(sheet, cell);
+    }
+    if (strcmp(metric->column, "fairness_jain") == 0) {
+        return !sheet->is_brief;
+    }
+    return true;
+}
+
 static void metrics_choose(struct sheet *sheet) {
     burst_choose(sheet);
     for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
         const char *name = summary_stored_metric(sheet->summary, shown[i].column);
         size_t cell = cell_named(sheet, name);
-        if (cell == sheet->width || (shown[i].kind == KIND_COUNT && !any_counted(sheet, cell)) ||
-            (shown[i].kind == KIND_TEXT && !any_filled(sheet, cell)) ||
-            (sheet->is_brief && strcmp(shown[i].column, "fairness_jain") == 0)) {
+        if (cell == sheet->width || !is_worth_showing(sheet, &shown[i], cell)) {
             continue;
         }
+
         column_add(sheet, cell, label_heading(name), "", shown[i].kind);
         if (strcmp(shown[i].column, "abort_rate") == 0) {
             gave_up_choose(sheet);
@@ -270,20 +365,23 @@ static void metrics_choose(struct sheet *sheet) {
 
 static void extras_choose(struct sheet *sheet) {
     for (size_t cell = cell_named(sheet, "digest") + 1; cell < sheet->width; cell++) {
-        if (cell != sheet->starvation &&
-            strncmp(cell_of(sheet, 0, cell), SUMMARY_SIMULATED, strlen(SUMMARY_SIMULATED)) != 0) {
-            column_add(sheet, cell, cell_of(sheet, 0, cell), "", KIND_TEXT);
+        const char *name = cell_of(sheet, 0, cell);
+        bool is_prediction = strncmp(name, SUMMARY_SIMULATED, strlen(SUMMARY_SIMULATED)) == 0;
+        if (cell != sheet->starvation && !is_prediction) {
+            column_add(sheet, cell, name, "", KIND_TEXT);
         }
     }
 }
 
 /* Returns the column by which rows are grouped, or sheet->width for none. Groups must average at least two rows. */
 static size_t cell_of_groups(const struct sheet *sheet) {
-    size_t end = cell_named(sheet, "replications"), best = sheet->width, least = sheet->rows;
-    for (size_t i = 0; i < end; i++) {
-        size_t count = moves(sheet, i);
-        if (count > 0 && count < least && 2 * (count + 1) <= sheet->rows - 1) {
-            least = count;
+    size_t points = sheet->rows - 1;
+    size_t best = sheet->width;
+    size_t groups_min = SIZE_MAX;
+    for (size_t i = 0; i < cells_keys(sheet->summary); i++) {
+        size_t groups = moves(sheet, i) + 1;
+        if (groups > 1 && groups < groups_min && 2 * groups <= points) {
+            groups_min = groups;
             best = i;
         }
     }
@@ -294,29 +392,42 @@ static void rows_group(struct sheet *sheet) {
     size_t cell = cell_of_groups(sheet);
     sheet->grid.rows = sheet->rows - 1;
     sheet->grid.starts_group = mem_new(sheet->rows, sizeof(bool));
-    for (size_t r = 2; r < sheet->rows && cell < sheet->width; r++) {
-        sheet->grid.starts_group[r - 1] = strcmp(cell_of(sheet, r, cell), cell_of(sheet, r - 1, cell)) != 0;
+    if (cell == sheet->width) {
+        return;
+    }
+
+    for (size_t r = 2; r < sheet->rows; r++) {
+        sheet->grid.starts_group[r - 1] = differs_from_row_above(sheet, r, cell);
     }
 }
 
 /* Adds the notes on starved points, one for each algorithm and reason. */
 static void add_starvation_notes(const struct sheet *sheet, size_t width, struct text *out) {
     SCOPED_TEXT(notes);
-    SCOPED_TEXT(note);
     bool has_times = false;
-    size_t response = cell_named(sheet, "response_p50_ms");
     for (size_t r = 1; r < sheet->rows; r++) {
-        const char *sentence = cell_of(sheet, r, sheet->starvation);
-        text_clear(&note);
-        text_add(&note, "\n* %s: %s.", cell_of(sheet, r, 0), sentence);
-        if (sentence[0] != '\0' && strstr(text_string(&notes), note.bytes) == NULL) {
-            text_add(&notes, "%s", note.bytes);
-            has_times =
-                has_times || (sheet->has_marks && response < sheet->width && cell_of(sheet, r, response)[0] != '\0');
+        if (!is_starved(sheet, r)) {
+            continue;
+        }
+
+        SCOPED_TEXT(note);
+        text_add(&note, "\n* %s: %s.", cell_of(sheet, r, ALGORITHM_COLUMN), cell_of(sheet, r, sheet->starvation));
+        bool is_repeated = strstr(text_string(&notes), note.bytes) != NULL;
+        if (is_repeated) {
+            continue;
+        }
+
+        text_add(&notes, "%s", note.bytes);
+        if (cells_named(sheet->summary, r, "response_p50_ms")[0] != '\0') {
+            has_times = true;
         }
     }
-    text_add(&notes, "\n%s", has_times ? "  The marked times omit the transactions that did not finish.\n" : "");
-    terminal_add_wrapped(out, notes.bytes, 2, width);
+
+    text_add(&notes, "\n");
+    if (sheet->has_marks && has_times) {
+        text_add(&notes, "  The marked times omit the transactions that did not finish.\n");
+    }
+    terminal_add_wrapped(out, notes.bytes, NOTE_INDENT, width);
 }
 
 /* Marks the percentiles from too few transactions, and adds their footnote. Returns whether there are any. */
@@ -363,7 +474,7 @@ void summary_add(const struct cells *summary, bool is_measured, struct text *out
     if (any_filled(&sheet, sheet.starvation)) {
         add_starvation_notes(&sheet, width, out);
     }
-    terminal_add_wrapped(out, text_string(&note), 2, width);
+    terminal_add_wrapped(out, text_string(&note), NOTE_INDENT, width);
 
     grid_free(&sheet.grid);
     vector_free(&sheet.sources);
@@ -371,35 +482,57 @@ void summary_add(const struct cells *summary, bool is_measured, struct text *out
 
 /* ---- Tables for documents ---- */
 
+static bool any_audit_broken(const struct sheet *sheet) {
+    size_t audit = cell_named(sheet, "audit");
+    if (audit == sheet->width) {
+        return false;
+    }
+    for (size_t r = 1; r < sheet->rows; r++) {
+        if (strcmp(cell_of(sheet, r, audit), "broken") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A narrow table must not hide that an algorithm produced wrong data or lost transactions. */
 static void faults_choose(struct sheet *sheet) {
-    size_t anomalies = cell_named(sheet, "anomalies"), audit = cell_named(sheet, "audit");
-    bool has_anomalies = false, has_gave_up = false, is_broken = false;
+    bool shows_gave_up = false;
+    bool shows_anomalies = false;
     for (size_t c = 0; c < sheet->sources.count; c++) {
-        has_gave_up = has_gave_up || sheet->sources.items[c] == cell_named(sheet, "gave_up");
-        has_anomalies =
-            has_anomalies || strncmp(cell_of(sheet, 0, sheet->sources.items[c]), "anomal", strlen("anomal")) == 0;
+        const char *name = cell_of(sheet, 0, sheet->sources.items[c]);
+        if (strcmp(name, "gave_up") == 0) {
+            shows_gave_up = true;
+        } else if (strncmp(name, "anomal", strlen("anomal")) == 0) {
+            shows_anomalies = true;
+        }
     }
-    for (size_t r = 1; r < sheet->rows && audit < sheet->width; r++) {
-        is_broken = is_broken || strcmp(cell_of(sheet, r, audit), "broken") == 0;
-    }
-    if (!has_gave_up) {
+
+    if (!shows_gave_up) {
         gave_up_choose(sheet);
     }
-    if (!has_anomalies && any_counted(sheet, anomalies)) {
+    size_t anomalies = cell_named(sheet, "anomalies");
+    if (!shows_anomalies && any_counted(sheet, anomalies)) {
         column_add(sheet, anomalies, "anomalies", "", KIND_COUNT);
     }
-    if (is_broken) {
-        column_add(sheet, audit, "audit", "", KIND_TEXT);
+    if (any_audit_broken(sheet)) {
+        column_add(sheet, cell_named(sheet, "audit"), "audit", "", KIND_TEXT);
     }
 }
 
 /* A table without times carries the footnote marks in its first column. */
 static void algorithms_mark(struct sheet *sheet) {
-    for (size_t r = 1; r < sheet->rows && !sheet->has_marks; r++) {
+    if (sheet->has_marks) {
+        return;
+    }
+
+    for (size_t r = 1; r < sheet->rows; r++) {
+        if (!is_starved(sheet, r)) {
+            continue;
+        }
         char **cell = &sheet->grid.columns.items[0].cells[r - 1];
         struct text marked = {0};
-        text_add(&marked, "%s%s", *cell, cell_of(sheet, r, sheet->starvation)[0] != '\0' ? "*" : "");
+        text_add(&marked, "%s*", *cell);
         mem_free(*cell);
         *cell = marked.bytes;
     }
@@ -419,26 +552,32 @@ struct summary_table summary_table_new(const struct cells *summary, const struct
     struct sheet sheet = {.in_words = true};
     sheet_read(&sheet, summary);
     keys_choose(&sheet);
+
     for (size_t i = 0; i < columns->count; i++) {
         size_t cell = cell_named(&sheet, columns->items[i]);
         if (strstr(columns->items[i], SUMMARY_SPREAD) != NULL) {
             column_add(&sheet, cell, "±", "", KIND_SPREAD);
-            table.has_spread = table.has_spread || any_filled(&sheet, cell);
+            if (any_filled(&sheet, cell)) {
+                table.has_spread = true;
+            }
             simulated_add(&sheet, cell - 1);
         } else {
             column_add_in_words(&sheet, cell, KIND_NUMBER, KIND_PERCENT);
         }
     }
+
     faults_choose(&sheet);
     if (columns->with_extras) {
         extras_choose(&sheet);
     }
+
     rows_group(&sheet);
     if (any_filled(&sheet, sheet.starvation)) {
         algorithms_mark(&sheet);
         add_starvation_notes(&sheet, TERMINAL_UNLIMITED, &table.notes);
         vector_push(&sheet.sources, sheet.starvation);
     }
+
     table.lacks_samples = percentiles_mark(&sheet, &table.notes);
     add_csv(&sheet, &table.csv);
     table.grid = sheet.grid;
@@ -462,6 +601,7 @@ void summary_add_method(const struct experiment_facts *facts, double least, doub
     if (facts == NULL) {
         return;
     }
+
     char number[32];
     text_add(out, " of %s s after ", text_number(number, (double)facts->duration_ns / 1e9));
     if (facts->warmup_ns == OPTION_AUTO) {
@@ -469,6 +609,7 @@ void summary_add_method(const struct experiment_facts *facts, double least, doub
     } else {
         text_add(out, "%s s of warm-up", text_number(number, (double)facts->warmup_ns / 1e9));
     }
+
     if (facts->longer_above > 0) {
         text_add(out, " (longer above %" PRId64 " clients)", facts->longer_above);
     }
