@@ -30,8 +30,9 @@ double limit_rows_ns(const struct hotspots *hotspots) {
 
 bool limit_log_is_serial(const struct limit_evidence *evidence) {
     double log_ms = limit_metric(evidence, "time_log_ms");
-    double forcing = log_ms * limit_metric(evidence, "throughput_tps") / 1e3; /* Little's law */
-    return forcing > .95 && forcing < 1.005 && limit_metric(evidence, "time_validation_ms") >= log_ms;
+    double mean_flushing = log_ms * limit_metric(evidence, "throughput_tps") / 1e3; /* transactions, by Little's law */
+    bool is_always_one = mean_flushing > .95 && mean_flushing < 1.005;
+    return is_always_one && limit_metric(evidence, "time_validation_ms") >= log_ms;
 }
 
 /* Returns NULL if the loss is too small to be shown. */
@@ -39,9 +40,11 @@ static struct limit *add_limit(const struct limit_evidence *evidence, struct lim
                                double ms, const char *name) {
     /* A long queue for the pool would dwarf the loss that causes it. */
     double admitted_ms = limit_metric(evidence, "response_mean_ms") - limit_metric(evidence, "admission_mean_ms");
-    if (!(ms >= fmax(SHOWN_FROM * admitted_ms, 1e-3))) {
+    bool is_shown = ms >= fmax(SHOWN_FROM * admitted_ms, 1e-3); /* false for NaN */
+    if (!is_shown) {
         return NULL;
     }
+
     CHECK(limits->count < LIMITS_MAX);
     struct limit *limit = &limits->items[limits->count++];
     *limit = (struct limit){.kind = kind, .ms = ms, .utilization = (double)NAN};
@@ -57,13 +60,19 @@ static void add_lock_waits(const struct limit_evidence *evidence, struct limits 
         add_limit(evidence, limits, LIMIT_ROWS, wait_ms, "wait for locks");
         return;
     }
+
     double rows_ns = limit_rows_ns(hotspots);
-    double rows_ms = rows_ns > 0 ? wait_ms * (rows_ns / (rows_ns + (double)hotspots->elsewhere_ns)) : 0;
+    double rows_ms = 0;
+    if (rows_ns > 0) {
+        double rows_share = rows_ns / (rows_ns + (double)hotspots->elsewhere_ns);
+        rows_ms = wait_ms * rows_share;
+    }
     add_limit(evidence, limits, LIMIT_ELSEWHERE, wait_ms - rows_ms, "wait for other transactions, not for a row");
     struct limit *limit = add_limit(evidence, limits, LIMIT_ROWS, rows_ms, "wait for rows (no single hot row)");
     if (limit == NULL) {
         return;
     }
+
     const struct hotspots_row *row = hotspots_worst_row(hotspots);
     double share = (double)(row->waited_ns - row->error_ns) / rows_ns;
     if (evidence->sql_row != NULL && evidence->sql_row_share >= NAMED_FROM) {
@@ -82,50 +91,71 @@ static void add_aborts(const struct limit_evidence *evidence, struct limits *lim
     if (limit == NULL) {
         return;
     }
+
     static const char prefix[] = "aborts_";
     size_t count;
     const struct metric *all = metrics_all(&count);
     const char *reason = "";
     double most = 0;
     for (size_t i = 0; i < count; i++) {
-        if (strncmp(all[i].name, prefix, sizeof prefix - 1) == 0 && limit_metric(evidence, all[i].name) > most) {
-            most = limit_metric(evidence, all[i].name);
-            reason = all[i].name + sizeof prefix - 1;
+        if (strncmp(all[i].name, prefix, strlen(prefix)) != 0) {
+            continue;
+        }
+        double aborts = limit_metric(evidence, all[i].name);
+        if (aborts > most) {
+            most = aborts;
+            reason = all[i].name + strlen(prefix);
         }
     }
+
     snprintf(limit->name, sizeof limit->name, "aborts of %s (%s)", evidence->algorithm, reason);
 }
 
 static void add_stations(const struct limit_evidence *evidence, struct limits *limits) {
-    for (int i = 0; evidence->hotspots != NULL && i < HOTSPOTS_STATIONS; i++) {
+    if (evidence->hotspots == NULL) {
+        return;
+    }
+
+    for (int i = 0; i < HOTSPOTS_STATIONS; i++) {
         const struct hotspots_queue *queue = &evidence->hotspots->stations[i];
-        double ms = queue->limited ? queue->queued_ns / 1e6 / evidence->hotspots_commits : 0;
-        struct limit *limit = add_limit(evidence, limits, LIMIT_STATION, ms, "");
+        if (!queue->limited) {
+            continue;
+        }
+
+        double utilization = queue->busy_ns / queue->capacity_ns;
+        SCOPED_TEXT(name);
+        text_add(&name, "queue at the %s (%.0f%% busy", hotspots_station_names[i], 100 * utilization);
+        if (queue->site[0] != '\0') {
+            text_add(&name, " at ");
+        }
+        text_add(&name, "%s)", queue->site_varies ? "the busiest site" : queue->site);
+
+        double ms = queue->queued_ns / 1e6 / evidence->hotspots_commits;
+        struct limit *limit = add_limit(evidence, limits, LIMIT_STATION, ms, name.bytes);
         if (limit != NULL) {
-            limit->utilization = queue->busy_ns / queue->capacity_ns;
-            snprintf(limit->name, sizeof limit->name, "queue at the %s (%.0f%% busy%s%s)", hotspots_station_names[i],
-                     100 * limit->utilization, queue->site[0] != '\0' ? " at " : "",
-                     queue->site_varies ? "the busiest site" : queue->site);
+            limit->utilization = utilization;
         }
     }
 }
 
 static void add_delays(const struct limit_evidence *evidence, struct limits *limits) {
+    const char *validation = "wait for validation";
+    if (limit_log_is_serial(evidence)) {
+        validation = "wait for validation (one commit for each log flush)";
+    }
+    add_limit(evidence, limits, LIMIT_VALIDATION, limit_metric(evidence, "time_validation_ms"), validation);
+
+    add_limit(evidence, limits, LIMIT_ADMISSION, limit_metric(evidence, "time_admission_ms"), "queue for a connection");
+    add_limit(evidence, limits, LIMIT_NETWORK, limit_metric(evidence, "time_messages_ms"), "messages between sites");
+    add_limit(evidence, limits, LIMIT_NETWORK, limit_metric(evidence, "time_replicas_ms"),
+              "wait for the replicas of the log");
+
+    double timestamps_ms = limit_metric(evidence, "time_timestamps_ms");
     bool has_oracle = limit_metric(evidence, "timestamps_per_commit") > 0;
-    const struct {
-        enum limit_kind kind;
-        const char *metric, *name;
-    } delays[] = {
-        {LIMIT_VALIDATION, "time_validation_ms",
-         limit_log_is_serial(evidence) ? "wait for validation (one commit for each log flush)" : "wait for validation"},
-        {LIMIT_ADMISSION, "time_admission_ms", "queue for a connection"},
-        {LIMIT_NETWORK, "time_messages_ms", "messages between sites"},
-        {LIMIT_NETWORK, "time_replicas_ms", "wait for the replicas of the log"},
-        {has_oracle ? LIMIT_NETWORK : LIMIT_CLOCK, "time_timestamps_ms",
-         has_oracle ? "wait for the timestamp oracle" : "commit wait for the uncertainty of the clocks"},
-    };
-    for (size_t i = 0; i < sizeof delays / sizeof delays[0]; i++) {
-        add_limit(evidence, limits, delays[i].kind, limit_metric(evidence, delays[i].metric), delays[i].name);
+    if (has_oracle) {
+        add_limit(evidence, limits, LIMIT_NETWORK, timestamps_ms, "wait for the timestamp oracle");
+    } else {
+        add_limit(evidence, limits, LIMIT_CLOCK, timestamps_ms, "commit wait for the uncertainty of the clocks");
     }
 }
 
@@ -134,11 +164,14 @@ static bool is_fixed_delay(const struct limit *limit) {
 }
 
 static int by_loss(const void *left, const void *right) {
-    if (is_fixed_delay(left) != is_fixed_delay(right)) {
-        return is_fixed_delay(left) ? 1 : -1;
+    const struct limit *a = left, *b = right;
+    if (is_fixed_delay(a) != is_fixed_delay(b)) {
+        return is_fixed_delay(a) ? 1 : -1;
     }
-    double a = ((const struct limit *)left)->ms, b = ((const struct limit *)right)->ms;
-    return (a < b) - (a > b);
+    if (a->ms == b->ms) {
+        return 0;
+    }
+    return a->ms > b->ms ? -1 : 1;
 }
 
 struct limits limit_rank(const struct limit_evidence *evidence) {

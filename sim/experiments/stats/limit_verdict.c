@@ -23,6 +23,7 @@
 #define SMALL_BELOW    .2  /* the losses are small if together they take less than this share of the time */
 #define MOST           .5
 #define HOT_FROM       .1  /* a row is hot if it causes this share of the waits for rows */
+#define ALONE_FROM     .75 /* one row is named alone if it causes this share of the waits for hot rows */
 #define FLAT_BELOW     .25 /* a curve is flat if limit_evidence.growth is below this value */
 #define BACKLOG_BELOW  .01 /* the share of the arrivals that may remain unserved */
 enum { COMMITS_MIN = 20, COLLAPSE_ABORTS_MIN = 100 * COMMITS_MIN };
@@ -60,15 +61,22 @@ static struct limit_verdict verdict_of(enum limit_cause cause, double share) {
 static bool has_hidden_station(const struct run_spec *spec) {
     const struct system_settings *system = &spec->system;
     const struct cost_settings *cost = &spec->cost;
-    return cost->latch || (system->cpus != OPTION_UNLIMITED && geography_count(spec) > 1) ||
-           (system->disks != OPTION_UNLIMITED &&
-            !(distribution_is_zero(&cost->io_access) && distribution_is_zero(&cost->io_write))) ||
-           (system->log_devices != OPTION_UNLIMITED && !system->log_group && !distribution_is_zero(&cost->log_force));
+    bool uses_disks = !distribution_is_zero(&cost->io_access) || !distribution_is_zero(&cost->io_write);
+    bool flushes_singly = !system->log_group && !distribution_is_zero(&cost->log_force);
+
+    bool has_cpus_at_sites = system->cpus != OPTION_UNLIMITED && geography_count(spec) > 1;
+    bool has_disk_queue = system->disks != OPTION_UNLIMITED && uses_disks;
+    bool has_log_queue = system->log_devices != OPTION_UNLIMITED && flushes_singly;
+    return cost->latch || has_cpus_at_sites || has_disk_queue || has_log_queue;
 }
 
 static struct limit_verdict busiest_station(const struct limit_evidence *evidence) {
     struct limit_verdict busiest = verdict_of(CAUSE_CPUS, limit_metric(evidence, "cpu_utilization"));
-    for (int i = 0; evidence->hotspots != NULL && i < HOTSPOTS_STATIONS; i++) {
+    if (evidence->hotspots == NULL) {
+        return busiest;
+    }
+
+    for (int i = 0; i < HOTSPOTS_STATIONS; i++) {
         const struct hotspots_queue *queue = &evidence->hotspots->stations[i];
         bool has_metric = i == HOTSPOTS_CPU && queue->site[0] == '\0';
         if (queue->limited && !has_metric && queue->busy_ns > busiest.share * queue->capacity_ns) {
@@ -86,18 +94,26 @@ static struct limit_verdict busiest_station(const struct limit_evidence *evidenc
 static struct limit_verdict limit_by_station(const struct limit_evidence *evidence, struct limit_verdict station) {
     double aborted_ms = limit_metric(evidence, "time_aborted_ms");
     double wasted = aborted_ms / (aborted_ms + limit_metric(evidence, "time_useful_ms"));
+
     if (station.cause == CAUSE_CPUS) {
         /* cpu_useful also omits the transactions that their program rolled back. */
         double unused = 1 - limit_metric(evidence, "cpu_useful") / limit_metric(evidence, "cpu_utilization");
-        wasted = limit_metric(evidence, "rollbacks") > 0 ? fmin(wasted, unused) : unused;
-        return wasted >= LARGE_FROM ? verdict_of(wasted >= MOST ? CAUSE_WASTED_CPU : CAUSE_CPUS_AND_WASTE, wasted)
-                                    : station;
+        bool has_rollbacks = limit_metric(evidence, "rollbacks") > 0;
+        double wasted_cpu = has_rollbacks ? fmin(wasted, unused) : unused;
+        if (wasted_cpu >= MOST) {
+            return verdict_of(CAUSE_WASTED_CPU, wasted_cpu);
+        }
+        if (wasted_cpu >= LARGE_FROM) {
+            return verdict_of(CAUSE_CPUS_AND_WASTE, wasted_cpu);
+        }
     }
-    double lost_ms = aborted_ms + limit_metric(evidence, "time_restart_ms");
-    return station.cause == CAUSE_DISKS && wasted >= MOST
-               ? verdict_of(CAUSE_WASTED_TIME, lost_ms / (limit_metric(evidence, "in_system_ms") -
-                                                          limit_metric(evidence, "time_admission_ms")))
-               : station;
+
+    if (station.cause == CAUSE_DISKS && wasted >= MOST) {
+        double lost_ms = aborted_ms + limit_metric(evidence, "time_restart_ms");
+        double admitted_ms = limit_metric(evidence, "in_system_ms") - limit_metric(evidence, "time_admission_ms");
+        return verdict_of(CAUSE_WASTED_TIME, lost_ms / admitted_ms);
+    }
+    return station;
 }
 
 /* The time that the row has certainly cost, or 0 if the row is not hot. */
@@ -108,7 +124,11 @@ static double hot_ns_of(const struct hotspots *hotspots, const struct hotspots_r
 
 bool limit_same_rows(const struct hotspots *hotspots, const struct hotspots *other) {
     const struct hotspots_row *worst = hotspots_worst_row(other);
-    for (int i = 0; worst != NULL && i < hotspots->row_count; i++) {
+    if (worst == NULL) {
+        return false;
+    }
+
+    for (int i = 0; i < hotspots->row_count; i++) {
         if (hotspots->rows[i].key == worst->key && strcmp(hotspots->rows[i].table, worst->table) == 0) {
             return hot_ns_of(hotspots, &hotspots->rows[i]) > 0;
         }
@@ -116,31 +136,44 @@ bool limit_same_rows(const struct hotspots *hotspots, const struct hotspots *oth
     return false;
 }
 
+/* A name that is too long is cut, and ends with dots. */
+static void set_place(struct limit_verdict *verdict, const char *name) {
+    size_t length = encoding_prefix_length(name, strlen(name), sizeof verdict->place - sizeof "...");
+    if (length < strlen(name)) {
+        snprintf(verdict->place, sizeof verdict->place, "%.*s...", (int)length, name);
+    } else {
+        snprintf(verdict->place, sizeof verdict->place, "%s", name);
+    }
+}
+
 /* `share` is the share of the time that the waits for rows take. */
 static struct limit_verdict limit_by_rows(const struct limit_evidence *evidence, double share) {
     const struct hotspots *hotspots = evidence->hotspots;
     if (evidence->sql_row != NULL && evidence->sql_row_share >= MOST) {
         struct limit_verdict verdict = verdict_of(CAUSE_HOT_ROW, share * evidence->sql_row_share);
-        const char *name = evidence->sql_row;
-        size_t length = encoding_prefix_length(name, strlen(name), sizeof verdict.place - sizeof "...");
-        snprintf(verdict.place, sizeof verdict.place, "%.*s%s", (int)length, name, name[length] != '\0' ? "..." : "");
+        set_place(&verdict, evidence->sql_row);
         return verdict;
     }
+
     if (hotspots == NULL || evidence->sql_row != NULL) {
         return verdict_of(CAUSE_LOCKS, share);
     }
-    double all_ns = limit_rows_ns(hotspots), hot_ns = 0;
+
+    double all_ns = limit_rows_ns(hotspots);
+    double hot_ns = 0;
     for (int i = 0; i < hotspots->row_count; i++) {
         hot_ns += hot_ns_of(hotspots, &hotspots->rows[i]);
     }
+
     const struct hotspots_row *worst = hotspots_worst_row(hotspots);
     double worst_ns = hot_ns_of(hotspots, worst);
     if (hot_ns < MOST * all_ns || evidence->rows_change) {
         return verdict_of(CAUSE_MANY_ROWS, share);
     }
-    if (worst_ns < .75 * hot_ns) {
+    if (worst_ns < ALONE_FROM * hot_ns) {
         return verdict_of(CAUSE_HOT_ROWS, share * hot_ns / all_ns);
     }
+
     struct limit_verdict verdict = verdict_of(CAUSE_HOT_ROW, share * worst_ns / all_ns);
     snprintf(verdict.place, sizeof verdict.place, "row %lld of %s", (long long)worst->key, worst->table);
     return verdict;
@@ -151,6 +184,9 @@ static bool is_conflict(const struct limit *limit) {
            limit->kind == LIMIT_ABORTS;
 }
 
+/* Whether more clients are known to have stopped raising the throughput. */
+static bool is_flat(const struct limit_evidence *evidence) { return evidence->growth < FLAT_BELOW; }
+
 static struct limit_verdict limit_by_conflict(const struct limit_evidence *evidence, const struct run_spec *spec,
                                               enum limit_kind kind, double share) {
     if (kind == LIMIT_ROWS) {
@@ -158,16 +194,17 @@ static struct limit_verdict limit_by_conflict(const struct limit_evidence *evide
     }
     if (kind == LIMIT_ABORTS) {
         double busy = limit_metric(evidence, "aborts_busy") + limit_metric(evidence, "aborts_busy_snapshot");
-        return verdict_of(busy > MOST * limit_metric(evidence, "aborts") ? CAUSE_ONE_WRITER : CAUSE_WASTED_TIME, share);
+        bool is_mostly_busy = busy > MOST * limit_metric(evidence, "aborts");
+        return verdict_of(is_mostly_busy ? CAUSE_ONE_WRITER : CAUSE_WASTED_TIME, share);
     }
+
     /* The transactions may only be waiting for a timer, such as the end of an epoch, which does not limit the
      * throughput. So the verdict is unclear, unless more clients have stopped raising the throughput. */
-    bool may_be_timer =
-        spec->algorithm->timer != NULL && demand_of(spec).clients > 0 && !(evidence->growth < FLAT_BELOW);
-    return verdict_of(may_be_timer               ? CAUSE_UNCLEAR
-                      : kind == LIMIT_VALIDATION ? CAUSE_VALIDATION
-                                                 : CAUSE_OTHER_WAITS,
-                      share);
+    bool may_be_timer = spec->algorithm->timer != NULL && demand_of(spec).clients > 0 && !is_flat(evidence);
+    if (may_be_timer) {
+        return verdict_of(CAUSE_UNCLEAR, share);
+    }
+    return verdict_of(kind == LIMIT_VALIDATION ? CAUSE_VALIDATION : CAUSE_OTHER_WAITS, share);
 }
 
 /* Applies rules 3 and 4 of the opening comment. Shares refer to the time in which a transaction has a connection,
@@ -175,54 +212,81 @@ static struct limit_verdict limit_by_conflict(const struct limit_evidence *evide
 static struct limit_verdict judge_losses(const struct limit_evidence *evidence, const struct run_spec *spec,
                                          double busiest) {
     const struct system_settings *system = &spec->system;
-    double all_ms = limit_metric(evidence, "in_system_ms"), queued_ms = limit_metric(evidence, "time_admission_ms");
-    double admitted_ms = all_ms - queued_ms, lost_ms = 0;
+    double all_ms = limit_metric(evidence, "in_system_ms");
+    double queued_ms = limit_metric(evidence, "time_admission_ms");
+    double admitted_ms = all_ms - queued_ms;
+
+    /* A client's cycle is its time from one commit to the next, which includes its think time. */
     struct demand demand = demand_of(spec);
-    bool cycles = !demand.is_open && !system->burst;
-    double cycle_ms = cycles ? 1e3 * (double)demand.clients / limit_metric(evidence, "throughput_tps") : all_ms;
+    bool has_cycles = !demand.is_open && !system->burst;
+    double cycle_ms = all_ms;
+    if (has_cycles) {
+        cycle_ms = 1e3 * (double)demand.clients / limit_metric(evidence, "throughput_tps");
+    }
     bool is_pool_full = queued_ms >= LARGE_FROM * cycle_ms;
+    double reference_ms = is_pool_full ? admitted_ms : cycle_ms;
+
     struct limits limits = limit_rank(evidence);
+    double lost_ms = 0;
     for (size_t i = 0; i < limits.count; i++) {
         const struct limit *limit = &limits.items[i];
-        if (is_conflict(limit) && limit->ms >= LARGE_FROM * (is_pool_full ? admitted_ms : cycle_ms)) {
+        if (!is_conflict(limit)) {
+            continue;
+        }
+        if (limit->ms >= LARGE_FROM * reference_ms) {
             return limit_by_conflict(evidence, spec, limit->kind, limit->ms / admitted_ms);
         }
-        lost_ms += is_conflict(limit) ? limit->ms : 0;
+        lost_ms += limit->ms;
     }
+
     /* A run with one client or one connection cannot show whether more would conflict. Many rollbacks can mean that the
      * work has run out. The verdict is unclear in these cases too. */
-    if (lost_ms >= SMALL_BELOW * admitted_ms || busiest >= IDLE_BELOW || demand.clients == 1 || system->mpl == 1 ||
-        limit_metric(evidence, "rollbacks") > SMALL_BELOW * limit_metric(evidence, "commits")) {
+    bool may_have_other_limit = lost_ms >= SMALL_BELOW * admitted_ms || busiest >= IDLE_BELOW;
+    bool is_serial = demand.clients == 1 || system->mpl == 1;
+    bool has_many_rollbacks = limit_metric(evidence, "rollbacks") > SMALL_BELOW * limit_metric(evidence, "commits");
+    if (may_have_other_limit || is_serial || has_many_rollbacks) {
         return verdict_of(CAUSE_UNCLEAR, 0);
     }
     if (is_pool_full) {
         return verdict_of(CAUSE_POOL, queued_ms / all_ms);
     }
-    bool may_rise = cycles && !demand.has_own && queued_ms < SMALL_BELOW * all_ms && !(evidence->growth < FLAT_BELOW);
+
+    bool has_only_shared_clients = has_cycles && !demand.has_own;
+    bool has_short_queue = queued_ms < SMALL_BELOW * all_ms;
+    bool may_rise = has_only_shared_clients && has_short_queue && !is_flat(evidence);
     return verdict_of(may_rise ? CAUSE_CLIENTS : CAUSE_UNCLEAR, 0);
 }
 
 /* Returns true if the verdict follows without a look at the stations and rows. */
 static bool judge_early(const struct limit_evidence *evidence, const struct run_spec *spec,
                         struct limit_verdict *verdict) {
-    double commits = limit_metric(evidence, "commits"), tps = limit_metric(evidence, "throughput_tps");
-    *verdict = verdict_of(CAUSE_UNCLEAR, 0);
+    double commits = limit_metric(evidence, "commits");
     if (commits < COMMITS_MIN && limit_metric(evidence, "aborts") >= COLLAPSE_ABORTS_MIN) {
         *verdict = verdict_of(CAUSE_COLLAPSE, limit_metric(evidence, "abort_rate"));
         return true;
     }
+
     /* The means of a run with several arrival rates describe none of its phases. */
-    if (commits < COMMITS_MIN || limit_metric(evidence, "in_system_ms") <= 0 || spec->system.arrival_rate.count > 1 ||
-        symptom_stuck(evidence->read, evidence->row, spec).in_pool) {
+    bool has_phases = spec->system.arrival_rate.count > 1;
+    bool lacks_data = commits < COMMITS_MIN || limit_metric(evidence, "in_system_ms") <= 0;
+    if (lacks_data || has_phases || symptom_stuck(evidence->read, evidence->row, spec).in_pool) {
+        *verdict = verdict_of(CAUSE_UNCLEAR, 0);
         return true;
     }
-    if (demand_of(spec).clients == 0 && limit_metric(evidence, "backlog_growth_tps") < BACKLOG_BELOW * tps &&
-        limit_metric(evidence, "gave_up") < BACKLOG_BELOW * commits) {
+
+    double tps = limit_metric(evidence, "throughput_tps");
+    bool keeps_up = limit_metric(evidence, "backlog_growth_tps") < BACKLOG_BELOW * tps &&
+                    limit_metric(evidence, "gave_up") < BACKLOG_BELOW * commits;
+    if (demand_of(spec).clients == 0 && keeps_up) {
         *verdict = verdict_of(CAUSE_ARRIVALS, 0);
-    } else if (limit_log_is_serial(evidence)) {
-        *verdict = verdict_of(CAUSE_SERIAL_LOG, limit_metric(evidence, "time_log_ms") * tps / 1e3);
+        return true;
     }
-    return verdict->cause != CAUSE_UNCLEAR;
+
+    if (limit_log_is_serial(evidence)) {
+        *verdict = verdict_of(CAUSE_SERIAL_LOG, limit_metric(evidence, "time_log_ms") * tps / 1e3);
+        return true;
+    }
+    return false;
 }
 
 struct limit_verdict limit_judge(const struct limit_evidence *evidence, const struct run_spec *spec) {
@@ -230,12 +294,15 @@ struct limit_verdict limit_judge(const struct limit_evidence *evidence, const st
     if (judge_early(evidence, spec, &verdict)) {
         return verdict;
     }
+
     struct limit_verdict station = busiest_station(evidence);
     if (station.share >= SATURATED_FROM) {
         return limit_by_station(evidence, station);
     }
-    return evidence->hotspots == NULL && has_hidden_station(spec) ? verdict
-                                                                  : judge_losses(evidence, spec, station.share);
+    if (evidence->hotspots == NULL && has_hidden_station(spec)) {
+        return verdict_of(CAUSE_UNCLEAR, 0);
+    }
+    return judge_losses(evidence, spec, station.share);
 }
 
 const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec) {
@@ -248,7 +315,11 @@ const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec) {
 
 bool limit_needs_hotspots(const struct limit_evidence *evidence, const struct run_spec *spec) {
     struct limit_verdict verdict;
-    return !judge_early(evidence, spec, &verdict) && busiest_station(evidence).share < SATURATED_FROM &&
-           (has_hidden_station(spec) ||
-            (evidence->sql_row == NULL && limit_judge(evidence, spec).cause == CAUSE_LOCKS));
+    if (judge_early(evidence, spec, &verdict) || busiest_station(evidence).share >= SATURATED_FROM) {
+        return false;
+    }
+    if (has_hidden_station(spec)) {
+        return true;
+    }
+    return evidence->sql_row == NULL && limit_judge(evidence, spec).cause == CAUSE_LOCKS;
 }

@@ -4,62 +4,96 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/experiments/stats/trend.h"
 #include "workloads/workload.h"
 
-static const char *const short_names[][2] = {
-    {"commits/s", "throughput_tps"}, {"throughput", "throughput_tps"}, {"tps", "throughput_tps"},
-    {"aborted", "abort_rate"},       {"wait", "wait_mean_ms"},         {"p50", "response_p50_ms"},
-    {"p95", "response_p95_ms"},      {"p99", "response_p99_ms"},       {"fairness", "fairness_jain"},
-    {"all_done_s", "burst_s"},       {"succeeded", "commits"}};
+static const struct {
+    const char *word, *metric;
+} short_names[] = {{"commits/s", "throughput_tps"}, {"throughput", "throughput_tps"}, {"tps", "throughput_tps"},
+                   {"aborted", "abort_rate"},       {"wait", "wait_mean_ms"},         {"p50", "response_p50_ms"},
+                   {"p95", "response_p95_ms"},      {"p99", "response_p99_ms"},       {"fairness", "fairness_jain"},
+                   {"all_done_s", "burst_s"},       {"succeeded", "commits"}};
 
 /* The unit of a time is optional. */
 static bool is_spelled(const char *words, const char *name, const struct metric *metric) {
-    size_t length = strlen(words) < strlen(name) ? strlen(words) : strlen(name);
-    const char *rest = words[length] != '\0' ? words + length : name + length;
-    return strncasecmp(words, name, length) == 0 &&
-           (*rest == '\0' || (strcmp(metric->unit, "ms") == 0 && strcasecmp(rest, "_ms") == 0));
+    size_t words_length = strlen(words);
+    size_t name_length = strlen(name);
+    size_t common = MIN(words_length, name_length);
+    if (strncasecmp(words, name, common) != 0) {
+        return false;
+    }
+    if (words_length == name_length) {
+        return true;
+    }
+
+    const char *longer = words_length > name_length ? words : name;
+    return strcmp(metric->unit, "ms") == 0 && strcasecmp(longer + common, "_ms") == 0;
 }
 
-static const struct metric *find(const char *words, struct text *error) {
-    size_t count, all;
-    const struct metric *metrics = metrics_all(&count), *found = NULL;
-    all = count + sizeof short_names / sizeof short_names[0];
-    const char **names = mem_new(all, sizeof *names);
-    char *joined = mem_string(words), suggestion[128];
-    for (char *blank; (blank = strchr(joined, ' ')) != NULL;) {
-        *blank = '_';
+/* Returns the metric with this full or short name, or NULL. A blank stands for an underscore. */
+static const struct metric *find(const char *words) {
+    SCOPED_TEXT(joined);
+    for (const char *at = words; *at != '\0'; at++) {
+        text_add(&joined, "%c", *at == ' ' ? '_' : *at);
     }
-    for (size_t i = 0; i < all && found == NULL; i++) {
-        const struct metric *metric = i < count ? &metrics[i] : metric_find(short_names[i - count][1]);
-        names[i] = i < count ? metric->name : short_names[i - count][0];
-        found = is_spelled(joined, names[i], metric) ? metric : NULL;
+
+    size_t count;
+    const struct metric *metrics = metrics_all(&count);
+    for (size_t i = 0; i < count; i++) {
+        if (is_spelled(text_string(&joined), metrics[i].name, &metrics[i])) {
+            return &metrics[i];
+        }
     }
-    if (found == NULL) {
-        const char *hint = text_suggestion(suggestion, sizeof suggestion, words, names, count);
-        text_add(error, "there is no metric `%s'%s", words,
-                 hint[0] != '\0' ? hint : ". `ccsim list metrics' has the names, such as response_p95_ms");
+
+    for (size_t i = 0; i < sizeof short_names / sizeof short_names[0]; i++) {
+        const struct metric *metric = metric_find(short_names[i].metric);
+        if (is_spelled(text_string(&joined), short_names[i].word, metric)) {
+            return metric;
+        }
     }
-    mem_free(joined);
+    return NULL;
+}
+
+static void report_unknown(const char *words, struct text *error) {
+    size_t count;
+    const struct metric *metrics = metrics_all(&count);
+    const char **names = mem_new(count, sizeof *names);
+    for (size_t i = 0; i < count; i++) {
+        names[i] = metrics[i].name;
+    }
+
+    char suggestion[128];
+    const char *hint = text_suggestion(suggestion, sizeof suggestion, words, names, count);
+    if (hint[0] == '\0') {
+        hint = ". `ccsim list metrics' has the names, such as response_p95_ms";
+    }
+    text_add(error, "there is no metric `%s'%s", words, hint);
     mem_free(names);
-    return found;
 }
 
 bool metric_name_parse(const char *words, struct metric_name *name, struct text *error) {
     const char *dot = strrchr(words, '.');
-    size_t length = dot != NULL && (size_t)(dot - words) < sizeof name->type ? (size_t)(dot - words) : 0;
-    const struct metric *metric = find(length > 0 ? dot + 1 : words, error);
+    size_t type_length = dot != NULL ? (size_t)(dot - words) : 0;
+    bool has_type = type_length > 0 && type_length < sizeof name->type;
+    const char *metric_words = has_type ? dot + 1 : words;
+
+    const struct metric *metric = find(metric_words);
     if (metric == NULL) {
+        report_unknown(metric_words, error);
         return false;
     }
-    if (length > 0 && !metric->by_type) {
+    if (has_type && !metric->by_type) {
         text_add(error, "%s is not counted for each transaction type", metric->name);
         return false;
     }
+
     *name = (struct metric_name){.metric = metric_number(metric->name)};
-    memcpy(name->type, words, length);
+    if (has_type) {
+        memcpy(name->type, words, type_length);
+    }
     return true;
 }
 
@@ -69,25 +103,35 @@ static bool ends_with(const char *words, const char *ending, struct metric_name 
         return false;
     }
     size_t start = strlen(words) - strlen(ending);
-    if (strcasecmp(words + start, ending) != 0 || (start > 0 && words[start - 1] != '.')) {
+    if (strcasecmp(words + start, ending) != 0) {
         return false;
     }
-    snprintf(name->type, sizeof name->type, "%.*s", start > 0 ? (int)start - 1 : 0, words);
+    if (start > 0 && words[start - 1] != '.') {
+        return false;
+    }
+
+    int type_length = start > 0 ? (int)start - 1 : 0;
+    snprintf(name->type, sizeof name->type, "%.*s", type_length, words);
     return true;
+}
+
+/* Whether the words name this metric, which only objectives have. If so, `name` is complete. */
+static bool names_objective_metric(const char *words, size_t number, struct metric_name *name) {
+    const struct metric *metric = metric_at(number);
+    *name = (struct metric_name){.metric = number, .is_watch = metric->get == NULL};
+    if (name->is_watch) {
+        return ends_with(words, metric->name, name) && name->type[0] != '\0';
+    }
+
+    /* The only other such metric is response_p999_ms. */
+    return ends_with(words, metric->name, name) || ends_with(words, "p99.9", name) || ends_with(words, "p999", name);
 }
 
 bool metric_name_parse_for_objective(const char *words, struct metric_name *name, struct text *error) {
     size_t columns;
     metrics_all(&columns);
     for (size_t i = columns; i < metric_count_with_objectives(); i++) {
-        *name = (struct metric_name){.metric = i, .is_watch = metric_at(i)->get == NULL};
-        bool is_named = ends_with(words, metric_at(i)->name, name);
-        if (name->is_watch) {
-            is_named = is_named && name->type[0] != '\0';
-        } else {
-            is_named = is_named || ends_with(words, "p99.9", name) || ends_with(words, "p999", name);
-        }
-        if (is_named) {
+        if (names_objective_metric(words, i, name)) {
             return true;
         }
     }
@@ -102,12 +146,17 @@ bool metric_name_parse_for_objective(const char *words, struct metric_name *name
 
 static bool check_watch(const char *name, const struct run_spec *spec, struct text *error) {
     const struct workload_files *files = &spec->workload->files;
-    struct source_facts source = files->facts != NULL ? files->facts(spec->workload_options) : (struct source_facts){0};
+    struct source_facts source = {0};
+    if (files->facts != NULL) {
+        source = files->facts(spec->workload_options);
+    }
+
     for (size_t i = 0; i < source.watch_count; i++) {
         if (strcasecmp(source.watches[i], name) == 0) {
             return true;
         }
     }
+
     text_add(error, "there is no watch `%s'. A watch needs --on, and a line `-- watch %s: SELECT ...' in the SQL", name,
              name);
     return false;
@@ -122,7 +171,11 @@ static size_t type_of(const struct metric_name *name, const struct run_spec *spe
     size_t found = SIZE_MAX;
     for (size_t type = 0; type < type_count(spec); type++) {
         const char *own = spec->workload->types.name(spec->workload_options, type);
-        found = (found == SIZE_MAX ? strcasecmp(own, name->type) : strcmp(own, name->type)) == 0 ? type : found;
+        bool is_exact = strcmp(own, name->type) == 0;
+        bool is_first_similar = found == SIZE_MAX && strcasecmp(own, name->type) == 0;
+        if (is_exact || is_first_similar) {
+            found = type;
+        }
     }
     return found;
 }
@@ -134,10 +187,11 @@ bool metric_name_check(const struct metric_name *name, const struct run_spec *sp
     if (name->type[0] == '\0' || type_of(name, spec) != SIZE_MAX) {
         return true;
     }
+
     text_add(error, "there is no transaction type `%s'", name->type);
     for (size_t type = 0; type < type_count(spec); type++) {
-        text_add(error, "%s%s", type == 0 ? ". The types are " : ", ",
-                 spec->workload->types.name(spec->workload_options, type));
+        const char *before = type == 0 ? ". The types are " : ", ";
+        text_add(error, "%s%s", before, spec->workload->types.name(spec->workload_options, type));
     }
     return false;
 }
@@ -162,8 +216,10 @@ const struct run_result *metric_name_result(const struct metric_name *name, cons
 double metric_name_value(const struct metric_name *name, const struct run_spec *spec, const struct run_result *result) {
     const struct metric *metric = metric_at(name->metric);
     if (name->is_watch) {
-        return result->lacks_watched_values ? (double)NAN
-                                            : trend_of_watch(result, name->type).figures[metric->argument];
+        if (result->lacks_watched_values) {
+            return (double)NAN;
+        }
+        return trend_of_watch(result, name->type).figures[metric->argument];
     }
 
     const struct run_result *own = metric_name_result(name, spec, result);
@@ -174,5 +230,8 @@ double metric_name_value(const struct metric_name *name, const struct run_spec *
 }
 
 void metric_name_add(const struct metric_name *name, struct text *out) {
-    text_add(out, "%s%s%s", name->type, name->type[0] != '\0' ? "." : "", metric_at(name->metric)->name);
+    if (name->type[0] != '\0') {
+        text_add(out, "%s.", name->type);
+    }
+    text_add(out, "%s", metric_at(name->metric)->name);
 }

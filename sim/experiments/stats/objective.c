@@ -14,29 +14,37 @@ enum { DETAIL_DIGITS = 4 };
 
 /* Parses a limit with or without the metric's unit: 50 or 50ms, 0.05 or 5%, 100 or 100/s. */
 static bool parse_limit(const char *words, const char *unit, double *limit) {
-    int64_t duration_ns;
     if (text_parse_number(words, limit)) {
         return isfinite(*limit);
     }
+
+    int64_t duration_ns;
     if (strcmp(unit, "ms") == 0 && text_parse_duration(words, &duration_ns)) {
         *limit = (double)duration_ns / 1e6;
         return true;
     }
-    return (strcmp(unit, "share") == 0 && text_parse_share(words, limit)) ||
-           (strcmp(unit, "commits/s") == 0 && text_parse_rate(words, limit));
+    if (strcmp(unit, "share") == 0) {
+        return text_parse_share(words, limit);
+    }
+    if (strcmp(unit, "commits/s") == 0) {
+        return text_parse_rate(words, limit);
+    }
+    return false;
 }
 
 /* The label omits the unit, which stands behind the value. --slo accepts each label. */
 static char *label_of(const struct metric_name *name) {
-    static const char *const labels[][2] = {{"response_p50_ms", "p50"},
-                                            {"response_p95_ms", "p95"},
-                                            {"response_p99_ms", "p99"},
-                                            {"response_p999_ms", "p99.9"},
-                                            {"throughput_tps", "throughput"}};
+    static const struct {
+        const char *metric, *label;
+    } labels[] = {{"response_p50_ms", "p50"},
+                  {"response_p95_ms", "p95"},
+                  {"response_p99_ms", "p99"},
+                  {"response_p999_ms", "p99.9"},
+                  {"throughput_tps", "throughput"}};
     const char *word = metric_at(name->metric)->name;
     for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
-        if (strcmp(word, labels[i][0]) == 0) {
-            word = labels[i][1];
+        if (strcmp(word, labels[i].metric) == 0) {
+            word = labels[i].label;
         }
     }
 
@@ -47,8 +55,18 @@ static char *label_of(const struct metric_name *name) {
     }
 
     struct text label = {0};
-    text_add(&label, "%s%s%.*s", name->type, name->type[0] != '\0' ? "." : "", (int)length, word);
+    if (name->type[0] != '\0') {
+        text_add(&label, "%s.", name->type);
+    }
+    text_add(&label, "%.*s", (int)length, word);
     return label.bytes;
+}
+
+static const char *operator_of(const struct objective *objective) {
+    if (objective->below) {
+        return objective->strict ? "<" : "<=";
+    }
+    return objective->strict ? ">" : ">=";
 }
 
 static bool parse_terms(char *words, struct objective *objective, struct text *error) {
@@ -57,9 +75,10 @@ static bool parse_terms(char *words, struct objective *objective, struct text *e
         text_add(error, "there is no < or > in it; an objective is like `response_p99_ms < 50'");
         return false;
     }
+
     objective->below = *sign == '<';
     objective->strict = sign[1] != '=';
-    char *limit = text_trim(sign + (objective->strict ? 1 : 2));
+    char *limit = text_trim(sign + strlen(operator_of(objective)));
     *sign = '\0';
     const char *name = text_trim(words);
 
@@ -68,9 +87,11 @@ static bool parse_terms(char *words, struct objective *objective, struct text *e
     }
     const char *unit = metric_at(objective->of.metric)->unit;
     if (!parse_limit(limit, unit, &objective->limit)) {
-        bool known = strcmp(unit, "ms") == 0 || strcmp(unit, "share") == 0 || strcmp(unit, "commits/s") == 0;
-        text_add(error, "`%s' is not a value of %s%s%s%s", limit, name, known ? " (" : "", known ? unit : "",
-                 known ? ")" : "");
+        text_add(error, "`%s' is not a value of %s", limit, name);
+        bool takes_unit = strcmp(unit, "ms") == 0 || strcmp(unit, "share") == 0 || strcmp(unit, "commits/s") == 0;
+        if (takes_unit) {
+            text_add(error, " (%s)", unit);
+        }
         return false;
     }
     if (strcmp(unit, "share") == 0 && objective->limit > 1) {
@@ -81,8 +102,7 @@ static bool parse_terms(char *words, struct objective *objective, struct text *e
     char number[32];
     struct text shown = {0}, full = {0};
     metric_name_add(&objective->of, &full);
-    text_add(&shown, "%s %c%s %s", full.bytes, objective->below ? '<' : '>', objective->strict ? "" : "=",
-             text_number(number, objective->limit));
+    text_add(&shown, "%s %s %s", full.bytes, operator_of(objective), text_number(number, objective->limit));
     objective->text = shown.bytes;
     objective->name = full.bytes;
     objective->label = label_of(&objective->of);
@@ -118,9 +138,12 @@ bool objective_holds(const struct objective *objective, double value) {
 }
 
 double objective_margin(const struct objective *objective, double value) {
+    if (isnan(value)) {
+        return -(double)INFINITY;
+    }
     double scale = fabs(objective->limit) > 0 ? fabs(objective->limit) : 1;
-    double margin = (objective->below ? objective->limit - value : value - objective->limit) / scale;
-    return isnan(value) ? -(double)INFINITY : margin;
+    double distance = objective->below ? objective->limit - value : value - objective->limit;
+    return distance / scale;
 }
 
 bool objective_limits_latency(const struct objective *objective, struct latency_limit *limit) {
@@ -132,7 +155,7 @@ bool objective_limits_latency(const struct objective *objective, struct latency_
 
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
         if (objective->below && strcmp(metric_at(objective->of.metric)->name, kinds[i].metric) == 0) {
-            *limit = (struct latency_limit){kinds[i].quantile, objective->limit};
+            *limit = (struct latency_limit){.quantile = kinds[i].quantile, .ms = objective->limit};
             return true;
         }
     }
@@ -144,7 +167,8 @@ bool objective_watch_grows(const struct objective *objective, const struct run_r
 }
 
 bool objective_backlog_grows(const struct run_spec *spec, const struct run_result *result, double arrivals) {
-    return demand_of(spec).is_open && (double)result->live_change > .01 * arrivals + 2 * sqrt(arrivals) + 10;
+    double tolerated_growth = .01 * arrivals + 2 * sqrt(arrivals) + 10;
+    return demand_of(spec).is_open && (double)result->live_change > tolerated_growth;
 }
 
 bool objectives_allow_giving_up(const struct objective *objectives, size_t count) {
@@ -183,7 +207,6 @@ void objective_add_amount(size_t metric, double value, struct text *out) {
 }
 
 void objective_add(const struct objective *objective, struct text *out) {
-    char sign = objective->below ? '<' : '>';
-    text_add(out, "%s %c%s ", objective->label, sign, objective->strict ? "" : "=");
+    text_add(out, "%s %s ", objective->label, operator_of(objective));
     add_with_unit(objective->of.metric, objective->limit, out);
 }

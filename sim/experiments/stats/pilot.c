@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/experiments/preload/preload.h"
@@ -18,7 +19,7 @@ struct sums {
 
 static void add_run(struct sums *sums, const struct run_samples *samples) {
     struct run_sample before = {0};
-    sums->pieces = samples->count < sums->pieces ? samples->count : sums->pieces;
+    sums->pieces = MIN(sums->pieces, samples->count);
     for (size_t i = 0; i < sums->pieces; i++) {
         const struct run_sample *sample = &samples->items[i];
         sums->commits[i] += (double)(sample->commits - before.commits);
@@ -28,15 +29,14 @@ static void add_run(struct sums *sums, const struct run_samples *samples) {
 }
 
 static size_t pieces_to_cut(const struct sums *sums) {
-    size_t cut = statistics_mser(sums->commits, sums->pieces, PILOT_BATCH);
-    size_t server_cut = statistics_mser(sums->live, sums->pieces, PILOT_BATCH);
-    return cut > server_cut ? cut : server_cut;
+    size_t commits_cut = statistics_mser(sums->commits, sums->pieces, PILOT_BATCH);
+    size_t live_cut = statistics_mser(sums->live, sums->pieces, PILOT_BATCH);
+    return MAX(commits_cut, live_cut);
 }
 
 /* Simulates the PILOT_RUNS runs and adds up their samples. Returns false if the simulator stops a run. */
 static bool simulate_pilot(const struct run_spec *spec, int64_t length_ns, int64_t piece_ns, struct sums *sums) {
     struct run_spec run = *spec;
-    bool refused = false;
     run.warmup_ns = 0;
     run.duration_ns = length_ns;
     run.series_ns = piece_ns;
@@ -44,34 +44,46 @@ static bool simulate_pilot(const struct run_spec *spec, int64_t length_ns, int64
     run.certify = false;
     run.history = NULL;
     run.asks_hotspots = false;
+
     *sums = (struct sums){.pieces = PILOT_PIECES};
-    for (int i = 0; i < PILOT_RUNS && !refused; i++) {
+    for (int i = 0; i < PILOT_RUNS; i++) {
         struct run_result result;
-        run.replication = i == 0 ? 0 : UINT64_MAX - (uint64_t)i;
+        run.replication = i == 0 ? 0 : UINT64_MAX - (uint64_t)i; /* numbers that no experiment uses */
         preload_simulate(&run, &result);
         add_run(sums, &result.samples);
-        refused = result.status != RUN_OK;
+
+        bool was_stopped = result.status != RUN_OK;
         run_result_free(&result);
+        if (was_stopped) {
+            return false;
+        }
     }
-    return !refused;
+    return true;
 }
 
 void pilot_run(const struct run_spec *spec, struct pilot *pilot) {
-    int64_t piece_ns = spec->duration_ns / PILOT_PIECES;
+    int64_t piece_ns = MAX(spec->duration_ns / PILOT_PIECES, 1);
     struct sums *sums = mem_new(1, sizeof *sums);
     *pilot = (struct pilot){0};
-    piece_ns = piece_ns > 0 ? piece_ns : 1;
-    for (int length = 1; length <= PILOT_LENGTHS && !pilot->settled; length++, piece_ns *= 2) {
+
+    for (int tries = 0; tries < PILOT_LENGTHS; tries++) {
         pilot->length_ns = piece_ns * PILOT_PIECES;
-        pilot->warmup_ns = pilot->length_ns / 2;
         if (!simulate_pilot(spec, pilot->length_ns, piece_ns, sums)) {
             pilot->warmup_ns = 0; /* the real runs will report the failure */
             break;
         }
+
         size_t cut = pieces_to_cut(sums);
-        pilot->settled = cut <= sums->pieces / 2;
-        pilot->warmup_ns = pilot->settled ? (int64_t)cut * piece_ns : pilot->warmup_ns;
+        if (cut <= sums->pieces / 2) {
+            pilot->settled = true;
+            pilot->warmup_ns = (int64_t)cut * piece_ns;
+            break;
+        }
+
+        pilot->warmup_ns = pilot->length_ns / 2; /* applies if this was the last try */
+        piece_ns *= 2;
     }
+
     mem_free(sums);
 }
 
@@ -93,9 +105,11 @@ bool pilot_read(const char *bytes, size_t length, struct pilot *pilot) {
     char word[16];
     text_add_bytes(&copy, bytes, length);
     *pilot = (struct pilot){0};
-    bool good =
-        sscanf(text_string(&copy), "%" SCNd64 " %" SCNd64 " %15s", &pilot->warmup_ns, &pilot->length_ns, word) == 3;
-    pilot->settled = good && strcmp(word, "settled") == 0;
-    return good && (pilot->settled || strcmp(word, "unsettled") == 0) && pilot->warmup_ns >= 0 &&
-           pilot->warmup_ns <= pilot->length_ns;
+    if (sscanf(text_string(&copy), "%" SCNd64 " %" SCNd64 " %15s", &pilot->warmup_ns, &pilot->length_ns, word) != 3) {
+        return false;
+    }
+
+    pilot->settled = strcmp(word, "settled") == 0;
+    bool is_known_word = pilot->settled || strcmp(word, "unsettled") == 0;
+    return is_known_word && pilot->warmup_ns >= 0 && pilot->warmup_ns <= pilot->length_ns;
 }

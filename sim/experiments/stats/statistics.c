@@ -33,13 +33,17 @@ double statistics_sd(const double *values, size_t count) {
     if (count < 2) {
         return (double)NAN;
     }
-    double mean = statistics_mean(values, count), squares = 0, rest = 0;
+
+    double mean = statistics_mean(values, count);
+    double squares = 0, rest = 0;
     for (size_t i = 0; i < count; i++) {
         double deviation = values[i] - mean;
         squares += deviation * deviation;
         rest += deviation; /* corrects for the rounding error of the mean */
     }
-    double n = (double)count, variance = (squares - rest * rest / n) / (n - 1);
+
+    double n = (double)count;
+    double variance = (squares - rest * rest / n) / (n - 1);
     return variance > 0 ? sqrt(variance) : 0;
 }
 
@@ -66,49 +70,80 @@ double statistics_half_width95(const double *values, size_t count) {
 }
 
 double statistics_lag1(const double *values, size_t count) {
-    double mean = statistics_mean(values, count), products = 0, squares = 0;
+    if (count < 3) {
+        return (double)NAN;
+    }
+
+    double mean = statistics_mean(values, count);
+    double products = 0, squares = 0;
     for (size_t i = 0; i < count; i++) {
         double deviation = values[i] - mean;
         squares += deviation * deviation;
-        products += i > 0 ? deviation * (values[i - 1] - mean) : 0;
+        if (i > 0) {
+            products += deviation * (values[i - 1] - mean);
+        }
     }
-    return count >= 3 && squares > 0 ? products / squares : (double)NAN;
+    return squares > 0 ? products / squares : (double)NAN;
 }
 
 size_t statistics_mser(const double *values, size_t count, size_t batch) {
     CHECK(batch >= 1);
-    size_t batches = count / batch, last_candidate = batches - batches / 4, best = 0;
+    size_t batches = count / batch;
+    size_t last_quarter = batches - batches / 4;
+    size_t best = 0;
+    double error_min = (double)INFINITY;
+
     /* `mean` and `squares` cover the batches after the current cut. They are updated by Welford's method. */
-    double mean = 0, squares = 0, least = (double)INFINITY;
-    for (size_t first = batches; first-- > 0;) {
-        double value = statistics_mean(values + first * batch, batch), rest = (double)(batches - first);
+    double mean = 0, squares = 0;
+    for (size_t kept = 1; kept <= batches; kept++) {
+        size_t first = batches - kept;
+        double value = statistics_mean(values + first * batch, batch);
         double deviation = value - mean;
-        mean += deviation / rest;
+        mean += deviation / (double)kept;
         squares += deviation * (value - mean);
-        double error = squares / (rest * rest);
-        if (first < last_candidate && error <= least) {
-            least = error;
+
+        double error = squares / ((double)kept * (double)kept);
+        if (first < last_quarter && error <= error_min) {
+            error_min = error;
             best = first;
         }
     }
     return best * batch;
 }
 
+/* The half-width that the difference of the means would have if the runs were not paired. */
+static double unpaired_half_width(const double *values, const double *base, size_t count) {
+    if (count < 2) {
+        return (double)NAN;
+    }
+    double sd = statistics_sd(values, count);
+    double base_sd = statistics_sd(base, count);
+    return statistics_t95(2 * count - 2) * sqrt((sd * sd + base_sd * base_sd) / (double)count);
+}
+
 struct statistics_pair statistics_compare(const double *values, const double *base, size_t count) {
-    double *differences = mem_new(count, sizeof *differences), *residuals = mem_new(count, sizeof *residuals);
-    double mean = statistics_mean(values, count), base_mean = statistics_mean(base, count);
-    struct statistics_pair pair = {.ratio = base_mean > 0 || base_mean < 0 ? mean / base_mean : (double)NAN};
+    struct statistics_pair pair = {.ratio = (double)NAN, .ratio_ci95 = (double)NAN, .narrower = (double)NAN};
+    double base_mean = statistics_mean(base, count);
+    if (fabs(base_mean) > 0) {
+        pair.ratio = statistics_mean(values, count) / base_mean;
+    }
+
+    double *differences = mem_new(count, sizeof *differences);
+    double *residuals = mem_new(count, sizeof *residuals);
     for (size_t i = 0; i < count; i++) {
         differences[i] = values[i] - base[i];
         residuals[i] = (values[i] - pair.ratio * base[i]) / base_mean;
     }
+
     pair.difference = statistics_mean(differences, count);
     pair.difference_ci95 = statistics_half_width95(differences, count);
-    pair.ratio_ci95 = isnan(pair.ratio) ? (double)NAN : statistics_half_width95(residuals, count);
-    double sd = statistics_sd(values, count), base_sd = statistics_sd(base, count);
-    double unpaired =
-        count < 2 ? (double)NAN : statistics_t95(2 * count - 2) * sqrt((sd * sd + base_sd * base_sd) / (double)count);
-    pair.narrower = pair.difference_ci95 > 0 ? unpaired / pair.difference_ci95 : (double)NAN;
+    if (!isnan(pair.ratio)) {
+        pair.ratio_ci95 = statistics_half_width95(residuals, count);
+    }
+    if (pair.difference_ci95 > 0) {
+        pair.narrower = unpaired_half_width(values, base, count) / pair.difference_ci95;
+    }
+
     mem_free(differences);
     mem_free(residuals);
     return pair;

@@ -27,10 +27,11 @@ static bool keeps_growing(const double *values, size_t count) {
 
     double squares = 0, largest_step = 0;
     for (size_t i = 1; i < count; i++) {
-        largest_step = fmax(largest_step, values[i] - values[i - 1]);
-        squares += (values[i] - values[i - 1]) * (values[i] - values[i - 1]);
+        double step = values[i] - values[i - 1];
+        largest_step = fmax(largest_step, step);
+        squares += step * step;
     }
-    double step = sqrt(squares / (double)(count - 1));
+    double usual_step = sqrt(squares / (double)(count - 1));
 
     size_t quarter = count / 4;
     const double *late = values + count - quarter;
@@ -43,7 +44,9 @@ static bool keeps_growing(const double *values, size_t count) {
 
     double late_mean = statistics_mean(late, quarter);
     double middle_mean = statistics_mean(values + quarter, count - 2 * quarter);
-    return late_mean - early_mean > fmax(RISE_STEPS * step, largest_step) && late_mean - middle_mean > step;
+    bool has_risen = late_mean - early_mean > fmax(RISE_STEPS * usual_step, largest_step);
+    bool still_rises = late_mean - middle_mean > usual_step;
+    return has_risen && still_rises;
 }
 
 struct trend trend_of_values(const double *values, size_t count) {
@@ -99,7 +102,8 @@ static double fallen_share(const struct run_result *result) {
         late = (double)result->commits - trend_commits_until(&result->samples, 3 * quarter_ns);
     }
 
-    bool is_clear = early - late > FALL_ERRORS * sqrt(early + late) && early - late > FALL_SHARE * early;
+    double fall = early - late;
+    bool is_clear = fall > FALL_ERRORS * sqrt(early + late) && fall > FALL_SHARE * early;
     return is_clear ? 1 - late / early : 0;
 }
 

@@ -1,5 +1,5 @@
-/* usl.c - fits the universal scalability law. The initial guess comes from linear least squares, because N / X = (1
- * + a (N - 1) + b N (N - 1)) / c is linear in 1/c, a/c and b/c. */
+/* usl.c - fits the universal scalability law. The initial guess comes from linear least squares, because
+ * N / X = (1 + a (N - 1) + b N (N - 1)) / c is linear in 1/c, a/c and b/c. */
 #include "sim/experiments/stats/usl.h"
 
 #include <gsl/gsl_blas.h>
@@ -8,7 +8,8 @@
 #include <gsl/gsl_multifit_nlinear.h>
 #include <math.h>
 
-enum { PARAMETERS = 3, STEPS_MAX = 200 };
+enum { PARAMETER_A, PARAMETER_B, PARAMETER_C, PARAMETERS };
+enum { STEPS_MAX = 200 };
 
 struct sample {
     const struct usl_point *points;
@@ -17,24 +18,32 @@ struct sample {
 
 static double denominator(double a, double b, double n) { return 1 + a * (n - 1) + b * n * (n - 1); }
 
+static struct usl law_of(const gsl_vector *parameters) {
+    return (struct usl){.a = gsl_vector_get(parameters, PARAMETER_A),
+                        .b = gsl_vector_get(parameters, PARAMETER_B),
+                        .c = gsl_vector_get(parameters, PARAMETER_C)};
+}
+
 static int residuals(const gsl_vector *at, void *data, gsl_vector *out) {
     const struct sample *sample = data;
-    double a = gsl_vector_get(at, 0), b = gsl_vector_get(at, 1), c = gsl_vector_get(at, 2);
+    struct usl law = law_of(at);
     for (size_t i = 0; i < sample->count; i++) {
         const struct usl_point *point = &sample->points[i];
-        gsl_vector_set(out, i, c * point->n / denominator(a, b, point->n) - point->throughput);
+        gsl_vector_set(out, i, usl_at(&law, point->n) - point->throughput);
     }
     return GSL_SUCCESS;
 }
 
 static int derivatives(const gsl_vector *at, void *data, gsl_matrix *out) {
     const struct sample *sample = data;
-    double a = gsl_vector_get(at, 0), b = gsl_vector_get(at, 1), c = gsl_vector_get(at, 2);
+    struct usl law = law_of(at);
     for (size_t i = 0; i < sample->count; i++) {
-        double n = sample->points[i].n, below = denominator(a, b, n), slope = -c * n / (below * below);
-        gsl_matrix_set(out, i, 0, slope * (n - 1));
-        gsl_matrix_set(out, i, 1, slope * n * (n - 1));
-        gsl_matrix_set(out, i, 2, n / below);
+        double n = sample->points[i].n;
+        double divisor = denominator(law.a, law.b, n);
+        double slope = -law.c * n / (divisor * divisor); /* the derivative by the divisor */
+        gsl_matrix_set(out, i, PARAMETER_A, slope * (n - 1));
+        gsl_matrix_set(out, i, PARAMETER_B, slope * n * (n - 1));
+        gsl_matrix_set(out, i, PARAMETER_C, n / divisor);
     }
     return GSL_SUCCESS;
 }
@@ -42,26 +51,32 @@ static int derivatives(const gsl_vector *at, void *data, gsl_matrix *out) {
 /* Computes the initial guess by a linear fit. Each row is weighted by X/N, so that relative errors of X count
  * equally. */
 static bool start(const struct sample *sample, gsl_vector *at) {
-    gsl_matrix *rows = gsl_matrix_alloc(sample->count, PARAMETERS),
-               *covariance = gsl_matrix_alloc(PARAMETERS, PARAMETERS);
-    gsl_vector *ones = gsl_vector_alloc(sample->count), *found = gsl_vector_alloc(PARAMETERS);
-    gsl_multifit_linear_workspace *work = gsl_multifit_linear_alloc(sample->count, PARAMETERS);
+    enum { ONE_BY_C, A_BY_C, B_BY_C }; /* the unknowns of the linear fit */
+    gsl_matrix *rows = gsl_matrix_alloc(sample->count, PARAMETERS);
+    gsl_vector *ones = gsl_vector_alloc(sample->count);
     for (size_t i = 0; i < sample->count; i++) {
-        double n = sample->points[i].n, scale = sample->points[i].throughput / n;
-        gsl_matrix_set(rows, i, 0, scale);
-        gsl_matrix_set(rows, i, 1, scale * (n - 1));
-        gsl_matrix_set(rows, i, 2, scale * n * (n - 1));
+        double n = sample->points[i].n;
+        double weight = sample->points[i].throughput / n;
+        gsl_matrix_set(rows, i, ONE_BY_C, weight);
+        gsl_matrix_set(rows, i, A_BY_C, weight * (n - 1));
+        gsl_matrix_set(rows, i, B_BY_C, weight * n * (n - 1));
         gsl_vector_set(ones, i, 1);
     }
+
+    gsl_vector *found = gsl_vector_alloc(PARAMETERS);
+    gsl_matrix *covariance = gsl_matrix_alloc(PARAMETERS, PARAMETERS);
+    gsl_multifit_linear_workspace *work = gsl_multifit_linear_alloc(sample->count, PARAMETERS);
     double squares;
-    bool good = gsl_multifit_linear(rows, ones, found, covariance, &squares, work) == GSL_SUCCESS;
-    double inverse = gsl_vector_get(found, 0);
-    good = good && isfinite(inverse) && inverse > 0;
+    int status = gsl_multifit_linear(rows, ones, found, covariance, &squares, work);
+
+    double one_by_c = gsl_vector_get(found, ONE_BY_C);
+    bool good = status == GSL_SUCCESS && isfinite(one_by_c) && one_by_c > 0;
     if (good) {
-        gsl_vector_set(at, 0, gsl_vector_get(found, 1) / inverse);
-        gsl_vector_set(at, 1, gsl_vector_get(found, 2) / inverse);
-        gsl_vector_set(at, 2, 1 / inverse);
+        gsl_vector_set(at, PARAMETER_A, gsl_vector_get(found, A_BY_C) / one_by_c);
+        gsl_vector_set(at, PARAMETER_B, gsl_vector_get(found, B_BY_C) / one_by_c);
+        gsl_vector_set(at, PARAMETER_C, 1 / one_by_c);
     }
+
     gsl_multifit_linear_free(work);
     gsl_vector_free(ones);
     gsl_vector_free(found);
@@ -71,20 +86,22 @@ static bool start(const struct sample *sample, gsl_vector *at) {
 }
 
 static void take(gsl_multifit_nlinear_workspace *work, const struct sample *sample, struct usl *fit) {
-    const gsl_vector *at = gsl_multifit_nlinear_position(work), *rest = gsl_multifit_nlinear_residual(work);
+    *fit = law_of(gsl_multifit_nlinear_position(work));
+
+    const gsl_vector *residual = gsl_multifit_nlinear_residual(work);
+    double squares;
+    gsl_blas_ddot(residual, residual, &squares);
+    double variance = squares / (double)(sample->count - PARAMETERS);
+
     gsl_matrix *covariance = gsl_matrix_alloc(PARAMETERS, PARAMETERS);
     gsl_multifit_nlinear_covar(gsl_multifit_nlinear_jac(work), 0, covariance);
-    double squares;
-    gsl_blas_ddot(rest, rest, &squares);
-    double variance = squares / (double)(sample->count - PARAMETERS);
-    *fit = (struct usl){.a = gsl_vector_get(at, 0),
-                        .b = gsl_vector_get(at, 1),
-                        .c = gsl_vector_get(at, 2),
-                        .a_error = sqrt(variance * gsl_matrix_get(covariance, 0, 0)),
-                        .b_error = sqrt(variance * gsl_matrix_get(covariance, 1, 1)),
-                        .c_error = sqrt(variance * gsl_matrix_get(covariance, 2, 2)),
-                        .n_least = sample->points[0].n,
-                        .n_max = sample->points[0].n};
+    fit->a_error = sqrt(variance * gsl_matrix_get(covariance, PARAMETER_A, PARAMETER_A));
+    fit->b_error = sqrt(variance * gsl_matrix_get(covariance, PARAMETER_B, PARAMETER_B));
+    fit->c_error = sqrt(variance * gsl_matrix_get(covariance, PARAMETER_C, PARAMETER_C));
+    gsl_matrix_free(covariance);
+
+    fit->n_least = sample->points[0].n;
+    fit->n_max = sample->points[0].n;
     for (size_t i = 0; i < sample->count; i++) {
         const struct usl_point *point = &sample->points[i];
         double miss = fabs(usl_at(fit, point->n) / point->throughput - 1);
@@ -92,7 +109,6 @@ static void take(gsl_multifit_nlinear_workspace *work, const struct sample *samp
         fit->n_least = fmin(fit->n_least, point->n);
         fit->n_max = fmax(fit->n_max, point->n);
     }
-    gsl_matrix_free(covariance);
 }
 
 static bool search(const struct sample *sample, gsl_vector *at, struct usl *fit) {
@@ -102,14 +118,19 @@ static bool search(const struct sample *sample, gsl_vector *at, struct usl *fit)
     struct sample data = *sample;
     gsl_multifit_nlinear_fdf system = {
         .f = residuals, .df = derivatives, .n = sample->count, .p = PARAMETERS, .params = &data};
-    int why = GSL_SUCCESS, end = gsl_multifit_nlinear_init(at, &system, work);
-    if (end == GSL_SUCCESS) {
-        end = gsl_multifit_nlinear_driver(STEPS_MAX, 1e-10, 1e-10, 0, NULL, NULL, &why, work);
+
+    int stop_reason = GSL_SUCCESS;
+    int status = gsl_multifit_nlinear_init(at, &system, work);
+    if (status == GSL_SUCCESS) {
+        const double tolerance = 1e-10; /* of the step and of the gradient */
+        status = gsl_multifit_nlinear_driver(STEPS_MAX, tolerance, tolerance, 0, NULL, NULL, &stop_reason, work);
     }
-    bool good = end == GSL_SUCCESS || why == GSL_ENOPROG; /* GSL_ENOPROG: the starting fit cannot be improved */
-    if (good) {
+
+    bool good = false;
+    if (status == GSL_SUCCESS || stop_reason == GSL_ENOPROG) { /* GSL_ENOPROG: the guess cannot be improved */
         take(work, sample, fit);
-        good = isfinite(fit->a) && isfinite(fit->b) && isfinite(fit->miss_max) && fit->c > 0;
+        bool is_finite = isfinite(fit->a) && isfinite(fit->b) && isfinite(fit->miss_max);
+        good = is_finite && fit->c > 0;
     }
     gsl_multifit_nlinear_free(work);
     return good;
@@ -117,17 +138,23 @@ static bool search(const struct sample *sample, gsl_vector *at, struct usl *fit)
 
 bool usl_fit(const struct usl_point *points, size_t count, struct usl *fit) {
     for (size_t i = 0; i < count; i++) {
-        if (!(points[i].n >= 1 && points[i].throughput > 0)) {
+        bool is_usable = points[i].n >= 1 && points[i].throughput > 0;
+        if (!is_usable) {
             return false;
         }
     }
     if (count < USL_POINTS_MIN) {
         return false;
     }
+
     gsl_error_handler_t *before = gsl_set_error_handler_off();
     struct sample sample = {points, count};
     gsl_vector *at = gsl_vector_alloc(PARAMETERS);
-    bool good = start(&sample, at) && search(&sample, at, fit);
+    bool good = start(&sample, at);
+    if (good) {
+        good = search(&sample, at, fit);
+    }
+
     gsl_vector_free(at);
     gsl_set_error_handler(before);
     return good;
@@ -140,19 +167,28 @@ bool usl_misses(const struct usl *fit, const struct usl_point *point) {
 }
 
 bool usl_peak(const struct usl *fit, const struct usl_point *points, size_t count, double *n) {
-    if (!(fit->b > 2 * fit->b_error && fit->a < 1)) {
+    bool has_peak = fit->b > 2 * fit->b_error && fit->a < 1;
+    if (!has_peak) {
         return false;
     }
     *n = sqrt((1 - fit->a) / fit->b);
+
+    /* Find the nearest measured point on each side of the peak. */
     const struct usl_point *below = NULL, *above = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct usl_point *point = &points[i];
-        if (point->n <= *n && (below == NULL || point->n > below->n)) {
+        bool is_higher = below == NULL || point->n > below->n;
+        if (point->n <= *n && is_higher) {
             below = point;
         }
-        if (point->n >= *n && (above == NULL || point->n < above->n)) {
+        bool is_lower = above == NULL || point->n < above->n;
+        if (point->n >= *n && is_lower) {
             above = point;
         }
     }
-    return below != NULL && above != NULL && !usl_misses(fit, below) && !usl_misses(fit, above);
+
+    if (below == NULL || above == NULL) {
+        return false;
+    }
+    return !usl_misses(fit, below) && !usl_misses(fit, above);
 }
