@@ -29,7 +29,13 @@ static VECTOR(struct preload_entry) entries;
 static void drop(size_t index) {
     run_image_free(entries.items[index].image);
     text_free(&entries.items[index].key);
-    entries.items[index] = entries.items[--entries.count];
+    entries.count--;
+    entries.items[index] = entries.items[entries.count];
+}
+
+static bool has_grown_too_large(void) {
+    struct rusage usage;
+    return getrusage(RUSAGE_SELF, &usage) == 0 && usage.ru_maxrss > RESIDENT_KB_MAX;
 }
 
 /* Returns the index of the run's image, which it makes if necessary. */
@@ -43,11 +49,15 @@ static size_t find(const struct run_spec *spec) {
             return i;
         }
     }
-    struct rusage usage;
-    while (entries.count > 0 && getrusage(RUSAGE_SELF, &usage) == 0 && usage.ru_maxrss > RESIDENT_KB_MAX) {
-        drop(0);
+
+    if (has_grown_too_large()) {
+        while (entries.count > 0) {
+            drop(0);
+        }
     }
-    vector_push(&entries, ((struct preload_entry){key, run_image_new(spec)}));
+
+    struct preload_entry entry = {.key = key, .image = run_image_new(spec)};
+    vector_push(&entries, entry);
     return entries.count - 1;
 }
 
@@ -55,11 +65,13 @@ static size_t find(const struct run_spec *spec) {
 static _Noreturn void serve(struct run_image *image, const struct run_spec *spec, int pipe_end, pid_t parent) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent) {
-        _exit(0);
+        _exit(0); /* the parent ended before the signal was set up */
     }
+
     struct run_result result;
     run_image_simulate(image, spec, &result);
-    _exit(result_pipe_write(pipe_end, &result) ? 0 : EXIT_INCOMPLETE);
+    bool is_sent = result_pipe_write(pipe_end, &result);
+    _exit(is_sent ? 0 : EXIT_INCOMPLETE);
 }
 
 static _Noreturn void end_like(int wait_status) {
@@ -67,28 +79,49 @@ static _Noreturn void end_like(int wait_status) {
         signal(WTERMSIG(wait_status), SIG_DFL);
         raise(WTERMSIG(wait_status));
     }
-    _exit(WIFEXITED(wait_status) && WEXITSTATUS(wait_status) != 0 ? WEXITSTATUS(wait_status) : EXIT_INCOMPLETE);
+    if (WIFEXITED(wait_status) && WEXITSTATUS(wait_status) != 0) {
+        _exit(WEXITSTATUS(wait_status));
+    }
+    _exit(EXIT_INCOMPLETE);
+}
+
+/* Returns the wait status of the copy after it has ended. */
+static int wait_for_copy(pid_t copy) {
+    int status = 0;
+    pid_t ended;
+    do {
+        ended = waitpid(copy, &status, 0);
+    } while (ended < 0 && errno == EINTR);
+    return status;
 }
 
 /* Returns false if the system cannot make a copy. */
 static bool simulate_in_copy(struct run_image *image, const struct run_spec *spec, struct run_result *result) {
-    int ends[2], status = 0;
+    enum { READ_END, WRITE_END };
+    int ends[2];
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return false;
     }
-    fflush(NULL);
-    pid_t parent = getpid(), copy = fork();
+
+    fflush(NULL); /* the copy must not inherit buffered output */
+    pid_t parent = getpid();
+    pid_t copy = fork();
     if (copy == 0) {
-        serve(image, spec, ends[1], parent);
+        serve(image, spec, ends[WRITE_END], parent);
     }
-    close(ends[1]);
-    bool is_complete = copy > 0 && result_pipe_read(ends[0], result);
-    close(ends[0]);
-    while (copy > 0 && waitpid(copy, &status, 0) < 0 && errno == EINTR) {}
-    if (copy > 0 && !is_complete) {
+    close(ends[WRITE_END]);
+    if (copy < 0) {
+        close(ends[READ_END]);
+        return false;
+    }
+
+    bool is_complete = result_pipe_read(ends[READ_END], result);
+    close(ends[READ_END]);
+    int status = wait_for_copy(copy);
+    if (!is_complete) {
         end_like(status);
     }
-    return is_complete;
+    return true;
 }
 
 void preload_simulate(const struct run_spec *spec, struct run_result *result) {
@@ -96,10 +129,15 @@ void preload_simulate(const struct run_spec *spec, struct run_result *result) {
         run_simulate(spec, result);
         return;
     }
+
     size_t index = find(spec);
-    /* A trace and a history belong to this process, so such a run uses the image up. */
-    if (spec->trace != NULL || spec->history != NULL || !simulate_in_copy(entries.items[index].image, spec, result)) {
-        run_image_simulate(entries.items[index].image, spec, result);
-        drop(index);
+    struct run_image *image = entries.items[index].image;
+    bool may_fork = spec->trace == NULL && spec->history == NULL; /* these two belong to this process */
+    if (may_fork && simulate_in_copy(image, spec, result)) {
+        return;
     }
+
+    /* A run in this process changes the tables, so the image cannot serve another run. */
+    run_image_simulate(image, spec, result);
+    drop(index);
 }

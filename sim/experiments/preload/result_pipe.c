@@ -13,14 +13,32 @@ struct result_pipe {
     bool reads, has_failed;
 };
 
+/* Reads or writes the whole block. Returns false if the pipe ends or fails. */
+static bool transfer(const struct result_pipe *pipe, char *block, size_t bytes) {
+    size_t done = 0;
+    while (done < bytes) {
+        ssize_t count;
+        if (pipe->reads) {
+            count = read(pipe->descriptor, block + done, bytes - done);
+        } else {
+            count = write(pipe->descriptor, block + done, bytes - done);
+        }
+
+        if (count < 0 && errno == EINTR) {
+            continue;
+        }
+        if (count <= 0) {
+            return false;
+        }
+        done += (size_t)count;
+    }
+    return true;
+}
+
 /* After a failure the reader gets zeros, which end the walk. */
 static void pass(struct result_pipe *pipe, void *block, size_t bytes) {
-    for (size_t done = 0; done < bytes && !pipe->has_failed;) {
-        char *at = (char *)block + done;
-        ssize_t count =
-            pipe->reads ? read(pipe->descriptor, at, bytes - done) : write(pipe->descriptor, at, bytes - done);
-        pipe->has_failed = count == 0 || (count < 0 && errno != EINTR);
-        done += count > 0 ? (size_t)count : 0;
+    if (!pipe->has_failed) {
+        pipe->has_failed = !transfer(pipe, block, bytes);
     }
     if (pipe->has_failed && pipe->reads) {
         memset(block, 0, bytes);
@@ -29,10 +47,13 @@ static void pass(struct result_pipe *pipe, void *block, size_t bytes) {
 
 /* Returns this side's address of the array. */
 static void *pass_array(struct result_pipe *pipe, void *items, size_t count, size_t size) {
-    if (items != NULL) {
-        items = pipe->reads ? mem_new(count, size) : items;
-        pass(pipe, items, count * size);
+    if (items == NULL) {
+        return NULL;
     }
+    if (pipe->reads) {
+        items = mem_new(count, size);
+    }
+    pass(pipe, items, count * size);
     return items;
 }
 
@@ -48,7 +69,7 @@ static void pass_samples(struct result_pipe *pipe, struct run_samples *samples) 
 
 static void pass_histogram(struct result_pipe *pipe, struct histogram *histogram) {
     if (!pipe->reads && histogram->owed != NULL) {
-        ++*histogram->owed;
+        (*histogram->owed)++; /* completes the deferred increment of a bin */
     }
     histogram->owed = NULL;
     for (size_t i = 0; i < HISTOGRAM_BLOCKS; i++) {
@@ -59,30 +80,41 @@ static void pass_histogram(struct result_pipe *pipe, struct histogram *histogram
 static void pass_blame(struct result_pipe *pipe, struct blame_entry *entry) {
     pass(pipe, entry, sizeof *entry);
     for (int i = 0; i < BLAME_WORDS; i++) {
-        size_t size = !pipe->reads && entry->words[i] != NULL ? strlen(entry->words[i]) + 1 : 0;
+        size_t size = 0;
+        if (!pipe->reads && entry->words[i] != NULL) {
+            size = strlen(entry->words[i]) + 1;
+        }
         pass(pipe, &size, sizeof size);
         entry->words[i] = pass_array(pipe, entry->words[i], size, 1);
     }
 }
 
-/* The list is finished, so only the entries and their order matter. */
-static void pass_blames(struct result_pipe *pipe, struct blames *blames) {
-    const struct blame_entry *written = NULL;
-    if (pipe->reads) {
-        *blames = (struct blames){0};
+/* The list is finished, so only the entries and their order matter. A flag before each entry says that one follows. */
+static void write_blames(struct result_pipe *pipe, const struct blames *blames) {
+    bool has_more = true;
+    for (const struct blame_entry *entry = blames_next(blames, NULL); entry != NULL;
+         entry = blames_next(blames, entry)) {
+        struct blame_entry copy = *entry;
+        pass(pipe, &has_more, sizeof has_more);
+        pass_blame(pipe, &copy);
     }
+
+    has_more = false;
+    pass(pipe, &has_more, sizeof has_more);
+}
+
+static void read_blames(struct result_pipe *pipe, struct blames *blames) {
+    *blames = (struct blames){0};
     for (uint64_t id = 0;; id++) {
-        written = pipe->reads ? NULL : blames_next(blames, written);
-        bool has_more = written != NULL;
+        bool has_more = false;
         pass(pipe, &has_more, sizeof has_more);
         if (!has_more) {
             return;
         }
-        struct blame_entry entry = written != NULL ? *written : (struct blame_entry){0};
+
+        struct blame_entry entry = {0};
         pass_blame(pipe, &entry);
-        if (pipe->reads) {
-            *blames_at(blames, entry.kind, id) = entry;
-        }
+        *blames_at(blames, entry.kind, id) = entry;
     }
 }
 
@@ -91,17 +123,25 @@ static void pass_members(struct result_pipe *pipe, struct run_result *result) {
     pass_text(pipe, &result->message);
     pass_text(pipe, &result->audit_message);
     pass_text(pipe, &result->witness);
+
     pass_histogram(pipe, &result->sites.commit);
     pass_histogram(pipe, &result->wait);
     pass_histogram(pipe, &result->response);
     pass_histogram(pipe, &result->rollback_response);
     pass_histogram(pipe, &result->unfinished);
+
     pass_samples(pipe, &result->samples);
     pass_samples(pipe, &result->batches);
     result->watched.capacity = result->watched.count;
     result->watched.items = pass_array(pipe, result->watched.items, result->watched.count, sizeof(struct run_watched));
-    pass_blames(pipe, &result->blames);
+
+    if (pipe->reads) {
+        read_blames(pipe, &result->blames);
+    } else {
+        write_blames(pipe, &result->blames);
+    }
     result->hotspots = pass_array(pipe, result->hotspots, 1, sizeof *result->hotspots);
+
     result->types = pass_array(pipe, result->types, result->type_count, sizeof *result->types);
     for (size_t i = 0; i < result->type_count; i++) {
         pass_members(pipe, &result->types[i]);
