@@ -61,12 +61,12 @@ static bool is_blank(char c) { return isspace((unsigned char)c) != 0; }
 
 /* --- decimals --- */
 
-static struct decimal decimal_shorten(struct decimal d) {
-    while (d.places > 0 && d.digits % 10 == 0) {
-        d.digits /= 10;
-        d.places--;
+static struct decimal decimal_shorten(struct decimal number) {
+    while (number.places > 0 && number.digits % 10 == 0) {
+        number.digits /= 10;
+        number.places--;
     }
-    return d;
+    return number;
 }
 
 /* Parses a number such as `-12.50` and sets *end after it. Returns false if there is none or it has too many digits. */
@@ -102,13 +102,13 @@ static bool decimal_parse(const char *text, struct decimal *out, const char **en
     return at > first;
 }
 
-/* Extends `d` to `places` decimal places without changing its value. Returns false on overflow. */
-static bool decimal_widen(struct decimal *d, int places) {
-    for (; d->places < places; d->places++) {
-        if (d->digits >= digits_limit / 10 || d->digits <= -digits_limit / 10) {
+/* Extends `number` to `places` decimal places without changing its value. Returns false on overflow. */
+static bool decimal_widen(struct decimal *number, int places) {
+    for (; number->places < places; number->places++) {
+        if (number->digits >= digits_limit / 10 || number->digits <= -digits_limit / 10) {
             return false;
         }
-        d->digits *= 10;
+        number->digits *= 10;
     }
     return true;
 }
@@ -152,19 +152,20 @@ static int decimal_compare(struct decimal a, struct decimal b) {
     return is_difference_negative ? -1 : 1;
 }
 
-static void decimal_print(struct decimal d, const char *unit, char *buffer, size_t size) {
-    d = decimal_shorten(d);
-    uint64_t digits = d.digits < 0 ? (uint64_t)-d.digits : (uint64_t)d.digits;
+static void decimal_print(struct decimal number, const char *unit, char *buffer, size_t size) {
+    number = decimal_shorten(number);
+    uint64_t digits = number.digits < 0 ? (uint64_t)-number.digits : (uint64_t)number.digits;
     uint64_t scale = 1;
-    for (int i = 0; i < d.places; i++) {
+    for (int i = 0; i < number.places; i++) {
         scale *= 10;
     }
 
-    const char *sign = d.digits < 0 ? "-" : "";
-    if (d.places == 0) {
+    const char *sign = number.digits < 0 ? "-" : "";
+    if (number.places == 0) {
         snprintf(buffer, size, "%s%" PRIu64 "%s", sign, digits, unit);
     } else {
-        snprintf(buffer, size, "%s%" PRIu64 ".%0*" PRIu64 "%s", sign, digits / scale, d.places, digits % scale, unit);
+        snprintf(buffer, size, "%s%" PRIu64 ".%0*" PRIu64 "%s", sign, digits / scale, number.places, digits % scale,
+                 unit);
     }
 }
 
@@ -195,7 +196,9 @@ static bool quantity_parse(const char *text, struct quantity *out, struct text *
 }
 
 /* A zero without a unit fits any unit. */
-static bool is_bare_zero(const struct quantity *q) { return q->number.digits == 0 && q->unit->family == FAMILY_PLAIN; }
+static bool is_bare_zero(const struct quantity *quantity) {
+    return quantity->number.digits == 0 && quantity->unit->family == FAMILY_PLAIN;
+}
 
 /* Returns the smallest unit among the quantities, or NULL if they are incompatible. */
 static const struct axis_unit *common_unit(const struct quantity *quantities, size_t count) {
@@ -216,12 +219,12 @@ static const struct axis_unit *common_unit(const struct quantity *quantities, si
 }
 
 /* Converts the quantity to an equal or smaller unit of its family. */
-static bool quantity_convert(struct quantity *q, const struct axis_unit *unit) {
-    if (is_bare_zero(q)) {
+static bool quantity_convert(struct quantity *quantity, const struct axis_unit *unit) {
+    if (is_bare_zero(quantity)) {
         return true;
     }
-    struct decimal factor = {.digits = q->unit->factor / unit->factor};
-    return decimal_multiply(q->number, factor, &q->number) && q->number.digits > -digits_limit;
+    struct decimal factor = {.digits = quantity->unit->factor / unit->factor};
+    return decimal_multiply(quantity->number, factor, &quantity->number) && quantity->number.digits > -digits_limit;
 }
 
 /* --- ranges --- */

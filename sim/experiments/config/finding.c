@@ -20,32 +20,32 @@ struct finding_reader {
 };
 
 /* Only the first failure is reported. */
-static double fail(struct finding_reader *finding, const char *what, const char *words, size_t length) {
-    if (!finding->failed) {
-        text_add(finding->error, "%s `%.*s`", what, (int)length, words);
+static double fail(struct finding_reader *reader, const char *what, const char *words, size_t length) {
+    if (!reader->failed) {
+        text_add(reader->error, "%s `%.*s`", what, (int)length, words);
     }
-    finding->failed = true;
+    reader->failed = true;
     return (double)NAN;
 }
 
-static bool take(struct finding_reader *finding, const char *token) {
-    finding->at += strspn(finding->at, " \t\n");
-    if (finding->failed || strncmp(finding->at, token, strlen(token)) != 0) {
+static bool take(struct finding_reader *reader, const char *token) {
+    reader->at += strspn(reader->at, " \t\n");
+    if (reader->failed || strncmp(reader->at, token, strlen(token)) != 0) {
         return false;
     }
-    finding->at += strlen(token);
+    reader->at += strlen(token);
     return true;
 }
 
-static double fail_here(struct finding_reader *finding, const char *what) {
-    const char *rest = *finding->at != '\0' ? finding->at : "the end";
-    return fail(finding, what, rest, strlen(rest));
+static double fail_here(struct finding_reader *reader, const char *what) {
+    const char *rest = *reader->at != '\0' ? reader->at : "the end";
+    return fail(reader, what, rest, strlen(rest));
 }
 
-static double value_at(struct finding_reader *finding, const char *metric, const char *point) {
-    const struct cells *summary = finding->summary;
+static double value_at(struct finding_reader *reader, const char *metric, const char *point) {
+    const struct cells *summary = reader->summary;
     struct selection selection = {0};
-    finding->failed = !selection_add(&selection, summary, point, finding->error);
+    reader->failed = !selection_add(&selection, summary, point, reader->error);
 
     size_t column = cells_column(summary, metric);
     SCOPED_TEXT(half_width_name);
@@ -53,101 +53,101 @@ static double value_at(struct finding_reader *finding, const char *metric, const
     size_t matches = 0;
     for (size_t row = 1; row < summary->rows; row++) {
         if (column < summary->width && selection_has(&selection, summary, row)) {
-            finding->mean = rows_value(cells_at(summary, row, column));
-            finding->half_width = rows_value(cells_named(summary, row, half_width_name.bytes));
+            reader->mean = rows_value(cells_at(summary, row, column));
+            reader->half_width = rows_value(cells_named(summary, row, half_width_name.bytes));
             matches++;
         }
     }
     vector_free(&selection.terms);
 
     if (matches > 1) {
-        return fail(finding, "several points match", point, strlen(point));
+        return fail(reader, "several points match", point, strlen(point));
     }
-    return matches == 1 ? finding->mean : (double)NAN;
+    return matches == 1 ? reader->mean : (double)NAN;
 }
 
 /* Reads up to the bracket that closes the point. The point's values may have brackets of their own. */
-static void read_point(struct finding_reader *finding, struct text *point) {
-    for (int depth = 0; *finding->at != '\0'; finding->at++) {
-        if (*finding->at == ')' && depth == 0) {
+static void read_point(struct finding_reader *reader, struct text *point) {
+    for (int depth = 0; *reader->at != '\0'; reader->at++) {
+        if (*reader->at == ')' && depth == 0) {
             return;
         }
-        if (*finding->at == '(') {
+        if (*reader->at == '(') {
             depth++;
-        } else if (*finding->at == ')') {
+        } else if (*reader->at == ')') {
             depth--;
         }
-        text_add_bytes(point, finding->at, 1);
+        text_add_bytes(point, reader->at, 1);
     }
 }
 
 /* Reads `metric(point)`. */
-static double read_metric(struct finding_reader *finding) {
-    size_t length = strspn(finding->at, "abcdefghijklmnopqrstuvwxyz0123456789_");
+static double read_metric(struct finding_reader *reader) {
+    size_t length = strspn(reader->at, "abcdefghijklmnopqrstuvwxyz0123456789_");
     if (length == 0) {
-        return fail_here(finding, "expected a number or a metric at");
+        return fail_here(reader, "expected a number or a metric at");
     }
 
     SCOPED_TEXT(metric);
-    text_add_bytes(&metric, finding->at, length);
-    finding->at += length;
+    text_add_bytes(&metric, reader->at, length);
+    reader->at += length;
     if (metric_find(text_string(&metric)) == NULL) {
-        fail(finding, "there is no metric", metric.bytes, length);
-    } else if (!take(finding, "(")) {
-        fail(finding, "a point such as (occ, 8) must follow", metric.bytes, length);
+        fail(reader, "there is no metric", metric.bytes, length);
+    } else if (!take(reader, "(")) {
+        fail(reader, "a point such as (occ, 8) must follow", metric.bytes, length);
     }
 
     SCOPED_TEXT(point);
-    read_point(finding, &point);
-    if (!take(finding, ")")) {
-        return fail_here(finding, "expected ) at");
+    read_point(reader, &point);
+    if (!take(reader, ")")) {
+        return fail_here(reader, "expected ) at");
     }
 
-    if (finding->summary == NULL) {
+    if (reader->summary == NULL) {
         return 1; /* any number will do for a check of the syntax */
     }
-    return value_at(finding, metric.bytes, text_string(&point));
+    return value_at(reader, metric.bytes, text_string(&point));
 }
 
-static double read_sum(struct finding_reader *finding);
+static double read_sum(struct finding_reader *reader);
 
-static double read_factor(struct finding_reader *finding) {
-    if (take(finding, "-")) {
-        return -read_factor(finding);
+static double read_factor(struct finding_reader *reader) {
+    if (take(reader, "-")) {
+        return -read_factor(reader);
     }
-    if (take(finding, "(")) {
-        double value = read_sum(finding);
-        if (!take(finding, ")")) {
-            return fail_here(finding, "expected ) at");
+    if (take(reader, "(")) {
+        double value = read_sum(reader);
+        if (!take(reader, ")")) {
+            return fail_here(reader, "expected ) at");
         }
         return value;
     }
 
-    size_t length = strspn(finding->at, "0123456789.");
+    size_t length = strspn(reader->at, "0123456789.");
     if (length == 0) {
-        return read_metric(finding);
+        return read_metric(reader);
     }
 
     SCOPED_TEXT(digits);
     double value = 0;
-    text_add_bytes(&digits, finding->at, length);
+    text_add_bytes(&digits, reader->at, length);
     if (!text_parse_number(digits.bytes, &value)) {
-        value = fail_here(finding, "expected a number at");
+        value = fail_here(reader, "expected a number at");
     }
-    finding->at += length;
-    if (take(finding, "%")) {
+    reader->at += length;
+    if (take(reader, "%")) {
         value /= 100;
     }
     return value;
 }
 
-static double read_product(struct finding_reader *finding) {
-    double value = read_factor(finding);
+static double read_product(struct finding_reader *reader) {
+    double value = read_factor(reader);
     while (true) {
-        if (take(finding, "*")) {
-            value *= read_factor(finding);
-        } else if (take(finding, "/")) {
-            double divisor = read_factor(finding);
+        if (take(reader, "*")) {
+            value *= read_factor(reader);
+        } else if (take(reader, "/")) {
+            double divisor = read_factor(reader);
             value = divisor != 0 ? value / divisor : (double)NAN;
         } else {
             return value;
@@ -155,13 +155,13 @@ static double read_product(struct finding_reader *finding) {
     }
 }
 
-static double read_sum(struct finding_reader *finding) {
-    double value = read_product(finding);
+static double read_sum(struct finding_reader *reader) {
+    double value = read_product(reader);
     while (true) {
-        if (take(finding, "+")) {
-            value += read_product(finding);
-        } else if (take(finding, "-")) {
-            value -= read_product(finding);
+        if (take(reader, "+")) {
+            value += read_product(reader);
+        } else if (take(reader, "-")) {
+            value -= read_product(reader);
         } else {
             return value;
         }
@@ -169,36 +169,36 @@ static double read_sum(struct finding_reader *finding) {
 }
 
 /* Reads one side of a comparison. Its half-width is NaN unless the side is the mean of one metric. */
-static double read_side(struct finding_reader *finding, double *half_width) {
-    finding->mean = (double)NAN;
-    double value = read_sum(finding);
-    *half_width = value == finding->mean ? finding->half_width : (double)NAN;
+static double read_side(struct finding_reader *reader, double *half_width) {
+    reader->mean = (double)NAN;
+    double value = read_sum(reader);
+    *half_width = value == reader->mean ? reader->half_width : (double)NAN;
     return value;
 }
 
 /* A comparison with a missing value is false. So is < or > between two means that differ only by noise. */
-static bool read_condition(struct finding_reader *finding) {
-    finding->conditions++;
+static bool read_condition(struct finding_reader *reader) {
+    reader->conditions++;
     double left_width;
-    double left = read_side(finding, &left_width);
+    double left = read_side(reader, &left_width);
 
-    bool accepts_less = take(finding, "<");
+    bool accepts_less = take(reader, "<");
     bool accepts_greater = false;
     if (!accepts_less) {
-        accepts_greater = take(finding, ">");
+        accepts_greater = take(reader, ">");
     }
-    bool accepts_equal = take(finding, "=");
+    bool accepts_equal = take(reader, "=");
     if (!accepts_less && !accepts_greater && !accepts_equal) {
-        fail_here(finding, "expected <, > or = at");
+        fail_here(reader, "expected <, > or = at");
         return false;
     }
 
     double right_width;
-    double right = read_side(finding, &right_width);
+    double right = read_side(reader, &right_width);
     double difference = left - right;
     bool is_within_noise = difference * difference < left_width * left_width + right_width * right_width;
     if (is_within_noise && !accepts_equal) {
-        finding->is_noise = true;
+        reader->is_noise = true;
         return false;
     }
 
@@ -228,17 +228,17 @@ static void add_rounded(double value, struct text *out) {
 }
 
 /* Reads `{if CONDITION}` or `{FORMULA}`. */
-static void read_braces(struct finding_reader *finding, struct text *out) {
-    const char *start = finding->at;
-    finding->at++;
+static void read_braces(struct finding_reader *reader, struct text *out) {
+    const char *start = reader->at;
+    reader->at++;
 
     const char *problem = NULL;
-    if (take(finding, "if ")) {
-        if (!read_condition(finding)) {
-            problem = finding->is_noise ? "the difference is within the noise in" : "the results do not meet";
+    if (take(reader, "if ")) {
+        if (!read_condition(reader)) {
+            problem = reader->is_noise ? "the difference is within the noise in" : "the results do not meet";
         }
     } else {
-        double value = read_sum(finding);
+        double value = read_sum(reader);
         if (isfinite(value)) {
             add_rounded(value, out);
         } else {
@@ -246,25 +246,25 @@ static void read_braces(struct finding_reader *finding, struct text *out) {
         }
     }
 
-    if (!take(finding, "}")) {
-        fail_here(finding, "expected } at");
-    } else if (problem != NULL && finding->summary != NULL) {
-        fail(finding, problem, start, (size_t)(finding->at - start));
+    if (!take(reader, "}")) {
+        fail_here(reader, "expected } at");
+    } else if (problem != NULL && reader->summary != NULL) {
+        fail(reader, problem, start, (size_t)(reader->at - start));
     }
 }
 
-static char *read_sentence(struct finding_reader *finding) {
+static char *read_sentence(struct finding_reader *reader) {
     SCOPED_TEXT(out);
-    while (!finding->failed && *finding->at != '\0') {
-        if (*finding->at == '{') {
-            read_braces(finding, &out);
+    while (!reader->failed && *reader->at != '\0') {
+        if (*reader->at == '{') {
+            read_braces(reader, &out);
         } else {
-            text_add_bytes(&out, *finding->at == '\n' ? " " : finding->at, 1);
-            finding->at++;
+            text_add_bytes(&out, *reader->at == '\n' ? " " : reader->at, 1);
+            reader->at++;
         }
     }
 
-    if (finding->failed) {
+    if (reader->failed) {
         return NULL;
     }
     if (out.length == 0) {
@@ -274,17 +274,17 @@ static char *read_sentence(struct finding_reader *finding) {
 }
 
 bool finding_check(const char *pattern, bool is_claim, struct text *error) {
-    struct finding_reader finding = {.at = pattern, .error = error};
-    mem_free(read_sentence(&finding));
-    if (!finding.failed && is_claim && finding.conditions == 0) {
+    struct finding_reader reader = {.at = pattern, .error = error};
+    mem_free(read_sentence(&reader));
+    if (!reader.failed && is_claim && reader.conditions == 0) {
         text_add(error, "a claim needs a condition that checks it, such as {if commits(occ, 8) > commits(2pl, 8)}. "
                         "A title or a caption needs none");
         return false;
     }
-    return !finding.failed;
+    return !reader.failed;
 }
 
 char *finding_fill(const char *pattern, const struct cells *summary, struct text *reason) {
-    struct finding_reader finding = {.at = pattern, .summary = summary, .error = reason};
-    return read_sentence(&finding);
+    struct finding_reader reader = {.at = pattern, .summary = summary, .error = reason};
+    return read_sentence(&reader);
 }

@@ -21,16 +21,16 @@ struct ini_input {
     struct ini *ini;
     struct mistakes *mistakes;
     size_t source, line;
-    bool ended;        /* reading has stopped: the file has ended or is not text */
-    bool continues;    /* the line is indented and continues the previous value */
-    bool has_key;      /* the current section header has been followed by a key */
-    bool expects_call; /* libinih should call the handler for this line */
-    bool drops;        /* the key was rejected, so its continuation lines are ignored */
-    bool in_sql;       /* the line is below the header [sql] */
-    size_t column;     /* the column at which the line's value starts */
-    struct text text;  /* the line, without its comment */
-    struct text value; /* the value of the last entry; that entry owns the bytes */
-    int open_brackets; /* unclosed brackets in `value`; inside brackets, `word =` is not a key */
+    bool ended;           /* reading has stopped: the file has ended or is not text */
+    bool continues;       /* the line is indented and continues the previous value */
+    bool has_key;         /* the current section header has been followed by a key */
+    bool expects_call;    /* libinih should call the handler for this line */
+    bool is_key_rejected; /* the key was rejected, so its continuation lines are ignored */
+    bool in_sql;          /* the line is below the header [sql] */
+    size_t column;        /* the column at which the line's value starts */
+    struct text text;     /* the line, without its comment */
+    struct text value;    /* the value of the last entry; that entry owns the bytes */
+    int open_brackets;    /* unclosed brackets in `value`; inside brackets, `word =` is not a key */
 };
 
 static struct place here(const struct ini_input *reader) {
@@ -156,7 +156,7 @@ static bool looks_like_key(const char *text) {
 static void open_section(struct ini_input *reader, const char *name) {
     vector_push(&reader->ini->sections, ((struct ini_section){.name = mem_string(name), .line = reader->line}));
     reader->has_key = false;
-    reader->drops = false;
+    reader->is_key_rejected = false;
 }
 
 /* Reports an invalid header, and starts a section with an empty name for its keys. Returns false. */
@@ -243,7 +243,7 @@ static bool take_line(struct ini_input *reader, const char *line) {
 }
 
 /* Reports the last line if the library found no `key = value` in it. */
-static void settle(struct ini_input *reader) {
+static void report_missing_equals(struct ini_input *reader) {
     if (reader->expects_call) {
         mistakes_add(reader->mistakes, here(reader), "the line has no `=`: expected `key = value` or `[section]`");
     }
@@ -278,7 +278,7 @@ static void clean_line(char *line) {
 }
 
 /* Keeps a line of the opening comment. A rule such as `; -----` counts as an empty line. */
-static void describe(struct text *description, const char *line) {
+static void add_to_description(struct text *description, const char *line) {
     line += strspn(line, " \t");
     line += strspn(line, ";#");
     if (*line == ' ' || *line == '\t') {
@@ -316,7 +316,7 @@ static void strip_line(struct ini_input *reader) {
         char first = line->bytes[strspn(line->bytes, " \t")];
         bool is_comment_or_empty = first == ';' || first == '#' || first == '\0';
         if (reader->ini->sections.count == 0 && is_comment_or_empty) {
-            describe(&reader->ini->description, line->bytes);
+            add_to_description(&reader->ini->description, line->bytes);
         }
     }
 
@@ -366,7 +366,7 @@ static bool next_line(struct ini_input *reader) {
 /* libinih's reader, like fgets. The library gets only as much of the line as its buffer holds. */
 static char *read_line(char *buffer, int size, void *user) {
     struct ini_input *reader = user;
-    settle(reader);
+    report_missing_equals(reader);
     if (reader->ended || !next_line(reader)) {
         reader->ended = true;
         return NULL;
@@ -426,7 +426,7 @@ static bool admit_key(struct ini_input *reader, const char *key) {
 }
 
 /* Appends one line's part to the value of the last entry. */
-static void extend(struct ini_input *reader, const char *more) {
+static void extend_value(struct ini_input *reader, const char *more) {
     struct ini_entry *entry = &reader->ini->entries.items[reader->ini->entries.count - 1];
     if (reader->value.length > 0) {
         text_add(&reader->value, " ");
@@ -456,8 +456,8 @@ static int take_entry(void *user, const char *section, const char *key, const ch
     reader->expects_call = false;
 
     if (reader->continues) {
-        if (!reader->drops) {
-            extend(reader, value);
+        if (!reader->is_key_rejected) {
+            extend_value(reader, value);
         }
         return 1;
     }
@@ -465,11 +465,11 @@ static int take_entry(void *user, const char *section, const char *key, const ch
     reader->has_key = true;
     reader->value = (struct text){0};
     reader->open_brackets = 0;
-    reader->drops = !admit_key(reader, key);
-    if (!reader->drops) {
+    reader->is_key_rejected = !admit_key(reader, key);
+    if (!reader->is_key_rejected) {
         struct ini_entry entry = {.section = ini->sections.count - 1, .key = mem_string(key), .line = reader->line};
         vector_push(&ini->entries, entry);
-        extend(reader, value);
+        extend_value(reader, value);
     }
     return 1;
 }
@@ -477,7 +477,7 @@ static int take_entry(void *user, const char *section, const char *key, const ch
 void ini_read_stream(struct ini *ini, FILE *stream, size_t source, struct mistakes *mistakes) {
     struct ini_input reader = {.stream = stream, .ini = ini, .mistakes = mistakes, .source = source};
     ini_parse_stream(read_line, &reader, take_entry, &reader);
-    settle(&reader);
+    report_missing_equals(&reader);
     if (ferror(stream)) {
         mistakes_add(mistakes, (struct place){.source = source}, "cannot be read: %s", strerror(errno));
     }

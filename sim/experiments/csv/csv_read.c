@@ -24,7 +24,7 @@ enum { NUMERAL_GROUPS = 4 };
 
 enum numeral_result { NUMERAL_GOOD, NUMERAL_NO_NUMBER, NUMERAL_AMBIGUOUS };
 
-enum { NUMERAL_BYTES = 400, GROUP = 3 };
+enum { NUMERAL_BYTES = 400, GROUP_DIGITS = 3 };
 static const char digits[] = "0123456789";
 static const char minus_sign[] = "\u2212";
 
@@ -45,7 +45,7 @@ static size_t gap_length(const char *at, char decimal) {
 /* Adds the digits before the decimal mark, without thousands separators. Returns the rest of the cell. */
 static const char *take_whole_part(const char *at, char decimal, struct text *plain) {
     size_t count = strspn(at, digits);
-    bool may_group = count >= 1 && count <= GROUP && *at != '0';
+    bool may_group = count >= 1 && count <= GROUP_DIGITS && *at != '0';
     text_add_bytes(plain, at, count);
     at += count;
     if (!may_group) {
@@ -53,9 +53,9 @@ static const char *take_whole_part(const char *at, char decimal, struct text *pl
     }
 
     size_t gap = gap_length(at, decimal);
-    while (gap > 0 && strspn(at + gap, digits) == GROUP) {
-        text_add_bytes(plain, at + gap, GROUP);
-        at += gap + GROUP;
+    while (gap > 0 && strspn(at + gap, digits) == GROUP_DIGITS) {
+        text_add_bytes(plain, at + gap, GROUP_DIGITS);
+        at += gap + GROUP_DIGITS;
         gap = gap_length(at, decimal);
     }
     return at;
@@ -175,7 +175,7 @@ struct csv_reader {
     bool is_quote_open;
     struct text record;    /* the current record's cells, each with a terminator */
     VECTOR(size_t) starts; /* the offset of each cell in `record` */
-    size_t header_width;
+    size_t width_min;
     VECTOR(size_t) sources; /* for each kept column: its position in the file */
     VECTOR(enum csv_type) types;
     struct text kept; /* the kept cells of all rows, each with a terminator */
@@ -348,7 +348,7 @@ static bool columns_choose(struct csv_reader *reader) {
         vector_push(&reader->sources, column);
         vector_push(&reader->types, layout->type_of(name, i, layout->context));
         csv_push(&reader->kept, name);
-        reader->header_width = MAX(reader->header_width, column + 1);
+        reader->width_min = MAX(reader->width_min, column + 1);
     }
 
     vector_push(&reader->lines, reader->line);
@@ -370,7 +370,7 @@ static bool rows_take(struct csv_reader *reader) {
         while (count > width && cell_of(reader, count - 1)[0] == '\0') {
             count--;
         }
-        if (count < reader->header_width || count > width) {
+        if (count < reader->width_min || count > width) {
             fprintf(stderr, "ccsim: %s:%zu: the row has %zu cells, but the header has %zu. To restore the file: %s\n",
                     reader->path, reader->line, reader->starts.count, width, reader->layout->restore);
             return false;

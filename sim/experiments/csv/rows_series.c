@@ -13,57 +13,81 @@
 #define NS_PER_S  1e9
 
 /* The interval of the measured time between two consecutive samples. */
-struct piece {
+struct series_interval {
     struct run_sample from, to;
 };
 
-static double seconds(const struct piece *piece) {
-    return (double)(piece->to.time_ns - piece->from.time_ns) / NS_PER_S;
+static double seconds(const struct series_interval *interval) {
+    return (double)(interval->to.time_ns - interval->from.time_ns) / NS_PER_S;
 }
-static double per_second(const struct piece *piece, double count) { return count / seconds(piece); }
-static double per_commit(const struct piece *piece, double sum_ns) {
-    uint64_t commits = piece->to.commits - piece->from.commits;
+static double per_second(const struct series_interval *interval, double count) { return count / seconds(interval); }
+static double per_commit(const struct series_interval *interval, double sum_ns) {
+    uint64_t commits = interval->to.commits - interval->from.commits;
     return commits > 0 ? sum_ns / NS_PER_MS / (double)commits : NAN;
 }
-static double average(const struct piece *piece, double area_ns) { return area_ns / NS_PER_S / seconds(piece); }
-
-static double time_of(const struct piece *p) { return (double)p->to.time_ns / NS_PER_S; }
-static double commits(const struct piece *p) { return (double)(p->to.commits - p->from.commits); }
-static double aborts(const struct piece *p) { return (double)(p->to.aborts - p->from.aborts); }
-static double rollbacks(const struct piece *p) { return (double)(p->to.rollbacks - p->from.rollbacks); }
-static double waits(const struct piece *p) { return p->to.is_measured ? NAN : (double)(p->to.waits - p->from.waits); }
-static double throughput(const struct piece *p) { return per_second(p, commits(p)); }
-static double abort_rate(const struct piece *p) { return aborts(p) / (commits(p) + aborts(p)); }
-static double response(const struct piece *p) { return per_commit(p, p->to.response_sum_ns - p->from.response_sum_ns); }
-static double wait(const struct piece *p) { return per_commit(p, p->to.wait_sum_ns - p->from.wait_sum_ns); }
-static double blocked(const struct piece *p) { return average(p, p->to.blocked_area_ns - p->from.blocked_area_ns); }
-static double wait_per_commit(const struct piece *p) { return metric_wait_per_commit_ms(blocked(p), throughput(p)); }
-static double active(const struct piece *p) { return average(p, p->to.active_area_ns - p->from.active_area_ns); }
-static double versions(const struct piece *p) { return average(p, p->to.versions_area_ns - p->from.versions_area_ns); }
-static double p99(const struct piece *p) {
-    return p->to.recent_p99_ns > 0 ? (double)p->to.recent_p99_ns / NS_PER_MS : NAN;
+static double average(const struct series_interval *interval, double area_ns) {
+    return area_ns / NS_PER_S / seconds(interval);
 }
-static double dead(const struct piece *p) {
-    return average(p, p->to.versions_dead_area_ns - p->from.versions_dead_area_ns);
+
+static double time_of(const struct series_interval *interval) { return (double)interval->to.time_ns / NS_PER_S; }
+static double commits(const struct series_interval *interval) {
+    return (double)(interval->to.commits - interval->from.commits);
+}
+static double aborts(const struct series_interval *interval) {
+    return (double)(interval->to.aborts - interval->from.aborts);
+}
+static double rollbacks(const struct series_interval *interval) {
+    return (double)(interval->to.rollbacks - interval->from.rollbacks);
+}
+static double waits(const struct series_interval *interval) {
+    return interval->to.is_measured ? NAN : (double)(interval->to.waits - interval->from.waits);
+}
+static double throughput(const struct series_interval *interval) { return per_second(interval, commits(interval)); }
+static double abort_rate(const struct series_interval *interval) {
+    return aborts(interval) / (commits(interval) + aborts(interval));
+}
+static double response(const struct series_interval *interval) {
+    return per_commit(interval, interval->to.response_sum_ns - interval->from.response_sum_ns);
+}
+static double wait(const struct series_interval *interval) {
+    return per_commit(interval, interval->to.wait_sum_ns - interval->from.wait_sum_ns);
+}
+static double blocked(const struct series_interval *interval) {
+    return average(interval, interval->to.blocked_area_ns - interval->from.blocked_area_ns);
+}
+static double wait_per_commit(const struct series_interval *interval) {
+    return metric_wait_per_commit_ms(blocked(interval), throughput(interval));
+}
+static double active(const struct series_interval *interval) {
+    return average(interval, interval->to.active_area_ns - interval->from.active_area_ns);
+}
+static double versions(const struct series_interval *interval) {
+    return average(interval, interval->to.versions_area_ns - interval->from.versions_area_ns);
+}
+static double p99(const struct series_interval *interval) {
+    return interval->to.recent_p99_ns > 0 ? (double)interval->to.recent_p99_ns / NS_PER_MS : NAN;
+}
+static double dead(const struct series_interval *interval) {
+    return average(interval, interval->to.versions_dead_area_ns - interval->from.versions_dead_area_ns);
 }
 
 /* The columns of series.csv, named as in runs.csv. `time_s` is the end of the interval, counted from the end of the
  * warm-up. */
 static const struct column {
     const char *name;
-    double (*get)(const struct piece *piece);
-    bool adds_up;          /* the run's value is the sum over its intervals */
-    bool tells_dependence; /* the column counts towards rows_batches.lag1 */
+    double (*get)(const struct series_interval *interval);
+    bool adds_up;         /* the run's value is the sum over its intervals */
+    bool counts_for_lag1; /* the column counts towards rows_batches.lag1 */
 } columns[] = {
     {.name = "time_s", .get = time_of},
-    {.name = "throughput_tps", .get = throughput, .tells_dependence = true},
+    {.name = "throughput_tps", .get = throughput, .counts_for_lag1 = true},
     {.name = "commits", .get = commits, .adds_up = true},
     {.name = "aborts", .get = aborts, .adds_up = true},
     {.name = "rollbacks", .get = rollbacks, .adds_up = true},
     {.name = "abort_rate", .get = abort_rate},
     {.name = "waits", .get = waits, .adds_up = true},
     {.name = "wait_mean_ms", .get = wait},
-    {.name = "response_mean_ms", .get = response, .tells_dependence = true},
+    {.name = "response_mean_ms", .get = response, .counts_for_lag1 = true},
     {.name = "blocked_mean", .get = blocked},
     {.name = "active_mean", .get = active},
     {.name = "versions_mean", .get = versions},
@@ -89,19 +113,19 @@ void rows_series_cells(const struct run_samples *samples, struct text *lines) {
 }
 
 void rows_series_cells_from(const struct run_samples *samples, size_t first, struct text *lines) {
-    struct piece piece = {0};
+    struct series_interval interval = {0};
     if (first > 0) {
-        piece.from = samples->items[first - 1];
+        interval.from = samples->items[first - 1];
     }
 
     for (size_t s = first; s < samples->count; s++) {
         SCOPED_TEXT(row);
-        piece.to = samples->items[s];
+        interval.to = samples->items[s];
         for (size_t i = 0; i < COLUMNS; i++) {
-            rows_cell_number(&row, columns[i].get(&piece));
+            rows_cell_number(&row, columns[i].get(&interval));
         }
         text_add(lines, "%s\n", text_string(&row));
-        piece.from = piece.to;
+        interval.from = interval.to;
     }
 }
 
@@ -129,7 +153,7 @@ static void summarize_column(size_t column, const double *values, size_t count, 
         out->half_widths[column] *= (double)count;
     }
 
-    if (columns[column].tells_dependence) {
+    if (columns[column].counts_for_lag1) {
         double lag1 = statistics_lag1(values, count);
         if (lag1 > out->lag1) {
             out->lag1 = lag1;

@@ -62,7 +62,7 @@ static size_t find(const struct run_spec *spec) {
 }
 
 /* The copy frees nothing, because that would write to the pages that it shares. */
-static _Noreturn void serve(struct run_image *image, const struct run_spec *spec, int pipe_end, pid_t parent) {
+static _Noreturn void run_as_copy(struct run_image *image, const struct run_spec *spec, int pipe_end, pid_t parent) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent) {
         _exit(0); /* the parent ended before the signal was set up */
@@ -107,7 +107,7 @@ static bool simulate_in_copy(struct run_image *image, const struct run_spec *spe
     pid_t parent = getpid();
     pid_t copy = fork();
     if (copy == 0) {
-        serve(image, spec, ends[WRITE_END], parent);
+        run_as_copy(image, spec, ends[WRITE_END], parent);
     }
     close(ends[WRITE_END]);
     if (copy < 0) {

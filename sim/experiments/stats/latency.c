@@ -106,7 +106,7 @@ struct latency_estimate latency_judge(const struct latency_sample *sample, struc
     const struct histogram *times = &sample->times;
     struct latency_moments moments = moments_of(times, limit.ms);
     double open_ms = to_ms(sample->oldest_ns);
-    double least = COUNT_MIN;
+    double count_min = COUNT_MIN;
     double needed = 0;
     double value_ms;
 
@@ -116,10 +116,10 @@ struct latency_estimate latency_judge(const struct latency_sample *sample, struc
         needed = count_for_mean(moments, limit.ms);
     } else if (limit.quantile == 1) {
         value_ms = to_ms(times->max_ns);
-        least = count_for_quantile(MAX_IMPLIES, 0);
+        count_min = count_for_quantile(MAX_IMPLIES, 0);
     } else {
         value_ms = to_ms(histogram_quantile_ns(times, limit.quantile));
-        least = fmax(least, count_for_quantile(limit.quantile, 0));
+        count_min = fmax(count_min, count_for_quantile(limit.quantile, 0));
         needed = fmax(count_for_quantile(limit.quantile, moments.slow_share), count_for_tail(times, limit, value_ms));
         open_ms = fmin(open_ms, limit.ms);
     }
@@ -127,8 +127,8 @@ struct latency_estimate latency_judge(const struct latency_sample *sample, struc
     double seconds_each = sample->seconds / fmax(1, (double)times->count);
     return (struct latency_estimate){.value_ms = times->count > 0 ? value_ms : (double)NAN,
                                      .run_s = RUN_FACTOR * open_ms / 1e3,
-                                     .least_s = least * seconds_each,
-                                     .needed_s = fmax(least, needed) * seconds_each};
+                                     .least_s = count_min * seconds_each,
+                                     .needed_s = fmax(count_min, needed) * seconds_each};
 }
 
 /* ---- Between processes ---- */

@@ -96,14 +96,14 @@ static void add_aborts(const struct limit_evidence *evidence, struct limits *lim
     size_t count;
     const struct metric *all = metrics_all(&count);
     const char *reason = "";
-    double most = 0;
+    double aborts_max = 0;
     for (size_t i = 0; i < count; i++) {
         if (strncmp(all[i].name, prefix, strlen(prefix)) != 0) {
             continue;
         }
         double aborts = limit_metric(evidence, all[i].name);
-        if (aborts > most) {
-            most = aborts;
+        if (aborts > aborts_max) {
+            aborts_max = aborts;
             reason = all[i].name + strlen(prefix);
         }
     }

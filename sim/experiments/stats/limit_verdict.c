@@ -21,7 +21,7 @@
 #define IDLE_BELOW     .75 /* a station that is less busy than this is ruled out as the limit */
 #define LARGE_FROM     .25 /* one loss is large if it takes this share of the time */
 #define SMALL_BELOW    .2  /* the losses are small if together they take less than this share of the time */
-#define MOST           .5
+#define MAJORITY       .5
 #define HOT_FROM       .1  /* a row is hot if it causes this share of the waits for rows */
 #define ALONE_FROM     .75 /* one row is named alone if it causes this share of the waits for hot rows */
 #define FLAT_BELOW     .25 /* a curve is flat if limit_evidence.growth is below this value */
@@ -100,7 +100,7 @@ static struct limit_verdict limit_by_station(const struct limit_evidence *eviden
         double unused = 1 - limit_metric(evidence, "cpu_useful") / limit_metric(evidence, "cpu_utilization");
         bool has_rollbacks = limit_metric(evidence, "rollbacks") > 0;
         double wasted_cpu = has_rollbacks ? fmin(wasted, unused) : unused;
-        if (wasted_cpu >= MOST) {
+        if (wasted_cpu >= MAJORITY) {
             return verdict_of(CAUSE_WASTED_CPU, wasted_cpu);
         }
         if (wasted_cpu >= LARGE_FROM) {
@@ -108,7 +108,7 @@ static struct limit_verdict limit_by_station(const struct limit_evidence *eviden
         }
     }
 
-    if (station.cause == CAUSE_DISKS && wasted >= MOST) {
+    if (station.cause == CAUSE_DISKS && wasted >= MAJORITY) {
         double lost_ms = aborted_ms + limit_metric(evidence, "time_restart_ms");
         double admitted_ms = limit_metric(evidence, "in_system_ms") - limit_metric(evidence, "time_admission_ms");
         return verdict_of(CAUSE_WASTED_TIME, lost_ms / admitted_ms);
@@ -149,7 +149,7 @@ static void set_place(struct limit_verdict *verdict, const char *name) {
 /* `share` is the share of the time that the waits for rows take. */
 static struct limit_verdict limit_by_rows(const struct limit_evidence *evidence, double share) {
     const struct hotspots *hotspots = evidence->hotspots;
-    if (evidence->sql_row != NULL && evidence->sql_row_share >= MOST) {
+    if (evidence->sql_row != NULL && evidence->sql_row_share >= MAJORITY) {
         struct limit_verdict verdict = verdict_of(CAUSE_HOT_ROW, share * evidence->sql_row_share);
         set_place(&verdict, evidence->sql_row);
         return verdict;
@@ -167,7 +167,7 @@ static struct limit_verdict limit_by_rows(const struct limit_evidence *evidence,
 
     const struct hotspots_row *worst = hotspots_worst_row(hotspots);
     double worst_ns = hot_ns_of(hotspots, worst);
-    if (hot_ns < MOST * all_ns || evidence->rows_change) {
+    if (hot_ns < MAJORITY * all_ns || evidence->rows_change) {
         return verdict_of(CAUSE_MANY_ROWS, share);
     }
     if (worst_ns < ALONE_FROM * hot_ns) {
@@ -194,7 +194,7 @@ static struct limit_verdict limit_by_conflict(const struct limit_evidence *evide
     }
     if (kind == LIMIT_ABORTS) {
         double busy = limit_metric(evidence, "aborts_busy") + limit_metric(evidence, "aborts_busy_snapshot");
-        bool is_mostly_busy = busy > MOST * limit_metric(evidence, "aborts");
+        bool is_mostly_busy = busy > MAJORITY * limit_metric(evidence, "aborts");
         return verdict_of(is_mostly_busy ? CAUSE_ONE_WRITER : CAUSE_WASTED_TIME, share);
     }
 

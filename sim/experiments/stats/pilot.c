@@ -11,16 +11,16 @@
 #include "sim/experiments/preload/preload.h"
 #include "sim/experiments/stats/statistics.h"
 
-/* Sums over the pilot's runs for each time interval. `pieces` is the number of intervals in the shortest run. */
+/* Sums over the pilot's runs for each time interval. `intervals` is the number of intervals in the shortest run. */
 struct sums {
-    double commits[PILOT_PIECES], live[PILOT_PIECES];
-    size_t pieces;
+    double commits[PILOT_INTERVALS], live[PILOT_INTERVALS];
+    size_t intervals;
 };
 
 static void add_run(struct sums *sums, const struct run_samples *samples) {
     struct run_sample before = {0};
-    sums->pieces = MIN(sums->pieces, samples->count);
-    for (size_t i = 0; i < sums->pieces; i++) {
+    sums->intervals = MIN(sums->intervals, samples->count);
+    for (size_t i = 0; i < sums->intervals; i++) {
         const struct run_sample *sample = &samples->items[i];
         sums->commits[i] += (double)(sample->commits - before.commits);
         sums->live[i] += sample->live_area_ns - before.live_area_ns;
@@ -28,24 +28,24 @@ static void add_run(struct sums *sums, const struct run_samples *samples) {
     }
 }
 
-static size_t pieces_to_cut(const struct sums *sums) {
-    size_t commits_cut = statistics_mser(sums->commits, sums->pieces, PILOT_BATCH);
-    size_t live_cut = statistics_mser(sums->live, sums->pieces, PILOT_BATCH);
+static size_t intervals_to_cut(const struct sums *sums) {
+    size_t commits_cut = statistics_mser(sums->commits, sums->intervals, PILOT_BATCH);
+    size_t live_cut = statistics_mser(sums->live, sums->intervals, PILOT_BATCH);
     return MAX(commits_cut, live_cut);
 }
 
 /* Simulates the PILOT_RUNS runs and adds up their samples. Returns false if the simulator stops a run. */
-static bool simulate_pilot(const struct run_spec *spec, int64_t length_ns, int64_t piece_ns, struct sums *sums) {
+static bool simulate_pilot(const struct run_spec *spec, int64_t length_ns, int64_t interval_ns, struct sums *sums) {
     struct run_spec run = *spec;
     run.warmup_ns = 0;
     run.duration_ns = length_ns;
-    run.series_ns = piece_ns;
+    run.series_ns = interval_ns;
     run.batches = 0;
     run.certify = false;
     run.history = NULL;
     run.asks_hotspots = false;
 
-    *sums = (struct sums){.pieces = PILOT_PIECES};
+    *sums = (struct sums){.intervals = PILOT_INTERVALS};
     for (int i = 0; i < PILOT_RUNS; i++) {
         struct run_result result;
         run.replication = i == 0 ? 0 : UINT64_MAX - (uint64_t)i; /* numbers that no experiment uses */
@@ -62,26 +62,26 @@ static bool simulate_pilot(const struct run_spec *spec, int64_t length_ns, int64
 }
 
 void pilot_run(const struct run_spec *spec, struct pilot *pilot) {
-    int64_t piece_ns = MAX(spec->duration_ns / PILOT_PIECES, 1);
+    int64_t interval_ns = MAX(spec->duration_ns / PILOT_INTERVALS, 1);
     struct sums *sums = mem_new(1, sizeof *sums);
     *pilot = (struct pilot){0};
 
     for (int tries = 0; tries < PILOT_LENGTHS; tries++) {
-        pilot->length_ns = piece_ns * PILOT_PIECES;
-        if (!simulate_pilot(spec, pilot->length_ns, piece_ns, sums)) {
+        pilot->length_ns = interval_ns * PILOT_INTERVALS;
+        if (!simulate_pilot(spec, pilot->length_ns, interval_ns, sums)) {
             pilot->warmup_ns = 0; /* the real runs will report the failure */
             break;
         }
 
-        size_t cut = pieces_to_cut(sums);
-        if (cut <= sums->pieces / 2) {
+        size_t cut = intervals_to_cut(sums);
+        if (cut <= sums->intervals / 2) {
             pilot->settled = true;
-            pilot->warmup_ns = (int64_t)cut * piece_ns;
+            pilot->warmup_ns = (int64_t)cut * interval_ns;
             break;
         }
 
         pilot->warmup_ns = pilot->length_ns / 2; /* applies if this was the last try */
-        piece_ns *= 2;
+        interval_ns *= 2;
     }
 
     mem_free(sums);

@@ -1,7 +1,7 @@
 /* pilot.h - finds the warm-up of a point for `warmup = auto`.
  *
  * A pilot is PILOT_RUNS runs without a warm-up, with replication numbers that no experiment uses. Each run is
- * sampled in PILOT_PIECES intervals, and the runs are averaged to reduce noise (Welch's method). MSER-5
+ * sampled in PILOT_INTERVALS intervals, and the runs are averaged to reduce noise (Welch's method). MSER-5
  * (statistics.h) finds when the throughput and the number of transactions in the system become steady. The later
  * time is the warm-up of all replications.
  *
@@ -21,7 +21,7 @@
 #include "sim/core/base/text/text.h"
 #include "sim/core/exec/run.h"
 
-enum { PILOT_PIECES = 1000, PILOT_BATCH = 5, PILOT_RUNS = 3, PILOT_LENGTHS = 3 };
+enum { PILOT_INTERVALS = 1000, PILOT_BATCH = 5, PILOT_RUNS = 3, PILOT_LENGTHS = 3 };
 
 struct pilot {
     int64_t warmup_ns, length_ns; /* length_ns is the duration of the longest pilot that ran */

@@ -50,7 +50,7 @@ static int derivatives(const gsl_vector *at, void *data, gsl_matrix *out) {
 
 /* Computes the initial guess by a linear fit. Each row is weighted by X/N, so that relative errors of X count
  * equally. */
-static bool start(const struct sample *sample, gsl_vector *at) {
+static bool make_initial_guess(const struct sample *sample, gsl_vector *at) {
     enum { ONE_BY_C, A_BY_C, B_BY_C }; /* the unknowns of the linear fit */
     gsl_matrix *rows = gsl_matrix_alloc(sample->count, PARAMETERS);
     gsl_vector *ones = gsl_vector_alloc(sample->count);
@@ -85,7 +85,7 @@ static bool start(const struct sample *sample, gsl_vector *at) {
     return good;
 }
 
-static void take(gsl_multifit_nlinear_workspace *work, const struct sample *sample, struct usl *fit) {
+static void read_fit(gsl_multifit_nlinear_workspace *work, const struct sample *sample, struct usl *fit) {
     *fit = law_of(gsl_multifit_nlinear_position(work));
 
     const gsl_vector *residual = gsl_multifit_nlinear_residual(work);
@@ -111,7 +111,7 @@ static void take(gsl_multifit_nlinear_workspace *work, const struct sample *samp
     }
 }
 
-static bool search(const struct sample *sample, gsl_vector *at, struct usl *fit) {
+static bool refine_guess(const struct sample *sample, gsl_vector *at, struct usl *fit) {
     gsl_multifit_nlinear_parameters parameters = gsl_multifit_nlinear_default_parameters();
     gsl_multifit_nlinear_workspace *work =
         gsl_multifit_nlinear_alloc(gsl_multifit_nlinear_trust, &parameters, sample->count, PARAMETERS);
@@ -128,7 +128,7 @@ static bool search(const struct sample *sample, gsl_vector *at, struct usl *fit)
 
     bool good = false;
     if (status == GSL_SUCCESS || stop_reason == GSL_ENOPROG) { /* GSL_ENOPROG: the guess cannot be improved */
-        take(work, sample, fit);
+        read_fit(work, sample, fit);
         bool is_finite = isfinite(fit->a) && isfinite(fit->b) && isfinite(fit->miss_max);
         good = is_finite && fit->c > 0;
     }
@@ -150,9 +150,9 @@ bool usl_fit(const struct usl_point *points, size_t count, struct usl *fit) {
     gsl_error_handler_t *before = gsl_set_error_handler_off();
     struct sample sample = {points, count};
     gsl_vector *at = gsl_vector_alloc(PARAMETERS);
-    bool good = start(&sample, at);
+    bool good = make_initial_guess(&sample, at);
     if (good) {
-        good = search(&sample, at, fit);
+        good = refine_guess(&sample, at, fit);
     }
 
     gsl_vector_free(at);

@@ -16,7 +16,8 @@
 enum { SUGGESTION_BYTES = 160, COMPARED_MAX = 3000 };
 
 /* Whether one argument gave both axes, and zipped them: --victim oldest,youngest with two algorithms. */
-static bool are_twins(const struct experiment *experiment, const struct axis *one, const struct axis *other) {
+static bool are_zipped_by_one_argument(const struct experiment *experiment, const struct axis *one,
+                                       const struct axis *other) {
     const struct setting *zip = sweep_find(experiment, "sweep", "zip");
     if (zip == NULL || sweep_is_in_file(experiment, zip->place)) {
         return false;
@@ -35,7 +36,7 @@ static const struct axis *only_axis(const struct experiment *experiment, const c
         }
         if (found == NULL) {
             found = axis;
-        } else if (!are_twins(experiment, found, axis)) {
+        } else if (!are_zipped_by_one_argument(experiment, found, axis)) {
             return NULL;
         }
     }
@@ -514,7 +515,7 @@ static void keep_positions(struct experiment *experiment, struct dimension *dime
 /* --- counting the points --- */
 
 /* Returns UINT64_MAX if the product overflows. */
-static uint64_t multiply(uint64_t a, uint64_t b) {
+static uint64_t multiply_saturating(uint64_t a, uint64_t b) {
     if (b != 0 && a > UINT64_MAX / b) {
         return UINT64_MAX;
     }
@@ -529,7 +530,7 @@ static uint64_t count_points(const struct experiment *experiment) {
         const struct dimension *dimension = &experiment->dimensions.items[i];
         const struct axis *axis = &experiment->axes.items[dimension->axes.items[0]];
         bool whole = axis->values.total == axis->values.count;
-        points = multiply(points, whole ? dimension->kept.count : axis->values.total);
+        points = multiply_saturating(points, whole ? dimension->kept.count : axis->values.total);
     }
     return points;
 }
@@ -546,7 +547,7 @@ static struct place sweep_place(const struct experiment *experiment) {
 static void check_count(struct experiment *experiment) {
     int64_t replications = sweep_replications_max(experiment);
     uint64_t points = count_points(experiment);
-    uint64_t runs = multiply(points, (uint64_t)replications);
+    uint64_t runs = multiply_saturating(points, (uint64_t)replications);
     if (points == 0) {
         mistakes_add(&experiment->mistakes, sweep_whole(), "--only leaves no point of the sweep");
     } else if (runs > EXPERIMENT_POINTS_MAX) {

@@ -208,7 +208,7 @@ const struct option *sweep_option_of(const struct experiment *experiment, const 
 }
 
 /* Checks that workload.name names a workload. Parsing does not check this, because the option accepts any text. */
-static void check_served(const struct setting *setting, const struct option *option, struct text *error) {
+static void check_workload_name(const struct setting *setting, const struct option *option, struct text *error) {
     bool is_workload_name = option == &workload_head_options.options[0];
     if (!is_workload_name || workload_find(setting->value) != NULL) {
         return;
@@ -236,7 +236,7 @@ static void check_setting(struct experiment *experiment, const struct setting *s
     if (setting->value[0] == '\0') {
         text_add(&error, "the value is missing");
     } else if (sweep_value_fits(option, setting->value, &error)) {
-        check_served(setting, option, &error);
+        check_workload_name(setting, option, &error);
     }
     if (error.length > 0) {
         sweep_report_value(experiment, setting->place, setting->key, text_string(&error));

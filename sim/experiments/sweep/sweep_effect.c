@@ -21,7 +21,7 @@
 enum { COMBINATIONS_MAX = 10000 }; /* a setting that needs more checks gets no note */
 
 /* The point at which a condition is tested. */
-struct scene {
+struct effect_context {
     const struct experiment *experiment;
     const struct run_spec *spec;
     const char *varied; /* as in experiment_request */
@@ -41,16 +41,18 @@ static bool program_sets(const struct experiment *experiment, const char *name) 
 
 /* --- phrases --- */
 
-static bool is_closed(const struct scene *scene) { return !demand_of(scene->spec).is_open; }
-static bool is_open(const struct scene *scene) { return !is_closed(scene) && !demand_of(scene->spec).has_own; }
-static bool has_one_site(const struct scene *scene) { return geography_count(scene->spec) == 1; }
+static bool is_closed(const struct effect_context *context) { return !demand_of(context->spec).is_open; }
+static bool is_open(const struct effect_context *context) {
+    return !is_closed(context) && !demand_of(context->spec).has_own;
+}
+static bool has_one_site(const struct effect_context *context) { return geography_count(context->spec) == 1; }
 
 static bool has_own_pool(const struct type_rules *rules) { return rules->mpl > 0 && rules->mpl != OPTION_UNLIMITED; }
 
 static bool adds_connections(const struct type_rules *rules) { return rules->connections > 1 || rules->has_start; }
 
-static bool has_ample_pool(const struct scene *scene) {
-    const struct run_spec *spec = scene->spec;
+static bool has_ample_pool(const struct effect_context *context) {
+    const struct run_spec *spec = context->spec;
     const struct system_settings *system = &spec->system;
     if (workload_has_rule(spec->workload, spec->workload_options, has_own_pool)) {
         return false;
@@ -59,41 +61,41 @@ static bool has_ample_pool(const struct scene *scene) {
         return true;
     }
 
-    bool is_demand_known = is_closed(scene) && !demand_of(spec).has_own &&
+    bool is_demand_known = is_closed(context) && !demand_of(spec).has_own &&
                            !workload_has_rule(spec->workload, spec->workload_options, adds_connections);
     return is_demand_known && system->mpl >= system->terminals * system->connections;
 }
 
-static bool restarts_at_once(const struct scene *scene) {
-    const struct run_spec *spec = scene->spec;
+static bool restarts_at_once(const struct effect_context *context) {
+    const struct run_spec *spec = context->spec;
     bool has_delay =
-        !option_is(&restart_options, &spec->restart, "delay", "0") || program_sets(scene->experiment, "delay");
-    bool sends_rollback = spec->cost.begin_trip || program_sets(scene->experiment, "begin");
+        !option_is(&restart_options, &spec->restart, "delay", "0") || program_sets(context->experiment, "delay");
+    bool sends_rollback = spec->cost.begin_trip || program_sets(context->experiment, "begin");
     bool rollback_takes_time = sends_rollback && !distribution_is_zero(&spec->cost.round_trip);
     return !has_delay && !rollback_takes_time;
 }
 
-static bool locks_in_place(const struct scene *scene) {
-    const struct cc_ops *ops = scene->spec->algorithm;
+static bool locks_in_place(const struct effect_context *context) {
+    const struct cc_ops *ops = context->spec->algorithm;
     return !ops->draft && strcmp(cc_family(ops), CC_FAMILY_LOCKING) == 0 && (ops->flags & CC_PRIVATE_WRITES) == 0;
 }
 
-static bool is_local(const struct scene *scene) { return scene->spec->algorithm->distributed == NULL; }
+static bool is_local(const struct effect_context *context) { return context->spec->algorithm->distributed == NULL; }
 
 /* A product may keep versions for a level that only some transactions ask for. */
-static bool keeps_no_versions(const struct scene *scene) {
-    const struct cc_ops *ops = cc_variant(scene->spec->algorithm, scene->spec->algorithm_options);
+static bool keeps_no_versions(const struct effect_context *context) {
+    const struct cc_ops *ops = cc_variant(context->spec->algorithm, context->spec->algorithm_options);
     bool may_keep = ops->product != NULL && ops->product->keeps_versions != NULL;
     return !ops->draft && !may_keep && (ops->flags & CC_KEEPS_VERSIONS) == 0;
 }
 
-static bool knows_no_pages(const struct scene *scene) {
-    const struct cc_ops *ops = scene->spec->algorithm;
+static bool knows_no_pages(const struct effect_context *context) {
+    const struct cc_ops *ops = context->spec->algorithm;
     return !ops->draft && ops->granule == NULL && ops->engine == NULL;
 }
 
-static bool has_no_replica(const struct scene *scene) {
-    const struct engine *engine = scene->spec->algorithm->engine;
+static bool has_no_replica(const struct effect_context *context) {
+    const struct engine *engine = context->spec->algorithm->engine;
     return engine == NULL || !engine->has_replica;
 }
 
@@ -101,7 +103,7 @@ enum { PHRASE_KEYS_MAX = 6 };
 
 static const struct phrase {
     const char *words;
-    bool (*holds)(const struct scene *scene);
+    bool (*holds)(const struct effect_context *context);
     const char *keys[PHRASE_KEYS_MAX]; /* the keys that `holds` reads */
 } phrases[] = {
     {"a closed system", is_closed, {"system.terminals", "system.arrival_rate"}},
@@ -156,52 +158,52 @@ static char *take_piece(char **rest, const char *separator) {
     return piece;
 }
 
-static const void *values_in(const struct scene *scene, enum area area) {
+static const void *values_in(const struct effect_context *context, enum area area) {
     switch (area) {
-    case AREA_SYSTEM: return &scene->spec->system;
-    case AREA_COST: return &scene->spec->cost;
-    case AREA_RESTART: return &scene->spec->restart;
-    case AREA_SITES: return &scene->spec->sites;
-    case AREA_WORKLOAD: return scene->spec->workload_options;
-    case AREA_ALGORITHM: return scene->spec->algorithm_options;
-    default: return &scene->experiment->own;
+    case AREA_SYSTEM: return &context->spec->system;
+    case AREA_COST: return &context->spec->cost;
+    case AREA_RESTART: return &context->spec->restart;
+    case AREA_SITES: return &context->spec->sites;
+    case AREA_WORKLOAD: return context->spec->workload_options;
+    case AREA_ALGORITHM: return context->spec->algorithm_options;
+    default: return &context->experiment->own;
     }
 }
 
-static const struct option_table *table_in(const struct scene *scene, enum area area) {
-    return catalog_options(area, scene->spec->algorithm, scene->experiment->workload);
+static const struct option_table *table_in(const struct effect_context *context, enum area area) {
+    return catalog_options(area, context->spec->algorithm, context->experiment->workload);
 }
 
-static bool key_is(const struct scene *scene, enum area area, const char *key, const char *value) {
+static bool key_is(const struct effect_context *context, enum area area, const char *key, const char *value) {
     if (strcmp(key, "algorithm") == 0) {
-        return strcmp(scene->spec->algorithm->name, value) == 0;
+        return strcmp(context->spec->algorithm->name, value) == 0;
     }
-    if (program_sets(scene->experiment, label_short(key))) {
+    if (program_sets(context->experiment, label_short(key))) {
         return false;
     }
 
     /* The key is an option of the same section, or else a full key. */
-    struct target target = {.area = area, .option = option_find(table_in(scene, area), key)};
+    struct target target = {.area = area, .option = option_find(table_in(context, area), key)};
     SCOPED_TEXT(ignored);
-    if (target.option == NULL && !sweep_key(scene->experiment, key, &target, &ignored)) {
+    if (target.option == NULL && !sweep_key(context->experiment, key, &target, &ignored)) {
         return false;
     }
     if (target.option == NULL || !sweep_value_fits(target.option, value, &ignored)) {
         return false;
     }
-    return option_is(table_in(scene, target.area), values_in(scene, target.area), target.option->name, value);
+    return option_is(table_in(context, target.area), values_in(context, target.area), target.option->name, value);
 }
 
 /* Splits `term` in place. If it holds, adds it to `reason` with only the value that applies. */
-static bool term_holds(const struct scene *scene, enum area area, char *term, struct text *reason) {
-    if (scene->varied != NULL && mentions(term, label_short(scene->varied))) {
+static bool term_holds(const struct effect_context *context, enum area area, char *term, struct text *reason) {
+    if (context->varied != NULL && mentions(term, label_short(context->varied))) {
         return false;
     }
 
     for (size_t i = 0; i < PHRASE_COUNT; i++) {
         if (strcmp(term, phrases[i].words) == 0) {
             text_add(reason, "%s", term);
-            return phrases[i].holds(scene);
+            return phrases[i].holds(context);
         }
     }
 
@@ -209,7 +211,7 @@ static bool term_holds(const struct scene *scene, enum area area, char *term, st
     while (term != NULL) {
         const char *separator = strstr(term, ", ") != NULL ? ", " : " or ";
         const char *value = take_piece(&term, separator);
-        if (key_is(scene, area, key, value)) {
+        if (key_is(context, area, key, value)) {
             text_add(reason, "%s = %s", key, value);
             return true;
         }
@@ -218,14 +220,14 @@ static bool term_holds(const struct scene *scene, enum area area, char *term, st
 }
 
 /* Whether all terms of a condition hold. `reason` then has them. Splits `terms` in place. */
-static bool all_terms_hold(const struct scene *scene, enum area area, char *terms, struct text *reason) {
+static bool all_terms_hold(const struct effect_context *context, enum area area, char *terms, struct text *reason) {
     text_clear(reason);
     while (terms != NULL) {
         if (reason->length > 0) {
             text_add(reason, " and ");
         }
         char *term = take_piece(&terms, " and ");
-        if (!term_holds(scene, area, term, reason)) {
+        if (!term_holds(context, area, term, reason)) {
             return false;
         }
     }
@@ -233,7 +235,7 @@ static bool all_terms_hold(const struct scene *scene, enum area area, char *term
 }
 
 /* Whether one of the option's conditions holds. `reason` then has that condition. */
-static bool is_without_effect(const struct scene *scene, enum area area, const struct option *option,
+static bool is_without_effect(const struct effect_context *context, enum area area, const struct option *option,
                               struct text *reason) {
     SCOPED_TEXT(help);
     text_add(&help, "%s", option->help);
@@ -242,7 +244,7 @@ static bool is_without_effect(const struct scene *scene, enum area area, const s
 
     while (conditions != NULL) {
         char *terms = take_piece(&conditions, ". " CONDITION_START);
-        if (all_terms_hold(scene, area, terms, reason)) {
+        if (all_terms_hold(context, area, terms, reason)) {
             return true;
         }
     }
@@ -251,7 +253,7 @@ static bool is_without_effect(const struct scene *scene, enum area area, const s
 
 /* --- one setting over the grid --- */
 
-struct finding {
+struct effect_verdict {
     struct place place;
     const char *varied;
     bool has_effect;
@@ -262,14 +264,14 @@ static bool is_same_place(struct place a, struct place b) {
     return a.source == b.source && a.line == b.line && a.column == b.column;
 }
 
-static bool changes_default(const struct scene *scene, const struct candidate *candidate, enum area area,
+static bool changes_default(const struct effect_context *context, const struct candidate *candidate, enum area area,
                             const struct option *option) {
     if ((option->flags & OPTION_OPTIONAL) != 0) {
         return true; /* it has no default */
     }
-    const char *own_default = sweep_own_default(scene->experiment, candidate, option);
+    const char *own_default = sweep_own_default(context->experiment, candidate, option);
     const char *value = own_default != NULL ? own_default : option->fallback;
-    return !option_is(table_in(scene, area), values_in(scene, area), option->name, value);
+    return !option_is(table_in(context, area), values_in(context, area), option->name, value);
 }
 
 static void add_reason_once(struct text *reasons, const char *reason) {
@@ -282,11 +284,11 @@ static void add_reason_once(struct text *reasons, const char *reason) {
     text_add(reasons, "%s", reason);
 }
 
-static void look_at_point(const struct experiment *experiment, const size_t *positions, enum area area,
-                          const struct option *option, struct finding *finding) {
+static void judge_point(const struct experiment *experiment, const size_t *positions, enum area area,
+                        const struct option *option, struct effect_verdict *verdict) {
     const struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
     const struct place *origin = sweep_origin_of(experiment, candidate, area, option);
-    if (origin == NULL || !is_same_place(*origin, finding->place)) {
+    if (origin == NULL || !is_same_place(*origin, verdict->place)) {
         return; /* the candidate does not take the option from this setting */
     }
 
@@ -295,11 +297,11 @@ static void look_at_point(const struct experiment *experiment, const size_t *pos
     bool is_valid = sweep_point(experiment, positions, &point, &ignored);
 
     SCOPED_TEXT(reason);
-    struct scene scene = {.experiment = experiment, .spec = &point.spec, .varied = finding->varied};
-    if (!is_valid || !is_without_effect(&scene, area, option, &reason)) {
-        finding->has_effect = true;
-    } else if (changes_default(&scene, candidate, area, option)) {
-        add_reason_once(&finding->reasons, reason.bytes);
+    struct effect_context context = {.experiment = experiment, .spec = &point.spec, .varied = verdict->varied};
+    if (!is_valid || !is_without_effect(&context, area, option, &reason)) {
+        verdict->has_effect = true;
+    } else if (changes_default(&context, candidate, area, option)) {
+        add_reason_once(&verdict->reasons, reason.bytes);
     }
     point_free(&point);
 }
@@ -333,17 +335,17 @@ static bool choose_combination(const struct experiment *experiment, const struct
     return rest == 0;
 }
 
-static void look_at_grid(const struct experiment *experiment, enum area area, const struct option *option,
-                         struct finding *finding) {
+static void judge_grid(const struct experiment *experiment, enum area area, const struct option *option,
+                       struct effect_verdict *verdict) {
     size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
-    for (size_t number = 0; !finding->has_effect; number++) {
+    for (size_t number = 0; !verdict->has_effect; number++) {
         if (!choose_combination(experiment, option, number, positions)) {
             break;
         }
         if (number == COMBINATIONS_MAX) {
-            finding->has_effect = true; /* it may have one at a point that was not tried */
+            verdict->has_effect = true; /* it may have one at a point that was not tried */
         }
-        look_at_point(experiment, positions, area, option, finding);
+        judge_point(experiment, positions, area, option, verdict);
     }
     mem_free(positions);
 }
@@ -357,11 +359,11 @@ static enum area area_of(const struct experiment *experiment, const struct setti
     return target.area;
 }
 
-/* Judges the setting at finding->place in the sweep of one workload. */
-static void look_at_setting(const struct experiment *experiment, struct finding *finding) {
+/* Judges the setting at verdict->place in the sweep of one workload. */
+static void judge_setting(const struct experiment *experiment, struct effect_verdict *verdict) {
     for (size_t i = 0; i < experiment->settings.count; i++) {
         const struct setting *setting = &experiment->settings.items[i];
-        if (!is_same_place(setting->place, finding->place)) {
+        if (!is_same_place(setting->place, verdict->place)) {
             continue;
         }
         const struct option *option = sweep_option_of(experiment, setting);
@@ -371,9 +373,9 @@ static void look_at_setting(const struct experiment *experiment, struct finding 
 
         enum area area = area_of(experiment, setting);
         if (area == AREA_PROGRAM || strstr(option->help, CONDITION_START) == NULL) {
-            finding->has_effect = true;
+            verdict->has_effect = true;
         } else {
-            look_at_grid(experiment, area, option, finding);
+            judge_grid(experiment, area, option, verdict);
         }
     }
 }
@@ -410,15 +412,15 @@ static void note_setting(struct experiment *experiment, const struct setting *se
         return;
     }
 
-    struct finding finding = {.place = setting->place, .varied = varied};
+    struct effect_verdict verdict = {.place = setting->place, .varied = varied};
     for (size_t i = 0; i <= experiment->others.count; i++) {
-        look_at_setting(sweep_of_workload(experiment, i), &finding);
+        judge_setting(sweep_of_workload(experiment, i), &verdict);
     }
-    if (!finding.has_effect && finding.reasons.length > 0) {
+    if (!verdict.has_effect && verdict.reasons.length > 0) {
         mistakes_add(&experiment->notes, setting->place, "note: %s has no effect with %s", setting->key,
-                     finding.reasons.bytes);
+                     verdict.reasons.bytes);
     }
-    text_free(&finding.reasons);
+    text_free(&verdict.reasons);
 }
 
 static bool has_setting_at(const struct experiment *experiment, struct place place) {

@@ -24,11 +24,11 @@ struct column_kind {
 
 static const char *const measured[] = {"response", "wait", NULL};
 static const char *const time_only[] = {"time_s", NULL};
-static const struct column_kind abscissae[] = {
+static const struct column_kind x_columns[] = {
     [FIGURE_SUMMARY] = {.axes = true, .metrics = true, .what = "neither an axis of the sweep nor a metric"},
     [FIGURE_SERIES] = {.others = time_only, .what = "not allowed: the x axis of a series is time_s"},
     [FIGURE_HISTOGRAMS] = {.others = measured, .what = "neither response nor wait: only they have histograms"}};
-static const struct column_kind ordinates[] = {
+static const struct column_kind y_columns[] = {
     [FIGURE_SUMMARY] = {.metrics = true, .what = "not a metric"},
     [FIGURE_SERIES] = {.series = true, .what = "not a column of series.csv"},
     [FIGURE_HISTOGRAMS] = {.what = "not allowed: the y axis of a histogram is the share of transactions"}};
@@ -103,7 +103,7 @@ static const char *full_name(const struct experiment *experiment, const struct c
 /* Returns the end of the message on an unknown column. `suggestion` names a similar column, or is empty. */
 static const char *column_advice(const struct column_kind *kind, const char *name, const char *suggestion) {
     bool is_time = strcmp(name, "time") == 0 || strcmp(name, "time_s") == 0;
-    if (is_time && kind == &abscissae[FIGURE_SUMMARY]) {
+    if (is_time && kind == &x_columns[FIGURE_SUMMARY]) {
         return ". To draw over time, run with --series 1s. Then plot with --x time_s --set figure.NAME.source=series";
     }
     if (suggestion[0] == '\0' && kind->metrics && !kind->axes) {
@@ -193,7 +193,7 @@ static char *metrics_of(struct experiment *experiment, const char *section, cons
 
     struct catalog_names metrics = {0}, units = {0};
     struct text list = {0};
-    metrics_find(experiment, setting, &ordinates[settings->source], &metrics);
+    metrics_find(experiment, setting, &y_columns[settings->source], &metrics);
     for (size_t i = 0; i < metrics.count; i++) {
         if (i > 0) {
             text_add(&list, " ");
@@ -222,7 +222,7 @@ static char *column_name(const struct experiment *experiment, const char *name) 
     if (axis != NULL) {
         return text_or_null(axis->key);
     }
-    return text_or_null(full_name(experiment, &abscissae[FIGURE_SUMMARY], name));
+    return text_or_null(full_name(experiment, &x_columns[FIGURE_SUMMARY], name));
 }
 
 struct figure_settings *sweep_figure_settings(const struct experiment *experiment, const char *section) {
@@ -244,7 +244,7 @@ void sweep_figure_default(char *value, const char *otherwise) {
     }
 }
 
-static void complete_all(struct figure_settings *settings) {
+static void set_source_defaults(struct figure_settings *settings) {
     bool of_wait = strcmp(settings->x, "wait") == 0;
     if (settings->source == FIGURE_SERIES) {
         sweep_figure_default(settings->x, "time_s");
@@ -552,7 +552,7 @@ struct figure *sweep_make_figure(struct experiment *experiment, const struct swe
     }
 
     check_required_keys(experiment, section, settings);
-    check_column(experiment, section->header, "x", is_curves ? &abscissae[settings->source] : &an_axis);
+    check_column(experiment, section->header, "x", is_curves ? &x_columns[settings->source] : &an_axis);
     if (is_map) {
         check_column(experiment, section->header, "y", &an_axis);
     }
@@ -562,7 +562,7 @@ struct figure *sweep_make_figure(struct experiment *experiment, const struct swe
 
     const char *name;
     catalog_area(section->header, &name);
-    complete_all(settings);
+    set_source_defaults(settings);
     add_figure(experiment, section->header, name, settings);
     struct figure *figure = &experiment->figures.items[experiment->figures.count - 1];
     figure->is_standard = section->is_standard_figure;

@@ -8,7 +8,7 @@
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/sweep.h"
 
-enum { PIECES_MAX = 100000, BATCHES_MIN = 10, SUGGESTION_BYTES = 160 };
+enum { INTERVALS_MAX = 100000, BATCHES_MIN = 10, SUGGESTION_BYTES = 160 };
 
 int64_t sweep_replications_max(const struct experiment *experiment) {
     return experiment->own.precision > 0 ? experiment->own.replications_max : experiment->own.replications;
@@ -36,7 +36,7 @@ void sweep_default_series(struct experiment *experiment) {
     int64_t seconds = (run_seconds + INTERVALS - 1) / INTERVALS;
     if (seconds > INTERVAL_SECONDS_MAX) {
         /* The second term keeps a very long run within the limit on intervals. */
-        seconds = INTERVAL_SECONDS_MAX + run_seconds / PIECES_MAX;
+        seconds = INTERVAL_SECONDS_MAX + run_seconds / INTERVALS_MAX;
     }
 
     char value[32];
@@ -47,11 +47,11 @@ void sweep_default_series(struct experiment *experiment) {
 
 /* Limits the length of a series, because a run keeps it in memory. */
 static void check_series(struct experiment *experiment) {
-    int64_t piece_ns = experiment->own.series_ns;
-    if (piece_ns > 0 && experiment->own.duration_ns / piece_ns > PIECES_MAX) {
+    int64_t interval_ns = experiment->own.series_ns;
+    if (interval_ns > 0 && experiment->own.duration_ns / interval_ns > INTERVALS_MAX) {
         mistakes_add(&experiment->mistakes, place_of(experiment, "series"),
                      "series: a run would have %" PRId64 " intervals, and the limit is %d. Set a longer interval",
-                     experiment->own.duration_ns / piece_ns, PIECES_MAX);
+                     experiment->own.duration_ns / interval_ns, INTERVALS_MAX);
     }
 }
 

@@ -406,7 +406,7 @@ static void add_columns(const struct experiment *experiment, const size_t *posit
 }
 
 void experiment_point(const struct experiment *experiment, size_t number, struct point *point) {
-    size_t of_all = number;
+    size_t overall_number = number;
     experiment = sweep_owner(experiment, &number);
     size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
     sweep_positions(experiment, number, positions);
@@ -414,7 +414,7 @@ void experiment_point(const struct experiment *experiment, size_t number, struct
     bool sound = sweep_point(experiment, positions, point, &error);
     CHECK_MSG(sound, "%s", text_string(&error));
 
-    point->number = of_all;
+    point->number = overall_number;
     add_columns(experiment, positions, &point->columns);
     mem_free(positions);
 }

@@ -62,8 +62,8 @@ const char *sweep_program_section(const struct experiment *experiment, const cha
 
 /* ---- The entries at a point ---- */
 
-static const struct setting *overriding(const struct experiment *experiment, const struct candidate *candidate,
-                                        const char *header, const char *key) {
+static const struct setting *find_override(const struct experiment *experiment, const struct candidate *candidate,
+                                           const char *header, const char *key) {
     if (candidate == NULL) {
         return NULL;
     }
@@ -82,8 +82,8 @@ static const char *key_swept_in(const struct axis *axis, const char *header) {
 }
 
 /* Returns the axis that sweeps this key for the candidate, or NULL. A NULL candidate matches any axis of the key. */
-static const struct axis *sweeping(const struct experiment *experiment, const struct candidate *candidate,
-                                   const char *header, const char *key) {
+static const struct axis *find_axis(const struct experiment *experiment, const struct candidate *candidate,
+                                    const char *header, const char *key) {
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const struct axis *axis = &experiment->axes.items[i];
         const char *swept = key_swept_in(axis, header);
@@ -106,8 +106,8 @@ static void add_entry(struct sweep_script *script, const struct workload_entry *
 /* `setting` is the key's setting in its own section, or NULL if it has none there. */
 static void add_key(const struct experiment *experiment, const struct candidate *candidate, const size_t *positions,
                     const char *header, const char *key, const struct setting *setting, struct sweep_script *script) {
-    const struct setting *override = overriding(experiment, candidate, header, key);
-    const struct axis *axis = sweeping(experiment, candidate, header, key);
+    const struct setting *override = find_override(experiment, candidate, header, key);
+    const struct axis *axis = find_axis(experiment, candidate, header, key);
     struct sweep_origin origin = {.setting = override != NULL ? override : setting, .axis = axis};
 
     struct workload_entry entry = {.section = header, .key = key};
@@ -136,7 +136,7 @@ static void add_others(const struct experiment *experiment, const struct candida
                        const char *header, struct sweep_script *script) {
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const char *key = key_swept_in(&experiment->axes.items[i], header);
-        if (key != NULL && !has_key(script, header, key) && sweeping(experiment, candidate, header, key) != NULL) {
+        if (key != NULL && !has_key(script, header, key) && find_axis(experiment, candidate, header, key) != NULL) {
             add_key(experiment, candidate, positions, header, key, NULL, script);
         }
     }
@@ -148,7 +148,7 @@ static void add_others(const struct experiment *experiment, const struct candida
         const char *key = experiment->settings.items[i].key;
         if (strncmp(key, text_string(&dotted), dotted.length) == 0) {
             key += dotted.length;
-            if (!has_key(script, header, key) && overriding(experiment, candidate, header, key) != NULL) {
+            if (!has_key(script, header, key) && find_override(experiment, candidate, header, key) != NULL) {
                 add_key(experiment, candidate, positions, header, key, NULL, script);
             }
         }
@@ -178,7 +178,7 @@ static void write_script(const struct experiment *experiment, const struct candi
 
 /* ---- Mistakes ---- */
 
-struct complaints {
+struct fault_context {
     struct experiment *experiment;
     const struct sweep_script *script;
 };
@@ -198,15 +198,15 @@ static struct place place_of(const struct setting *setting, size_t at) {
     return place;
 }
 
-static void complain(void *context, size_t entry, size_t at, const char *sentence) {
-    const struct complaints *complaints = context;
-    struct experiment *experiment = complaints->experiment;
+static void report_fault(void *context, size_t entry, size_t at, const char *sentence) {
+    const struct fault_context *fault_context = context;
+    struct experiment *experiment = fault_context->experiment;
     if (entry == WORKLOAD_NO_ENTRY) {
         mistakes_add(&experiment->mistakes, sweep_find(experiment, "workload", "name")->place, "%s", sentence);
         return;
     }
 
-    const struct sweep_origin *origin = &complaints->script->origins.items[entry];
+    const struct sweep_origin *origin = &fault_context->script->origins.items[entry];
     if (origin->axis != NULL) {
         mistakes_add(&experiment->mistakes, origin->axis->place, "%s: %s", origin->axis->key, sentence);
     } else if (origin->section != NULL) {
@@ -226,8 +226,8 @@ void sweep_check_program(struct experiment *experiment) {
     void *options = mem_new(1, experiment->workload->options->size);
     write_script(experiment, /* candidate */ NULL, positions, &script);
 
-    struct complaints complaints = {experiment, &script};
-    struct workload_faults faults = {&complaints, complain};
+    struct fault_context fault_context = {experiment, &script};
+    struct workload_faults faults = {&fault_context, report_fault};
     if (experiment->workload->config.compile(options, script.entries.items, script.entries.count, &faults)) {
         experiment->workload->config.discard(options);
     }
@@ -242,7 +242,7 @@ bool sweep_check_program_sites(struct experiment *experiment, const size_t *posi
     const struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
     write_script(experiment, candidate, positions, &script);
 
-    struct complaints complaints = {.experiment = experiment, .script = &script};
+    struct fault_context fault_context = {.experiment = experiment, .script = &script};
     bool good = true;
     for (size_t i = 0; i < script.entries.count; i++) {
         const struct workload_entry *entry = &script.entries.items[i];
@@ -256,7 +256,7 @@ bool sweep_check_program_sites(struct experiment *experiment, const size_t *posi
         bool may_name_site = option != NULL && option->type == OPTION_NAME;
         SCOPED_TEXT(error);
         if (may_name_site && !geography_accepts(spec, option, entry->value, &error)) {
-            complain(&complaints, i, WORKLOAD_WHOLE, text_string(&error));
+            report_fault(&fault_context, i, WORKLOAD_WHOLE, text_string(&error));
             good = false;
         }
     }

@@ -30,10 +30,10 @@ static const int64_t durations_ms[] = {3000, 2000, 1000, 500, 300, 200, 100, 50,
 
 struct sweep_probe {
     double work_per_ns;
-    double least_ns; /* the shortest duration that still shows the steady state */
+    double duration_min_ns; /* the shortest duration that still shows the steady state */
 };
 
-static bool can_shorten(struct sweep_probe probe) { return probe.least_ns <= (double)(durations_ms[0] * MS); }
+static bool can_shorten(struct sweep_probe probe) { return probe.duration_min_ns <= (double)(durations_ms[0] * MS); }
 
 static struct sweep_probe evaluate_probe(const struct run_result *result, int64_t slowest_type_ns) {
     double simulated_ns = result->sim_seconds * 1e9;
@@ -42,7 +42,7 @@ static struct sweep_probe evaluate_probe(const struct run_result *result, int64_
     double longest_ns = fmax((double)run_longest_ns(result), (double)slowest_type_ns);
     return (struct sweep_probe){
         .work_per_ns = (double)(result->events + result->program_work) / simulated_ns,
-        .least_ns = fmax(WINDOW_RESPONSES * fmin(mean_response_ns, simulated_ns), WARMUP_DIVISOR * longest_ns),
+        .duration_min_ns = fmax(WINDOW_RESPONSES * fmin(mean_response_ns, simulated_ns), WARMUP_DIVISOR * longest_ns),
     };
 }
 
@@ -62,7 +62,7 @@ static struct sweep_probe probe(struct run_spec spec) {
     spec.certify = false;
     spec.work_max = PROBE_WORK;
 
-    struct sweep_probe found = {.least_ns = WARMUP_DIVISOR * (double)slowest_type_ns};
+    struct sweep_probe found = {.duration_min_ns = WARMUP_DIVISOR * (double)slowest_type_ns};
     while (can_shorten(found)) {
         struct run_result result;
         preload_simulate(&spec, &result);
@@ -73,7 +73,7 @@ static struct sweep_probe probe(struct run_spec spec) {
         double simulated_ns = result.sim_seconds * 1e9;
         run_result_free(&result);
 
-        if (!was_cut_off || PROBE_DIVISOR * simulated_ns >= found.least_ns) {
+        if (!was_cut_off || PROBE_DIVISOR * simulated_ns >= found.duration_min_ns) {
             break;
         }
         spec.work_max *= PROBE_GROWTH;
@@ -111,7 +111,7 @@ static struct sweep_probe probe_point(const struct experiment *experiment, uint6
     struct sweep_probe found = {0};
     if (sweep_point(experiment, positions, &point, &ignored) && sweep_sites_fit(experiment, positions, &point)) {
         if (names_instants(&point.spec)) {
-            found.least_ns = INFINITY;
+            found.duration_min_ns = INFINITY;
         } else {
             found = probe(point.spec);
         }
@@ -130,7 +130,7 @@ static double work_of(double work_per_ns, int64_t duration_ns) {
     return work_per_ns * (double)duration_ns * (1 + 1.0 / WARMUP_DIVISOR);
 }
 
-/* `all` has the mean rate of work and the largest `least_ns`. A warm-up from --set does not count as work. */
+/* `all` has the mean rate of work and the largest `duration_min_ns`. A warm-up from --set does not count as work. */
 static int64_t choose_duration(const struct experiment *experiment, struct sweep_probe all) {
     double runs = (double)grid_size(experiment) * (double)experiment->own.replications;
     double work_per_ns = all.work_per_ns * fmin(runs / DEFAULT_RUNS, 1);
@@ -142,7 +142,7 @@ static int64_t choose_duration(const struct experiment *experiment, struct sweep
 
     for (size_t i = 0; i < sizeof durations_ms / sizeof *durations_ms; i++) {
         int64_t shorter_ns = durations_ms[i] * MS;
-        if (work_of(work_per_ns, duration_ns) > SHORT_WORK && (double)shorter_ns >= all.least_ns) {
+        if (work_of(work_per_ns, duration_ns) > SHORT_WORK && (double)shorter_ns >= all.duration_min_ns) {
             duration_ns = shorter_ns;
         }
     }
@@ -189,7 +189,7 @@ void sweep_shorten(struct experiment *experiment) {
         uint64_t number = count > 1 ? i * (size - 1) / (count - 1) : 0;
         struct sweep_probe one = probe_point(experiment, number);
         all.work_per_ns += one.work_per_ns / (double)count;
-        all.least_ns = fmax(all.least_ns, one.least_ns);
+        all.duration_min_ns = fmax(all.duration_min_ns, one.duration_min_ns);
         vector_push(&experiment->work, one.work_per_ns);
     }
 

@@ -10,7 +10,7 @@ enum { P50_MIN = 10, P95_MIN = 20, P99_MIN = 100 };
 static const struct percentile {
     const char *metric;
     const char *count; /* the metric that counts its samples */
-    int least;
+    int count_min;
 } percentiles[] = {
     {"response_p50_ms", "commits", P50_MIN},   {"response_p95_ms", "commits", P95_MIN},
     {"response_p99_ms", "commits", P99_MIN},   {"wait_p50_ms", "commits", P50_MIN},
@@ -41,5 +41,5 @@ bool percentile_lacks_samples(const struct cells *summary, size_t row, size_t co
     int prefix_length = (int)(strlen(name) - strlen(percentile->metric));
     text_add(&count_name, "%.*s%s", prefix_length, name, percentile->count);
     double count = rows_value(cells_named(summary, row, count_name.bytes));
-    return count < percentile->least;
+    return count < percentile->count_min;
 }

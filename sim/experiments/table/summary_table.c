@@ -78,8 +78,8 @@ static bool any_filled(const struct sheet *sheet, size_t cell) {
     if (cell >= sheet->width) {
         return false;
     }
-    for (size_t r = 1; r < sheet->rows; r++) {
-        if (cell_of(sheet, r, cell)[0] != '\0') {
+    for (size_t row = 1; row < sheet->rows; row++) {
+        if (cell_of(sheet, row, cell)[0] != '\0') {
             return true;
         }
     }
@@ -88,8 +88,8 @@ static bool any_filled(const struct sheet *sheet, size_t cell) {
 
 static int decimals_of(const struct sheet *sheet, size_t cell) {
     double largest = 0;
-    for (size_t r = 1; r < sheet->rows; r++) {
-        double value = fabs(rows_value(cell_of(sheet, r, cell)));
+    for (size_t row = 1; row < sheet->rows; row++) {
+        double value = fabs(rows_value(cell_of(sheet, row, cell)));
         if (isfinite(value) && value > largest) {
             largest = value;
         }
@@ -134,8 +134,8 @@ static void cell_show(const char *cell, enum kind kind, int decimals, struct tex
 }
 
 static bool any_word(const struct sheet *sheet, size_t cell) {
-    for (size_t r = 1; r < sheet->rows; r++) {
-        const char *content = cell_of(sheet, r, cell);
+    for (size_t row = 1; row < sheet->rows; row++) {
+        const char *content = cell_of(sheet, row, cell);
         if (content[0] != '\0' && isnan(rows_value(content))) {
             return true;
         }
@@ -146,13 +146,13 @@ static bool any_word(const struct sheet *sheet, size_t cell) {
 /* Returns the formatted cells of a column of the summary, for the grid. */
 static char **column_show(const struct sheet *sheet, size_t cell, enum kind kind, int decimals, bool marks_starved) {
     char **cells = mem_new(sheet->rows, sizeof *cells);
-    for (size_t r = 1; r < sheet->rows; r++) {
+    for (size_t row = 1; row < sheet->rows; row++) {
         struct text text = {0};
-        cell_show(cell_of(sheet, r, cell), kind, decimals, &text);
+        cell_show(cell_of(sheet, row, cell), kind, decimals, &text);
         if (marks_starved) {
-            text_add(&text, "%c", is_starved(sheet, r) ? '*' : ' ');
+            text_add(&text, "%c", is_starved(sheet, row) ? '*' : ' ');
         }
-        cells[r - 1] = text.bytes;
+        cells[row - 1] = text.bytes;
     }
     return cells;
 }
@@ -211,10 +211,10 @@ static bool differs_from_row_above(const struct sheet *sheet, size_t row, size_t
     return strcmp(cell_of(sheet, row, cell), cell_of(sheet, row - 1, cell)) != 0;
 }
 
-static size_t moves(const struct sheet *sheet, size_t cell) {
+static size_t count_changes(const struct sheet *sheet, size_t cell) {
     size_t count = 0;
-    for (size_t r = 2; r < sheet->rows; r++) {
-        if (differs_from_row_above(sheet, r, cell)) {
+    for (size_t row = 2; row < sheet->rows; row++) {
+        if (differs_from_row_above(sheet, row, cell)) {
             count++;
         }
     }
@@ -225,8 +225,8 @@ static bool any_counted(const struct sheet *sheet, size_t cell) {
     if (cell >= sheet->width) {
         return false;
     }
-    for (size_t r = 1; r < sheet->rows; r++) {
-        if (rows_value(cell_of(sheet, r, cell)) > 0) {
+    for (size_t row = 1; row < sheet->rows; row++) {
+        if (rows_value(cell_of(sheet, row, cell)) > 0) {
             return true;
         }
     }
@@ -265,11 +265,11 @@ static void keys_choose(struct sheet *sheet) {
     CHECK(end >= CELLS_FIRST_AXIS && end < sheet->width);
 
     bool has_axes = end > CELLS_FIRST_AXIS;
-    bool omits_algorithm = sheet->is_brief && has_axes && moves(sheet, ALGORITHM_COLUMN) == 0;
+    bool omits_algorithm = sheet->is_brief && has_axes && count_changes(sheet, ALGORITHM_COLUMN) == 0;
     if (!omits_algorithm) {
         column_add(sheet, ALGORITHM_COLUMN, "algorithm", "", KIND_TEXT);
     }
-    if (moves(sheet, WORKLOAD_COLUMN) > 0) {
+    if (count_changes(sheet, WORKLOAD_COLUMN) > 0) {
         column_add(sheet, WORKLOAD_COLUMN, "workload", "", KIND_TEXT);
     }
 
@@ -297,9 +297,10 @@ static void gave_up_choose(struct sheet *sheet) {
     }
 
     struct grid_column column = {.heading = mem_string("gave up"), .cells = mem_new(sheet->rows, sizeof(char *))};
-    for (size_t r = 1; r < sheet->rows; r++) {
-        double gave_up = count_of(sheet, r, "gave_up");
-        double percent = 100 * gave_up / (gave_up + count_of(sheet, r, "commits") + count_of(sheet, r, "rollbacks"));
+    for (size_t row = 1; row < sheet->rows; row++) {
+        double gave_up = count_of(sheet, row, "gave_up");
+        double percent =
+            100 * gave_up / (gave_up + count_of(sheet, row, "commits") + count_of(sheet, row, "rollbacks"));
 
         struct text text = {0};
         if (isnan(percent)) {
@@ -310,7 +311,7 @@ static void gave_up_choose(struct sheet *sheet) {
         } else {
             text_add(&text, "%.1f%%", percent);
         }
-        column.cells[r - 1] = text.bytes;
+        column.cells[row - 1] = text.bytes;
     }
 
     vector_push(&sheet->grid.columns, column);
@@ -379,7 +380,7 @@ static size_t cell_of_groups(const struct sheet *sheet) {
     size_t best = sheet->width;
     size_t groups_min = SIZE_MAX;
     for (size_t i = 0; i < cells_keys(sheet->summary); i++) {
-        size_t groups = moves(sheet, i) + 1;
+        size_t groups = count_changes(sheet, i) + 1;
         if (groups > 1 && groups < groups_min && 2 * groups <= points) {
             groups_min = groups;
             best = i;
@@ -396,8 +397,8 @@ static void rows_group(struct sheet *sheet) {
         return;
     }
 
-    for (size_t r = 2; r < sheet->rows; r++) {
-        sheet->grid.starts_group[r - 1] = differs_from_row_above(sheet, r, cell);
+    for (size_t row = 2; row < sheet->rows; row++) {
+        sheet->grid.starts_group[row - 1] = differs_from_row_above(sheet, row, cell);
     }
 }
 
@@ -405,20 +406,20 @@ static void rows_group(struct sheet *sheet) {
 static void add_starvation_notes(const struct sheet *sheet, size_t width, struct text *out) {
     SCOPED_TEXT(notes);
     bool has_times = false;
-    for (size_t r = 1; r < sheet->rows; r++) {
-        if (!is_starved(sheet, r)) {
+    for (size_t row = 1; row < sheet->rows; row++) {
+        if (!is_starved(sheet, row)) {
             continue;
         }
 
         SCOPED_TEXT(note);
-        text_add(&note, "\n* %s: %s.", cell_of(sheet, r, ALGORITHM_COLUMN), cell_of(sheet, r, sheet->starvation));
+        text_add(&note, "\n* %s: %s.", cell_of(sheet, row, ALGORITHM_COLUMN), cell_of(sheet, row, sheet->starvation));
         bool is_repeated = strstr(text_string(&notes), note.bytes) != NULL;
         if (is_repeated) {
             continue;
         }
 
         text_add(&notes, "%s", note.bytes);
-        if (cells_named(sheet->summary, r, "response_p50_ms")[0] != '\0') {
+        if (cells_named(sheet->summary, row, "response_p50_ms")[0] != '\0') {
             has_times = true;
         }
     }
@@ -434,12 +435,12 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
 static bool percentiles_mark(struct sheet *sheet, struct text *notes) {
     bool has_any = false;
     for (size_t c = sheet->grid.keys; c < sheet->grid.columns.count; c++) {
-        for (size_t r = 1; r < sheet->rows; r++) {
-            if (!percentile_lacks_samples(sheet->summary, r, sheet->sources.items[c])) {
+        for (size_t row = 1; row < sheet->rows; row++) {
+            if (!percentile_lacks_samples(sheet->summary, row, sheet->sources.items[c])) {
                 continue;
             }
 
-            char **cell = &sheet->grid.columns.items[c].cells[r - 1];
+            char **cell = &sheet->grid.columns.items[c].cells[row - 1];
             struct text marked = {0};
             text_add(&marked, PERCENTILE_MARK "%s", *cell);
             mem_free(*cell);
@@ -487,8 +488,8 @@ static bool any_audit_broken(const struct sheet *sheet) {
     if (audit == sheet->width) {
         return false;
     }
-    for (size_t r = 1; r < sheet->rows; r++) {
-        if (strcmp(cell_of(sheet, r, audit), "broken") == 0) {
+    for (size_t row = 1; row < sheet->rows; row++) {
+        if (strcmp(cell_of(sheet, row, audit), "broken") == 0) {
             return true;
         }
     }
@@ -526,11 +527,11 @@ static void algorithms_mark(struct sheet *sheet) {
         return;
     }
 
-    for (size_t r = 1; r < sheet->rows; r++) {
-        if (!is_starved(sheet, r)) {
+    for (size_t row = 1; row < sheet->rows; row++) {
+        if (!is_starved(sheet, row)) {
             continue;
         }
-        char **cell = &sheet->grid.columns.items[0].cells[r - 1];
+        char **cell = &sheet->grid.columns.items[0].cells[row - 1];
         struct text marked = {0};
         text_add(&marked, "%s*", *cell);
         mem_free(*cell);
@@ -539,9 +540,9 @@ static void algorithms_mark(struct sheet *sheet) {
 }
 
 static void add_csv(const struct sheet *sheet, struct text *out) {
-    for (size_t r = 0; r < sheet->rows; r++) {
+    for (size_t row = 0; row < sheet->rows; row++) {
         for (size_t c = 0; c < sheet->sources.count; c++) {
-            rows_quoted(out, cell_of(sheet, r, sheet->sources.items[c]));
+            rows_quoted(out, cell_of(sheet, row, sheet->sources.items[c]));
             text_add(out, "%c", c + 1 < sheet->sources.count ? ',' : '\n');
         }
     }
@@ -593,11 +594,12 @@ void summary_table_free(struct summary_table *table) {
 
 /* ---- Phrases ---- */
 
-void summary_add_method(const struct experiment_facts *facts, double least, double most, struct text *out) {
-    if (least < most) {
-        text_add(out, "%.0f to ", least);
+void summary_add_method(const struct experiment_facts *facts, double replications_min, double replications_max,
+                        struct text *out) {
+    if (replications_min < replications_max) {
+        text_add(out, "%.0f to ", replications_min);
     }
-    text_add(out, "%.0f replication%s", most, most == 1 ? "" : "s");
+    text_add(out, "%.0f replication%s", replications_max, replications_max == 1 ? "" : "s");
     if (facts == NULL) {
         return;
     }

@@ -45,6 +45,7 @@ void summary_table_free(struct summary_table *table);
 
 /* Adds `5 replications of 100 s after 20 s of warm-up, seed 1`. If `facts` is NULL, adds only the replications. */
 struct experiment_facts;
-void summary_add_method(const struct experiment_facts *facts, double least, double most, struct text *out);
+void summary_add_method(const struct experiment_facts *facts, double replications_min, double replications_max,
+                        struct text *out);
 
 #endif
