@@ -26,6 +26,7 @@ void assertion_failed(const char *expression, const char *file, int line, const 
         va_end(arguments);
         fputc('\n', stderr);
     }
+
     if (context_now_ns != NULL) {
         fprintf(stderr, "at simulated time %" PRId64 " ns\n", *context_now_ns);
     }

@@ -1,6 +1,7 @@
 #include "sim/core/base/btree.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 
@@ -13,7 +14,7 @@ void btree_init(struct btree *tree) {
 
 void btree_free(struct btree *tree) { pool_free(&tree->pages); }
 
-/* The number of entries with a key <= `key`. New keys often follow all others. */
+/* The number of entries with a key <= `key`. New keys often follow all others, so the last entry is tested first. */
 static size_t count_up_to(const struct btree_page *page, int64_t key) {
     size_t low = 0, high = page->count;
     for (size_t middle = high - 1; low < high; middle = (low + high) / 2) {
@@ -27,19 +28,27 @@ static size_t count_up_to(const struct btree_page *page, int64_t key) {
 }
 
 const struct btree_entry *btree_floor(const struct btree *tree, int64_t key) {
-    size_t count;
-    for (const struct btree_page *page = tree->root; page != NULL && (count = count_up_to(page, key)) > 0;
-         page = btree_child(page, count - 1)) {
+    const struct btree_page *page = tree->root;
+    while (page != NULL) {
+        size_t count = count_up_to(page, key);
+        if (count == 0) {
+            return NULL;
+        }
         if (page->height == 0) {
             return &page->entries[count - 1];
         }
+        page = btree_child(page, count - 1);
     }
     return NULL;
 }
 
 void btree_visit(const struct btree_page *page, void (*visit)(void *context, const struct btree_entry *entry),
                  void *context) {
-    for (size_t i = 0; page != NULL && i < page->count; i++) {
+    if (page == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < page->count; i++) {
         if (page->height > 0) {
             btree_visit(page->entries[i].item, visit, context);
         } else {
@@ -68,11 +77,12 @@ static struct btree_entry entry_of(struct btree_page *child) {
  * leave their pages almost full. */
 static struct btree_page *add(struct btree *tree, struct btree_page *page, struct btree_entry entry) {
     size_t slot = count_up_to(page, entry.key);
-    struct btree_page *upper = NULL;
     if (page->height > 0) {
-        struct btree_page *child = page->entries[slot - (slot > 0)].item, *sibling = add(tree, child, entry);
-        if (slot == 0) {
-            page->entries[slot++] = entry_of(child);
+        struct btree_page *child = page->entries[slot > 0 ? slot - 1 : 0].item;
+        struct btree_page *sibling = add(tree, child, entry);
+        if (slot == 0) { /* the child has a new first key: invariant 2 */
+            page->entries[0] = entry_of(child);
+            slot = 1;
         }
         if (sibling == NULL) {
             return NULL;
@@ -80,49 +90,70 @@ static struct btree_page *add(struct btree *tree, struct btree_page *page, struc
         entry = entry_of(sibling);
     }
     CHECK(slot == 0 || page->entries[slot - 1].key < entry.key);
+
+    struct btree_page *upper = NULL;
     if (page->count == BTREE_FANOUT) {
-        page->count = slot < KEPT_MIN ? KEPT_MIN : slot > KEPT_MAX ? KEPT_MAX : slot;
+        page->count = MIN(MAX(slot, KEPT_MIN), KEPT_MAX);
         upper = new_page(tree, page->height, page->entries + page->count, BTREE_FANOUT - page->count);
         if (slot > page->count) {
             slot -= page->count;
             page = upper;
         }
     }
-    memmove(page->entries + slot + 1, page->entries + slot, (page->count++ - slot) * sizeof entry);
+
+    memmove(page->entries + slot + 1, page->entries + slot, (page->count - slot) * sizeof entry);
+    page->count++;
     page->entries[slot] = entry;
     return upper;
 }
 
 void btree_insert(struct btree *tree, struct btree_entry entry) {
-    struct btree_page *upper;
     if (tree->root == NULL) {
         tree->root = new_page(tree, 0, &entry, 1);
-    } else if ((upper = add(tree, tree->root, entry)) != NULL) {
-        tree->root =
-            new_page(tree, upper->height + 1, (struct btree_entry[]){entry_of(tree->root), entry_of(upper)}, 2);
+        return;
+    }
+
+    struct btree_page *upper = add(tree, tree->root, entry);
+    if (upper != NULL) {
+        struct btree_entry halves[] = {entry_of(tree->root), entry_of(upper)};
+        tree->root = new_page(tree, upper->height + 1, halves, 2);
     }
 }
 
 /* Returns false if the page has become empty and is freed. */
 static bool drop(struct btree *tree, struct btree_page *page, int64_t key) {
     size_t count = count_up_to(page, key);
-    CHECK(count > 0 && (page->height > 0 || page->entries[count - 1].key == key));
+    CHECK(count > 0);
     struct btree_entry *entry = &page->entries[count - 1];
-    if (page->height > 0 && drop(tree, entry->item, key)) {
-        *entry = entry_of(entry->item);
-    } else if (page->count > 1) {
-        memmove(entry, entry + 1, (page->count-- - count) * sizeof *entry);
-    } else {
+    CHECK(page->height > 0 || entry->key == key);
+
+    if (page->height > 0) {
+        bool child_remains = drop(tree, entry->item, key);
+        if (child_remains) {
+            *entry = entry_of(entry->item);
+            return true;
+        }
+    }
+
+    if (page->count == 1) {
         pool_put(&tree->pages, page);
         return false;
     }
+    memmove(entry, entry + 1, (page->count - count) * sizeof *entry);
+    page->count--;
     return true;
 }
 
 void btree_remove(struct btree *tree, int64_t key) {
     CHECK(tree->root != NULL);
-    tree->root = drop(tree, tree->root, key) ? tree->root : NULL;
-    for (struct btree_page *root; (root = tree->root) != NULL && root->height > 0 && root->count == 1;) {
+    bool root_remains = drop(tree, tree->root, key);
+    if (!root_remains) {
+        tree->root = NULL;
+        return;
+    }
+
+    while (tree->root->height > 0 && tree->root->count == 1) {
+        struct btree_page *root = tree->root;
         tree->root = root->entries[0].item;
         pool_put(&tree->pages, root);
     }

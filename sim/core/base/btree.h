@@ -44,16 +44,19 @@ void btree_visit(const struct btree_page *page, void (*visit)(void *context, con
  * fetched together. */
 static inline const struct btree_page *btree_child(const struct btree_page *page, size_t slot) {
     const char *child = page->height > 0 ? page->entries[slot].item : NULL;
-    for (size_t offset = 0; page->height == 1 && offset < sizeof *page; offset += MEMORY_LINE) {
-        __builtin_prefetch(child + offset);
+    if (page->height == 1) {
+        for (size_t offset = 0; offset < sizeof *page; offset += MEMORY_LINE) {
+            __builtin_prefetch(child + offset);
+        }
     }
     return (const void *)child;
 }
 
 /* The user's item for an entry of any page (invariant 2). */
 static inline void *btree_item(const struct btree_page *page, size_t slot) {
-    for (; page->height > 0; slot = 0) {
+    while (page->height > 0) {
         page = page->entries[slot].item;
+        slot = 0;
     }
     return page->entries[slot].item;
 }

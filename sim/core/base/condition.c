@@ -2,6 +2,7 @@
 #include "sim/core/base/condition.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 const char *const condition_signs[CONDITION_OPERATORS] = {
     [CONDITION_TRUE] = "true", [CONDITION_EQ] = "=", [CONDITION_NE] = "!=", [CONDITION_LT] = "<",
@@ -20,21 +21,24 @@ size_t condition_read_sign(const char *text, size_t length, enum condition_opera
 }
 
 bool condition_narrow(const struct condition *condition, int64_t *first, int64_t *last) {
-    int64_t low = INT64_MIN, high = INT64_MAX, constant = condition->constant;
     if (condition->operator!= CONDITION_CALL && condition->modulus> 0) {
         return false;
     }
+
+    int64_t constant = condition->constant;
+    int64_t low = INT64_MIN, high = INT64_MAX;
     switch (condition->operator) {
     case CONDITION_EQ: low = high = constant; break;
-    case CONDITION_LT: high = constant - (constant > INT64_MIN); break;
+    case CONDITION_LT: high = constant > INT64_MIN ? constant - 1 : constant; break;
     case CONDITION_LE: high = constant; break;
-    case CONDITION_GT: low = constant + (constant < INT64_MAX); break;
+    case CONDITION_GT: low = constant < INT64_MAX ? constant + 1 : constant; break;
     case CONDITION_GE: low = constant; break;
     case CONDITION_NE:
     case CONDITION_CALL:
     case CONDITION_TRUE: return false;
     }
-    *first = low > *first ? low : *first;
-    *last = high < *last ? high : *last;
+
+    *first = MAX(*first, low);
+    *last = MIN(*last, high);
     return true;
 }

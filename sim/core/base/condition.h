@@ -50,10 +50,12 @@ static inline bool condition_holds(const struct condition *condition, int64_t id
     if (condition->operator== CONDITION_CALL) {
         return condition->test->holds(condition->test, condition->constant, id, value);
     }
+
     int64_t left = condition->of_id ? id : value;
     if (condition->modulus > 0) {
         left = (left % condition->modulus + condition->modulus) % condition->modulus;
     }
+
     switch (condition->operator) {
     case CONDITION_EQ: return left == condition->constant;
     case CONDITION_NE: return left != condition->constant;
@@ -68,8 +70,16 @@ static inline bool condition_holds(const struct condition *condition, int64_t id
 }
 
 static inline bool condition_equals(const struct condition *a, const struct condition *b) {
-    return a->operator== b->operator&& a->of_id == b->of_id &&
-        a->constant == b->constant &&(a->operator== CONDITION_CALL ? a->test == b->test : a->modulus == b->modulus);
+    if (a->operator!= b->operator) {
+        return false;
+    }
+    if (a->of_id != b->of_id || a->constant != b->constant) {
+        return false;
+    }
+    if (a->operator== CONDITION_CALL) {
+        return a->test == b->test;
+    }
+    return a->modulus == b->modulus;
 }
 
 /* Narrows the interval *first .. *last to the ids or values that satisfy the condition. It is empty if *first > *last.

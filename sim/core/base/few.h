@@ -14,7 +14,10 @@ struct few {
 
 /* Adds the number to the filters. True: the number is certainly new. False: it may be a duplicate. */
 static inline bool few_is_new(struct few *few, uint64_t number) {
-    uint64_t low = number % 64, high = number / 64 % 64, known = few->low >> low & few->high >> high & 1;
+    uint64_t low = number % 64;
+    uint64_t high = number / 64 % 64;
+    uint64_t known = (few->low >> low) & (few->high >> high) & 1;
+
     few->low |= UINT64_C(1) << low;
     few->high |= UINT64_C(1) << high;
     return __builtin_expect(known == 0, 1);

@@ -6,6 +6,7 @@
 
 #include <stddef.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
@@ -39,18 +40,21 @@ static __attribute__((cold, noinline)) void record_first(struct histogram *histo
 void histogram_record(struct histogram *histogram, int64_t value_ns) {
     CHECK(value_ns >= 0);
     uint64_t value = (uint64_t)value_ns;
-    int block = 64 - BIN_BITS - __builtin_clzll(value | BINS / 2); /* values below BINS go to block 0 */
+    int bits = 64 - __builtin_clzll(value | (BINS / 2)); /* at least BIN_BITS, so values below BINS go to block 0 */
+    int block = bits - BIN_BITS;
     uint64_t *counts = histogram->counts[block];
     if (__builtin_expect(counts == NULL, 0)) {
         record_first(histogram, block, value_ns);
         return;
     }
+
     int shift = block > 0 ? block - 1 : 0;
     if (histogram->owed != NULL) {
         ++*histogram->owed;
     }
     histogram->owed = &counts[(value >> shift) % BINS];
     __builtin_prefetch(histogram->owed, 1);
+
     histogram->count++;
     if (value_ns > histogram->max_ns) {
         histogram->max_ns = value_ns;
@@ -58,7 +62,7 @@ void histogram_record(struct histogram *histogram, int64_t value_ns) {
 }
 
 static uint64_t bin_count(const struct histogram *histogram, const uint64_t *bin) {
-    return *bin + (bin == histogram->owed);
+    return bin == histogram->owed ? *bin + 1 : *bin;
 }
 
 static int64_t bin_middle(int block, int bin) {
@@ -110,7 +114,7 @@ static uint64_t rank_of(double quantile, uint64_t count) {
     if (exact - (double)rank > 1e-12 * exact) {
         rank++;
     }
-    return rank < 1 ? 1 : rank > count ? count : rank;
+    return rank == 0 ? 1 : MIN(rank, count);
 }
 
 int64_t histogram_quantile_ns(const struct histogram *histogram, double quantile) {
@@ -118,13 +122,18 @@ int64_t histogram_quantile_ns(const struct histogram *histogram, double quantile
     if (histogram->count == 0) {
         return -1;
     }
-    uint64_t rank = rank_of(quantile, histogram->count), below = 0;
+
+    uint64_t rank = rank_of(quantile, histogram->count);
+    uint64_t below = 0;
     for (int block = 0; block < BLOCKS; block++) {
-        for (int bin = 0; histogram->counts[block] != NULL && bin < BINS; bin++) {
+        if (histogram->counts[block] == NULL) {
+            continue;
+        }
+        for (int bin = 0; bin < BINS; bin++) {
             below += bin_count(histogram, &histogram->counts[block][bin]);
             if (below >= rank) {
                 int64_t middle = bin_middle(block, bin);
-                return middle < histogram->max_ns ? middle : histogram->max_ns;
+                return MIN(middle, histogram->max_ns);
             }
         }
     }
@@ -134,35 +143,50 @@ int64_t histogram_quantile_ns(const struct histogram *histogram, double quantile
 
 /* The number of values in the first `bins` bins of a block. `counts` may be NULL. */
 static uint64_t block_below(const struct histogram *histogram, const uint64_t *counts, int64_t bins) {
+    if (counts == NULL) {
+        return 0;
+    }
+
     uint64_t sum = 0;
-    for (int64_t bin = 0; counts != NULL && bin < bins; bin++) {
+    for (int64_t bin = 0; bin < bins; bin++) {
         sum += bin_count(histogram, &counts[bin]);
     }
     return sum;
 }
 
-uint64_t histogram_below(const struct histogram *histogram, int step, int64_t *edge_ns) {
+static int64_t upper_edge_ns(int step) {
     enum { PER_OCTAVE = 16 };
     CHECK(step >= 0 && step < HISTOGRAM_STEPS);
     int octave = step / PER_OCTAVE;
-    /* The step's upper edge, in sixteenths of the power of two at which its octave starts. Octave 0 does not use it. */
-    int64_t edge = PER_OCTAVE + step % PER_OCTAVE + 1;
-    *edge_ns = octave == 0 ? step + 1 : edge << (octave - 1);
+    if (octave == 0) {
+        return step + 1;
+    }
+
+    /* The edge in sixteenths of the power of two at which its octave starts. */
+    int64_t sixteenths = PER_OCTAVE + step % PER_OCTAVE + 1;
+    return sixteenths << (octave - 1);
+}
+
+uint64_t histogram_below(const struct histogram *histogram, int step, int64_t *edge_ns) {
+    *edge_ns = upper_edge_ns(step);
+
     uint64_t sum = 0;
     for (int block = 0; block < BLOCKS; block++) {
-        int64_t width = INT64_C(1) << (block > 0 ? block - 1 : 0), first = block > 0 ? BINS * width : 0;
+        int64_t width = INT64_C(1) << MAX(block - 1, 0);
+        int64_t first = block > 0 ? BINS * width : 0;
         if (first >= *edge_ns) {
             break;
         }
         int64_t bins = (*edge_ns - first) / width;
-        sum += block_below(histogram, histogram->counts[block], bins < BINS ? bins : BINS);
+        sum += block_below(histogram, histogram->counts[block], MIN(bins, BINS));
     }
     return sum;
 }
 
 void histogram_merge(struct histogram *sum, const struct histogram *part) {
     struct histogram_bin bin;
-    for (int at = 0; histogram_next_bin(part, &at, &bin);) {
+    int position = 0;
+    while (histogram_next_bin(part, &position, &bin)) {
         histogram_add_bin(sum, bin);
     }
 }

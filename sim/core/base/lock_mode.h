@@ -42,7 +42,11 @@ static inline enum lock_mode lock_direct(enum lock_mode mode) { return (enum loc
 
 /* The intention that a lock of this mode needs on the enclosing granules. */
 static inline enum lock_mode lock_intention(enum lock_mode mode) {
-    return mode == MODE_NONE ? MODE_NONE : mode == MODE_S || mode == MODE_IS ? MODE_IS : MODE_IX;
+    if (mode == MODE_NONE) {
+        return MODE_NONE;
+    }
+    bool only_reads = mode == MODE_S || mode == MODE_IS;
+    return only_reads ? MODE_IS : MODE_IX;
 }
 
 #endif

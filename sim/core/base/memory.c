@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #ifndef __wasm__
 #include <sys/mman.h>
 #endif
@@ -56,6 +57,7 @@ void *mem_vector_grow(void *items, size_t *capacity, size_t size) {
     if (size % MEMORY_LINE != 0) {
         return mem_resize(items, *capacity, size);
     }
+
     void *grown = or_die(aligned_alloc(MEMORY_LINE, *capacity * size), *capacity * size);
     if (items != NULL) {
         memcpy(grown, items, before);
@@ -81,6 +83,7 @@ static void *map_pages(size_t bytes) { return mem_new(bytes, 1); }
 static void *map_pages(size_t bytes) {
     char *block = mmap(NULL, bytes + HUGE_PAGE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     or_die(block == MAP_FAILED ? NULL : block, bytes);
+
     size_t before = (HUGE_PAGE - (uintptr_t)block % HUGE_PAGE) % HUGE_PAGE;
     if (before > 0) {
         munmap(block, before);
@@ -93,7 +96,11 @@ static void *map_pages(size_t bytes) {
 
 void *mem_map(size_t count, size_t size) {
     CHECK(size > 0);
-    return bytes_of(count, size) < HUGE_PAGE ? mem_new(count, size) : map_pages(whole_pages(count * size));
+    size_t bytes = bytes_of(count, size);
+    if (bytes < HUGE_PAGE) {
+        return mem_new(count, size);
+    }
+    return map_pages(whole_pages(bytes));
 }
 
 void mem_unmap(void *block, size_t count, size_t size) {
@@ -123,9 +130,10 @@ static char *new_slab(struct pool *pool) {
         slab = or_die(aligned_alloc(HUGE_PAGE, HUGE_PAGE), HUGE_PAGE);
         advise_huge(slab, HUGE_PAGE);
     }
+
     pool->next = slab + SLAB_HEADER;
     pool->end = pool->next + pool->slab_count * pool->size;
-    pool->slab_count = pool->slab_count * SLAB_GROWTH < largest ? pool->slab_count * SLAB_GROWTH : largest;
+    pool->slab_count = MIN(pool->slab_count * SLAB_GROWTH, largest);
     return slab;
 }
 

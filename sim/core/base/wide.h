@@ -45,16 +45,19 @@ static inline wide_int wide_min(wide_int a, wide_int b) { return wide_less(a, b)
 
 static inline wide_int wide_add(wide_int a, wide_int b) {
     uint64_t low = a.low + b.low;
-    return wide_join(a.high + b.high + (low < a.low), low);
+    uint64_t carry = low < a.low ? 1 : 0;
+    return wide_join(a.high + b.high + carry, low);
 }
 
 static inline wide_int wide_subtract(wide_int a, wide_int b) {
-    return wide_join(a.high - b.high - (a.low < b.low), a.low - b.low);
+    uint64_t borrow = a.low < b.low ? 1 : 0;
+    return wide_join(a.high - b.high - borrow, a.low - b.low);
 }
 
 /* Long multiplication with digits of 32 bits. */
 static inline wide_int wide_product(uint64_t a, uint64_t b) {
-    uint64_t a_low = (uint32_t)a, a_high = a >> 32, b_low = (uint32_t)b, b_high = b >> 32;
+    uint64_t a_low = (uint32_t)a, a_high = a >> 32;
+    uint64_t b_low = (uint32_t)b, b_high = b >> 32;
     uint64_t first = a_high * b_low + (a_low * b_low >> 32);
     uint64_t second = a_low * b_high + (uint32_t)first;
     return wide_join(a_high * b_high + (first >> 32) + (second >> 32), a * b);

@@ -23,7 +23,10 @@ static void add_bound(const struct option *option, double bound, struct text *ou
 
 /* An option has no bounds if min and max are both 0. If max < min, it has only a lower bound. */
 static bool is_bounded(const struct option *option) {
-    return option->type != OPTION_TEXT && (option->min < 0 || option->min > 0 || option->max < 0 || option->max > 0);
+    if (option->type == OPTION_TEXT) {
+        return false;
+    }
+    return option->min != 0 || option->max != 0;
 }
 
 static bool is_open(const struct option *option) { return option->max < option->min; }
@@ -42,9 +45,14 @@ void option_bounds(const struct option *option, struct text *out) {
 }
 
 static bool within_bounds(const struct option *option, const char *text, double value, struct text *error) {
-    if (!is_bounded(option) || (value >= option->min && (is_open(option) || value <= option->max))) {
+    if (!is_bounded(option)) {
         return true;
     }
+    bool meets_max = is_open(option) || value <= option->max;
+    if (value >= option->min && meets_max) {
+        return true;
+    }
+
     text_add(error, "`%s` is out of bounds (", text);
     option_bounds(option, error);
     text_add(error, ")");
@@ -80,6 +88,7 @@ static bool parse_count(const struct option *option, const char *text, void *fie
         *(int64_t *)field = OPTION_UNLIMITED;
         return true;
     }
+
     if (text_parse_integer(text, &value) && !within_bounds(option, text, (double)value, error)) {
         return false;
     }
@@ -90,6 +99,7 @@ static bool parse_count(const struct option *option, const char *text, void *fie
         }
         return false;
     }
+
     *(int64_t *)field = value;
     return true;
 }
@@ -134,6 +144,7 @@ static bool parse_duration(const struct option *option, const char *text, void *
         *(int64_t *)field = (option->flags & OPTION_MAY_BE_AUTO) != 0 ? OPTION_AUTO : OPTION_UNLIMITED;
         return true;
     }
+
     if (!option_value_duration(text, &value, error) || !within_bounds(option, text, (double)value / 1e9, error)) {
         int64_t ns;
         if (word != NULL && !text_parse_duration(text, &ns)) {
@@ -179,20 +190,27 @@ static bool parse_profile_period(char *text, struct option_profile *profile, str
         *duration++ = '\0';
         duration = text_trim(duration);
     }
+
     if (profile->count == OPTION_PROFILE_PERIODS) {
         text_add(error, "a profile has at most %d rates. Use fewer, longer steps", OPTION_PROFILE_PERIODS);
         return false;
     }
+
     double per_second;
     int64_t duration_ns = 0;
-    if (!option_value_rate(rate, &per_second, error) ||
-        (*duration != '\0' && !option_value_duration(duration, &duration_ns, error))) {
+    if (!option_value_rate(rate, &per_second, error)) {
         return false;
     }
-    if (*duration != '\0' && duration_ns == 0) {
-        text_add(error, "`%s %s` has a duration of 0. Use a longer one", rate, duration);
-        return false;
+    if (*duration != '\0') {
+        if (!option_value_duration(duration, &duration_ns, error)) {
+            return false;
+        }
+        if (duration_ns == 0) {
+            text_add(error, "`%s %s` has a duration of 0. Use a longer one", rate, duration);
+            return false;
+        }
     }
+
     profile->period[profile->count].per_second = per_second;
     profile->period[profile->count].duration_ns = duration_ns;
     profile->count++;
@@ -201,13 +219,11 @@ static bool parse_profile_period(char *text, struct option_profile *profile, str
 
 /* Parses the comma-separated parts of a rate profile. Splits `copy` in place. */
 static bool parse_profile_periods(char *copy, struct option_profile *profile, struct text *error) {
-    bool some = false;
-    for (char *next = copy; next != NULL;) {
-        char *period = next;
-        next = strchr(period, ',');
-        if (next != NULL) {
-            *next++ = '\0';
-        }
+    bool has_arrivals = false;
+    char *next = copy;
+    while (next != NULL) {
+        char *period = strsep(&next, ",");
+
         if (!parse_profile_period(period, profile, error)) {
             return false;
         }
@@ -216,12 +232,15 @@ static bool parse_profile_periods(char *copy, struct option_profile *profile, st
                      text_trim(period));
             return false;
         }
-        some = some || profile->period[profile->count - 1].per_second > 0;
+        if (profile->period[profile->count - 1].per_second > 0) {
+            has_arrivals = true;
+        }
     }
-    if (!some) {
+
+    if (!has_arrivals) {
         text_add(error, "no transaction arrives at a rate of 0. Set a higher rate");
     }
-    return some;
+    return has_arrivals;
 }
 
 static bool parse_profile(const char *text, void *field, struct text *error) {
@@ -241,6 +260,7 @@ static bool parse_trimmed(const struct option *option, const char *text, void *f
         text_add(error, "the value is missing");
         return false;
     }
+
     switch (option->type) {
     case OPTION_BOOL: return parse_bool(text, field, error);
     case OPTION_COUNT: return parse_count(option, text, field, error);
@@ -252,7 +272,10 @@ static bool parse_trimmed(const struct option *option, const char *text, void *f
     case OPTION_CHOICE: return option_value_choice(text, option->choices, field, error);
     case OPTION_TEXT: return parse_text(text, field, text_size(option), error);
     case OPTION_NAME:
-        return option_value_name(text, strlen(text), error) && parse_text(text, field, OPTION_NAME_SIZE, error);
+        if (!option_value_name(text, strlen(text), error)) {
+            return false;
+        }
+        return parse_text(text, field, OPTION_NAME_SIZE, error);
     case OPTION_WORDS: return parse_text(text, field, OPTION_WORDS_SIZE, error);
     case OPTION_CALL: return parse_call(option, text, field, error);
     case OPTION_PROFILE: return parse_profile(text, field, error);
@@ -269,6 +292,7 @@ static bool has_decimal_comma(const struct option *option, const char *text, str
     unbounded.min = unbounded.max = 0;
     SCOPED_TEXT(ignored);
     char *pointed = spelling_with_points(text);
+
     bool has_one = pointed != NULL && parse_trimmed(&unbounded, pointed, scratch, &ignored);
     if (has_one) {
         spelling_refuse_comma(text, error);
@@ -278,14 +302,26 @@ static bool has_decimal_comma(const struct option *option, const char *text, str
     return has_one;
 }
 
+/* A message about a separator in a number helps more than the parser's `reason`. */
+static void explain_failure(const struct option *option, const char *text, const char *reason, struct text *error) {
+    if (option->type != OPTION_TEXT) {
+        if (spelling_has_digit_groups(text, error)) {
+            return;
+        }
+        if (has_decimal_comma(option, text, error)) {
+            return;
+        }
+    }
+    text_add(error, "%s", reason);
+}
+
 bool option_parse(const struct option *option, const char *text, void *values, struct text *error) {
     SCOPED_TEXT(reason);
     char *standard = option_spelling(option, text);
     text = text_trim(standard);
     bool ok = parse_trimmed(option, text, (char *)values + option->offset, &reason);
-    if (!ok && (option->type == OPTION_TEXT ||
-                (!spelling_has_digit_groups(text, error) && !has_decimal_comma(option, text, error)))) {
-        text_add(error, "%s", text_string(&reason));
+    if (!ok) {
+        explain_failure(option, text, text_string(&reason), error);
     }
     mem_free(standard);
     return ok;
@@ -316,17 +352,35 @@ void *options_new(const struct option_table *table, const void *values) {
     return made;
 }
 
+/* Returns the option that KEY or OWNER.KEY names, or NULL. Splits `key` in place. */
+static const struct option *find_qualified(const struct option_table *table, const char *owner, char *key) {
+    if (strchr(key, '.') != NULL) {
+        const char *prefix = strsep(&key, ".");
+        if (owner == NULL || strcmp(prefix, owner) != 0) {
+            return NULL;
+        }
+    }
+    return table != NULL ? option_find(table, key) : NULL;
+}
+
 enum option_assignment option_assign(const struct option_table *table, const char *owner, const char *setting,
                                      void *values, struct text *error) {
-    char *copy = mem_string(setting), *value = copy, *key = text_trim(strsep(&value, "="));
-    bool applies = strchr(key, '.') == NULL || (owner != NULL && strcmp(strsep(&key, "."), owner) == 0);
-    const struct option *option = applies && table != NULL ? option_find(table, key) : NULL;
-    enum option_assignment result = value == NULL ? OPTION_NO_VALUE : OPTION_UNKNOWN_KEY;
-    if (value != NULL && option != NULL) {
-        result = option_parse(option, text_trim(value), values, error) ? OPTION_ASSIGNED : OPTION_BAD_VALUE;
+    SCOPED_TEXT(copy);
+    text_add(&copy, "%s", setting);
+    char *value = copy.bytes;
+    char *key = text_trim(strsep(&value, "="));
+    if (value == NULL) {
+        return OPTION_NO_VALUE;
     }
-    mem_free(copy);
-    return result;
+
+    const struct option *option = find_qualified(table, owner, key);
+    if (option == NULL) {
+        return OPTION_UNKNOWN_KEY;
+    }
+    if (!option_parse(option, text_trim(value), values, error)) {
+        return OPTION_BAD_VALUE;
+    }
+    return OPTION_ASSIGNED;
 }
 
 const struct option *option_find(const struct option_table *table, const char *name) {
@@ -362,8 +416,9 @@ static bool is_formula(const char *text) {
 
 static void column_trimmed(const struct option *option, const char *text, struct text *out) {
     char buffer[32];
-    double share;
+    double share, per_second;
     int64_t bytes;
+
     switch (option->type) {
     case OPTION_DURATION:
     case OPTION_DISTRIBUTION:
@@ -387,16 +442,23 @@ static void column_trimmed(const struct option *option, const char *text, struct
         return;
     case OPTION_COUNT: {
         const char *no_limit = option_special_word(option);
-        text_add(out, "%s", no_limit != NULL && strcmp(text, no_limit) == 0 ? "inf" : text);
+        bool is_unlimited = no_limit != NULL && strcmp(text, no_limit) == 0;
+        text_add(out, "%s", is_unlimited ? "inf" : text);
         return;
     }
     case OPTION_PROFILE: /* a constant rate becomes a number per second */
-        text_add(out, "%s", text_parse_rate(text, &share) ? text_number(buffer, share) : text);
-        return;
+        if (text_parse_rate(text, &per_second)) {
+            text = text_number(buffer, per_second);
+        }
+        break;
     default: break;
     }
-    const char *quote = option->type == OPTION_WORDS && is_formula(text) ? "'" : "";
-    text_add(out, "%s%s%s", quote, text, quote);
+
+    if (option->type == OPTION_WORDS && is_formula(text)) {
+        text_add(out, "'%s'", text);
+    } else {
+        text_add(out, "%s", text);
+    }
 }
 
 void option_column(const struct option *option, const char *text, struct text *out) {
@@ -419,6 +481,7 @@ void option_type_name(const struct option *option, struct text *out) {
         [OPTION_NAME] = "name of a site",
         [OPTION_WORDS] = "list",
     };
+
     if (option->type == OPTION_NAME && option->choices != NULL) {
         option_value_choices(option->choices, " | ", out);
         text_add(out, " | ");
@@ -427,6 +490,10 @@ void option_type_name(const struct option *option, struct text *out) {
         option_value_choices(option->choices, " | ", out);
         return;
     }
-    const char *no_limit = option_special_word(option);
-    text_add(out, "%s%s%s", names[option->type], no_limit != NULL ? " or " : "", no_limit != NULL ? no_limit : "");
+
+    text_add(out, "%s", names[option->type]);
+    const char *special = option_special_word(option);
+    if (special != NULL) {
+        text_add(out, " or %s", special);
+    }
 }

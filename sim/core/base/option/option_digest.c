@@ -14,10 +14,13 @@ static uint64_t add_number(uint64_t digest, double number) {
 }
 
 static uint64_t add_distribution(uint64_t digest, const struct distribution *d) {
-    digest = digest_add(digest_add(digest, (uint64_t)d->kind), (uint64_t)d->stages);
-    digest =
-        digest_add(digest_add(digest_add(digest, (uint64_t)d->mean_ns), (uint64_t)d->low_ns), (uint64_t)d->high_ns);
-    return add_number(add_number(digest, d->mu), d->sigma);
+    digest = digest_add(digest, (uint64_t)d->kind);
+    digest = digest_add(digest, (uint64_t)d->stages);
+    digest = digest_add(digest, (uint64_t)d->mean_ns);
+    digest = digest_add(digest, (uint64_t)d->low_ns);
+    digest = digest_add(digest, (uint64_t)d->high_ns);
+    digest = add_number(digest, d->mu);
+    return add_number(digest, d->sigma);
 }
 
 static uint64_t add_call(uint64_t digest, const struct option_call *call) {
@@ -31,8 +34,8 @@ static uint64_t add_call(uint64_t digest, const struct option_call *call) {
 static uint64_t add_profile(uint64_t digest, const struct option_profile *profile) {
     digest = digest_add(digest, (uint64_t)profile->count);
     for (int i = 0; i < profile->count; i++) {
-        digest =
-            add_number(digest_add(digest, (uint64_t)profile->period[i].duration_ns), profile->period[i].per_second);
+        digest = digest_add(digest, (uint64_t)profile->period[i].duration_ns);
+        digest = add_number(digest, profile->period[i].per_second);
     }
     return digest;
 }
@@ -65,8 +68,12 @@ static uint64_t field_digest(const struct option *option, const void *values) {
 static bool has_value(const struct option_table *table, const void *values, const struct option *option,
                       const char *text) {
     void *other = mem_new(1, table->size);
-    SCOPED_TEXT(error);
-    CHECK_MSG(text == NULL || option_parse(option, text, other, &error), "%s: %s", option->name, text_string(&error));
+    if (text != NULL) {
+        SCOPED_TEXT(error);
+        bool is_valid = option_parse(option, text, other, &error);
+        CHECK_MSG(is_valid, "%s: %s", option->name, text_string(&error));
+    }
+
     bool same = field_digest(option, values) == field_digest(option, other);
     mem_free(other);
     return same;
@@ -79,7 +86,11 @@ static bool is_left_out(const struct option_table *table, const void *values, co
 }
 
 uint64_t option_digest(const struct option_table *table, const void *values, uint64_t digest) {
-    for (size_t i = 0; table != NULL && i < table->count; i++) {
+    if (table == NULL) {
+        return digest;
+    }
+
+    for (size_t i = 0; i < table->count; i++) {
         const struct option *option = &table->options[i];
         if (!is_left_out(table, values, option)) {
             digest = add_field(text_digest(digest, option->name), option->type, (const char *)values + option->offset);

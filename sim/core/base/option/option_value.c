@@ -21,7 +21,9 @@ static bool mistake(struct text *error, const char *text, const char *what) {
 
 static bool starts_number(const char *text) {
     text += strspn(text, " \t");
-    text += *text == '-' || *text == '+';
+    if (*text == '-' || *text == '+') {
+        text++;
+    }
     return isdigit((unsigned char)*text) || *text == '.';
 }
 
@@ -43,7 +45,10 @@ bool option_value_count(const char *text, int64_t *value, struct text *error) {
 }
 
 bool option_value_number(const char *text, double *value, struct text *error) {
-    return text_parse_number(text, value) || mistake(error, text, "is not a number");
+    if (!text_parse_number(text, value)) {
+        return mistake(error, text, "is not a number");
+    }
+    return true;
 }
 
 bool option_value_share(const char *text, double *value, struct text *error) {
@@ -94,6 +99,7 @@ bool option_value_duration(const char *text, int64_t *value_ns, struct text *err
         *value_ns = ns;
         return true;
     }
+
     if (text_parse_number(text, &number)) {
         return mistake(error, text, "has no unit (" DURATION_UNITS ")");
     }
@@ -103,9 +109,10 @@ bool option_value_duration(const char *text, int64_t *value_ns, struct text *err
     if (strchr(text, ' ') != NULL) {
         return mistake(error, text, "is not one number with a unit (" DURATION_UNITS ")");
     }
-    return mistake(error, text,
-                   has_duration_unit(text) ? "is out of bounds (0 or 1ns .. 1000000000s)"
-                                           : "has no known unit (" DURATION_UNITS ")");
+    if (has_duration_unit(text)) {
+        return mistake(error, text, "is out of bounds (0 or 1ns .. 1000000000s)");
+    }
+    return mistake(error, text, "has no known unit (" DURATION_UNITS ")");
 }
 
 bool option_value_rate(const char *text, double *per_second, struct text *error) {
@@ -139,7 +146,9 @@ static bool is_bare(const char *choice) { return is_bare_distribution(choice) ||
 
 void option_value_choices(const char *const *choices, const char *separator, struct text *out) {
     for (int i = 0; choices[i] != NULL; i++) {
-        text_add(out, "%s", i > 0 ? separator : "");
+        if (i > 0) {
+            text_add(out, "%s", separator);
+        }
         if (is_bare_distribution(choices[i])) {
             text_add(out, "duration%s", separator);
         }
@@ -154,14 +163,17 @@ void option_value_duration_text(double seconds, struct text *out) {
     } units[] = {{"h", 3600}, {"min", 60}, {"s", 1}, {"ms", 1e-3}, {"us", 1e-6}, {"ns", 1e-9}};
     enum { UNITS = sizeof units / sizeof units[0], SECOND = 2 };
     char buffer[32];
+
     if (seconds <= 0) {
         text_add(out, "0");
         return;
     }
+
     int unit = SECOND;
     for (int i = 0; i < UNITS; i++) {
         double number = seconds / units[i].seconds;
-        if (fabs(number - round(number)) < 1e-9 * number && round(number) >= 1) {
+        bool is_whole = fabs(number - round(number)) < 1e-9 * number;
+        if (is_whole && round(number) >= 1) {
             unit = i;
             break;
         }
@@ -227,6 +239,7 @@ static bool none_of(const char *text, const char *name, const char *const *choic
             add_names(option_distribution_forms, forms, names, &count, NAMES_MAX);
         }
     }
+
     char suggestion[SUGGESTION_SIZE];
     text_add(error, "`%s` is none of ", text);
     option_value_choices(choices, ", ", error);
@@ -241,6 +254,7 @@ bool option_value_choice(const char *text, const char *const *choices, int *valu
             return true;
         }
     }
+
     char suggestion[SUGGESTION_SIZE];
     size_t count = 0;
     while (choices[count] != NULL) {
@@ -261,9 +275,15 @@ static bool read_argument(const char *word, const char *text, int position, stru
         return option_value_count(text, &call->integer[position], error);
     }
     if (strcmp(word, "number") == 0) {
-        return option_value_number(text, &call->number[position], error) &&
-               (call->number[position] >= 0 || mistake(error, text, "is negative"));
+        if (!option_value_number(text, &call->number[position], error)) {
+            return false;
+        }
+        if (call->number[position] < 0) {
+            return mistake(error, text, "is negative");
+        }
+        return true;
     }
+
     CHECK_MSG(strcmp(word, "distribution") == 0, "argument type %s", word);
     return option_value_distribution(text, &call->distribution, error);
 }
@@ -271,38 +291,38 @@ static bool read_argument(const char *word, const char *text, int position, stru
 static bool read_arguments(const char *text, const char *choice, const struct form *form, char **arguments, int count,
                            struct option_call *call, struct text *error) {
     if (count != form->count) {
-        text_add(error, "`%s` has %d argument%s, not %d: %s", text, count, count == 1 ? "" : "s", form->count, choice);
+        text_add(error, "`%s` has %d argument%s, not %d: %s", text, count, text_plural((uint64_t)count), form->count,
+                 choice);
         return false;
     }
+
     SCOPED_TEXT(inner);
-    bool ok = true;
-    for (int i = 0; i < count && ok; i++) {
-        ok = read_argument(form->words[i], arguments[i], i, call, &inner);
+    for (int i = 0; i < count; i++) {
+        if (!read_argument(form->words[i], arguments[i], i, call, &inner)) {
+            text_add(error, "`%s`: %s", text, text_string(&inner));
+            return false;
+        }
     }
-    if (!ok) {
-        text_add(error, "`%s`: %s", text, text_string(&inner));
-    }
-    return ok;
+    return true;
 }
 
-/* Parses `text` as a value of the choice `duration` or `distribution`. Sets *found if such a choice applies. */
+/* Parses `text` as a value of the choice `duration` or `distribution`. If neither applies, reports an unknown choice. */
 static bool read_bare(const char *text, const char *name, const char *const *choices, struct option_call *call,
-                      bool *found, struct text *error) {
+                      struct text *error) {
     struct form form;
-    bool number = starts_number(text);
-    *found = false;
-    for (int i = 0; choices[i] != NULL && !*found; i++) {
+    bool is_number = starts_number(text);
+    bool is_distribution = is_number || form_find(option_distribution_forms, name, &form) >= 0;
+
+    for (int i = 0; choices[i] != NULL; i++) {
         call->choice = i;
-        if (is_bare_duration(choices[i]) && number) {
-            *found = true;
+        if (is_bare_duration(choices[i]) && is_number) {
             return option_value_duration(text, &call->integer[0], error);
         }
-        if (is_bare_distribution(choices[i]) && (number || form_find(option_distribution_forms, name, &form) >= 0)) {
-            *found = true;
+        if (is_bare_distribution(choices[i]) && is_distribution) {
             return option_value_distribution(text, &call->distribution, error);
         }
     }
-    return false;
+    return none_of(text, name, choices, error);
 }
 
 /* Parses `name` or `name(argument, ...)` as one of `choices`. `copy` is a copy of `text` and is split in place. */
@@ -314,14 +334,13 @@ static bool read_call(const char *text, char *copy, const char *const *choices, 
     if (count < 0) {
         return mistake(error, text, "does not have the form name or name(argument, ...)");
     }
+
     int choice = form_find(choices, name, &form);
     if (choice >= 0) {
         call->choice = choice;
         return read_arguments(text, choices[choice], &form, arguments, count, call, error);
     }
-    bool found;
-    bool ok = read_bare(text, name, choices, call, &found, error);
-    return found ? ok : none_of(text, name, choices, error);
+    return read_bare(text, name, choices, call, error);
 }
 
 bool option_value_call(const char *text, const char *const *choices, struct option_call *value, struct text *error) {
@@ -340,6 +359,7 @@ bool option_value_distribution(const char *text, struct distribution *value, str
     if (!option_value_call(text, option_distribution_forms, &call, error)) {
         return false;
     }
+
     switch ((enum distribution_form)call.choice) {
     case FORM_CONSTANT: *value = distribution_constant(call.integer[0]); break;
     case FORM_EXPONENTIAL: *value = distribution_exponential(call.integer[0]); break;

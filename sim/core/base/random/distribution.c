@@ -72,7 +72,8 @@ double distribution_cv2(const struct distribution *d) {
     case DISTRIBUTION_CONSTANT: return 0;
     case DISTRIBUTION_EXPONENTIAL: return 1;
     case DISTRIBUTION_UNIFORM: { /* draws whole nanoseconds, both bounds included */
-        double values = (double)(d->high_ns - d->low_ns) + 1, mean = ((double)d->low_ns + (double)d->high_ns) / 2;
+        double values = (double)(d->high_ns - d->low_ns) + 1;
+        double mean = ((double)d->low_ns + (double)d->high_ns) / 2;
         return (values * values - 1) / 12 / (mean * mean);
     }
     case DISTRIBUTION_ERLANG: return 1.0 / d->stages;

@@ -48,7 +48,10 @@ ALWAYS_INLINE int64_t distribution_draw(const struct distribution *d, struct str
         double unit = stream_exponential(stream);
         return distribution_rounded(unit * d->mean);
     }
-    return d->kind == DISTRIBUTION_CONSTANT ? d->mean_ns : distribution_draw_any(d, stream);
+    if (d->kind == DISTRIBUTION_CONSTANT) {
+        return d->mean_ns;
+    }
+    return distribution_draw_any(d, stream);
 }
 
 /* The squared coefficient of variation (variance / mean^2), or 0 if the mean is 0. */

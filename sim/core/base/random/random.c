@@ -47,6 +47,7 @@ double random_exponential_edge(struct stream *stream, unsigned layer, uint64_t p
     if (layer == 0) {
         return tail + stream_exponential(stream);
     }
+
     double x = (double)position * random_layers[layer].width;
     double low = random_heights[layer], high = random_heights[layer + 1];
     if (low + stream_unit(stream) * (high - low) < exact_exp(-x)) {
@@ -78,10 +79,12 @@ static void shuffle(struct stream *stream, uint64_t *numbers, uint64_t count) {
  * buckets, and an insertion sort orders the few numbers within each bucket. */
 static void sort_uniform(uint64_t *numbers, size_t count, uint64_t bound) {
     int shift = 0;
-    while ((bound - 1) >> shift >= count) {
+    while (((bound - 1) >> shift) >= count) {
         shift++;
     }
-    uint64_t *by_bucket = mem_new(count, 2 * sizeof *by_bucket), *ends = by_bucket + count;
+
+    uint64_t *by_bucket = mem_new(count, 2 * sizeof *by_bucket);
+    uint64_t *ends = by_bucket + count; /* first the size of each bucket, then the index behind its free part */
     for (size_t i = 0; i < count; i++) {
         ends[numbers[i] >> shift]++;
     }
@@ -89,8 +92,11 @@ static void sort_uniform(uint64_t *numbers, size_t count, uint64_t bound) {
         ends[i] += ends[i - 1];
     }
     for (size_t i = 0; i < count; i++) {
-        by_bucket[--ends[numbers[i] >> shift]] = numbers[i];
+        uint64_t bucket = numbers[i] >> shift;
+        ends[bucket]--;
+        by_bucket[ends[bucket]] = numbers[i];
     }
+
     for (size_t i = 0; i < count; i++) {
         size_t at = i;
         for (; at > 0 && numbers[at - 1] > by_bucket[i]; at--) {
@@ -133,6 +139,7 @@ static __attribute__((noinline)) void draw_many(struct stream *stream, uint64_t 
             }
         }
     }
+
     while (taken < count) {
         for (uint64_t i = taken; i < count; i++) {
             out[i] = stream_below(stream, bound);
@@ -165,10 +172,11 @@ static const double SIXTEEN_BY_LN2 = 0x1.71547652b82fep+4;
 double exact_log(double x) {
     CHECK(x > 0 && x <= DBL_MAX);
     int64_t exponent = 0;
-    if (x < DBL_MIN) {
+    if (x < DBL_MIN) { /* the steps below need a normal number */
         x *= 0x1p54;
         exponent = -54;
     }
+
     uint64_t bits;
     memcpy(&bits, &x, sizeof bits);
     /* Subtracting the bit pattern of sqrt(1/2) leaves the exponent of x = 2^e m in the top 12 bits. */
@@ -178,7 +186,11 @@ double exact_log(double x) {
     exponent += power;
     double m;
     memcpy(&m, &bits, sizeof m);
-    double f = m - 1, s = f / (2 + f), z = s * s, zz = z * z;
+
+    double f = m - 1;
+    double s = f / (2 + f);
+    double z = s * s;
+    double zz = z * z;
     double even = 1.0 / 5 + zz * (1.0 / 9 + zz * (1.0 / 13 + zz * (1.0 / 17 + zz * (1.0 / 21))));
     double odd = 1.0 / 3 + zz * (1.0 / 7 + zz * (1.0 / 11 + zz * (1.0 / 15 + zz * (1.0 / 19))));
     double tail = s * z * (odd + z * even);
@@ -204,11 +216,17 @@ static inline double exp_split(double x, int64_t *k) {
         0x1.6a09e667f3bcdp+0, 0x1.7a11473eb0187p+0, 0x1.8ace5422aa0dbp+0, 0x1.9c49182a3f090p+0,
         0x1.ae89f995ad3adp+0, 0x1.c199bdd85529cp+0, 0x1.d5818dcfba487p+0, 0x1.ea4afa2a490dap+0,
     };
+
     int64_t n = (int64_t)(x * SIXTEEN_BY_LN2 + (x < 0 ? -0.5 : 0.5));
     double r = (x - (double)n * LN2_16TH_HIGH) - (double)n * LN2_16TH_LOW;
     double rr = r * r;
-    double third = 0.5 + r * (1.0 / 6), fifth = 1.0 / 24 + r * (1.0 / 120), seventh = 1.0 / 720 + r * (1.0 / 5040);
+
+    /* exp(r) - 1. Each variable holds two terms of the series, and is named after the higher power. */
+    double third = 0.5 + r * (1.0 / 6);
+    double fifth = 1.0 / 24 + r * (1.0 / 120);
+    double seventh = 1.0 / 720 + r * (1.0 / 5040);
     double series = r + rr * (third + rr * (fifth + rr * seventh));
+
     double base = sixteenths[n & 15];
     *k = n >> 4;
     return base + base * series;
@@ -216,13 +234,14 @@ static inline double exp_split(double x, int64_t *k) {
 
 /* exact_exp near overflow or underflow. 2^k may not fit into a double, so it is applied as two factors. */
 static double exp_edge(double x) {
-    CHECK(x == x);
+    CHECK(!isnan(x));
     if (x > 709.782712893384) {
         return HUGE_VAL;
     }
     if (x < -745.1332191019412) {
         return 0;
     }
+
     int64_t k;
     double result = exp_split(x, &k);
     return result * power_of_two(k / 2) * power_of_two(k - k / 2);

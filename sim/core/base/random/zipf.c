@@ -21,14 +21,22 @@
 
 /* log(1 + t) / t */
 static double log1p_by(double t) {
-    double w = 1 + t, d = w - 1;
+    double w = 1 + t;
+    double d = w - 1;
     return d == 0 ? 1 : exact_log(w) / d;
 }
 
 /* (exp(t) - 1) / t */
 static double expm1_by(double t) {
-    double w = exact_exp(t), d = w - 1;
-    return d == 0 ? 1 : d / (d > -0.5 && d < 1 ? exact_log(w) : t);
+    double w = exact_exp(t);
+    double d = w - 1;
+    if (d == 0) {
+        return 1;
+    }
+    if (d > -0.5 && d < 1) {
+        return d / exact_log(w);
+    }
+    return d / t;
 }
 
 static double weight(double theta, double x) { return exact_exp(-theta * exact_log(x)); }
@@ -58,9 +66,13 @@ static __attribute__((noinline)) uint64_t exact_rank(const struct zipf *zipf, ui
     double u = point_of(zipf, (double)whole * 0x1p-53);
     double x = smaller(integral_inverse(zipf->theta, u), (double)(int64_t)zipf->n);
     int64_t k = (int64_t)(x + 0.5);
-    k = k < 1 ? 1 : k;
+    if (k < 1) {
+        k = 1;
+    }
+
     double rank = (double)k;
-    return rank - x <= zipf->sure || is_within(zipf, u, rank) ? (uint64_t)k : 0;
+    bool is_accepted = rank - x <= zipf->sure || is_within(zipf, u, rank);
+    return is_accepted ? (uint64_t)k : 0;
 }
 
 /* ---- The polynomial shortcut ---- */
@@ -75,8 +87,10 @@ enum { PLACE_BITS = 53 - ZIPF_SEGMENT_BITS };
  * less than 2^-50 of its terms, and x by x' times that. (3) The logarithm and the polynomial lose less than 1e-11 of
  * x. */
 static double segment_error(const struct zipf *zipf, double far, double near) {
-    double theta = zipf->theta, third = zipf->range / ZIPF_SEGMENTS / 3;
-    double power = 3 - 4 * theta, constant = theta * (2 * theta - 1) * (3 * theta - 2);
+    double theta = zipf->theta;
+    double third = zipf->range / ZIPF_SEGMENTS / 3;
+    double power = 3 - 4 * theta;
+    double constant = theta * (2 * theta - 1) * (3 * theta - 2);
     double steepest = fabs(constant) * (weight(power, far) + weight(power, near));
     double rounding = (1 + fabs(zipf->last) + fabs(zipf->range)) * 0x1p-50;
     return 2 * (steepest * third * third * third * third / 24 + rounding * weight(-theta, far) + 1e-11 * far);
@@ -94,12 +108,17 @@ static struct zipf_segment make_segment(const struct zipf *zipf, int number) {
             return segment;
         }
     }
+
     double certain = smaller(zipf->sure, 0.5) - segment_error(zipf, x[0], x[3]);
     if (!(certain > 0)) {
         return segment;
     }
+
     /* forward differences of the four points */
-    double first = x[1] - x[0], second = x[2] - x[1] - first, third = x[3] - x[2] - (x[2] - x[1]) - second;
+    double first = x[1] - x[0];
+    double second = x[2] - x[1] - first;
+    double third = x[3] - x[2] - (x[2] - x[1]) - second;
+
     double scale = 3.0 / (double)PLACES; /* converts a position to thirds of the segment */
     segment.term[0] = x[0];
     segment.term[1] = (first - second / 2 + third / 3) * scale;
@@ -128,7 +147,8 @@ static inline bool find_rank(const struct zipf *zipf, uint64_t whole, uint64_t *
 /* Draws a rank counted from 0. Needs theta > 0. */
 static inline uint64_t draw_skewed(const struct zipf *zipf, struct stream *stream) {
     for (;;) {
-        uint64_t whole = stream_bits(stream) >> 11, rank;
+        uint64_t whole = stream_bits(stream) >> 11;
+        uint64_t rank;
         if (__builtin_expect(find_rank(zipf, whole, &rank), 1)) {
             return rank - 1;
         }
@@ -140,12 +160,16 @@ static inline uint64_t draw_skewed(const struct zipf *zipf, struct stream *strea
 }
 
 uint64_t zipf_draw(const struct zipf *zipf, struct stream *stream) {
-    return zipf->theta > 0 ? draw_skewed(zipf, stream) : stream_below(stream, zipf->n);
+    if (zipf->theta > 0) {
+        return draw_skewed(zipf, stream);
+    }
+    return stream_below(stream, zipf->n);
 }
 
 void zipf_init(struct zipf *zipf, uint64_t n, double theta) {
     CHECK(n > 0 && n <= UINT64_C(1) << 52);
     CHECK(theta >= 0 && theta <= ZIPF_THETA_MAX);
+
     double last = integral(theta, (double)n + 0.5);
     *zipf = (struct zipf){
         .n = n,
@@ -178,7 +202,8 @@ static void draw_few(const struct zipf *zipf, struct stream *stream, uint64_t *r
     while (few.count < count) {
         bool found = few_add(&few, ranks, draw_skewed(zipf, &local));
         if (is_hopeless(&unlucky, found)) {
-            for (uint64_t rank = 0; !few_add(&few, ranks, rank);) {
+            uint64_t rank = 0;
+            while (!few_add(&few, ranks, rank)) {
                 rank++;
             }
             unlucky = 0;
@@ -214,7 +239,8 @@ static void draw_many(const struct zipf *zipf, struct stream *stream, uint64_t *
     while (set.count < count) {
         bool found = rank_add(&set, zipf_draw(zipf, stream));
         if (is_hopeless(&unlucky, found)) {
-            for (uint64_t rank = 0; !rank_add(&set, rank);) {
+            uint64_t rank = 0;
+            while (!rank_add(&set, rank)) {
                 rank++;
             }
             unlucky = 0;

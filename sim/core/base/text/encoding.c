@@ -4,60 +4,121 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/text/text.h"
 
 enum { SAMPLE_BYTES = 256 };
+enum { BYTE_ORDER_MARK = 0xfeff, REPLACEMENT_CHARACTER = 0xfffd };
 
 size_t encoding_mark_length(const char *bytes, size_t length) {
-    return length >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+    bool has_mark = length >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0;
+    return has_mark ? 3 : 0;
+}
+
+static bool is_ascii_pair(const char *pair, size_t zero_side) {
+    unsigned char letter = (unsigned char)pair[1 - zero_side];
+    return pair[zero_side] == 0 && letter >= '\t' && letter <= '~';
 }
 
 /* In UTF-16 an ASCII character is a pair of bytes, and the zero byte is always on the same side. The text counts as
  * UTF-16 if it begins with such a pair, and either the second pair or most pairs have the same form. */
 static bool has_ascii_pairs(const char *bytes, size_t length, size_t zero_side) {
-    size_t pairs = (length < SAMPLE_BYTES ? length : SAMPLE_BYTES) / 2;
+    size_t pairs = MIN(length, SAMPLE_BYTES) / 2;
+    if (pairs == 0 || !is_ascii_pair(bytes, zero_side)) {
+        return false;
+    }
+    if (pairs > 1 && is_ascii_pair(bytes + 2, zero_side)) {
+        return true;
+    }
+
     size_t ascii = 0;
     for (size_t i = 0; i < pairs; i++) {
-        unsigned char letter = (unsigned char)bytes[2 * i + 1 - zero_side];
-        ascii += bytes[2 * i + zero_side] == 0 && letter >= '\t' && letter <= '~';
-        if (ascii == 0 || (i == 1 && ascii == 2))
-            return ascii != 0;
+        if (is_ascii_pair(bytes + 2 * i, zero_side)) {
+            ascii++;
+        }
     }
     return 2 * ascii > pairs;
 }
 
+static bool has_utf16_mark(const char *bytes, size_t length) {
+    if (length < 2) {
+        return false;
+    }
+    return memcmp(bytes, "\xff\xfe", 2) == 0 || memcmp(bytes, "\xfe\xff", 2) == 0;
+}
+
 const char *encoding_problem(const char *bytes, size_t length) {
-    bool marked = length >= 2 && (memcmp(bytes, "\xff\xfe", 2) == 0 || memcmp(bytes, "\xfe\xff", 2) == 0);
-    if (marked || has_ascii_pairs(bytes, length, 0) || has_ascii_pairs(bytes, length, 1))
+    if (has_utf16_mark(bytes, length) || has_ascii_pairs(bytes, length, 0) || has_ascii_pairs(bytes, length, 1)) {
         return "the file is in UTF-16. Save it as UTF-8, or convert it with iconv -f UTF-16 -t UTF-8";
+    }
     return NULL;
 }
 
-size_t encoding_write_character(uint32_t code, char *out) {
-    static const unsigned char leads[] = {0, 0xc0, 0xe0, 0xf0};
-    int more = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
-    for (int i = more; i >= 0; i--) {
-        *out++ = (char)(i == more ? leads[more] | code >> 6 * i : 0x80 | (code >> 6 * i & 0x3f));
+/* The number of bytes of a code point in UTF-8. */
+static size_t size_of_code(uint32_t code) {
+    if (code < 0x80) {
+        return 1;
     }
-    return (size_t)more + 1;
+    if (code < 0x800) {
+        return 2;
+    }
+    return code < 0x10000 ? 3 : 4;
+}
+
+/* The number of bytes that the first byte of a non-ASCII character announces. */
+static size_t size_of_lead(uint32_t lead) {
+    if (lead < 0xe0) {
+        return 2;
+    }
+    return lead < 0xf0 ? 3 : 4;
+}
+
+size_t encoding_write_character(uint32_t code, char *out) {
+    static const unsigned char leads[] = {[1] = 0, [2] = 0xc0, [3] = 0xe0, [4] = 0xf0};
+    size_t size = size_of_code(code);
+    for (size_t i = size - 1; i > 0; i--) {
+        out[i] = (char)(0x80 | (code & 0x3f));
+        code >>= 6;
+    }
+    out[0] = (char)(leads[size] | code);
+    return size;
+}
+
+static void add_character(uint32_t code, struct text *out) {
+    char character[4];
+    size_t size = encoding_write_character(code, character);
+    text_add_bytes(out, character, size);
+}
+
+static bool is_high_surrogate(uint32_t unit) { return unit >= 0xd800 && unit <= 0xdbff; }
+static bool is_low_surrogate(uint32_t unit) { return unit >= 0xdc00 && unit <= 0xdfff; }
+
+static uint32_t join_surrogates(uint32_t high, uint32_t low) {
+    if (!is_high_surrogate(high)) {
+        return REPLACEMENT_CHARACTER;
+    }
+    return 0x10000 + ((high & 0x3ff) << 10) + (low & 0x3ff);
 }
 
 bool encoding_add_utf16(const char *bytes, size_t length, struct text *out) {
     if (length % 2 != 0 || encoding_problem(bytes, length) == NULL) {
         return false;
     }
+
     const unsigned char *units = (const unsigned char *)bytes;
-    size_t high = units[0] == 0xfe || units[0] == 0 ? 0 : 1;
+    bool is_big_endian = units[0] == 0xfe || units[0] == 0;
+    size_t high = is_big_endian ? 0 : 1;
+    size_t low = 1 - high;
+
     uint32_t before = 0;
     for (size_t i = 0; i < length; i += 2) {
-        uint32_t code = (uint32_t)units[i + high] << 8 | units[i + 1 - high];
-        char character[4];
-        if (code >> 10 == 0x37) { /* the second half of a surrogate pair */
-            uint32_t whole = before >> 10 == 0x36 ? 0x10000 + ((before & 0x3ff) << 10 | (code & 0x3ff)) : 0xfffd;
-            text_add_bytes(out, character, encoding_write_character(whole, character));
-        } else if (code >> 10 != 0x36 && (i > 0 || code != 0xfeff)) {
-            text_add_bytes(out, character, encoding_write_character(code, character));
+        uint32_t code = ((uint32_t)units[i + high] << 8) | units[i + low];
+        bool is_leading_mark = i == 0 && code == BYTE_ORDER_MARK;
+        if (is_low_surrogate(code)) {
+            add_character(join_surrogates(before, code), out);
+        } else if (!is_high_surrogate(code) && !is_leading_mark) {
+            add_character(code, out);
         }
         before = code;
     }
@@ -68,20 +129,24 @@ static bool is_continuation(char byte) { return ((unsigned char)byte & 0xc0) == 
 
 /* Returns the length of the first character if it is valid UTF-8 and lies in one of the ranges. Otherwise returns 0. */
 static size_t length_in(const char *bytes, size_t length, const uint32_t (*ranges)[2], size_t range_count) {
-    static const uint32_t smallest[] = {[2] = 0x80, [3] = 0x800, [4] = 0x10000};
     uint32_t lead = length > 0 ? (unsigned char)bytes[0] : 0;
-    size_t size = 2 + (size_t)(lead >= 0xe0) + (size_t)(lead >= 0xf0);
+    size_t size = size_of_lead(lead);
     if (lead < 0xc0 || size > length) {
         return 0;
     }
+
     uint32_t code = lead & (0xffU >> size);
     for (size_t i = 1; i < size; i++) {
         if (!is_continuation(bytes[i])) {
             return 0;
         }
-        code = code << 6 | ((unsigned char)bytes[i] & 0x3fU);
+        code = (code << 6) | ((unsigned char)bytes[i] & 0x3fU);
     }
-    for (size_t i = 0; i < range_count && code >= smallest[size]; i++) {
+    if (size_of_code(code) < size) {
+        return 0; /* only the shortest form is valid */
+    }
+
+    for (size_t i = 0; i < range_count; i++) {
         if (ranges[i][0] <= code && code <= ranges[i][1]) {
             return size;
         }
@@ -131,32 +196,57 @@ size_t encoding_width(const char *bytes, size_t length) {
     size_t width = 0;
     for (size_t i = 0; i < length; i++) {
         if (!is_continuation(bytes[i]) && length_in(&bytes[i], length - i, accents, 1) == 0) {
-            width += length_in(&bytes[i], length - i, wide, sizeof wide / sizeof wide[0]) > 0 ? 2 : 1;
+            bool is_wide = length_in(&bytes[i], length - i, wide, sizeof wide / sizeof wide[0]) > 0;
+            width += is_wide ? 2 : 1;
         }
     }
     return width;
 }
 
+static bool may_follow_lead(unsigned char lead, unsigned char second) {
+    switch (lead) {
+    case 0xE0: return second >= 0xA0; /* otherwise a shorter form exists */
+    case 0xF0: return second >= 0x90; /* otherwise a shorter form exists */
+    case 0xED: return second <= 0x9F; /* excludes the surrogates */
+    case 0xF4: return second <= 0x8F; /* the last code point is U+10FFFF */
+    default: return true;
+    }
+}
+
 size_t encoding_character_length(const unsigned char *at) {
-    size_t length = at[0] < 0x80 ? 1 : at[0] < 0xC2 ? 0 : at[0] < 0xE0 ? 2 : at[0] < 0xF0 ? 3 : at[0] < 0xF5 ? 4 : 0;
-    unsigned low = at[0] == 0xE0 ? 0xA0 : at[0] == 0xF0 ? 0x90 : 0x80;
-    unsigned high = at[0] == 0xED ? 0x9F : at[0] == 0xF4 ? 0x8F : 0xBF;
-    for (size_t i = 1; i < length; i++, low = 0x80, high = 0xBF) {
-        if (at[i] < low || at[i] > high) {
+    if (at[0] < 0x80) {
+        return 1;
+    }
+    bool is_lead = at[0] >= 0xC2 && at[0] <= 0xF4;
+    if (!is_lead || !may_follow_lead(at[0], at[1])) {
+        return 0;
+    }
+
+    size_t length = size_of_lead(at[0]);
+    for (size_t i = 1; i < length; i++) {
+        if (!is_continuation((char)at[i])) {
             return 0;
         }
     }
     return length;
 }
 
+static bool is_control(const unsigned char *character) {
+    if (character[0] == 0xC2) {
+        return character[1] < 0xA0; /* U+0080 to U+009F */
+    }
+    return character[0] < ' ' || character[0] == 0x7F;
+}
+
 void encoding_add_plain(const char *words, struct text *out) {
     for (const char *at = words; *at != '\0';) {
         const unsigned char *bytes = (const unsigned char *)at;
-        size_t blanks = strspn(at, " \t\r\n"), length = encoding_character_length(bytes);
+        size_t blanks = strspn(at, " \t\r\n");
+        size_t length = encoding_character_length(bytes);
         if (blanks > 0) {
             text_add_bytes(out, " ", 1);
             at += blanks;
-        } else if (length == 0 || bytes[0] < ' ' || bytes[0] == 0x7F || (bytes[0] == 0xC2 && bytes[1] < 0xA0)) {
+        } else if (length == 0 || is_control(bytes)) {
             text_add(out, "\\x%02X", bytes[0]);
             at++;
         } else {
@@ -170,18 +260,24 @@ void encoding_add_short(const char *words, size_t most, struct text *out) {
     SCOPED_TEXT(plain);
     encoding_add_plain(words, &plain);
     size_t length = encoding_prefix_length(text_string(&plain), plain.length, most);
-    text_add(out, "%.*s%s", (int)length, text_string(&plain), length < plain.length ? "..." : "");
+    text_add_bytes(out, text_string(&plain), length);
+    if (length < plain.length) {
+        text_add(out, "...");
+    }
 }
 
 void encoding_add_label(const char *words, struct text *out) {
     SCOPED_TEXT(plain);
     encoding_add_plain(words, &plain);
+
     text_add(out, "\"");
     for (const char *at = text_string(&plain); *at != '\0'; at++) {
         if (*at == '&') { /* graphviz reads entities in labels */
             text_add(out, "&amp;");
+        } else if (*at == '"' || *at == '\\') {
+            text_add(out, "\\%c", *at);
         } else {
-            text_add(out, "%s%c", *at == '"' || *at == '\\' ? "\\" : "", *at);
+            text_add(out, "%c", *at);
         }
     }
     text_add(out, "\"");

@@ -1,5 +1,6 @@
 #include "sim/core/base/text/level_words.h"
 
+#include <stdbool.h>
 #include <string.h>
 #include <strings.h>
 
@@ -22,7 +23,8 @@ static size_t match(const char *name, const char *text) {
         }
         at += length;
         if (name[length] == '\0') {
-            return strchr(" \t,;", *at) != NULL ? (size_t)(at - text) : 0;
+            bool ends_word = *at == '\0' || strchr(" \t,;", *at) != NULL;
+            return ends_word ? (size_t)(at - text) : 0;
         }
         name += length + 1;
         at += strspn(at, " \t-_");
@@ -30,11 +32,13 @@ static size_t match(const char *name, const char *text) {
 }
 
 int level_words_find(const char *text, size_t *length) {
-    for (int i = 0; i < LEVELS * NAMES; i++) {
-        size_t matched = match(names[i / NAMES][i % NAMES], text);
-        if (matched > 0) {
-            *length = matched;
-            return i / NAMES;
+    for (int level = 0; level < LEVELS; level++) {
+        for (int i = 0; i < NAMES; i++) {
+            size_t matched = match(names[level][i], text);
+            if (matched > 0) {
+                *length = matched;
+                return level;
+            }
         }
     }
     return -1;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <wchar.h>
 
 enum { USUAL_WIDTH = 80 }; /* for a terminal that does not know its size, such as a serial line */
@@ -19,28 +20,38 @@ size_t terminal_width(FILE *stream) {
         }
         columns = size.ws_col > 0 ? size.ws_col : USUAL_WIDTH;
     }
+
     if (columns < TERMINAL_NARROWEST) {
         return TERMINAL_NARROWEST;
     }
-    return columns < TERMINAL_UNLIMITED ? (size_t)columns : TERMINAL_UNLIMITED;
+    return (size_t)MIN(columns, TERMINAL_UNLIMITED);
 }
 
 /* If C.UTF-8 is not installed, each byte counts as one column: lines are then too short, never too long. */
 static size_t width_of_utf8(const char *bytes, size_t count) {
     static locale_t utf8;
-    if (utf8 == NULL && (utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", NULL)) == NULL) {
+    if (utf8 == NULL) {
+        utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", NULL);
+    }
+    if (utf8 == NULL) {
         return count;
     }
+
     locale_t previous = uselocale(utf8); /* lint: uselocale, a fixed locale and not the user's */
     size_t width = 0;
     for (size_t at = 0; at < count;) {
         wchar_t character;
         mbstate_t state = {0};
         size_t length = mbrtowc(&character, bytes + at, count - at, &state);
-        bool valid = length >= 1 && length <= count - at;
-        int columns = valid ? wcwidth(character) : 1;
-        width += columns < 0 ? 1 : (size_t)columns;
-        at += valid ? length : 1;
+        bool is_valid = length >= 1 && length <= count - at;
+        if (is_valid) {
+            int columns = wcwidth(character);
+            width += columns < 0 ? 1 : (size_t)columns;
+            at += length;
+        } else {
+            width++;
+            at++;
+        }
     }
     uselocale(previous); /* lint: uselocale, restores the locale */
     return width;
@@ -58,7 +69,8 @@ static size_t width_of(const char *bytes, size_t count) {
 size_t terminal_text_width(const char *text) { return width_of(text, strlen(text)); }
 
 static size_t last_line_width(const struct text *text) {
-    const char *start = text_string(text), *newline = memrchr(start, '\n', text->length);
+    const char *start = text_string(text);
+    const char *newline = memrchr(start, '\n', text->length);
     return terminal_text_width(newline != NULL ? newline + 1 : start);
 }
 
@@ -72,19 +84,23 @@ static void break_line(struct text *out, size_t indent) {
 void terminal_add_wrapped(struct text *out, const char *words, size_t indent, size_t width) {
     size_t column = last_line_width(out);
     while (*words != '\0') {
-        size_t blanks = strspn(words, " "), length = strcspn(words + blanks, " \n");
+        size_t blanks = strspn(words, " ");
+        size_t length = strcspn(words + blanks, " \n");
         size_t needed = width_of(words + blanks, length);
-        if (length > 0 && column > indent && column + blanks + needed > width) {
+        bool fits = column + blanks + needed <= width;
+        if (!fits && length > 0 && column > indent) {
             break_line(out, indent);
             column = indent;
             words += blanks;
             blanks = 0;
         }
+
         text_add_bytes(out, words, blanks + length);
         words += blanks + length;
         column += blanks + needed;
         if (*words == '\n') {
-            text_add_bytes(out, words++, 1);
+            text_add(out, "\n");
+            words++;
             column = 0;
         }
     }

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/digest.h"
@@ -22,8 +23,7 @@
 static void reserve(struct text *text, size_t count) {
     size_t needed = text->length + count + 1;
     if (needed > text->capacity) {
-        size_t doubled = text->capacity * 2;
-        text->capacity = needed > doubled ? needed : doubled;
+        text->capacity = MAX(needed, text->capacity * 2);
         text->bytes = mem_resize(text->bytes, text->capacity, 1);
     }
 }
@@ -32,6 +32,7 @@ void text_add(struct text *text, const char *format, ...) {
     va_list arguments, again;
     va_start(arguments, format);
     va_copy(again, arguments);
+
     char piece[256]; /* most pieces fit, and are formatted only once */
     int count = vsnprintf(piece, sizeof piece, format, arguments);
     CHECK(count >= 0);
@@ -42,6 +43,7 @@ void text_add(struct text *text, const char *format, ...) {
         vsnprintf(text->bytes + text->length, (size_t)count + 1, format, again);
         text->length += (size_t)count;
     }
+
     va_end(again);
     va_end(arguments);
 }
@@ -61,9 +63,14 @@ void text_add_shell_word(struct text *text, const char *word) {
         text_add(text, "%s", word);
         return;
     }
+
     text_add(text, "'");
     for (const char *p = word; *p != '\0'; p++) {
-        text_add_bytes(text, *p == '\'' ? "'\\''" : p, *p == '\'' ? 4 : 1);
+        if (*p == '\'') {
+            text_add(text, "'\\''");
+        } else {
+            text_add_bytes(text, p, 1);
+        }
     }
     text_add(text, "'");
 }
@@ -108,6 +115,7 @@ char *text_number(char *buffer, double value) {
     if (isnan(value)) {
         return buffer;
     }
+
     double size = fabs(value);
     if (size >= 1e-5 && size < 1e-4) { /* %g would use an exponent; 13 decimals give 9 significant digits */
         snprintf(buffer, SIZE, "%.13f", value);
@@ -119,6 +127,11 @@ char *text_number(char *buffer, double value) {
     return buffer;
 }
 
+static const char *skip_sign(const char *text) {
+    bool has_sign = *text == '+' || *text == '-';
+    return has_sign ? text + 1 : text;
+}
+
 /* Parses a decimal number with an optional sign, fraction and exponent. Unlike strtod, it rejects hexadecimal
  * numbers, "inf" and "nan". Returns the rest of the text, or NULL if the number is missing or does not fit into a
  * double. */
@@ -128,8 +141,10 @@ static const char *scan_number(const char *text, double *value) {
         c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
         CHECK(c_locale != (locale_t)0);
     }
-    const char *p = text + (*text == '+' || *text == '-');
-    size_t whole = strspn(p, "0123456789"), fraction = 0;
+
+    const char *p = skip_sign(text);
+    size_t whole = strspn(p, "0123456789");
+    size_t fraction = 0;
     p += whole;
     if (*p == '.') {
         fraction = strspn(p + 1, "0123456789");
@@ -138,14 +153,21 @@ static const char *scan_number(const char *text, double *value) {
     if (whole + fraction == 0) {
         return NULL;
     }
+
     if (*p == 'e' || *p == 'E') {
-        const char *digits = p + 1 + (p[1] == '+' || p[1] == '-');
+        const char *digits = skip_sign(p + 1);
         size_t count = strspn(digits, "0123456789");
-        p = count > 0 ? digits + count : p;
+        if (count > 0) {
+            p = digits + count;
+        }
     }
+
     char *end;
     *value = strtod_l(text, &end, c_locale);
-    return end == p && isfinite(*value) ? p : NULL;
+    if (end != p || !isfinite(*value)) {
+        return NULL;
+    }
+    return p;
 }
 
 static const char *skip_blanks(const char *text) { return text + strspn(text, BLANKS); }
@@ -165,7 +187,7 @@ bool text_parse_number(const char *text, double *value) {
 /* Plain digits are parsed exactly. A form such as 1e6 must be a whole number that a double holds exactly. */
 bool text_parse_integer(const char *text, int64_t *value) {
     const char *start = skip_blanks(text);
-    const char *digits = start + (*start == '+' || *start == '-');
+    const char *digits = skip_sign(start);
     size_t count = strspn(digits, "0123456789");
     if (count > 0 && at_end(digits + count)) {
         errno = 0;
@@ -176,9 +198,12 @@ bool text_parse_integer(const char *text, int64_t *value) {
         *value = number;
         return true;
     }
+
     double number;
-    if (strpbrk(start, "eE") == NULL || !text_parse_number(start, &number) || fabs(number) > 0x1p53 ||
-        number != trunc(number)) {
+    if (strpbrk(start, "eE") == NULL || !text_parse_number(start, &number)) {
+        return false;
+    }
+    if (fabs(number) > 0x1p53 || number != trunc(number)) {
         return false;
     }
     *value = (int64_t)number;
@@ -200,6 +225,7 @@ static bool parse_with_unit(const char *text, const struct unit *units, size_t c
     if (!at_end(rest + length)) {
         return false;
     }
+
     for (size_t i = 0; i < count; i++) {
         if (strlen(units[i].name) == length && memcmp(units[i].name, rest, length) == 0) {
             *factor = units[i].factor;
@@ -215,11 +241,14 @@ bool text_parse_duration(const char *text, int64_t *value_ns) {
     static const struct unit units[] = {{"ns", 1},     {"us", 1e3},   {"ms", 1e6}, {"s", 1e9},
                                         {"min", 60e9}, {"h", 3600e9}, {"", 0}};
     double number, factor;
-    if (!parse_with_unit(text, UNITS(units), &number, &factor) || (factor <= 0 && number != 0)) {
+    if (!parse_with_unit(text, UNITS(units), &number, &factor)) {
         return false;
     }
+
+    /* A bare number has the factor 0, so this test also rejects every bare number except 0. */
     double ns = round(number * factor);
-    if (fabs(ns) >= 0x1p63 || (ns == 0 && number != 0)) {
+    bool vanishes = ns == 0 && number != 0;
+    if (vanishes || fabs(ns) >= 0x1p63) {
         return false;
     }
     *value_ns = (int64_t)ns;
@@ -261,7 +290,10 @@ bool text_parse_rate(const char *text, double *per_second) {
 }
 
 const char *text_separator(size_t index, size_t count, const char *last) {
-    return index == 0 ? "" : index + 1 < count ? ", " : last;
+    if (index == 0) {
+        return "";
+    }
+    return index + 1 < count ? ", " : last;
 }
 
 char *text_trim(char *text) {
@@ -277,10 +309,15 @@ char *text_trim(char *text) {
 static char *argument_end(char *text) {
     int depth = 0;
     for (char *p = text; *p != '\0'; p++) {
-        if (depth == 0 && (*p == ',' || *p == ')')) {
+        bool is_delimiter = *p == ',' || *p == ')';
+        if (depth == 0 && is_delimiter) {
             return p;
         }
-        depth += (*p == '(') - (*p == ')');
+        if (*p == '(') {
+            depth++;
+        } else if (*p == ')') {
+            depth--;
+        }
     }
     return NULL;
 }
@@ -291,6 +328,7 @@ int text_split_call(char *text, char **name, char **arguments, int room) {
     if (open == NULL) {
         return strchr(*name, ')') == NULL ? 0 : -1;
     }
+
     *open = '\0';
     *name = text_trim(*name);
     char *start = open + 1;
@@ -299,12 +337,14 @@ int text_split_call(char *text, char **name, char **arguments, int room) {
         if (end == NULL) {
             return -1;
         }
+
         char stop = *end;
         *end = '\0';
         arguments[count] = text_trim(start);
         if (arguments[count][0] == '\0') {
             return -1;
         }
+
         start = end + 1;
         if (stop == ')') {
             return *start == '\0' ? count + 1 : -1;
@@ -315,12 +355,9 @@ int text_split_call(char *text, char **name, char **arguments, int room) {
 
 enum { WORD_LENGTH_MAX = 127 };
 
-static size_t smallest(size_t a, size_t b, size_t c) {
-    size_t least = a < b ? a : b;
-    return least < c ? least : c;
-}
-
 static bool same_letter(char a, char b) { return tolower((unsigned char)a) == tolower((unsigned char)b); }
+
+static bool are_swapped(const char *a, const char *b) { return same_letter(a[0], b[1]) && same_letter(a[1], b[0]); }
 
 /* The edit distance, counting insertions, deletions, substitutions and swaps of neighbours (optimal string
  * alignment). `b` has at most WORD_LENGTH_MAX letters. Keeps three rows of the table, because a swap looks two rows
@@ -328,18 +365,25 @@ static bool same_letter(char a, char b) { return tolower((unsigned char)a) == to
 static size_t distance(const char *a, const char *b) {
     size_t rows[3][WORD_LENGTH_MAX + 1];
     size_t width = strlen(b);
-    size_t *before = rows[0], *last = rows[1], *row = rows[2];
+    size_t *before = rows[0];
+    size_t *last = rows[1];
+    size_t *row = rows[2];
     for (size_t j = 0; j <= width; j++) {
         last[j] = before[j] = j;
     }
+
+    /* row[j] is the distance between the first i letters of `a` and the first j letters of `b`. */
     for (size_t i = 1; a[i - 1] != '\0'; i++) {
         row[0] = i;
         for (size_t j = 1; j <= width; j++) {
-            row[j] = smallest(last[j] + 1, row[j - 1] + 1, last[j - 1] + !same_letter(a[i - 1], b[j - 1]));
-            if (i > 1 && j > 1 && same_letter(a[i - 1], b[j - 2]) && same_letter(a[i - 2], b[j - 1])) {
-                row[j] = smallest(row[j], before[j - 2] + 1, row[j]);
+            size_t by_gap = MIN(last[j], row[j - 1]) + 1;
+            size_t by_substitution = same_letter(a[i - 1], b[j - 1]) ? last[j - 1] : last[j - 1] + 1;
+            row[j] = MIN(by_gap, by_substitution);
+            if (i > 1 && j > 1 && are_swapped(&a[i - 2], &b[j - 2])) {
+                row[j] = MIN(row[j], before[j - 2] + 1);
             }
         }
+
         size_t *oldest = before;
         before = last;
         last = row;
@@ -351,13 +395,15 @@ static size_t distance(const char *a, const char *b) {
 /* Suggests a candidate only if its edit distance is at most a third (rounded) of the longer word's length. */
 const char *text_nearest(const char *word, const char *const *candidates, size_t count) {
     const char *nearest = NULL;
-    size_t best = SIZE_MAX, length = strlen(word);
+    size_t best = SIZE_MAX;
+    size_t length = strlen(word);
     for (size_t i = 0; i < count; i++) {
         size_t other = strlen(candidates[i]);
         if (other > WORD_LENGTH_MAX) {
             continue;
         }
-        size_t longer = length > other ? length : other;
+
+        size_t longer = MAX(length, other);
         size_t errors = distance(word, candidates[i]);
         if (errors <= (longer + 1) / 3 && errors < best) {
             best = errors;
