@@ -5,6 +5,7 @@
 #include "sim/core/kernel/agenda.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/inline.h"
 #include "sim/core/base/memory.h"
@@ -16,7 +17,9 @@ _Static_assert(ARITY *NODE == CACHE_LINE, "siblings fill a cache line");
  * are always recomputed, which is cheaper than a mispredicted branch. */
 static void replace_any(struct agenda *agenda, uint32_t at, agenda_key key) {
     agenda_key *node = agenda->node;
-    uint32_t watched = at >> BLIND_BITS, root = agenda->root;
+    uint32_t root = agenda->root;
+    uint32_t watched = at >> BLIND_BITS; /* the ancestors from this offset upwards are compared */
+
     *agenda_at(node, at) = key;
     do {
         key = wide_min(key, agenda_rival(node, at));
@@ -56,7 +59,9 @@ static void remove_leaf(struct agenda *agenda, uint32_t leaf) {
         agenda->leaf[agenda_slot_of(moved)] = leaf;
         replace_any(agenda, leaf, moved);
     }
-    if (agenda->used <= agenda->span / ARITY && agenda->span > ARITY && agenda->aside == 0) {
+
+    bool fits_lower_tree = agenda->used <= agenda->span / ARITY && agenda->span > ARITY;
+    if (fits_lower_tree && agenda->aside == 0) {
         agenda->root *= ARITY;
         agenda->span /= ARITY;
     }
@@ -108,7 +113,8 @@ static bool fits_line(const struct agenda *agenda, agenda_key key) {
 }
 
 static inline void append(struct agenda *agenda, uint32_t slot, agenda_key key) {
-    uint32_t place = agenda->last++ % AGENDA_LINE;
+    uint32_t place = agenda->last % AGENDA_LINE;
+    agenda->last++;
     agenda->line[place] = key;
     agenda->leaf[slot] = place * NODE + AGENDA_LINED;
 }
@@ -150,7 +156,7 @@ static void dissolve_line(struct agenda *agenda) {
 
 void agenda_init(struct agenda *agenda, uint32_t slots) {
     *agenda = (struct agenda){.next = AGENDA_ORDINARY};
-    agenda_reserve(agenda, slots > 1 ? slots : 1);
+    agenda_reserve(agenda, MAX(slots, 1));
 }
 
 /* The number of groups of siblings that `count` adjacent nodes need. */
@@ -165,33 +171,54 @@ void agenda_free(struct agenda *agenda) {
     *agenda = (struct agenda){.next = AGENDA_ORDINARY};
 }
 
+/* Empties the first `leaves` leaves and their ancestors, in whole groups of siblings. */
+static void clear_nodes(agenda_key *node, uint32_t width, uint32_t leaves) {
+    uint32_t groups = families(leaves);
+    for (uint32_t level_start = width; level_start >= 1; level_start /= ARITY) {
+        for (uint32_t i = 0; i < ARITY * groups; i++) {
+            node[level_start + i] = AGENDA_EMPTY;
+        }
+        groups = families(groups);
+    }
+}
+
+/* Computes the ancestors of the first `leaves` leaves, from the bottom up. */
+static void compute_inner_nodes(agenda_key *node, uint32_t width, uint32_t leaves) {
+    uint32_t count = families(leaves);
+    for (uint32_t level_start = width / ARITY; level_start >= 1; level_start /= ARITY) {
+        for (uint32_t i = level_start; i < level_start + count; i++) {
+            node[i] = best_below(node, i * NODE);
+        }
+        count = families(count);
+    }
+}
+
 /* Moves the tree into a new array for `room` leaves, in which the first leaf has the number `width`. Initialises
  * only the nodes that these leaves need. */
 static void rebuild(struct agenda *agenda, uint32_t width, uint32_t room) {
     void *block = mem_map(extent(width, room), NODE);
-    agenda_key *node = (agenda_key *)(((uintptr_t)block + CACHE_LINE - 1) / CACHE_LINE * CACHE_LINE);
-    for (uint32_t first = width, wide = families(room); first >= 1; first /= ARITY, wide = families(wide)) {
-        for (uint32_t i = 0; i < ARITY * wide; i++) {
-            node[first + i] = AGENDA_EMPTY;
-        }
-    }
+    uintptr_t aligned = ((uintptr_t)block + CACHE_LINE - 1) / CACHE_LINE * CACHE_LINE;
+    agenda_key *node = (agenda_key *)aligned;
+
+    clear_nodes(node, width, room);
     for (uint32_t i = 0; i < agenda->used; i++) {
         node[width + i] = agenda->node[agenda->width + i];
     }
-    for (uint32_t first = width / ARITY, wide = families(agenda->used); first >= 1;
-         first /= ARITY, wide = families(wide)) {
-        for (uint32_t i = first; i < first + wide; i++) {
-            node[i] = best_below(node, i * NODE);
+    compute_inner_nodes(node, width, agenda->used);
+
+    for (uint32_t slot = 0; slot < agenda->slots; slot++) {
+        if (agenda->leaf[slot] != 0) {
+            agenda->leaf[slot] += (width - agenda->width) * NODE;
         }
     }
-    for (uint32_t slot = 0; slot < agenda->slots; slot++) {
-        agenda->leaf[slot] += agenda->leaf[slot] != 0 ? (width - agenda->width) * NODE : 0;
-    }
+
     mem_unmap(agenda->block, extent(agenda->width, agenda->slots), NODE);
     agenda->block = block;
     agenda->node = node;
     agenda->width = width;
-    agenda->span = agenda->span == 0 ? ARITY : agenda->span;
+    if (agenda->span == 0) {
+        agenda->span = ARITY;
+    }
     agenda->root = width / agenda->span * NODE;
 }
 
@@ -200,17 +227,20 @@ void agenda_reserve(struct agenda *agenda, uint32_t slots) {
     if (slots <= agenda->slots) {
         return;
     }
+
     /* The capacity at least doubles, so that the tree is rarely rebuilt. */
-    uint32_t room = slots > 2 * agenda->slots ? slots : 2 * agenda->slots;
+    uint32_t room = MAX(slots, 2 * agenda->slots);
     uint32_t width = agenda->width > 0 ? agenda->width : ARITY;
     while (width < room) {
         width *= ARITY;
     }
+
     remove_hole(agenda);
     if (agenda->aside != 0) {
         dissolve_line(agenda);
     }
     rebuild(agenda, width, room);
+
     agenda->leaf = mem_resize(agenda->leaf, room, sizeof *agenda->leaf);
     memset(agenda->leaf + agenda->slots, 0, (room - agenda->slots) * sizeof *agenda->leaf);
     agenda->slots = room;
@@ -221,7 +251,8 @@ static inline void fill_hole(struct agenda *agenda, uint32_t slot, agenda_key ke
     agenda->leaf[slot] = hole;
     agenda->hole = 0;
     if (agenda->used == 1 && agenda_parent(hole) == agenda->root) { /* the only event needs no comparison */
-        *agenda_at(agenda->node, hole) = *agenda_at(agenda->node, agenda->root) = key;
+        *agenda_at(agenda->node, agenda->root) = key;
+        *agenda_at(agenda->node, hole) = key;
     } else {
         agenda_replay(agenda, hole, key);
     }
@@ -284,8 +315,10 @@ void agenda_schedule_now(struct agenda *agenda, uint32_t slot) {
     if (slot >= agenda->slots) {
         grow(agenda, slot);
     }
+
     agenda_key key = agenda_key_of(agenda->now_ns, agenda_low(agenda, slot));
-    if (agenda->aside != 0 && (agenda->leaf[slot] | agenda->hole) == 0 && agenda->last - agenda->first < AGENDA_LINE) {
+    bool line_has_room = agenda->aside != 0 && agenda->last - agenda->first < AGENDA_LINE;
+    if (line_has_room && agenda->leaf[slot] == 0 && agenda->hole == 0) {
         append(agenda, slot, key);
     } else {
         put_now(agenda, slot, key);
@@ -321,6 +354,7 @@ __attribute__((noinline)) uint32_t agenda_rest(struct agenda *agenda) {
         remove_hole(agenda);
         return agenda_come(agenda);
     }
+
     if (agenda->end_ns != 0 && agenda_any(agenda)) {
         int64_t limit_ns = (int64_t)(agenda->end_ns - 1);
         CHECK(limit_ns >= agenda->now_ns);
@@ -331,7 +365,10 @@ __attribute__((noinline)) uint32_t agenda_rest(struct agenda *agenda) {
 
 int64_t agenda_first_ns(struct agenda *agenda) {
     remove_hole(agenda);
-    return agenda_any(agenda) ? (int64_t)wide_high(*agenda_at(agenda->node, agenda->root)) : INT64_MAX;
+    if (!agenda_any(agenda)) {
+        return INT64_MAX;
+    }
+    return (int64_t)wide_high(*agenda_at(agenda->node, agenda->root));
 }
 
 uint32_t agenda_pop(struct agenda *agenda, int64_t limit_ns) {
@@ -354,6 +391,7 @@ uint32_t agenda_foresee(const struct agenda *agenda, uint32_t slot) {
         }
         leaf = agenda->aside;
     }
+
     for (uint32_t at = leaf; at != agenda->root; at = agenda_parent(at)) {
         next = wide_min(next, agenda_rival(agenda->node, at));
     }

@@ -130,12 +130,12 @@ static inline agenda_key *agenda_at(agenda_key *node, uint32_t at) {
     void *place = (char *)node + at;
     return place;
 }
-static inline uint32_t agenda_parent(uint32_t at) { return at / AGENDA_ARITY & ~(uint32_t)(AGENDA_NODE - 1); }
+static inline uint32_t agenda_parent(uint32_t at) { return (at / AGENDA_ARITY) & ~(uint32_t)(AGENDA_NODE - 1); }
 
 /* The smallest key among the three siblings of a node. */
 static inline agenda_key agenda_rival(agenda_key *node, uint32_t at) {
-    return wide_min(wide_min(*agenda_at(node, at ^ 1 * AGENDA_NODE), *agenda_at(node, at ^ 2 * AGENDA_NODE)),
-                    *agenda_at(node, at ^ 3 * AGENDA_NODE));
+    return wide_min(wide_min(*agenda_at(node, at ^ (1 * AGENDA_NODE)), *agenda_at(node, at ^ (2 * AGENDA_NODE))),
+                    *agenda_at(node, at ^ (3 * AGENDA_NODE)));
 }
 
 /* Puts `key` into the leaf `at` and recomputes its ancestors up to the root. */
@@ -157,8 +157,8 @@ ALWAYS_INLINE agenda_key agenda_key_of(int64_t time_ns, uint64_t low) { return w
 /* Returns the low half of the key for a new event. */
 ALWAYS_INLINE uint64_t agenda_low(struct agenda *agenda, uint32_t slot) {
     uint64_t next = agenda->next;
-    /* Fails if the 39-bit counter of scheduled events overflows. */
-    CHECK(!__builtin_add_overflow(next, AGENDA_NEXT_STEP, &agenda->next));
+    bool counter_overflows = __builtin_add_overflow(next, AGENDA_NEXT_STEP, &agenda->next);
+    CHECK(!counter_overflows);
     return next | slot;
 }
 
@@ -201,9 +201,11 @@ ALWAYS_INLINE void agenda_take_out(struct agenda *agenda, uint32_t slot) {
 ALWAYS_INLINE void agenda_hand_over(struct agenda *agenda, uint32_t from, uint32_t to, int64_t time_ns) {
     CHECK_SLOW(to < agenda->slots);
     CHECK(time_ns >= agenda->now_ns);
-    uint32_t *leaf = agenda->leaf, at = leaf[from];
+    uint32_t *leaf = agenda->leaf;
+    uint32_t at = leaf[from];
     CHECK(at != 0 && leaf[to] == 0);
     CHECK_SLOW((at & AGENDA_LINED) == 0);
+
     leaf[from] = 0;
     leaf[to] = at;
     agenda_replay(agenda, at, agenda_key_of(time_ns, agenda_low(agenda, to)));
@@ -211,7 +213,9 @@ ALWAYS_INLINE void agenda_hand_over(struct agenda *agenda, uint32_t from, uint32
 
 ALWAYS_INLINE bool agenda_skip(struct agenda *agenda, int64_t delay_ns) {
     uint64_t time_ns = (uint64_t)agenda->now_ns + (uint64_t)delay_ns;
-    if (agenda->used != (agenda->hole != 0) || agenda->aside != 0 || time_ns >= agenda->end_ns) {
+    uint32_t holes = agenda->hole != 0 ? 1 : 0;
+    bool has_events = agenda->used != holes || agenda->aside != 0;
+    if (has_events || time_ns >= agenda->end_ns) {
         return false;
     }
     agenda->now_ns = (int64_t)time_ns;
@@ -223,7 +227,7 @@ ALWAYS_INLINE bool agenda_skip(struct agenda *agenda, int64_t delay_ns) {
 static inline uint32_t agenda_subtree(const struct agenda *agenda, uint32_t slot) {
     CHECK_SLOW(agenda->span >= AGENDA_SUBTREES);
     unsigned height = (unsigned)__builtin_ctz(agenda->span) - (unsigned)__builtin_ctz(AGENDA_SUBTREES);
-    return agenda->leaf[slot] >> height & ~(uint32_t)(AGENDA_NODE - 1);
+    return (agenda->leaf[slot] >> height) & ~(uint32_t)(AGENDA_NODE - 1);
 }
 static inline uint32_t agenda_first_of(const struct agenda *agenda, uint32_t subtree) {
     agenda_key first = *agenda_at(agenda->node, subtree);

@@ -6,6 +6,7 @@
 #include "sim/core/kernel/net.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
@@ -51,19 +52,22 @@ static const struct distribution *round_trip(const struct net *net, uint32_t fro
 
 /* Chooses the other sites with the shortest mean round trip. A tie goes to the lower number. */
 static void choose_nearest(const struct net *net, uint32_t site, uint32_t *chosen) {
-    uint32_t nearest[NET_REPLICAS_MAX] = {0}, count = 0;
+    uint32_t nearest[NET_REPLICAS_MAX] = {0}; /* sorted, with one spare item for the site that drops out */
+    uint32_t count = 0;
     for (uint32_t other = 0; other < net->sites; other++) {
         if (other == site) {
             continue;
         }
+
+        int64_t trip_ns = round_trip(net, site, other)->mean_ns;
         uint32_t at = count;
-        for (; at > 0 && round_trip(net, site, nearest[at - 1])->mean_ns > round_trip(net, site, other)->mean_ns;
-             at--) {
+        for (; at > 0 && round_trip(net, site, nearest[at - 1])->mean_ns > trip_ns; at--) {
             nearest[at] = nearest[at - 1];
         }
         nearest[at] = other;
-        count += count < net->followers;
+        count = MIN(count + 1, net->followers);
     }
+
     CHECK(count == net->followers);
     for (uint32_t i = 0; i < count; i++) {
         chosen[i] = nearest[i];
@@ -77,14 +81,17 @@ struct net *net_open(const struct net_shape *shape, const struct stream_key *key
     stream_open(&net->stream, key);
     net->ring = mem_new(RING_FIRST, sizeof *net->ring);
     net->mask = RING_FIRST - 1;
+
     net->channels = mem_new((size_t)net->sites * net->sites, sizeof *net->channels);
     net->round_trips = mem_new(shape->link_count + 1, sizeof *net->round_trips);
     net->round_trips[0] = shape->round_trip;
     for (size_t i = 0; i < shape->link_count; i++) {
         const struct net_link *link = &shape->links[i];
         net->round_trips[i + 1] = link->round_trip;
-        channel_of(net, link->a, link->b)->round_trip = channel_of(net, link->b, link->a)->round_trip = i + 1;
+        channel_of(net, link->a, link->b)->round_trip = i + 1;
+        channel_of(net, link->b, link->a)->round_trip = i + 1;
     }
+
     if (shape->replicas_elsewhere && net->followers > 0) {
         net->follower_sites = mem_new((size_t)net->sites * net->followers, sizeof *net->follower_sites);
         for (uint32_t site = 0; site < net->sites; site++) {
@@ -131,6 +138,7 @@ int64_t net_quorum(struct net *net, uint32_t site) {
         uint32_t other = net->follower_sites != NULL ? net->follower_sites[site * net->followers + i] : site;
         int64_t trip_ns = net_delay(net, site, other);
         trip_ns += net_delay(net, other, site);
+
         uint32_t at = i + 1;
         for (; at > 1 && sorted_ns[at - 1] > trip_ns; at--) {
             sorted_ns[at] = sorted_ns[at - 1];
@@ -157,31 +165,44 @@ static void widen_ring(struct net *net) {
 static void heap_add(struct net *net, struct posting posting) {
     size_t at = net->heap.count;
     vector_push(&net->heap, posting);
-    for (; at > 0 && precedes(&posting, &net->heap.items[(at - 1) / 2]); at = (at - 1) / 2) {
-        net->heap.items[at] = net->heap.items[(at - 1) / 2];
+    while (at > 0) {
+        size_t parent = (at - 1) / 2;
+        if (!precedes(&posting, &net->heap.items[parent])) {
+            break;
+        }
+        net->heap.items[at] = net->heap.items[parent];
+        at = parent;
     }
     net->heap.items[at] = posting;
 }
 
 static void heap_remove_first(struct net *net) {
     struct posting *heap = net->heap.items;
-    size_t count = --net->heap.count, at = 0;
+    net->heap.count--;
+    size_t count = net->heap.count;
+    const struct posting *last = &heap[count];
+
+    size_t at = 0;
     for (size_t child = 1; child < count; child = 2 * at + 1) {
-        child += child + 1 < count && precedes(&heap[child + 1], &heap[child]);
-        if (!precedes(&heap[child], &heap[count])) {
+        if (child + 1 < count && precedes(&heap[child + 1], &heap[child])) {
+            child++;
+        }
+        if (!precedes(&heap[child], last)) {
             break;
         }
         heap[at] = heap[child];
         at = child;
     }
-    heap[at] = heap[count];
+    heap[at] = *last;
 }
 
 void net_post(struct net *net, int64_t arrival_ns, void *message) {
-    struct posting posting = {wide_join((uint64_t)arrival_ns, net->posted++), message};
+    struct posting posting = {.order = wide_join((uint64_t)arrival_ns, net->posted), .message = message};
+    net->posted++;
     if (net->tail - net->head > net->mask) {
         widen_ring(net);
     }
+
     if (net->head == net->tail || precedes(ring_at(net, net->tail - 1), &posting)) {
         *ring_at(net, net->tail++) = posting;
     } else if (precedes(&posting, ring_at(net, net->head))) {
@@ -197,7 +218,10 @@ static const struct posting *first_posting(const struct net *net) {
         return NULL;
     }
     const struct posting *first = ring_at(net, net->head);
-    return net->heap.count > 0 && precedes(net->heap.items, first) ? net->heap.items : first;
+    if (net->heap.count > 0 && precedes(&net->heap.items[0], first)) {
+        return &net->heap.items[0];
+    }
+    return first;
 }
 
 int64_t net_due(const struct net *net) {
