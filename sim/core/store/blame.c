@@ -48,19 +48,38 @@ static struct blame_node *rest_of(struct blames *blames) {
     return rest;
 }
 
-static int by_size(const struct blame_node *a, const struct blame_node *b) {
-    double left = a->blame.wait_ns + a->error_ns, right = b->blame.wait_ns + b->error_ns;
-    if (a->blame.kind != b->blame.kind || a->is_rest != b->is_rest) {
-        return a->blame.kind != b->blame.kind ? (int)a->blame.kind - (int)b->blame.kind : a->is_rest - b->is_rest;
+static int descending(double left, double right) {
+    if (left < right) {
+        return 1;
     }
-    return left != right ? (left < right) - (left > right)
-                         : (a->blame.count < b->blame.count) - (a->blame.count > b->blame.count);
+    return left > right ? -1 : 0;
 }
 
-/* uthash's sort keeps equal entries in their order. */
+/* Within each kind, the largest entry comes first, and the entry for the other rows comes last. */
+static int by_size(const struct blame_node *a, const struct blame_node *b) {
+    if (a->blame.kind != b->blame.kind) {
+        return (int)a->blame.kind - (int)b->blame.kind;
+    }
+    if (a->is_rest != b->is_rest) {
+        return a->is_rest ? 1 : -1;
+    }
+
+    double left = a->blame.wait_ns + a->error_ns;
+    double right = b->blame.wait_ns + b->error_ns;
+    if (left != right) {
+        return descending(left, right);
+    }
+    return descending(a->blame.count, b->blame.count);
+}
+
+/* Keeps the largest rows, and adds the others to one entry. uthash's sort keeps equal entries in their order. */
 static void keep_rows(struct blames *blames, size_t most) {
-    struct blame_entry *rest = blames->rows > most ? &rest_of(blames)->blame : NULL;
+    struct blame_entry *rest = NULL;
+    if (blames->rows > most) {
+        rest = &rest_of(blames)->blame;
+    }
     HASH_SORT(blames->nodes, by_size);
+
     blames->rows = 0;
     for (struct blame_node *node = blames->nodes, *next; node != NULL; node = next) {
         next = node->hh.next;
@@ -71,8 +90,11 @@ static void keep_rows(struct blames *blames, size_t most) {
             blames->rows++;
             continue;
         }
+
         double bound_ns = node->blame.wait_ns + node->error_ns;
-        blames->floor_ns = bound_ns > blames->floor_ns ? bound_ns : blames->floor_ns;
+        if (bound_ns > blames->floor_ns) {
+            blames->floor_ns = bound_ns;
+        }
         rest->count += node->blame.count;
         rest->wait_ns += node->blame.wait_ns;
         HASH_DEL(blames->nodes, node);
@@ -82,14 +104,17 @@ static void keep_rows(struct blames *blames, size_t most) {
 
 struct blame_entry *blames_at(struct blames *blames, enum blame_kind kind, uint64_t id) {
     struct blame_node *node = find(blames, key_of(kind, id));
-    if (node == NULL) {
-        if (kind == BLAME_ROW && blames->rows == 2 * (size_t)BLAME_ROWS_KEPT) {
+    if (node != NULL) {
+        return &node->blame;
+    }
+
+    if (kind == BLAME_ROW) {
+        if (blames->rows == 2 * (size_t)BLAME_ROWS_KEPT) {
             keep_rows(blames, BLAME_ROWS_KEPT);
         }
-        blames->rows += kind == BLAME_ROW;
-        node = insert(blames, kind, key_of(kind, id));
+        blames->rows++;
     }
-    return &node->blame;
+    return &insert(blames, kind, key_of(kind, id))->blame;
 }
 
 void blames_add(struct blames *blames, enum blame_kind kind, const char *const words[BLAME_WORDS], double count,
@@ -98,10 +123,18 @@ void blames_add(struct blames *blames, enum blame_kind kind, const char *const w
     for (int i = 0; i < BLAME_WORDS; i++) {
         id = text_digest(id, words[i]);
     }
-    bool is_rest = kind == BLAME_ROW && strcmp(words[BLAME_CAUSE], BLAME_OTHER_ROWS) == 0;
-    struct blame_entry *blame = is_rest ? &rest_of(blames)->blame : blames_at(blames, kind, id);
+
+    struct blame_entry *blame;
+    if (kind == BLAME_ROW && strcmp(words[BLAME_CAUSE], BLAME_OTHER_ROWS) == 0) {
+        blame = &rest_of(blames)->blame;
+    } else {
+        blame = blames_at(blames, kind, id);
+    }
+
     for (int i = 0; i < BLAME_WORDS; i++) {
-        blame->words[i] = blame->words[i] == NULL && words[i][0] != '\0' ? mem_string(words[i]) : blame->words[i];
+        if (blame->words[i] == NULL && words[i][0] != '\0') {
+            blame->words[i] = mem_string(words[i]);
+        }
     }
     blame->count += count;
     blame->wait_ns += wait_ns;
@@ -134,8 +167,10 @@ static double size_of(const struct blame_entry *blame) {
 
 double blames_share(const struct blames *blames, const struct blame_entry *blame) {
     double sum = 0;
-    for (const struct blame_entry *other = NULL; (other = blames_next(blames, other)) != NULL;) {
-        sum += other->kind == blame->kind ? size_of(other) : 0;
+    for (const struct blame_node *node = blames->nodes; node != NULL; node = node->hh.next) {
+        if (node->blame.kind == blame->kind) {
+            sum += size_of(&node->blame);
+        }
     }
     return sum > 0 ? size_of(blame) / sum : 0;
 }

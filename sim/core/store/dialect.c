@@ -74,8 +74,11 @@ const struct dialect dialect_table[SQL_DIALECTS] = {
     [SQL_ORACLE] = {"Oracle", oracle}};
 
 const struct engine_error *dialect_error(enum sql_dialect dialect, enum reason reason) {
-    for (const struct engine_error *error = dialect_table[dialect].errors; error != NULL && error->code != NULL;
-         error++) {
+    if (dialect_table[dialect].errors == NULL) {
+        return NULL;
+    }
+
+    for (const struct engine_error *error = dialect_table[dialect].errors; error->code != NULL; error++) {
         if (error->reason == reason) {
             return error;
         }

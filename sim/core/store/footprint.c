@@ -1,12 +1,20 @@
 #include "sim/core/store/footprint.h"
 
+#include <sys/param.h>
+
 #include "sim/core/store/store.h"
 
 static bool stands_before(const struct footprint_item *a, const struct footprint_item *b) {
     if (a->table != b->table) {
         return a->table->index < b->table->index;
     }
-    return a->key != b->key ? a->key < b->key : a->scan && (!b->scan || a->last < b->last);
+    if (a->key != b->key) {
+        return a->key < b->key;
+    }
+    if (a->scan && b->scan) {
+        return a->last < b->last;
+    }
+    return a->scan;
 }
 
 static bool is_same_condition(struct condition a, struct condition b) {
@@ -15,8 +23,13 @@ static bool is_same_condition(struct condition a, struct condition b) {
 }
 
 static bool is_same(const struct footprint_item *a, const struct footprint_item *b) {
-    bool same_place = a->table == b->table && a->key == b->key && a->scan == b->scan;
-    return same_place && (!a->scan || (a->last == b->last && is_same_condition(a->condition, b->condition)));
+    if (a->table != b->table || a->key != b->key || a->scan != b->scan) {
+        return false;
+    }
+    if (!a->scan) {
+        return true;
+    }
+    return a->last == b->last && is_same_condition(a->condition, b->condition);
 }
 
 static void sort_by_insertion(struct footprint_item *items, size_t count) {
@@ -24,6 +37,7 @@ static void sort_by_insertion(struct footprint_item *items, size_t count) {
         if (!stands_before(&items[i], &items[i - 1])) {
             continue;
         }
+
         struct footprint_item item = items[i];
         size_t at = i;
         for (; at > 0 && stands_before(&item, &items[at - 1]); at--) {
@@ -40,12 +54,22 @@ static void sort(struct footprint_item *items, size_t count) {
         sort_by_insertion(items, count);
         return;
     }
+
     size_t half = count / 2;
     sort(items, half);
     sort(items + half, count - half);
-    struct footprint_item *front = memcpy(mem_new(half, sizeof *items), items, half * sizeof *items);
-    for (size_t a = 0, b = half, to = 0; a < half; to++) {
-        items[to] = b < count && stands_before(&items[b], &front[a]) ? items[b++] : front[a++];
+
+    /* When the front half is used up, the rest of the back half is in its place already. */
+    struct footprint_item *front = mem_new(half, sizeof *items);
+    memcpy(front, items, half * sizeof *items);
+    size_t next_front = 0;
+    size_t next_back = half;
+    for (size_t to = 0; next_front < half; to++) {
+        if (next_back < count && stands_before(&items[next_back], &front[next_front])) {
+            items[to] = items[next_back++];
+        } else {
+            items[to] = front[next_front++];
+        }
     }
     mem_free(front);
 }
@@ -54,13 +78,17 @@ void footprint_arrange(struct footprint *footprint) {
     struct footprint_item *items = footprint->items;
     size_t kept = 0;
     sort(items, footprint->count);
+
     for (size_t i = 0; i < footprint->count; i++) {
         struct footprint_item *last = kept > 0 ? &items[kept - 1] : NULL;
         if (last != NULL && is_same(last, &items[i])) {
-            last->use = items[i].use > last->use ? items[i].use : last->use;
-        } else if (kept++ < i) {
-            items[kept - 1] = items[i];
+            last->use = MAX(last->use, items[i].use);
+            continue;
         }
+        if (kept < i) {
+            items[kept] = items[i];
+        }
+        kept++;
     }
     footprint->count = kept;
 }

@@ -94,8 +94,10 @@ struct key_node *key_order_find(const struct key_order *order, int64_t key) {
         return order->finger;
     }
     if (follows_finger(order, key)) {
-        return order->finger->links.next->key == key ? order->finger->links.next : NULL;
+        struct key_node *next = order->finger->links.next;
+        return next->key == key ? next : NULL;
     }
+
     struct key_node *node = *bucket_of(order, key);
     while (node != NULL && node->key != key) {
         node = node->same_hash;
@@ -112,10 +114,15 @@ struct key_node *key_order_before(const struct key_order *order, int64_t key) {
     if (key <= order->ends.next->key) {
         return NULL;
     }
-    struct key_node *before = follows_finger(order, key) ? order->finger : key_order_find(order, key - 1);
+
+    if (follows_finger(order, key)) {
+        return order->finger;
+    }
+    struct key_node *before = key_order_find(order, key - 1);
     if (before != NULL) {
         return before;
     }
+
     const struct btree_entry *sampled = btree_floor(&order->sample, key - 1);
     before = sampled != NULL ? sampled->item : order->ends.next;
     while (before->links.next->key < key) {
@@ -128,31 +135,39 @@ struct key_node *key_order_from(struct key_order *order, int64_t key) {
     if (is_behind_all(order, key)) {
         return NULL;
     }
+
     struct key_node *node = follows_finger(order, key) ? order->finger->links.next : key_order_find(order, key);
     if (node == NULL) {
         node = links_of(order, key_order_before(order, key))->next;
     }
-    return order->finger = node;
+    order->finger = node;
+    return node;
 }
 
 static struct key_node *add_node(struct key_order *order, int64_t key) {
     if (order->count * 2 == order->bucket_count) {
         grow_buckets(order);
     }
+
     key_order_prefetch(order, key);
-    struct key_node *before = key_order_before(order, key), *next = links_of(order, before)->next;
-    struct key_node *node = pool_get(&order->nodes);
+    struct key_node *before = key_order_before(order, key);
+    struct key_node *next = links_of(order, before)->next;
     CHECK(next == NULL || next->key > key);
-    *node = (struct key_node){.links = {next, before}, .key = key};
+
+    struct key_node *node = pool_get(&order->nodes);
+    *node = (struct key_node){.links = {.next = next, .previous = before}, .key = key};
     memset(key_node_record(node), 0, order->record_size);
-    links_of(order, before)->next = links_of(order, next)->previous = node;
+    links_of(order, before)->next = node;
+    links_of(order, next)->previous = node;
+
     node->is_sampled = random_mix((uint64_t)key) % KEYS_PER_SAMPLE == 0;
     if (node->is_sampled) {
         btree_insert(&order->sample, (struct btree_entry){.key = key, .item = node});
     }
     order->count++;
     add_to_bucket(order, node);
-    return order->finger = node;
+    order->finger = node;
+    return node;
 }
 
 static void remove_node(struct key_order *order, struct key_node *node) {
@@ -161,11 +176,13 @@ static void remove_node(struct key_order *order, struct key_node *node) {
         CHECK(*link != NULL);
     }
     *link = node->same_hash;
+
     links_of(order, node->links.previous)->next = node->links.next;
     links_of(order, node->links.next)->previous = node->links.previous;
     if (node->is_sampled) {
         btree_remove(&order->sample, node->key);
     }
+
     order->count--;
     order->finger = node->links.previous;
     pool_put(&order->nodes, node);
@@ -174,7 +191,8 @@ static void remove_node(struct key_order *order, struct key_node *node) {
 /* ---- Shown and hidden nodes ---- */
 
 static void add_shown(struct key_order *order, struct key_node *node) {
-    *(struct key_node **)key_node_record(add_node(order->shown, node->key)) = node;
+    struct key_node **target = key_node_record(add_node(order->shown, node->key));
+    *target = node;
 }
 
 static void remove_shown(struct key_order *order, const struct key_node *node) {
@@ -220,11 +238,17 @@ void key_order_show(struct key_order *order, struct key_node *node) {
 }
 
 struct key_node *key_order_shown_from(struct key_order *order, int64_t key) {
-    return order->shown != NULL ? node_of_entry(key_order_from(order->shown, key)) : key_order_from(order, key);
+    if (order->shown == NULL) {
+        return key_order_from(order, key);
+    }
+    return node_of_entry(key_order_from(order->shown, key));
 }
 
 struct key_node *key_order_shown_after(const struct key_order *order, const struct key_node *node) {
-    return order->shown != NULL ? node_of_entry(key_order_find(order->shown, node->key)->links.next) : node->links.next;
+    if (order->shown == NULL) {
+        return node->links.next;
+    }
+    return node_of_entry(key_order_find(order->shown, node->key)->links.next);
 }
 
 /* ---- The watcher ---- */

@@ -21,8 +21,9 @@ void key_set_free(struct key_set *set); /* `set` may be NULL */
 void key_set_add(struct key_set *set, uint64_t number);
 static inline void key_set_remove(struct key_set *set, uint64_t number) {
     for (uint64_t *const *level = set->levels;; level++, number /= 64) {
-        uint64_t *word = &(*level)[number / 64], before = *word;
-        *word = before & ~(UINT64_C(1) << number % 64);
+        uint64_t *word = &(*level)[number / 64];
+        uint64_t before = *word;
+        *word = before & ~(UINT64_C(1) << (number % 64));
         if (before != UINT64_MAX) {
             return;
         }

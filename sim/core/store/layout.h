@@ -40,10 +40,11 @@ _Static_assert(sizeof(struct version) == 32, "two to a cache line");
 /* Packs version.word. store_init checks that the bit-fields agree with it. */
 #define VERSION_ABSENT (UINT64_C(1) << 63)
 static inline uint64_t version_word(uint64_t stamp, uint32_t statement, bool absent) {
-    return (stamp & STORE_STAMP_MAX) | (uint64_t)statement << 41 >> 1 | (absent ? VERSION_ABSENT : 0);
+    uint64_t statement_bits = (uint64_t)(statement & VERSION_STATEMENT_MAX) << 40;
+    return (stamp & STORE_STAMP_MAX) | statement_bits | (absent ? VERSION_ABSENT : 0);
 }
 
-/* Whether the version is committed and its row exists. */
+/* Whether the version is committed and its row exists. VERSION_ABSENT is the sign bit, so one comparison tests both. */
 static inline bool version_is_live(const struct version *version) {
     return (int64_t)(version->word & (STORE_STAMP_MAX | VERSION_ABSENT)) > 0;
 }

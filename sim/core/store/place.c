@@ -28,16 +28,28 @@ uint32_t place_span(const struct table *table, int64_t first, int64_t last) {
         return place_site(table, last) - place_site(table, first) + 1;
     }
     uint64_t others = (uint64_t)last - (uint64_t)first;
-    return table->place == PLACE_HASH && others < table->sites ? (uint32_t)others + 1 : table->sites;
+    if (table->place == PLACE_HASH && others < table->sites) {
+        return (uint32_t)others + 1;
+    }
+    return table->sites;
 }
 
 /* `key` is at another site. Returns the next key that may be at `site`, or INT64_MAX. */
 static int64_t next_candidate(const struct table *table, uint32_t site, int64_t key) {
-    int64_t sites = table->sites, at = place_site(table, key);
+    int64_t sites = table->sites;
+    int64_t site_of_key = place_site(table, key);
     switch (table->place) {
-    case PLACE_HASH: return key < INT64_MAX - sites ? key + (site - at + sites) % sites : key + 1;
+    case PLACE_HASH:
+        if (key >= INT64_MAX - sites) {
+            return key + 1; /* a longer step could overflow */
+        }
+        return key + (site - site_of_key + sites) % sites;
     case PLACE_LISTED: return key + 1;
-    case PLACE_RANGE: return at < site ? table->first_key + (site * table->rows + sites - 1) / sites : INT64_MAX;
+    case PLACE_RANGE:
+        if (site_of_key >= site) {
+            return INT64_MAX;
+        }
+        return table->first_key + (site * table->rows + sites - 1) / sites; /* the first key of the site */
     default: return INT64_MAX;
     }
 }

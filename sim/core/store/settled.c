@@ -7,27 +7,32 @@ void store_settle_records(struct store *store, bool signs) {
     CHECK(store->table_count == 0 && !store->is_heap && !store->keeps_versions);
     store->settles = true;
     store->signs = signs;
-    store->record_tail += signs ? sizeof(int64_t) : 0;
-    store->seen = (struct version){.word = version_word(STORE_STAMP_LOADER, 0, false)};
+    if (signs) {
+        store->record_tail += sizeof(int64_t);
+    }
+    store->seen = (struct version){.word = version_word(STORE_STAMP_LOADER, /*statement=*/0, /*absent=*/false)};
 }
 
 /* A record settles at its first read, if it can. */
 struct version *store_see_unsettled(struct store *store, struct table *table, int64_t key, struct record *record) {
-    if (record->newest != NULL || !store->settles || !table_is_dense(table, key) || table->initially_absent ||
-        !settled_fits(table_initial_value(table, key))) {
+    bool may_settle = record->newest == NULL && store->settles && table_is_dense(table, key);
+    if (!may_settle || table->initially_absent || !settled_fits(table_initial_value(table, key))) {
         return store_newest(store, table, key, record);
     }
+
     fast_path_take(&store->fast, FAST_SETTLED);
-    settled_put(table, record, 0, 0, table_initial_value(table, key));
+    settled_put(table, record, /*writer=*/0, /*statement=*/0, table_initial_value(table, key));
     return store_see(store, table, key, record);
 }
 
 /* The record has a version, which is freed, or the value has more than 63 bits and needs a version. */
 void store_settle_slowly(struct store *store, struct table *table, struct record *record, uint64_t writer,
                          uint32_t statement, int64_t value) {
-    int64_t key = table->first_key + (int64_t)((size_t)((char *)record - table->dense) / table->stride);
+    size_t place = (size_t)((char *)record - table->dense) / table->stride;
+    int64_t key = table->first_key + (int64_t)place;
     struct version *version = store_newest(store, table, key, record);
     CHECK(store->settles && version->stamp != 0 && version->older == NULL && !version->absent);
+
     table_add_to_sum(table, version->value, value);
     if (settled_fits(value)) {
         pool_put(&store->versions, version);
@@ -35,7 +40,7 @@ void store_settle_slowly(struct store *store, struct table *table, struct record
     } else {
         version->value = value;
         version->writer = writer;
-        version->word = version_word(store->stamp, statement, false);
+        version->word = version_word(store->stamp, statement, /*absent=*/false);
     }
 }
 
@@ -44,11 +49,20 @@ bool store_committed_value(const struct table *table, const struct record *recor
         *value = settled_value(record);
         return true;
     }
+
     const struct version *version = record->newest;
     while (version != NULL && version->stamp == 0) {
         version = version->older;
     }
-    bool is_dense = table_is_dense(table, key);
-    *value = version != NULL ? version->value : is_dense ? table_initial_value(table, key) : table->initial_value;
-    return version != NULL ? !version->absent : is_dense && !table->initially_absent;
+    if (version != NULL) {
+        *value = version->value;
+        return !version->absent;
+    }
+
+    if (table_is_dense(table, key)) {
+        *value = table_initial_value(table, key);
+        return !table->initially_absent;
+    }
+    *value = table->initial_value;
+    return false;
 }

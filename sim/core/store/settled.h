@@ -28,7 +28,7 @@
 
 static inline bool record_is_settled(const struct record *record) { return (record->settled & 1) != 0; }
 static inline int64_t settled_value(const struct record *record) { return (int64_t)record->settled >> 1; }
-static inline bool settled_fits(int64_t value) { return (uint64_t)value + (UINT64_C(1) << 62) < UINT64_C(1) << 63; }
+static inline bool settled_fits(int64_t value) { return value >= INT64_MIN / 2 && value <= INT64_MAX / 2; }
 
 /* A signature is the id of the attempt that last settled the record, with the statement in place of the slot. */
 static inline uint64_t *settled_signature(const struct table *table, struct record *record) {
@@ -86,9 +86,10 @@ static inline struct version_origin store_origin(const struct table *table, stru
                                                  const struct version *version) {
     if (table->signs && version->writer == 0) {
         uint64_t signature = *settled_signature(table, record);
-        return (struct version_origin){attempt_serial(signature), attempt_slot(signature)};
+        return (struct version_origin){.serial = attempt_serial(signature), .statement = attempt_slot(signature)};
     }
-    return (struct version_origin){attempt_serial(version->writer), (uint32_t)version->statement};
+    return (struct version_origin){.serial = attempt_serial(version->writer),
+                                   .statement = (uint32_t)version->statement};
 }
 
 /* For the certifier: gets the serial number of the writer of `seen`. Returns false unless `seen` is the record's newest

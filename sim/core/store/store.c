@@ -14,6 +14,8 @@ void store_init(struct store *store, size_t record_tail_size, const struct harne
                             .purged = STORE_STAMP_LOADER,
                             .harness = harness};
     pool_init(&store->versions, sizeof(struct version));
+
+    /* The compiler chooses the layout of bit-fields, and version_word must agree with it. */
     struct version laid = {.word = version_word(5, 3, true)};
     CHECK(laid.stamp == 5 && laid.statement == 3 && laid.absent);
 }
@@ -38,7 +40,8 @@ void table_init(const struct store *store, struct table *table, int64_t first_ke
 }
 
 void table_free(struct table *table) {
-    mem_unmap(table->dense, table->loaded.count > 0 ? table->loaded.capacity : (size_t)table->rows, table->stride);
+    size_t mapped = table->loaded.count > 0 ? table->loaded.capacity : (size_t)table->rows;
+    mem_unmap(table->dense, mapped, table->stride);
     vector_free(&table->loaded);
     mem_free(table->end);
     mem_free(table->site_ends);
@@ -69,7 +72,10 @@ void store_free(struct store *store) {
 struct table *store_add_table(struct store *store, const char *name, int64_t first_key, int64_t rows,
                               int64_t initial_value, bool absent) {
     CHECK(store->table_count < STORE_TABLES_MAX);
-    store->tables = store->tables != NULL ? store->tables : mem_resize(NULL, STORE_TABLES_MAX, sizeof *store->tables);
+    if (store->tables == NULL) {
+        store->tables = mem_resize(NULL, STORE_TABLES_MAX, sizeof *store->tables);
+    }
+
     struct table *table = &store->tables[store->table_count];
     table_init(store, table, first_key, rows);
     table->name = name;
@@ -78,18 +84,22 @@ struct table *store_add_table(struct store *store, const char *name, int64_t fir
     table->initial_value = initial_value;
     table->initially_absent = absent;
     table->signs = store->signs;
-    table->committed_sum = absent ? 0 : wrap_multiply(initial_value, rows);
-    table->committed_rows = absent ? 0 : rows;
+    if (!absent) {
+        table->committed_sum = wrap_multiply(initial_value, rows);
+        table->committed_rows = rows;
+    }
     return table;
 }
 
 bool store_is_far(const struct store *store) {
+    enum { CACHE_BYTES = 512 * 1024 };
+    size_t version_bytes = store->settles ? 0 : sizeof(struct version);
     size_t bytes = 0;
     for (int i = 0; i < store->table_count; i++) {
         const struct table *table = &store->tables[i];
-        bytes += (size_t)table->rows * (table->stride + (store->settles ? 0 : sizeof(struct version)));
+        bytes += (size_t)table->rows * (table->stride + version_bytes);
     }
-    return bytes > (size_t)512 << 10;
+    return bytes > CACHE_BYTES;
 }
 
 /* ---- Space in a heap ---- */
@@ -124,29 +134,49 @@ static void append_dense(struct table *table, int64_t key, int64_t value) {
         mem_unmap(table->dense, room, table->stride);
         table->dense = dense;
     }
+
     if (table->vacant != NULL) {
         key_set_free(table->vacant);
         table->vacant = NULL;
     }
-    table->first_key = key - table->rows++;
+
+    table->first_key = key - table->rows;
+    table->rows++;
     table->initially_absent = false;
     table->committed_rows++;
     table_add_to_sum(table, 0, value);
 }
 
+static inline bool can_append_dense(const struct table *table, int64_t key) {
+    if (!table->loads_densely) {
+        return false;
+    }
+    bool is_next_key = table->rows == 0 || key == table->first_key + table->rows;
+    return is_next_key && key_order_find(table->sparse, key) == NULL;
+}
+
 void store_set_initial(struct store *store, struct table *table, int64_t key, int64_t value, bool absent) {
-    if (table->loads_densely && !absent && (table->rows == 0 || key == table->first_key + table->rows) &&
-        key_order_find(table->sparse, key) == NULL) {
+    if (!absent && can_append_dense(table, key)) {
         append_dense(table, key, value);
         return;
     }
+
     struct record *record = store_record(store, table, key);
     struct version *version = store_newest(store, table, key, record);
     CHECK(version->writer == 0 && version->older == NULL);
-    table_add_to_sum(table, version->absent ? 0 : version->value, absent ? 0 : value);
-    table->committed_rows += (absent ? 0 : 1) - (version->absent ? 0 : 1);
+
+    int64_t before = version->absent ? 0 : version->value;
+    int64_t after = absent ? 0 : value;
+    table_add_to_sum(table, before, after);
+    if (!version->absent) {
+        table->committed_rows--;
+    }
+    if (!absent) {
+        table->committed_rows++;
+    }
+
     free_place(store, record, version);
-    version->value = absent ? 0 : value;
+    version->value = after;
     version->absent = absent;
     take_place(store, record, version);
     store_release(store, table, key, record);
@@ -176,8 +206,13 @@ void store_prefetch_row(const struct table *table, int64_t key) {
 
 static bool only_absent(const struct record *record) {
     const struct version *newest = record->newest;
-    return newest == NULL ||
-           (!record_is_settled(record) && newest->absent && newest->stamp != 0 && newest->older == NULL);
+    if (newest == NULL) {
+        return true;
+    }
+    if (record_is_settled(record)) {
+        return false;
+    }
+    return newest->absent && newest->stamp != 0 && newest->older == NULL;
 }
 
 /* Frees a sparse record if it is not pinned, its row is absent and the algorithm's tail is zero. */
@@ -188,6 +223,7 @@ static void forget_if_empty(struct store *store, struct table *table, struct key
     if (node->pins > 0 || !only_absent(record) || memcmp(record_tail(record), zeros, store->record_tail) != 0) {
         return;
     }
+
     if (record->newest != NULL) {
         if (store->keeps_tombstones && record->newest->stamp > store->purged) {
             return; /* a running transaction may still need the tombstone; store_purge frees it later */
@@ -198,9 +234,11 @@ static void forget_if_empty(struct store *store, struct table *table, struct key
 }
 
 void store_release_sparse(struct store *store, struct table *table, int64_t key, struct record *record) {
-    if (record == table->end || (key == INT64_MAX && table->sites > 0)) {
+    bool is_end_of_site = key == INT64_MAX && table->sites > 0;
+    if (record == table->end || is_end_of_site) {
         return;
     }
+
     struct key_node *node = key_node_of(record);
     CHECK(node->key == key && node->pins > 0);
     node->pins--;
@@ -209,10 +247,19 @@ void store_release_sparse(struct store *store, struct table *table, int64_t key,
 
 static inline bool bounds_gap(const struct table *table, const struct record *record, bool dense,
                               bool (*bounds)(const struct record *)) {
-    if (record->newest == NULL ? dense && !table->initially_absent : !only_absent(record)) {
+    if (record->newest == NULL) {
+        if (dense && !table->initially_absent) {
+            return true;
+        }
+    } else if (!only_absent(record)) {
         return true;
     }
     return bounds != NULL && bounds(record);
+}
+
+static inline bool node_bounds_gap(const struct table *table, struct key_node *node,
+                                   bool (*is_bound)(const struct record *)) {
+    return bounds_gap(table, key_node_record(node), /*dense=*/false, is_bound);
 }
 
 bool store_bounds_gap(const struct table *table, int64_t key, const struct record *record,
@@ -230,8 +277,10 @@ static uint64_t skip_vacant(const struct key_set *vacant, uint64_t place) {
     return vacant != NULL ? key_set_next_outside(vacant, place) : place;
 }
 
-static struct record *record_at(const struct table *table, uint64_t place) {
-    return store_dense_record(table, table->first_key + (int64_t)place);
+static inline bool place_bounds_gap(const struct table *table, uint64_t place,
+                                    bool (*is_bound)(const struct record *)) {
+    const struct record *record = store_dense_record(table, table->first_key + (int64_t)place);
+    return bounds_gap(table, record, /*dense=*/true, is_bound);
 }
 
 /* The first place from `place` on whose record bounds a gap, or table->rows. Adds the other records that it examines to
@@ -239,7 +288,7 @@ static struct record *record_at(const struct table *table, uint64_t place) {
 static uint64_t next_place(const struct table *table, const struct key_set *vacant, uint64_t place,
                            bool (*is_bound)(const struct record *), uint64_t *passed) {
     place = skip_vacant(vacant, place);
-    while (place < (uint64_t)table->rows && !bounds_gap(table, record_at(table, place), true, is_bound)) {
+    while (place < (uint64_t)table->rows && !place_bounds_gap(table, place, is_bound)) {
         ++*passed;
         place = skip_vacant(vacant, place + 1);
     }
@@ -252,12 +301,16 @@ static void note_vacant(struct store *store, struct table *table, uint64_t from,
         table->vacant = key_set_new((uint64_t)table->rows);
     }
     for (uint64_t place = skip_vacant(table->vacant, from); place < to; place = skip_vacant(table->vacant, place + 1)) {
-        if (!bounds_gap(table, record_at(table, place), true, store->bounds_gap)) {
+        if (!place_bounds_gap(table, place, store->bounds_gap)) {
             key_set_add(table->vacant, place);
         }
     }
+
     const struct harness *harness = store->harness;
-    store->rows_met = harness != NULL && harness->meet_rows != NULL ? harness->meet_rows(harness->world, table) : 0;
+    store->rows_met = 0;
+    if (harness != NULL && harness->meet_rows != NULL) {
+        store->rows_met = harness->meet_rows(harness->world, table);
+    }
     table->passed = 0;
 }
 
@@ -268,6 +321,7 @@ static uint64_t next_dense(struct store *store, struct table *table, uint64_t fr
     if (!rejects_vacant(store, is_bound)) {
         return next_place(table, NULL, from, is_bound, &passed);
     }
+
     uint64_t place = next_place(table, table->vacant, from, is_bound, &table->passed);
     CHECK_SLOW(table->vacant == NULL || place == next_place(table, NULL, from, is_bound, &passed));
     if (table->passed > 2 * store->rows_met && place > from) {
@@ -280,10 +334,12 @@ static uint64_t next_dense(struct store *store, struct table *table, uint64_t fr
 static struct key_node *search_sparse(const struct table *table, int64_t first, int64_t last,
                                       bool (*is_bound)(const struct record *)) {
     struct key_node *node = key_order_from(table->sparse, first);
-    while (node != NULL && node->key <= last && !bounds_gap(table, key_node_record(node), false, is_bound)) {
-        node = node->links.next;
+    for (; node != NULL && node->key <= last; node = node->links.next) {
+        if (node_bounds_gap(table, node, is_bound)) {
+            return node;
+        }
     }
-    return node != NULL && node->key <= last ? node : NULL;
+    return NULL;
 }
 
 /* Like search_sparse, but hides the vacant records that it passes from later searches (invariant 7). Short runs stay
@@ -294,44 +350,61 @@ static struct key_node *next_sparse(const struct store *store, struct table *tab
     if (!rejects_vacant(store, is_bound)) {
         return search_sparse(table, first, last, is_bound);
     }
+
     struct key_node *node = key_order_shown_from(table->sparse, first);
-    for (uint64_t passed = 0;
-         node != NULL && node->key <= last && !bounds_gap(table, key_node_record(node), false, is_bound); passed++) {
+    uint64_t passed = 0;
+    while (node != NULL && node->key <= last && !node_bounds_gap(table, node, is_bound)) {
         struct key_node *next = key_order_shown_after(table->sparse, node);
-        if (passed >= SHORT_RUN && node->pins == 0 &&
-            !bounds_gap(table, key_node_record(node), false, store->bounds_gap)) {
+        if (passed >= SHORT_RUN && node->pins == 0 && !node_bounds_gap(table, node, store->bounds_gap)) {
             key_order_hide(table->sparse, node);
         }
         node = next;
+        passed++;
     }
-    node = node != NULL && node->key <= last ? node : NULL;
+
+    if (node != NULL && node->key > last) {
+        node = NULL;
+    }
     CHECK_SLOW(node == search_sparse(table, first, last, is_bound));
     return node;
 }
 
+/* The result of a search that has ended at a sparse node, or with NULL at the end of the table. */
+static inline struct record *take_node(const struct table *table, struct key_node *node, int64_t *found) {
+    if (node == NULL) {
+        *found = INT64_MAX;
+        return table->end;
+    }
+    *found = node->key;
+    return key_order_use(table->sparse, node);
+}
+
+/* Searches the sparse keys before the dense ones, then the dense keys, and then the sparse keys behind them. */
 static __attribute__((noinline)) struct record *search_next(struct store *store, struct table *table, int64_t key,
                                                             bool (*is_bound)(const struct record *), int64_t *found) {
-    struct key_node *node = NULL;
     if (key < table->first_key) {
-        node = next_sparse(store, table, key, table->first_key - 1, is_bound);
+        struct key_node *node = next_sparse(store, table, key, table->first_key - 1, is_bound);
+        if (node != NULL) {
+            return take_node(table, node, found);
+        }
         key = table->first_key;
     }
-    if (node == NULL && table_is_dense(table, key)) {
+
+    if (table_is_dense(table, key)) {
         uint64_t place = next_dense(store, table, (uint64_t)(key - table->first_key), is_bound);
         if (place < (uint64_t)table->rows) {
             *found = table->first_key + (int64_t)place;
             return store_meet(table, *found);
         }
     }
-    node = node != NULL ? node : next_sparse(store, table, key, INT64_MAX, is_bound);
-    *found = node != NULL ? node->key : INT64_MAX;
-    return node != NULL ? key_order_use(table->sparse, node) : table->end;
+
+    return take_node(table, next_sparse(store, table, key, INT64_MAX, is_bound), found);
 }
 
 /* In a scan, the key itself usually has a row. Such a key is not vacant (invariant 7). */
 struct record *store_next(struct store *store, struct table *table, int64_t key,
                           bool (*is_bound)(const struct record *), int64_t *found) {
-    if (table_is_dense(table, key) && bounds_gap(table, store_dense_record(table, key), true, NULL)) {
+    if (table_is_dense(table, key) && bounds_gap(table, store_dense_record(table, key), /*dense=*/true, NULL)) {
         *found = key;
         return store_dense_record(table, key);
     }
@@ -340,35 +413,43 @@ struct record *store_next(struct store *store, struct table *table, int64_t key,
 
 struct record *store_previous(struct table *table, int64_t key, bool (*is_bound)(const struct record *),
                               int64_t *found) {
-    struct key_node *node = key_order_before(table->sparse, key + (key < INT64_MAX));
-    while (node != NULL && !bounds_gap(table, key_node_record(node), false, is_bound)) {
+    struct key_node *node = key_order_before(table->sparse, key < INT64_MAX ? key + 1 : INT64_MAX);
+    while (node != NULL && !node_bounds_gap(table, node, is_bound)) {
         node = node->links.previous;
     }
-    if (key >= table->first_key && (node == NULL || node->key < table->first_key)) {
-        uint64_t end = table_is_dense(table, key) ? (uint64_t)(key - table->first_key) + 1 : (uint64_t)table->rows;
+
+    bool found_behind_dense = node != NULL && node->key >= table->first_key;
+    if (key >= table->first_key && !found_behind_dense) {
+        uint64_t end = (uint64_t)table->rows;
+        if (table_is_dense(table, key)) {
+            end = (uint64_t)(key - table->first_key) + 1;
+        }
         for (; end > 0; end--) {
-            if (bounds_gap(table, record_at(table, end - 1), true, is_bound)) {
+            if (place_bounds_gap(table, end - 1, is_bound)) {
                 *found = table->first_key + (int64_t)(end - 1);
                 return store_meet(table, *found);
             }
         }
     }
-    *found = node != NULL ? node->key : INT64_MAX;
-    return node != NULL ? key_order_use(table->sparse, node) : table->end;
+    return take_node(table, node, found);
 }
 
 /* ---- Versions ---- */
 
+ALWAYS_INLINE struct version *new_initial_version(struct store *store, int64_t value, bool absent) {
+    struct version *version = store_new_version(store, /*writer=*/0, /*statement=*/0, value, absent);
+    version->stamp = STORE_STAMP_LOADER;
+    return version;
+}
+
 struct version *store_touch(struct store *store, struct table *table, int64_t key, struct record *record) {
     if (record_is_settled(record)) {
-        record->newest = store_new_version(store, 0, 0, settled_value(record), false);
-        record->newest->stamp = STORE_STAMP_LOADER;
+        record->newest = new_initial_version(store, settled_value(record), /*absent=*/false);
     } else if (record->newest == NULL) {
         bool absent = !table_is_dense(table, key) || table->initially_absent;
-        struct version *version = store_new_version(store, 0, 0, absent ? 0 : table_initial_value(table, key), absent);
-        version->stamp = STORE_STAMP_LOADER;
-        record->newest = version;
-        take_place(store, record, version);
+        int64_t value = absent ? 0 : table_initial_value(table, key);
+        record->newest = new_initial_version(store, value, absent);
+        take_place(store, record, record->newest);
     }
     return record->newest;
 }
@@ -382,27 +463,39 @@ struct version *store_committed(struct store *store, struct table *table, int64_
 }
 
 struct version *store_above(const struct record *record, const struct version *version) {
-    struct version *above = NULL, *at = record_newest(record);
-    for (; at != NULL && at != version; at = at->older) {
+    struct version *above = NULL;
+    for (struct version *at = record_newest(record); at != NULL; at = at->older) {
+        if (at == version) {
+            return above;
+        }
         above = at;
     }
-    return at != NULL ? above : NULL;
+    return NULL;
 }
 
 struct version *store_committed_above(const struct record *record, const struct version *version) {
-    struct version *above = NULL, *at = record_newest(record);
-    for (; at != NULL && at != version; at = at->older) {
-        above = at->stamp != 0 ? at : above;
+    struct version *above = NULL;
+    for (struct version *at = record_newest(record); at != NULL; at = at->older) {
+        if (at == version) {
+            return above;
+        }
+        if (at->stamp != 0) {
+            above = at;
+        }
     }
-    return at != NULL ? above : NULL;
+    return NULL;
 }
 
 void store_link_slowly(struct store *store, struct record *record, struct version *version, struct version *base) {
     take_place(store, record, version);
     struct version *above = store_above(record, base);
-    store->is_out_of_order |= above != NULL;
     version->older = base;
-    *(above != NULL ? &above->older : &record->newest) = version;
+    if (above == NULL) {
+        record->newest = version;
+    } else {
+        above->older = version;
+        store->is_out_of_order = true;
+    }
 }
 
 static void unlink_version(struct record *record, struct version *version) {
@@ -423,8 +516,10 @@ static void collapse(struct store *store, struct record *record) {
     while (above->stamp == 0) {
         above = above->older;
     }
-    for (struct version *older, *next = above->older; next != NULL; next = older) {
-        older = next->older;
+
+    while (above->older != NULL) {
+        struct version *next = above->older;
+        struct version *older = next->older;
         if (next->stamp != 0 && is_committed(above) && is_committed(older)) {
             above->older = older;
             pool_put(&store->versions, next);
@@ -448,10 +543,16 @@ void store_discard(struct store *store, struct table *table, int64_t key, struct
         vector_push(&store->debris, place);
         store->extra_versions++;
     }
+
     pool_put(&store->versions, version);
     if (above != NULL) {
         collapse(store, record);
     }
+}
+
+/* The entry of store->dead that has `index` older entries before it. */
+ALWAYS_INLINE struct dead *dead_at(const struct store *store, size_t index) {
+    return &store->dead.items[(store->dead.first + index) & (store->dead.capacity - 1)];
 }
 
 ALWAYS_INLINE void note_dead(struct store *store, struct dead entry) {
@@ -463,12 +564,17 @@ ALWAYS_INLINE void note_dead(struct store *store, struct dead entry) {
         memcpy(store->dead.items + old, store->dead.items, store->dead.first * sizeof *store->dead.items);
         store->dead.capacity = capacity;
     }
-    store->dead.items[(store->dead.first + store->dead.count++) & (store->dead.capacity - 1)] = entry;
+
+    struct dead *last = dead_at(store, store->dead.count);
+    store->dead.count++;
+    *last = entry;
 }
 
 static inline void account(struct table *table, const struct version *superseded, const struct version *version) {
     table_add_to_sum(table, superseded->value, version->value);
-    table->committed_rows += (int64_t)superseded->absent - (int64_t)version->absent;
+    if (superseded->absent != version->absent) {
+        table->committed_rows += version->absent ? -1 : 1;
+    }
 }
 
 static __attribute__((noinline)) void install_anywhere(struct store *store, struct table *table, int64_t key,
@@ -476,11 +582,14 @@ static __attribute__((noinline)) void install_anywhere(struct store *store, stru
     CHECK(version->stamp == 0 && version->older != NULL);
     struct version *above = store_committed_above(record, version);
     version->stamp = stamp & STORE_STAMP_MAX;
-    store->is_out_of_order |= above != NULL || version->older->stamp == 0;
+    if (above != NULL || version->older->stamp == 0) {
+        store->is_out_of_order = true;
+    }
     if (above != NULL && !store->keeps_versions) { /* obsolete: a newer version committed first */
         collapse(store, record);
         return;
     }
+
     struct version *superseded = version->older;
     while (superseded->stamp == 0) {
         superseded = superseded->older;
@@ -488,25 +597,33 @@ static __attribute__((noinline)) void install_anywhere(struct store *store, stru
     if (above == NULL) {
         account(table, superseded, version);
     }
-    if (store->keeps_versions || (store->keeps_tombstones && version->absent)) {
-        store->extra_versions += store->keeps_versions;
-        bool superseding = store->keeps_versions && above == NULL;
-        note_dead(store, (struct dead){table, key, superseding ? version : NULL, stamp});
+
+    bool leaves_tombstone = store->keeps_tombstones && version->absent;
+    if (store->keeps_versions || leaves_tombstone) {
+        struct dead entry = {.table = table, .key = key, .stamp = stamp};
+        if (store->keeps_versions && above == NULL) {
+            entry.version = version;
+        }
+        note_dead(store, entry);
     }
-    if (!store->keeps_versions) {
+
+    if (store->keeps_versions) {
+        store->extra_versions++;
+    } else {
         collapse(store, record);
     }
 }
 
 void store_install_slowly(struct store *store, struct table *table, int64_t key, struct record *record,
                           struct version *version, uint64_t stamp) {
-    if (!store->keeps_versions || record->newest != version || version->older->stamp == 0 ||
-        store->dead.count == store->dead.capacity) {
+    bool is_usual = store->keeps_versions && record->newest == version && version->older->stamp != 0;
+    if (!is_usual || store->dead.count == store->dead.capacity) {
         install_anywhere(store, table, key, record, version, stamp);
         return;
     }
+
     /* The usual case with snapshots, for speed: the newest version supersedes a committed one. */
-    note_dead(store, (struct dead){table, key, version, stamp});
+    note_dead(store, (struct dead){.table = table, .key = key, .version = version, .stamp = stamp});
     account(table, version->older, version);
     version->word |= stamp;
     store->extra_versions++;
@@ -547,6 +664,7 @@ ALWAYS_INLINE void remove_first(struct store *store) {
     store->dead.first = (store->dead.first + 1) & (store->dead.capacity - 1);
     store->dead.count--;
     store->dead.taken++;
+
     struct key_node *node;
     struct record *record = find_again(&entry, &node);
     if (entry.version != NULL) {
@@ -561,8 +679,8 @@ ALWAYS_INLINE void remove_first(struct store *store) {
 ALWAYS_INLINE void prefetch_garbage(const struct store *store) {
     enum { NEAR = 8, FAR = 16 };
     if (store->dead.count > FAR) {
-        const struct dead *near = &store->dead.items[(store->dead.first + NEAR) & (store->dead.capacity - 1)];
-        mem_prefetch(store->dead.items[(store->dead.first + FAR) & (store->dead.capacity - 1)].version, near);
+        const struct dead *near = dead_at(store, NEAR);
+        mem_prefetch(dead_at(store, FAR)->version, near);
         if (store->is_heap) {
             store_prefetch(near->table, near->key);
         }
@@ -575,14 +693,13 @@ ALWAYS_INLINE void prefetch_garbage(const struct store *store) {
 
 void store_purge(struct store *store, uint64_t oldest) {
     store->purged = oldest;
-    const size_t mask = store->dead.capacity - 1;
     if (store->is_heap) {
-        while (store->retired < store->dead.count &&
-               store->dead.items[(store->dead.first + store->retired) & mask].stamp <= oldest) {
+        while (store->retired < store->dead.count && dead_at(store, store->retired)->stamp <= oldest) {
             store->retired++;
         }
         return;
     }
+
     while (store->dead.count > 0 && store->dead.items[store->dead.first].stamp <= oldest) {
         prefetch_garbage(store);
         remove_first(store);
@@ -594,6 +711,7 @@ void store_vacuum(struct store *store) {
         prefetch_garbage(store);
         remove_first(store);
     }
+
     for (size_t i = 0; i < store->debris.count; i++) {
         struct dead place = store->debris.items[i];
         struct key_node *node;

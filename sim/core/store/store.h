@@ -82,7 +82,10 @@ static inline struct record *store_meet(struct table *table, int64_t key) {
     return store_dense_record(table, key);
 }
 static inline struct record *store_record(struct store *store, struct table *table, int64_t key) {
-    return table_is_dense(table, key) ? store_meet(table, key) : store_record_sparse(store, table, key);
+    if (table_is_dense(table, key)) {
+        return store_meet(table, key);
+    }
+    return store_record_sparse(store, table, key);
 }
 
 /* Whether the data is too large for a second-level cache, so that prefetching pays. */
@@ -147,7 +150,10 @@ struct version *store_touch(struct store *store, struct table *table, int64_t ke
 static inline struct version *store_newest(struct store *store, struct table *table, int64_t key,
                                            struct record *record) {
     struct version *newest = record_newest(record);
-    return newest != NULL ? newest : store_touch(store, table, key, record);
+    if (newest != NULL) {
+        return newest;
+    }
+    return store_touch(store, table, key, record);
 }
 
 /* The newest committed version. */
@@ -156,21 +162,24 @@ struct version *store_committed(struct store *store, struct table *table, int64_
 /* A new uncommitted version, linked nowhere yet. */
 ALWAYS_INLINE struct version *store_new_version(struct store *store, uint64_t writer, uint32_t statement, int64_t value,
                                                 bool absent) {
-    uint64_t word = version_word(0, statement, false);
+    uint64_t word = version_word(/*stamp=*/0, statement, /*absent=*/false);
     struct version *version = pool_get(&store->versions);
     if (__builtin_expect(absent, false)) {
         value = 0;
         word |= VERSION_ABSENT;
     }
+
     version->older = NULL;
     version->value = value;
     version->writer = writer;
     version->word = word;
+
     size_t size = store->version_tail;
     char *tail = version_tail(version);
     if (size > 3 * sizeof word) {
         memset(tail, 0, size);
-    } else if (size > 0) { /* up to three words need no call */
+    } else if (size > 0) {
+        /* Clearing the first, the middle and the last word needs no call. They overlap in a shorter tail. */
         memset(tail, 0, sizeof word);
         memset(tail + size / 2 - sizeof word / 2, 0, sizeof word);
         memset(tail + size - sizeof word, 0, sizeof word);
@@ -196,8 +205,9 @@ ALWAYS_INLINE void store_link(struct store *store, struct record *record, struct
         store_link_slowly(store, record, version, base);
         return;
     }
-    if (store->is_heap) {
-        *store_places(store, record) += !version->absent;
+
+    if (store->is_heap && !version->absent) {
+        ++*store_places(store, record);
     }
     version->older = base;
     record->newest = version;
@@ -223,6 +233,7 @@ ALWAYS_INLINE void store_install_alone(struct store *store, struct table *table,
         store_install_slowly(store, table, key, record, version, stamp);
         return;
     }
+
     version->word = word | stamp;
     version->older = NULL;
     table_add_to_sum(table, superseded->value, version->value);
@@ -262,8 +273,14 @@ static inline uint32_t store_bloat(const struct store *store, struct record *rec
     if (!store->is_heap) {
         return 0;
     }
-    bool has_place = version_is_live(found) || (found->older != NULL && !found->absent);
-    return (uint32_t)(*store_places(store, record) - has_place);
+
+    /* `found` is among the counted versions if its row exists, and it is committed or linked. */
+    uint32_t places = (uint32_t)*store_places(store, record);
+    if (version_is_live(found)) {
+        return places - 1;
+    }
+    bool is_linked_row = found->older != NULL && !found->absent;
+    return is_linked_row ? places - 1 : places;
 }
 
 #endif

@@ -19,7 +19,11 @@ struct unmatched {
 static uint64_t place_of(const struct table *table, int64_t key) { return (uint64_t)key - (uint64_t)table->first_key; }
 
 static struct unmatched_set *find_set(struct unmatched *unmatched, const struct condition *condition) {
-    for (int i = 0; unmatched != NULL && i < CONDITIONS && unmatched->sets[i].places != NULL; i++) {
+    if (unmatched == NULL) {
+        return NULL;
+    }
+
+    for (int i = 0; i < CONDITIONS && unmatched->sets[i].places != NULL; i++) {
         if (condition_equals(&unmatched->sets[i].condition, condition)) {
             return &unmatched->sets[i];
         }
@@ -32,28 +36,43 @@ static struct unmatched_set *take_set(struct table *table) {
     if (table->unmatched == NULL) {
         table->unmatched = mem_new(1, sizeof *table->unmatched);
     }
+
     struct unmatched *unmatched = table->unmatched;
-    if (unmatched->taken >= CONDITIONS && ++unmatched->misses % MISSES_MAX != 0) {
-        return NULL;
+    if (unmatched->taken >= CONDITIONS) {
+        unmatched->misses++;
+        if (unmatched->misses % MISSES_MAX != 0) {
+            return NULL;
+        }
     }
-    struct unmatched_set *set = &unmatched->sets[unmatched->taken++ % CONDITIONS];
+
+    struct unmatched_set *set = &unmatched->sets[unmatched->taken % CONDITIONS];
+    unmatched->taken++;
     set->size = 0;
     return set;
 }
 
 void unmatched_note(const struct store *store, struct table *table, const struct condition *condition, int64_t key,
                     struct record *record) {
+    uint64_t place = place_of(table, key);
+    uint64_t reach = (uint64_t)table->rows + 2 * (uint64_t)table->committed_rows;
+    if (place > reach) {
+        return; /* a set has a bit for each key, so distant keys would make it too large */
+    }
+
     const struct version *only = record_newest(record);
-    uint64_t place = place_of(table, key), reach = (uint64_t)table->rows + 2 * (uint64_t)table->committed_rows;
-    if (place > reach || only == NULL || only->older != NULL || !version_is_live(only) ||
-        store_bloat(store, record, only) > 0 || condition_holds(condition, key, only->value)) {
+    bool has_one_version = only != NULL && only->older == NULL && version_is_live(only);
+    if (!has_one_version || store_bloat(store, record, only) > 0 || condition_holds(condition, key, only->value)) {
         return;
     }
+
     struct unmatched_set *set = find_set(table->unmatched, condition);
-    set = set != NULL ? set : take_set(table);
+    if (set == NULL) {
+        set = take_set(table);
+    }
     if (set == NULL) {
         return;
     }
+
     if (place >= set->size) { /* a set that the table has outgrown starts empty again, at twice the size or more */
         key_set_free(set->places);
         *set = (struct unmatched_set){.condition = *condition, .places = key_set_new(2 * reach), .size = 2 * reach};
@@ -64,7 +83,10 @@ void unmatched_note(const struct store *store, struct table *table, const struct
 int64_t unmatched_count(const struct table *table, const struct condition *condition, int64_t key) {
     const struct unmatched_set *set = find_set(table->unmatched, condition);
     uint64_t place = place_of(table, key);
-    return set != NULL && place < set->size ? (int64_t)(key_set_next_outside(set->places, place) - place) : 0;
+    if (set == NULL || place >= set->size) {
+        return 0;
+    }
+    return (int64_t)(key_set_next_outside(set->places, place) - place);
 }
 
 void unmatched_forget_now(struct table *table, int64_t key) {
@@ -77,7 +99,11 @@ void unmatched_forget_now(struct table *table, int64_t key) {
 }
 
 void unmatched_free(struct unmatched *unmatched) {
-    for (int i = 0; unmatched != NULL && i < CONDITIONS; i++) {
+    if (unmatched == NULL) {
+        return;
+    }
+
+    for (int i = 0; i < CONDITIONS; i++) {
         key_set_free(unmatched->sets[i].places);
     }
     mem_free(unmatched);

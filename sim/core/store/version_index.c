@@ -50,8 +50,12 @@ static void add(struct version_index *index, const struct dead *entry) {
         *rows = key_order_new(sizeof(struct indexed_row));
         vector_push(&index->used, entry->table->index);
     }
+
     struct key_node *node = key_order_find(*rows, entry->key);
-    struct indexed_row *row = key_node_record(node != NULL ? node : key_order_insert(*rows, entry->key));
+    if (node == NULL) {
+        node = key_order_insert(*rows, entry->key);
+    }
+    struct indexed_row *row = key_node_record(node);
     struct indexed_commit commit = {entry->stamp, entry->version};
     vector_push(&row->commits, commit);
 }
@@ -59,17 +63,21 @@ static void add(struct version_index *index, const struct dead *entry) {
 /* Adds all new entries if the credit suffices. The index starts afresh when most of its entries are useless. */
 static bool catch_up(struct store *store) {
     struct version_index *index = store->version_index;
-    uint64_t needed = store->dead.taken + store->retired, end = store->dead.taken + store->dead.count;
-    bool restarts = needed > index->end || needed - index->first > end - needed;
+    uint64_t needed = store->dead.taken + store->retired; /* the first position that a snapshot may need */
+    uint64_t end = store->dead.taken + store->dead.count;
+    bool is_mostly_useless = needed - index->first > end - needed;
+    bool restarts = needed > index->end || is_mostly_useless;
     uint64_t from = restarts ? needed : index->end;
     if (end - from > index->credit) {
         return false;
     }
+
     index->credit -= end - from;
     if (restarts) {
         empty(index);
         index->first = needed;
     }
+
     for (; from < end; from++) {
         size_t at = store->dead.first + (size_t)(from - store->dead.taken);
         add(index, &store->dead.items[at & (store->dead.capacity - 1)]);
@@ -91,8 +99,9 @@ static struct sighting look_up(const struct version_index *index, const struct t
             low = middle + 1;
         }
     }
+
     struct version *above = row->commits.items[low].version;
-    return (struct sighting){above->older, above, (uint32_t)(row->commits.count - low)};
+    return (struct sighting){.version = above->older, .above = above, .passed = (uint32_t)(row->commits.count - low)};
 }
 
 static bool is_seen(const struct sighting *at, uint64_t stamp) {
@@ -103,7 +112,7 @@ static bool is_seen(const struct sighting *at, uint64_t stamp) {
  * return the struct through memory, where its next load stalls. */
 ALWAYS_INLINE struct sighting descend(struct sighting at, uint64_t stamp, uint32_t most) {
     while (at.passed < most && !is_seen(&at, stamp)) {
-        at = (struct sighting){at.version->older, at.version, at.passed + 1};
+        at = (struct sighting){.version = at.version->older, .above = at.version, .passed = at.passed + 1};
         CHECK(at.version != NULL);
     }
     return at;
@@ -119,11 +128,14 @@ struct sighting version_index_search(struct store *store, const struct table *ta
     while (at.version->stamp == 0) {
         at = descend(at, stamp, at.passed + 1);
     }
+
+    /* A short walk is cheaper than the index. A store that is out of order cannot use the index at all. */
     uint32_t uncommitted = at.passed;
     at = descend(at, stamp, store->is_out_of_order ? UINT32_MAX : uncommitted + FEW_HOPS);
     if (is_seen(&at, stamp)) {
         return at;
     }
+
     if (store->version_index == NULL) {
         store->version_index = mem_new(1, sizeof *store->version_index);
     }
