@@ -19,8 +19,10 @@ enum { ACTOR_END = (offsetof(struct actor, registers) + sizeof(void *) + 15) / 1
 
 static size_t arguments_size(const struct world *world) {
     const struct workload_ops *workload = world->spec->workload;
-    size_t used = workload->speed.arguments_used != NULL ? workload->speed.arguments_used(world->spec->workload_options)
-                                                         : workload->arguments_size;
+    size_t used = workload->arguments_size;
+    if (workload->speed.arguments_used != NULL) {
+        used = workload->speed.arguments_used(world->spec->workload_options);
+    }
     CHECK(used <= workload->arguments_size);
     return aligned(used);
 }
@@ -41,6 +43,7 @@ static struct actor *new_actor(struct world *world) {
         world->actors.items =
             mem_vector_grow(world->actors.items, &world->actors.capacity, sizeof *world->actors.items);
     }
+
     char *block = memset(pool_get(&world->actors.pool), 0, world->actors.block_size);
     struct actor *actor = (struct actor *)(void *)block;
     actor->txn.tail = block + ACTOR_END;
@@ -48,12 +51,15 @@ static struct actor *new_actor(struct world *world) {
     actor->registers = block + world->actors.registers_at;
     actor->arguments = block + world->actors.registers_at + aligned(world->actors.registers_size);
     actor->upcoming = (char *)actor->arguments + arguments_size(world);
-    actor_set_terminal(world, actor, world->spec->system.terminals > 0 ? (uint64_t)world->actors.count + 1 : 0);
+
+    bool is_closed = world->spec->system.terminals > 0;
+    actor_set_terminal(world, actor, is_closed ? (uint64_t)world->actors.count + 1 : 0);
     actor->txn.slot = (uint32_t)world->actors.count + SLOT_ACTORS;
     world_set_level(world, &actor->txn, world->asked);
     actor->job.slot = actor->txn.slot;
     actor->timer_ns = -1;
     actor->pool = &world->admission.shared;
+
     agenda_reserve(&world->agenda, actor->txn.slot + 1);
     world->actors.items[world->actors.count++] = actor;
     world->ahead.is_crowded = world->ahead.is_on && world->actors.count >= AHEAD_CROWD;
@@ -86,9 +92,11 @@ static void free_actor(struct actor *actor) {
 void actors_init(struct world *world) {
     const struct workload_ops *workload = world->spec->workload;
     world->actors.registers_at = aligned(ACTOR_END + world->ops->txn_size);
-    world->actors.registers_size = workload->speed.registers_used != NULL
-                                       ? workload->speed.registers_used(world->spec->workload_options)
-                                       : workload->registers_size;
+    world->actors.registers_size = workload->registers_size;
+    if (workload->speed.registers_used != NULL) {
+        world->actors.registers_size = workload->speed.registers_used(world->spec->workload_options);
+    }
+
     world->actors.few_at =
         lines(world->actors.registers_at + aligned(world->actors.registers_size) + 2 * arguments_size(world));
     world->actors.block_size = odd_lines(world->actors.few_at + sizeof(struct txn_few));

@@ -21,11 +21,12 @@ void admission_open(struct world *world) {
 void admission_close(struct world *world) { mem_free(world->admission.own); }
 
 bool admission_is_idle(const struct world *world) {
-    bool is_idle = world->admission.shared.taken == 0;
     for (size_t type = 0; type < world->admission.own_count; type++) {
-        is_idle = is_idle && world->admission.own[type].taken == 0;
+        if (world->admission.own[type].taken != 0) {
+            return false;
+        }
     }
-    return is_idle;
+    return world->admission.shared.taken == 0;
 }
 
 static void charge_time(struct world *world, struct actor *actor, enum time_cause next) {
@@ -40,9 +41,14 @@ static void join_queue(struct world *world, struct actor *actor, enum phase phas
     struct admission_pool *pool = actor->pool;
     actor->queued_ns = world->agenda.now_ns;
     actor->ready_next = NULL;
-    *(pool->last != NULL ? &pool->last->ready_next : &pool->first) = actor;
+    if (pool->last != NULL) {
+        pool->last->ready_next = actor;
+    } else {
+        pool->first = actor;
+    }
     pool->last = actor;
     actor->is_queued = true;
+
     charge_time(world, actor, TIME_ADMISSION);
     actor->phase = (uint8_t)phase;
     charge_delay(world, actor, world->spec->system.connection_timeout_ns);
@@ -52,15 +58,18 @@ static void join_queue(struct world *world, struct actor *actor, enum phase phas
  * later one. */
 void admission_withdraw(struct world *world, struct actor *actor) {
     struct admission_pool *pool = actor->pool;
-    struct actor *before = NULL, **link = &pool->first;
+    struct actor *before = NULL;
+    struct actor **link = &pool->first;
     while (*link != actor) {
         before = *link;
         link = &before->ready_next;
     }
+
     *link = actor->ready_next;
     if (pool->last == actor) {
         pool->last = before;
     }
+
     actor->is_queued = false;
     charge_time(world, actor, TIME_USEFUL);
     actor->admission_ns += world->agenda.now_ns - actor->queued_ns;
@@ -68,7 +77,8 @@ void admission_withdraw(struct world *world, struct actor *actor) {
 
 static void take_connection(struct world *world, struct actor *actor) {
     actor->pool->taken++;
-    if (actor->connections++ == 0) {
+    actor->connections++;
+    if (actor->connections == 1) {
         actor->admitted = true;
         tally_active(world, 1);
     }
@@ -87,7 +97,8 @@ static bool take_up_to(struct world *world, struct actor *actor, int64_t count, 
 }
 
 bool admission_enter(struct world *world, struct actor *actor) {
-    if (!take_up_to(world, actor, actor->connections_later > 0 ? 1 : world->spec->system.connections, PHASE_READY)) {
+    int64_t needed = actor->connections_later > 0 ? 1 : world->spec->system.connections;
+    if (!take_up_to(world, actor, needed, PHASE_READY)) {
         return false;
     }
     walker_start_attempt(world, actor);
@@ -122,6 +133,7 @@ void admission_leave(struct world *world, struct actor *actor) {
         tally_active(world, -1);
     }
     actor->admitted = false;
+
     for (; actor->connections > 0; actor->connections--) {
         pool->taken--;
         struct actor *next = pool->first;

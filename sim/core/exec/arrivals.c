@@ -11,24 +11,36 @@ void arrivals_open(struct arrivals *arrivals, const struct run_spec *spec) {
     stream_open(&arrivals->stream, &key);
 }
 
+/* Returns INT64_MAX if the rate is 0, or if the time would overflow. */
+static int64_t draw_time_ns(struct stream *stream, int64_t from_ns, double per_second) {
+    const double gap_max_ns = 9e18;
+    if (per_second > 0) {
+        double gap_ns = stream_exponential(stream) * 1e9 / per_second;
+        if (gap_ns < gap_max_ns) {
+            return from_ns + (int64_t)(gap_ns + 0.5);
+        }
+    }
+    return INT64_MAX;
+}
+
 /* If the rate changes before the next arrival, the time is drawn again at the new rate. This is exact, because a
  * Poisson process has no memory. */
 int64_t arrivals_next_ns(struct arrivals *arrivals, int64_t from_ns) {
     const struct option_profile *profile = &arrivals->spec->system.arrival_rate;
     int periods = arrivals->spec->system.terminals == 0 ? profile->count : 0;
     for (;;) {
-        double rate = arrivals->own_per_second + (periods > 0 ? profile->period[arrivals->period].per_second : 0);
-        int64_t at_ns = INT64_MAX;
-        if (rate > 0) {
-            double gap_ns = stream_exponential(&arrivals->stream) * 1e9 / rate;
-            at_ns = gap_ns < 9e18 ? from_ns + (int64_t)(gap_ns + 0.5) : INT64_MAX;
-        }
-        if (arrivals->period >= periods - 1 || at_ns <= arrivals->period_end_ns) {
+        double shared_rate = periods > 0 ? profile->period[arrivals->period].per_second : 0;
+        double rate = arrivals->own_per_second + shared_rate;
+        int64_t at_ns = draw_time_ns(&arrivals->stream, from_ns, rate);
+
+        bool is_last_period = arrivals->period >= periods - 1;
+        if (is_last_period || at_ns <= arrivals->period_end_ns) {
             if (arrivals->own_per_second > 0) {
                 arrivals->only_type = demand_type_of_arrival(arrivals->spec, stream_unit(&arrivals->stream) * rate);
             }
             return at_ns;
         }
+
         from_ns = arrivals->period_end_ns;
         arrivals->period++;
         arrivals->period_end_ns += profile->period[arrivals->period].duration_ns;

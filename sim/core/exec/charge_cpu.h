@@ -26,7 +26,10 @@ ALWAYS_INLINE int64_t charge_draw(struct actor *actor, const struct distribution
 
 /* Like charge_work_done, but skips the call if that work costs nothing. */
 static inline int64_t charge_work(struct world *world, struct actor *actor) {
-    return world->cost_flags.work_is_free ? 0 : charge_work_done(world, actor);
+    if (world->cost_flags.work_is_free) {
+        return 0;
+    }
+    return charge_work_done(world, actor);
 }
 
 #endif

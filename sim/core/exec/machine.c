@@ -4,6 +4,7 @@ void machine_init(struct machine *machine, struct agenda *agenda, const struct s
     station_init(&machine->cpu, agenda, system->cpus);
     station_init(&machine->latch, agenda, 1);
     station_init(&machine->log, agenda, system->log_devices);
+
     bool own_queues = system->disks != OPTION_UNLIMITED && system->disk_queues == DISK_QUEUES_OWN;
     machine->disk_count = own_queues ? (uint64_t)system->disks : 1;
     machine->disks = mem_new((size_t)machine->disk_count, sizeof *machine->disks);

@@ -48,6 +48,7 @@ void run_image_simulate(struct run_image *image, const struct run_spec *spec, st
     struct store filled = world->store;
     image->is_used = true;
     *result = (struct run_result){0};
+
     world_prepare(world, spec, result);
     filled.harness = world->store.harness;
     world->store = filled;

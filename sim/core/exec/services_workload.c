@@ -11,35 +11,50 @@
 /* The name of the advisory lock that the actor requests, or NULL. */
 static const int64_t *advisory_of(const struct actor *actor) {
     const struct part *part = actor->phase == PHASE_LOCK_TABLE ? step_part(&actor->step) : NULL;
-    return part != NULL && part->advisory != PART_NO_ADVISORY ? &part->name : NULL;
+    if (part == NULL || part->advisory == PART_NO_ADVISORY) {
+        return NULL;
+    }
+    return &part->name;
 }
 
 /* Keeps the first request. A next-key lock is listed as two locks, and the one on the record comes first. */
 static void take_request(void *context, const struct engine_lock *lock) {
     struct awaited *awaited = context;
-    if (lock->waits && awaited->kind == AWAITS_RUN) {
-        *awaited = (struct awaited){lock->gap ? AWAITS_GAP : AWAITS_ROW, lock->table, lock->key};
-        awaited->kind = lock->table == NULL ? AWAITS_DATABASE : lock->whole_table ? AWAITS_TABLE : awaited->kind;
+    if (!lock->waits || awaited->kind != AWAITS_RUN) {
+        return;
+    }
+
+    *awaited = (struct awaited){.kind = AWAITS_ROW, .table = lock->table, .key = lock->key};
+    if (lock->table == NULL) {
+        awaited->kind = AWAITS_DATABASE;
+    } else if (lock->whole_table) {
+        awaited->kind = AWAITS_TABLE;
+    } else if (lock->gap) {
+        awaited->kind = AWAITS_GAP;
     }
 }
 
 struct awaited services_awaited(struct world *world, const struct actor *actor) {
     struct awaited awaited = {.kind = AWAITS_RUN};
     if (advisory_of(actor) != NULL) {
-        awaited = (struct awaited){AWAITS_ADVISORY, NULL, *advisory_of(actor)};
+        awaited = (struct awaited){.kind = AWAITS_ADVISORY, .key = *advisory_of(actor)};
     } else if (world->engine.each_request != NULL) {
         world->engine.each_request(&world->cc, &actor->txn, take_request, &awaited);
     }
     if (awaited.kind != AWAITS_RUN) {
         return awaited;
     }
+
     const struct lock *queued = world->cc.locks.size > 0 ? actor->txn.locks.queued : NULL;
     const struct row *row = queued != NULL ? lock_row(queued) : actor_awaited_row(actor);
     if (row != NULL) {
-        return (struct awaited){queued != NULL && queued->gap ? AWAITS_GAP : AWAITS_ROW, row->table, row->key};
+        bool is_gap = queued != NULL && queued->gap;
+        return (struct awaited){.kind = is_gap ? AWAITS_GAP : AWAITS_ROW, .table = row->table, .key = row->key};
     }
+
     if (actor->phase == PHASE_LOCK_TABLE || actor->phase == PHASE_LOCATE) {
-        return (struct awaited){actor->step.table != NULL ? AWAITS_TABLE : AWAITS_DATABASE, actor->step.table, 0};
+        struct table *table = actor->step.table;
+        return (struct awaited){.kind = table != NULL ? AWAITS_TABLE : AWAITS_DATABASE, .table = table};
     }
     return (struct awaited){.kind = actor->phase == PHASE_PREPARE ? AWAITS_COMMIT : AWAITS_RUN};
 }
@@ -48,7 +63,8 @@ struct awaited services_awaited(struct world *world, const struct actor *actor) 
 static void report_deadlock(void *context, struct txn *const *cycle, size_t count) {
     const struct world *world = context;
     for (size_t i = 0; i < count && world->watch != NULL; i++) {
-        const struct actor *actor = actor_seen(cycle[i]), *blocker = actor_seen(cycle[(i + count - 1) % count]);
+        const struct actor *actor = actor_seen(cycle[i]);
+        const struct actor *blocker = actor_seen(cycle[(i + count - 1) % count]);
         world->watch->deadlocks(actor->arguments, blocker->arguments, advisory_of(actor));
     }
 }
@@ -71,14 +87,17 @@ static void set_blocked(struct runtime *run, struct actor *actor, bool is_blocke
     if (is_blocked) {
         actor->wait_since_ns = world->agenda.now_ns;
         tally_wait(world, actor);
-    } else {
-        actor->wait_ns += world->agenda.now_ns - actor->wait_since_ns;
-        if (world->watch != NULL) {
-            world->watch->has_waited(world->workload_state, actor->arguments);
-        }
+        tally_blocked(world, actor, 1);
+        tally_time(world, actor, TIME_LOCK_WAIT);
+        return;
     }
-    tally_blocked(world, actor, is_blocked ? 1 : -1);
-    tally_time(world, actor, is_blocked ? TIME_LOCK_WAIT : TIME_USEFUL);
+
+    actor->wait_ns += world->agenda.now_ns - actor->wait_since_ns;
+    if (world->watch != NULL) {
+        world->watch->has_waited(world->workload_state, actor->arguments);
+    }
+    tally_blocked(world, actor, -1);
+    tally_time(world, actor, TIME_USEFUL);
 }
 
 /* A session can hold an advisory lock between two transactions. The engine then lists no blocker for a waiter. */
@@ -99,7 +118,10 @@ static bool runs_since(struct runtime *run, int64_t time_ns) {
     const struct actors *actors = &world_of(run)->actors;
     for (size_t i = 0; i < actors->count; i++) {
         const struct actor *actor = actors->items[i];
-        if (actor->live && actor->submitted_ns <= time_ns && (actor->resumes || actor->attempt_start_ns <= time_ns)) {
+        if (!actor->live || actor->submitted_ns > time_ns) {
+            continue;
+        }
+        if (actor->resumes || actor->attempt_start_ns <= time_ns) {
             return true;
         }
     }
@@ -114,6 +136,7 @@ void services_join_workload(struct world *world) {
     const struct workload_ops *workload = world->spec->workload;
     world->watch = workload->watch;
     world->harness.deadlock = world->watch != NULL ? report_deadlock : NULL;
+
     if (workload->join != NULL) {
         world->runtime = (struct runtime){.spec = world->spec,
                                           .now_ns = &world->agenda.now_ns,

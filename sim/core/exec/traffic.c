@@ -1,5 +1,7 @@
 #include "sim/core/exec/traffic.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/backoff.h"
 #include "sim/core/exec/measure/tally_time.h"
@@ -38,18 +40,21 @@ static void schedule_arrival(struct world *world) {
 
 void traffic_arrival(struct world *world) {
     uint64_t live_max = world->spec->live_max;
-    bool too_many = live_max > 0 && world->tally.live >= (int64_t)live_max;
-    struct actor *actor = too_many ? NULL : actor_acquire(world);
-    if (actor == NULL) {
-        world_stop(
-            world, RUN_TOO_MANY_LIVE,
-            too_many
-                ? "run stopped: the backlog of transactions exceeded its limit, because the system is overloaded. "
-                  "Lower system.arrival_rate."
-                : "run stopped: more than a million transactions are in the system, because it is overloaded. Lower"
-                  " system.arrival_rate.");
+    if (live_max > 0 && world->tally.live >= (int64_t)live_max) {
+        world_stop(world, RUN_TOO_MANY_LIVE,
+                   "run stopped: the backlog of transactions exceeded its limit, because the system is overloaded. "
+                   "Lower system.arrival_rate.");
         return;
     }
+
+    struct actor *actor = actor_acquire(world);
+    if (actor == NULL) {
+        world_stop(world, RUN_TOO_MANY_LIVE,
+                   "run stopped: more than a million transactions are in the system, because it is overloaded. Lower"
+                   " system.arrival_rate.");
+        return;
+    }
+
     if (world->traffic.has_own_load) {
         actor_set_terminal(world, actor, 0);
         actor->only_type = (uint16_t)world->traffic.arrivals.only_type;
@@ -58,8 +63,9 @@ void traffic_arrival(struct world *world) {
     if (!is_the_last(world, world->traffic.arrivals.number)) {
         schedule_arrival(world);
     }
+
     actor->owed_ns = 0; /* the actor's previous transaction may have given up before it paid */
-    open_streams(world, actor, 0, actor->number + 1);
+    open_streams(world, actor, /*owner=*/0, actor->number + 1);
     actor->phase = PHASE_SUBMIT;
     walker_run(world, actor);
 }
@@ -71,6 +77,7 @@ static void start_clients(struct world *world) {
         arrivals_open(&world->traffic.arrivals, world->spec);
         schedule_arrival(world);
     }
+
     for (int64_t terminal = 1; terminal <= demand.clients; terminal++) {
         struct actor *actor = actor_acquire(world);
         if (terminal > system->terminals) {
@@ -78,6 +85,7 @@ static void start_clients(struct world *world) {
             actor->only_type = (uint16_t)demand_type_of_client(world->spec, terminal);
         }
         open_streams(world, actor, actor->terminal, 0);
+
         int64_t start_ns = 0;
         if (system->start_within_ns > 0) {
             start_ns = (int64_t)stream_below(&actor->think, (uint64_t)system->start_within_ns);
@@ -97,13 +105,16 @@ static void start_timed_types(struct world *world) {
         if (!rules->has_start) {
             continue;
         }
+
         struct actor *actor = actor_acquire(world);
         if (actor == NULL) {
             world_stop(world, RUN_TOO_MANY_LIVE,
                        "run stopped: no client is left for a transaction with a start time. Lower system.terminals.");
             return;
         }
-        actor_set_terminal(world, actor, ++terminal);
+
+        terminal++;
+        actor_set_terminal(world, actor, terminal);
         world->traffic.burst_left++;
         actor->only_type = (uint16_t)(type + 1);
         open_streams(world, actor, terminal, 0);
@@ -135,6 +146,7 @@ static bool stalls(struct world *world, struct actor *actor, uint32_t repeats) {
                    "restart.delay to adaptive or to a duration.");
         return true;
     }
+
     world->result->restarts_stalled = true;
     actor->ready_next = NULL;
     if (traffic->stalled_first == NULL) {
@@ -150,14 +162,20 @@ static bool stalls(struct world *world, struct actor *actor, uint32_t repeats) {
 /* The time of the next event is known only after all other events of this instant. If there is none, the stalled actors
  * try again at once, because their blockers have ended. */
 void traffic_resume_stalled(struct world *world) {
-    int64_t now_ns = world->agenda.now_ns, next_ns = agenda_first_ns(&world->agenda);
+    int64_t now_ns = world->agenda.now_ns;
+    int64_t next_ns = agenda_first_ns(&world->agenda);
     if (next_ns == now_ns) {
         txn_timer(&world->cc, NULL, 0, TIMER_STALLED);
         return;
     }
+
     for (struct actor *actor = world->traffic.stalled_first; actor != NULL; actor = actor->ready_next) {
-        actor->still_restarts = next_ns != INT64_MAX ? 0 : actor->still_restarts;
-        agenda_schedule(&world->agenda, actor->txn.slot, next_ns != INT64_MAX ? next_ns : now_ns);
+        if (next_ns == INT64_MAX) {
+            agenda_schedule(&world->agenda, actor->txn.slot, now_ns);
+        } else {
+            actor->still_restarts = 0;
+            agenda_schedule(&world->agenda, actor->txn.slot, next_ns);
+        }
     }
     world->traffic.stalled_first = NULL;
 }
@@ -206,6 +224,7 @@ static void draw_next(struct world *world, struct actor *actor) {
     } else {
         draw(world, actor, actor->number, actor->arguments);
     }
+
     if (world->result->types != NULL) {
         size_t type = workload->types.of(world->workload_state, actor->arguments);
         CHECK(type < world->result->type_count);
@@ -216,35 +235,57 @@ static void draw_next(struct world *world, struct actor *actor) {
     }
 }
 
-bool traffic_submit(struct world *world, struct actor *actor) {
-    int64_t now_ns = world->agenda.now_ns;
-    bool runs_once = actor->only_type > 0 && !world->traffic.has_own_load;
-    if (actor->terminal > 0 && (is_the_last(world, actor->number) || (runs_once && actor->number > 0))) {
-        return false;
+/* Whether a client has run its last transaction. The client of a type with a start time runs only one. */
+static inline bool has_finished(const struct world *world, const struct actor *client) {
+    bool runs_once = client->only_type > 0 && !world->traffic.has_own_load;
+    if (runs_once && client->number > 0) {
+        return true;
     }
+    return is_the_last(world, client->number);
+}
+
+/* Counts a client's transaction that has taken no time. Returns false if the client stalls or the run stops. */
+static bool count_still_transaction(struct world *world, struct actor *client, bool gave_up) {
+    uint32_t repeats = client->still_transactions++;
+    if (gave_up) {
+        return !stalls(world, client, repeats);
+    }
+
     uint32_t free_max = world->result->restarts_stalled ? STALLED_MAX + STILL_MAX : STILL_MAX;
-    bool gave_up = actor->gave_up;
-    actor->gave_up = false;
-    if (actor->still_ns != now_ns) {
-        actor->still_ns = now_ns;
-        actor->still_transactions = 0;
-    } else if (actor->terminal > 0 && gave_up) {
-        if (stalls(world, actor, actor->still_transactions++)) {
-            return false;
-        }
-    } else if (actor->terminal > 0 && ++actor->still_transactions > free_max) {
+    if (client->still_transactions > free_max) {
         world_stop(
             world, RUN_STUCK_RESTARTING,
             "run stopped: a client ran at least 1,000 transactions, and no simulated time passed, because they cost "
             "nothing. Set system.think_time or a cost such as cost.cpu_access.");
         return false;
     }
+    return true;
+}
+
+bool traffic_submit(struct world *world, struct actor *actor) {
+    bool is_client = actor->terminal > 0;
+    if (is_client && has_finished(world, actor)) {
+        return false;
+    }
+
+    bool gave_up = actor->gave_up;
+    actor->gave_up = false;
+    if (actor->still_ns != world->agenda.now_ns) {
+        actor->still_ns = world->agenda.now_ns;
+        actor->still_transactions = 0;
+    } else if (is_client) {
+        bool may_submit = count_still_transaction(world, actor, gave_up);
+        if (!may_submit) {
+            return false;
+        }
+    }
+
     draw_next(world, actor);
     actor->phase = PHASE_ENTER;
     const struct workload_ops *workload = world->spec->workload;
-    if (workload->events.pause != NULL && actor->terminal > 0) {
-        return charge_delay(world, actor,
-                            workload->events.pause(world->workload_state, actor->arguments, &actor->think));
+    if (is_client && workload->events.pause != NULL) {
+        int64_t pause_ns = workload->events.pause(world->workload_state, actor->arguments, &actor->think);
+        return charge_delay(world, actor, pause_ns);
     }
     return traffic_enter(world, actor);
 }
@@ -253,7 +294,8 @@ static void start_life(const struct world *world, struct actor *actor) {
     actor->submitted_ns = world->agenda.now_ns;
     actor->wait_ns = actor->admission_ns = 0;
     actor->attempts = 0;
-    actor->resumes = actor->gave_up = false;
+    actor->resumes = false;
+    actor->gave_up = false;
     actor->still_restarts = 0;
 }
 
@@ -269,12 +311,19 @@ bool traffic_enter(struct world *world, struct actor *actor) {
 static int64_t rest_ns(struct world *world, struct actor *actor, bool committed) {
     const struct distribution *think = &world->spec->system.think_time;
     const struct workload_ops *workload = world->spec->workload;
-    int64_t delay_ns = distribution_is_zero(think) ? 0 : distribution_draw(think, &actor->think);
+    int64_t delay_ns = 0;
+    if (!distribution_is_zero(think)) {
+        delay_ns = distribution_draw(think, &actor->think);
+    }
+
     const struct distribution *rest = NULL;
     if (workload->events.ended != NULL && actor->attempts > 0) {
         rest = workload->events.ended(world->workload_state, actor->arguments, actor->registers, committed);
     }
-    return rest == NULL || distribution_is_zero(rest) ? delay_ns : delay_ns + distribution_draw(rest, &actor->think);
+    if (rest != NULL && !distribution_is_zero(rest)) {
+        delay_ns += distribution_draw(rest, &actor->think);
+    }
+    return delay_ns;
 }
 
 /* Starts the client's next transaction in the same instant and connection. The numbers of live and admitted
@@ -293,7 +342,8 @@ static bool follow_at_once(struct world *world, struct actor *actor) {
 
 /* The last transaction of a burst ends the run. A traced run lasts as long as the trace asks for. */
 static void leave_burst(struct world *world) {
-    if (--world->traffic.burst_left == 0 && world->spec->trace == NULL) {
+    world->traffic.burst_left--;
+    if (world->traffic.burst_left == 0 && world->spec->trace == NULL) {
         world->result->burst_ended = true;
         world_stop(world, RUN_OK, "");
     }
@@ -307,6 +357,7 @@ static __attribute__((noinline)) bool rest(struct world *world, struct actor *ac
         actor_release(world, actor);
         return false;
     }
+
     actor->phase = PHASE_SUBMIT;
     int64_t pause_ns = rest_ns(world, actor, committed); /* also tells the workload that the transaction has ended */
     if (world->result->is_burst) {
@@ -319,9 +370,12 @@ static __attribute__((noinline)) bool rest(struct world *world, struct actor *ac
 bool traffic_finish(struct world *world, struct actor *actor, bool committed) {
     tally_time(world, actor, TIME_USEFUL);
     actor->account.work_ns = 0;
-    bool follows = world->traffic.follows_at_once && actor->connections == 1 && actor->pool->first == NULL &&
-                   actor->still_ns != world->agenda.now_ns;
-    return follows ? follow_at_once(world, actor) : rest(world, actor, committed);
+
+    bool keeps_connection = world->traffic.follows_at_once && actor->connections == 1 && actor->pool->first == NULL;
+    if (keeps_connection && actor->still_ns != world->agenda.now_ns) {
+        return follow_at_once(world, actor);
+    }
+    return rest(world, actor, committed);
 }
 
 /* ---- Restarts ---- */
@@ -330,9 +384,11 @@ static double adaptive_mean_ns(const struct world *world, const struct actor *ac
     double mean_ns = world->traffic.response_mean_ns > 0 ? world->traffic.response_mean_ns : BACKOFF_FIRST_MEAN_NS;
     if (world->engine.polls) {
         /* Without a queue, one client may make all commits. The mean then omits the starving transactions. */
-        double age_ns = (double)(world->agenda.now_ns - actor->submitted_ns);
-        double least_ns = age_ns < 1e9 ? age_ns : 1e9;
-        mean_ns = mean_ns > least_ns ? mean_ns : least_ns;
+        const int64_t age_max_ns = 1000000000;
+        double age_ns = (double)MIN(world->agenda.now_ns - actor->submitted_ns, age_max_ns);
+        if (age_ns > mean_ns) {
+            return age_ns;
+        }
     }
     return mean_ns;
 }
@@ -348,19 +404,28 @@ static const struct option_call *delay_of(const struct world *world, const struc
 }
 
 static bool gives_up(const struct world *world, const struct actor *actor, const struct retry *own) {
-    int64_t attempts_max = own != NULL && own->max_attempts > 0 ? own->max_attempts : world->spec->restart.max_attempts;
+    int64_t attempts_max = world->spec->restart.max_attempts;
+    if (own != NULL && own->max_attempts > 0) {
+        attempts_max = own->max_attempts;
+    }
     return actor->attempts >= (uint64_t)attempts_max;
 }
 
 static int64_t restart_delay_ns(struct world *world, struct actor *actor, const struct retry *own) {
     const struct option_call *delay = delay_of(world, own);
+
     /* A transaction type cannot choose `climb`, because all types share its limit. So in a type's list, the choices
      * behind `climb` have lower numbers. */
-    bool is_shifted = delay != &world->spec->restart.delay && delay->choice >= RESTART_CLIMB;
+    int choice = delay->choice;
+    if (delay != &world->spec->restart.delay && choice >= RESTART_CLIMB) {
+        choice++;
+    }
+
     struct backoff backoff = {.delay = delay,
-                              .kind = (enum restart_delay)(delay->choice + is_shifted),
+                              .kind = (enum restart_delay)choice,
                               .aborts = actor->attempts,
                               .previous_ns = &actor->backoff_ns};
+
     if (backoff.kind == RESTART_ADAPTIVE) {
         backoff.mean_ns = adaptive_mean_ns(world, actor);
     } else if (backoff.kind == RESTART_CLIMB) {
@@ -376,26 +441,34 @@ bool traffic_restart(struct world *world, struct actor *actor) {
     if (actor->gave_up || gives_up(world, actor, own)) {
         actor->gave_up = true;
         tally_give_up(world, actor);
-        return traffic_finish(world, actor, false);
+        return traffic_finish(world, actor, /*committed=*/false);
     }
+
     int64_t delay_ns = restart_delay_ns(world, actor, own);
     tally_time(world, actor, TIME_RESTART);
     if (actor->begin_trip) { /* the client sends ROLLBACK */
         delay_ns += distribution_draw(&world->spec->cost.round_trip, &actor->service);
     }
-    bool moved = delay_ns > 0 || actor->attempt_start_ns != world->agenda.now_ns;
-    actor->still_restarts = moved ? 0 : actor->still_restarts + 1;
+
+    bool takes_time = delay_ns > 0 || actor->attempt_start_ns != world->agenda.now_ns;
+    if (takes_time) {
+        actor->still_restarts = 0;
+    } else {
+        actor->still_restarts++;
+    }
     if (!restart->keeps_slot) {
         admission_leave(world, actor);
     }
-    /* Schedule an event even without a delay, so that the transactions woken by the abort run first. */
+
     actor->phase = PHASE_READMIT;
     if (actor->begin_trip) {
         charge_expect_message(world, actor);
     }
-    if (!moved && stalls(world, actor, actor->still_restarts)) {
+    if (!takes_time && stalls(world, actor, actor->still_restarts)) {
         return false;
     }
+
+    /* Schedule an event even without a delay, so that the transactions woken by the abort run first. */
     if (delay_ns == 0) {
         agenda_schedule_now(&world->agenda, actor->txn.slot);
     } else {

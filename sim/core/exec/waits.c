@@ -1,6 +1,7 @@
 #include "sim/core/exec/waits.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/world.h"
@@ -71,12 +72,15 @@ static bool is_asleep(const struct txn *txn) {
 static struct txn *live_blocker_among(struct world *world, const struct txn *txn, size_t most) {
     struct txn_list *list = &world->waits.blockers;
     list->count = 0;
-    struct txn *live = NULL;
     cc_blockers(world->ops, &world->cc, txn, list, most);
-    for (size_t i = 0; i < list->count && live == NULL; i++) {
-        live = list->items[i] != NULL && list->items[i]->state != TXN_IDLE ? list->items[i] : NULL;
+
+    for (size_t i = 0; i < list->count; i++) {
+        struct txn *blocker = list->items[i];
+        if (blocker != NULL && blocker->state != TXN_IDLE) {
+            return blocker;
+        }
     }
-    return live;
+    return NULL;
 }
 
 static bool is_blocked(struct world *world, const struct txn *txn) {
@@ -101,24 +105,34 @@ void waits_check_one(struct world *world, const struct actor *actor) {
 
 /* With other reasons, a blocker that ends may abort its waiters instead of waking them. */
 void waits_check_victim(struct world *world, const struct txn *victim, enum reason reason) {
-    bool hides = reason == REASON_TIMEOUT || reason == REASON_WOUNDED || reason == REASON_DEPTH;
-    if (hides && is_asleep(victim) && !lock_is_held_off(victim) && !is_blocked(world, victim) &&
-        !is_any_resuming(world)) {
+    bool may_hide_bug = reason == REASON_TIMEOUT || reason == REASON_WOUNDED || reason == REASON_DEPTH;
+    if (!may_hide_bug || !is_asleep(victim) || lock_is_held_off(victim)) {
+        return;
+    }
+    if (!is_blocked(world, victim) && !is_any_resuming(world)) {
         report_lost(world, actor_seen(victim));
     }
 }
 
-__attribute__((noinline)) void waits_check_all(struct world *world) {
-    const struct txn *txn = world->cc.waiting_first;
-    while (txn != NULL && (!is_asleep(txn) || is_blocked(world, txn))) {
-        txn = txn->wait_next;
+static const struct txn *find_unblocked_sleeper(struct world *world) {
+    for (const struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
+        if (is_asleep(txn) && !is_blocked(world, txn)) {
+            return txn;
+        }
     }
+    return NULL;
+}
+
+__attribute__((noinline)) void waits_check_all(struct world *world) {
+    const struct txn *txn = find_unblocked_sleeper(world);
     if (txn != NULL && !is_any_resuming(world)) {
         report_lost(world, actor_seen(txn));
     }
+
     /* The jitter keeps the sample from meeting the same client every time. */
-    int64_t spacing = (int64_t)(world->serial / ATTEMPTS_PER_SPACING), jitter = (int64_t)(world->digest % JITTER);
-    world->waits.countdown = (world->tally.blocked + 1) * (spacing < SPACING_MAX ? spacing : SPACING_MAX) + jitter;
+    int64_t jitter = (int64_t)(world->digest % JITTER);
+    int64_t spacing = (int64_t)(world->serial / ATTEMPTS_PER_SPACING);
+    world->waits.countdown = (world->tally.blocked + 1) * MIN(spacing, SPACING_MAX) + jitter;
 }
 
 void waits_sample(struct world *world) {
@@ -131,15 +145,27 @@ void waits_sample(struct world *world) {
 
 /* A blocker may wait at another site. A sealed one is not followed, because an appeal may be under way. */
 static struct txn *sleeper_of(struct txn *blocker) {
-    if (blocker == NULL || blocker->family == NULL || blocker->state != TXN_ACTIVE ||
-        actor_seen(blocker)->phase != PHASE_NEXT) {
+    if (blocker == NULL || blocker->family == NULL) {
         return blocker;
     }
+    bool is_between_requests = blocker->state == TXN_ACTIVE && actor_seen(blocker)->phase == PHASE_NEXT;
+    if (!is_between_requests) {
+        return blocker;
+    }
+
     struct txn *branch = blocker->family->branches;
     while (branch != NULL && !is_asleep(branch)) {
         branch = branch->sibling;
     }
     return branch;
+}
+
+/* The next transaction on the chain of waits, or NULL if the chain ends at `txn`. */
+static struct txn *next_in_chain(struct world *world, const struct txn *txn) {
+    if (!is_asleep(txn) || family_is_doomed(txn)) {
+        return NULL;
+    }
+    return sleeper_of(live_blocker_among(world, txn, 1));
 }
 
 /* A transaction that queues for a further connection may block others for ever. The algorithm cannot see that wait. */
@@ -158,18 +184,21 @@ void waits_check_cycles(struct world *world) {
     if (world->timer_due_ns[TIMER_DEADLOCK] != INT64_MAX) {
         return;
     }
+
+    /* Each walk has a new mark, and stops at the mark of any walk of this call. Its own mark means a cycle. */
     uint64_t before = world->cc.search_count;
     for (struct txn *from = world->cc.waiting_first; from != NULL; from = from->wait_next) {
         uint64_t mark = ++world->cc.search_count;
         struct txn *txn = from;
         while (txn != NULL && txn->search.mark <= before) {
             txn->search.mark = mark;
-            txn = is_asleep(txn) && !family_is_doomed(txn) ? sleeper_of(live_blocker_among(world, txn, 1)) : NULL;
+            txn = next_in_chain(world, txn);
         }
         if (txn != NULL && txn->search.mark == mark) {
             report_deadlock(world, txn);
         }
     }
+
     if (world->cc.waiting_first != NULL && !agenda_any(&world->agenda) && !is_any_connecting(world)) {
         report_deadlock(world, world->cc.waiting_first);
     }

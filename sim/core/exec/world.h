@@ -108,8 +108,10 @@ ALWAYS_INLINE struct machine *world_machine(struct world *world, uint32_t site) 
 
 /* The CPUs that the actor uses. With one site, this does not load actor->machine, which is rarely in the cache. */
 ALWAYS_INLINE struct station *world_cpu(struct world *world, const struct actor *actor) {
-    return __builtin_expect(world->machines == NULL, 1) ? &world->machine.cpu
-                                                        : &world_machine(world, actor->machine)->cpu;
+    if (__builtin_expect(world->machines == NULL, 1)) {
+        return &world->machine.cpu;
+    }
+    return &world_machine(world, actor->machine)->cpu;
 }
 
 /* Whether new versions stay unlinked until the commit. */

@@ -21,8 +21,10 @@ static struct record *record_at(const struct table *table, int64_t key) {
 /* The record that the next statement will probably access, or NULL if it is unknown. */
 ALWAYS_INLINE struct record *next_record(const struct world *world, const struct actor *actor) {
     const struct plain_list *list = &world->list;
-    return list->table != NULL ? record_at(list->table, *plain_place(list, actor) >> list->key_shift)
-                               : record_at(actor->step.table, actor->step.next_key);
+    if (list->table != NULL) {
+        return record_at(list->table, *plain_place(list, actor) >> list->key_shift);
+    }
+    return record_at(actor->step.table, actor->step.next_key);
 }
 
 /* Prefetches the next record and the entries that its access will fill. After the last lock, prefetches all rows for
@@ -31,6 +33,7 @@ ALWAYS_INLINE void fetch_second_stage(const struct world *world, const struct ac
     const struct txn *txn = &actor->txn;
     __builtin_prefetch(&txn->id, 1);
     mem_prefetch(actor->reported, txn);
+
     if (txn->last_lock) {
 #pragma GCC unroll 16
         for (size_t at = 0; at < offsetof(struct actor, txn.id); at += MEMORY_LINE) {
@@ -41,6 +44,7 @@ ALWAYS_INLINE void fetch_second_stage(const struct world *world, const struct ac
         }
         return;
     }
+
     __builtin_prefetch(txn->rows.items + txn->rows.count, 1);
     if (txn->writes.count > 0) {
         __builtin_prefetch(txn->writes.items + txn->writes.count, 1);
@@ -62,6 +66,7 @@ ALWAYS_INLINE void fetch_third_stage(const struct world *world, const struct act
         }
         return;
     }
+
     /* Settled records have no versions, and most of their locks are thin. */
     struct record *record = world->store.settles ? NULL : next_record(world, actor);
     if (record != NULL) {
@@ -75,8 +80,9 @@ ALWAYS_INLINE void fetch_third_stage(const struct world *world, const struct act
 /* Prefetches the certifier's entry for the next read. After the last lock, prefetches all reads for the commit. */
 ALWAYS_INLINE void fetch_reads(const struct actor *actor) {
     const struct read_list *list = read_list_of(actor->reported);
-    size_t end = list->count + (list->count < list->capacity);
-    for (size_t i = actor->txn.last_lock ? 0 : list->count; i < end; i++) {
+    size_t first = actor->txn.last_lock ? 0 : list->count;
+    size_t end = list->count < list->capacity ? list->count + 1 : list->count;
+    for (size_t i = first; i < end; i++) {
         __builtin_prefetch(&list->items[i], 1);
         __builtin_prefetch(&list->items[i].gone, 1);
     }
@@ -88,6 +94,7 @@ ALWAYS_INLINE void expect(struct world *world, const struct actor *actor) {
     const struct actor *second = ahead->passed[(count - STEP) % AHEAD_PASSED];
     const struct actor *third = ahead->passed[(count - 2 * STEP) % AHEAD_PASSED];
     ahead->passed[count % AHEAD_PASSED] = actor;
+
     ahead_fetch_actor(actor);
     if (third != NULL) {
         fetch_second_stage(world, second);
@@ -129,8 +136,10 @@ static void foresee(struct world *world, uint32_t slot) {
         }
         return;
     }
+
     ahead->now_ns = agenda->now_ns;
     fetch_queued(world);
+
     const struct actor *heir = actor_at(world, ahead->heir);
     ahead->heir = agenda_first_of(agenda, ahead->subtree);
     ahead->subtree = agenda_subtree(agenda, slot);
@@ -138,6 +147,7 @@ static void foresee(struct world *world, uint32_t slot) {
         agenda_prefetch(agenda, ahead->heir);
         __builtin_prefetch(&world->actors.items[ahead->heir - SLOT_ACTORS]);
     }
+
     if (heir != NULL) {
         expect(world, heir);
     }

@@ -41,7 +41,8 @@ struct ahead {
 
 /* Prefetches the fields that every access uses, and the start of the program's memory. */
 ALWAYS_INLINE void ahead_fetch_actor(const struct actor *actor) {
-    const size_t from = offsetof(struct actor, txn.locks.taken), to = sizeof *actor + MEMORY_LINE;
+    const size_t from = offsetof(struct actor, txn.locks.taken);
+    const size_t to = sizeof *actor + MEMORY_LINE;
 #pragma GCC unroll 8
     for (size_t at = from; at < to; at += MEMORY_LINE) {
         __builtin_prefetch((const char *)actor + at, 1);

@@ -16,10 +16,13 @@ ALWAYS_INLINE void ahead_fetch_row(const struct world *world, const struct actor
     if (next[0] == 0) {
         return;
     }
+
     const struct record *record = store_dense_record(list->table, next[0] >> list->key_shift);
     if (!world->store.settles) {
         store_prefetch_version(list->table, record);
-        record = next[1] != 0 ? store_dense_record(list->table, next[1] >> list->key_shift) : record;
+        if (next[1] != 0) {
+            record = store_dense_record(list->table, next[1] >> list->key_shift);
+        }
     }
     store_prefetch_record(list->table, record);
 }
@@ -32,6 +35,7 @@ ALWAYS_INLINE void ahead_fetch_scan(const struct txn *txn, const struct table *t
     if (!table_is_dense(table, key) || place + 3 >= (uint64_t)table->rows) {
         return;
     }
+
     store_prefetch_dense(table, place + 3);
     store_prefetch_next_dense(table, place + 2);
     if (table->owner != NULL) {

@@ -4,12 +4,13 @@
 
 /* Fills actor->step as the program would have, because the slow path reads it. */
 static void write_step(struct actor *actor, struct table *table, int64_t key, struct plain_change change) {
-    actor->step = (struct step){.kind = change.writes ? STEP_UPDATE : STEP_SELECT,
-                                .value = change.writes ? VALUE_ADD : VALUE_SET,
-                                .table = table,
-                                .first = key,
-                                .last = key,
-                                .operand = change.adds};
+    actor->step = (struct step){
+        .kind = STEP_SELECT, .value = VALUE_SET, .table = table, .first = key, .last = key, .operand = change.adds};
+    if (change.writes) {
+        actor->step.kind = STEP_UPDATE;
+        actor->step.value = VALUE_ADD;
+    }
+
     actor->plain = true;
     plain_open_statement(&actor->txn, change);
 }
@@ -28,12 +29,14 @@ __attribute__((noinline)) bool plain_begin_slowly(struct world *world, struct ac
 
 __attribute__((noinline)) bool plain_begin_known(struct world *world, struct actor *actor, struct row *row,
                                                  struct plain_change change) {
-    if (!world->is_silent || row->visited || row->read_statement != 0 || row->own != NULL || row->claimed) {
+    bool was_used = row->visited || row->read_statement != 0 || row->own != NULL || row->claimed;
+    if (!world->is_silent || was_used) {
         return plain_begin_slowly(world, actor, row->table, row->key, change);
     }
+
     fast_path_take(&world->store.fast, FAST_PLAIN);
-    certify_statement(world, actor, true);
-    return plain_read(world, actor, row, change, true, true);
+    certify_statement(world, actor, /*plain=*/true);
+    return plain_read(world, actor, row, change, /*answers=*/true, /*silent=*/true);
 }
 
 bool plain_leave_at_begin(struct world *world, struct actor *actor, struct table *table, int64_t key,
@@ -52,7 +55,8 @@ static void take_row(struct actor *actor, uint32_t number, struct plain_change c
     actor->reply = (struct reply){.rows = &actor->only_row};
     actor->row = number;
     actor->row_first_visit = true;
-    actor->row_written = actor->blind = false;
+    actor->row_written = false;
+    actor->blind = false;
 }
 
 bool plain_leave_at_read(struct world *world, struct actor *actor, uint32_t row, struct plain_change change,
@@ -83,12 +87,15 @@ bool plain_read_again(struct world *world, struct actor *actor) {
     struct row *row = row_of(actor);
     enum cc_status status = world->ops->read(&world->cc, &actor->txn, row, plain_intent(change), BLOCK, &seen);
     row = row_of(actor); /* the call may have reallocated txn.rows */
-    if (status != CC_OK || seen->absent || (change.writes && !row->claimed)) {
-        return plain_leave_at_read(world, actor, actor->row, change, status, seen, 0);
+
+    bool is_granted = !change.writes || row->claimed;
+    if (status != CC_OK || seen->absent || !is_granted) {
+        return plain_leave_at_read(world, actor, actor->row, change, status, seen, /*hops=*/0);
     }
+
     walker_end_wait(world, actor);
-    certify_read(world, actor, row, seen, true, true);
-    return plain_use_row(world, actor, actor->row, seen, change, true, true);
+    certify_read(world, actor, row, seen, /*wanted=*/true, /*plain=*/true);
+    return plain_use_row(world, actor, actor->row, seen, change, /*answers=*/true, /*silent=*/true);
 }
 
 bool plain_begin(struct world *world, struct actor *actor) {
@@ -97,16 +104,26 @@ bool plain_begin(struct world *world, struct actor *actor) {
     int64_t key = step->first;
     bool writes = step->kind == STEP_UPDATE;
     struct plain_change change = {.adds = writes ? step->operand : 0, .writes = writes};
+
     count_statement(world, actor, step->last_lock);
-    if ((writes && change.adds == 0) || !table_is_dense(table, key)) {
+    bool adds_nothing = writes && change.adds == 0;
+    if (adds_nothing || !table_is_dense(table, key)) {
         return begin_slowly(world, actor);
     }
+
     struct row *known = txn_find_row(&actor->txn, table, key);
     if (known != NULL) {
-        return known->visited ? begin_slowly(world, actor) : plain_begin_known(world, actor, known, change);
+        if (known->visited) {
+            return begin_slowly(world, actor);
+        }
+        return plain_begin_known(world, actor, known, change);
     }
-    return world->is_silent ? plain_make(world, actor, table, key, change, true, true)
-                            : plain_make(world, actor, table, key, change, true, false);
+
+    /* The constant argument lets the compiler build each form without the tests of the other. */
+    if (world->is_silent) {
+        return plain_make(world, actor, table, key, change, /*answers=*/true, /*silent=*/true);
+    }
+    return plain_make(world, actor, table, key, change, /*answers=*/true, /*silent=*/false);
 }
 
 bool plain_ask(struct world *world, struct actor *actor) {
@@ -117,8 +134,9 @@ bool plain_ask(struct world *world, struct actor *actor) {
 
 /* Runs accesses for as long as their services need no event (plain_pay). */
 ALWAYS_INLINE bool run_accesses(struct world *world, struct actor *actor, bool silent) {
+    enum phase after_access = silent ? PHASE_PLAIN_DONE : PHASE_PLAIN_END;
     while (plain_next(world, actor, silent)) {
-        if (actor->phase != (silent ? PHASE_PLAIN_DONE : PHASE_PLAIN_END) || world->stopped) {
+        if (actor->phase != after_access || world->stopped) {
             return true;
         }
         if (!silent) {
@@ -128,10 +146,10 @@ ALWAYS_INLINE bool run_accesses(struct world *world, struct actor *actor, bool s
     return false;
 }
 
-bool plain_done(struct world *world, struct actor *actor) { return run_accesses(world, actor, true); }
+bool plain_done(struct world *world, struct actor *actor) { return run_accesses(world, actor, /*silent=*/true); }
 
 static __attribute__((noinline)) bool next_not_silent(struct world *world, struct actor *actor) {
-    return run_accesses(world, actor, false);
+    return run_accesses(world, actor, /*silent=*/false);
 }
 
 bool plain_end(struct world *world, struct actor *actor) {
@@ -140,5 +158,8 @@ bool plain_end(struct world *world, struct actor *actor) {
 }
 
 bool plain_go_on(struct world *world, struct actor *actor) {
-    return world->is_silent ? plain_done(world, actor) : next_not_silent(world, actor);
+    if (world->is_silent) {
+        return plain_done(world, actor);
+    }
+    return next_not_silent(world, actor);
 }

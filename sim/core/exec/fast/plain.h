@@ -62,7 +62,7 @@ ALWAYS_INLINE void plain_open_statement(struct txn *txn, struct plain_change cha
 
 ALWAYS_INLINE void plain_close_statement(struct world *world, struct actor *actor) {
     if (!actor->txn.ends_silently) {
-        world->ops->statement_end(&world->cc, &actor->txn, false);
+        world->ops->statement_end(&world->cc, &actor->txn, /*failed=*/false);
     }
 }
 
@@ -70,8 +70,8 @@ ALWAYS_INLINE void plain_close_statement(struct world *world, struct actor *acto
 ALWAYS_INLINE bool plain_pay(struct world *world, struct actor *actor) {
     struct station *cpu = &world->machine.cpu;
     int64_t service_ns = charge_draw(actor, &world->spec->cost.cpu_access);
-    if (service_ns != 0 && station_may_be_idle(cpu) && world->trace == NULL &&
-        station_serve_alone(cpu, &world->agenda, service_ns)) {
+    bool may_skip_event = service_ns != 0 && station_may_be_idle(cpu) && world->trace == NULL;
+    if (may_skip_event && station_serve_alone(cpu, &world->agenda, service_ns)) {
         actor->cpu_ns += service_ns;
         return true;
     }
@@ -85,7 +85,9 @@ ALWAYS_INLINE bool plain_use_row(struct world *world, struct actor *actor, uint3
     struct row *row = &txn->rows.items[number];
     row->visited = true;
     row->read_statement = txn->statement; /* a first visit cannot see the transaction's own version */
-    int64_t value = seen->value, after = wrap_add(value, change.adds);
+
+    int64_t value = seen->value;
+    int64_t after = wrap_add(value, change.adds);
     actor->fold = fold_row(actor->fold, row->key, value, after);
     if (change.writes) {
         bool is_private = !silent && world_is_private(world);
@@ -95,6 +97,7 @@ ALWAYS_INLINE bool plain_use_row(struct world *world, struct actor *actor, uint3
         actor->only_row = (struct reply_row){.key = row->key, .value = value};
         actor->reply = (struct reply){.count = 1, .rows = &actor->only_row};
     }
+
     actor->phase = silent ? PHASE_PLAIN_DONE : PHASE_PLAIN_END;
     return plain_pay(world, actor);
 }
@@ -108,36 +111,45 @@ ALWAYS_INLINE bool plain_claim(struct world *world, struct actor *actor, uint32_
     uint32_t hops = txn->work.hops;
     actor->seen_writer = seen->writer;
     txn->rows.items[number].read_statement = txn->statement;
+
     enum cc_status status = world->ops->claim(&world->cc, txn, &txn->rows.items[number], PUT_UPDATE, BLOCK, &base);
     if (status != CC_OK || base->writer != actor->seen_writer) {
         return plain_leave_at_claim(world, actor, number, change, status, base, hops);
     }
+
     durable_read(world, actor, base);
-    return plain_use_row(world, actor, number, base, change, answers, false);
+    return plain_use_row(world, actor, number, base, change, answers, /*silent=*/false);
 }
 
 ALWAYS_INLINE bool plain_read(struct world *world, struct actor *actor, struct row *row, struct plain_change change,
                               bool answers, bool silent) {
     struct txn *txn = &actor->txn;
     struct version *seen = NULL;
-    uint32_t number = txn_row_number(txn, row), hops = silent ? 0 : txn->work.hops;
+    uint32_t number = txn_row_number(txn, row);
+    uint32_t hops = silent ? 0 : txn->work.hops;
     enum cc_status status = world->ops->read(&world->cc, txn, row, plain_intent(change), BLOCK, &seen);
     row = &txn->rows.items[number]; /* the call may have reallocated txn->rows */
+
     bool is_granted = !change.writes || row->claimed;
     if (silent && status == CC_WAIT) {
         return plain_wait(world, actor, number, change);
     }
-    if (status != CC_OK || seen->absent || (silent && !is_granted)) {
+    bool needs_slow_claim = silent && !is_granted;
+    if (status != CC_OK || seen->absent || needs_slow_claim) {
         return plain_leave_at_read(world, actor, number, change, status, seen, hops);
     }
+
     if (!silent) {
         actor->row = number;
         durable_read(world, actor, seen);
-        note_hops_at(world, actor, row, hops, seen, false);
+        note_hops_at(world, actor, row, hops, seen, /*is_scan=*/false);
     }
-    certify_read(world, actor, row, seen, true, true);
-    return silent || is_granted ? plain_use_row(world, actor, number, seen, change, answers, silent)
-                                : plain_claim(world, actor, number, seen, change, answers);
+    certify_read(world, actor, row, seen, /*wanted=*/true, /*plain=*/true);
+
+    if (silent || is_granted) {
+        return plain_use_row(world, actor, number, seen, change, answers, silent);
+    }
+    return plain_claim(world, actor, number, seen, change, answers);
 }
 
 /* ---- The statement ---- */
@@ -150,6 +162,7 @@ ALWAYS_INLINE bool plain_make(struct world *world, struct actor *actor, struct t
     if (!txn_has_room(txn)) {
         return plain_begin_slowly(world, actor, table, key, change);
     }
+
     if (!silent) {
         plain_open_statement(txn, change);
     }
@@ -160,8 +173,9 @@ ALWAYS_INLINE bool plain_make(struct world *world, struct actor *actor, struct t
             return plain_leave_at_begin(world, actor, table, key, change, status);
         }
     }
+
     fast_path_take(&world->store.fast, FAST_PLAIN);
-    certify_statement(world, actor, true);
+    certify_statement(world, actor, /*plain=*/true);
     return plain_read(world, actor, txn_add_new(txn, table, key), change, answers, silent);
 }
 
@@ -171,26 +185,33 @@ ALWAYS_INLINE bool plain_next(struct world *world, struct actor *actor, bool sil
     if (list->table == NULL) {
         return plain_ask(world, actor);
     }
-    uint32_t *position = (uint32_t *)(void *)((char *)actor->registers + list->position_at), made = *position;
-    const uint32_t *next = (const uint32_t *)(const void *)((const char *)actor->arguments + list->accesses_at) + made;
+
+    uint32_t *position = (void *)((char *)actor->registers + list->position_at);
+    uint32_t made = *position;
+    const uint32_t *next = plain_place(list, actor);
     uint32_t access = next[0];
     if (access <= list->asked) {
         return plain_ask(world, actor);
     }
-    int64_t key = access >> list->key_shift, adds = access & 1;
+
+    int64_t key = access >> list->key_shift;
+    int64_t adds = access & 1;
     struct plain_change change = {.adds = adds, .writes = adds != 0};
     *position = made + 1;
-    count_statement(world, actor, next[1] == 0);
+    count_statement(world, actor, /*last_lock=*/next[1] == 0);
     if (world->ahead.goes_by_row) {
         ahead_fetch_row(world, actor, next + 1);
     }
+
     /* A list names each row once. So this row is new, unless txn.rows has additional entries, for example from the
      * algorithm. */
-    struct row *known = actor->txn.rows.count != made ? txn_find_row(&actor->txn, list->table, key) : NULL;
-    if (known != NULL) {
-        return plain_begin_known(world, actor, known, change);
+    if (actor->txn.rows.count != made) {
+        struct row *known = txn_find_row(&actor->txn, list->table, key);
+        if (known != NULL) {
+            return plain_begin_known(world, actor, known, change);
+        }
     }
-    return plain_make(world, actor, list->table, key, change, false, silent);
+    return plain_make(world, actor, list->table, key, change, /*answers=*/false, silent);
 }
 
 #endif

@@ -6,8 +6,8 @@
 
 static enum reason predict(struct world *world, const struct actor *actor) {
     const struct step *step = &actor->step;
-    if (step->kind > STEP_INSERT || step->scan || step->extra != NULL || step->patience != PATIENCE_BLOCK ||
-        !table_is_dense(step->table, step->first)) {
+    bool names_one_row = step->kind <= STEP_INSERT && !step->scan && step->extra == NULL;
+    if (!names_one_row || step->patience != PATIENCE_BLOCK || !table_is_dense(step->table, step->first)) {
         return REASON_NONE;
     }
     struct record *record = store_dense_record(step->table, step->first);
@@ -39,6 +39,7 @@ static __attribute__((noinline, flatten)) bool ask_for_step(struct world *world,
     if (reason == REASON_NONE) {
         return begin_with_step(world, actor);
     }
+
     if (workload->speed.starts_alike != NULL &&
         workload->speed.starts_alike(world->workload_state, actor->arguments, actor->registers)) {
         actor->step_kept_by = actor->txn.id;
@@ -53,10 +54,13 @@ static __attribute__((flatten)) bool readmit(struct world *world, struct actor *
     if (txn->statement > 1 || !actor->admitted || actor->resumes) {
         return traffic_readmit(world, actor);
     }
-    enum reason reason = actor->step_kept_by == txn->id ? predict(world, actor) : REASON_NONE;
+
+    bool has_kept_step = actor->step_kept_by == txn->id;
+    enum reason reason = has_kept_step ? predict(world, actor) : REASON_NONE;
     if (reason == REASON_NONE) {
         return ask_for_step(world, actor);
     }
+
     walker_number_attempt(world, actor);
     actor->step_kept_by = txn->id;
     return refuse(world, actor, reason);
@@ -66,13 +70,12 @@ static __attribute__((flatten)) bool readmit(struct world *world, struct actor *
 static bool refusal_is_free(const struct world *world) {
     const struct run_spec *spec = world->spec;
     bool is_free = distribution_is_zero(&spec->cost.cpu_abort) && distribution_is_zero(&spec->cost.cpu_purge);
-    bool is_observed = spec->trace != NULL || spec->history != NULL || spec->timeless;
+    bool is_observed = spec->trace != NULL || spec->history != NULL || spec->timeless || spec->asks_hotspots;
     return world->is_plain && is_free && !is_observed;
 }
 
 void refusal_open(struct world *world) {
-    if (fast_path_is_on(&world->store.fast, FAST_REFUSAL) && world->ops->refuses != NULL && refusal_is_free(world) &&
-        !world->spec->asks_hotspots) {
+    if (fast_path_is_on(&world->store.fast, FAST_REFUSAL) && world->ops->refuses != NULL && refusal_is_free(world)) {
         world->phases[PHASE_READMIT] = readmit;
     }
 }

@@ -24,8 +24,11 @@ static struct hotspots_row *take_over(struct hotspots *hotspots, const char *tab
         taken = &hotspots->rows[hotspots->row_count++];
     }
     for (int i = 0; i < hotspots->row_count; i++) {
-        taken = hotspots->rows[i].waited_ns < taken->waited_ns ? &hotspots->rows[i] : taken;
+        if (hotspots->rows[i].waited_ns < taken->waited_ns) {
+            taken = &hotspots->rows[i];
+        }
     }
+
     *taken = (struct hotspots_row){.key = key, .waited_ns = taken->waited_ns, .error_ns = taken->waited_ns};
     snprintf(taken->table, sizeof taken->table, "%s", table);
     return taken;
@@ -33,7 +36,10 @@ static struct hotspots_row *take_over(struct hotspots *hotspots, const char *tab
 
 static struct hotspots_row *counter_of(struct hotspots *hotspots, const char *table, int64_t key) {
     struct hotspots_row *row = find(hotspots, table, key);
-    return row != NULL ? row : take_over(hotspots, table, key);
+    if (row == NULL) {
+        row = take_over(hotspots, table, key);
+    }
+    return row;
 }
 
 void hotspots_add(struct hotspots *hotspots, const char *table, int64_t key, int64_t waited_ns) {
@@ -58,10 +64,14 @@ void hotspots_merge(struct hotspots *hotspots, const struct hotspots *other) {
     }
     hotspots->elsewhere += other->elsewhere;
     hotspots->elsewhere_ns += other->elsewhere_ns;
+
     for (int i = 0; i < HOTSPOTS_STATIONS; i++) {
         struct hotspots_queue *queue = &hotspots->stations[i];
         const struct hotspots_queue *more = &other->stations[i];
-        queue->site_varies |= more->site_varies || (queue->site[0] != '\0' && strcmp(queue->site, more->site) != 0);
+        bool is_other_site = queue->site[0] != '\0' && strcmp(queue->site, more->site) != 0;
+        if (more->site_varies || is_other_site) {
+            queue->site_varies = true;
+        }
         memcpy(queue->site, more->site, sizeof queue->site);
         queue->limited = queue->limited || more->limited;
         queue->busy_ns += more->busy_ns;

@@ -1,5 +1,6 @@
 /* tally_hotspots.c - records where transactions lose time (hotspots.h), if the run asks for it. */
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/spec/geography.h"
@@ -7,8 +8,7 @@
 
 /* The part of the time since `from_ns` that lies in the measured window. */
 static int64_t measured_ns(const struct world *world, int64_t from_ns) {
-    int64_t start_ns = from_ns > world->tally.start_ns ? from_ns : world->tally.start_ns;
-    return world->agenda.now_ns - start_ns;
+    return world->agenda.now_ns - MAX(from_ns, world->tally.start_ns);
 }
 
 void tally_hotspots_begin(struct actor *actor) {
@@ -43,6 +43,7 @@ static void add_site(struct world *world, uint32_t site) {
     struct machine *machine = world_machine(world, site);
     struct hotspots_queue here[HOTSPOTS_STATIONS] = {{0}};
     double window_ns = (double)(world->agenda.now_ns - world->tally.start_ns);
+
     add_station(&here[HOTSPOTS_CPU], &machine->cpu, window_ns);
     add_station(&here[HOTSPOTS_LATCH], &machine->latch, window_ns);
     bool queues_at_log = !world->spec->system.log_group || world->spec->system.log_devices == OPTION_UNLIMITED;
@@ -52,13 +53,17 @@ static void add_site(struct world *world, uint32_t site) {
     for (uint64_t i = 0; i < machine->disk_count; i++) {
         add_station(&here[HOTSPOTS_DISK], &machine->disks[i], window_ns);
     }
+
+    /* Each station shows the load of its busiest site, and the queues of all sites. */
     for (int i = 0; i < HOTSPOTS_STATIONS; i++) {
         struct hotspots_queue *queue = &world->hotspots->stations[i];
         double queued_ns = queue->queued_ns + here[i].queued_ns;
         if (site == 0 || here[i].busy_ns > queue->busy_ns) {
             *queue = here[i];
-            snprintf(queue->site, sizeof queue->site, "%.*s", HOTSPOTS_NAME_SIZE - 1,
-                     world->cc.sites > 1 ? geography_name(world->spec, site).text : "");
+            if (world->cc.sites > 1) {
+                snprintf(queue->site, sizeof queue->site, "%.*s", HOTSPOTS_NAME_SIZE - 1,
+                         geography_name(world->spec, site).text);
+            }
         }
         queue->queued_ns = queued_ns;
     }
@@ -67,12 +72,14 @@ static void add_site(struct world *world, uint32_t site) {
 /* Checks that the recorded waits add up to the total lock wait. */
 static void check_sum(const struct world *world) {
     const struct hotspots *hotspots = world->hotspots;
-    wide_int sum = wide_of(hotspots->elsewhere_ns), wait_ns = world->tally.time_ns[TIME_LOCK_WAIT];
+    wide_int sum = wide_of(hotspots->elsewhere_ns);
     for (int i = 0; i < hotspots->row_count; i++) {
         wide_increase(&sum, (uint64_t)hotspots->rows[i].waited_ns);
     }
-    CHECK_MSG(world->cc.sites > 1 ? !wide_less(sum, wait_ns) : wide_equal(sum, wait_ns),
-              "the waits do not add up to the lock wait");
+
+    wide_int wait_ns = world->tally.time_ns[TIME_LOCK_WAIT];
+    bool waits_overlap = world->cc.sites > 1 && wide_less(wait_ns, sum); /* several branches can wait at once */
+    CHECK_MSG(wide_equal(sum, wait_ns) || waits_overlap, "the waits do not add up to the lock wait");
 }
 
 void tally_hotspots_finish(struct world *world) {
@@ -80,6 +87,7 @@ void tally_hotspots_finish(struct world *world) {
     if (hotspots == NULL) {
         return;
     }
+
     for (const struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
         tally_hotspots_wait(world, actor_seen(txn));
     }

@@ -17,7 +17,9 @@ void tally_commit_time(struct world *world, const struct actor *coordinator, int
 
 void tally_rows_visited(struct world *world, uint64_t rows, bool is_remote) {
     world->result->sites.rows += rows;
-    world->result->sites.remote_rows += is_remote ? rows : 0;
+    if (is_remote) {
+        world->result->sites.remote_rows += rows;
+    }
 }
 
 void tally_branch_commit(struct world *world, const struct actor *branch) {

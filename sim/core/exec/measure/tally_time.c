@@ -1,17 +1,25 @@
 #include "sim/core/exec/measure/tally_time.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 
-void tally_time_settle(struct world *world, struct actor *actor) {
-    struct time_account *account = &actor->account;
+/* Charges the parts of the elapsed time that lie in delays between sites. */
+static inline void charge_delays(struct world *world, struct time_account *account) {
     int64_t now_ns = world->agenda.now_ns;
-    bool has_delays = account->delayed_until_ns != NULL && account->cause != TIME_LOCK_WAIT;
-    for (int delay = 0; has_delays && delay < TIME_DELAYS && account->since_ns < now_ns; delay++) {
-        int64_t until_ns = account->delayed_until_ns[delay] < now_ns ? account->delayed_until_ns[delay] : now_ns;
+    for (int delay = 0; delay < TIME_DELAYS && account->since_ns < now_ns; delay++) {
+        int64_t until_ns = MIN(account->delayed_until_ns[delay], now_ns);
         if (until_ns > account->since_ns) {
             wide_increase(&world->tally.time_ns[delay], (uint64_t)(until_ns - account->since_ns));
             account->since_ns = until_ns;
         }
+    }
+}
+
+void tally_time_settle(struct world *world, struct actor *actor) {
+    struct time_account *account = &actor->account;
+    if (account->delayed_until_ns != NULL && account->cause != TIME_LOCK_WAIT) {
+        charge_delays(world, account);
     }
     tally_time(world, actor, account->cause);
 }

@@ -9,7 +9,9 @@ static inline void tally_time(struct world *world, struct actor *actor, enum tim
     struct time_account *account = &actor->account;
     int64_t elapsed_ns = world->agenda.now_ns - account->since_ns;
     wide_increase(&world->tally.time_ns[account->cause], (uint64_t)elapsed_ns);
-    account->work_ns += account->cause == TIME_USEFUL ? elapsed_ns : 0;
+    if (account->cause == TIME_USEFUL) {
+        account->work_ns += elapsed_ns;
+    }
     account->since_ns = world->agenda.now_ns;
     account->cause = next;
 }

@@ -1,4 +1,6 @@
 /* tally_versions.c - counts old versions: how many are stored, how many are dead, and how many the lookups skip. */
+#include <sys/param.h>
+
 #include "sim/core/exec/world.h"
 
 #include "sim/core/base/assertion.h"
@@ -7,7 +9,7 @@ static void change(struct version_gauge *gauge, uint64_t number, int64_t now_ns)
     gauge->area = wide_add(gauge->area, wide_product(gauge->number, (uint64_t)(now_ns - gauge->changed_ns)));
     gauge->changed_ns = now_ns;
     gauge->number = number;
-    gauge->most = number > gauge->most ? number : gauge->most;
+    gauge->most = MAX(gauge->most, number);
 }
 
 void tally_versions(struct world *world) {
@@ -24,7 +26,7 @@ void tally_hops(struct world *world, uint32_t passed, bool is_scan) {
     struct version_tally *tally = &world->versions;
     tally->walked += passed;
     tally->rows++;
-    tally->passed_max = passed > tally->passed_max ? passed : tally->passed_max;
+    tally->passed_max = MAX(tally->passed_max, passed);
     if (is_scan) {
         tally->scan_walked += passed;
         tally->scan_rows++;
@@ -38,7 +40,8 @@ void tally_leap(struct world *world, uint64_t rows) {
 
 void tally_versions_start(struct world *world) {
     int64_t now_ns = world->agenda.now_ns;
-    uint64_t stored = world->versions.stored.number, dead = world->versions.dead.number;
+    uint64_t stored = world->versions.stored.number;
+    uint64_t dead = world->versions.dead.number;
     world->versions = (struct version_tally){.stored = {.number = stored, .most = stored, .changed_ns = now_ns},
                                              .dead = {.number = dead, .most = dead, .changed_ns = now_ns},
                                              .removed_before = world->store.removed,
@@ -60,10 +63,12 @@ void tally_versions_finish(struct world *world) {
     const struct version_tally *tally = &world->versions;
     struct run_result *result = world->result;
     advance(world);
+
     result->versions_area_ns = wide_to_double(tally->stored.area);
     result->versions_max = tally->stored.most;
     result->versions_dead_area_ns = wide_to_double(tally->dead.area);
     result->versions_dead_max = tally->dead.most;
+
     result->versions_walked = tally->walked;
     result->version_rows = tally->rows;
     result->chain_length_max = tally->rows > 0 ? (uint64_t)tally->passed_max + 1 : 0;

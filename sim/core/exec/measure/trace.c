@@ -3,6 +3,7 @@
 #include "sim/core/exec/measure/trace.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/spec/demand.h"
@@ -69,7 +70,8 @@ static void add(struct trace *trace, const struct trace_span *span) {
         trace->full = true;
         return;
     }
-    trace->lanes = span->who.lane > trace->lanes ? span->who.lane : trace->lanes;
+
+    trace->lanes = MAX(trace->lanes, span->who.lane);
     vector_push(&trace->spans, *span);
 }
 
@@ -79,6 +81,7 @@ static void close_span(struct trace *trace, const struct actor *actor, int64_t n
     if (!open->open) {
         return;
     }
+
     struct trace_span span = open->span;
     if (open->queued && station_serves(&actor->job)) {
         span.to_ns = actor->job.end_ns - actor->job.service_ns;
@@ -86,6 +89,7 @@ static void close_span(struct trace *trace, const struct actor *actor, int64_t n
         span.what = TRACE_RUN;
         span.from_ns = span.to_ns;
     }
+
     span.to_ns = now_ns;
     add(trace, &span);
     open->open = false;
@@ -99,7 +103,6 @@ static const struct txn_list *blockers_of(struct world *world, const struct acto
 }
 
 static enum trace_what state_of(const struct world *world, const struct actor *actor) {
-    bool to_log = actor->phase == (world_publishes_early(world) ? PHASE_DURABLE : PHASE_COMMIT);
     if (!actor->live && !txn_is_branch(&actor->txn)) {
         return TRACE_THINK;
     }
@@ -109,13 +112,17 @@ static enum trace_what state_of(const struct world *world, const struct actor *a
     if (actor->phase == PHASE_READY || actor->phase == PHASE_CONNECT) {
         return TRACE_ADMISSION;
     }
-    if (actor->phase == PHASE_READMIT || (actor->phase == PHASE_RECEIVE && actor->receiver == PHASE_READMIT)) {
+
+    bool sends_rollback = actor->phase == PHASE_RECEIVE && actor->receiver == PHASE_READMIT;
+    if (actor->phase == PHASE_READMIT || sends_rollback) {
         return TRACE_DELAY;
     }
     if (actor->phase == PHASE_REPLICATED) {
         return TRACE_REPLICAS;
     }
-    if (to_log) {
+
+    enum phase after_log = world_publishes_early(world) ? PHASE_DURABLE : PHASE_COMMIT;
+    if (actor->phase == after_log) {
         return TRACE_LOG;
     }
     if (actor->job.at == NULL) {
@@ -136,8 +143,12 @@ static const char *name_awaited(struct world *world, const struct actor *actor, 
         vector_push(&trace->tables, mem_string(world->watch->awaited(actor->arguments)));
         return trace->tables.items[trace->tables.count - 1];
     }
+
     *key = row != NULL ? row->key : 0;
-    return row != NULL && world->watch == NULL ? table_name(trace, row->table->name) : NULL;
+    if (row == NULL || world->watch != NULL) {
+        return NULL;
+    }
+    return table_name(trace, row->table->name);
 }
 
 static void add_wait(struct world *world, const struct actor *actor, struct trace_span *span) {
@@ -175,9 +186,11 @@ void trace_pauses(struct world *world, struct actor *actor) {
     if (world->stopped || !is_in_use(world, actor)) {
         return;
     }
+
+    bool is_in_transaction = actor->live || actor->txn.family != NULL;
     open->span = (struct trace_span){.who = name_of(actor),
                                      .what = state_of(world, actor),
-                                     .attempt = actor->live || actor->txn.family != NULL ? actor->attempts : 0,
+                                     .attempt = is_in_transaction ? actor->attempts : 0,
                                      .from_ns = world->agenda.now_ns,
                                      .first_key = key_of(actor, 0),
                                      .latest_key = latest_key(actor)};
@@ -187,6 +200,7 @@ void trace_pauses(struct world *world, struct actor *actor) {
     if (open->span.what == TRACE_WAIT) {
         add_wait(world, actor, &open->span);
     }
+
     open->open = true;
     open->queued = open->span.what == TRACE_QUEUE;
 }
@@ -213,6 +227,7 @@ void trace_message(struct world *world, const struct actor *from, const struct a
                                     .to_ns = arrival_ns,
                                     .first = trace->names.count,
                                     .message = kind});
+
     lane_of(trace, to); /* trace.open covers every node of the graph */
     if (!trace->full) {
         vector_push(&trace->names, name_of(to));
@@ -250,6 +265,7 @@ void trace_free(struct trace *trace) {
     for (size_t i = 0; i < trace->sites.count; i++) {
         mem_free(trace->sites.items[i]);
     }
+
     vector_free(&trace->sites);
     vector_free(&trace->owners);
     vector_free(&trace->tables);

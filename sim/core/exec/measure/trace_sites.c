@@ -33,26 +33,37 @@ enum trace_what trace_sites_state(const struct world *world, const struct actor 
     if (txn_is_branch(&actor->txn)) {
         return actor->txn.state == TXN_SEALED ? TRACE_PREPARED : TRACE_OPEN;
     }
-    return attempt_of(actor)->pending > 0 || actor->phase == PHASE_SITES ? TRACE_REMOTE : TRACE_CLIENT;
+
+    bool awaits_message = attempt_of(actor)->pending > 0 || actor->phase == PHASE_SITES;
+    return awaits_message ? TRACE_REMOTE : TRACE_CLIENT;
 }
 
 static uint64_t rank_of(const struct trace_name *name) {
-    return (uint64_t)name->lane << 32 | (name->is_branch ? name->site + 1 : 0);
+    uint32_t within_lane = name->is_branch ? name->site + 1 : 0;
+    return ((uint64_t)name->lane << 32) | within_lane;
 }
 
 static int by_rank(const void *left, const void *right) {
-    uint64_t a = rank_of(*(struct trace_name *const *)left), b = rank_of(*(struct trace_name *const *)right);
-    return (a > b) - (a < b);
+    uint64_t a = rank_of(*(struct trace_name *const *)left);
+    uint64_t b = rank_of(*(struct trace_name *const *)right);
+    if (a == b) {
+        return 0;
+    }
+    return a < b ? -1 : 1;
 }
 
 /* Until here a branch has the lane of its coordinator. */
 void trace_sites_finish(struct trace *trace) {
     size_t count = trace->spans.count + trace->names.count;
     struct trace_name **names = mem_new(count + 1, sizeof *names);
-    for (size_t i = 0; i < count; i++) {
-        names[i] = i < trace->spans.count ? &trace->spans.items[i].who : &trace->names.items[i - trace->spans.count];
+    for (size_t i = 0; i < trace->spans.count; i++) {
+        names[i] = &trace->spans.items[i].who;
+    }
+    for (size_t i = 0; i < trace->names.count; i++) {
+        names[trace->spans.count + i] = &trace->names.items[i];
     }
     sort_stable(names, count, sizeof *names, by_rank);
+
     uint64_t rank = 0;
     for (size_t i = 0; i < count; i++) {
         if (rank_of(names[i]) != rank) {

@@ -2,6 +2,7 @@
 #include "sim/core/exec/sites/sites.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/charge_cpu.h"
@@ -19,17 +20,26 @@ static void join(struct attempt *attempt, struct actor *actor, uint32_t site) {
     *actor->member = (struct member){.keys = actor->member->keys, .paying = actor->member->paying};
     actor->txn.family = &attempt->family;
     actor->txn.sibling = NULL;
-    actor->txn.site = actor->machine = site;
+    actor->txn.site = site;
+    actor->machine = site;
     attempt->references++;
 }
 
 static uint32_t client_site(const struct world *world, const struct actor *actor) {
     const struct workload_ops *workload = world->spec->workload;
-    int site = workload->sites.client != NULL
-                   ? workload->sites.client(world->workload_state, actor->arguments)
-                   : world->sites->type_sites[actor->type != NULL ? actor->type - world->result->types : 0];
-    uint64_t ordinal = (actor->terminal > 0 ? actor->terminal : actor->number) - 1;
-    return site >= 0 ? (uint32_t)site : world->sites->client_sites[ordinal % world->cc.sites];
+    int site;
+    if (workload->sites.client != NULL) {
+        site = workload->sites.client(world->workload_state, actor->arguments);
+    } else {
+        ptrdiff_t type = actor->type != NULL ? actor->type - world->result->types : 0;
+        site = world->sites->type_sites[type];
+    }
+    if (site >= 0) {
+        return (uint32_t)site;
+    }
+
+    uint64_t number = actor->terminal > 0 ? actor->terminal : actor->number;
+    return world->sites->client_sites[(number - 1) % world->cc.sites];
 }
 
 static void open_attempt(struct world *world, struct actor *actor) {
@@ -40,10 +50,13 @@ static void open_attempt(struct world *world, struct actor *actor) {
                                 .client = actor,
                                 .coordinator_slot = actor->txn.slot,
                                 .reported = actor->reported};
-    attempt->autocommit =
-        world->distributed.commits_with_statement && world->spec->sites.one_phase &&
-        workload->requests.declares != NULL &&
-        (workload->requests.declares(world->workload_state, actor->arguments) & DECLARES_NO_BEGIN_TRIP) != 0;
+
+    bool allows_autocommit = world->distributed.commits_with_statement && world->spec->sites.one_phase;
+    if (allows_autocommit && workload->requests.declares != NULL) {
+        enum declaration said = workload->requests.declares(world->workload_state, actor->arguments);
+        attempt->autocommit = (said & DECLARES_NO_BEGIN_TRIP) != 0;
+    }
+
     join(attempt, actor, attempt->family.gateway);
     actor->account.delayed_until_ns = attempt->delayed_until_ns;
 }
@@ -82,19 +95,24 @@ static void inherit(struct world *world, struct actor *branch, const struct acto
     struct txn *txn = &branch->txn;
     const struct txn *parent = &coordinator->txn;
     CHECK(txn->state == TXN_IDLE && txn->rows.count == 0);
+
     txn->id = attempt_id(attempt_serial(parent->id), txn->slot);
     txn->age = parent->age;
     txn->attempts = parent->attempts;
     txn->declared = parent->declared;
     txn->lock_timeout_ns = parent->lock_timeout_ns;
     txn->search.victim_count = parent->search.victim_count;
-    txn->doomed = txn->last_lock = txn->in_statement = false;
+
+    txn->doomed = false;
+    txn->last_lock = false;
+    txn->in_statement = false;
     txn->reason = REASON_NONE;
     txn->statement = 0;
     txn->work = (struct work){0};
     world_set_level(world, txn, (enum level)parent->asked);
     memset(txn->tail, 0, world->ops->txn_size);
     by_table_zero(&txn->tables);
+
     branch->terminal = coordinator->terminal;
     branch->number = coordinator->number;
     branch->attempts = coordinator->attempts;
@@ -111,6 +129,7 @@ struct actor *sites_branch(struct world *world, struct actor *coordinator, uint3
             return actor_of(*link);
         }
     }
+
     struct actor *branch = actor_acquire(world);
     if (branch == NULL) {
         world_stop(world, RUN_TOO_MANY_LIVE,
@@ -118,25 +137,37 @@ struct actor *sites_branch(struct world *world, struct actor *coordinator, uint3
                    "system.terminals or system.arrival_rate.");
         return NULL;
     }
+
     inherit(world, branch, coordinator);
     join(attempt_of(coordinator), branch, site);
     *link = &branch->txn;
-    world->sites_used += !world_machine(world, site)->is_used;
-    world_machine(world, site)->is_used = true;
+
+    struct machine *machine = world_machine(world, site);
+    if (!machine->is_used) {
+        machine->is_used = true;
+        world->sites_used++;
+    }
     certify_branch(world, branch, coordinator);
     return branch;
 }
 
 /* ---- Time by cause: members work in parallel, so the attempt takes the first cause that any member has ---- */
 
+static enum time_cause cause_of(const struct attempt *attempt) {
+    if (attempt->waiting > 0) {
+        return TIME_LOCK_WAIT;
+    }
+    if (attempt->forcing > 0) {
+        return TIME_LOG;
+    }
+    return attempt->validating > 0 ? TIME_VALIDATION : TIME_USEFUL;
+}
+
 static void update_cause(struct world *world, const struct attempt *attempt) {
     struct actor *coordinator = actor_or_null(attempt->family.coordinator);
     if (coordinator != NULL) {
         tally_time_settle(world, coordinator);
-        coordinator->account.cause = attempt->waiting > 0      ? TIME_LOCK_WAIT
-                                     : attempt->forcing > 0    ? TIME_LOG
-                                     : attempt->validating > 0 ? TIME_VALIDATION
-                                                               : TIME_USEFUL;
+        coordinator->account.cause = cause_of(attempt);
     }
 }
 
@@ -155,7 +186,12 @@ void sites_count_in(struct world *world, struct actor *actor, uint32_t *count) {
 
 void sites_wait_begins(struct world *world, const struct actor *actor) {
     struct attempt *attempt = attempt_of(actor);
-    if (coordinator_of(actor) != NULL && attempt->waiting++ == 0) {
+    if (coordinator_of(actor) == NULL) {
+        return;
+    }
+
+    attempt->waiting++;
+    if (attempt->waiting == 1) {
         attempt->waiting_since_ns = world->agenda.now_ns;
         tally_wait(world, actor);
         tally_blocked(world, coordinator_of(actor), 1);
@@ -165,7 +201,12 @@ void sites_wait_begins(struct world *world, const struct actor *actor) {
 
 void sites_wait_ends(struct world *world, const struct actor *actor) {
     struct attempt *attempt = attempt_of(actor);
-    if (attempt->waiting > 0 && --attempt->waiting == 0) {
+    if (attempt->waiting == 0) {
+        return;
+    }
+
+    attempt->waiting--;
+    if (attempt->waiting == 0) {
         coordinator_of(actor)->wait_ns += world->agenda.now_ns - attempt->waiting_since_ns;
         tally_blocked(world, coordinator_of(actor), -1);
         update_cause(world, attempt);
@@ -177,7 +218,8 @@ void sites_wait_ends(struct world *world, const struct actor *actor) {
 void sites_hold_up_client(struct actor *branch) {
     struct actor *client = attempt_of(branch)->client;
     /* In an open system, the actor may carry another arrival by now. */
-    if (branch->terminal > 0 || (client->live && client->number == branch->number)) {
+    bool is_same_transaction = client->live && client->number == branch->number;
+    if (branch->terminal > 0 || is_same_transaction) {
         branch->member->holds_up = client;
         client->member->paying++;
     }
@@ -185,7 +227,12 @@ void sites_hold_up_client(struct actor *branch) {
 
 static void let_client_go(struct world *world, struct actor *branch) {
     struct actor *client = branch->member->holds_up;
-    if (client != NULL && --client->member->paying == 0 && client->member->awaits_paying) {
+    if (client == NULL) {
+        return;
+    }
+
+    client->member->paying--;
+    if (client->member->paying == 0 && client->member->awaits_paying) {
         client->member->awaits_paying = false;
         agenda_schedule_urgent(&world->agenda, client->txn.slot);
     }
@@ -199,15 +246,20 @@ static bool branches_have_paid(struct actor *client) {
 
 /* PHASE_RESTART and PHASE_ROLLED_BACK. */
 static bool phase_after_undo(struct world *world, struct actor *actor) {
-    return branches_have_paid(actor) && walker_phases[actor->phase](world, actor);
+    if (!branches_have_paid(actor)) {
+        return false;
+    }
+    return walker_phases[actor->phase](world, actor);
 }
 
 /* ---- Ending ---- */
 
 void sites_drop_reference(struct world *world, struct attempt *attempt) {
-    if (--attempt->references > 0) {
+    attempt->references--;
+    if (attempt->references > 0) {
         return;
     }
+
     certify_family_end(world, attempt->reported, attempt->family.committed);
     for (struct txn *branch = attempt->family.branches; branch != NULL; branch = branch->sibling) {
         branch->family = NULL;
@@ -236,23 +288,29 @@ static bool leave(struct world *world, struct actor *branch) {
 }
 
 static void end_branch(struct world *world, struct actor *branch) {
-    tally_rows_visited(world, branch->txn.rows.count - branch->txn.locks.granule_count,
-                       branch->machine != branch->txn.family->gateway);
+    bool is_remote = branch->machine != branch->txn.family->gateway;
+    tally_rows_visited(world, branch->txn.rows.count - branch->txn.locks.granule_count, is_remote);
     if (world->trace != NULL) {
         trace_ends(world, branch, TRACE_RELEASE, NULL);
     }
+
     txn_clear(&branch->txn, &world->store);
     tally_versions(world);
     branch->txn.state = TXN_IDLE;
-    branch->txn.doomed = branch->paid_deadlock = false;
+    branch->txn.doomed = false;
+    branch->paid_deadlock = false;
     branch->member->ended = true;
     sites_continue(branch, leave);
 }
 
 static bool phase_release(struct world *world, struct actor *actor) {
     if (!txn_is_branch(&actor->txn)) {
-        return branches_have_paid(actor) && end_coordinator(world, actor);
+        if (!branches_have_paid(actor)) {
+            return false;
+        }
+        return end_coordinator(world, actor);
     }
+
     if (world->ops->release != NULL) {
         world->ops->release(&world->cc, &actor->txn);
     }
@@ -278,21 +336,29 @@ static bool abort_branch(struct world *world, struct actor *branch) {
     if (coordinator != NULL && coordinator->txn.site == txn->site) {
         pay_for_local_branch(world, coordinator);
     }
-    int64_t service_ns = branch->member->is_paid_for ? 0 : charge_undo(world, branch, txn->writes.count);
+    int64_t service_ns = 0;
+    if (!branch->member->is_paid_for) {
+        service_ns = charge_undo(world, branch, txn->writes.count);
+    }
+
     if (coordinator != NULL && coordinator->txn.search.victim_count < txn->search.victim_count) {
         coordinator->txn.search.victim_count = txn->search.victim_count;
     }
+
+    /* If the abort takes time, the news leaves only after that time. */
     if (coordinator != NULL && service_ns > 0) {
         sites_write_notice(world, branch);
     } else {
         sites_send_abort(world, branch, coordinator, (enum reason)txn->reason);
     }
+
     walker_end_wait(world, branch);
     if (txn->state != TXN_IDLE) {
         cc_abort(world->ops, &world->cc, txn);
     }
     txn_undo(txn, &world->store, 0, world_is_private(world));
     end_branch(world, branch);
+
     charge_leave(world, branch);
     sites_count_in(world, branch, NULL);
     agenda_cancel(&world->agenda, txn->slot);
@@ -308,9 +374,13 @@ static bool abort_coordinator(struct world *world, struct actor *actor) {
     actor->txn.family->doomed = true;
     actor->branches_undo = first_branch(actor) != NULL;
     pay_for_local_branch(world, actor);
+
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
-        sites_send_abort(world, actor, branch->member->ended ? NULL : branch, (enum reason)actor->txn.reason);
+        if (!branch->member->ended) {
+            sites_send_abort(world, actor, branch, (enum reason)actor->txn.reason);
+        }
     }
+
     while (attempt_of(actor)->waiting > 0) {
         sites_wait_ends(world, actor);
     }
@@ -324,7 +394,11 @@ static bool phase_abort(struct world *world, struct actor *actor) {
         actor->paid_deadlock = true; /* the victim's branch has paid */
         return abort_coordinator(world, actor);
     }
-    return walker_pay_deadlock(world, actor) && abort_branch(world, actor);
+
+    if (!walker_pay_deadlock(world, actor)) {
+        return false;
+    }
+    return abort_branch(world, actor);
 }
 
 bool sites_abort(struct world *world, struct actor *actor, enum reason reason) {
@@ -333,7 +407,8 @@ bool sites_abort(struct world *world, struct actor *actor, enum reason reason) {
         return false;
     }
     actor->txn.reason = (uint8_t)reason;
-    actor->txn.doomed = actor->txn.family->doomed = true;
+    actor->txn.doomed = true;
+    actor->txn.family->doomed = true;
     return sites_continue(actor, abort_branch);
 }
 
@@ -343,11 +418,12 @@ static bool phase_sites(struct world *world, struct actor *actor) { return actor
 
 static void place_clients(struct world *world) {
     struct sites *sites = world->sites;
-    size_t types = world->result->type_count > 0 ? world->result->type_count : 1;
     sites->client_sites = mem_new(world->cc.sites, sizeof *sites->client_sites);
     for (uint32_t ordinal = 0; ordinal < world->cc.sites; ordinal++) {
         sites->client_sites[ordinal] = geography_client_site(world->spec, ordinal);
     }
+
+    size_t types = MAX(world->result->type_count, 1);
     sites->type_sites = mem_new(types, sizeof *sites->type_sites);
     for (size_t type = 0; type < types; type++) {
         sites->type_sites[type] = geography_type_site(world->spec, type);
@@ -359,6 +435,7 @@ void sites_open(struct world *world) {
         return;
     }
     CHECK((world->ops->flags & CC_SITES) != 0 && !world->cc.keeps_programs);
+
     world->sites = mem_new(1, sizeof *world->sites);
     pool_init(&world->sites->attempts, sizeof(struct attempt));
     sites_messages_open(world);
@@ -366,6 +443,7 @@ void sites_open(struct world *world) {
     for (int i = 0; i < world->store.table_count; i++) {
         place_table(&world->store.tables[i], world->cc.sites, geography_place(world->spec, i));
     }
+
     world->workload_next = sites_next_step;
     world->harness.appeal = sites_appeal;
     world->phases[PHASE_BEGIN] = phase_begin;
@@ -381,7 +459,11 @@ void sites_open(struct world *world) {
 
 void sites_settle(struct world *world) {
     world->harness.publishing = NULL;
-    for (size_t i = 0; world->sites != NULL && i < world->actors.count; i++) {
+    if (world->sites == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < world->actors.count; i++) {
         struct actor *actor = world->actors.items[i];
         if (txn_is_branch(&actor->txn) && actor->txn.family->committed && !actor->member->published) {
             txn_publish(&actor->txn, &world->store, world_is_private(world));
@@ -393,6 +475,7 @@ void sites_close(struct world *world) {
     if (world->sites == NULL) {
         return;
     }
+
     for (size_t i = 0; i < world->actors.count; i++) {
         struct member *member = world->actors.items[i]->member;
         if (member != NULL) {
@@ -400,6 +483,7 @@ void sites_close(struct world *world) {
             mem_free(member);
         }
     }
+
     pool_free(&world->sites->attempts);
     pool_free(&world->sites->messages);
     mem_free(world->sites->client_sites);

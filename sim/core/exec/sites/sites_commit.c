@@ -86,6 +86,7 @@ static bool answer_client(struct world *world, struct actor *actor) {
     } else if (recorder != NULL && !recorder->member->published) {
         sites_send(world, actor, recorder, MESSAGE_COMMIT, ROUTE_LEADER, force_and_resolve);
     }
+
     certify_answer(world, actor);
     tally_commit_time(world, actor, world->agenda.now_ns - attempt->commit_start_ns);
     return publish(world, actor);
@@ -97,17 +98,20 @@ static bool pass_commit_point(struct world *world, struct actor *actor) {
     if (!sites_coordinate(world, actor, MOMENT_FORCED)) {
         return false;
     }
+
     struct actor *coordinator = coordinator_of(actor);
     actor->txn.family->committed = true;
     certify_decision(world, coordinator);
     if (world->spec->workload->events.committed != NULL) {
         world->spec->workload->events.committed(world->workload_state, coordinator->arguments, coordinator->registers);
     }
+
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
         if (!branch->member->votes) {
             sites_send(world, actor, branch, MESSAGE_COMMIT, ROUTE_BUFFERED, publish);
         }
     }
+
     if (actor == coordinator) {
         return answer_client(world, actor);
     }
@@ -117,7 +121,8 @@ static bool pass_commit_point(struct world *world, struct actor *actor) {
 
 static bool force_decision(struct world *world, struct actor *actor) {
     const struct attempt *attempt = attempt_of(actor);
-    return force_if(world, actor, attempt->has_writes && attempt->protocol != PROTOCOL_EARLY_ANSWER, pass_commit_point);
+    bool needs_flush = attempt->has_writes && attempt->protocol != PROTOCOL_EARLY_ANSWER;
+    return force_if(world, actor, needs_flush, pass_commit_point);
 }
 
 static bool decide(struct world *world, struct actor *actor) {
@@ -125,11 +130,13 @@ static bool decide(struct world *world, struct actor *actor) {
     if (attempt->family.doomed) {
         return false; /* the abort is under way */
     }
+
     attempt->decided = true;
     attempt->family.coordinator->state = TXN_SEALED;
     if (!sites_coordinate(world, actor, MOMENT_DECIDE)) {
         return false;
     }
+
     if (attempt->protocol != PROTOCOL_RECORDER_FORCES) {
         return force_decision(world, actor);
     }
@@ -152,7 +159,8 @@ static bool vote(struct world *world, struct actor *branch) {
 
 static bool force_and_vote(struct world *world, struct actor *branch) {
     sites_count_in(world, branch, NULL);
-    return force_if(world, branch, branch->txn.writes.count > 0 && branch != counter_of(branch), vote);
+    bool needs_flush = branch->txn.writes.count > 0 && branch != counter_of(branch);
+    return force_if(world, branch, needs_flush, vote);
 }
 
 static bool prepare(struct world *world, struct actor *branch) {
@@ -161,27 +169,40 @@ static bool prepare(struct world *world, struct actor *branch) {
     if (!walker_passes(world, branch, cc_prepare(world->ops, &world->cc, &branch->txn))) {
         return walker_goes_on(branch);
     }
+
     branch->txn.state = TXN_SEALED;
     sites_count_in(world, branch, &attempt_of(branch)->validating);
     sites_continue(branch, force_and_vote);
     return charge_cpu(world, branch, charge_work(world, branch));
 }
 
-/* Chooses the branches that vote, and makes one of them the recorder. A branch that has aborted counts, so that
- * the votes never become complete. */
+/* A branch that has aborted counts as a voter, so that the votes never become complete. */
+static bool must_vote(struct world *world, struct actor *branch) {
+    if (branch->member->ended || branch->txn.doomed) {
+        return true;
+    }
+    return world->distributed.votes == NULL || world->distributed.votes(&world->cc, &branch->txn);
+}
+
+/* Chooses the branches that vote, and makes one of them the recorder. */
 static void choose_voters(struct world *world, struct actor *actor) {
     struct attempt *attempt = attempt_of(actor);
     struct txn *first = NULL;
     uint32_t voters = 0;
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
         struct txn *txn = &branch->txn;
-        branch->member->votes = branch->member->ended || txn->doomed || world->distributed.votes == NULL ||
-                                world->distributed.votes(&world->cc, txn);
-        attempt->has_writes |= txn->writes.count > 0;
-        if (branch->member->votes && voters++ == 0) {
-            first = txn;
+        branch->member->votes = must_vote(world, branch);
+        if (txn->writes.count > 0) {
+            attempt->has_writes = true;
+        }
+        if (branch->member->votes) {
+            voters++;
+            if (first == NULL) {
+                first = txn;
+            }
         }
     }
+
     if (attempt->family.recorder == NULL || !recorder_of(actor)->member->votes) {
         attempt->family.recorder = first;
     }
@@ -201,6 +222,7 @@ static bool ask_for_votes(struct world *world, struct actor *actor) {
     if (!sites_coordinate(world, actor, MOMENT_COMMIT)) {
         return false;
     }
+
     attempt->protocol = choose_protocol(world, actor);
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
         if (branch->member->votes) {
@@ -211,6 +233,7 @@ static bool ask_for_votes(struct world *world, struct actor *actor) {
             branch->txn.state = TXN_SEALED;
         }
     }
+
     attempt->carries_commit = false;
     sites_continue(actor, decide);
     return attempt->pending == 0;

@@ -48,9 +48,20 @@ static void observe(struct world *world, const struct actor *from, const struct 
     if (is_undecided(from->txn.family) || message->to == coordinator_of(from)) {
         note_delay(world, from, TIME_MESSAGES, arrival_ns);
     }
-    bool is_real = from->txn.site == message->to->txn.site ? from != message->to : arrival_ns > world->agenda.now_ns;
+
+    bool is_local = from->txn.site == message->to->txn.site;
+    bool takes_time = arrival_ns > world->agenda.now_ns;
+    bool is_real = is_local ? from != message->to : takes_time;
     if (world->trace != NULL && is_real) {
         trace_message(world, from, message->to, words[message->kind], arrival_ns);
+    }
+}
+
+static enum time_cause time_cause_of(enum trace_what cause) {
+    switch (cause) {
+    case TRACE_REPLICAS: return TIME_REPLICAS;
+    case TRACE_TIMESTAMP: return TIME_TIMESTAMPS;
+    default: return TIME_MESSAGES;
     }
 }
 
@@ -59,10 +70,7 @@ bool sites_delay(struct world *world, struct actor *actor, int64_t delay_ns, enu
     actor->member->delayed_until_ns = until_ns;
     actor->member->delayed_by = cause;
     if (is_undecided(actor->txn.family)) {
-        enum time_cause delay = cause == TRACE_REPLICAS    ? TIME_REPLICAS
-                                : cause == TRACE_TIMESTAMP ? TIME_TIMESTAMPS
-                                                           : TIME_MESSAGES;
-        note_delay(world, actor, delay, until_ns);
+        note_delay(world, actor, time_cause_of(cause), until_ns);
     }
     return charge_delay(world, actor, delay_ns);
 }
@@ -75,10 +83,12 @@ static int64_t arrival_of(struct world *world, const struct message *message, ui
     if (message->route == ROUTE_FOLLOWER && message->kind == MESSAGE_REQUEST) {
         return now_ns + net_delay(world->cc.net, from, from);
     }
+
     bool is_carried = message->attempt->carries_commit && message->kind != MESSAGE_ABORT;
     if (message->route != ROUTE_LEADER || from == to || is_carried) {
         return now_ns;
     }
+
     tally_message(world);
     return net_arrival(world->cc.net, from, to, now_ns);
 }
@@ -125,10 +135,14 @@ void sites_write_notice(struct world *world, struct actor *branch) {
 
 void sites_send_notice(struct world *world, struct actor *branch) {
     struct message *notice = branch->member->notice;
+    if (notice == NULL) {
+        return;
+    }
+
     branch->member->notice = NULL;
-    if (notice != NULL && coordinator_of(branch) != NULL) {
+    if (coordinator_of(branch) != NULL) {
         dispatch(world, branch, notice);
-    } else if (notice != NULL) {
+    } else {
         pool_put(&world->sites->messages, notice);
     }
 }
@@ -153,9 +167,14 @@ static bool receive(struct world *world, const struct message *message) {
     if (message->kind == MESSAGE_ABORT) {
         return sites_abort(world, actor, message->reason);
     }
-    if ((message->kind == MESSAGE_REPLY || message->kind == MESSAGE_VOTE) && --message->attempt->pending > 0) {
-        return false;
+
+    if (message->kind == MESSAGE_REPLY || message->kind == MESSAGE_VOTE) {
+        message->attempt->pending--;
+        if (message->attempt->pending > 0) {
+            return false;
+        }
     }
+
     if (message->next != NULL) {
         sites_continue(actor, message->next);
     }
@@ -168,9 +187,13 @@ static bool receive(struct world *world, const struct message *message) {
 
 void sites_deliver(struct world *world) {
     struct message *message = net_take(world->cc.net);
-    if (!is_late(message) && receive(world, message)) {
-        walker_run(world, message->to);
+    if (!is_late(message)) {
+        bool receiver_runs = receive(world, message);
+        if (receiver_runs) {
+            walker_run(world, message->to);
+        }
     }
+
     sites_drop_reference(world, message->attempt);
     pool_put(&world->sites->messages, message);
     set_timer(world);
@@ -212,7 +235,12 @@ static bool refresh(struct world *world, struct actor *branch) {
 
 bool sites_coordinate(struct world *world, struct actor *actor, enum moment moment) {
     const struct distributed *ops = &world->distributed;
-    while (ops->coordinate != NULL) {
+    if (ops->coordinate == NULL) {
+        return true;
+    }
+
+    /* If no branch needs a refresh that the algorithm asks for, the algorithm is called again at once. */
+    for (;;) {
         int64_t result = ops->coordinate(&world->cc, &actor->txn, moment);
         if (actor->txn.doomed) {
             return false;
@@ -220,6 +248,7 @@ bool sites_coordinate(struct world *world, struct actor *actor, enum moment mome
         if (result != COORDINATE_REFRESH) {
             return sites_delay(world, actor, result, TRACE_TIMESTAMP);
         }
+
         for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
             if (branch->member->ended || ops->needs_refresh == NULL || ops->needs_refresh(&world->cc, &branch->txn)) {
                 sites_request(world, branch, ROUTE_LEADER, refresh);
@@ -229,5 +258,4 @@ bool sites_coordinate(struct world *world, struct actor *actor, enum moment mome
             return false;
         }
     }
-    return true;
 }

@@ -8,6 +8,8 @@
  *   w(x,@y) over two sites       a statement of its own reads y first
  *
  * If a fragment fails or must be repeated, one more round undoes the other fragments. */
+#include <sys/param.h>
+
 #include "sim/core/exec/charge_cpu.h"
 #include "sim/core/exec/sites/sites_private.h"
 #include "sim/core/exec/walker/access.h"
@@ -26,12 +28,19 @@ static bool execute(struct world *world, struct actor *branch) {
 
 static bool must_repeat(const struct actor *branch) { return branch->txn.statement != branch->member->statement; }
 
-static bool begin_fragment(struct world *world, struct actor *branch) {
+/* Whether the branch can repeat the statement without its coordinator. */
+static bool repeats_locally(struct world *world, struct actor *branch) {
     const struct distributed *ops = &world->distributed;
     const struct attempt *attempt = attempt_of(branch);
+    if (attempt->fragments > 1 || attempt->source_is_read) {
+        return false;
+    }
+    return ops->retries_here != NULL && ops->retries_here(&world->cc, &branch->txn);
+}
+
+static bool begin_fragment(struct world *world, struct actor *branch) {
     if (must_repeat(branch)) {
-        if (attempt->fragments > 1 || attempt->source_is_read || ops->retries_here == NULL ||
-            !ops->retries_here(&world->cc, &branch->txn)) {
+        if (!repeats_locally(world, branch)) {
             sites_reply(world, branch);
             return false;
         }
@@ -52,11 +61,12 @@ static void answer(struct world *world, struct actor *branch) {
     struct attempt *attempt = attempt_of(branch);
     if (attempt->family.recorder == NULL && branch->txn.writes.count > 0) {
         attempt->family.recorder = &branch->txn;
-        attempt->carries_commit = attempt->autocommit && attempt->fragments == 1 &&
-                                  next_branch(first_branch(branch)) == NULL &&
-                                  branch->machine != attempt->family.gateway;
+        bool is_only_branch = attempt->fragments == 1 && next_branch(first_branch(branch)) == NULL;
+        bool is_remote = branch->machine != attempt->family.gateway;
+        attempt->carries_commit = attempt->autocommit && is_only_branch && is_remote;
     }
     sites_reply(world, branch);
+
     for (struct txn *other = attempt->family.branches; attempt->waiting > 0 && other != NULL; other = other->sibling) {
         if (other->state == TXN_WAITING && !attempt->family.doomed && world->cc.reconsider != NULL) {
             world->cc.reconsider(&world->cc, other);
@@ -90,18 +100,26 @@ static struct actor *add_fragment(struct world *world, struct actor *actor, uint
     if (branch == NULL || branch->member->in_round) {
         return branch;
     }
+
     struct member *member = branch->member;
-    member->in_statement = member->in_round = true;
+    member->in_statement = true;
+    member->in_round = true;
     member->statement = actor->txn.statement;
     member->merged = 0;
     member->keys.count = 0;
+
     branch->step = attempt->step;
-    branch->step.limit -= branch->step.limit > 0 ? (int32_t)actor->reply.count : 0;
+    if (branch->step.limit > 0) {
+        branch->step.limit -= (int32_t)actor->reply.count;
+    }
     if (branch->step.extra != NULL) {
         member->extra = *branch->step.extra;
-        member->extra.reads_source &= !attempt->source_is_read;
+        if (attempt->source_is_read) {
+            member->extra.reads_source = false;
+        }
         branch->step.extra = &member->extra;
     }
+
     branch->owed_cpu_ns += actor->owed_cpu_ns;
     actor->owed_cpu_ns = 0;
     attempt->fragments_sent++;
@@ -128,6 +146,7 @@ static void split_range(struct world *world, struct actor *actor, const struct s
     bool in_sequence = step->limit > 0 && step->table->place == PLACE_RANGE;
     uint32_t first = place_site(step->table, step->first);
     attempt->fragments = step->scan ? place_span(step->table, step->first, step->last) : 1;
+
     do {
         add_fragment(world, actor, (first + attempt->fragments_sent) % world->cc.sites);
     } while (!in_sequence && attempt->fragments_sent < attempt->fragments && !world->stopped);
@@ -138,7 +157,8 @@ static enum route route_of(struct world *world, const struct actor *actor, struc
     if (world->distributed.route == NULL) {
         return ROUTE_LEADER;
     }
-    bool has_source = step->extra != NULL && step->extra->reads_source;
+
+    bool has_source = step_reads_source(step);
     bool one_row = !step->scan && !has_source && branch->member->keys.count <= 1;
     const struct row *known = one_row ? txn_find_row(&branch->txn, step->table, step->first) : NULL;
     return world->distributed.route(&world->cc, &actor->txn, known, is_blind(step) && !has_source);
@@ -146,7 +166,12 @@ static enum route route_of(struct world *world, const struct actor *actor, struc
 
 static bool send_fragments(struct world *world, struct actor *actor) {
     const struct step *step = &attempt_of(actor)->step;
-    (has_keys(step) ? split_keys : split_range)(world, actor, step);
+    if (has_keys(step)) {
+        split_keys(world, actor, step);
+    } else {
+        split_range(world, actor, step);
+    }
+
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
         if (branch->member->in_round) {
             sites_request(world, branch, route_of(world, actor, branch), execute);
@@ -159,47 +184,57 @@ static bool send_fragments(struct world *world, struct actor *actor) {
 /* Starts the statement in attempt.step. */
 static bool send_statement(struct world *world, struct actor *actor) {
     struct step *step = &attempt_of(actor)->step;
-    bool may_overshoot = step->scan && step->limit > 0 && step->table->place != PLACE_RANGE &&
-                         place_span(step->table, step->first, step->last) > 1;
+    bool is_limited_scan = step->scan && step->limit > 0;
+    bool may_overshoot =
+        is_limited_scan && step->table->place != PLACE_RANGE && place_span(step->table, step->first, step->last) > 1;
     if (may_overshoot && step->kind != STEP_SELECT) {
         step->kind = STEP_SELECT;
         step->locking = LOCKING_UPDATE;
     }
+
     attempt_of(actor)->fragments_sent = 0;
     actor->txn.intent = (uint8_t)intent_of(step, KNOWN_NOTHING);
     actor->reply = (struct reply){0};
     actor->reply_rows.count = 0;
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
-        branch->member->in_statement = branch->member->in_round = false;
+        branch->member->in_statement = false;
+        branch->member->in_round = false;
     }
     return send_fragments(world, actor);
 }
 
 /* Whether the statement's source row may be at another site than a row that it writes. */
 static bool has_distant_source(const struct step *step) {
-    if (step->extra == NULL || !step->extra->reads_source) {
+    if (!step_reads_source(step)) {
         return false;
     }
+
     uint32_t site = place_site(statement_source_table(step), step->extra->source);
-    for (int64_t i = 0; has_keys(step) && i < step->extra->key_count; i++) {
+    int64_t key_count = has_keys(step) ? step->extra->key_count : 0;
+    for (int64_t i = 0; i < key_count; i++) {
         if (place_site(step->table, step->extra->keys[i]) != site) {
             return true;
         }
     }
-    return place_site(step->table, step->first) != site ||
-           (step->scan && place_span(step->table, step->first, step->last) > 1);
+
+    if (place_site(step->table, step->first) != site) {
+        return true;
+    }
+    return step->scan && place_span(step->table, step->first, step->last) > 1;
 }
 
 bool sites_statement(struct world *world, struct actor *actor) {
     if (txn_is_branch(&actor->txn)) {
         return begin_fragment(world, actor);
     }
+
     struct attempt *attempt = attempt_of(actor);
     const struct step *step = &actor->step;
     actor->txn.intent = (uint8_t)intent_of(step, KNOWN_NOTHING);
     if (!sites_coordinate(world, actor, MOMENT_STATEMENT)) {
         return false;
     }
+
     attempt->source_is_read = false;
     attempt->step = *step;
     if (has_distant_source(step)) {
@@ -215,7 +250,10 @@ bool sites_statement(struct world *world, struct actor *actor) {
 /* The first row of the branch's reply that is not merged yet, or NULL. */
 static const struct reply_row *next_row(const struct actor *branch) {
     const struct member *member = branch->member;
-    return member->in_round && member->merged < branch->reply.count ? &branch->reply.rows[member->merged] : NULL;
+    if (!member->in_round || member->merged >= branch->reply.count) {
+        return NULL;
+    }
+    return &branch->reply.rows[member->merged];
 }
 
 static void take_row(struct actor *actor, const struct actor *branch) {
@@ -244,11 +282,15 @@ static void merge_range(struct actor *actor, const struct step *step) {
         int64_t least_key = 0;
         for (const struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
             const struct reply_row *row = next_row(branch);
-            if (row != NULL && (least == NULL || row->key < least_key)) {
+            if (row == NULL) {
+                continue;
+            }
+            if (least == NULL || row->key < least_key) {
                 least = branch;
                 least_key = row->key;
             }
         }
+
         if (least == NULL) {
             return;
         }
@@ -281,6 +323,7 @@ static bool undo_fragments(struct world *world, struct actor *actor, const struc
             sites_request(world, branch, branch->member->route, undo_fragment);
         }
     }
+
     withdraw_source(world, actor);
     actor->reply = (struct reply){.status = REPLY_ERROR, .reason = failed->reply.reason};
     actor->phase = must_repeat(failed) ? PHASE_STATEMENT : PHASE_NEXT;
@@ -298,6 +341,7 @@ static bool look_for_commit(struct world *world, struct actor *actor) {
     if (attempt->carries_commit) {
         return true;
     }
+
     tally_message(world);
     return sites_delay(world, actor, net_delay(world->cc.net, attempt->family.recorder->site, actor->txn.site),
                        TRACE_REMOTE);
@@ -311,6 +355,7 @@ static bool change_found_rows(struct world *world, struct actor *actor) {
     for (int64_t i = 0; i < actor->reply.count; i++) {
         vector_push(&member->keys, actor->reply.rows[i].key);
     }
+
     member->extra = (struct step_extra){.keys = member->keys.items, .key_count = actor->reply.count};
     *step = (struct step){.kind = actor->step.kind,
                           .value = step->value,
@@ -324,22 +369,31 @@ static bool change_found_rows(struct world *world, struct actor *actor) {
 static bool finish_statement(struct world *world, struct actor *actor) {
     struct attempt *attempt = attempt_of(actor);
     actor->reply.rows = actor->reply_rows.items;
+
+    /* So far only the source row has been read. The program's own statement follows. */
     if (!attempt->source_is_read && has_distant_source(&actor->step)) {
         attempt->source_is_read = true;
         attempt->source_statement = actor->txn.statement;
         attempt->step = actor->step;
-        attempt->step.operand = wrap_add(actor->step.operand, actor->reply.count > 0 ? actor->reply.rows[0].value : 0);
+        int64_t source_value = actor->reply.count > 0 ? actor->reply.rows[0].value : 0;
+        attempt->step.operand = wrap_add(actor->step.operand, source_value);
         actor->txn.statement++;
         return send_statement(world, actor);
     }
-    if (attempt->step.kind != actor->step.kind && actor->reply.count > 0) {
+
+    bool has_only_selected = attempt->step.kind != actor->step.kind;
+    if (has_only_selected && actor->reply.count > 0) {
         return change_found_rows(world, actor);
     }
+
     if (actor->reply.count == 0) {
         withdraw_source(world, actor);
     }
     actor->phase = PHASE_NEXT;
-    return !attempt->carries_commit || look_for_commit(world, actor);
+    if (attempt->carries_commit) {
+        return look_for_commit(world, actor);
+    }
+    return true;
 }
 
 static bool take_replies(struct world *world, struct actor *actor) {
@@ -347,22 +401,35 @@ static bool take_replies(struct world *world, struct actor *actor) {
     const struct step *step = &attempt->step;
     const struct actor *failed = NULL;
     for (const struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
-        if (branch->member->in_round) {
-            actor->fold = digest_add(actor->fold, branch->fold);
-            actor->txn.statement =
-                branch->txn.statement > actor->txn.statement ? branch->txn.statement : actor->txn.statement;
-            failed = has_failed(branch) && (failed == NULL || must_repeat(branch)) ? branch : failed;
+        if (!branch->member->in_round) {
+            continue;
+        }
+        actor->fold = digest_add(actor->fold, branch->fold);
+        actor->txn.statement = MAX(actor->txn.statement, branch->txn.statement);
+
+        /* A repetition takes precedence over an error. */
+        bool is_first_failure = failed == NULL && has_failed(branch);
+        if (is_first_failure || must_repeat(branch)) {
+            failed = branch;
         }
     }
     if (failed != NULL) {
         return undo_fragments(world, actor, failed);
     }
-    (has_keys(step) ? merge_keys : merge_range)(actor, step);
+
+    if (has_keys(step)) {
+        merge_keys(actor, step);
+    } else {
+        merge_range(actor, step);
+    }
     for (const struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
         branch->member->in_round = false;
     }
-    bool has_more = attempt->fragments_sent < attempt->fragments && !is_at_limit(actor, step);
-    return has_more ? send_fragments(world, actor) : finish_statement(world, actor);
+
+    if (attempt->fragments_sent < attempt->fragments && !is_at_limit(actor, step)) {
+        return send_fragments(world, actor);
+    }
+    return finish_statement(world, actor);
 }
 
 /* ---- Savepoints ---- */
@@ -371,6 +438,7 @@ bool sites_rollback_to(struct world *world, struct actor *actor) {
     if (txn_is_branch(&actor->txn)) {
         return walker_phases[PHASE_ROLLBACK_TO](world, actor);
     }
+
     uint32_t mark = actor->savepoints[actor->step.savepoint];
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
         if (branch->member->statement >= mark) {
@@ -385,6 +453,7 @@ bool sites_rollback_to(struct world *world, struct actor *actor) {
             actor->owed_undo_ns += charge_work(world, branch);
         }
     }
+
     actor->branches_undo = attempt_of(actor)->pending > 0;
     sites_continue(actor, walker_phases[PHASE_ROLLBACK_TO]);
     return attempt_of(actor)->pending == 0;

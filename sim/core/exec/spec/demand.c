@@ -18,8 +18,9 @@ struct demand demand_of(const struct run_spec *spec) {
         demand.own_per_second += load.per_second;
         demand.has_own |= load.is_own;
     }
-    demand.is_open = demand.own_per_second > 0 || demand.clients == 0 ||
-                     (spec->system.terminals == 0 && spec->system.arrival_rate.count > 0);
+
+    bool has_shared_rate = spec->system.terminals == 0 && spec->system.arrival_rate.count > 0;
+    demand.is_open = demand.own_per_second > 0 || demand.clients == 0 || has_shared_rate;
     return demand;
 }
 

@@ -15,7 +15,9 @@
 
 bool geography_accepts(const struct run_spec *spec, const struct option *option, const char *value,
                        struct text *error) {
-    for (const char *const *word = option->choices; word != NULL && *word != NULL; word++) {
+    static const char *const no_choices[] = {NULL};
+    const char *const *choices = option->choices != NULL ? option->choices : no_choices;
+    for (const char *const *word = choices; *word != NULL; word++) {
         if (strcmp(*word, value) == 0) {
             return true;
         }
@@ -23,8 +25,11 @@ bool geography_accepts(const struct run_spec *spec, const struct option *option,
     if (*value == '\0' || geography_count(spec) == 1 || geography_find(spec, value, error) >= 0) {
         return true;
     }
-    for (const char *const *word = option->choices; word != NULL && *word != NULL; word++) {
-        text_add(error, "%s%s", word == option->choices ? ". Other values: " : ", ", *word);
+
+    const char *separator = ". Other values: ";
+    for (const char *const *word = choices; *word != NULL; word++) {
+        text_add(error, "%s%s", separator, *word);
+        separator = ", ";
     }
     return false;
 }
@@ -42,6 +47,7 @@ const char *geography_check(const struct run_spec *spec, struct text *error) {
     if (wrong != NULL || geography.sites == 1) {
         return wrong;
     }
+
     for (size_t i = 0; i < sites_options.count; i++) {
         const struct option *option = &sites_options.options[i];
         if (option->type == OPTION_NAME &&
@@ -49,6 +55,7 @@ const char *geography_check(const struct run_spec *spec, struct text *error) {
             return option->name;
         }
     }
+
     if (sites->replicas_at == REPLICAS_OTHERS && sites->replicas > geography.sites) {
         text_add(error, "%d replicas do not fit on %u sites. Set fewer replicas, or sites.replicas_at = inside",
                  (int)sites->replicas, (unsigned)geography.sites);
@@ -60,8 +67,12 @@ const char *geography_check(const struct run_spec *spec, struct text *error) {
 /* --- clients and rows --- */
 
 static int known_site(const struct run_spec *spec, const char *name) {
-    struct text error = {0};
-    int site = geography_count(spec) > 1 ? geography_find(spec, name, &error) : 0;
+    if (geography_count(spec) == 1) {
+        return 0;
+    }
+
+    SCOPED_TEXT(error);
+    int site = geography_find(spec, name, &error);
     CHECK_MSG(site >= 0, "%s", text_string(&error));
     return site;
 }
@@ -74,20 +85,29 @@ uint32_t geography_client_site(const struct run_spec *spec, uint64_t ordinal) {
 }
 
 int geography_type_site(const struct run_spec *spec, size_t type) {
-    const char *name = spec->workload->sites.type_client != NULL
-                           ? spec->workload->sites.type_client(spec->workload_options, type)
-                           : NULL;
+    if (spec->workload->sites.type_client == NULL) {
+        return -1;
+    }
+    const char *name = spec->workload->sites.type_client(spec->workload_options, type);
     return name != NULL ? known_site(spec, name) : -1;
 }
 
 int geography_place(const struct run_spec *spec, int table) {
-    const char *own =
-        spec->workload->sites.place != NULL ? spec->workload->sites.place(spec->workload_options, table) : NULL;
-    const char *place = own != NULL ? own : spec->sites.place;
+    const char *place = NULL;
+    if (spec->workload->sites.place != NULL) {
+        place = spec->workload->sites.place(spec->workload_options, table);
+    }
+    if (place == NULL) {
+        place = spec->sites.place;
+    }
+
     if (strcmp(place, "hash") == 0) {
         return GEOGRAPHY_HASH;
     }
-    return strcmp(place, "range") == 0 ? GEOGRAPHY_RANGE : known_site(spec, place);
+    if (strcmp(place, "range") == 0) {
+        return GEOGRAPHY_RANGE;
+    }
+    return known_site(spec, place);
 }
 
 /* --- the network and the clocks --- */
@@ -105,11 +125,16 @@ static struct clocks *draw_clocks(const struct run_spec *spec, const struct geog
     for (uint32_t site = 0; site < geography->sites; site++) {
         struct offset_range range = geography->offsets[site];
         struct stream stream;
-        stream_open(&stream, &(struct stream_key){spec->seed, spec->replication, STREAM_CLOCK, site, 0});
-        each[site].drift_ppb = stream_below(&stream, 2) == 0 ? drift_ppb : -drift_ppb;
+        struct stream_key key = {
+            .seed = spec->seed, .replication = spec->replication, .purpose = STREAM_CLOCK, .owner = site};
+        stream_open(&stream, &key);
+
+        bool runs_fast = stream_below(&stream, 2) == 0;
+        each[site].drift_ppb = runs_fast ? drift_ppb : -drift_ppb;
         each[site].offset_ns =
             range.low_ns + (int64_t)stream_below(&stream, (uint64_t)(range.high_ns - range.low_ns) + 1);
     }
+
     struct clocks *clocks = clock_open(each, geography->sites, spec->sites.clock_sync_ns);
     mem_free(each);
     return clocks;
@@ -137,11 +162,13 @@ void geography_open(const struct run_spec *spec, struct cc *cc) {
     if (cc->sites == 1) {
         return;
     }
+
     struct geography geography;
     read_valid(spec, &geography);
     for (size_t i = 0; i < geography.links.count; i++) {
         geography.links.items[i].round_trip = surcharged(sites, &geography.links.items[i].round_trip);
     }
+
     struct net_shape shape = {.sites = geography.sites,
                               .round_trip = surcharged(sites, &sites->round_trip),
                               .inside = sites->inside,
@@ -149,7 +176,9 @@ void geography_open(const struct run_spec *spec, struct cc *cc) {
                               .link_count = geography.links.count,
                               .replicas = (uint32_t)sites->replicas,
                               .replicas_elsewhere = sites->replicas_at == REPLICAS_OTHERS};
-    cc->net = net_open(&shape, &(struct stream_key){spec->seed, spec->replication, STREAM_NET, 0, 0});
+    struct stream_key key = {.seed = spec->seed, .replication = spec->replication, .purpose = STREAM_NET};
+    cc->net = net_open(&shape, &key);
+
     cc->clocks = draw_clocks(spec, &geography);
     cc->oracle_site = sites->oracle[0] != '\0' ? (uint32_t)known_site(spec, sites->oracle) : 0;
     geography_free(&geography);
@@ -175,7 +204,7 @@ static uint64_t add_name(uint64_t digest, const char *name) {
 /* A sum, because the order of the links does not matter. */
 static uint64_t links_digest(const struct geography *geography) {
     static const struct option row = {.name = "link", .type = OPTION_DISTRIBUTION};
-    static const struct option_table table = {&row, 1, sizeof(struct distribution)};
+    static const struct option_table table = {.options = &row, .count = 1, .size = sizeof(struct distribution)};
     uint64_t sum = 0;
     for (size_t i = 0; i < geography->links.count; i++) {
         const struct net_link *link = &geography->links.items[i];
@@ -184,16 +213,22 @@ static uint64_t links_digest(const struct geography *geography) {
     return sum;
 }
 
+static uint64_t add_option(uint64_t digest, const struct sites_settings *sites, const struct option *option) {
+    struct option_table table = {.options = option, .count = 1, .size = sites_options.size};
+    return option_digest(&table, sites, digest);
+}
+
 static uint64_t replica_digest(const struct sites_settings *sites, uint64_t digest) {
-    struct option_table inside = {option_find(&sites_options, "inside"), 1, sites_options.size};
-    return option_digest(&inside, sites,
-                         digest_add(digest_add(digest, (uint64_t)sites->replicas), (uint64_t)sites->release));
+    digest = digest_add(digest, (uint64_t)sites->replicas);
+    digest = digest_add(digest, (uint64_t)sites->release);
+    return add_option(digest, sites, option_find(&sites_options, "inside"));
 }
 
 uint64_t geography_digest(const struct run_spec *spec, uint64_t digest) {
     if (geography_count(spec) == 1) {
         return geography_has_replica(spec) ? replica_digest(&spec->sites, digest) : digest;
     }
+
     struct geography geography;
     read_valid(spec, &geography);
     for (uint32_t site = 0; site < geography.sites; site++) {
@@ -203,12 +238,14 @@ uint64_t geography_digest(const struct run_spec *spec, uint64_t digest) {
     }
     digest = digest_add(digest, links_digest(&geography));
     geography_free(&geography);
+
+    /* The lists and the count have entered the digest above. */
     for (size_t i = 0; i < sites_options.count; i++) {
         const struct option *option = &sites_options.options[i];
         if (option->type == OPTION_NAME) {
             digest = add_name(digest, (const char *)&spec->sites + option->offset);
         } else if (option->type != OPTION_WORDS && strcmp(option->name, "count") != 0) {
-            digest = option_digest(&(struct option_table){option, 1, sites_options.size}, &spec->sites, digest);
+            digest = add_option(digest, &spec->sites, option);
         }
     }
     return digest;

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "sim/core/base/option/option_value.h"
 #include "sim/core/base/text/spelling.h"
@@ -21,11 +22,15 @@ struct word {
 
 /* Returns the next word and advances *rest. Brackets belong to the word before them. */
 static struct word next_word(const char **rest) {
-    const char *start = *rest + strspn(*rest, SEPARATORS), *end = start + strcspn(start, SEPARATORS "(");
+    const char *start = *rest + strspn(*rest, SEPARATORS);
+    const char *end = start + strcspn(start, SEPARATORS "(");
     if (end[strspn(end, " ")] == '(') {
         end += strcspn(end, ")");
-        end += *end != '\0';
+        if (*end == ')') {
+            end++;
+        }
     }
+
     *rest = end;
     return (struct word){start, (int)(end - start)};
 }
@@ -40,7 +45,8 @@ static bool is_same(struct word a, struct word b) {
 
 static uint32_t count_names(const struct run_spec *spec) {
     uint32_t count = 0;
-    for (const char *rest = spec->sites.names; next_word(&rest).length > 0;) {
+    const char *rest = spec->sites.names;
+    while (next_word(&rest).length > 0) {
         count++;
     }
     return count;
@@ -75,9 +81,12 @@ struct site_name geography_name(const struct run_spec *spec, uint32_t site) {
 static int site_of(const struct run_spec *spec, struct word word) {
     const char *rest = spec->sites.names;
     int found = -1;
-    for (uint32_t site = 0, count = geography_count(spec); site < count; site++) {
+    uint32_t count = geography_count(spec);
+    for (uint32_t site = 0; site < count; site++) {
         struct site_name name = next_name(&rest, site);
-        found = is_same(word, word_of(name.text)) ? (int)site : found;
+        if (is_same(word, word_of(name.text))) {
+            found = (int)site;
+        }
     }
     return found;
 }
@@ -85,10 +94,11 @@ static int site_of(const struct run_spec *spec, struct word word) {
 static void add_sites(const struct run_spec *spec, struct text *out) {
     enum { SHOWN = 8 };
     uint32_t count = geography_count(spec);
-    for (uint32_t site = 0; site < count; site++) {
+    text_add(out, "The sites are: %s", geography_name(spec, 0).text);
+    for (uint32_t site = 1; site < count; site++) {
         if (site < SHOWN || site == count - 1) {
-            const char *before = site == 0 ? "The sites are: " : site > SHOWN ? ", ..., " : ", ";
-            text_add(out, "%s%s", before, geography_name(spec, site).text);
+            const char *separator = site > SHOWN ? ", ..., " : ", ";
+            text_add(out, "%s%s", separator, geography_name(spec, site).text);
         }
     }
 }
@@ -108,7 +118,9 @@ int geography_find(const struct run_spec *spec, const char *name, struct text *e
 
 static bool check_name(const struct run_spec *spec, struct word word, int site, struct text *error) {
     if (!option_value_name(word.start, (size_t)word.length, error)) {
-        text_add(error, "%s", isdigit((unsigned char)*word.start) ? ". For a number of sites, set sites.count" : "");
+        if (isdigit((unsigned char)*word.start)) {
+            text_add(error, ". For a number of sites, set sites.count");
+        }
         return false;
     }
     if (is_same(word, word_of("hash")) || is_same(word, word_of("range")) || is_same(word, word_of("everywhere"))) {
@@ -133,6 +145,7 @@ static const char *check_names(const struct run_spec *spec, struct text *error) 
         text_add(error, "sites.names has %u names. Set at least this count, or remove names", (unsigned)count);
         return "count";
     }
+
     const char *rest = spec->sites.names;
     for (int site = 0; site < (int)count; site++) {
         if (!check_name(spec, next_word(&rest), site, error)) {
@@ -147,8 +160,7 @@ static const char *check_names(const struct run_spec *spec, struct text *error) 
 static char *standard_value(const char *start, const char *end) {
     SCOPED_TEXT(typed);
     text_add(&typed, "%.*s", (int)(end - start), start);
-    char *standard = option_spelling(&(struct option){.type = OPTION_DISTRIBUTION}, text_string(&typed));
-    return standard;
+    return option_spelling(&(struct option){.type = OPTION_DISTRIBUTION}, text_string(&typed));
 }
 
 /* Returns the next value in the standard spelling. Its unit may be a word of its own, unless that word is also the name
@@ -158,14 +170,16 @@ static char *next_value(const struct run_spec *spec, const char **rest) {
     if (**rest == ',' && isdigit((unsigned char)(*rest)[1])) {
         next_word(rest); /* keeps a decimal comma in the value, which is then refused */
     }
+
     const char *end = *rest;
     struct word unit = next_word(&end);
     const char *ahead = end;
     struct word third = next_word(&ahead);
+    bool starts_next_entry = site_of(spec, unit) >= 0 && third.length > 0 && site_of(spec, third) < 0;
+
     char *joined = standard_value(start, end);
     int64_t ns;
-    if (text_parse_duration(joined, &ns) &&
-        (site_of(spec, unit) < 0 || third.length == 0 || site_of(spec, third) >= 0)) {
+    if (text_parse_duration(joined, &ns) && !starts_next_entry) {
         *rest = end;
         return joined;
     }
@@ -179,14 +193,18 @@ static char *next_value(const struct run_spec *spec, const char **rest) {
 static bool read_pair(const struct run_spec *spec, struct word pair, struct net_link *link, struct text *error) {
     int readings = 0;
     for (int at = 0; at < pair.length; at++) {
-        int a = pair.start[at] == '-' ? site_of(spec, (struct word){pair.start, at}) : -1;
-        int b = a >= 0 ? site_of(spec, (struct word){pair.start + at + 1, pair.length - at - 1}) : -1;
-        if (b >= 0 && a != b) {
-            link->a = (uint32_t)(a < b ? a : b);
-            link->b = (uint32_t)(a < b ? b : a);
+        if (pair.start[at] != '-') {
+            continue;
+        }
+        int a = site_of(spec, (struct word){pair.start, at});
+        int b = site_of(spec, (struct word){pair.start + at + 1, pair.length - at - 1});
+        if (a >= 0 && b >= 0 && a != b) {
+            link->a = (uint32_t)MIN(a, b);
+            link->b = (uint32_t)MAX(a, b);
             readings++;
         }
     }
+
     if (readings == 0) {
         text_add(error, "`%.*s` is not a pair of different sites, such as %s-%s. ", pair.length, pair.start,
                  geography_name(spec, 0).text, geography_name(spec, 1).text);
@@ -203,6 +221,7 @@ static bool read_link(const struct run_spec *spec, struct word pair, const char 
     if (!read_pair(spec, pair, &link, error)) {
         return false;
     }
+
     for (size_t i = 0; i < geography->links.count; i++) {
         if (geography->links.items[i].a == link.a && geography->links.items[i].b == link.b) {
             text_add(error, "the link `%.*s` is given twice. One entry covers both directions", pair.length,
@@ -210,6 +229,8 @@ static bool read_link(const struct run_spec *spec, struct word pair, const char 
             return false;
         }
     }
+
+    /* The value has the syntax and the bounds of sites.round_trip. */
     struct option option = *option_find(&sites_options, "round_trip");
     option.offset = 0;
     SCOPED_TEXT(reason);
@@ -225,7 +246,7 @@ static bool read_link(const struct run_spec *spec, struct word pair, const char 
 
 static bool read_links(const struct run_spec *spec, struct geography *geography, struct text *error) {
     const char *rest = spec->sites.links;
-    for (struct word pair; (pair = next_word(&rest)).length > 0;) {
+    for (struct word pair = next_word(&rest); pair.length > 0; pair = next_word(&rest)) {
         if (!read_link(spec, pair, &rest, geography, error)) {
             return false;
         }
@@ -239,15 +260,26 @@ static bool parse_offset(const char *text, int64_t *ns) {
     return text_parse_duration(text, ns) && *ns >= -OFFSET_MAX_NS && *ns <= OFFSET_MAX_NS;
 }
 
+/* Parses `uniform(low, high)`, and overwrites `text`. */
+static bool parse_uniform(char *text, struct offset_range *range) {
+    char *name, *bounds[2];
+    if (text_split_call(text, &name, bounds, 2) != 2 || strcmp(name, "uniform") != 0) {
+        return false;
+    }
+    if (!parse_offset(bounds[0], &range->low_ns) || !parse_offset(bounds[1], &range->high_ns)) {
+        return false;
+    }
+    return range->low_ns <= range->high_ns;
+}
+
 static bool parse_range(const char *text, struct offset_range *range, struct text *error) {
     if (parse_offset(text, &range->low_ns)) {
         range->high_ns = range->low_ns;
         return true;
     }
-    char *copy = mem_string(text), *name, *bounds[2];
-    bool good = text_split_call(copy, &name, bounds, 2) == 2 && strcmp(name, "uniform") == 0 &&
-                parse_offset(bounds[0], &range->low_ns) && parse_offset(bounds[1], &range->high_ns) &&
-                range->low_ns <= range->high_ns;
+
+    char *copy = mem_string(text);
+    bool good = parse_uniform(copy, range);
     if (!good) {
         text_add(error, "`%s` is not an offset between -24h and 24h. Write one like +2.5ms or uniform(-5ms, 5ms)",
                  text);
@@ -260,38 +292,59 @@ static bool parse_range(const char *text, struct offset_range *range, struct tex
 static bool read_common_offset(const char *text, struct geography *geography, struct text *error) {
     struct offset_range range;
     char *value = standard_value(text, text + strlen(text));
-    bool good = parse_range(value, &range, error), alternates = strchr(value, '(') == NULL;
-    for (uint32_t site = 0; good && site < geography->sites; site++) {
-        geography->offsets[site] =
-            alternates && site % 2 == 1 ? (struct offset_range){-range.low_ns, -range.low_ns} : range;
-    }
+    bool is_valid = parse_range(value, &range, error);
+    bool alternates = strchr(value, '(') == NULL;
     mem_free(value);
-    return good;
+    if (!is_valid) {
+        return false;
+    }
+
+    struct offset_range opposite = {.low_ns = -range.low_ns, .high_ns = -range.low_ns};
+    for (uint32_t site = 0; site < geography->sites; site++) {
+        bool is_opposite = alternates && site % 2 == 1;
+        geography->offsets[site] = is_opposite ? opposite : range;
+    }
+    return true;
+}
+
+/* Whether the word is a number or a call, and so names no site. */
+static bool is_value(struct word word) {
+    if (word.length == 0) {
+        return false;
+    }
+    return strchr("+-.0123456789", word.start[0]) != NULL || word.start[word.length - 1] == ')';
 }
 
 static bool read_offsets(const struct run_spec *spec, struct geography *geography, struct text *error) {
     const char *rest = spec->sites.clock_offset;
     struct word word = next_word(&rest);
-    if (word.length > 0 && (strchr("+-.0123456789", *word.start) != NULL || rest[-1] == ')')) {
+    if (is_value(word)) {
         return read_common_offset(word.start, geography, error);
     }
-    bool given[SITES_MAX] = {false}, good = true;
-    for (; good && word.length > 0; word = next_word(&rest)) {
+
+    bool given[SITES_MAX] = {false};
+    for (; word.length > 0; word = next_word(&rest)) {
         int site = find_word(spec, word, error);
         if (site < 0) {
             text_add(error, ". For all sites, write an offset like 5ms or uniform(-5ms, 5ms)");
             return false;
         }
+
         char *value = next_value(spec, &rest);
-        good = !given[site] && *value != '\0';
-        if (!good) {
+        if (given[site] || *value == '\0') {
             text_add(error, "`%.*s` needs exactly one offset, such as +3ms", word.length, word.start);
+            mem_free(value);
+            return false;
         }
-        good = good && parse_range(value, &geography->offsets[site], error);
-        given[site] = true;
+
+        bool is_valid = parse_range(value, &geography->offsets[site], error);
         mem_free(value);
+        if (!is_valid) {
+            return false;
+        }
+        given[site] = true;
     }
-    return good;
+    return true;
 }
 
 const char *geography_read(const struct run_spec *spec, struct geography *geography, struct text *error) {
@@ -300,11 +353,15 @@ const char *geography_read(const struct run_spec *spec, struct geography *geogra
     if (wrong != NULL || geography->sites == 1) {
         return wrong;
     }
+
     geography->offsets = mem_new(geography->sites, sizeof *geography->offsets);
     if (!read_links(spec, geography, error)) {
         return "links";
     }
-    return read_offsets(spec, geography, error) ? NULL : "clock_offset";
+    if (!read_offsets(spec, geography, error)) {
+        return "clock_offset";
+    }
+    return NULL;
 }
 
 void geography_free(struct geography *geography) {

@@ -39,15 +39,23 @@ void spec_close(struct spec *spec) {
 static bool switch_off(struct run_spec *run, const char *name) {
     unsigned mask = strcmp(name, "all") == 0 ? FAST_PATHS_ALL : 0;
     for (enum fast_path path = 0; path < FAST_PATH_COUNT; path++) {
-        mask |= strcmp(name, fast_path_name(path)) == 0 ? 1u << path : 0;
+        if (strcmp(name, fast_path_name(path)) == 0) {
+            mask |= 1u << path;
+        }
     }
     run->fast_paths_off |= mask;
     return mask != 0;
 }
 
-static bool set_general(struct run_spec *run, const char *key, const char *value, bool *known) {
+static bool parse_unsigned(const char *text, uint64_t *value) {
     int64_t number = 0;
-    *known = true;
+    bool is_integer = text_parse_integer(text, &number);
+    *value = (uint64_t)number;
+    return is_integer && number >= 0;
+}
+
+/* Sets a key that has no section. Returns false for an unknown key or an invalid value. */
+static bool set_general(struct run_spec *run, const char *key, const char *value) {
     if (strcmp(key, "warmup") == 0) {
         return text_parse_duration(value, &run->warmup_ns);
     }
@@ -61,13 +69,12 @@ static bool set_general(struct run_spec *run, const char *key, const char *value
     if (strcmp(key, "without") == 0) {
         return switch_off(run, value);
     }
-    bool is_seed = strcmp(key, "seed") == 0;
-    if (is_seed || strcmp(key, "replication") == 0) {
-        bool good = text_parse_integer(value, &number) && number >= 0;
-        *(is_seed ? &run->seed : &run->replication) = (uint64_t)number;
-        return good;
+    if (strcmp(key, "seed") == 0) {
+        return parse_unsigned(value, &run->seed);
     }
-    *known = false;
+    if (strcmp(key, "replication") == 0) {
+        return parse_unsigned(value, &run->replication);
+    }
     return false;
 }
 
@@ -85,6 +92,7 @@ static bool set_option(struct spec *spec, const char *section, const char *name,
         {"workload", spec->run.workload->options, spec->workload_options},
         {"algorithm", spec->run.algorithm->options, spec->algorithm_options},
     };
+
     for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
         if (strcmp(section, places[i].section) == 0 && places[i].table != NULL) {
             const struct option *option = option_find(places[i].table, name);
@@ -93,6 +101,7 @@ static bool set_option(struct spec *spec, const char *section, const char *name,
             }
         }
     }
+
     text_add(error, "`%s.%s` is not an option of this run", section, name);
     return false;
 }
@@ -104,12 +113,13 @@ static bool set_one(struct spec *spec, char *assignment, struct text *error) {
         return false;
     }
     *value++ = '\0';
-    bool known;
-    if (set_general(&spec->run, assignment, value, &known)) {
+
+    if (set_general(&spec->run, assignment, value)) {
         return true;
     }
+
     char *dot = strchr(assignment, '.');
-    if (known || dot == NULL) {
+    if (dot == NULL) {
         text_add(error, "`%s=%s` has an unknown key or an invalid value", assignment, value);
         return false;
     }
@@ -119,27 +129,32 @@ static bool set_one(struct spec *spec, char *assignment, struct text *error) {
 
 bool spec_set(struct spec *spec, const char *assignments, struct text *error) {
     char *copy = mem_string(assignments);
-    bool good = true;
-    char *rest = copy;
-    while (good && *(rest += strspn(rest, " ")) != '\0') {
-        char *end = rest + strcspn(rest, " ");
-        char *next = *end != '\0' ? end + 1 : end;
-        *end = '\0';
-        good = set_one(spec, rest, error);
-        rest = next;
+    char *rest = NULL;
+    for (char *word = strtok_r(copy, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest)) {
+        if (!set_one(spec, word, error)) {
+            mem_free(copy);
+            return false;
+        }
     }
     mem_free(copy);
-    return good;
+    return true;
 }
 
 bool spec_has_lock_timeout(const struct cc_ops *algorithm) {
     const struct option_table *table = algorithm->options;
-    return table != NULL && (option_find(table, "lock_timeout") != NULL || option_find(table, "busy_timeout") != NULL);
+    if (table == NULL) {
+        return false;
+    }
+    return option_find(table, "lock_timeout") != NULL || option_find(table, "busy_timeout") != NULL;
 }
 
 const char *spec_ignored_timeout(const struct run_spec *spec, const struct cc_ops *algorithm) {
     const struct workload_types *types = &spec->workload->types;
-    size_t count = types->rules != NULL && !spec_has_lock_timeout(algorithm) ? types->count(spec->workload_options) : 0;
+    if (types->rules == NULL || spec_has_lock_timeout(algorithm)) {
+        return NULL;
+    }
+
+    size_t count = types->count(spec->workload_options);
     for (size_t type = 0; type < count; type++) {
         if (types->rules(spec->workload_options, type)->has_lock_timeout) {
             return types->name(spec->workload_options, type);

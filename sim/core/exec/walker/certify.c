@@ -16,16 +16,23 @@ static uint64_t writer_or_none(const struct row *row, const struct version *vers
     return version != NULL ? certify_writer(row, version) : 0;
 }
 
+/* Whether the version was not yet committed when the latest commit had this stamp. */
+static inline bool is_newer_than(const struct version *version, uint64_t stamp) {
+    return version->stamp == 0 || version->stamp > stamp;
+}
+
 /* Returns the version that a write replaces, starting the search at `behind`. Skips the attempt's own earlier
  * versions. Also skips uncommitted versions of other attempts, which are reported when they commit. */
 static const struct version *version_behind(const struct world *world, const struct txn *txn,
                                             const struct version *behind) {
     bool ordered = world->store.keeps_versions ||
                    (world->ops->flags & (CC_SKIPS_OBSOLETE | CC_SHOWS_DIRTY | CC_NO_CERTIFICATE)) != 0;
-    while (behind->writer == txn->id || (ordered && behind->stamp == 0)) {
-        behind = behind->older;
+    for (;; behind = behind->older) {
+        bool is_reported_later = ordered && behind->stamp == 0;
+        if (behind->writer != txn->id && !is_reported_later) {
+            return behind;
+        }
     }
-    return behind;
 }
 
 /* Reports a write that an aborted attempt would have committed, for the check for false positives. */
@@ -54,6 +61,7 @@ void certify_install(struct world *world, struct actor *actor, const struct writ
                                         .before_absent = behind->absent,
                                         .after_absent = write_deletes(write)};
     certifier_install(world->certifier, actor->reported, &install);
+
     for (; base != behind; base = base->older) {
         if (base->writer != actor->txn.id) {
             certifier_overwrite(world->certifier, actor->reported, certify_writer(row, base));
@@ -66,7 +74,8 @@ void certify_install(struct world *world, struct actor *actor, const struct writ
 ALWAYS_INLINE bool describe_update(const struct row *row, const struct write *write, struct read_update *update,
                                    uint64_t *writer) {
     const struct version *own = write->version;
-    if (own != NULL || !store_peek(row->table, row->record, &update->before, writer)) {
+    bool has_peeked = own == NULL && store_peek(row->table, row->record, &update->before, writer);
+    if (!has_peeked) {
         const struct version *behind = own != NULL ? own->older : row->record->newest;
         if (!write_is_simple_update(row, write, behind)) {
             return false;
@@ -74,6 +83,7 @@ ALWAYS_INLINE bool describe_update(const struct row *row, const struct write *wr
         update->before = behind->value;
         *writer = certify_writer(row, behind);
     }
+
     update->after = write_value(write);
     update->number = write->statement & VERSION_STATEMENT_MAX;
     return true;
@@ -84,41 +94,54 @@ ALWAYS_INLINE bool describe_update(const struct row *row, const struct write *wr
  * row. */
 static size_t note_updates(const struct txn *txn, struct read_list *list) {
     read_list_reserve(&list->updates, txn->writes.count);
-    const struct write *write = txn->writes.items, *end = write + txn->writes.count;
+    const struct write *write = txn->writes.items;
+    const struct write *end = write + txn->writes.count;
     const struct row *rows = txn->rows.items;
     const struct read_list reads = *list; /* a copy stays in registers */
     struct read_update *update = list->updates.items;
-    for (size_t found = 0; write < end; write++, update++) {
+
+    size_t found = 0; /* each search starts at the result of the previous one */
+    for (; write < end; write++, update++) {
         size_t read = write->row;
         const struct row *row = &rows[read];
         uint64_t writer;
         if (!describe_update(row, write, update, &writer)) {
             break;
         }
+
         uint16_t table = (uint16_t)row->table->index;
-        if (__builtin_expect(read >= reads.count || !read_is_of(&reads.items[read], table, row->key, writer), false)) {
-            read = found = read_list_find(&reads, found, table, row->key, writer);
+        bool has_same_index = read < reads.count && read_is_of(&reads.items[read], table, row->key, writer);
+        if (__builtin_expect(!has_same_index, false)) {
+            found = read_list_find(&reads, found, table, row->key, writer);
+            read = found;
             if (read == reads.count) {
                 break;
             }
         }
         update->read = (uint32_t)read;
     }
-    return list->updates.count = (size_t)(update - list->updates.items);
+
+    list->updates.count = (size_t)(update - list->updates.items);
+    return list->updates.count;
 }
 
 static void publishing(void *context, struct txn *txn) {
     struct world *world = context;
     struct actor *actor = actor_of(txn);
     struct read_list *list = read_list_of(actor->reported);
-    size_t noted = list->is_noted ? note_updates(txn, list) : 0;
+    size_t noted = 0;
+    if (list->is_noted) {
+        noted = note_updates(txn, list);
+    }
+
     for (size_t i = noted; i < txn->writes.count; i++) {
         const struct write *write = &txn->writes.items[i];
         const struct row *row = &txn->rows.items[write->row];
         if (write_is_last(row, write) && !table_is_value_index(row->table)) {
             const struct version *base = write_base(&world->store, row, write);
-            certify_install(world, actor, write, base, version_behind(world, txn, base),
-                            writer_or_none(row, write_committed_above(row, write)));
+            const struct version *behind = version_behind(world, txn, base);
+            uint64_t under = writer_or_none(row, write_committed_above(row, write));
+            certify_install(world, actor, write, base, behind, under);
         }
     }
 }
@@ -138,39 +161,48 @@ static uint64_t newest_writer(void *context, uint16_t table_index, int64_t key) 
     if (!table_is_dense(table, key)) {
         return UINT64_MAX;
     }
+
     struct record *record = store_dense_record(table, key);
     int64_t value;
     uint64_t writer;
     if (store_peek(table, record, &value, &writer)) {
         return writer;
     }
+
     const struct version *version = record->newest;
     while (version != NULL && version->stamp == 0) {
         version = version->older;
     }
-    return version == NULL || version->absent ? UINT64_MAX : store_origin(table, record, version).serial;
+    if (version == NULL || version->absent) {
+        return UINT64_MAX;
+    }
+    return store_origin(table, record, version).serial;
 }
 
 void certify_open(struct world *world) {
     if (!world->spec->certify) {
         return;
     }
+
     world->certifier = certifier_new((enum certifier_level)world->level, &world->agenda.now_ns);
     if (cc_is_unrecoverable(world->ops, world->spec->algorithm_options)) {
         certifier_excuse_aborted_reads(world->certifier);
     }
+
     for (int i = 0; i < world->store.table_count; i++) {
         certifier_table(world->certifier, i, world->store.tables[i].name);
         if (world->store.tables[i].has_labels && world->store.tables[i].has_handles) {
             certifier_hide_keys(world->certifier, i);
         }
     }
+
     if (certify_is_distributed(world)) {
         certify_distribute(world);
     }
     if (world->spec->history != NULL) {
         certifier_record(world->certifier, world->spec->history);
     }
+
     certifier_expect_assignments(world->certifier);
     certifier_consult(world->certifier, newest_writer, &world->store);
     certifier_share_paths(world->certifier, &world->store.fast);
@@ -184,6 +216,15 @@ void certify_measure(struct world *world) {
     }
 }
 
+/* Whether the witness should show a stale read or a causal reverse. A broken isolation level takes precedence. */
+static bool shows_real_time(const struct certifier_counts *counts) {
+    bool has_finding = counts->stale_reads + counts->causal_reverses > 0;
+    if (!has_finding || counts->broken > 0) {
+        return false;
+    }
+    return counts->broken_real_time > 0 || counts->anomalies == 0;
+}
+
 void certify_close(struct world *world) {
     struct run_result *result = world->result;
     result->differences |= world->cc.differences;
@@ -191,16 +232,20 @@ void certify_close(struct world *world) {
     if (world->certifier == NULL) {
         return;
     }
+
     if (result->promise_waived) {
         recording_waive(world->certifier);
     }
     certifier_finish(world->certifier);
-    const struct certifier_counts *counts = certifier_counts(world->certifier), *before = &world->before_window;
+
+    const struct certifier_counts *counts = certifier_counts(world->certifier);
+    const struct certifier_counts *before = &world->before_window;
     result->certified = true;
     result->promise_broken = counts->broken + counts->broken_real_time > 0 && !result->promise_waived;
     result->unrecoverable = counts->unrecoverable - before->unrecoverable;
     result->stale_reads = counts->stale_reads - before->stale_reads;
     result->causal_reverses = counts->causal_reverses - before->causal_reverses;
+
     result->anomalies = counts->anomalies - before->anomalies;
     if (result->promise_waived) { /* an engine may depart from its snapshot without a cycle */
         result->anomalies = counts->named - before->named;
@@ -211,6 +256,7 @@ void certify_close(struct world *world) {
     if (result->anomalies == 0) {
         result->differences &= ~(unsigned)(DIFFERENCE_EARLY_ENTRY | DIFFERENCE_DOUBLE_READ);
     }
+
     result->stale_updates = counts->stale_updates - before->stale_updates;
     result->may_miss_anomalies = counts->is_incomplete;
     result->levels_broken = counts->broken_levels - before->broken_levels;
@@ -218,11 +264,14 @@ void certify_close(struct world *world) {
     for (int i = 0; i < FLAW_COUNT; i++) {
         result->anomalies_by_name[i] = counts->by_name[i] - before->by_name[i];
     }
-    bool has_finding = counts->stale_reads + counts->causal_reverses > 0;
-    result->only_real_time =
-        has_finding && counts->broken == 0 && (counts->broken_real_time > 0 || counts->anomalies == 0);
-    text_add(&result->witness, "%s",
-             (result->only_real_time ? certifier_real_time_witness : certifier_witness)(world->certifier));
+
+    result->only_real_time = shows_real_time(counts);
+    if (result->only_real_time) {
+        text_add(&result->witness, "%s", certifier_real_time_witness(world->certifier));
+    } else {
+        text_add(&result->witness, "%s", certifier_witness(world->certifier));
+    }
+
     certifier_free(world->certifier);
     world->certifier = NULL;
 }
@@ -231,6 +280,7 @@ void certify_begin_now(struct world *world, struct actor *actor) {
     if (world->cc.sites > 1 && txn_is_branch(&actor->txn)) {
         return;
     }
+
     actor->reported = certifier_begin(world->certifier, attempt_serial(actor->txn.id));
     actor->begin_stamp = world->store.stamp;
     if (world->ops->distributed != NULL && actor->txn.declared.staleness_ns > 0) {
@@ -250,7 +300,9 @@ static void report_late_snapshot(struct world *world, struct actor *actor) {
 }
 
 void certify_statement_now(struct world *world, struct actor *actor) {
-    actor->scan_incomplete = actor->has_peeked = actor->has_source_read = false;
+    actor->scan_incomplete = false;
+    actor->has_peeked = false;
+    actor->has_source_read = false;
     certifier_statement(world->certifier, actor->reported, actor->txn.statement);
     report_late_snapshot(world, actor);
 }
@@ -267,6 +319,8 @@ static void report_version(struct world *world, struct actor *actor, const struc
     if (own && !actor->step.scan) {
         return;
     }
+
+    bool meets_duplicate = actor->step.kind == STEP_INSERT && !seen->absent && actor->phase != PHASE_SOURCE;
     struct certifier_read read = {.key = row->key,
                                   .writer = certify_writer(row, seen),
                                   .number = store_origin(row->table, row->record, seen).statement,
@@ -274,8 +328,7 @@ static void report_version(struct world *world, struct actor *actor, const struc
                                   .sight = (uint8_t)(own ? SIGHT_OWN_VERSION : sight),
                                   .dirty = !own && seen->stamp == 0,
                                   .dead = !own && is_dead(actor, row, seen),
-                                  .kept =
-                                      actor->step.kind == STEP_INSERT && !seen->absent && actor->phase != PHASE_SOURCE};
+                                  .kept = meets_duplicate};
     if (seen->writer == 0 && seen->absent) {
         read.anew = true;
         read.under = writer_or_none(row, store_committed_above(row->record, seen));
@@ -283,13 +336,26 @@ static void report_version(struct world *world, struct actor *actor, const struc
     certifier_read(world->certifier, actor->reported, actor->txn.statement, &read);
 }
 
+static inline enum certifier_sight sight_of(const struct world *world, const struct actor *actor, const struct row *row,
+                                            const struct version *seen, bool wanted) {
+    if (!actor->step.scan) {
+        return seen->absent ? SIGHT_NO_ROW : SIGHT_ROW;
+    }
+    if (seen->absent) {
+        return SIGHT_NO_MATCH;
+    }
+    if (wanted) {
+        return SIGHT_ROW;
+    }
+
+    /* A scan reads every row that matches its predicate, even if its second condition then rejects the row. */
+    bool is_read = !certify_has_index(world, actor) && condition_holds(&actor->step.condition, row->key, seen->value);
+    return is_read ? SIGHT_ROW : SIGHT_NO_MATCH;
+}
+
 static __attribute__((noinline)) void read_slowly(struct world *world, struct actor *actor, const struct row *row,
                                                   const struct version *seen, bool wanted) {
-    /* A scan reads every row that matches its predicate, even if its second condition then rejects the row. */
-    bool there = !seen->absent &&
-                 (!actor->step.scan || wanted ||
-                  (!certify_has_index(world, actor) && condition_holds(&actor->step.condition, row->key, seen->value)));
-    report_version(world, actor, row, seen, there ? SIGHT_ROW : actor->step.scan ? SIGHT_NO_MATCH : SIGHT_NO_ROW);
+    report_version(world, actor, row, seen, sight_of(world, actor, row, seen, wanted));
 }
 
 /* Withdraws the read with which an earlier part has found the row. */
@@ -315,8 +381,9 @@ static bool is_displaced(const struct actor *actor, const struct row *row, const
     if (test == NULL || seen->absent) {
         return false;
     }
+
     const struct version *found = seen;
-    while (found != NULL && (found->stamp == 0 || found->stamp > actor->txn.snapshot.stamp)) {
+    while (found != NULL && is_newer_than(found, actor->txn.snapshot.stamp)) {
         found = found->older;
     }
     return found != NULL && !found->absent && test->holds(test, found->value, row->key, seen->value);
@@ -324,8 +391,8 @@ static bool is_displaced(const struct actor *actor, const struct row *row, const
 
 /* A real engine checks constraints on the newest data. Its promise covers only what the transaction's queries see. */
 static bool is_beyond_snapshot(const struct world *world, const struct txn *txn, const struct version *seen) {
-    return world->ops->engine != NULL && txn->level >= LEVEL_SI && txn->snapshot.stamp != 0 &&
-           (seen->stamp == 0 || seen->stamp > txn->snapshot.stamp);
+    bool promises_snapshot = world->ops->engine != NULL && txn->level >= LEVEL_SI && txn->snapshot.stamp != 0;
+    return promises_snapshot && is_newer_than(seen, txn->snapshot.stamp);
 }
 
 /* Unlike other checks, a duplicate key tells the program about a row. So this read counts even beyond the snapshot. */
@@ -345,7 +412,19 @@ static uint32_t search_of(const struct actor *actor) {
     if (part == NULL || !part->finds) {
         return 0;
     }
-    return part->finds_alone ? 2 * actor->parts.first : 2 * actor->txn.statement + 1;
+
+    /* Even and odd numbers keep the two kinds of search apart. */
+    if (part->finds_alone) {
+        return 2 * actor->parts.first;
+    }
+    return 2 * actor->txn.statement + 1;
+}
+
+static inline bool checks_existence(const struct step *step, const struct part *part) {
+    if (step->kind == STEP_SELECT) {
+        return part->probes || part->checks;
+    }
+    return step->kind == STEP_INSERT;
 }
 
 /* Returns true if it has reported the read. A check learns only whether a row exists, and a search learns only which
@@ -365,7 +444,7 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
     if (row->table->owner != NULL && step->kind == STEP_SELECT) {
         actor->parts.entry_read = actor->txn.statement;
     }
-    if (seen->stamp == 0 || seen->stamp > actor->parts.stamp) {
+    if (is_newer_than(seen, actor->parts.stamp)) {
         note_early_entry(world, actor, row);
         if (is_displaced(actor, row, seen)) {
             world->cc.differences |= DIFFERENCE_DOUBLE_READ;
@@ -374,12 +453,15 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
         }
     }
 
-    bool is_check = step->kind == STEP_INSERT || (step->kind == STEP_SELECT && (part->probes || part->checks));
-    if ((is_check || part->latest) && is_beyond_snapshot(world, &actor->txn, seen) && !is_duplicate(step, seen)) {
+    bool is_check = checks_existence(step, part);
+    bool reads_newest = is_check || part->latest;
+    if (reads_newest && is_beyond_snapshot(world, &actor->txn, seen) && !is_duplicate(step, seen)) {
         certifier_pass(world->certifier, actor->reported, actor->txn.statement, (uint16_t)row->table->index, row->key);
         return true;
     }
-    if (!part->finds && (!is_check || seen->absent)) {
+
+    bool check_found_row = is_check && !seen->absent;
+    if (!part->finds && !check_found_row) {
         return false;
     }
     report_version(world, actor, row, seen, SIGHT_NO_MATCH);
@@ -404,11 +486,16 @@ void certify_read_now(struct world *world, struct actor *actor, const struct row
     if (!wanted && !actor->plain) {
         note_late_duplicate(world, actor, seen);
     }
-    if (!actor->plain && step_is_part(&actor->step) && step_part(&actor->step) != NULL &&
-        read_in_part(world, actor, row, seen, wanted)) {
-        return;
+
+    if (!actor->plain && step_is_part(&actor->step) && step_part(&actor->step) != NULL) {
+        bool is_reported = read_in_part(world, actor, row, seen, wanted);
+        if (is_reported) {
+            return;
+        }
     }
-    if (row->record->newest != seen || seen->stamp == 0 || seen->absent || !wanted) {
+
+    bool is_newest_commit = row->record->newest == seen && seen->stamp != 0;
+    if (!is_newest_commit || seen->absent || !wanted) {
         read_slowly(world, actor, row, seen, wanted);
         return;
     }
@@ -435,6 +522,7 @@ void certify_source_now(struct world *world, struct actor *actor, const struct r
         actor->has_source_read = actor->changing == 0;
         report_version(world, actor, row, seen, seen->absent ? SIGHT_NO_ROW : SIGHT_ROW);
     }
+
     if (actor->step.scan && actor->changing == 0) {
         certifier_start_scan(world->certifier, actor->reported);
     } else if (actor->step.scan && seen->writer != actor->txn.id) {
@@ -448,9 +536,13 @@ static bool is_increment(const struct actor *actor, const struct row *row, const
     if (step->kind != STEP_UPDATE) {
         return false;
     }
-    bool is_own_source = step->extra != NULL && step->extra->reads_source && step->extra->source == row->key &&
-                         statement_source_table(step) == row->table;
-    return step->value == VALUE_ADD || (is_own_source && actor->source_writer == base->writer);
+    if (step->value == VALUE_ADD) {
+        return true;
+    }
+
+    bool is_own_source =
+        step_reads_source(step) && step->extra->source == row->key && statement_source_table(step) == row->table;
+    return is_own_source && actor->source_writer == base->writer;
 }
 
 void certify_write_now(struct world *world, struct actor *actor, const struct row *row, const struct version *base) {
@@ -482,6 +574,7 @@ static void report_twin(struct world *world, struct actor *actor, const struct p
         if (twin.key > part->last_twin || twin.key == INT64_MAX) {
             return;
         }
+
         const struct version *seen = store_newest(&world->store, twin.table, twin.key, twin.record);
         if (!seen->absent) {
             note_late_duplicate(world, actor, seen);
@@ -497,6 +590,7 @@ void certify_skip_now(struct world *world, struct actor *actor, const struct row
         report_twin(world, actor, part);
         return;
     }
+
     if (!actor->plain && actor->step.patience == PATIENCE_SKIP_LOCKED) {
         actor->has_peeked = false;
         withdraw_finding(world, actor, row);
@@ -504,6 +598,7 @@ void certify_skip_now(struct world *world, struct actor *actor, const struct row
     if (world->engine.scans_snapshot && actor->step.patience != PATIENCE_SKIP_LOCKED) {
         return; /* the row was deleted and inserted again; the scan has read it, so the scan is complete */
     }
+
     actor->scan_incomplete = true;
     if (actor->step.kind != STEP_SELECT && actor->step.patience != PATIENCE_SKIP_LOCKED) {
         certifier_skip(world->certifier, actor->reported, row->table->index, row->key);
@@ -528,6 +623,7 @@ static bool resume_scan(struct world *world, struct actor *actor) {
     if (!part->continues || is_at_limit || actor->parts.paused_id != part->scan) {
         return false;
     }
+
     certifier_resume_scan(world->certifier, actor->reported, actor->parts.paused_scan, actor->txn.statement,
                           (uint16_t)step->table->index);
     actor->parts.paused_id = NULL;
@@ -543,16 +639,23 @@ void certify_scan_now(struct world *world, struct actor *actor) {
                                   .has_late_reads = actor->leaps.count > 0,
                                   .table = (uint16_t)step->table->index,
                                   .search = search_of(actor)};
-    bool covers_range = resume_scan(world, actor) || part_scanned(actor, &scan.first, &scan.last);
-    if (covers_range && !actor->scan_incomplete) {
-        scan.snapshot = world->engine.scans_snapshot;
-        scan.unordered = scan.snapshot || certify_has_index(world, actor);
-        scan.stepwise = scan.unordered && step->kind == STEP_DELETE && world->engine.deletes_stepwise;
-        if (certify_has_index(world, actor) && step->extra != NULL) {
-            scan.also = step->extra->also;
-        }
-        certifier_scan(world->certifier, actor->reported, actor->txn.statement, &scan);
+
+    bool covers_range = resume_scan(world, actor);
+    if (!covers_range) {
+        covers_range = part_scanned(actor, &scan.first, &scan.last);
     }
+    if (!covers_range || actor->scan_incomplete) {
+        return;
+    }
+
+    bool has_index = certify_has_index(world, actor);
+    scan.snapshot = world->engine.scans_snapshot;
+    scan.unordered = scan.snapshot || has_index;
+    scan.stepwise = scan.unordered && step->kind == STEP_DELETE && world->engine.deletes_stepwise;
+    if (has_index && step->extra != NULL) {
+        scan.also = step->extra->also;
+    }
+    certifier_scan(world->certifier, actor->reported, actor->txn.statement, &scan);
 }
 
 void certify_fail_now(struct world *world, struct actor *actor) {
@@ -576,6 +679,7 @@ void certify_undo_marked_now(struct world *world, struct actor *actor) {
     if (actor->parts.mark_replaces) {
         return;
     }
+
     for (size_t i = txn->writes.count; i > 0 && txn->writes.items[i - 1].statement >= mark; i--) {
         const struct row *row = &txn->rows.items[txn->writes.items[i - 1].row];
         certifier_withdraw(world->certifier, actor->reported, mark, txn->statement + 1, (uint16_t)row->table->index,
@@ -587,11 +691,14 @@ void certify_back_now(struct world *world, struct actor *actor, uint32_t mark) {
     certifier_back(world->certifier, actor->reported, mark);
 }
 
-/* Whether the attempt has not yet got past its begin or the start of a statement, and holds no place in the past. Only
- * a snapshot lets an attempt read superseded versions. Under Thomas's write rule, it can write beneath them without. */
+/* Whether the attempt is at its begin or at the start of a statement, and cannot depend on superseded versions. A
+ * snapshot would let it read such versions, and Thomas's write rule would let it write beneath newer ones. */
 static bool is_at_start(const struct world *world, const struct actor *actor) {
-    return actor->reported != NULL && (actor->phase == PHASE_BEGIN || actor->phase == PHASE_STATEMENT) &&
-           actor->txn.snapshot.stamp == 0 && actor->txn.writes.count == 0 &&
+    bool is_starting = actor->phase == PHASE_BEGIN || actor->phase == PHASE_STATEMENT;
+    if (actor->reported == NULL || !is_starting) {
+        return false;
+    }
+    return actor->txn.snapshot.stamp == 0 && actor->txn.writes.count == 0 &&
            (world->ops->flags & CC_SKIPS_OBSOLETE) == 0;
 }
 
@@ -612,23 +719,40 @@ void certify_commit_now(struct world *world, struct actor *actor) {
     if (world->cc.sites > 1) {
         return;
     }
+
     if (world->ops->engine != NULL && actor->late_duplicate_of == actor->txn.id) {
         world->cc.waivers |= WAIVER_DUPLICATE;
     }
-    world->reported_stamp += actor->txn.writes.count > 0;
+
+    if (actor->txn.writes.count > 0) {
+        world->reported_stamp++;
+    }
     if (world->reported_stamp != world->store.stamp) {
         /* A faulty algorithm has published outside its commit, so the store and the graph may disagree. */
         certifier_consult(world->certifier, NULL, NULL);
     }
+
     certifier_commit(world->certifier, actor->reported);
     if (world->ops->distributed != NULL) {
         certifier_answer(world->certifier, actor->reported);
         certifier_end(world->certifier, actor->reported);
     }
     actor->reported = NULL;
+
     uint64_t commits = certifier_counts(world->certifier)->commits;
     if (commits % RENEWAL_COMMITS == 0) {
         renew_starved(world, commits / RENEWAL_COMMITS);
+    }
+}
+
+static void report_refused_writes(struct world *world, struct actor *actor) {
+    const struct txn *txn = &actor->txn;
+    for (size_t i = 0; i < txn->rows.count; i++) {
+        struct row *row = &txn->rows.items[i];
+        if (row->own != NULL && !table_is_value_index(row->table)) {
+            const struct version *behind = store_committed(&world->store, row->table, row->key, row->record);
+            would_install(world, actor, row, behind, row->own->value, row->own->absent);
+        }
     }
 }
 
@@ -636,14 +760,12 @@ void certify_abort_now(struct world *world, struct actor *actor) {
     if (world->cc.sites > 1) {
         return;
     }
-    const struct txn *txn = &actor->txn;
-    for (size_t i = 0; certify_judges(world, actor) && i < txn->rows.count; i++) {
-        struct row *row = &txn->rows.items[i];
-        if (row->own != NULL && !table_is_value_index(row->table)) {
-            const struct version *behind = store_committed(&world->store, row->table, row->key, row->record);
-            would_install(world, actor, row, behind, row->own->value, row->own->absent);
-        }
+
+    if (certify_judges(world, actor)) {
+        report_refused_writes(world, actor);
+        certifier_refuse(world->certifier, actor->reported);
+    } else {
+        certifier_abort(world->certifier, actor->reported);
     }
-    (certify_judges(world, actor) ? certifier_refuse : certifier_abort)(world->certifier, actor->reported);
     actor->reported = NULL;
 }

@@ -62,8 +62,10 @@ static inline uint64_t certify_writer(const struct row *row, const struct versio
 
 /* Whether the engine searches an index on the values. It then does not visit the rows that fail step_extra.also. */
 static inline bool certify_has_index(const struct world *world, const struct actor *actor) {
-    return world->engine.next_row != NULL && actor->step.table->has_value_index &&
-           (world->engine.searches_index == NULL || world->engine.searches_index(&actor->txn));
+    if (world->engine.next_row == NULL || !actor->step.table->has_value_index) {
+        return false;
+    }
+    return world->engine.searches_index == NULL || world->engine.searches_index(&actor->txn);
 }
 
 static inline void certify_begin(struct world *world, struct actor *actor) {
@@ -74,7 +76,10 @@ static inline void certify_begin(struct world *world, struct actor *actor) {
 
 /* `plain`: the statement accesses one row by key and has no condition. */
 ALWAYS_INLINE void certify_statement(struct world *world, struct actor *actor, bool plain) {
-    if (world->certifier != NULL && !(plain && read_list_of(actor->reported)->is_noted)) {
+    if (world->certifier == NULL) {
+        return;
+    }
+    if (!plain || !read_list_of(actor->reported)->is_noted) {
         certify_statement_now(world, actor);
     }
 }
@@ -84,15 +89,21 @@ ALWAYS_INLINE void certify_statement(struct world *world, struct actor *actor, b
 ALWAYS_INLINE bool certify_noted(struct world *world, struct actor *actor, const struct row *row,
                                  const struct version *seen) {
     uint64_t writer;
-    return store_current_writer(&world->store, row->table, row->record, seen, &writer) &&
-           read_list_note(read_list_of(actor->reported), actor->txn.statement, (uint16_t)row->table->index, row->key,
+    if (!store_current_writer(&world->store, row->table, row->record, seen, &writer)) {
+        return false;
+    }
+    return read_list_note(read_list_of(actor->reported), actor->txn.statement, (uint16_t)row->table->index, row->key,
                           writer);
 }
 
 /* Reports a version that read or claim returned. `wanted`: the row satisfies the statement's conditions. */
 ALWAYS_INLINE void certify_read(struct world *world, struct actor *actor, const struct row *row,
                                 const struct version *seen, bool wanted, bool plain) {
-    if (world->certifier != NULL && !(plain && certify_noted(world, actor, row, seen))) {
+    if (world->certifier == NULL) {
+        return;
+    }
+    bool is_noted = plain && certify_noted(world, actor, row, seen);
+    if (!is_noted) {
         certify_read_now(world, actor, row, seen, wanted);
     }
 }
@@ -100,9 +111,11 @@ ALWAYS_INLINE void certify_read(struct world *world, struct actor *actor, const 
 /* Whether the certifier checks if the attempt's abort was a false positive, that is, would have closed no cycle.
  * It does not if the attempt may survive. */
 static inline bool certify_judges(const struct world *world, const struct actor *actor) {
-    return world->certifier != NULL &&
-           (actor->txn.reason == REASON_SSI_PIVOT || actor->txn.reason == REASON_EXCLUSION) &&
-           world->spec->workload->requests.recovers == NULL;
+    if (world->certifier == NULL) {
+        return false;
+    }
+    bool may_be_false = actor->txn.reason == REASON_SSI_PIVOT || actor->txn.reason == REASON_EXCLUSION;
+    return may_be_false && world->spec->workload->requests.recovers == NULL;
 }
 
 /* The algorithm aborted the attempt when it was about to read `seen`. The check for false positives includes this
@@ -117,7 +130,8 @@ static inline void certify_refused_read(struct world *world, struct actor *actor
 /* Withdraws the last read, because the claim skipped the row or returned a newer version. A read of the attempt's
  * own version by key was never reported. */
 static inline void certify_unread(struct world *world, struct actor *actor) {
-    if (world->certifier != NULL && (actor->seen_writer != actor->txn.id || actor->step.scan)) {
+    bool was_reported = actor->seen_writer != actor->txn.id || actor->step.scan;
+    if (world->certifier != NULL && was_reported) {
         certifier_unread(world->certifier, actor->reported);
     }
 }

@@ -21,7 +21,8 @@ static enum real_time promise_of(struct world *world) {
 void certify_distribute(struct world *world) {
     enum real_time promise = promise_of(world);
     int64_t lookback_ns = 0;
-    if (world->ops->distributed != NULL && (promise == REAL_TIME_NONE || world->cc.staleness_max_ns > 0)) {
+    bool may_read_past = promise == REAL_TIME_NONE || world->cc.staleness_max_ns > 0;
+    if (world->ops->distributed != NULL && may_read_past) {
         lookback_ns = world->cc.staleness_max_ns + 2 * clock_error_max(world->cc.clocks) + LOOKBACK_MARGIN_NS;
     }
     certifier_distribute(world->certifier, (enum certifier_real_time)promise, lookback_ns);
@@ -37,9 +38,13 @@ void certify_branch(struct world *world, struct actor *branch, const struct acto
 /* Whether the version is committed, or is the final version of another attempt whose commit is decided. */
 static bool is_decided(struct world *world, const struct txn *txn, const struct row *row,
                        const struct version *version) {
-    if (version->stamp != 0 || version->writer == txn->id) {
-        return version->stamp != 0;
+    if (version->stamp != 0) {
+        return true;
     }
+    if (version->writer == txn->id) {
+        return false;
+    }
+
     struct txn *writer = txn_find(&world->cc, version->writer);
     return writer != NULL && writer->family->committed && txn_find_row(writer, row->table, row->key)->own == version;
 }
@@ -48,26 +53,35 @@ static bool is_decided(struct world *world, const struct txn *txn, const struct 
 static uint64_t writer_above(struct world *world, const struct txn *txn, const struct row *row) {
     uint64_t writer = 0;
     for (const struct version *above = row->record->newest; above != row->own; above = above->older) {
-        writer = is_decided(world, txn, row, above) ? certify_writer(row, above) : writer;
+        if (is_decided(world, txn, row, above)) {
+            writer = certify_writer(row, above);
+        }
     }
     return writer;
 }
 
 static void install(struct world *world, struct actor *branch, const struct row *row, const struct write *write) {
     bool is_linked = !world_is_private(world);
-    const struct version *base =
-        is_linked ? row->own->older : store_committed(&world->store, row->table, row->key, row->record);
+    const struct version *base;
+    if (is_linked) {
+        base = row->own->older;
+    } else {
+        base = store_committed(&world->store, row->table, row->key, row->record);
+    }
+
     const struct version *behind = base;
     while (!is_decided(world, &branch->txn, row, behind)) {
         behind = behind->older;
     }
-    certify_install(world, branch, write, base, behind, is_linked ? writer_above(world, &branch->txn, row) : 0);
+    uint64_t under = is_linked ? writer_above(world, &branch->txn, row) : 0;
+    certify_install(world, branch, write, base, behind, under);
 }
 
 void certify_decision(struct world *world, struct actor *coordinator) {
     if (world->certifier == NULL) {
         return;
     }
+
     for (struct txn *txn = coordinator->txn.family->branches; txn != NULL; txn = txn->sibling) {
         for (size_t i = 0; i < txn->writes.count; i++) {
             const struct write *write = &txn->writes.items[i];
@@ -87,7 +101,12 @@ void certify_answer(struct world *world, struct actor *coordinator) {
 }
 
 void certify_family_end(struct world *world, struct node *node, bool committed) {
-    if (world->certifier != NULL) {
-        (committed ? certifier_end : certifier_abort)(world->certifier, node);
+    if (world->certifier == NULL) {
+        return;
+    }
+    if (committed) {
+        certifier_end(world->certifier, node);
+    } else {
+        certifier_abort(world->certifier, node);
     }
 }

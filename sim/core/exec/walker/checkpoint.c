@@ -13,13 +13,15 @@ static char *registers_of(const struct world *world, const struct actor *actor, 
 }
 
 void checkpoint_take(struct world *world, struct actor *actor) {
-    size_t index = actor->checkpoints.count, capacity = actor->checkpoints.capacity;
+    size_t index = actor->checkpoints.count;
+    size_t capacity = actor->checkpoints.capacity;
     struct checkpoint taken = {.statement = actor->txn.statement,
                                .rows = (uint32_t)actor->txn.rows.count,
                                .fold = actor->fold,
                                .step = actor->step};
     memcpy(taken.savepoints, actor->savepoints, sizeof taken.savepoints);
     vector_push(&actor->checkpoints, taken);
+
     if (actor->checkpoints.capacity != capacity) {
         size_t size = world->actors.registers_size;
         actor->checkpoints.registers = mem_resize(actor->checkpoints.registers, actor->checkpoints.capacity, size);
@@ -40,8 +42,11 @@ static void forget(struct txn *txn, uint32_t mark, uint32_t rows) {
             row->read_statement = 0;
             row->kept = false;
         }
-        row->visited &= i < rows;
+        if (i >= rows) {
+            row->visited = false;
+        }
     }
+
     while (txn->scans.count > 0 && txn->scans.items[txn->scans.count - 1].statement >= mark) {
         txn->scans.count--;
     }
@@ -57,6 +62,7 @@ static void restore(struct world *world, struct actor *actor, size_t index) {
     actor->reply = (struct reply){0};
     actor->at_source = false;
     actor->checkpoints.count = index;
+
     if (workload->events.restored != NULL) {
         workload->events.restored(world->workload_state, actor->arguments, actor->registers, &actor->step);
     }
@@ -65,12 +71,14 @@ static void restore(struct world *world, struct actor *actor, size_t index) {
 /* The target statement has a checkpoint, because the attempt has started it and has not undone it. */
 bool checkpoint_go_back(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
-    uint32_t mark = txn->back_to, writes = txn->writes.count;
+    uint32_t mark = txn->back_to;
     size_t index = actor->checkpoints.count;
     while (index > 0 && actor->checkpoints.items[index - 1].statement >= mark) {
         index--;
     }
     CHECK(index < actor->checkpoints.count && actor->checkpoints.items[index].statement == mark);
+
+    uint32_t writes_before = txn->writes.count;
     walker_end_wait(world, actor);
     world->ops->back(&world->cc, txn, mark);
     certify_back(world, actor, mark);
@@ -78,6 +86,7 @@ bool checkpoint_go_back(struct world *world, struct actor *actor) {
     forget(txn, mark, actor->checkpoints.items[index].rows);
     world->tally.partial_rollbacks++;
     world->tally.statements_kept += index;
+
     restore(world, actor, index);
     txn->doomed = false;
     txn->back_to = 0;
@@ -87,11 +96,13 @@ bool checkpoint_go_back(struct world *world, struct actor *actor) {
         actor->phase = PHASE_NEXT;
         return false;
     }
+
     txn->statement++;
     checkpoint_take(world, actor);
     actor->phase = PHASE_STATEMENT;
-    int64_t service_ns = charge_undo(world, actor, writes - txn->writes.count);
-    if (charge_cpu(world, actor, service_ns)) {
+    int64_t service_ns = charge_undo(world, actor, writes_before - txn->writes.count);
+    bool is_free = charge_cpu(world, actor, service_ns);
+    if (is_free) {
         /* Schedule an event even without a cost, so that the transactions woken by the rollback run first. */
         agenda_schedule(&world->agenda, txn->slot, world->agenda.now_ns);
     }

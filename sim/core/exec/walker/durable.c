@@ -12,9 +12,11 @@ static struct actor *unanswered(struct world *world, uint64_t id) {
 
 void durable_read_now(struct world *world, struct actor *actor, const struct version *seen) {
     size_t count = actor->durable.read_from.count;
-    bool known =
-        seen->writer == actor->txn.id || (count > 0 && actor->durable.read_from.items[count - 1] == seen->writer);
-    if (!known && unanswered(world, seen->writer) != NULL) {
+    bool is_latest_entry = count > 0 && actor->durable.read_from.items[count - 1] == seen->writer;
+    if (seen->writer == actor->txn.id || is_latest_entry) {
+        return;
+    }
+    if (unanswered(world, seen->writer) != NULL) {
         vector_push(&actor->durable.read_from, seen->writer);
     }
 }
@@ -49,6 +51,7 @@ bool durable_wait(struct world *world, struct actor *actor) {
         }
         actor->durable.read_from.count--;
     }
+
     actor->phase = PHASE_DEFERRED;
     return true;
 }
@@ -64,6 +67,7 @@ void durable_answer(struct world *world, struct actor *actor) {
     } else {
         world->published.last = actor->durable.previous;
     }
+
     while (actor->durable.dependent_first != NULL) {
         struct actor *dependent = actor->durable.dependent_first;
         actor->durable.dependent_first = dependent->durable.dependent_next;

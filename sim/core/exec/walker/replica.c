@@ -14,13 +14,17 @@ static bool await_majority(struct world *world, struct actor *actor) {
 }
 
 static bool wait_then_commit(struct world *world, struct actor *actor) {
-    return actor->txn.writes.count > 0 ? await_majority(world, actor) : walker_phases[PHASE_COMMIT](world, actor);
+    if (actor->txn.writes.count == 0) {
+        return walker_phases[PHASE_COMMIT](world, actor);
+    }
+    return await_majority(world, actor);
 }
 
 static bool release_then_wait(struct world *world, struct actor *actor) {
     if (actor->txn.writes.count == 0) {
         return walker_phases[PHASE_RELEASE](world, actor);
     }
+
     if (world->ops->release != NULL) {
         world->ops->release(&world->cc, &actor->txn);
     }
@@ -35,13 +39,19 @@ void replica_open(struct world *world) {
     if (!geography_has_replica(spec)) {
         return;
     }
+
     struct net_shape shape = {.sites = 1, .inside = spec->sites.inside, .replicas = (uint32_t)spec->sites.replicas};
-    world->replicas = net_open(&shape, &(struct stream_key){spec->seed, spec->replication, STREAM_NET, 0, 0});
+    struct stream_key key = {.seed = spec->seed, .replication = spec->replication, .purpose = STREAM_NET};
+    world->replicas = net_open(&shape, &key);
     world->cost_flags.commits_at_once = false;
-    bool holds_locks = spec->sites.release == RELEASE_AFTER_REPLICA;
-    enum phase replaced = holds_locks ? PHASE_COMMIT : PHASE_RELEASE;
-    world->phases[replaced] = holds_locks ? wait_then_commit : release_then_wait;
-    world->phases[PHASE_REPLICATED] = walker_phases[replaced];
+
+    if (spec->sites.release == RELEASE_AFTER_REPLICA) {
+        world->phases[PHASE_COMMIT] = wait_then_commit;
+        world->phases[PHASE_REPLICATED] = walker_phases[PHASE_COMMIT];
+    } else {
+        world->phases[PHASE_RELEASE] = release_then_wait;
+        world->phases[PHASE_REPLICATED] = walker_phases[PHASE_RELEASE];
+    }
 }
 
 void replica_close(struct world *world) { net_close(world->replicas); }

@@ -15,6 +15,7 @@ void part_open(const struct world *world, struct actor *actor) {
                                       .mark = number,
                                       .unfinished = number};
     }
+
     if ((actor->step.flags & STEP_MARK) != 0) {
         actor->parts.mark = number;
         actor->parts.mark_replaces = step_part(&actor->step) != NULL && step_part(&actor->step)->replaces;
@@ -23,13 +24,21 @@ void part_open(const struct world *world, struct actor *actor) {
 
 bool part_scanned(const struct actor *actor, int64_t *first, int64_t *last) {
     const struct step *step = &actor->step;
+    const struct part *part = step_part(step);
     if (step->limit == 0 || actor->reply.count < step->limit) {
-        return step_part(step) == NULL || !step_part(step)->physical || !step_part(step)->continues;
+        bool continues_physical_scan = part != NULL && part->physical && part->continues;
+        return !continues_physical_scan;
     }
-    if (step_part(step) == NULL || step_part(step)->physical) {
+    if (part == NULL || part->physical) {
         return false;
     }
-    *(step_is_backwards(step) ? first : last) = actor_reply_rows(actor)[actor->reply.count - 1].key;
+
+    int64_t reached = actor_reply_rows(actor)[actor->reply.count - 1].key;
+    if (part->backwards) {
+        *first = reached;
+    } else {
+        *last = reached;
+    }
     return true;
 }
 
@@ -39,6 +48,7 @@ void part_close(struct world *world, struct actor *actor) {
     if (actor->has_peeked) {
         certify_peek_now(world, actor);
     }
+
     struct scan *scan = txn->scans.count > 0 ? &txn->scans.items[txn->scans.count - 1] : NULL;
     if (scan != NULL && scan->statement == txn->statement) {
         part_scanned(actor, &scan->first, &scan->last);
@@ -56,13 +66,15 @@ bool part_finish(struct world *world, struct actor *actor) {
     if (is_open(actor) && actor->parts.has_snapshot && !txn->ends_silently) {
         txn->current.first_part = actor->parts.unfinished;
         txn->in_statement = true;
-        world->ops->statement_end(&world->cc, txn, false);
+        world->ops->statement_end(&world->cc, txn, /*failed=*/false);
         txn->in_statement = false;
         txn->current.first_part = 0;
     }
+
     actor->parts.has_snapshot = false;
     actor->parts.unfinished = txn->statement + 1;
-    if (actor->step.operand == 0) {
+    bool ends_statement = actor->step.operand == 0;
+    if (ends_statement) {
         actor->parts.attempt = 0;
     }
     return ask_program(actor);
@@ -70,18 +82,23 @@ bool part_finish(struct world *world, struct actor *actor) {
 
 bool part_undo(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
-    if (is_open(actor)) {
-        uint32_t mark = actor->step.operand != 0 ? actor->parts.mark : actor->parts.first;
-        txn->in_statement = true;
-        cc_rollback(world->ops, &world->cc, txn, mark);
-        if (world->certifier != NULL && actor->step.operand != 0) {
+    if (!is_open(actor)) {
+        return ask_program(actor);
+    }
+
+    bool only_since_mark = actor->step.operand != 0;
+    uint32_t mark = only_since_mark ? actor->parts.mark : actor->parts.first;
+    txn->in_statement = true;
+    cc_rollback(world->ops, &world->cc, txn, mark);
+    if (world->certifier != NULL) {
+        if (only_since_mark) {
             certify_undo_marked_now(world, actor);
-        } else if (world->certifier != NULL) {
+        } else {
             certifier_fail(world->certifier, actor->reported, mark);
         }
-        txn_undo(txn, &world->store, mark, world_is_private(world));
-        txn->in_statement = false;
     }
+    txn_undo(txn, &world->store, mark, world_is_private(world));
+    txn->in_statement = false;
     return ask_program(actor);
 }
 
@@ -92,8 +109,10 @@ bool part_recovers(struct world *world, struct actor *actor) {
         !requests->recovers(world->workload_state, actor->arguments, actor->registers)) {
         return false;
     }
+
     walker_end_wait(world, actor);
-    actor->txn.doomed = actor->owes_lookup = false;
+    actor->txn.doomed = false;
+    actor->owes_lookup = false;
     statement_undo(world, actor);
     statement_reply_error(actor);
     return true;
@@ -106,9 +125,16 @@ static int64_t previous_key(struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
     int64_t key;
     store_previous(actor->step.table, actor->cursor, world->ops->bounds_gap, &key);
-    for (size_t i = 0; world_is_private(world) && i < txn->writes.count; i++) {
+    if (!world_is_private(world)) {
+        return key;
+    }
+
+    for (size_t i = 0; i < txn->writes.count; i++) {
         const struct row *row = &txn->rows.items[txn->writes.items[i].row];
-        if (row->table == actor->step.table && row->key <= actor->cursor && (key == INT64_MAX || row->key > key)) {
+        if (row->table != actor->step.table || row->key > actor->cursor) {
+            continue;
+        }
+        if (key == INT64_MAX || row->key > key) {
             key = row->key;
         }
     }
@@ -124,6 +150,7 @@ static enum cc_status protect_gap(struct world *world, struct actor *actor, int6
     } else {
         meet_row(world, actor, step->table, key);
     }
+
     struct range range = {.table = step->table,
                           .first = step->first,
                           .last = step->last,
@@ -141,20 +168,25 @@ bool part_locate_backwards(struct world *world, struct actor *actor) {
     if (world->engine.next_row != NULL) {
         status = world->engine.next_row(&world->cc, &actor->txn, &key);
     }
+
     actor->tail = key == INT64_MAX || key < step->first || status == CC_SKIP;
     if (status == CC_OK && world->ops->range != NULL) {
         status = protect_gap(world, actor, actor->tail ? step->first : key + 1);
     }
+
     /* A wait for the row continues until that call has been repeated. */
     if (status != CC_OK && !walker_passes(world, actor, status)) {
         return walker_goes_on(actor);
     }
+
     if (actor->tail || world->ops->range != NULL) {
         walker_end_wait(world, actor);
     }
-    if (!actor->tail) {
+    if (actor->tail) {
+        actor->phase = PHASE_STATEMENT_END;
+    } else {
         meet_row(world, actor, step->table, key);
+        actor->phase = PHASE_READ;
     }
-    actor->phase = actor->tail ? PHASE_STATEMENT_END : PHASE_READ;
     return true;
 }

@@ -18,6 +18,9 @@ static inline struct part *step_part(const struct step *step) { return step->ext
 static inline bool step_is_backwards(const struct step *step) {
     return step_part(step) != NULL && step_part(step)->backwards;
 }
+static inline bool step_reads_source(const struct step *step) {
+    return step->extra != NULL && step->extra->reads_source;
+}
 
 /* Call it before the part gets its statement number. */
 void part_open(const struct world *world, struct actor *actor);
