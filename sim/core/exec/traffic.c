@@ -290,7 +290,7 @@ bool traffic_submit(struct world *world, struct actor *actor) {
     return traffic_enter(world, actor);
 }
 
-static void start_life(const struct world *world, struct actor *actor) {
+static void reset_transaction(const struct world *world, struct actor *actor) {
     actor->submitted_ns = world->agenda.now_ns;
     actor->wait_ns = actor->admission_ns = 0;
     actor->attempts = 0;
@@ -300,7 +300,7 @@ static void start_life(const struct world *world, struct actor *actor) {
 }
 
 bool traffic_enter(struct world *world, struct actor *actor) {
-    start_life(world, actor);
+    reset_transaction(world, actor);
     actor->live = true;
     actor->account = (struct time_account){.since_ns = world->agenda.now_ns, .cause = TIME_USEFUL};
     tally_live(world, 1);
@@ -332,7 +332,7 @@ static bool follow_at_once(struct world *world, struct actor *actor) {
     actor->still_ns = world->agenda.now_ns;
     actor->still_transactions = 0;
     draw_next(world, actor);
-    start_life(world, actor);
+    reset_transaction(world, actor);
     if (world->spec->system.connections > 1) {
         return admission_enter(world, actor);
     }

@@ -69,10 +69,10 @@ static bool is_asleep(const struct txn *txn) {
     return txn->state == TXN_WAITING && !txn->doomed && actor_seen(txn)->wait_event == EVENT_NONE;
 }
 
-static struct txn *live_blocker_among(struct world *world, const struct txn *txn, size_t most) {
+static struct txn *live_blocker_among(struct world *world, const struct txn *txn, size_t blockers_max) {
     struct txn_list *list = &world->waits.blockers;
     list->count = 0;
-    cc_blockers(world->ops, &world->cc, txn, list, most);
+    cc_blockers(world->ops, &world->cc, txn, list, blockers_max);
 
     for (size_t i = 0; i < list->count; i++) {
         struct txn *blocker = list->items[i];

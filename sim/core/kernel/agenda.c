@@ -22,7 +22,7 @@ static void replace_any(struct agenda *agenda, uint32_t at, agenda_key key) {
 
     *agenda_at(node, at) = key;
     do {
-        key = wide_min(key, agenda_rival(node, at));
+        key = wide_min(key, agenda_min_sibling(node, at));
         at = agenda_parent(at);
         if (at <= watched && wide_equal(*agenda_at(node, at), key)) {
             return;
@@ -68,14 +68,14 @@ static void remove_leaf(struct agenda *agenda, uint32_t leaf) {
 }
 
 /* The smallest key among the children of a node. */
-static inline agenda_key best_below(agenda_key *node, uint32_t at) {
+static inline agenda_key min_child(agenda_key *node, uint32_t at) {
     uint32_t first = at * ARITY;
-    return wide_min(*agenda_at(node, first), agenda_rival(node, first));
+    return wide_min(*agenda_at(node, first), agenda_min_sibling(node, first));
 }
 
 static void remove_hole(struct agenda *agenda) {
     if (agenda->hole != 0) {
-        *agenda_at(agenda->node, agenda->root) = best_below(agenda->node, agenda->root);
+        *agenda_at(agenda->node, agenda->root) = min_child(agenda->node, agenda->root);
         remove_leaf(agenda, agenda->hole);
         agenda->hole = 0;
     }
@@ -97,7 +97,7 @@ static void close_line(struct agenda *agenda) {
 }
 
 /* Copies the first event of the FIFO queue agenda->line into the tree and recomputes the root. */
-static void play_first(struct agenda *agenda) {
+static void expose_first(struct agenda *agenda) {
     agenda_key first = line_at(agenda, agenda->first);
     *agenda_at(agenda->node, agenda->aside) = first;
     *agenda_at(agenda->node, agenda->root) = wide_min(first, *agenda_at(agenda->node, agenda->aside - ASIDE));
@@ -124,7 +124,7 @@ static void join_line(struct agenda *agenda, uint32_t slot, agenda_key key) {
     if (agenda->aside == 0) {
         agenda->aside = agenda->root + ASIDE;
         agenda->root = agenda_parent(agenda->root);
-        play_first(agenda);
+        expose_first(agenda);
     }
 }
 
@@ -137,7 +137,7 @@ void agenda_leave_line(struct agenda *agenda, uint32_t slot) {
     if (agenda->first == agenda->last) {
         close_line(agenda);
     } else {
-        play_first(agenda);
+        expose_first(agenda);
     }
 }
 
@@ -160,10 +160,10 @@ void agenda_init(struct agenda *agenda, uint32_t slots) {
 }
 
 /* The number of groups of siblings that `count` adjacent nodes need. */
-static uint32_t families(uint32_t count) { return (count + ARITY - 1) / ARITY; }
+static uint32_t sibling_groups(uint32_t count) { return (count + ARITY - 1) / ARITY; }
 
 /* The number of nodes to allocate, including padding for alignment to a cache line. */
-static size_t extent(uint32_t width, uint32_t room) { return (size_t)width + ARITY * families(room) + ARITY - 1; }
+static size_t extent(uint32_t width, uint32_t room) { return (size_t)width + ARITY * sibling_groups(room) + ARITY - 1; }
 
 void agenda_free(struct agenda *agenda) {
     mem_unmap(agenda->block, extent(agenda->width, agenda->slots), NODE);
@@ -173,23 +173,23 @@ void agenda_free(struct agenda *agenda) {
 
 /* Empties the first `leaves` leaves and their ancestors, in whole groups of siblings. */
 static void clear_nodes(agenda_key *node, uint32_t width, uint32_t leaves) {
-    uint32_t groups = families(leaves);
+    uint32_t groups = sibling_groups(leaves);
     for (uint32_t level_start = width; level_start >= 1; level_start /= ARITY) {
         for (uint32_t i = 0; i < ARITY * groups; i++) {
             node[level_start + i] = AGENDA_EMPTY;
         }
-        groups = families(groups);
+        groups = sibling_groups(groups);
     }
 }
 
 /* Computes the ancestors of the first `leaves` leaves, from the bottom up. */
 static void compute_inner_nodes(agenda_key *node, uint32_t width, uint32_t leaves) {
-    uint32_t count = families(leaves);
+    uint32_t count = sibling_groups(leaves);
     for (uint32_t level_start = width / ARITY; level_start >= 1; level_start /= ARITY) {
         for (uint32_t i = level_start; i < level_start + count; i++) {
-            node[i] = best_below(node, i * NODE);
+            node[i] = min_child(node, i * NODE);
         }
-        count = families(count);
+        count = sibling_groups(count);
     }
 }
 
@@ -393,7 +393,7 @@ uint32_t agenda_foresee(const struct agenda *agenda, uint32_t slot) {
     }
 
     for (uint32_t at = leaf; at != agenda->root; at = agenda_parent(at)) {
-        next = wide_min(next, agenda_rival(agenda->node, at));
+        next = wide_min(next, agenda_min_sibling(agenda->node, at));
     }
     return !wide_equal(next, AGENDA_EMPTY) ? agenda_slot_of(next) : AGENDA_NONE;
 }

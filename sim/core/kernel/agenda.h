@@ -133,7 +133,7 @@ static inline agenda_key *agenda_at(agenda_key *node, uint32_t at) {
 static inline uint32_t agenda_parent(uint32_t at) { return (at / AGENDA_ARITY) & ~(uint32_t)(AGENDA_NODE - 1); }
 
 /* The smallest key among the three siblings of a node. */
-static inline agenda_key agenda_rival(agenda_key *node, uint32_t at) {
+static inline agenda_key agenda_min_sibling(agenda_key *node, uint32_t at) {
     return wide_min(wide_min(*agenda_at(node, at ^ (1 * AGENDA_NODE)), *agenda_at(node, at ^ (2 * AGENDA_NODE))),
                     *agenda_at(node, at ^ (3 * AGENDA_NODE)));
 }
@@ -144,7 +144,7 @@ ALWAYS_INLINE void agenda_replay(struct agenda *agenda, uint32_t at, agenda_key 
     uint32_t root = agenda->root;
     *agenda_at(node, at) = key;
     do {
-        key = wide_min(key, agenda_rival(node, at));
+        key = wide_min(key, agenda_min_sibling(node, at));
         at = agenda_parent(at);
         *agenda_at(node, at) = key;
     } while (at != root);

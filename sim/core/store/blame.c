@@ -73,9 +73,9 @@ static int by_size(const struct blame_node *a, const struct blame_node *b) {
 }
 
 /* Keeps the largest rows, and adds the others to one entry. uthash's sort keeps equal entries in their order. */
-static void keep_rows(struct blames *blames, size_t most) {
+static void keep_rows(struct blames *blames, size_t rows_max) {
     struct blame_entry *rest = NULL;
-    if (blames->rows > most) {
+    if (blames->rows > rows_max) {
         rest = &rest_of(blames)->blame;
     }
     HASH_SORT(blames->nodes, by_size);
@@ -86,7 +86,7 @@ static void keep_rows(struct blames *blames, size_t most) {
         if (node->blame.kind != BLAME_ROW || node->is_rest) {
             continue;
         }
-        if (rest == NULL || blames->rows < most) {
+        if (rest == NULL || blames->rows < rows_max) {
             blames->rows++;
             continue;
         }

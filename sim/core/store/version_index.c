@@ -108,10 +108,10 @@ static bool is_seen(const struct sighting *at, uint64_t stamp) {
     return at->version->stamp != 0 && at->version->stamp <= stamp;
 }
 
-/* Walks down until the snapshot sees the version, or until `most` versions are passed in all. A call would
+/* Walks down until the snapshot sees the version, or until `passed_max` versions are passed in all. A call would
  * return the struct through memory, where its next load stalls. */
-ALWAYS_INLINE struct sighting descend(struct sighting at, uint64_t stamp, uint32_t most) {
-    while (at.passed < most && !is_seen(&at, stamp)) {
+ALWAYS_INLINE struct sighting descend(struct sighting at, uint64_t stamp, uint32_t passed_max) {
+    while (at.passed < passed_max && !is_seen(&at, stamp)) {
         at = (struct sighting){.version = at.version->older, .above = at.version, .passed = at.passed + 1};
         CHECK(at.version != NULL);
     }

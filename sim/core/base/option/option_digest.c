@@ -13,14 +13,14 @@ static uint64_t add_number(uint64_t digest, double number) {
     return digest_add(digest, bits);
 }
 
-static uint64_t add_distribution(uint64_t digest, const struct distribution *d) {
-    digest = digest_add(digest, (uint64_t)d->kind);
-    digest = digest_add(digest, (uint64_t)d->stages);
-    digest = digest_add(digest, (uint64_t)d->mean_ns);
-    digest = digest_add(digest, (uint64_t)d->low_ns);
-    digest = digest_add(digest, (uint64_t)d->high_ns);
-    digest = add_number(digest, d->mu);
-    return add_number(digest, d->sigma);
+static uint64_t add_distribution(uint64_t digest, const struct distribution *time) {
+    digest = digest_add(digest, (uint64_t)time->kind);
+    digest = digest_add(digest, (uint64_t)time->stages);
+    digest = digest_add(digest, (uint64_t)time->mean_ns);
+    digest = digest_add(digest, (uint64_t)time->low_ns);
+    digest = digest_add(digest, (uint64_t)time->high_ns);
+    digest = add_number(digest, time->mu);
+    return add_number(digest, time->sigma);
 }
 
 static uint64_t add_call(uint64_t digest, const struct option_call *call) {

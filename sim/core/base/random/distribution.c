@@ -13,73 +13,74 @@ struct distribution distribution_constant(int64_t value_ns) {
 }
 
 struct distribution distribution_exponential(int64_t mean_ns) {
-    struct distribution d = distribution_constant(mean_ns);
-    d.kind = mean_ns > 0 ? DISTRIBUTION_EXPONENTIAL : DISTRIBUTION_CONSTANT;
-    return d;
+    struct distribution time = distribution_constant(mean_ns);
+    time.kind = mean_ns > 0 ? DISTRIBUTION_EXPONENTIAL : DISTRIBUTION_CONSTANT;
+    return time;
 }
 
 struct distribution distribution_uniform(int64_t low_ns, int64_t high_ns) {
     CHECK(low_ns >= 0 && low_ns <= high_ns && high_ns < INT64_MAX);
-    struct distribution d = distribution_constant(low_ns + (high_ns - low_ns) / 2);
-    d.kind = high_ns > 0 ? DISTRIBUTION_UNIFORM : DISTRIBUTION_CONSTANT;
-    d.takes_time = high_ns > 0;
-    d.low_ns = low_ns;
-    d.high_ns = high_ns;
-    return d;
+    struct distribution time = distribution_constant(low_ns + (high_ns - low_ns) / 2);
+    time.kind = high_ns > 0 ? DISTRIBUTION_UNIFORM : DISTRIBUTION_CONSTANT;
+    time.takes_time = high_ns > 0;
+    time.low_ns = low_ns;
+    time.high_ns = high_ns;
+    return time;
 }
 
 struct distribution distribution_erlang(int stages, int64_t mean_ns) {
     CHECK(stages >= 1);
-    struct distribution d = distribution_constant(mean_ns);
-    d.kind = mean_ns > 0 ? DISTRIBUTION_ERLANG : DISTRIBUTION_CONSTANT;
-    d.stages = stages;
-    return d;
+    struct distribution time = distribution_constant(mean_ns);
+    time.kind = mean_ns > 0 ? DISTRIBUTION_ERLANG : DISTRIBUTION_CONSTANT;
+    time.stages = stages;
+    return time;
 }
 
 /* exp(mu + sigma N) has the mean exp(mu + sigma^2/2) and the squared coefficient of variation exp(sigma^2) - 1. */
 struct distribution distribution_lognormal(int64_t mean_ns, double cv) {
     CHECK(cv >= 0 && cv < 1e9);
-    struct distribution d = distribution_constant(mean_ns);
+    struct distribution time = distribution_constant(mean_ns);
     if (mean_ns > 0) {
         double variance = exact_log(1 + cv * cv);
-        d.kind = DISTRIBUTION_LOGNORMAL;
-        d.mu = exact_log((double)mean_ns) - variance / 2;
-        d.sigma = sqrt(variance); /* lint: sqrt, IEEE 754 fixes its last bit */
+        time.kind = DISTRIBUTION_LOGNORMAL;
+        time.mu = exact_log((double)mean_ns) - variance / 2;
+        time.sigma = sqrt(variance); /* lint: sqrt, IEEE 754 fixes its last bit */
     }
-    return d;
+    return time;
 }
 
-int64_t distribution_draw_any(const struct distribution *d, struct stream *stream) {
-    switch (d->kind) {
-    case DISTRIBUTION_CONSTANT: return d->mean_ns;
-    case DISTRIBUTION_EXPONENTIAL: return distribution_rounded(d->mean * stream_exponential(stream));
-    case DISTRIBUTION_UNIFORM: return d->low_ns + (int64_t)stream_below(stream, (uint64_t)(d->high_ns - d->low_ns) + 1);
+int64_t distribution_draw_any(const struct distribution *time, struct stream *stream) {
+    switch (time->kind) {
+    case DISTRIBUTION_CONSTANT: return time->mean_ns;
+    case DISTRIBUTION_EXPONENTIAL: return distribution_rounded(time->mean * stream_exponential(stream));
+    case DISTRIBUTION_UNIFORM:
+        return time->low_ns + (int64_t)stream_below(stream, (uint64_t)(time->high_ns - time->low_ns) + 1);
     case DISTRIBUTION_ERLANG: {
         double sum = 0;
-        for (int i = 0; i < d->stages; i++) {
+        for (int i = 0; i < time->stages; i++) {
             sum += stream_exponential(stream);
         }
-        return distribution_rounded((double)d->mean_ns / d->stages * sum);
+        return distribution_rounded((double)time->mean_ns / time->stages * sum);
     }
-    case DISTRIBUTION_LOGNORMAL: return distribution_rounded(exact_exp(d->mu + d->sigma * stream_normal(stream)));
+    case DISTRIBUTION_LOGNORMAL: return distribution_rounded(exact_exp(time->mu + time->sigma * stream_normal(stream)));
     }
-    CHECK_MSG(false, "distribution kind %d", (int)d->kind);
+    CHECK_MSG(false, "distribution kind %d", (int)time->kind);
     return 0;
 }
 
-double distribution_cv2(const struct distribution *d) {
-    switch (d->kind) {
+double distribution_cv2(const struct distribution *time) {
+    switch (time->kind) {
     case DISTRIBUTION_CONSTANT: return 0;
     case DISTRIBUTION_EXPONENTIAL: return 1;
     case DISTRIBUTION_UNIFORM: { /* draws whole nanoseconds, both bounds included */
-        double values = (double)(d->high_ns - d->low_ns) + 1;
-        double mean = ((double)d->low_ns + (double)d->high_ns) / 2;
+        double values = (double)(time->high_ns - time->low_ns) + 1;
+        double mean = ((double)time->low_ns + (double)time->high_ns) / 2;
         return (values * values - 1) / 12 / (mean * mean);
     }
-    case DISTRIBUTION_ERLANG: return 1.0 / d->stages;
-    case DISTRIBUTION_LOGNORMAL: return exact_exp(d->sigma * d->sigma) - 1;
+    case DISTRIBUTION_ERLANG: return 1.0 / time->stages;
+    case DISTRIBUTION_LOGNORMAL: return exact_exp(time->sigma * time->sigma) - 1;
     }
-    CHECK_MSG(false, "distribution kind %d", (int)d->kind);
+    CHECK_MSG(false, "distribution kind %d", (int)time->kind);
     return 0;
 }
 

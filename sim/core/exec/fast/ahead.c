@@ -5,7 +5,7 @@
 #include "sim/core/kit/lock/lock.h"
 
 enum {
-    STEP = 2,           /* calls of expect between two stages for the same actor */
+    STEP = 2,           /* calls of advance_stages between two stages for the same actor */
     FORESEE_FROM = 256, /* from this agenda size on, a service that starts now does not end soon */
     QUEUE_AHEAD = 8,    /* a queued job is prefetched this many places before its turn */
     LEAF_AHEAD = 2      /* a queued job's entry in the agenda is prefetched this many places before its turn */
@@ -88,7 +88,7 @@ ALWAYS_INLINE void fetch_reads(const struct actor *actor) {
     }
 }
 
-ALWAYS_INLINE void expect(struct world *world, const struct actor *actor) {
+ALWAYS_INLINE void advance_stages(struct world *world, const struct actor *actor) {
     struct ahead *ahead = &world->ahead;
     uint32_t count = ahead->passed_count++;
     const struct actor *second = ahead->passed[(count - STEP) % AHEAD_PASSED];
@@ -149,7 +149,7 @@ static void foresee(struct world *world, uint32_t slot) {
     }
 
     if (heir != NULL) {
-        expect(world, heir);
+        advance_stages(world, heir);
     }
 }
 
@@ -159,7 +159,7 @@ static void prefetch_follower(struct world *world) {
     const struct station_job *first = station_first(cpu);
     if (first != NULL) {
         mem_prefetch(*station_place(cpu, cpu->head + QUEUE_AHEAD), first);
-        expect(world, actor_served(first));
+        advance_stages(world, actor_served(first));
     }
 }
 

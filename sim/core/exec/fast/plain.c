@@ -63,7 +63,7 @@ bool plain_leave_at_read(struct world *world, struct actor *actor, uint32_t row,
                          enum cc_status status, struct version *seen, uint32_t hops) {
     take_row(actor, row, change);
     actor->phase = PHASE_READ;
-    return take_answer(world, actor, status, seen, hops, KNOWN_STEP);
+    return take_read(world, actor, status, seen, hops, KNOWN_STEP);
 }
 
 bool plain_leave_at_claim(struct world *world, struct actor *actor, uint32_t row, struct plain_change change,

@@ -28,7 +28,7 @@ struct tally {
 
 /* A number of versions over time. */
 struct version_gauge {
-    uint64_t number, most;
+    uint64_t number, max;
     int64_t changed_ns;
     wide_int area; /* number x nanoseconds */
 };

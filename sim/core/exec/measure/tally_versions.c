@@ -9,7 +9,7 @@ static void change(struct version_gauge *gauge, uint64_t number, int64_t now_ns)
     gauge->area = wide_add(gauge->area, wide_product(gauge->number, (uint64_t)(now_ns - gauge->changed_ns)));
     gauge->changed_ns = now_ns;
     gauge->number = number;
-    gauge->most = MAX(gauge->most, number);
+    gauge->max = MAX(gauge->max, number);
 }
 
 void tally_versions(struct world *world) {
@@ -42,8 +42,8 @@ void tally_versions_start(struct world *world) {
     int64_t now_ns = world->agenda.now_ns;
     uint64_t stored = world->versions.stored.number;
     uint64_t dead = world->versions.dead.number;
-    world->versions = (struct version_tally){.stored = {.number = stored, .most = stored, .changed_ns = now_ns},
-                                             .dead = {.number = dead, .most = dead, .changed_ns = now_ns},
+    world->versions = (struct version_tally){.stored = {.number = stored, .max = stored, .changed_ns = now_ns},
+                                             .dead = {.number = dead, .max = dead, .changed_ns = now_ns},
                                              .removed_before = world->store.removed,
                                              .vacuums_before = world->cc.vacuums};
 }
@@ -65,9 +65,9 @@ void tally_versions_finish(struct world *world) {
     advance(world);
 
     result->versions_area_ns = wide_to_double(tally->stored.area);
-    result->versions_max = tally->stored.most;
+    result->versions_max = tally->stored.max;
     result->versions_dead_area_ns = wide_to_double(tally->dead.area);
-    result->versions_dead_max = tally->dead.most;
+    result->versions_dead_max = tally->dead.max;
 
     result->versions_walked = tally->walked;
     result->version_rows = tally->rows;

@@ -278,23 +278,23 @@ static void merge_keys(struct actor *actor, const struct step *step) {
 
 static void merge_range(struct actor *actor, const struct step *step) {
     while (!is_at_limit(actor, step)) {
-        const struct actor *least = NULL;
-        int64_t least_key = 0;
+        const struct actor *lowest = NULL;
+        int64_t lowest_key = 0;
         for (const struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
             const struct reply_row *row = next_row(branch);
             if (row == NULL) {
                 continue;
             }
-            if (least == NULL || row->key < least_key) {
-                least = branch;
-                least_key = row->key;
+            if (lowest == NULL || row->key < lowest_key) {
+                lowest = branch;
+                lowest_key = row->key;
             }
         }
 
-        if (least == NULL) {
+        if (lowest == NULL) {
             return;
         }
-        take_row(actor, least);
+        take_row(actor, lowest);
     }
 }
 
