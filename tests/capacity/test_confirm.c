@@ -7,7 +7,7 @@
 enum { BUDGET_S = 140, SEEDS = 200 };
 
 struct mock {
-    enum planner_goal goal;
+    enum plan_goal goal;
     double edge, noise, stalls; /* `stalls` is the share of the short runs that miss at any load */
     double long_edge;           /* the edge in a check, if it differs */
     double peak;                /* the best pool; 0: all from 4 on are equal */
@@ -40,16 +40,16 @@ static bool serve(void *context, struct confirm_run *run) {
 }
 
 /* Checks the invariants of every search. */
-static struct confirm search(struct mock mock, double predicted) {
+static struct confirmation search(struct mock mock, double predicted) {
     bool is_whole = mock.goal != GOAL_MAX;
-    struct confirm found = {.goal = mock.goal,
-                            .is_whole = is_whole,
-                            .least = 1,
-                            .most = is_whole ? 128 : 1e5,
-                            .budget_s = BUDGET_S,
-                            .predicted = predicted,
-                            .context = &mock,
-                            .measure = serve};
+    struct confirmation found = {.goal = mock.goal,
+                                 .is_whole = is_whole,
+                                 .min = 1,
+                                 .max = is_whole ? 128 : 1e5,
+                                 .budget_s = BUDGET_S,
+                                 .predicted = predicted,
+                                 .context = &mock,
+                                 .measure = serve};
     confirm_search(&found);
     assert_true(mock.goal != GOAL_MIN || predicted > 0 || found.runs.items[0].value == 1);
     assert_true(found.spent_s <= BUDGET_S + 1e-6);
@@ -87,18 +87,18 @@ static void a_check_overrules_the_short_runs(void **state) {
 static void a_value_that_failed_a_check_is_never_confirmed(void **state) {
     (void)state;
     double calm = search((struct mock){.edge = 1000}, 1000).value;
-    struct confirm once = search((struct mock){.edge = 1000, .stalled_checks = 1}, 1000);
+    struct confirmation once = search((struct mock){.edge = 1000, .stalled_checks = 1}, 1000);
     assert_true(once.missed == calm && once.is_erratic);
     assert_in_range(once.value, calm / 1.2, calm / 1.1);
 }
 
 static void the_search_ends_at_bounds_failures_and_its_time(void **state) {
     (void)state;
-    struct confirm open = search((struct mock){.edge = 1e9}, 0);
+    struct confirmation open = search((struct mock){.edge = 1e9}, 0);
     assert_true(open.value == 1e5 && open.missed == 0);
     assert_true(search((struct mock){.edge = .1}, 100).value == 0);
     assert_true(search((struct mock){.edge = 1000, .runs_left = 3}, 100).has_failed);
-    struct confirm stalled = search((struct mock){.edge = 1000, .stalled_checks = 9}, 100);
+    struct confirmation stalled = search((struct mock){.edge = 1000, .stalled_checks = 9}, 100);
     assert_true(stalled.is_late && stalled.value == 0);
 }
 
@@ -118,7 +118,7 @@ static void the_pool_is_near_the_best_and_meets_the_objective(void **state) {
     }
     assert_in_range(good, SEEDS * 95 / 100, SEEDS);
     assert_int_equal(search((struct mock){.goal = GOAL_BEST, .edge = 20, .long_edge = 12, .peak = 64}, 8).value, 11);
-    struct confirm flat = search((struct mock){.goal = GOAL_BEST, .edge = 1e9, .noise = .01}, 32);
+    struct confirmation flat = search((struct mock){.goal = GOAL_BEST, .edge = 1e9, .noise = .01}, 32);
     assert_true(flat.value == 4 && flat.same_from == 4 && flat.same_to == 128 && !flat.is_noisy);
     assert_true(search((struct mock){.goal = GOAL_BEST, .edge = 1e9, .noise = .3}, 32).is_noisy);
 }

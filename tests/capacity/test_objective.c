@@ -83,15 +83,15 @@ static void a_backlog_meets_nothing(void **state) {
     (void)state;
     struct objective objective = read_good("abort_rate < 0.5");
     struct planner_request request = {.objectives = &objective, .objective_count = 1};
-    struct planner planner = {.request = &request};
+    struct plan plan = {.request = &request};
     struct probe_outcome outcome = {.end = PROBE_OK, .keeps_up = true};
-    assert_true(planner_meets(&planner, &outcome));
+    assert_true(plan_meets(&plan, &outcome));
     outcome.keeps_up = false;
-    assert_true(!planner_meets(&planner, &outcome));
+    assert_true(!plan_meets(&plan, &outcome));
     outcome.keeps_up = true;
     for (int end = PROBE_SATURATED; end <= PROBE_LOST; end++) {
         outcome.end = (enum probe_end)end;
-        assert_true(!planner_meets(&planner, &outcome));
+        assert_true(!plan_meets(&plan, &outcome));
     }
     objective_free(&objective);
 }

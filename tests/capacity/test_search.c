@@ -48,17 +48,17 @@ struct bench {
     struct objective objectives[OBJECTIVES_MAX];
     struct planner_request request;
     struct experiment_facts facts;
-    struct planner planner;
+    struct plan plan;
 };
 
-static void bench_open(struct bench *bench, enum planner_variable vary, double start, double most) {
+static void bench_open(struct bench *bench, enum planner_variable vary, double start, double max) {
     bench->facts = (struct experiment_facts){.points = 1, .replications = 1};
     bench->request = (struct planner_request){.vary = vary, .objectives = bench->objectives};
-    bench->planner =
-        (struct planner){.request = &bench->request, .facts = &bench->facts, .start = start, .least = 1, .most = most};
-    bench->planner.goal = vary == PLANNER_CPUS ? GOAL_MIN : GOAL_MAX;
-    for (double rung = 1; rung <= most && planner_is_whole(&bench->planner); rung *= 2) {
-        bench->planner.rungs[bench->planner.rung_count++] = rung;
+    bench->plan =
+        (struct plan){.request = &bench->request, .facts = &bench->facts, .start = start, .min = 1, .max = max};
+    bench->plan.goal = vary == PLANNER_CPUS ? GOAL_MIN : GOAL_MAX;
+    for (double value = 1; value <= max && plan_is_whole(&bench->plan); value *= 2) {
+        bench->plan.sweep_values[bench->plan.sweep_count++] = value;
     }
 }
 
@@ -74,9 +74,9 @@ static void bench_free(struct bench *bench) {
     for (size_t i = 0; i < bench->request.objective_count; i++) {
         objective_free(&bench->objectives[i]);
     }
-    vector_free(&bench->planner.lanes.items[0].tried);
-    vector_free(&bench->planner.lanes);
-    vector_free(&bench->planner.probes);
+    vector_free(&bench->plan.searches.items[0].tried);
+    vector_free(&bench->plan.searches);
+    vector_free(&bench->plan.probes);
 }
 
 static struct probe_outcome outcome_of(const struct bench *bench, double value) {
@@ -88,16 +88,16 @@ static struct probe_outcome outcome_of(const struct bench *bench, double value) 
     return outcome;
 }
 
-static const struct lane *search(struct bench *bench) {
-    struct planner *planner = &bench->planner;
-    planner_open_lanes(planner, 1, 1);
-    for (size_t done = 0; planner_ask_lanes(planner); done = planner->probes.count) {
-        for (size_t i = done; i < planner->probes.count; i++) {
-            planner->probes.items[i].outcome = outcome_of(bench, planner->probes.items[i].value);
+static const struct edge_search *run_search(struct bench *bench) {
+    struct plan *plan = &bench->plan;
+    edge_searches_open(plan, 1, 1);
+    for (size_t done = 0; edge_searches_ask(plan); done = plan->probes.count) {
+        for (size_t i = done; i < plan->probes.count; i++) {
+            plan->probes.items[i].outcome = outcome_of(bench, plan->probes.items[i].value);
         }
-        planner_advance_lanes(planner);
+        edge_searches_advance(plan);
     }
-    return &planner->lanes.items[0];
+    return &plan->searches.items[0];
 }
 
 /* --- whole numbers: every one is tried --- */
@@ -105,30 +105,30 @@ static const struct lane *search(struct bench *bench) {
 enum { WHOLE_MAX = 128, WORLDS = 3000, RUNS_MAX = 8 + 12 }; /* the ladder, and two edges or a summit */
 
 struct kinds {
-    size_t everywhere, nowhere, between_rungs;
+    size_t everywhere, nowhere, between_sweep_values;
 };
 
 static void hold_against_a_full_scan(struct bench *bench, struct kinds *kinds) {
     double lowest = 0, highest = 0;
-    bool rung_meets = false;
+    bool sweep_meets = false;
     for (double value = 1; value <= WHOLE_MAX; value++) {
         struct probe_outcome outcome = outcome_of(bench, value);
-        if (planner_meets(&bench->planner, &outcome)) {
+        if (plan_meets(&bench->plan, &outcome)) {
             lowest = lowest > 0 ? lowest : value;
             highest = value;
-            rung_meets = rung_meets || exp2(floor(log2(value))) == value;
+            sweep_meets = sweep_meets || exp2(floor(log2(value))) == value;
         }
     }
-    const struct lane *lane = search(bench);
-    double low = lane_edge(lane, false).inside, high = lane_edge(lane, true).inside;
-    if (lane->found != (highest > 0) || (lane->found && (low != lowest || high != highest))) {
-        fail_msg("%s, ...: %s %g to %g, not %g to %g", bench->objectives[0].text, lane->found ? "met with" : "closest",
-                 low, high, lowest, highest);
+    const struct edge_search *search = run_search(bench);
+    double low = edge_search_edge(search, false).inside, high = edge_search_edge(search, true).inside;
+    if (search->found != (highest > 0) || (search->found && (low != lowest || high != highest))) {
+        fail_msg("%s, ...: %s %g to %g, not %g to %g", bench->objectives[0].text,
+                 search->found ? "met with" : "closest", low, high, lowest, highest);
     }
-    assert_in_range(bench->planner.probes.count, bench->planner.rung_count, RUNS_MAX);
+    assert_in_range(bench->plan.probes.count, bench->plan.sweep_count, RUNS_MAX);
     kinds->everywhere += lowest == 1 && highest == WHOLE_MAX;
     kinds->nowhere += highest == 0;
-    kinds->between_rungs += highest > 0 && !rung_meets;
+    kinds->between_sweep_values += highest > 0 && !sweep_meets;
 }
 
 static double between(struct stream *stream, double low, double high) {
@@ -169,7 +169,7 @@ static void draw_users(struct bench *bench, struct stream *stream, int i) {
 static void users_are_found_as_by_a_full_scan(void **state) {
     (void)state;
     struct kinds kinds = hold_many(1, draw_users);
-    assert_true(kinds.everywhere > 50 && kinds.nowhere > 50 && kinds.between_rungs > 50);
+    assert_true(kinds.everywhere > 50 && kinds.nowhere > 50 && kinds.between_sweep_values > 50);
 }
 
 /* More CPUs make it faster and leave more of them idle. */
@@ -185,7 +185,7 @@ static void draw_cpus(struct bench *bench, struct stream *stream, int i) {
 static void cpus_are_found_as_by_a_full_scan(void **state) {
     (void)state;
     struct kinds kinds = hold_many(2, draw_cpus);
-    assert_true(kinds.nowhere > 50 && kinds.between_rungs > 50);
+    assert_true(kinds.nowhere > 50 && kinds.between_sweep_values > 50);
 }
 
 /* --- rates: M/M/1 has more than `least` commits a second from there on, and responses below R until c - 1 / R --- */
@@ -193,7 +193,7 @@ static void cpus_are_found_as_by_a_full_scan(void **state) {
 enum { RATE_RUNS_MAX = 50 };
 #define WIDTH 1.0051 /* of what the search leaves open, and what rounding adds */
 
-static void assert_edge(struct planner_edge edge, double expected) {
+static void assert_edge(struct plan_edge edge, double expected) {
     double low = fmin(edge.inside, edge.outside), high = fmax(edge.inside, edge.outside);
     if (!(low <= expected && expected <= high && high <= low * WIDTH)) {
         fail_msg("%g is not between %g and %g, or they are far apart", expected, edge.inside, edge.outside);
@@ -207,18 +207,18 @@ static void rates_have_two_edges(void **state) {
     stream_open(&stream, &(struct stream_key){.seed = 3, .purpose = STREAM_TEST});
     for (int i = 0; i < WORLDS; i++) {
         struct bench bench = {.system = {arrivals, .c = between(&stream, 50, 5000)}};
-        double most = bench.system.c * between(&stream, .1, .99), least = most * between(&stream, .3, 1.1);
+        double max = bench.system.c * between(&stream, .1, .99), min = max * between(&stream, .3, 1.1);
         bench_open(&bench, PLANNER_ARRIVAL_RATE, i % 2 == 0 ? 1 : between(&stream, 1, 1e4), 1e4);
-        bench_ask(&bench, "throughput_tps", '>', least);
-        bench_ask(&bench, "response_mean_ms", '<', 1e3 / (bench.system.c - most));
-        const struct lane *lane = search(&bench);
-        if (lane->found) {
-            assert_edge(lane_edge(lane, false), least);
-            assert_edge(lane_edge(lane, true), most);
+        bench_ask(&bench, "throughput_tps", '>', min);
+        bench_ask(&bench, "response_mean_ms", '<', 1e3 / (bench.system.c - max));
+        const struct edge_search *search = run_search(&bench);
+        if (search->found) {
+            assert_edge(edge_search_edge(search, false), min);
+            assert_edge(edge_search_edge(search, true), max);
         }
-        assert_true(lane->found || least * WIDTH > most);
-        assert_in_range(bench.planner.probes.count, 1, RATE_RUNS_MAX);
-        found += lane->found;
+        assert_true(search->found || min * WIDTH > max);
+        assert_in_range(bench.plan.probes.count, 1, RATE_RUNS_MAX);
+        found += search->found;
         bench_free(&bench);
     }
     assert_in_range(found, WORLDS / 2, WORLDS - 1);
@@ -230,16 +230,16 @@ static void the_closest_is_found(void **state) {
     struct bench bench = {.system = {arrivals, .c = 110}};
     bench_open(&bench, PLANNER_ARRIVAL_RATE, 1, 1e4);
     bench_ask(&bench, "throughput_tps", '>', 200);
-    const struct lane *lane = search(&bench);
-    assert_true(!lane->found);
-    assert_edge(lane_edge(lane, true), 110);
+    const struct edge_search *search = run_search(&bench);
+    assert_true(!search->found);
+    assert_edge(edge_search_edge(search, true), 110);
     bench_free(&bench);
     bench = (struct bench){.system = {arrivals, .c = 110}};
     bench_open(&bench, PLANNER_ARRIVAL_RATE, 60, 1e4);
     bench_ask(&bench, "response_mean_ms", '<', 5);
-    lane = search(&bench);
-    assert_true(!lane->found && lane_edge(lane, true).inside == 1);
-    assert_in_range(bench.planner.probes.count, 7, 8); /* 60 halved to 1, and hardly more */
+    search = run_search(&bench);
+    assert_true(!search->found && edge_search_edge(search, true).inside == 1);
+    assert_in_range(bench.plan.probes.count, 7, 8); /* 60 halved to 1, and hardly more */
     bench_free(&bench);
 }
 
@@ -249,10 +249,10 @@ static void nothing_is_tried_in_vain(void **state) {
     struct bench bench = {.system = {arrivals, .c = 110}};
     bench_open(&bench, PLANNER_ARRIVAL_RATE, 60, 1e4);
     bench_ask(&bench, "response_mean_ms", '<', 100);
-    const struct lane *lane = search(&bench);
-    assert_edge(lane_edge(lane, true), 100);
-    assert_true(lane_edge(lane, false).inside == 60 && lane_edge(lane, false).outside == 0);
-    assert_int_equal(bench.planner.probes.count, 2 + 5); /* 60, 120, then five trials; bisection needs eight */
+    const struct edge_search *search = run_search(&bench);
+    assert_edge(edge_search_edge(search, true), 100);
+    assert_true(edge_search_edge(search, false).inside == 60 && edge_search_edge(search, false).outside == 0);
+    assert_int_equal(bench.plan.probes.count, 2 + 5); /* 60, 120, then five trials; bisection needs eight */
     bench_free(&bench);
 }
 

@@ -12,7 +12,7 @@
 #define SHORT_RUN  .025
 #define CHECK_MIN  .05
 #define CHECK_RUN  .18
-#define SCOUTING   .45 /* after this share of the time, the short runs stop if they have found a value to check */
+#define BRACKETING .45 /* after this share of the time, the short runs stop if they have found a value to check */
 /* After this share of the time, the comparison of pool sizes stops. It needs only one check afterwards. */
 #define COMPARING .75
 
@@ -30,16 +30,16 @@
 #define SPARE      1.15 /* a run is this much longer than the estimate of the time that it needs */
 #define GROWTH_MAX 10   /* a check says little about runs that are more than this many times as long */
 
-#define CONTENDER .75 /* a pool with this share of the best throughput stays for the next round */
-#define NOISY     .1  /* noise above this share of the best throughput makes the comparison unreliable */
-#define EQUAL     .97
+#define KEEP_SHARE .75 /* a pool with this share of the best throughput stays for the next round */
+#define NOISY      .1  /* noise above this share of the best throughput makes the comparison unreliable */
+#define EQUAL      .97
 
 enum { ROUNDS = 5, SIZES_MAX = 32, FIRST_RATE = 200, FIRST_COUNT = 8, ENOUGH_ARRIVALS = 400 };
 
 /* ---- Runs and their lengths ---- */
 
 /* Commits reach their full rate only after one response time. The fastest run shows that time without its queues. */
-static double warmup_s(const struct confirm *search) {
+static double warmup_s(const struct confirmation *search) {
     double response_s = (double)NAN;
     for (size_t i = 0; i < search->runs.count; i++) {
         response_s = fmin(response_s, search->runs.items[i].response_s);
@@ -47,15 +47,19 @@ static double warmup_s(const struct confirm *search) {
     return fmin(fmax(response_s, WARMUP * search->budget_s), WARMUP_MAX * search->budget_s);
 }
 
-static double left_s(const struct confirm *search) { return search->budget_s - search->spent_s - warmup_s(search); }
+static double left_s(const struct confirmation *search) {
+    return search->budget_s - search->spent_s - warmup_s(search);
+}
 
-static bool goes_on(const struct confirm *search) { return !search->is_late && !search->has_failed; }
+static bool goes_on(const struct confirmation *search) { return !search->is_late && !search->has_failed; }
 
-static bool has_spent(const struct confirm *search, double share) { return search->spent_s > share * search->budget_s; }
+static bool has_spent(const struct confirmation *search, double share) {
+    return search->spent_s > share * search->budget_s;
+}
 
 /* Measures one value on the server, for at most the time that is left. Returns NULL if the search must end. The
  * result is valid until the next call. */
-static const struct confirm_run *measure(struct confirm *search, struct confirm_run run) {
+static const struct confirm_run *measure(struct confirmation *search, struct confirm_run run) {
     search->is_late = left_s(search) < CHECK_MIN * search->budget_s;
     if (!goes_on(search)) {
         return NULL;
@@ -84,7 +88,7 @@ static const struct confirm_run *measure(struct confirm *search, struct confirm_
 }
 
 /* A few arrivals build no queue, even in an overload. So a low rate or a long think time lengthens the run. */
-static const struct confirm_run *measure_briefly(struct confirm *search, double value, double share) {
+static const struct confirm_run *measure_briefly(struct confirmation *search, double value, double share) {
     double wanted_s = search->cycles_s;
     if (!search->is_whole) {
         wanted_s = fmax(wanted_s, ENOUGH_ARRIVALS / value);
@@ -93,7 +97,7 @@ static const struct confirm_run *measure_briefly(struct confirm *search, double 
     return measure(search, (struct confirm_run){.value = value, .duration_s = duration_s});
 }
 
-static const struct confirm_run *nearest_run(const struct confirm *search, double value) {
+static const struct confirm_run *nearest_run(const struct confirmation *search, double value) {
     const struct confirm_run *nearest = &search->runs.items[0];
     for (size_t i = 1; i < search->runs.count; i++) {
         if (fabs(search->runs.items[i].value - value) <= fabs(nearest->value - value)) {
@@ -104,17 +108,17 @@ static const struct confirm_run *nearest_run(const struct confirm *search, doubl
 }
 
 /* Estimates the shortest check that can confirm the value. */
-static double shortest_check_s(const struct confirm *search, double value) {
+static double shortest_check_s(const struct confirmation *search, double value) {
     const struct confirm_run *nearest = nearest_run(search, value);
-    return fmax(search->cycles_s, nearest->least_s * fmax(1, nearest->value / value));
+    return fmax(search->cycles_s, nearest->min_s * fmax(1, nearest->value / value));
 }
 
-static const struct confirm_run *measure_check(struct confirm *search, double value, double duration_s) {
+static const struct confirm_run *measure_check(struct confirmation *search, double value, double duration_s) {
     return measure(search, (struct confirm_run){.value = value, .duration_s = duration_s, .is_check = true});
 }
 
 /* An undecided check goes on if the time that is left should decide it, or if no other check fits into that time. */
-static bool should_continue(const struct confirm *search, const struct confirm_run *run) {
+static bool should_continue(const struct confirmation *search, const struct confirm_run *run) {
     if (run->verdict != CONFIRM_UNDECIDED) {
         return false;
     }
@@ -127,7 +131,7 @@ static bool should_continue(const struct confirm *search, const struct confirm_r
 }
 
 /* Checks a value for at least this share of the budget, and goes on while the time that is left can decide. */
-static const struct confirm_run *check(struct confirm *search, double value, double share) {
+static const struct confirm_run *check(struct confirmation *search, double value, double share) {
     double duration_s = share * search->budget_s;
     double shortest_s = shortest_check_s(search, value);
     if (shortest_s <= left_s(search)) {
@@ -142,11 +146,11 @@ static const struct confirm_run *check(struct confirm *search, double value, dou
     return run;
 }
 
-static double allowed(const struct confirm *search, double value) {
-    return fmin(fmax(search->is_whole ? round(value) : statistics_round(value, 3), search->least), search->most);
+static double allowed(const struct confirmation *search, double value) {
+    return fmin(fmax(search->is_whole ? round(value) : statistics_round(value, 3), search->min), search->max);
 }
 
-static void accept_latest(struct confirm *search) {
+static void accept_latest(struct confirmation *search) {
     search->check = search->runs.count - 1;
     search->value = search->runs.items[search->check].value;
 }
@@ -155,7 +159,7 @@ static void accept_latest(struct confirm *search) {
 
 /* Returns the next value to try. A factor above 1 means more load or fewer resources. The result equals `value` only
  * at a bound of the search. */
-static double step(const struct confirm *search, double value, double factor) {
+static double step(const struct confirmation *search, double value, double factor) {
     if (search->goal == GOAL_MIN) {
         factor = 1 / factor;
     }
@@ -167,13 +171,13 @@ static double step(const struct confirm *search, double value, double factor) {
     return next;
 }
 
-static bool is_harder(const struct confirm *search, double value, double than) {
+static bool is_harder(const struct confirmation *search, double value, double than) {
     return search->goal == GOAL_MIN ? value < than : value > than;
 }
 
 /* One stall of the machine can spoil the percentile of a short run, so such a miss counts only if it occurs in two runs
  * of three. A lengthened run takes too much of the budget to be repeated. */
-static bool overloads_server(struct confirm *search, double value) {
+static bool overloads_server(struct confirmation *search, double value) {
     const struct confirm_run *run = measure_briefly(search, value, SHORT_RUN);
     if (run != NULL && run->is_cold && warmup_s(search) > run->warmup_s) {
         run = measure_briefly(search, value, SHORT_RUN);
@@ -182,7 +186,7 @@ static bool overloads_server(struct confirm *search, double value) {
         return true;
     }
 
-    bool may_repeat = run->duration_s < CHECK_MIN * search->budget_s && !has_spent(search, SCOUTING);
+    bool may_repeat = run->duration_s < CHECK_MIN * search->budget_s && !has_spent(search, BRACKETING);
     if (!run->is_beyond || !run->keeps_up || !may_repeat) {
         return run->is_beyond;
     }
@@ -209,14 +213,14 @@ struct bracket {
 };
 
 /* A run with few commits rarely sees the long queues of its load, so it overestimates the edge. */
-static double reserve(const struct confirm *search, double value) {
+static double reserve(const struct confirmation *search, double value) {
     const struct confirm_run *run = nearest_run(search, value);
     double commits = fmax(1, run->throughput * run->duration_s);
     return fmin(fmax(RESERVE_BASE + RESERVE_ERRORS / sqrt(commits), RESERVE), RESERVE_MAX);
 }
 
 /* Returns the value for a check, which keeps a reserve below the edge. */
-static double candidate(const struct confirm *search, struct bracket edge) {
+static double candidate(const struct confirmation *search, struct bracket edge) {
     if (edge.inside == 0 || step(search, edge.inside, NEIGHBOUR) == edge.inside) {
         return edge.inside;
     }
@@ -231,11 +235,11 @@ static double candidate(const struct confirm *search, struct bracket edge) {
 }
 
 /* Whether the short runs must stop, to leave time for the checks. */
-static bool is_time_to_check(const struct confirm *search, struct bracket edge) {
+static bool is_time_to_check(const struct confirmation *search, struct bracket edge) {
     if (edge.inside == 0) {
         return false;
     }
-    if (has_spent(search, SCOUTING)) {
+    if (has_spent(search, BRACKETING)) {
         return true;
     }
 
@@ -245,7 +249,7 @@ static bool is_time_to_check(const struct confirm *search, struct bracket edge) 
 }
 
 /* Narrows the bracket with short runs, starting at `value`. */
-static struct bracket scout(struct confirm *search, struct bracket edge, double value, double factor) {
+static struct bracket narrow_bracket(struct confirmation *search, struct bracket edge, double value, double factor) {
     while (goes_on(search) && value != edge.inside && value != edge.outside && !is_time_to_check(search, edge)) {
         if (overloads_server(search, value)) {
             edge.outside = value;
@@ -277,7 +281,7 @@ static struct bracket scout(struct confirm *search, struct bracket edge, double 
 
 /* Checks that the server cannot carry much more than the accepted value. If it can, returns a harder value to check,
  * and otherwise 0. */
-static double check_neighbour(struct confirm *search) {
+static double check_neighbour(struct confirmation *search) {
     double next = step(search, search->value, NEIGHBOUR);
     if (next == search->value || next == search->missed) {
         return 0;
@@ -301,13 +305,14 @@ static double check_neighbour(struct confirm *search) {
         return promising;
     }
 
-    struct bracket edge = scout(search, (struct bracket){.inside = next}, step(search, next, RESERVE), NEIGHBOUR);
+    struct bracket edge =
+        narrow_bracket(search, (struct bracket){.inside = next}, step(search, next, RESERVE), NEIGHBOUR);
     double value = candidate(search, edge);
     return is_harder(search, value, step(search, search->value, NARROW)) ? value : promising;
 }
 
 /* Returns an easier value than that of a check which has not passed, or 0 if no such value is worth a check. */
-static double retreat(const struct confirm *search, const struct confirm_run *run, int failures) {
+static double easier_value(const struct confirmation *search, const struct confirm_run *run, int failures) {
     double factor = 1 / RESERVE;
     if (failures > 1) { /* a second overload is no accident, so the next rate lies below what the server has served */
         factor = served_share(run) / (RESERVE * RESERVE);
@@ -322,9 +327,9 @@ static double retreat(const struct confirm *search, const struct confirm_run *ru
     return value;
 }
 
-static void search_edge(struct confirm *search, double start) {
+static void search_edge(struct confirmation *search, double start) {
     double factor = search->predicted > 0 ? NEIGHBOUR : STEP_MAX;
-    struct bracket edge = scout(search, (struct bracket){0}, start, factor);
+    struct bracket edge = narrow_bracket(search, (struct bracket){0}, start, factor);
     double value = candidate(search, edge);
     int failures = 0;
 
@@ -343,10 +348,10 @@ static void search_edge(struct confirm *search, double start) {
             accept_latest(search);
             value = check_neighbour(search);
         } else if (run->verdict == CONFIRM_UNDECIDED) {
-            value = retreat(search, run, ++failures);
+            value = easier_value(search, run, ++failures);
         } else if (run->is_beyond) {
             search->missed = value;
-            value = retreat(search, run, ++failures);
+            value = easier_value(search, run, ++failures);
         } else if (failures == 0 && is_harder(search, edge.inside, value)) {
             value = edge.inside; /* the reserve has made the load too low for an objective */
         } else {
@@ -357,44 +362,44 @@ static void search_edge(struct confirm *search, double start) {
 
 /* ---- The best pool ---- */
 
-struct contender {
+struct pool_candidate {
     double size, throughputs[ROUNDS], median;
     size_t runs, misses;
     bool is_rejected; /* this pool size failed its check */
 };
 
-struct contenders {
-    struct contender items[SIZES_MAX];
+struct pool_candidates {
+    struct pool_candidate items[SIZES_MAX];
     size_t count;
 };
 
-static void add_pool(struct contenders *pools, double size) {
+static void add_pool(struct pool_candidates *pools, double size) {
     for (size_t i = 0; i < pools->count; i++) {
         if (pools->items[i].size == size) {
             return;
         }
     }
     if (pools->count < SIZES_MAX) {
-        pools->items[pools->count++] = (struct contender){.size = size};
+        pools->items[pools->count++] = (struct pool_candidate){.size = size};
     }
 }
 
-static bool is_eligible(const struct contender *pool) {
+static bool is_eligible(const struct pool_candidate *pool) {
     return pool->runs > 0 && 2 * pool->misses <= pool->runs && !pool->is_rejected;
 }
 
 /* Returns the smallest pool with the throughput `enough`, else the pool with the most, or NULL if none is eligible. */
-static struct contender *pick(struct contenders *pools, double enough) {
-    struct contender *best = NULL;
-    for (struct contender *pool = pools->items; pool < pools->items + pools->count; pool++) {
+static struct pool_candidate *pick(struct pool_candidates *pools, double enough) {
+    struct pool_candidate *best = NULL;
+    for (struct pool_candidate *pool = pools->items; pool < pools->items + pools->count; pool++) {
         double gain = best == NULL ? 1 : fmin(pool->median, enough) - fmin(best->median, enough);
         best = is_eligible(pool) && (best == NULL || gain > 0 || (gain == 0 && pool->size < best->size)) ? pool : best;
     }
     return best;
 }
 
-static void run_round(struct confirm *search, struct contenders *pools, double enough) {
-    for (struct contender *pool = pools->items; pool < pools->items + pools->count; pool++) {
+static void run_round(struct confirmation *search, struct pool_candidates *pools, double enough) {
+    for (struct pool_candidate *pool = pools->items; pool < pools->items + pools->count; pool++) {
         bool stays = pool->runs < 2 || (is_eligible(pool) && pool->median >= enough);
         if (!stays || has_spent(search, COMPARING)) {
             continue;
@@ -412,14 +417,15 @@ static void run_round(struct confirm *search, struct contenders *pools, double e
     }
 }
 
-static double error_of(const struct contender *pool) {
+static double error_of(const struct pool_candidate *pool) {
     return pool->runs > 1 ? statistics_sd(pool->throughputs, pool->runs) / sqrt((double)pool->runs) : 0;
 }
 
-static void find_same(struct confirm *search, const struct contenders *pools, const struct contender *best) {
+static void find_same(struct confirmation *search, const struct pool_candidates *pools,
+                      const struct pool_candidate *best) {
     search->same_from = search->same_to = best->size;
-    for (const struct contender *pool = pools->items; pool < pools->items + pools->count; pool++) {
-        double noise = fmin(2 * hypot(error_of(pool), error_of(best)), (1 - CONTENDER) * best->median);
+    for (const struct pool_candidate *pool = pools->items; pool < pools->items + pools->count; pool++) {
+        double noise = fmin(2 * hypot(error_of(pool), error_of(best)), (1 - KEEP_SHARE) * best->median);
         if (is_eligible(pool) && pool->median >= fmin(EQUAL * best->median, best->median - noise)) {
             search->same_from = fmin(search->same_from, pool->size);
             search->same_to = fmax(search->same_to, pool->size);
@@ -429,28 +435,28 @@ static void find_same(struct confirm *search, const struct contenders *pools, co
     }
 }
 
-static void search_pool(struct confirm *search, double start) {
-    struct contenders pools = {0};
+static void search_pool(struct confirmation *search, double start) {
+    struct pool_candidates pools = {0};
     for (int i = 0; i < SIZES_MAX; i++) {
         add_pool(&pools, allowed(search, ldexp(start, i)));
         add_pool(&pools, allowed(search, ldexp(start, -i)));
     }
 
-    const struct contender *best = NULL;
+    const struct pool_candidate *best = NULL;
     for (int round = 0; round < ROUNDS; round++) {
-        if (round == 2 && best != NULL && !has_spent(search, SCOUTING)) {
+        if (round == 2 && best != NULL && !has_spent(search, BRACKETING)) {
             add_pool(&pools, allowed(search, best->size * M_SQRT2));
             add_pool(&pools, allowed(search, best->size / M_SQRT2));
         }
         if (best != NULL && left_s(search) < 3 * shortest_check_s(search, best->size)) {
             break;
         }
-        run_round(search, &pools, best != NULL ? CONTENDER * best->median : 0);
+        run_round(search, &pools, best != NULL ? KEEP_SHARE * best->median : 0);
         best = pick(&pools, (double)INFINITY);
     }
 
     for (; best != NULL && goes_on(search); best = pick(&pools, (double)INFINITY)) {
-        struct contender *pool = pick(&pools, EQUAL * best->median);
+        struct pool_candidate *pool = pick(&pools, EQUAL * best->median);
         const struct confirm_run *run = check(search, pool->size, CHECK_RUN / 2);
         if (run != NULL && run->verdict == CONFIRM_MET) {
             accept_latest(search);
@@ -464,7 +470,7 @@ static void search_pool(struct confirm *search, double start) {
 /* ---- The whole search ---- */
 
 /* Whether a run has borne an easier value than the last run had. */
-static bool has_unchecked_value(const struct confirm *search) {
+static bool has_unchecked_value(const struct confirmation *search) {
     for (size_t i = 0; i < search->runs.count; i++) {
         const struct confirm_run *run = &search->runs.items[i];
         if (run->verdict != CONFIRM_MISSED &&
@@ -476,8 +482,8 @@ static bool has_unchecked_value(const struct confirm *search) {
 }
 
 /* Finds the undecided check that needs the least time, and a budget that leaves this time after the short runs. */
-static void estimate_budget(struct confirm *search) {
-    double scouting = search->goal == GOAL_BEST ? COMPARING : SCOUTING;
+static void estimate_budget(struct confirmation *search) {
+    double short_runs_share = search->goal == GOAL_BEST ? COMPARING : BRACKETING;
     double check_s = (double)INFINITY;
     for (size_t i = 0; i < search->runs.count; i++) {
         const struct confirm_run *run = &search->runs.items[i];
@@ -493,7 +499,7 @@ static void estimate_budget(struct confirm *search) {
             continue;
         }
 
-        double shortest_s = fmax(run->least_s, search->cycles_s);
+        double shortest_s = fmax(run->min_s, search->cycles_s);
         double needed_s = fmin(run->judged_s + run->more_s, GROWTH_MAX * fmax(run->judged_s, shortest_s));
         if (needed_s < check_s) {
             check_s = needed_s;
@@ -508,22 +514,22 @@ static void estimate_budget(struct confirm *search) {
     }
 
     if (isfinite(check_s)) {
-        double budget_s = fmax(SPARE * check_s / (1 - scouting - CHECK_MIN), 2 * search->budget_s);
+        double budget_s = fmax(SPARE * check_s / (1 - short_runs_share - CHECK_MIN), 2 * search->budget_s);
         search->needed_s = statistics_round(ceil(budget_s), 2);
     }
 }
 
-static double first_value(const struct confirm *search) {
+static double first_value(const struct confirmation *search) {
     if (search->predicted > 0) {
         return search->predicted;
     }
     if (search->goal == GOAL_MIN) {
-        return search->least; /* the fewest clients are sought from below, because more clients may commit less */
+        return search->min; /* the fewest clients are sought from below, because more clients may commit less */
     }
     return search->is_whole ? FIRST_COUNT : FIRST_RATE;
 }
 
-void confirm_search(struct confirm *search) {
+void confirm_search(struct confirmation *search) {
     double start = allowed(search, first_value(search));
     if (search->goal == GOAL_BEST) {
         search_pool(search, start);

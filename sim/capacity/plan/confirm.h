@@ -19,7 +19,7 @@
 #include "sim/core/base/memory.h"
 
 /* Which of the values that meet the objectives is the answer. GOAL_BEST: the value with the best throughput. */
-enum planner_goal { GOAL_MAX, GOAL_MIN, GOAL_BEST };
+enum plan_goal { GOAL_MAX, GOAL_MIN, GOAL_BEST };
 
 enum confirm_verdict {
     CONFIRM_MISSED,
@@ -42,14 +42,14 @@ struct confirm_run {
     double throughput;
     double served_share; /* the share of the value that the server can serve at most; 1 if that is unknown */
     double response_s;   /* the median response time; NaN without commits */
-    double least_s;      /* the time in which this value gives enough transactions for a check */
+    double min_s;        /* the time in which this value gives enough transactions for a check */
     double more_s;       /* if undecided: the length of a further run that should decide; may be infinite */
 };
 
-struct confirm {
-    enum planner_goal goal;
+struct confirmation {
+    enum plan_goal goal;
     bool is_whole;
-    double least, most, budget_s;
+    double min, max, budget_s;
     double predicted; /* 0: there is no prediction */
     double cycles_s;  /* the shortest check that the clients' think time allows */
     void *context;
@@ -67,6 +67,6 @@ struct confirm {
     double spent_s;
 };
 
-void confirm_search(struct confirm *search);
+void confirm_search(struct confirmation *search);
 
 #endif

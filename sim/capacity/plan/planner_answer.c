@@ -8,7 +8,7 @@
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/statistics.h"
 
-#define RETREAT .01 /* the first step back from a value that fails the final check. Each further step doubles */
+#define BACK_OFF .01 /* the first step back from a value that fails the final check. Each further step doubles */
 
 #define LIMIT_FROM .05 /* a loss can be the limit if it takes this share of the mean response time */
 
@@ -32,101 +32,101 @@ static void estimate_whole(const double *edges, size_t count, struct answer *ans
 }
 
 /* Returns true if `first` means less load or more CPUs than `second`. */
-static bool is_safer(const struct planner *planner, double first, double second) {
-    return planner_wants_least(planner) ? first > second : first < second;
+static bool is_safer(const struct plan *plan, double first, double second) {
+    return plan_wants_min(plan) ? first > second : first < second;
 }
 
-static bool ends_in_overload(const struct planner *planner, const struct lane *lane) {
-    double missed = lane_edge(lane, true).outside;
-    if (!planner_is_rate(planner) || !lane->found || missed == 0) {
+static bool ends_in_overload(const struct plan *plan, const struct edge_search *search) {
+    double missed = edge_search_edge(search, true).outside;
+    if (!plan_is_rate(plan) || !search->found || missed == 0) {
         return false;
     }
 
-    const struct probe_outcome *outcome = &planner_find(planner, lane->point, lane->replication, missed)->outcome;
+    const struct probe_outcome *outcome = &plan_find(plan, search->point, search->replication, missed)->outcome;
     return outcome->end == PROBE_SATURATED || (outcome->piles_up && !outcome->keeps_up);
 }
 
-static bool ends_in_deadlocks(const struct planner *planner, const struct lane *lane) {
-    if (!ends_in_overload(planner, lane)) {
+static bool ends_in_deadlocks(const struct plan *plan, const struct edge_search *search) {
+    if (!ends_in_overload(plan, search)) {
         return false;
     }
 
-    double missed = lane_edge(lane, true).outside;
-    const double *metrics = planner_find(planner, lane->point, lane->replication, missed)->outcome.metrics;
+    double missed = edge_search_edge(search, true).outside;
+    const double *metrics = plan_find(plan, search->point, search->replication, missed)->outcome.metrics;
     return metrics[metric_number("deadlocks")] > 0; /* the run is stopped early, so it counts only the first few */
 }
 
 /* Merges the result of one replication (lane) into the answer. Returns the limit that this replication found. */
-static double join(const struct planner *planner, const struct lane *lane, bool is_first, struct answer *answer) {
-    bool least = planner_wants_least(planner);
-    struct planner_edge edge = lane_edge(lane, !least), other = lane_edge(lane, least);
-    answer->found = (is_first || answer->found) && lane->found;
-    answer->is_near_overload = answer->is_near_overload || ends_in_overload(planner, lane);
-    answer->overload_has_deadlocks = answer->overload_has_deadlocks || ends_in_deadlocks(planner, lane);
-    answer->found_once = answer->found_once || lane->found;
-    answer->open_end = answer->open_end || (lane->found && edge.outside == 0 && !planner->nothing_beyond);
-    if (is_first || is_safer(planner, edge.inside, answer->value)) {
+static double join(const struct plan *plan, const struct edge_search *search, bool is_first, struct answer *answer) {
+    bool min = plan_wants_min(plan);
+    struct plan_edge edge = edge_search_edge(search, !min), other = edge_search_edge(search, min);
+    answer->found = (is_first || answer->found) && search->found;
+    answer->is_near_overload = answer->is_near_overload || ends_in_overload(plan, search);
+    answer->overload_has_deadlocks = answer->overload_has_deadlocks || ends_in_deadlocks(plan, search);
+    answer->found_once = answer->found_once || search->found;
+    answer->open_end = answer->open_end || (search->found && edge.outside == 0 && !plan->nothing_beyond);
+    if (is_first || is_safer(plan, edge.inside, answer->value)) {
         answer->value = edge.inside; /* the most cautious limit of all replications */
     }
-    if (other.outside > 0 && (answer->other_end == 0 || is_safer(planner, answer->other_end, other.inside))) {
+    if (other.outside > 0 && (answer->other_end == 0 || is_safer(plan, answer->other_end, other.inside))) {
         answer->other_end = other.inside;
     }
-    bool is_between = !planner_is_whole(planner) && edge.outside > 0;
+    bool is_between = !plan_is_whole(plan) && edge.outside > 0;
     return is_between ? sqrt(edge.inside * edge.outside) : edge.inside;
 }
 
-void planner_estimate(struct planner *planner, struct answer *answer) {
-    size_t count = 0, replications = (size_t)planner->facts->replications;
+void plan_estimate(struct plan *plan, struct answer *answer) {
+    size_t count = 0, replications = (size_t)plan->facts->replications;
     double *edges = mem_new(replications, sizeof *edges);
-    for (size_t i = 0; i < planner->lanes.count; i++) {
-        const struct lane *lane = &planner->lanes.items[i];
-        if (lane->point == answer->point) {
-            CHECK(lane->next == 0 && count < replications);
-            edges[count] = join(planner, lane, count == 0, answer);
+    for (size_t i = 0; i < plan->searches.count; i++) {
+        const struct edge_search *search = &plan->searches.items[i];
+        if (search->point == answer->point) {
+            CHECK(search->next == 0 && count < replications);
+            edges[count] = join(plan, search, count == 0, answer);
             count++;
         }
     }
-    if (answer->other_end > 0 && is_safer(planner, answer->value, answer->other_end)) {
+    if (answer->other_end > 0 && is_safer(plan, answer->value, answer->other_end)) {
         answer->found = false; /* the replications' ranges do not overlap */
     }
     /* If all objectives are upper limits, a low rate misses them only by chance, so no lowest rate is reported. */
-    bool is_noise = planner_is_rate(planner) && !planner_asks_for_more(planner);
+    bool is_noise = plan_is_rate(plan) && !plan_asks_for_more(plan);
     answer->other_end = answer->found && !is_noise ? answer->other_end : 0;
-    if (answer->found && planner_is_whole(planner)) {
+    if (answer->found && plan_is_whole(plan)) {
         estimate_whole(edges, count, answer);
     } else if (answer->found) {
         estimate_rate(edges, count, answer);
     }
-    planner_ask_all(planner, answer->point, answer->value);
+    plan_ask_all(plan, answer->point, answer->value);
     mem_free(edges);
 }
 
 /* A percentile does not rise steadily with the load, so a replication can miss the objectives at a load below the
  * limit that it found. */
-bool planner_retreat(struct planner *planner, struct answer *answer, int round) {
-    if (planner_rung(planner, answer->point, answer->value).met) {
+bool plan_back_off(struct plan *plan, struct answer *answer, int round) {
+    if (plan_summary_at(plan, answer->point, answer->value).met) {
         return false;
     }
-    double factor = 1 + ldexp(RETREAT, round), value = answer->value;
-    if (planner_wants_least(planner)) {
-        value = planner_is_whole(planner) ? ceil(value * factor) : statistics_round(value * factor, 4);
-        value = fmin(value, answer->other_end > 0 ? answer->other_end : planner->most);
+    double factor = 1 + ldexp(BACK_OFF, round), value = answer->value;
+    if (plan_wants_min(plan)) {
+        value = plan_is_whole(plan) ? ceil(value * factor) : statistics_round(value * factor, 4);
+        value = fmin(value, answer->other_end > 0 ? answer->other_end : plan->max);
     } else {
-        value = planner_is_whole(planner) ? floor(value / factor) : statistics_round(value / factor, 4);
-        value = fmax(value, fmax(answer->other_end, planner->least));
+        value = plan_is_whole(plan) ? floor(value / factor) : statistics_round(value / factor, 4);
+        value = fmax(value, fmax(answer->other_end, plan->min));
     }
     answer->found = value != answer->value;
     answer->open_end = false;
     answer->value = value;
-    planner_ask_all(planner, answer->point, value);
+    plan_ask_all(plan, answer->point, value);
     return answer->found;
 }
 
-double planner_mean(const struct planner *planner, size_t point, double value, size_t slot) {
-    size_t count = 0, replications = (size_t)planner->facts->replications;
+double plan_mean(const struct plan *plan, size_t point, double value, size_t slot) {
+    size_t count = 0, replications = (size_t)plan->facts->replications;
     double *values = mem_new(replications, sizeof *values);
     for (size_t r = 1; r <= replications; r++) {
-        const struct probe *probe = planner_find(planner, point, r, value);
+        const struct probe *probe = plan_find(plan, point, r, value);
         if (probe->outcome.end == PROBE_OK && !isnan(probe->outcome.metrics[slot])) {
             values[count++] = probe->outcome.metrics[slot];
         }
@@ -136,13 +136,13 @@ double planner_mean(const struct planner *planner, size_t point, double value, s
     return mean;
 }
 
-static void find_binding(const struct planner *planner, struct answer *answer) {
-    double least = (double)INFINITY;
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct objective *objective = &planner->request->objectives[i];
+static void find_binding(const struct plan *plan, struct answer *answer) {
+    double min = (double)INFINITY;
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
         double margin = objective_margin(objective, answer->metrics[objective->slot]);
-        if (margin < least) {
-            least = margin;
+        if (margin < min) {
+            min = margin;
             answer->binding = i;
         }
     }
@@ -154,10 +154,10 @@ static bool has_failed(const struct probe *probe) {
 
 /* Records the point's crashed or stopped runs. The search treats such a run as missing the objectives, so its result
  * may only show where the failures begin. */
-void planner_find_failures(const struct planner *planner, struct answer *answer) {
+void plan_find_failures(const struct plan *plan, struct answer *answer) {
     answer->failed_runs = 0;
-    for (size_t i = 0; i < planner->probes.count; i++) {
-        const struct probe *probe = &planner->probes.items[i];
+    for (size_t i = 0; i < plan->probes.count; i++) {
+        const struct probe *probe = &plan->probes.items[i];
         if (probe->point == answer->point && has_failed(probe)) {
             answer->failed_runs++;
             answer->failed = answer->failed == NULL || probe->value < answer->failed->value ? probe : answer->failed;
@@ -173,12 +173,12 @@ static double read_metric(const void *metrics, const char *name) {
     return metric_find(name) != NULL ? ((const double *)metrics)[metric_number(name)] : (double)NAN;
 }
 
-struct starvation planner_starvation(const struct planner *planner, size_t number, double value) {
+struct starvation plan_starvation(const struct plan *plan, size_t number, double value) {
     struct starvation starvation = {.kind = STARVATION_NONE};
     struct point point;
-    planner_point(planner, number, value, &point);
-    for (size_t r = 1; r <= (size_t)planner->facts->replications && starvation.kind == STARVATION_NONE; r++) {
-        const struct probe_outcome *outcome = &planner_find(planner, number, r, value)->outcome;
+    plan_point(plan, number, value, &point);
+    for (size_t r = 1; r <= (size_t)plan->facts->replications && starvation.kind == STARVATION_NONE; r++) {
+        const struct probe_outcome *outcome = &plan_find(plan, number, r, value)->outcome;
         if (outcome->end == PROBE_OK) {
             starvation = starvation_judge(read_metric, outcome->metrics, (double)point.spec.system.terminals);
         }
@@ -189,11 +189,11 @@ struct starvation planner_starvation(const struct planner *planner, size_t numbe
 
 /* Looks for delays that a percentile of all transactions hides: a slow but rare transaction type, or a growing queue
  * at a row that few transactions need. */
-static void find_hidden_delays(const struct planner *planner, struct answer *answer) {
+static void find_hidden_delays(const struct plan *plan, struct answer *answer) {
     bool is_slow = answer->piles_up = answer->found;
     struct slow_type slowest = {0};
-    for (size_t r = 1; r <= (size_t)planner->facts->replications; r++) {
-        const struct probe_outcome *outcome = &planner_find(planner, answer->point, r, answer->value)->outcome;
+    for (size_t r = 1; r <= (size_t)plan->facts->replications; r++) {
+        const struct probe_outcome *outcome = &plan_find(plan, answer->point, r, answer->value)->outcome;
         answer->piles_up = answer->piles_up && outcome->piles_up;
         is_slow = is_slow && outcome->slow_type.name[0] != '\0';
         slowest = outcome->slow_type.margin < slowest.margin ? outcome->slow_type : slowest;
@@ -203,60 +203,60 @@ static void find_hidden_delays(const struct planner *planner, struct answer *ans
     }
 }
 
-struct rung planner_rung(const struct planner *planner, size_t point, double value) {
-    struct rung rung = {.value = value, .met = true};
-    double *throughputs = mem_new((size_t)planner->facts->replications, sizeof *throughputs);
+struct value_summary plan_summary_at(const struct plan *plan, size_t point, double value) {
+    struct value_summary summary = {.value = value, .met = true};
+    double *throughputs = mem_new((size_t)plan->facts->replications, sizeof *throughputs);
     size_t throughput = metric_number("throughput_tps"), response = metric_number("response_mean_ms"), count = 0;
-    for (size_t r = 1; r <= (size_t)planner->facts->replications; r++) {
-        const struct probe *probe = planner_find(planner, point, r, value);
-        rung.failed = rung.failed || has_failed(probe);
-        rung.met = rung.met && planner_meets(planner, &probe->outcome);
+    for (size_t r = 1; r <= (size_t)plan->facts->replications; r++) {
+        const struct probe *probe = plan_find(plan, point, r, value);
+        summary.failed = summary.failed || has_failed(probe);
+        summary.met = summary.met && plan_meets(plan, &probe->outcome);
         if (probe->outcome.end == PROBE_OK) {
-            rung.throughput += probe->outcome.metrics[throughput];
-            rung.response_ms += probe->outcome.metrics[response];
+            summary.throughput += probe->outcome.metrics[throughput];
+            summary.response_ms += probe->outcome.metrics[response];
             throughputs[count++] = probe->outcome.metrics[throughput];
         }
     }
-    rung.error = count > 1 ? statistics_sd(throughputs, count) / sqrt((double)count) : 0;
+    summary.error = count > 1 ? statistics_sd(throughputs, count) / sqrt((double)count) : 0;
     mem_free(throughputs);
-    rung.throughput = count > 0 ? rung.throughput / (double)count : (double)NAN;
-    rung.response_ms = count > 0 ? rung.response_ms / (double)count : (double)NAN;
-    return rung;
+    summary.throughput = count > 0 ? summary.throughput / (double)count : (double)NAN;
+    summary.response_ms = count > 0 ? summary.response_ms / (double)count : (double)NAN;
+    return summary;
 }
 
-static double power(const struct rung *rung) { return rung->throughput / rung->response_ms; }
+static double power(const struct value_summary *summary) { return summary->throughput / summary->response_ms; }
 
 /* Returns value > than. NaN, which an overloaded system gives, is less than any number. */
 static bool is_more(double value, double than) { return value > than || (isnan(than) && !isnan(value)); }
 
 /* Finds the range of tried values that have the same throughput as the peak. A closed system needs three such
  * values, because a higher peak may lie between two. */
-static void find_plateau(const struct planner *planner, struct answer *answer) {
-    const struct rung *peak = &answer->rungs[answer->peak], *first = peak, *last = peak;
-    while (first > answer->rungs && rung_equals_peak(first - 1, peak)) {
+static void find_plateau(const struct plan *plan, struct answer *answer) {
+    const struct value_summary *peak = &answer->sweep[answer->peak], *first = peak, *last = peak;
+    while (first > answer->sweep && value_summary_equals_peak(first - 1, peak)) {
         first--;
     }
-    while (last + 1 < answer->rungs + answer->rung_count && rung_equals_peak(last + 1, peak)) {
+    while (last + 1 < answer->sweep + answer->sweep_count && value_summary_equals_peak(last + 1, peak)) {
         last++;
     }
-    if (last - first >= (planner->is_closed || planner->request->vary == PLANNER_TERMINALS ? 2 : 1)) {
+    if (last - first >= (plan->is_closed || plan->request->vary == PLANNER_TERMINALS ? 2 : 1)) {
         answer->flat_from = first->value;
         answer->flat_to = last->value;
     }
 }
 
-static void measure_rungs(const struct planner *planner, struct answer *answer) {
-    answer->rung_count = planner->rung_count;
-    for (size_t i = 0; i < planner->rung_count; i++) {
-        struct rung *rungs = answer->rungs;
-        rungs[i] = planner_rung(planner, answer->point, planner->rungs[i]);
-        answer->sweep[i] = (struct usl_point){rungs[i].value, rungs[i].throughput};
-        answer->peak = is_more(rungs[i].throughput, rungs[answer->peak].throughput) ? i : answer->peak;
-        answer->knee = is_more(power(&rungs[i]), power(&rungs[answer->knee])) ? i : answer->knee;
+static void measure_sweep(const struct plan *plan, struct answer *answer) {
+    answer->sweep_count = plan->sweep_count;
+    for (size_t i = 0; i < plan->sweep_count; i++) {
+        struct value_summary *sweep = answer->sweep;
+        sweep[i] = plan_summary_at(plan, answer->point, plan->sweep_values[i]);
+        answer->usl_points[i] = (struct usl_point){sweep[i].value, sweep[i].throughput};
+        answer->peak = is_more(sweep[i].throughput, sweep[answer->peak].throughput) ? i : answer->peak;
+        answer->knee = is_more(power(&sweep[i]), power(&sweep[answer->knee])) ? i : answer->knee;
     }
-    find_plateau(planner, answer);
-    answer->fitted = planner->request->vary != PLANNER_OTHER && planner->rung_count > 0 &&
-                     usl_fit(answer->sweep, planner->rung_count, &answer->usl);
+    find_plateau(plan, answer);
+    answer->fitted = plan->request->vary != PLANNER_OTHER && plan->sweep_count > 0 &&
+                     usl_fit(answer->usl_points, plan->sweep_count, &answer->usl);
 }
 
 double answer_metric(const struct answer *answer, const char *name) { return answer->metrics[metric_number(name)]; }
@@ -274,13 +274,13 @@ static void put_admission_last(struct limits *limits) {
 }
 
 /* Ranks the bottlenecks at the answer's value, with the hotspots of all replications. */
-static void find_limits(const struct planner *planner, struct answer *answer) {
+static void find_limits(const struct plan *plan, struct answer *answer) {
     struct hotspots hotspots = {0};
     struct limit_evidence evidence = {
         .read = read_metric, .row = answer->metrics, .algorithm = answer->algorithm, .hotspots = &hotspots};
     double sql_row_ns = 0;
-    for (uint64_t r = 1; r <= (uint64_t)planner->facts->replications; r++) {
-        const struct probe_outcome *outcome = &planner_find(planner, answer->point, r, answer->value)->outcome;
+    for (uint64_t r = 1; r <= (uint64_t)plan->facts->replications; r++) {
+        const struct probe_outcome *outcome = &plan_find(plan, answer->point, r, answer->value)->outcome;
         if (outcome->end != PROBE_OK) {
             continue;
         }
@@ -300,7 +300,7 @@ static void find_limits(const struct planner *planner, struct answer *answer) {
     /* If conflicts keep the connections busy, the queue for the pool is only their effect. */
     double admitted_ms = answer_metric(answer, "in_system_ms") - answer_metric(answer, "time_admission_ms");
     double conflicts_ms = answer_metric(answer, "time_lock_wait_ms") + answer_metric(answer, "time_aborted_ms");
-    if (planner->request->vary == PLANNER_MPL || conflicts_ms > admitted_ms / 2) {
+    if (plan->request->vary == PLANNER_MPL || conflicts_ms > admitted_ms / 2) {
         put_admission_last(&answer->limits);
     }
 }
@@ -321,14 +321,14 @@ bool answer_ends_in_deadlocks(const struct answer *answer) {
     return answer->overload_has_deadlocks && (waits_for_rows || (answer->collapsed_at > 0 && limit == NULL));
 }
 
-void planner_measure(struct planner *planner, struct answer *answer) {
-    for (size_t slot = 0; slot < PLANNER_METRICS_MAX; slot++) {
-        answer->metrics[slot] = planner_mean(planner, answer->point, answer->value, slot);
+void plan_measure(struct plan *plan, struct answer *answer) {
+    for (size_t slot = 0; slot < PLAN_METRICS_MAX; slot++) {
+        answer->metrics[slot] = plan_mean(plan, answer->point, answer->value, slot);
     }
-    find_binding(planner, answer);
-    measure_rungs(planner, answer);
-    find_limits(planner, answer);
-    planner_find_failures(planner, answer);
-    answer->starvation = planner_starvation(planner, answer->point, answer->value);
-    find_hidden_delays(planner, answer);
+    find_binding(plan, answer);
+    measure_sweep(plan, answer);
+    find_limits(plan, answer);
+    plan_find_failures(plan, answer);
+    answer->starvation = plan_starvation(plan, answer->point, answer->value);
+    find_hidden_delays(plan, answer);
 }

@@ -9,9 +9,9 @@
 
 #define STEP 1.1
 
-static bool has_collapsed(const struct planner *planner, size_t first_probe) {
-    for (size_t i = first_probe; i < planner->probes.count; i++) {
-        if (planner->probes.items[i].outcome.end == PROBE_SATURATED) {
+static bool has_collapsed(const struct plan *plan, size_t first_probe) {
+    for (size_t i = first_probe; i < plan->probes.count; i++) {
+        if (plan->probes.items[i].outcome.end == PROBE_SATURATED) {
             return true;
         }
     }
@@ -19,33 +19,33 @@ static bool has_collapsed(const struct planner *planner, size_t first_probe) {
 }
 
 /* Without aborts, a queue wastes no work, and so it shrinks again after a burst. */
-static bool may_thrash(const struct planner *planner, const struct answer *answer) {
-    double abort_rate = planner_mean(planner, answer->point, answer->value, metric_number("abort_rate"));
+static bool may_thrash(const struct plan *plan, const struct answer *answer) {
+    double abort_rate = plan_mean(plan, answer->point, answer->value, metric_number("abort_rate"));
     return answer->is_near_overload && (answer->overload_has_deadlocks || abort_rate > 0);
 }
 
-enum exit_code planner_avoid_collapse(struct planner *planner, struct answer *answer) {
-    if (!may_thrash(planner, answer)) {
+enum exit_code plan_avoid_collapse(struct plan *plan, struct answer *answer) {
+    if (!may_thrash(plan, answer)) {
         return EXIT_CODE_DONE;
     }
 
     while (answer->found) {
-        size_t first = planner->probes.count;
-        for (uint64_t r = 1; r <= (uint64_t)planner->facts->replications; r++) {
+        size_t first = plan->probes.count;
+        for (uint64_t r = 1; r <= (uint64_t)plan->facts->replications; r++) {
             struct probe probe = {.point = answer->point, .replication = r, .value = answer->value, .is_long = true};
-            vector_push(&planner->probes, probe);
+            vector_push(&plan->probes, probe);
         }
-        enum exit_code end = planner_compute(planner);
-        if (end != EXIT_CODE_DONE || !has_collapsed(planner, first)) {
+        enum exit_code end = plan_compute(plan);
+        if (end != EXIT_CODE_DONE || !has_collapsed(plan, first)) {
             return end;
         }
 
-        double lowest = fmax(planner->least, answer->other_end);
+        double lowest = fmax(plan->min, answer->other_end);
         answer->collapsed_at = answer->value;
         answer->value = fmax(statistics_round(answer->value / STEP, 3), lowest);
         answer->found = answer->value < answer->collapsed_at;
         answer->open_end = false;
-        planner_ask_all(planner, answer->point, answer->value);
+        plan_ask_all(plan, answer->point, answer->value);
     }
     return EXIT_CODE_DONE;
 }

@@ -27,30 +27,30 @@
 #define SQL_SLEEPS "the sleeps inside transactions"
 
 /* One cost of a point, with its name. Several steps of a mix may have the same name. */
-struct planner_cost {
-    char name[PLANNER_NAME_SIZE];
+struct plan_cost {
+    char name[PLAN_NAME_SIZE];
     struct distribution *time;
 };
-struct planner_costs {
-    struct planner_cost *items;
+struct plan_costs {
+    struct plan_cost *items;
     size_t count, capacity;
 };
 
-static void add_cost(struct planner_costs *costs, const char *prefix, const char *name, struct distribution *time) {
-    struct planner_cost cost = {.time = time};
+static void add_cost(struct plan_costs *costs, const char *prefix, const char *name, struct distribution *time) {
+    struct plan_cost cost = {.time = time};
     snprintf(cost.name, sizeof cost.name, "%s%s", prefix, name);
     if (!distribution_is_zero(time)) {
         vector_push(costs, cost);
     }
 }
 
-static void add_option(struct planner_costs *costs, const char *prefix, const struct option *option, void *values) {
+static void add_option(struct plan_costs *costs, const char *prefix, const struct option *option, void *values) {
     if (option != NULL && option->type == OPTION_DISTRIBUTION) {
         add_cost(costs, prefix, option->name, (void *)((char *)values + option->offset));
     }
 }
 
-static void add_steps(struct planner_costs *costs, const struct mix *mix) {
+static void add_steps(struct plan_costs *costs, const struct mix *mix) {
     for (size_t t = 0; mix != NULL && t < mix->types.count; t++) {
         const struct mix_type *type = &mix->types.items[t];
         for (size_t i = 0; i < type->program.count; i++) {
@@ -61,10 +61,10 @@ static void add_steps(struct planner_costs *costs, const struct mix *mix) {
     }
 }
 
-static struct planner_costs costs_of(struct point *point) {
+static struct plan_costs costs_of(struct point *point) {
     static const char *const application[] = {"app_time", "work_time", "pause", "think"};
     const struct workload_ops *workload = point->spec.workload;
-    struct planner_costs costs = {0};
+    struct plan_costs costs = {0};
     for (size_t i = 0; i < cost_options.count; i++) {
         add_option(&costs, "cost.", &cost_options.options[i], &point->spec.cost);
     }
@@ -80,44 +80,44 @@ static struct planner_costs costs_of(struct point *point) {
     return costs;
 }
 
-static double factor_of(const struct planner *planner, const char *raised, const char *name) {
-    return (raised != NULL && strcmp(raised, name) == 0 ? RAISE : 1) / (1 - planner->facts->price_error);
+static double factor_of(const struct plan *plan, const char *raised, const char *name) {
+    return (raised != NULL && strcmp(raised, name) == 0 ? RAISE : 1) / (1 - plan->facts->price_error);
 }
 
-void planner_raise_costs(const struct planner *planner, const char *raised, struct point *point) {
-    struct planner_costs costs = costs_of(point);
+void plan_raise_costs(const struct plan *plan, const char *raised, struct point *point) {
+    struct plan_costs costs = costs_of(point);
     for (size_t i = 0; i < costs.count; i++) {
-        double factor = factor_of(planner, raised, costs.items[i].name);
+        double factor = factor_of(plan, raised, costs.items[i].name);
         if (factor != 1) {
             *costs.items[i].time = distribution_scaled(costs.items[i].time, factor);
         }
     }
-    point->spec.sites.trip_surcharge = factor_of(planner, raised, TRIPS) - 1;
+    point->spec.sites.trip_surcharge = factor_of(plan, raised, TRIPS) - 1;
     if (point->spec.workload->files.raise_costs != NULL) {
-        point->spec.workload->files.raise_costs(point->workload_options, factor_of(planner, raised, SQL_COSTS) - 1,
-                                                factor_of(planner, raised, SQL_SLEEPS) - 1);
+        point->spec.workload->files.raise_costs(point->workload_options, factor_of(plan, raised, SQL_COSTS) - 1,
+                                                factor_of(plan, raised, SQL_SLEEPS) - 1);
     }
     vector_free(&costs);
 }
 
 static double read_answer(const void *answer, const char *column) { return answer_metric(answer, column); }
 
-bool planner_is_unmeasured(const struct planner *planner, const struct answer *answer) {
-    const struct experiment_facts *facts = planner->facts;
+bool plan_is_unmeasured(const struct plan *plan, const struct answer *answer) {
+    const struct experiment_facts *facts = plan->facts;
     if (!answer->found || (facts->measured_clients == 0 && facts->measured_cpus == 0)) {
         return false;
     }
     struct point point;
-    bool outside = planner_point(planner, answer->point, answer->value, &point) &&
+    bool outside = plan_point(plan, answer->point, answer->value, &point) &&
                    symptom_unmeasured(symptom_clients(read_answer, answer, &point.spec), point.spec.system.cpus,
                                       facts->measured_clients, facts->measured_cpus);
     point_free(&point);
     return outside;
 }
 
-bool planner_has_busy_innodb_locks(const struct planner *planner, const struct answer *answer) {
+bool plan_has_busy_innodb_locks(const struct plan *plan, const struct answer *answer) {
     struct point point;
-    bool is_busy = planner_point(planner, answer->point, answer->value, &point) &&
+    bool is_busy = plan_point(plan, answer->point, answer->value, &point) &&
                    symptom_busy_innodb_locks(read_answer, answer, &point.spec);
     point_free(&point);
     return is_busy;
@@ -125,29 +125,29 @@ bool planner_has_busy_innodb_locks(const struct planner *planner, const struct a
 
 /* --- the effect of each cost --- */
 
-static void list_effects(struct planner *planner, struct point *point) {
-    struct planner_costs costs = costs_of(point);
+static void list_effects(struct plan *plan, struct point *point) {
+    struct plan_costs costs = costs_of(point);
     for (size_t i = 0; i < costs.count; i++) {
         size_t k = 0;
-        while (k < planner->effects.count && strcmp(planner->effects.items[k].name, costs.items[i].name) != 0) {
+        while (k < plan->effects.count && strcmp(plan->effects.items[k].name, costs.items[i].name) != 0) {
             k++;
         }
-        if (k == planner->effects.count) {
+        if (k == plan->effects.count) {
             struct effect effect = {.met = true};
             memcpy(effect.name, costs.items[i].name, sizeof effect.name);
-            vector_push(&planner->effects, effect);
+            vector_push(&plan->effects, effect);
         }
-        planner->effects.items[k].cost_ms += (double)costs.items[i].time->mean_ns / 1e6;
+        plan->effects.items[k].cost_ms += (double)costs.items[i].time->mean_ns / 1e6;
     }
     struct effect trips = {.name = TRIPS, .met = true, .cost_ms = geography_mean_trip_ns(&point->spec) / 1e6};
     if (trips.cost_ms > 0) {
-        vector_push(&planner->effects, trips);
+        vector_push(&plan->effects, trips);
     }
     if (sweep_sql_facts(&point->spec).has_costs) {
-        vector_push(&planner->effects, ((struct effect){.name = SQL_COSTS, .met = true, .cost_ms = (double)NAN}));
+        vector_push(&plan->effects, ((struct effect){.name = SQL_COSTS, .met = true, .cost_ms = (double)NAN}));
     }
     if (sweep_sql_facts(&point->spec).has_sleeps) {
-        vector_push(&planner->effects, ((struct effect){.name = SQL_SLEEPS, .met = true, .cost_ms = (double)NAN}));
+        vector_push(&plan->effects, ((struct effect){.name = SQL_SLEEPS, .met = true, .cost_ms = (double)NAN}));
     }
     vector_free(&costs);
 }
@@ -169,12 +169,12 @@ static void sort_effects(struct effect *effects, size_t count, double base) {
 
 /* Whether raising a cost changed the metric by no more than the noise. The paired t test uses relative changes,
  * because near overload the spread of a metric grows with its value. */
-static bool is_noise(const struct planner *planner, const struct probe *raised) {
-    size_t count = (size_t)planner->facts->replications, slot = planner->effect_metric;
+static bool is_noise(const struct plan *plan, const struct probe *raised) {
+    size_t count = (size_t)plan->facts->replications, slot = plan->effect_metric;
     double *changes = mem_new(count, sizeof *changes);
     for (size_t i = 0; i < count; i++) {
         double after = raised[i].outcome.metrics[slot];
-        double before = planner_find(planner, raised->point, i + 1, raised->value)->outcome.metrics[slot];
+        double before = plan_find(plan, raised->point, i + 1, raised->value)->outcome.metrics[slot];
         changes[i] = after == before ? 0 : (after - before) / (fabs(after) + fabs(before));
     }
     bool is_within = fabs(statistics_mean(changes, count)) <= statistics_half_width95(changes, count);
@@ -182,37 +182,37 @@ static bool is_noise(const struct planner *planner, const struct probe *raised) 
     return is_within;
 }
 
-enum exit_code planner_weigh_costs(struct planner *planner, const struct answer *answer) {
+enum exit_code plan_measure_effects(struct plan *plan, const struct answer *answer) {
     struct point point;
-    if (planner_point(planner, answer->point, answer->value, &point)) {
-        list_effects(planner, &point);
+    if (plan_point(plan, answer->point, answer->value, &point)) {
+        list_effects(plan, &point);
     }
     point_free(&point);
-    const struct objective *binding = &planner->request->objectives[answer->binding];
-    planner->effect_metric = planner->goal == GOAL_BEST ? metric_number("throughput_tps") : binding->slot;
-    planner->effect_name = planner->goal == GOAL_BEST ? "throughput_tps" : binding->name;
-    size_t first = planner->probes.count;
-    for (size_t i = 0; i < planner->effects.count; i++) {
-        for (uint64_t r = 1; r <= (uint64_t)planner->facts->replications; r++) {
+    const struct objective *binding = &plan->request->objectives[answer->binding];
+    plan->effect_metric = plan->goal == GOAL_BEST ? metric_number("throughput_tps") : binding->slot;
+    plan->effect_name = plan->goal == GOAL_BEST ? "throughput_tps" : binding->name;
+    size_t first = plan->probes.count;
+    for (size_t i = 0; i < plan->effects.count; i++) {
+        for (uint64_t r = 1; r <= (uint64_t)plan->facts->replications; r++) {
             struct probe probe = {.point = answer->point, .replication = r, .value = answer->value, .raised = i + 1};
-            vector_push(&planner->probes, probe);
+            vector_push(&plan->probes, probe);
         }
     }
-    enum exit_code end = planner_compute(planner);
-    for (size_t i = first; i < planner->probes.count; i++) {
-        const struct probe_outcome *outcome = &planner->probes.items[i].outcome;
-        struct effect *effect = &planner->effects.items[planner->probes.items[i].raised - 1];
+    enum exit_code end = plan_compute(plan);
+    for (size_t i = first; i < plan->probes.count; i++) {
+        const struct probe_outcome *outcome = &plan->probes.items[i].outcome;
+        struct effect *effect = &plan->effects.items[plan->probes.items[i].raised - 1];
         bool keeps_up = outcome->end == PROBE_OK && outcome->keeps_up;
         effect->value +=
-            keeps_up ? outcome->metrics[planner->effect_metric] / (double)planner->facts->replications : (double)NAN;
-        effect->met = effect->met && planner_meets(planner, outcome);
+            keeps_up ? outcome->metrics[plan->effect_metric] / (double)plan->facts->replications : (double)NAN;
+        effect->met = effect->met && plan_meets(plan, outcome);
     }
-    for (size_t i = 0; i < planner->effects.count; i++) {
-        planner->effects.items[i].is_noise =
-            !isnan(planner->effects.items[i].value) &&
-            is_noise(planner, &planner->probes.items[first + i * (size_t)planner->facts->replications]);
+    for (size_t i = 0; i < plan->effects.count; i++) {
+        plan->effects.items[i].is_noise =
+            !isnan(plan->effects.items[i].value) &&
+            is_noise(plan, &plan->probes.items[first + i * (size_t)plan->facts->replications]);
     }
-    sort_effects(planner->effects.items, planner->effects.count, answer->metrics[planner->effect_metric]);
+    sort_effects(plan->effects.items, plan->effects.count, answer->metrics[plan->effect_metric]);
     return end;
 }
 
@@ -226,7 +226,7 @@ static void add_system(const struct run_spec *spec, uint32_t sites, struct text 
                  demand.is_open ? " beside Poisson arrivals" : "");
     } else if (system->terminals > 0) {
         text_add(out, "%" PRId64 " client%s with ", system->terminals, system->terminals == 1 ? "" : "s");
-        planner_add_number((double)system->think_time.mean_ns / 1e6, out);
+        plan_add_number((double)system->think_time.mean_ns / 1e6, out);
         text_add(out, " ms of think time");
     } else {
         text_add(out, "Poisson arrivals");
@@ -244,38 +244,38 @@ static void add_system(const struct run_spec *spec, uint32_t sites, struct text 
     }
 }
 
-void planner_add_assumptions(const struct planner *planner, const struct answer *answer, struct text *out) {
+void plan_add_assumptions(const struct plan *plan, const struct answer *answer, struct text *out) {
     struct point point;
-    if (planner_point(planner, answer->point, answer->value, &point)) {
+    if (plan_point(plan, answer->point, answer->value, &point)) {
         add_system(&point.spec, geography_count(&point.spec), out);
     }
-    for (size_t i = 0; i < planner->effects.count; i++) {
-        const struct effect *effect = &planner->effects.items[i];
+    for (size_t i = 0; i < plan->effects.count; i++) {
+        const struct effect *effect = &plan->effects.items[i];
         text_add(out, "%s%s", i == 0 ? "; " : ", ", effect->name);
         if (!isnan(effect->cost_ms)) {
             text_add(out, " ");
-            planner_add_number(effect->cost_ms, out);
+            plan_add_number(effect->cost_ms, out);
             text_add(out, " ms");
         }
     }
     text_add(out, "; all other keys of [cost] are 0");
-    if (planner->request->vary == PLANNER_MPL && distribution_is_zero(&point.spec.cost.cpu_switch) &&
+    if (plan->request->vary == PLANNER_MPL && distribution_is_zero(&point.spec.cost.cpu_switch) &&
         distribution_is_zero(&point.spec.cost.cpu_crowd)) {
         text_add(out, ", so a large pool loses no time to context switches (cost.cpu_switch)");
     }
     text_add(out, ".");
-    if (planner->facts->price_error > 0) {
+    if (plan->facts->price_error > 0) {
         text_add(out, " To assume %g%% less capacity (price_error), all runs had these costs raised by %.3g%%.",
-                 100 * planner->facts->price_error, 100 * (factor_of(planner, NULL, "") - 1));
+                 100 * plan->facts->price_error, 100 * (factor_of(plan, NULL, "") - 1));
     }
     point_free(&point);
 }
 
 /* A large change can vary so much that it fails the t test, while a tiny change passes. It must not look harmless. */
-static void add_noisy_effect(const struct planner *planner, size_t metric, double base, struct text *out) {
-    const struct effect *largest = planner->effects.items;
-    for (size_t i = 1; i < planner->effects.count; i++) {
-        const struct effect *effect = &planner->effects.items[i];
+static void add_noisy_effect(const struct plan *plan, size_t metric, double base, struct text *out) {
+    const struct effect *largest = plan->effects.items;
+    for (size_t i = 1; i < plan->effects.count; i++) {
+        const struct effect *effect = &plan->effects.items[i];
         largest = fabs(effect->value - base) > fabs(largest->value - base) ? effect : largest;
     }
     if (largest->is_noise) {
@@ -284,21 +284,21 @@ static void add_noisy_effect(const struct planner *planner, size_t metric, doubl
     }
 }
 
-void planner_add_effects(const struct planner *planner, const struct answer *answer, struct text *out) {
-    const struct objective *binding = &planner->request->objectives[answer->binding];
-    const char *label = planner->goal == GOAL_BEST ? "throughput" : binding->label;
-    size_t metric = planner->goal == GOAL_BEST ? planner->effect_metric : binding->of.metric;
+void plan_add_effects(const struct plan *plan, const struct answer *answer, struct text *out) {
+    const struct objective *binding = &plan->request->objectives[answer->binding];
+    const char *label = plan->goal == GOAL_BEST ? "throughput" : binding->label;
+    size_t metric = plan->goal == GOAL_BEST ? plan->effect_metric : binding->of.metric;
 
     size_t shown = 0;
     text_add(out, "raising one cost by %.0f%% ", 100 * (RAISE - 1));
-    for (size_t i = 0; i < planner->effects.count; i++) {
-        const struct effect *effect = &planner->effects.items[i];
+    for (size_t i = 0; i < plan->effects.count; i++) {
+        const struct effect *effect = &plan->effects.items[i];
         if (effect->is_noise) {
             continue;
         }
         if (shown++ == 0) {
             text_add(out, "takes %s from ", label);
-            objective_add_amount(metric, answer->metrics[planner->effect_metric], out);
+            objective_add_amount(metric, answer->metrics[plan->effect_metric], out);
         }
         text_add(out, "%s to ", shown > 1 ? "," : "");
         if (isnan(effect->value)) {
@@ -310,10 +310,10 @@ void planner_add_effects(const struct planner *planner, const struct answer *ans
     }
     if (shown == 0) {
         text_add(out, "changes %s by no more than the noise. More replications would show smaller changes", label);
-    } else if (shown < planner->effects.count) {
+    } else if (shown < plan->effects.count) {
         text_add(out, ". The other costs change it by no more than the noise");
-        add_noisy_effect(planner, metric, answer->metrics[planner->effect_metric], out);
+        add_noisy_effect(plan, metric, answer->metrics[plan->effect_metric], out);
     }
     text_add(out, ".%s",
-             planner->facts->replications == 1 ? " One replication cannot tell these changes from noise." : "");
+             plan->facts->replications == 1 ? " One replication cannot tell these changes from noise." : "");
 }

@@ -13,7 +13,7 @@
 /* --- the values on a curve --- */
 
 /* Keeps the values sorted and distinct. */
-static void insert_value(struct planner_curve *curve, double value) {
+static void insert_value(struct plan_curve *curve, double value) {
     size_t at = 0;
     while (at < curve->count && curve->values[at] < value) {
         at++;
@@ -27,15 +27,15 @@ static void insert_value(struct planner_curve *curve, double value) {
     curve->count++;
 }
 
-struct planner_curve planner_curve_of(const struct planner *planner, const struct answer *answer) {
+struct plan_curve plan_curve_of(const struct plan *plan, const struct answer *answer) {
     static const double shares[] = {.2, .4, .6, .75, .9, 1.1, 1.2};
-    struct planner_curve curve = {0};
-    insert_value(&curve, planner->least);
+    struct plan_curve curve = {0};
+    insert_value(&curve, plan->min);
     insert_value(&curve, answer->value);
 
-    if (planner_is_whole(planner)) {
-        for (size_t i = 0; i < planner->rung_count; i++) {
-            insert_value(&curve, planner->rungs[i]);
+    if (plan_is_whole(plan)) {
+        for (size_t i = 0; i < plan->sweep_count; i++) {
+            insert_value(&curve, plan->sweep_values[i]);
         }
         return curve;
     }
@@ -43,32 +43,32 @@ struct planner_curve planner_curve_of(const struct planner *planner, const struc
     double center = answer->collapsed_at > 0 ? answer->estimate : answer->value;
     for (size_t i = 0; i < sizeof shares / sizeof shares[0]; i++) {
         double value = statistics_round(shares[i] * center, 4);
-        insert_value(&curve, fmin(fmax(value, planner->least), planner->most));
+        insert_value(&curve, fmin(fmax(value, plan->min), plan->max));
     }
     return curve;
 }
 
 /* --- the columns that all files have --- */
 
-static bool is_other_axis(const struct planner *planner, size_t axis) {
-    return strcmp(experiment_axis(planner->experiment, axis), planner->key) != 0;
+static bool is_other_axis(const struct plan *plan, size_t axis) {
+    return strcmp(experiment_axis(plan->experiment, axis), plan->key) != 0;
 }
 
-static bool has_type_column(const struct planner *planner, size_t objective) {
-    const struct objective *own = &planner->request->objectives[objective];
+static bool has_type_column(const struct plan *plan, size_t objective) {
+    const struct objective *own = &plan->request->objectives[objective];
     size_t columns;
     metrics_all(&columns);
-    return own->slot >= columns && !planner_repeats_metric(planner, objective);
+    return own->slot >= columns && !plan_repeats_metric(plan, objective);
 }
 
-static void add_header(const struct planner *planner, const char *own_columns, struct text *out) {
+static void add_header(const struct plan *plan, const char *own_columns, struct text *out) {
     text_add(out, "algorithm,workload");
-    for (size_t i = 0; i < planner->facts->axes; i++) {
-        if (is_other_axis(planner, i)) {
-            rows_cell(out, experiment_axis(planner->experiment, i));
+    for (size_t i = 0; i < plan->facts->axes; i++) {
+        if (is_other_axis(plan, i)) {
+            rows_cell(out, experiment_axis(plan->experiment, i));
         }
     }
-    rows_cell(out, planner->key);
+    rows_cell(out, plan->key);
     text_add(out, ",replications,%s", own_columns);
 
     size_t count;
@@ -76,34 +76,34 @@ static void add_header(const struct planner *planner, const char *own_columns, s
     for (size_t i = 0; i < count; i++) {
         rows_cell(out, metrics[i].name);
     }
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        if (has_type_column(planner, i)) {
-            rows_cell(out, planner->request->objectives[i].name);
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (has_type_column(plan, i)) {
+            rows_cell(out, plan->request->objectives[i].name);
         }
     }
-    if (planner->request->server == NULL) {
+    if (plan->request->server == NULL) {
         rows_cell(out, "starvation");
     }
     text_add(out, "\n");
 }
 
-static void begin_row(const struct planner *planner, size_t number, double value, struct text *out) {
+static void begin_row(const struct plan *plan, size_t number, double value, struct text *out) {
     struct point point;
     SCOPED_TEXT(line);
     struct csv axes = {0};
-    experiment_point(planner->experiment, number, &point);
+    experiment_point(plan->experiment, number, &point);
     text_add(&line, "%s,\n", text_string(&point.columns));
-    CHECK(csv_parse(&axes, line.bytes, PLANNER_CURVE));
+    CHECK(csv_parse(&axes, line.bytes, PLAN_CURVE));
 
     rows_quoted(out, point.algorithm);
     rows_cell(out, point.spec.workload->name);
-    for (size_t i = 0; i < planner->facts->axes; i++) {
-        if (is_other_axis(planner, i)) {
+    for (size_t i = 0; i < plan->facts->axes; i++) {
+        if (is_other_axis(plan, i)) {
             rows_cell(out, cells_at(&axes.cells, 0, i));
         }
     }
     rows_cell_number(out, value);
-    int64_t replications = planner->request->server != NULL ? 1 : planner->facts->replications;
+    int64_t replications = plan->request->server != NULL ? 1 : plan->facts->replications;
     rows_cell_number(out, (double)replications);
 
     csv_free(&axes);
@@ -111,29 +111,29 @@ static void begin_row(const struct planner *planner, size_t number, double value
 }
 
 /* The mean of only those replications that were not overloaded would look too good, so the cell then stays empty. */
-static void add_mean(const struct planner *planner, size_t point, double value, size_t slot, struct text *out) {
-    for (uint64_t r = 1; r <= (uint64_t)planner->facts->replications; r++) {
-        if (planner_find(planner, point, r, value)->outcome.end != PROBE_OK) {
+static void add_mean(const struct plan *plan, size_t point, double value, size_t slot, struct text *out) {
+    for (uint64_t r = 1; r <= (uint64_t)plan->facts->replications; r++) {
+        if (plan_find(plan, point, r, value)->outcome.end != PROBE_OK) {
             rows_cell(out, "");
             return;
         }
     }
-    rows_cell_number(out, planner_mean(planner, point, value, slot));
+    rows_cell_number(out, plan_mean(plan, point, value, slot));
 }
 
-static void end_row(const struct planner *planner, size_t point, double value, struct text *out) {
+static void end_row(const struct plan *plan, size_t point, double value, struct text *out) {
     size_t count;
     metrics_all(&count);
     for (size_t slot = 0; slot < count; slot++) {
-        add_mean(planner, point, value, slot, out);
+        add_mean(plan, point, value, slot, out);
     }
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        if (has_type_column(planner, i)) {
-            add_mean(planner, point, value, planner->request->objectives[i].slot, out);
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (has_type_column(plan, i)) {
+            add_mean(plan, point, value, plan->request->objectives[i].slot, out);
         }
     }
 
-    struct starvation starvation = planner_starvation(planner, point, value);
+    struct starvation starvation = plan_starvation(plan, point, value);
     SCOPED_TEXT(sentence);
     if (starvation.kind != STARVATION_NONE) {
         starvation_add_sentence(&starvation, &sentence);
@@ -146,67 +146,67 @@ static void add_truth(bool holds, struct text *out) { rows_cell(out, holds ? "ye
 
 /* --- the files --- */
 
-void planner_add_answers_csv(const struct planner *planner, struct text *out) {
-    add_header(planner, "met,search_ended,near_overload,edge,low,high", out);
-    for (size_t i = 0; i < planner->answers.count; i++) {
-        const struct answer *answer = &planner->answers.items[i];
+void plan_add_answers_csv(const struct plan *plan, struct text *out) {
+    add_header(plan, "met,search_ended,near_overload,edge,low,high", out);
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
         bool has_edge = answer->found && !answer->open_end;
-        bool has_interval = has_edge && planner->facts->replications > 1;
+        bool has_interval = has_edge && plan->facts->replications > 1;
 
-        begin_row(planner, answer->point, answer->value, out);
+        begin_row(plan, answer->point, answer->value, out);
         add_truth(answer->found, out);
         add_truth(answer->open_end, out);
         add_truth(answer->is_near_overload, out);
         rows_cell_number(out, has_edge ? answer->estimate : (double)NAN);
         rows_cell_number(out, has_interval ? answer->low : (double)NAN);
         rows_cell_number(out, has_interval ? answer->high : (double)NAN);
-        end_row(planner, answer->point, answer->value, out);
+        end_row(plan, answer->point, answer->value, out);
     }
 }
 
-void planner_add_curve_csv(const struct planner *planner, struct text *out) {
-    add_header(planner, "met", out);
-    for (size_t i = 0; i < planner->answers.count; i++) {
-        size_t point = planner->answers.items[i].point;
-        struct planner_curve curve = planner_curve_of(planner, &planner->answers.items[i]);
+void plan_add_curve_csv(const struct plan *plan, struct text *out) {
+    add_header(plan, "met", out);
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        size_t point = plan->answers.items[i].point;
+        struct plan_curve curve = plan_curve_of(plan, &plan->answers.items[i]);
         for (size_t k = 0; k < curve.count; k++) {
-            begin_row(planner, point, curve.values[k], out);
-            add_truth(planner_rung(planner, point, curve.values[k]).met, out);
-            end_row(planner, point, curve.values[k], out);
+            begin_row(plan, point, curve.values[k], out);
+            add_truth(plan_summary_at(plan, point, curve.values[k]).met, out);
+            end_row(plan, point, curve.values[k], out);
         }
     }
 }
 
-static void add_measured_metrics(const struct planner *planner, const double *metrics, struct text *out) {
+static void add_measured_metrics(const struct plan *plan, const double *metrics, struct text *out) {
     size_t count;
     metrics_all(&count);
     for (size_t slot = 0; slot < count; slot++) {
         rows_cell_number(out, metrics[slot]);
     }
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        if (has_type_column(planner, i)) {
-            rows_cell_number(out, metrics[planner->request->objectives[i].slot]);
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (has_type_column(plan, i)) {
+            rows_cell_number(out, metrics[plan->request->objectives[i].slot]);
         }
     }
 }
 
-void planner_add_server_csv(const struct planner *planner, struct text *out) {
-    const struct confirm *search = &planner->confirm;
-    add_header(planner, "met,verdict,check,confirmed,search_time_needed_s,invariant_broken,seconds,overdue", out);
+void plan_add_server_csv(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    add_header(plan, "met,verdict,check,confirmed,search_time_needed_s,invariant_broken,seconds,overdue", out);
     for (size_t i = 0; i < search->runs.count; i++) {
         const struct confirm_run *run = &search->runs.items[i];
-        const struct planner_reading *reading = &planner->readings.items[i];
+        const struct plan_reading *reading = &plan->readings.items[i];
 
-        begin_row(planner, 0, run->value, out);
-        add_truth(planner_has_met(planner, i), out);
-        rows_cell(out, planner_verdict_of(planner, i));
+        begin_row(plan, 0, run->value, out);
+        add_truth(plan_has_met(plan, i), out);
+        rows_cell(out, plan_verdict_of(plan, i));
         add_truth(run->is_check, out);
         add_truth(search->value > 0 && i == search->check, out);
         rows_cell_number(out, search->needed_s > 0 ? search->needed_s : (double)NAN);
         add_truth(reading->outcome.fails_audit, out);
         rows_cell_number(out, run->duration_s);
         rows_cell_number(out, (double)reading->overdue);
-        add_measured_metrics(planner, reading->outcome.metrics, out);
+        add_measured_metrics(plan, reading->outcome.metrics, out);
         text_add(out, "\n");
     }
 }

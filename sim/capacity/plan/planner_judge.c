@@ -8,7 +8,7 @@
 #define COLD_FACTOR 10 /* a run of this many response times has room for a warm-up of one */
 
 struct judgement {
-    struct planner_reading *reading;
+    struct plan_reading *reading;
     struct confirm_run *run;
     size_t objective; /* the objective that is being judged */
     bool wants_throughput;
@@ -17,7 +17,7 @@ struct judgement {
 };
 
 /* Keeps the doubt that needs the longest further run. */
-static void doubt(struct judgement *judgement, enum planner_doubt kind, double more_s) {
+static void doubt(struct judgement *judgement, enum plan_doubt kind, double more_s) {
     if (more_s > judgement->run->more_s) {
         judgement->run->more_s = more_s;
         judgement->reading->doubt = kind;
@@ -26,10 +26,10 @@ static void doubt(struct judgement *judgement, enum planner_doubt kind, double m
 }
 
 /* Returns the objective's metric. */
-static double weigh_latency(struct judgement *judgement, const struct latency_sample *sample,
+static double judge_latency(struct judgement *judgement, const struct latency_sample *sample,
                             struct latency_limit limit) {
     struct latency_estimate estimate = latency_judge(sample, limit);
-    judgement->run->least_s = fmax(judgement->run->least_s, estimate.least_s);
+    judgement->run->min_s = fmax(judgement->run->min_s, estimate.least_s);
     if (sample->overdue > judgement->reading->overdue) {
         judgement->reading->overdue = sample->overdue;
     }
@@ -47,7 +47,7 @@ static void judge_objective(struct judgement *judgement, const struct objective 
     double *metric = &judgement->reading->outcome.metrics[objective->slot];
     struct latency_limit limit;
     if (objective_limits_latency(objective, &limit)) {
-        *metric = weigh_latency(judgement, sample, limit);
+        *metric = judge_latency(judgement, sample, limit);
     }
 
     if (objective_needs_throughput(objective)) {
@@ -63,64 +63,62 @@ static void judge_objective(struct judgement *judgement, const struct objective 
 
 /* Whether the run had too much load or too few resources. A miss of a throughput objective calls for more load or more
  * resources. Any other miss calls for less load. */
-static bool is_beyond(const struct planner *planner, const struct judgement *judgement) {
-    if (!planner_wants_least(planner)) {
+static bool is_beyond(const struct plan *plan, const struct judgement *judgement) {
+    if (!plan_wants_min(plan)) {
         return judgement->is_overloaded;
     }
 
-    bool seeks_fewest_clients = judgement->wants_throughput && planner->request->vary != PLANNER_MPL;
+    bool seeks_fewest_clients = judgement->wants_throughput && plan->request->vary != PLANNER_MPL;
     return judgement->lacks_throughput || (judgement->is_overloaded && !seeks_fewest_clients);
 }
 
 /* A short run ends before a queue of clients has its final length. But if clients queue, the throughput is at its limit,
  * and Little's law gives the most clients: throughput x (think time + response time). */
-static double most_clients(const struct planner *planner, const struct planner_reading *reading,
-                           const struct confirm_run *run) {
-    double most = (double)INFINITY;
+static double clients_max(const struct plan *plan, const struct plan_reading *reading, const struct confirm_run *run) {
+    double max = (double)INFINITY;
     double queued = (double)reading->unfinished - (double)reading->overdue;
     if (queued <= 1 + sqrt(reading->ended_per_second * run->duration_s)) {
-        return most;
+        return max;
     }
 
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct objective *objective = &planner->request->objectives[i];
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
         struct latency_limit limit;
         if (objective_limits_latency(objective, &limit) && objective->of.type[0] == '\0') {
-            most = fmin(most, reading->ended_per_second * (reading->think_s + limit.ms / 1e3));
+            max = fmin(max, reading->ended_per_second * (reading->think_s + limit.ms / 1e3));
         }
     }
-    return most;
+    return max;
 }
 
-static double served_share(const struct planner *planner, const struct planner_reading *reading,
-                           const struct confirm_run *run) {
-    if (planner_is_rate(planner)) {
+static double served_share(const struct plan *plan, const struct plan_reading *reading, const struct confirm_run *run) {
+    if (plan_is_rate(plan)) {
         return fmin(1, 1 - reading->outcome.metrics[metric_number("backlog_growth_tps")] / run->value);
     }
-    if (planner->request->vary == PLANNER_TERMINALS && planner->goal == GOAL_MAX) {
-        return fmin(1, most_clients(planner, reading, run) / run->value);
+    if (plan->request->vary == PLANNER_TERMINALS && plan->goal == GOAL_MAX) {
+        return fmin(1, clients_max(plan, reading, run) / run->value);
     }
     return 1;
 }
 
-void planner_judge(const struct planner *planner, const struct latency_sample *samples, struct planner_reading *reading,
-                   struct confirm_run *run) {
+void plan_judge(const struct plan *plan, const struct latency_sample *samples, struct plan_reading *reading,
+                struct confirm_run *run) {
     const struct probe_outcome *outcome = &reading->outcome;
     run->throughput = outcome->metrics[metric_number("throughput_tps")];
     run->response_s = outcome->metrics[metric_number("response_p50_ms")] / 1e3;
 
     struct judgement judgement = {.reading = reading, .run = run};
-    if (run->longest_s < planner->confirm.cycles_s) {
-        doubt(&judgement, DOUBT_THINK_TIME, planner->confirm.cycles_s);
+    if (run->longest_s < plan->confirm.cycles_s) {
+        doubt(&judgement, DOUBT_THINK_TIME, plan->confirm.cycles_s);
     }
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
         judgement.objective = i;
-        judge_objective(&judgement, &planner->request->objectives[i], &samples[i]);
+        judge_objective(&judgement, &plan->request->objectives[i], &samples[i]);
     }
 
     bool is_missed = judgement.is_overloaded || judgement.lacks_throughput;
-    run->served_share = served_share(planner, reading, run);
-    bool has_too_many_clients = planner_is_whole(planner) && run->served_share < 1;
+    run->served_share = served_share(plan, reading, run);
+    bool has_too_many_clients = plan_is_whole(plan) && run->served_share < 1;
     run->keeps_up = outcome->keeps_up && !has_too_many_clients;
 
     if (!reading->is_served || has_too_many_clients) {
@@ -131,7 +129,7 @@ void planner_judge(const struct planner *planner, const struct latency_sample *s
     if (run->is_cold) {
         doubt(&judgement, DOUBT_UNFINISHED, COLD_FACTOR * reading->fastest_s);
     }
-    run->is_beyond = is_beyond(planner, &judgement);
+    run->is_beyond = is_beyond(plan, &judgement);
 
     if (is_missed || (!reading->is_served && !run->is_cold)) {
         run->verdict = CONFIRM_MISSED;
@@ -142,18 +140,18 @@ void planner_judge(const struct planner *planner, const struct latency_sample *s
     }
 }
 
-double planner_broken_at(const struct planner *planner) {
+double plan_broken_at(const struct plan *plan) {
     double lowest = (double)INFINITY;
-    for (size_t i = 0; i < planner->readings.count; i++) {
-        if (planner->readings.items[i].outcome.fails_audit) {
-            lowest = fmin(lowest, planner->confirm.runs.items[i].value);
+    for (size_t i = 0; i < plan->readings.count; i++) {
+        if (plan->readings.items[i].outcome.fails_audit) {
+            lowest = fmin(lowest, plan->confirm.runs.items[i].value);
         }
     }
 
-    const struct answer *best = planner_best(planner);
-    if (planner->request->server == NULL && best != NULL) {
-        for (size_t i = 0; i < planner->probes.count; i++) {
-            const struct probe *probe = &planner->probes.items[i];
+    const struct answer *best = plan_best(plan);
+    if (plan->request->server == NULL && best != NULL) {
+        for (size_t i = 0; i < plan->probes.count; i++) {
+            const struct probe *probe = &plan->probes.items[i];
             if (probe->point == best->point && probe->outcome.fails_audit) {
                 lowest = fmin(lowest, probe->value);
             }

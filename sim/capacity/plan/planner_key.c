@@ -15,27 +15,27 @@
 enum { SPAN = 16 }; /* the default range reaches from 1 / SPAN to SPAN times the config's value */
 
 /* A point's position in the grid of its workload. Free `positions`. */
-struct site {
-    const struct experiment *plan;
-    size_t *positions; /* has room for one more axis */
+struct grid_position {
+    const struct experiment *sweep;
+    size_t *indexes; /* has room for one more axis */
     const struct candidate *candidate;
 };
 
-static struct site site_of(const struct experiment *experiment, size_t number) {
-    struct site site = {.plan = sweep_owner(experiment, &number)};
-    site.positions = mem_new(site.plan->axes.count + 1, sizeof *site.positions);
-    sweep_positions(site.plan, number, site.positions);
-    site.candidate = &site.plan->candidates.items[site.positions[site.plan->algorithm_axis]];
-    return site;
+static struct grid_position position_of(const struct experiment *experiment, size_t number) {
+    struct grid_position position = {.sweep = sweep_owner(experiment, &number)};
+    position.indexes = mem_new(position.sweep->axes.count + 1, sizeof *position.indexes);
+    sweep_positions(position.sweep, number, position.indexes);
+    position.candidate = &position.sweep->candidates.items[position.indexes[position.sweep->algorithm_axis]];
+    return position;
 }
 
-bool planner_is_type_key(const char *key) {
+bool plan_is_type_key(const char *key) {
     return strncasecmp(key, "rates.", strlen("rates.")) == 0 || strncasecmp(key, "clients.", strlen("clients.")) == 0;
 }
 
 /* --- reading values --- */
 
-static enum planner_unit unit_of(const struct option *option) {
+static enum plan_unit unit_of(const struct option *option) {
     switch (option->type) {
     case OPTION_COUNT:
     case OPTION_SIZE: return UNIT_WHOLE;
@@ -88,17 +88,18 @@ static const char *values_of(const struct candidate *candidate, enum area area) 
 }
 
 /* Reads the config's value of the key at a point to which the key applies. */
-static double read_site(const struct site *site, const struct axis *key, struct distribution *shape) {
+static double read_at(const struct grid_position *position, const struct axis *key, struct distribution *shape) {
     const struct option *option = key->target.option;
-    const struct axis *swept = sweep_find_axis(site->plan, key->key);
+    const struct axis *swept = sweep_find_axis(position->sweep, key->key);
     if (swept == NULL && key->target.area != AREA_PROGRAM) {
-        return read_field(option, values_of(site->candidate, key->target.area) + option->offset, shape);
+        return read_field(option, values_of(position->candidate, key->target.area) + option->offset, shape);
     }
-    const struct setting *setting = swept == NULL ? sweep_find(site->plan, key->target.section, option->name) : NULL;
-    const char *text = swept != NULL     ? swept->values.items[site->positions[swept - site->plan->axes.items]]
+    const struct setting *setting =
+        swept == NULL ? sweep_find(position->sweep, key->target.section, option->name) : NULL;
+    const char *text = swept != NULL     ? swept->values.items[position->indexes[swept - position->sweep->axes.items]]
                        : setting != NULL ? setting->value
                                          : option->fallback;
-    if (swept == NULL && setting == NULL && planner_is_type_key(key->key)) {
+    if (swept == NULL && setting == NULL && plan_is_type_key(key->key)) {
         return 0;
     }
     SCOPED_TEXT(ignored);
@@ -108,18 +109,19 @@ static double read_site(const struct site *site, const struct axis *key, struct 
 
 /* --- the range of the search --- */
 
-static bool resolve(const struct site *site, struct axis *key, struct text *error) {
-    if (!sweep_key(site->plan, key->key, &key->target, error)) {
+static bool resolve(const struct grid_position *position, struct axis *key, struct text *error) {
+    if (!sweep_key(position->sweep, key->key, &key->target, error)) {
         return false;
     }
     if (key->target.option == NULL || unit_of(key->target.option) == UNIT_NONE) {
         text_add(error, "%s is not a number. To compare its values, list them: --set '%s=A B'", key->key, key->key);
     } else if (!target_may_differ(&key->target)) {
         text_add(error, "%s does not describe the system. Vary a key of [system], [cost] or the workload", key->key);
-    } else if (!sweep_axis_holds(site->plan, key, site->candidate)) {
-        text_add(error, "%s does not apply to %s. Select algorithms with --only", key->key, site->candidate->name);
-    } else if (sweep_override(site->plan, site->candidate, key->key) != NULL) {
-        text_add(error, "%s has a value of its own at %s: it cannot be varied there", key->key, site->candidate->name);
+    } else if (!sweep_axis_holds(position->sweep, key, position->candidate)) {
+        text_add(error, "%s does not apply to %s. Select algorithms with --only", key->key, position->candidate->name);
+    } else if (sweep_override(position->sweep, position->candidate, key->key) != NULL) {
+        text_add(error, "%s has a value of its own at %s: it cannot be varied there", key->key,
+                 position->candidate->name);
     }
     return error->length == 0;
 }
@@ -140,51 +142,51 @@ static double bound_of(const struct option *option, const char *flag, const char
     return value;
 }
 
-static void set_range(struct planner *planner, const struct option *option, double around, struct text *error) {
-    double least = around > 0 ? statistics_round(around / SPAN, 2) : .01, most = around > 0 ? around * SPAN : 100;
-    double scale = planner->unit == UNIT_MS ? 1e3 : 1; /* the bounds of durations are in seconds */
-    if (planner->unit == UNIT_WHOLE) {
-        least = ceil(least);
-        most = fmax(most, 64);
+static void set_range(struct plan *plan, const struct option *option, double around, struct text *error) {
+    double min = around > 0 ? statistics_round(around / SPAN, 2) : .01, max = around > 0 ? around * SPAN : 100;
+    double scale = plan->unit == UNIT_MS ? 1e3 : 1; /* the bounds of durations are in seconds */
+    if (plan->unit == UNIT_WHOLE) {
+        min = ceil(min);
+        max = fmax(max, 64);
     }
-    most = option->max > 0 ? fmin(most, option->max * scale) : option->type == OPTION_SHARE ? fmin(most, 1) : most;
-    double from = bound_of(option, "--from", planner->request->from_text, error);
-    double to = bound_of(option, "--to", planner->request->to_text, error);
-    if (planner->unit == UNIT_RATE) {
-        planner_set_rates(planner, around, from, to);
+    max = option->max > 0 ? fmin(max, option->max * scale) : option->type == OPTION_SHARE ? fmin(max, 1) : max;
+    double from = bound_of(option, "--from", plan->request->from_text, error);
+    double to = bound_of(option, "--to", plan->request->to_text, error);
+    if (plan->unit == UNIT_RATE) {
+        plan_set_rates(plan, around, from, to);
         return;
     }
-    planner_set_range(planner, fmax(least, option->min * scale), most, from, to);
-    planner->start = planner->least;
+    plan_set_range(plan, fmax(min, option->min * scale), max, from, to);
+    plan->start = plan->min;
 }
 
-bool planner_open_key(struct planner *planner, const struct experiment *experiment, struct text *set) {
-    struct axis key = {.key = planner->key};
+bool plan_open_key(struct plan *plan, const struct experiment *experiment, struct text *set) {
+    struct axis key = {.key = plan->key};
     SCOPED_TEXT(error);
     struct distribution shape;
     double highest = 0;
-    sweep_fold_key(experiment, "", planner->key, "1");
-    for (size_t i = 0; i < experiment->facts.points && i <= PLANNER_POINTS_MAX && error.length == 0; i++) {
-        struct site site = site_of(experiment, i);
-        double value = resolve(&site, &key, &error) ? read_site(&site, &key, &shape) : 0;
-        planner->current = i == 0 || value == planner->current ? value : 0;
+    sweep_fold_key(experiment, "", plan->key, "1");
+    for (size_t i = 0; i < experiment->facts.points && i <= PLAN_POINTS_MAX && error.length == 0; i++) {
+        struct grid_position position = position_of(experiment, i);
+        double value = resolve(&position, &key, &error) ? read_at(&position, &key, &shape) : 0;
+        plan->current = i == 0 || value == plan->current ? value : 0;
         highest = fmax(highest, value);
-        mem_free(site.positions);
+        mem_free(position.indexes);
     }
     if (error.length == 0 && key.target.option != NULL) {
-        planner->unit = unit_of(key.target.option);
-        set_range(planner, key.target.option, highest, &error);
+        plan->unit = unit_of(key.target.option);
+        set_range(plan, key.target.option, highest, &error);
     }
-    const struct axis *swept = sweep_find_axis(experiment, planner->key);
-    if (planner->varies_type) {
-        text_add(set, "%s=", planner->key);
-        planner_add_setting(planner, 0, planner->start, set);
+    const struct axis *swept = sweep_find_axis(experiment, plan->key);
+    if (plan->varies_type) {
+        text_add(set, "%s=", plan->key);
+        plan_add_setting(plan, 0, plan->start, set);
     } else if (swept != NULL) {
-        text_add(set, "%s=%s", planner->key, swept->values.items[swept->values.count - 1]);
+        text_add(set, "%s=%s", plan->key, swept->values.items[swept->values.count - 1]);
     }
     bool good = error.length == 0;
     if (!good) {
-        fprintf(stderr, "ccsim: --vary %s: %s\n", planner->key, error.bytes);
+        fprintf(stderr, "ccsim: --vary %s: %s\n", plan->key, error.bytes);
     }
     return good;
 }
@@ -204,73 +206,73 @@ static void add_duration(const struct distribution *shape, double ms, struct tex
     }
 }
 
-void planner_add_setting(const struct planner *planner, size_t point, double value, struct text *out) {
+void plan_add_setting(const struct plan *plan, size_t point, double value, struct text *out) {
     char number[32];
-    if (planner_is_whole(planner)) {
+    if (plan_is_whole(plan)) {
         text_add(out, "%.0f", value);
-    } else if (planner->unit != UNIT_MS) {
-        text_add(out, "%s%s", text_number(number, value), planner_is_rate(planner) ? "/s" : "");
+    } else if (plan->unit != UNIT_MS) {
+        text_add(out, "%s%s", text_number(number, value), plan_is_rate(plan) ? "/s" : "");
     } else {
-        struct site site = site_of(planner->experiment, point);
-        struct axis key = {.key = planner->key};
+        struct grid_position position = position_of(plan->experiment, point);
+        struct axis key = {.key = plan->key};
         struct distribution shape = {0};
-        if (sweep_key(site.plan, key.key, &key.target, out)) {
-            read_site(&site, &key, &shape);
+        if (sweep_key(position.sweep, key.key, &key.target, out)) {
+            read_at(&position, &key, &shape);
         }
         add_duration(&shape, value, out);
-        mem_free(site.positions);
+        mem_free(position.indexes);
     }
 }
 
 /* Builds the point in a copy of the plan that has `key` as an axis with one value. */
-static bool point_with(const struct site *site, const struct axis *key, struct point *point, struct text *error) {
-    struct experiment plan = *site->plan;
-    const struct axis *swept = sweep_find_axis(&plan, key->key);
-    size_t at = swept != NULL ? (size_t)(swept - plan.axes.items) : plan.axes.count++;
-    plan.axes.items = mem_new(plan.axes.count, sizeof *key);
-    memcpy(plan.axes.items, site->plan->axes.items, site->plan->axes.count * sizeof *key);
-    plan.axes.items[at] = *key;
-    site->positions[at] = 0;
-    bool sound = sweep_point(&plan, site->positions, point, error) &&
-                 (plan.workload->check == NULL || plan.workload->check(point->workload_options, error));
-    sound = sound && sweep_sites_fit(&plan, site->positions, point);
-    mem_free(plan.axes.items);
+static bool point_with(const struct grid_position *position, const struct axis *key, struct point *point,
+                       struct text *error) {
+    struct experiment sweep = *position->sweep;
+    const struct axis *swept = sweep_find_axis(&sweep, key->key);
+    size_t at = swept != NULL ? (size_t)(swept - sweep.axes.items) : sweep.axes.count++;
+    sweep.axes.items = mem_new(sweep.axes.count, sizeof *key);
+    memcpy(sweep.axes.items, position->sweep->axes.items, position->sweep->axes.count * sizeof *key);
+    sweep.axes.items[at] = *key;
+    position->indexes[at] = 0;
+    bool sound = sweep_point(&sweep, position->indexes, point, error) &&
+                 (sweep.workload->check == NULL || sweep.workload->check(point->workload_options, error));
+    sound = sound && sweep_sites_fit(&sweep, position->indexes, point);
+    mem_free(sweep.axes.items);
     return sound;
 }
 
-bool planner_point(const struct planner *planner, size_t number, double value, struct point *point) {
-    if (planner->request->vary != PLANNER_OTHER) {
-        experiment_point(planner->experiment, number, point);
-        planner_put(planner->request->vary, value, &point->spec);
+bool plan_point(const struct plan *plan, size_t number, double value, struct point *point) {
+    if (plan->request->vary != PLANNER_OTHER) {
+        experiment_point(plan->experiment, number, point);
+        plan_put(plan->request->vary, value, &point->spec);
         return true;
     }
     SCOPED_TEXT(text);
     SCOPED_TEXT(error);
-    planner_add_setting(planner, number, value, &text);
-    struct site site = site_of(planner->experiment, number);
-    struct axis key = {.key = planner->key, .text = text.bytes, .values = {.items = &text.bytes, .count = 1}};
+    plan_add_setting(plan, number, value, &text);
+    struct grid_position position = position_of(plan->experiment, number);
+    struct axis key = {.key = plan->key, .text = text.bytes, .values = {.items = &text.bytes, .count = 1}};
     *point = (struct point){0};
-    bool sound = resolve(&site, &key, &error) && sweep_value_fits(key.target.option, text.bytes, &error) &&
-                 point_with(&site, &key, point, &error);
-    mem_free(site.positions);
+    bool sound = resolve(&position, &key, &error) && sweep_value_fits(key.target.option, text.bytes, &error) &&
+                 point_with(&position, &key, point, &error);
+    mem_free(position.indexes);
     return sound;
 }
 
-bool planner_differ_in_choice(const struct planner *planner, size_t first, size_t second,
-                              struct planner_choice *choice) {
-    struct site a = site_of(planner->experiment, first), b = site_of(planner->experiment, second);
+bool plan_differ_in_choice(const struct plan *plan, size_t first, size_t second, struct plan_choice *choice) {
+    struct grid_position a = position_of(plan->experiment, first), b = position_of(plan->experiment, second);
     size_t differences = 0;
     bool is_choice = false;
-    for (size_t i = 0; a.plan == b.plan && i < a.plan->axes.count; i++) {
-        const struct axis *axis = &a.plan->axes.items[i];
-        if (a.positions[i] != b.positions[i]) {
+    for (size_t i = 0; a.sweep == b.sweep && i < a.sweep->axes.count; i++) {
+        const struct axis *axis = &a.sweep->axes.items[i];
+        if (a.indexes[i] != b.indexes[i]) {
             differences++;
-            is_choice = i != a.plan->algorithm_axis && unit_of(axis->target.option) == UNIT_NONE;
-            *choice = (struct planner_choice){axis->key, axis->values.items[a.positions[i]],
-                                              axis->values.items[b.positions[i]]};
+            is_choice = i != a.sweep->algorithm_axis && unit_of(axis->target.option) == UNIT_NONE;
+            *choice =
+                (struct plan_choice){axis->key, axis->values.items[a.indexes[i]], axis->values.items[b.indexes[i]]};
         }
     }
-    mem_free(a.positions);
-    mem_free(b.positions);
+    mem_free(a.indexes);
+    mem_free(b.indexes);
     return differences == 1 && is_choice;
 }

@@ -7,7 +7,7 @@
 
 enum { ANSWER_DIGITS = 3, DETAIL_DIGITS = 4 };
 
-void planner_add_number(double value, struct text *out) {
+void plan_add_number(double value, struct text *out) {
     char number[32];
     text_add(out, "%s", isnan(value) ? "-" : text_number(number, statistics_round(value, DETAIL_DIGITS)));
 }
@@ -23,14 +23,14 @@ static double round_towards(double value, double direction) {
     return statistics_round(nearest + direction * last_digit, ANSWER_DIGITS);
 }
 
-struct planner_rounded planner_round(const struct planner *planner, const struct answer *answer) {
-    struct planner_rounded exact = {answer->value, answer->other_end};
-    if (planner_is_whole(planner)) {
+struct plan_rounded plan_round(const struct plan *plan, const struct answer *answer) {
+    struct plan_rounded exact = {answer->value, answer->other_end};
+    if (plan_is_whole(plan)) {
         return exact;
     }
 
-    double safe = planner_wants_least(planner) ? 1 : -1;
-    struct planner_rounded rounded = {round_towards(exact.value, safe), round_towards(exact.other_end, -safe)};
+    double safe = plan_wants_min(plan) ? 1 : -1;
+    struct plan_rounded rounded = {round_towards(exact.value, safe), round_towards(exact.other_end, -safe)};
 
     /* A narrow range may contain no number with three digits. */
     bool is_empty = exact.other_end > 0 && (rounded.other_end - rounded.value) * safe < 0;

@@ -14,7 +14,7 @@ bool planner_objective_parse(const char *words, size_t position, struct objectiv
     metrics_all(&columns);
     bool is_column = objective->of.type[0] == '\0' && objective->of.metric < columns;
     objective->slot = is_column ? objective->of.metric : columns + position;
-    if (objective->slot >= PLANNER_METRICS_MAX) {
+    if (objective->slot >= PLAN_METRICS_MAX) {
         text_add(error, "`%s': there are too many objectives", words);
         objective_free(objective);
         return false;
@@ -36,14 +36,13 @@ bool objective_needs_throughput(const struct objective *objective) {
                                  objective->of.metric == metric_number("commits"));
 }
 
-bool planner_objectives_are_defined(const struct planner *planner, const struct probe_outcome *outcome,
-                                    const char *where) {
+bool plan_objectives_are_defined(const struct plan *plan, const struct probe_outcome *outcome, const char *where) {
     size_t columns;
     metrics_all(&columns);
     bool has_commits = outcome->end == PROBE_OK && outcome->metrics[metric_number("commits")] > 0;
 
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct objective *objective = &planner->request->objectives[i];
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
         if (has_commits && objective->of.metric < columns && isnan(outcome->metrics[objective->of.metric])) {
             const struct metric *metric = metric_at(objective->of.metric);
             fprintf(stderr, "ccsim: `%s': %s is not defined %s: %s\n", objective->text, metric->name, where,
@@ -56,28 +55,28 @@ bool planner_objectives_are_defined(const struct planner *planner, const struct 
 
 static bool keeps_up(const struct probe_outcome *outcome) { return outcome->end == PROBE_OK && outcome->keeps_up; }
 
-bool planner_meets(const struct planner *planner, const struct probe_outcome *outcome) {
+bool plan_meets(const struct plan *plan, const struct probe_outcome *outcome) {
     bool good = keeps_up(outcome);
-    for (size_t i = 0; i < planner->request->objective_count && good; i++) {
-        const struct objective *objective = &planner->request->objectives[i];
+    for (size_t i = 0; i < plan->request->objective_count && good; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
         good = objective_holds(objective, outcome->metrics[objective->slot]);
     }
     return good;
 }
 
-double planner_margin(const struct planner *planner, const struct probe_outcome *outcome) {
-    double least = keeps_up(outcome) ? (double)INFINITY : -(double)INFINITY;
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct objective *objective = &planner->request->objectives[i];
-        least = fmin(least, objective_margin(objective, outcome->metrics[objective->slot]));
+double plan_margin(const struct plan *plan, const struct probe_outcome *outcome) {
+    double min = keeps_up(outcome) ? (double)INFINITY : -(double)INFINITY;
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
+        min = fmin(min, objective_margin(objective, outcome->metrics[objective->slot]));
     }
-    return least;
+    return min;
 }
 
-bool planner_asks_for_more(const struct planner *planner) {
+bool plan_asks_for_more(const struct plan *plan) {
     bool any = false;
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        any = any || !planner->request->objectives[i].below;
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        any = any || !plan->request->objectives[i].below;
     }
     return any;
 }

@@ -15,18 +15,18 @@
 #include "sim/experiments/stats/usl.h"
 #include "sim/system/progress.h"
 
-#define PLANNER_SIMULATION_S 25 /* the time limit of the simulation, if a search on a real server follows */
+#define PLAN_SIMULATION_S 25 /* the time limit of the simulation, if a search on a real server follows */
 
 /* The names of the files, without their endings. */
-#define PLANNER_NAME   "plan"
-#define PLANNER_SERVER "plan_server"
-#define PLANNER_CURVE  "plan_curve"
+#define PLAN_NAME   "plan"
+#define PLAN_SERVER "plan_server"
+#define PLAN_CURVE  "plan_curve"
 
-enum { PLANNER_METRICS_MAX = 160, PLANNER_RUNGS_MAX = 24, PLANNER_POINTS_MAX = 500 };
+enum { PLAN_METRICS_MAX = 160, PLAN_SWEEP_MAX = 24, PLAN_POINTS_MAX = 500 };
 
-enum { PLANNER_NAME_SIZE = 128, PLANNER_LONG_FACTOR = 10 };
+enum { PLAN_NAME_SIZE = 128, PLAN_LONG_FACTOR = 10 };
 
-enum planner_unit { UNIT_NONE, UNIT_WHOLE, UNIT_NUMBER, UNIT_MS, UNIT_RATE };
+enum plan_unit { UNIT_NONE, UNIT_WHOLE, UNIT_NUMBER, UNIT_MS, UNIT_RATE };
 
 enum probe_end {
     PROBE_OK,
@@ -51,7 +51,7 @@ struct probe_outcome {
     bool keeps_up;        /* the backlog did not grow, and few transactions gave up */
     unsigned differences; /* bit set of enum difference */
     /* The metrics of metrics_all, followed by the metrics of single transaction types. */
-    double metrics[PLANNER_METRICS_MAX];
+    double metrics[PLAN_METRICS_MAX];
     struct hotspots hotspots;
     char hot_row[56]; /* SQL's name of the row with the most waiting time, or empty */
     double hot_row_ns;
@@ -67,15 +67,15 @@ struct probe {
     uint64_t replication;
     double value;
     size_t raised; /* 1 + the index in `effects` of the cost that is 10% higher; 0: none */
-    bool is_long;  /* the run lasts PLANNER_LONG_FACTOR times the duration */
+    bool is_long;  /* the run lasts PLAN_LONG_FACTOR times the duration */
     struct probe_outcome outcome;
 };
 
 /* Why a run cannot confirm its value, although it missed no objective. */
-enum planner_doubt { DOUBT_NONE, DOUBT_FEW, DOUBT_CLOSE, DOUBT_UNFINISHED, DOUBT_THINK_TIME };
+enum plan_doubt { DOUBT_NONE, DOUBT_FEW, DOUBT_CLOSE, DOUBT_UNFINISHED, DOUBT_THINK_TIME };
 
 /* The result of a run on a server. It is sent as raw bytes too. */
-struct planner_reading {
+struct plan_reading {
     struct probe_outcome outcome;
     uint64_t replication;
     bool is_served; /* see offer.h */
@@ -84,7 +84,7 @@ struct planner_reading {
     double ended_per_second; /* commits and rollbacks */
     uint64_t unfinished;
     uint64_t overdue; /* the unfinished transactions that were older than a limit */
-    enum planner_doubt doubt;
+    enum plan_doubt doubt;
     size_t doubted;       /* the objective to which the doubt applies */
     double blocked_share; /* the share of their time that transactions with a connection were blocked; NaN: unknown */
     char statement[256];  /* the statement with the most waiting time */
@@ -94,11 +94,11 @@ struct planner_reading {
 
 /* A value of the varied key that the search of one replication has tried. */
 struct trial {
-    double value, margin; /* see planner_margin */
+    double value, margin; /* see plan_margin */
     bool met;
 };
 
-struct lane {
+struct edge_search {
     size_t point;
     uint64_t replication;
     VECTOR(struct trial) tried; /* from the lowest value to the highest */
@@ -109,12 +109,12 @@ struct lane {
 
 /* One end of the range that meets the objectives: the last value inside, and the nearest tried value outside (0 if
  * none). */
-struct planner_edge {
+struct plan_edge {
     double inside, outside;
 };
 
 /* A value of the varied key that all replications have tried, and its results. */
-struct rung {
+struct value_summary {
     double value;
     bool met;    /* the objectives were met in every replication */
     bool failed; /* a run crashed or was stopped */
@@ -125,25 +125,26 @@ struct rung {
 struct answer {
     size_t point;
     char *algorithm;
-    struct text place;                   /* the point in JSON: `2pl system.terminals=4` */
-    struct text label;                   /* the point in sentences and tables: `2pl clients=4` */
-    bool found;                          /* some value meets the objectives in every replication */
-    bool found_once;                     /* some value meets them in at least one replication */
-    bool open_end;                       /* the search reached its bound without finding the edge */
-    double estimate, low, high;          /* the estimated edge and its interval; low = high if there is no interval */
-    double value;                        /* the recommended value, at which `metrics` were measured */
-    double other_end;                    /* lowest value that meets the objectives (GOAL_MIN: highest), or 0 */
-    double current;                      /* the value in the config; 0 if there is none or several */
-    double metrics[PLANNER_METRICS_MAX]; /* means over the replications */
-    size_t binding;                      /* the objective with the least margin */
+    struct text place;                /* the point in JSON: `2pl system.terminals=4` */
+    struct text label;                /* the point in sentences and tables: `2pl clients=4` */
+    bool found;                       /* some value meets the objectives in every replication */
+    bool found_once;                  /* some value meets them in at least one replication */
+    bool open_end;                    /* the search reached its bound without finding the edge */
+    double estimate, low, high;       /* the estimated edge and its interval; low = high if there is no interval */
+    double value;                     /* the recommended value, at which `metrics` were measured */
+    double other_end;                 /* lowest value that meets the objectives (GOAL_MIN: highest), or 0 */
+    double current;                   /* the value in the config; 0 if there is none or several */
+    double metrics[PLAN_METRICS_MAX]; /* means over the replications */
+    size_t binding;                   /* the objective with the least margin */
     struct limits limits;
-    struct rung rungs[PLANNER_RUNGS_MAX]; /* the results at doubling values; unused if the arrival rate is varied */
+    struct value_summary
+        sweep[PLAN_SWEEP_MAX]; /* the results at doubling values; unused if the arrival rate is varied */
     /* peak: index of the rung with the highest throughput; knee: with the highest throughput / response time */
-    size_t rung_count, peak, knee;
+    size_t sweep_count, peak, knee;
     /* The range of values with the same throughput as the peak, or 0. With such a range, no peak or knee is
      * reported. */
     double flat_from, flat_to;
-    struct usl_point sweep[PLANNER_RUNGS_MAX]; /* the rungs as input for usl_fit */
+    struct usl_point usl_points[PLAN_SWEEP_MAX]; /* the rungs as input for usl_fit */
     bool fitted;
     struct usl usl;
     size_t failed_runs;           /* runs that crashed or were stopped; with any of them, `found` is false */
@@ -161,7 +162,7 @@ struct answer {
 
 /* The result at the recommended value when one cost is 10% higher. */
 struct effect {
-    char name[PLANNER_NAME_SIZE];
+    char name[PLAN_NAME_SIZE];
     double cost_ms; /* the mean in the config; for a mix, the sum over the steps; NaN in SQL */
     double value;   /* the mean of planner.effect_metric; NaN: overloaded */
     bool met;
@@ -169,15 +170,15 @@ struct effect {
 };
 
 /* A key that is not a number, with its values at two points. */
-struct planner_choice {
+struct plan_choice {
     const char *key, *first, *second;
 };
 
-struct planner {
-    char *key;              /* the varied key */
-    enum planner_unit unit; /* only for PLANNER_OTHER */
-    bool varies_type;       /* the key is the rate or the clients of one transaction type */
-    enum planner_goal goal;
+struct plan {
+    char *key;           /* the varied key */
+    enum plan_unit unit; /* only for PLANNER_OTHER */
+    bool varies_type;    /* the key is the rate or the clients of one transaction type */
+    enum plan_goal goal;
     double current;                /* the key's value in the config; 0 if there is none or several */
     bool is_closed;                /* some of the load comes from clients that wait for their answers */
     VECTOR(struct effect) effects; /* the effect of each cost on the best answer, the largest first */
@@ -186,18 +187,18 @@ struct planner {
     const struct planner_request *request;
     const struct experiment *experiment; /* with the varied key at `start` */
     const struct experiment_facts *facts;
-    double start, least, most; /* the first value and the bounds of the search */
+    double start, min, max; /* the first value and the bounds of the search */
     bool nothing_beyond; /* the bound cannot be extended: one CPU, or a pool with enough connections for all clients */
-    double rungs[PLANNER_RUNGS_MAX];
-    size_t rung_count;
+    double sweep_values[PLAN_SWEEP_MAX];
+    size_t sweep_count;
     struct {
         struct probe *items;
         size_t count, capacity;
     } probes;
     struct {
-        struct lane *items;
+        struct edge_search *items;
         size_t count, capacity;
-    } lanes;
+    } searches;
     struct {
         struct answer *items;
         size_t count, capacity;
@@ -207,31 +208,31 @@ struct planner {
     bool broken, refused, lost;
     size_t messages;
 
-    bool is_live;                /* the configs are loaded for a server, so the model need not accept them */
-    struct experiment *modelled; /* the same experiment as the model reads it, or NULL */
-    struct confirm confirm;      /* the search on the server */
-    VECTOR(struct planner_reading) readings; /* one entry for each run on the server */
-    struct text no_prediction;               /* why there are no answers of the simulation, or empty */
+    bool is_live;                         /* the configs are loaded for a server, so the model need not accept them */
+    struct experiment *modelled;          /* the same experiment as the model reads it, or NULL */
+    struct confirmation confirm;          /* the search on the server */
+    VECTOR(struct plan_reading) readings; /* one entry for each run on the server */
+    struct text no_prediction;            /* why there are no answers of the simulation, or empty */
     struct timespec simulation_began;
     double took_s;
 };
 
 /* The three lines of the answer, and further sentences, each with a blank before it. */
-struct planner_words {
+struct plan_words {
     struct text number, limit, certainty, notes;
 };
 
-static inline bool planner_is_whole(const struct planner *planner) {
-    enum planner_variable vary = planner->request->vary;
-    return vary == PLANNER_OTHER ? planner->unit == UNIT_WHOLE : vary != PLANNER_ARRIVAL_RATE;
+static inline bool plan_is_whole(const struct plan *plan) {
+    enum planner_variable vary = plan->request->vary;
+    return vary == PLANNER_OTHER ? plan->unit == UNIT_WHOLE : vary != PLANNER_ARRIVAL_RATE;
 }
 
-static inline bool planner_is_rate(const struct planner *planner) {
-    return planner->request->vary == PLANNER_ARRIVAL_RATE || planner->unit == UNIT_RATE;
+static inline bool plan_is_rate(const struct plan *plan) {
+    return plan->request->vary == PLANNER_ARRIVAL_RATE || plan->unit == UNIT_RATE;
 }
 
 /* Returns true if the search seeks the lowest value that meets the objectives, as it does for CPUs. */
-static inline bool planner_wants_least(const struct planner *planner) { return planner->goal == GOAL_MIN; }
+static inline bool plan_wants_min(const struct plan *plan) { return plan->goal == GOAL_MIN; }
 
 static inline bool answer_starves(const struct answer *answer) { return answer->starvation.kind != STARVATION_NONE; }
 
@@ -239,126 +240,123 @@ static inline bool answer_starves(const struct answer *answer) { return answer->
 
 /* Sets the bounds to `from` and `to`. For a bound of 0 it takes the default, `least` or `most`, and moves it if the
  * range would be empty. */
-void planner_set_range(struct planner *planner, double least, double most, double from, double to);
-/* Like planner_set_range, for a rate, whose default bounds depend on the length of the runs. It also sets `start`. */
-void planner_set_rates(struct planner *planner, double current, double from, double to);
+void plan_set_range(struct plan *plan, double min, double max, double from, double to);
+/* Like plan_set_range, for a rate, whose default bounds depend on the length of the runs. It also sets `start`. */
+void plan_set_rates(struct plan *plan, double current, double from, double to);
 
 /* --- planner_key.c --- */
 
-bool planner_is_type_key(const char *key); /* rates.TYPE or clients.TYPE */
+bool plan_is_type_key(const char *key); /* rates.TYPE or clients.TYPE */
 /* For PLANNER_OTHER: sets the unit, the current value and the bounds. If the config sweeps the key, `set` receives a
  * KEY=VALUE that leaves one value. Returns false with a message if the key cannot be varied. */
-bool planner_open_key(struct planner *planner, const struct experiment *experiment, struct text *set);
+bool plan_open_key(struct plan *plan, const struct experiment *experiment, struct text *set);
 /* Adds the value as a config would have it. */
-void planner_add_setting(const struct planner *planner, size_t point, double value, struct text *out);
+void plan_add_setting(const struct plan *plan, size_t point, double value, struct text *out);
 /* Builds a point with the varied key at `value`. Returns false if that is invalid. Free the point in both cases. */
-bool planner_point(const struct planner *planner, size_t number, double value, struct point *point);
+bool plan_point(const struct plan *plan, size_t number, double value, struct point *point);
 /* Returns true if two points differ in one choice and in nothing else. */
-bool planner_differ_in_choice(const struct planner *planner, size_t first, size_t second,
-                              struct planner_choice *choice);
+bool plan_differ_in_choice(const struct plan *plan, size_t first, size_t second, struct plan_choice *choice);
 
 /* --- planner_pool.c --- */
 
 /* Sets the answer's value to the best size so far. Returns true if it has requested further probes. */
-bool planner_size_pool(struct planner *planner, struct answer *answer);
+bool plan_size_pool(struct plan *plan, struct answer *answer);
 
 /* Whether the throughput at `rung` equals the peak throughput, within the noise. */
-bool rung_equals_peak(const struct rung *rung, const struct rung *peak);
+bool value_summary_equals_peak(const struct value_summary *summary, const struct value_summary *peak);
 
 /* --- planner_collapse.c --- */
 
 /* Lowers a rate next to an overload until it survives long runs, and requests the usual probes at that rate. */
-enum exit_code planner_avoid_collapse(struct planner *planner, struct answer *answer);
+enum exit_code plan_avoid_collapse(struct plan *plan, struct answer *answer);
 
 /* --- planner_server.c --- */
 
 /* Returns false with a message if a server cannot answer the question. */
-bool planner_suits_server(const struct planner *planner);
+bool plan_suits_server(const struct plan *plan);
 /* Fills planner->confirm and planner->readings. If the result is not EXIT_CODE_DONE, a message has been printed. */
-enum exit_code planner_confirm(struct planner *planner);
+enum exit_code plan_confirm(struct plan *plan);
 
 /* --- planner_judge.c --- */
 
 /* Gives the verdict on a run that is not yet in planner->readings. `samples` has an entry for each objective, with the
  * times of all runs of this check. The objectives' metrics in `reading` become those of the whole check. */
-void planner_judge(const struct planner *planner, const struct latency_sample *samples, struct planner_reading *reading,
-                   struct confirm_run *run);
+void plan_judge(const struct plan *plan, const struct latency_sample *samples, struct plan_reading *reading,
+                struct confirm_run *run);
 /* Returns the lowest value at which a run broke an invariant, or 0. Only the server's runs count, or without a server
  * the runs of the recommended point. */
-double planner_broken_at(const struct planner *planner);
+double plan_broken_at(const struct plan *plan);
 
 /* --- planner_cost.c --- */
 
 /* Whether the answer lies outside the range in which the costs were measured. */
-bool planner_is_unmeasured(const struct planner *planner, const struct answer *answer);
+bool plan_is_unmeasured(const struct plan *plan, const struct answer *answer);
 /* Applies symptom_busy_innodb_locks to an answer that was found. */
-bool planner_has_busy_innodb_locks(const struct planner *planner, const struct answer *answer);
+bool plan_has_busy_innodb_locks(const struct plan *plan, const struct answer *answer);
 /* Applies experiment.price_error to all costs, and adds 10% to the cost named `raised`, which may be NULL. */
-void planner_raise_costs(const struct planner *planner, const char *raised, struct point *point);
-/* Fills planner->effects. Returns what planner_compute returns. */
-enum exit_code planner_weigh_costs(struct planner *planner, const struct answer *answer);
-void planner_add_assumptions(const struct planner *planner, const struct answer *answer, struct text *out);
-void planner_add_effects(const struct planner *planner, const struct answer *answer, struct text *out);
+void plan_raise_costs(const struct plan *plan, const char *raised, struct point *point);
+/* Fills planner->effects. Returns what plan_compute returns. */
+enum exit_code plan_measure_effects(struct plan *plan, const struct answer *answer);
+void plan_add_assumptions(const struct plan *plan, const struct answer *answer, struct text *out);
+void plan_add_effects(const struct plan *plan, const struct answer *answer, struct text *out);
 
 /* --- planner_probe.c --- */
 
 /* Whether an objective sets its own limit on gave_up. */
-bool planner_allows_giving_up(const struct planner *planner);
+bool plan_allows_giving_up(const struct plan *plan);
 /* Sets one of planner_keys. */
-void planner_put(enum planner_variable vary, double value, struct run_spec *spec);
+void plan_put(enum planner_variable vary, double value, struct run_spec *spec);
 /* Returns the value of the varied key in `spec`, or 0 if it is unset or a profile of rates. */
-double planner_value_of(enum planner_variable vary, const struct run_spec *spec);
+double plan_value_of(enum planner_variable vary, const struct run_spec *spec);
 /* Adds the --only arguments that select the point, leaving out the varied key. */
-void planner_add_selection(const struct planner *planner, size_t point, struct text *out);
+void plan_add_selection(const struct plan *plan, size_t point, struct text *out);
 /* Requests a probe, unless the same probe exists already. */
-void planner_ask(struct planner *planner, size_t point, uint64_t replication, double value);
+void plan_ask(struct plan *plan, size_t point, uint64_t replication, double value);
 /* Computes the requested probes. Returns EXIT_CODE_DONE, EXIT_CODE_INTERRUPTED or EXIT_CODE_INCOMPLETE. */
-enum exit_code planner_compute(struct planner *planner);
-const struct probe *planner_find(const struct planner *planner, size_t point, uint64_t replication, double value);
+enum exit_code plan_compute(struct plan *plan);
+const struct probe *plan_find(const struct plan *plan, size_t point, uint64_t replication, double value);
 /* Returns true for exactly one probe of each value that all replications of the point have tried. So a loop over the
  * probes can visit each such value once. */
-bool planner_is_tried(const struct planner *planner, size_t point, const struct probe *probe);
+bool plan_is_tried(const struct plan *plan, size_t point, const struct probe *probe);
 /* Requests a probe of the value in every replication. */
-void planner_ask_all(struct planner *planner, size_t point, double value);
-void planner_summarize(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
-                       struct probe_outcome *outcome);
-void planner_copy_name(char *buffer, size_t size, const char *name); /* a long name ends with ... */
+void plan_ask_all(struct plan *plan, size_t point, double value);
+void plan_summarize(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
+                    struct probe_outcome *outcome);
+void plan_copy_name(char *buffer, size_t size, const char *name); /* a long name ends with ... */
 
 /* --- planner_objective.c --- */
 
 /* Returns false with a message if an objective's metric is undefined in a run with commits, and so can never be met. */
-bool planner_objectives_are_defined(const struct planner *planner, const struct probe_outcome *outcome,
-                                    const char *where);
+bool plan_objectives_are_defined(const struct plan *plan, const struct probe_outcome *outcome, const char *where);
 bool objective_needs_throughput(const struct objective *objective);
-bool planner_meets(const struct planner *planner, const struct probe_outcome *outcome);
+bool plan_meets(const struct plan *plan, const struct probe_outcome *outcome);
 /* Returns the smallest objective_margin of the run, or minus infinity if the system did not keep up. */
-double planner_margin(const struct planner *planner, const struct probe_outcome *outcome);
+double plan_margin(const struct plan *plan, const struct probe_outcome *outcome);
 /* Is there an objective with > or >=? */
-bool planner_asks_for_more(const struct planner *planner);
+bool plan_asks_for_more(const struct plan *plan);
 
 /* --- planner_search.c --- */
 
 /* Opens the lanes of the replications `first` to `last`. Replication 1 must finish before another one opens. */
-void planner_open_lanes(struct planner *planner, uint64_t first, uint64_t last);
+void edge_searches_open(struct plan *plan, uint64_t first, uint64_t last);
 /* Requests the next probe of each lane. Returns false if all lanes are finished. */
-bool planner_ask_lanes(struct planner *planner);
+bool edge_searches_ask(struct plan *plan);
 /* Records the computed probes in their lanes and chooses the next values. */
-void planner_advance_lanes(struct planner *planner);
-struct planner_edge lane_edge(const struct lane *lane, bool upper);
+void edge_searches_advance(struct plan *plan);
+struct plan_edge edge_search_edge(const struct edge_search *search, bool upper);
 
 /* --- planner_answer.c --- */
 
-void planner_estimate(struct planner *planner,
-                      struct answer *answer); /* combines the lanes; requests probes at the result */
+void plan_estimate(struct plan *plan, struct answer *answer); /* combines the lanes; requests probes at the result */
 /* Moves the value to the safe side if it misses the objectives in a replication. Returns true if it has requested probes. */
-bool planner_retreat(struct planner *planner, struct answer *answer, int round);
+bool plan_back_off(struct plan *plan, struct answer *answer, int round);
 /* The mean over the replications in which the metric is defined. */
-double planner_mean(const struct planner *planner, size_t point, double value, size_t slot);
-void planner_measure(struct planner *planner, struct answer *answer);
-struct rung planner_rung(const struct planner *planner, size_t point, double value);
-void planner_find_failures(const struct planner *planner, struct answer *answer);
+double plan_mean(const struct plan *plan, size_t point, double value, size_t slot);
+void plan_measure(struct plan *plan, struct answer *answer);
+struct value_summary plan_summary_at(const struct plan *plan, size_t point, double value);
+void plan_find_failures(const struct plan *plan, struct answer *answer);
 /* Returns the starvation of the first replication that has any. */
-struct starvation planner_starvation(const struct planner *planner, size_t number, double value);
+struct starvation plan_starvation(const struct plan *plan, size_t number, double value);
 /* Returns the first of `limits`, or NULL if it is too small a part of the response time to be called the limit. */
 const struct limit *answer_limit(const struct answer *answer);
 /* Whether the waits for rows are the limit, and turn into an overload with deadlocks at a slightly higher rate. */
@@ -368,63 +366,62 @@ double answer_metric(const struct answer *answer, const char *name);
 /* --- planner_folder.c, planner_csv.c, planner_slide.c --- */
 
 /* Fails before the search if the page could not be written after it. `folder` may be NULL. */
-bool planner_open_folder(const char *folder);
+bool plan_open_folder(const char *folder);
 /* Needs the probes of each answer's curve. Returns false with a message. */
-bool planner_write_folder(const struct planner *planner);
+bool plan_write_folder(const struct plan *plan);
 
 /* The values of the varied key on a curve, in rising order. All curves begin at the same value. */
-struct planner_curve {
-    double values[PLANNER_RUNGS_MAX + 2];
+struct plan_curve {
+    double values[PLAN_SWEEP_MAX + 2];
     size_t count;
 };
-struct planner_curve planner_curve_of(const struct planner *planner, const struct answer *answer);
-void planner_add_answers_csv(const struct planner *planner, struct text *out);
-void planner_add_curve_csv(const struct planner *planner, struct text *out);
-void planner_add_server_csv(const struct planner *planner, struct text *out);
-void planner_add_slide(const struct planner *planner, const char *curve_csv, struct text *script);
+struct plan_curve plan_curve_of(const struct plan *plan, const struct answer *answer);
+void plan_add_answers_csv(const struct plan *plan, struct text *out);
+void plan_add_curve_csv(const struct plan *plan, struct text *out);
+void plan_add_server_csv(const struct plan *plan, struct text *out);
+void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text *script);
 
 /* --- planner_number.c --- */
 
-void planner_add_number(double value, struct text *out);
+void plan_add_number(double value, struct text *out);
 /* The same fields of an answer, rounded to three digits towards the values that meet the objectives. */
-struct planner_rounded {
+struct plan_rounded {
     double value;
     double other_end;
 };
-struct planner_rounded planner_round(const struct planner *planner, const struct answer *answer);
+struct plan_rounded plan_round(const struct plan *plan, const struct answer *answer);
 
 /* --- planner_sentence.c, planner_verdict.c, planner_report.c, planner_page.c, planner_json.c --- */
 
 /* Adds the main clause of the answer, without a full stop. */
-void planner_add_finding(const struct planner *planner, struct text *out);
+void plan_add_finding(const struct plan *plan, struct text *out);
 /* If the answer is the rate of several transaction types together, adds a blank and a sentence on their shares. */
-void planner_add_mix(const struct planner *planner, struct text *out);
-bool planner_repeats_metric(const struct planner *planner, size_t objective);
-const struct answer *
-planner_best(const struct planner *planner);             /* NULL: nothing meets the objectives, or a run failed */
-bool planner_is_complete(const struct planner *planner); /* no run crashed or was stopped */
-void planner_add_value(const struct planner *planner, double value, struct text *out); /* "98.2/s", "12 CPUs" */
+void plan_add_mix(const struct plan *plan, struct text *out);
+bool plan_repeats_metric(const struct plan *plan, size_t objective);
+const struct answer *plan_best(const struct plan *plan); /* NULL: nothing meets the objectives, or a run failed */
+bool plan_is_complete(const struct plan *plan);          /* no run crashed or was stopped */
+void plan_add_value(const struct plan *plan, double value, struct text *out); /* "98.2/s", "12 CPUs" */
 /* NAN without an answer or a configured value */
-double planner_headroom(const struct planner *planner, const struct answer *answer);
+double plan_headroom(const struct plan *plan, const struct answer *answer);
 /* Returns the recommended value, or 0. The answer of a real server overrides the simulation. */
-double planner_result(const struct planner *planner);
-void planner_add_objectives(const struct planner *planner, struct text *out);
+double plan_result(const struct plan *plan);
+void plan_add_objectives(const struct plan *plan, struct text *out);
 /* Adds " (a = 1, b = 2)" for the objectives' metrics. */
-void planner_add_metrics(const struct planner *planner, const double *metrics, struct text *out);
-void planner_add_limit(const struct answer *answer, struct text *out);
-void planner_add_broken_invariant(const struct planner *planner, struct text *out);
-void planner_add_rollbacks(const struct probe_outcome *outcome, struct text *out);
-void planner_add_slow_type(const struct planner *planner, const struct slow_type *slow, struct text *out);
+void plan_add_metrics(const struct plan *plan, const double *metrics, struct text *out);
+void plan_add_limit(const struct answer *answer, struct text *out);
+void plan_add_broken_invariant(const struct plan *plan, struct text *out);
+void plan_add_rollbacks(const struct probe_outcome *outcome, struct text *out);
+void plan_add_slow_type(const struct plan *plan, const struct slow_type *slow, struct text *out);
 /* Whether a run on the server met the objectives. Only a check must also be long enough. */
-bool planner_has_met(const struct planner *planner, size_t number);
+bool plan_has_met(const struct plan *plan, size_t number);
 /* "met", "missed", "overload" or "too short", for the run on the server with this index. */
-const char *planner_verdict_of(const struct planner *planner, size_t number);
-void planner_word_verdict(const struct planner *planner, struct planner_words *words);
-struct planner_words planner_words_new(const struct planner *planner);
-void planner_words_free(struct planner_words *words);
-void planner_add_details(const struct planner *planner, size_t width, struct text *out);
-void planner_add_page(const struct planner *planner, struct text *out);
-void planner_add_report(const struct planner *planner, size_t width, struct text *out);
-void planner_add_json(const struct planner *planner, struct text *out);
+const char *plan_verdict_of(const struct plan *plan, size_t number);
+void plan_word_verdict(const struct plan *plan, struct plan_words *words);
+struct plan_words plan_words_new(const struct plan *plan);
+void plan_words_free(struct plan_words *words);
+void plan_add_details(const struct plan *plan, size_t width, struct text *out);
+void plan_add_page(const struct plan *plan, struct text *out);
+void plan_add_report(const struct plan *plan, size_t width, struct text *out);
+void plan_add_json(const struct plan *plan, struct text *out);
 
 #endif

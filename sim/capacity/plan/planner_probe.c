@@ -23,7 +23,7 @@ enum { MESSAGES_MAX = 20, PILE_MIN = 20, ROUGH_ARRIVALS = 10000, ROUGH_SECONDS =
 const char *const planner_keys[PLANNER_OTHER] = {"system.arrival_rate", "system.terminals", "system.mpl",
                                                  "system.cpus"};
 
-void planner_put(enum planner_variable vary, double value, struct run_spec *spec) {
+void plan_put(enum planner_variable vary, double value, struct run_spec *spec) {
     struct system_settings *system = &spec->system;
     switch (vary) {
     case PLANNER_ARRIVAL_RATE:
@@ -40,7 +40,7 @@ void planner_put(enum planner_variable vary, double value, struct run_spec *spec
 
 static double number_or_none(int64_t value) { return value == OPTION_UNLIMITED ? 0 : (double)value; }
 
-double planner_value_of(enum planner_variable vary, const struct run_spec *spec) {
+double plan_value_of(enum planner_variable vary, const struct run_spec *spec) {
     const struct system_settings *system = &spec->system;
     switch (vary) {
     case PLANNER_ARRIVAL_RATE: return system->arrival_rate.count == 1 ? system->arrival_rate.period[0].per_second : 0;
@@ -54,9 +54,9 @@ double planner_value_of(enum planner_variable vary, const struct run_spec *spec)
 
 static bool is_plain(const struct probe *probe) { return probe->raised == 0 && !probe->is_long; }
 
-const struct probe *planner_find(const struct planner *planner, size_t point, uint64_t replication, double value) {
-    for (size_t i = planner->probes.count; i-- > 0;) {
-        const struct probe *probe = &planner->probes.items[i];
+const struct probe *plan_find(const struct plan *plan, size_t point, uint64_t replication, double value) {
+    for (size_t i = plan->probes.count; i-- > 0;) {
+        const struct probe *probe = &plan->probes.items[i];
         if (probe->point == point && probe->replication == replication && probe->value == value && is_plain(probe)) {
             return probe;
         }
@@ -64,23 +64,23 @@ const struct probe *planner_find(const struct planner *planner, size_t point, ui
     return NULL;
 }
 
-void planner_ask(struct planner *planner, size_t point, uint64_t replication, double value) {
-    if (planner_find(planner, point, replication, value) == NULL) {
+void plan_ask(struct plan *plan, size_t point, uint64_t replication, double value) {
+    if (plan_find(plan, point, replication, value) == NULL) {
         struct probe probe = {.point = point, .replication = replication, .value = value};
-        vector_push(&planner->probes, probe);
+        vector_push(&plan->probes, probe);
     }
 }
 
-void planner_ask_all(struct planner *planner, size_t point, double value) {
-    for (uint64_t r = 1; r <= (uint64_t)planner->facts->replications; r++) {
-        planner_ask(planner, point, r, value);
+void plan_ask_all(struct plan *plan, size_t point, double value) {
+    for (uint64_t r = 1; r <= (uint64_t)plan->facts->replications; r++) {
+        plan_ask(plan, point, r, value);
     }
 }
 
-bool planner_is_tried(const struct planner *planner, size_t point, const struct probe *probe) {
+bool plan_is_tried(const struct plan *plan, size_t point, const struct probe *probe) {
     bool all = probe->point == point && probe->replication == 1 && is_plain(probe);
-    for (uint64_t r = 2; all && r <= (uint64_t)planner->facts->replications; r++) {
-        all = planner_find(planner, point, r, probe->value) != NULL;
+    for (uint64_t r = 2; all && r <= (uint64_t)plan->facts->replications; r++) {
+        all = plan_find(plan, point, r, probe->value) != NULL;
     }
     return all;
 }
@@ -88,13 +88,13 @@ bool planner_is_tried(const struct planner *planner, size_t point, const struct 
 /* --- in a worker --- */
 
 static double rate_of(const struct run_spec *spec) {
-    return planner_value_of(PLANNER_ARRIVAL_RATE, spec) + demand_of(spec).own_per_second;
+    return plan_value_of(PLANNER_ARRIVAL_RATE, spec) + demand_of(spec).own_per_second;
 }
 
 /* Returns the multiple of a response time limit beyond which the objective is almost certainly missed. With
  * exponential response times, 2 in 10^9 exceed 20 times the mean, and 1 in 10^10 exceeds 5 times the 99th
  * percentile. */
-static double patience_of(const char *metric) {
+static double hopeless_factor(const char *metric) {
     bool is_tail = strcmp(metric, "response_p99_ms") == 0 || strcmp(metric, "response_max_ms") == 0;
     return is_tail ? 5 : 20;
 }
@@ -116,75 +116,76 @@ static bool is_only_rate(const struct run_spec *spec, const char *type) {
 
 /* Returns the number of live transactions at which an open system is stopped as overloaded. By Little's law, it is
  * the arrival rate times the longest plausible response time (at most 10 s), plus a reserve. */
-static uint64_t live_max(const struct planner *planner, const struct run_spec *spec) {
-    double patience_ms = 10e3;
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct objective *objective = &planner->request->objectives[i];
+static uint64_t live_max(const struct plan *plan, const struct run_spec *spec) {
+    double response_max_ms = 10e3;
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
         if (limits_response(objective) && (objective->of.type[0] == '\0' || is_only_rate(spec, objective->of.type))) {
-            patience_ms = fmin(patience_ms, patience_of(metric_at(objective->of.metric)->name) * objective->limit);
+            response_max_ms =
+                fmin(response_max_ms, hopeless_factor(metric_at(objective->of.metric)->name) * objective->limit);
         }
     }
     double rate = rate_of(spec);
-    return (uint64_t)fmin(200 + (double)demand_of(spec).clients + rate * patience_ms / 1e3, 1e6);
+    return (uint64_t)fmin(200 + (double)demand_of(spec).clients + rate * response_max_ms / 1e3, 1e6);
 }
 
-bool planner_allows_giving_up(const struct planner *planner) {
-    return objectives_allow_giving_up(planner->request->objectives, planner->request->objective_count);
+bool plan_allows_giving_up(const struct plan *plan) {
+    return objectives_allow_giving_up(plan->request->objectives, plan->request->objective_count);
 }
 
 static double ended_of(const struct run_result *result) {
     return (double)(result->commits + result->rollbacks + result->gave_up);
 }
 
-static bool gives_up(const struct planner *planner, const struct run_result *result) {
-    return (double)result->gave_up > OBJECTIVE_GIVE_UP_MAX * ended_of(result) && !planner_allows_giving_up(planner);
+static bool gives_up(const struct plan *plan, const struct run_result *result) {
+    return (double)result->gave_up > OBJECTIVE_GIVE_UP_MAX * ended_of(result) && !plan_allows_giving_up(plan);
 }
 
 /* Checks the implicit objectives. At most 1% of the transactions may give up, unless an objective names gave_up.
  * Neither the backlog nor a watched value with a limit may keep growing. */
-static bool keeps_up(const struct planner *planner, const struct run_spec *spec, const struct run_result *result) {
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        if (objective_watch_grows(&planner->request->objectives[i], result)) {
+static bool keeps_up(const struct plan *plan, const struct run_spec *spec, const struct run_result *result) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (objective_watch_grows(&plan->request->objectives[i], result)) {
             return false;
         }
     }
-    return !gives_up(planner, result) && !objective_backlog_grows(spec, result, rate_of(spec) * result->sim_seconds);
+    return !gives_up(plan, result) && !objective_backlog_grows(spec, result, rate_of(spec) * result->sim_seconds);
 }
 
-static bool has_objective(const struct planner *planner, const char *type) {
+static bool has_objective(const struct plan *plan, const char *type) {
     bool found = false;
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        found |= strcasecmp(planner->request->objectives[i].of.type, type) == 0;
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        found |= strcasecmp(plan->request->objectives[i].of.type, type) == 0;
     }
     return found;
 }
 
 /* A frequent type hides a rare one in the totals. So a type with its own load or objective is also judged alone. Only
  * the expected number of its arrivals is known, so its backlog gets a wider allowance. */
-static void judge_types(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
+static void judge_types(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
                         struct probe_outcome *outcome) {
     const struct workload_types *types = &spec->workload->types;
     outcome->rollback_share = (double)result->rollbacks / fmax(1, ended_of(result));
     for (size_t t = 0; t < result->type_count; t++) {
         const struct run_result *own = &result->types[t];
         struct type_load load = types->load != NULL ? types->load(spec->workload_options, t) : (struct type_load){0};
-        bool is_named = has_objective(planner, types->name(spec->workload_options, t));
+        bool is_named = has_objective(plan, types->name(spec->workload_options, t));
         if (load.is_own || is_named) {
             double arrivals = load.per_second * result->sim_seconds;
-            outcome->keeps_up &= !gives_up(planner, own) && ended_of(own) >= .99 * arrivals - 4 * sqrt(arrivals) - 10;
+            outcome->keeps_up &= !gives_up(plan, own) && ended_of(own) >= .99 * arrivals - 4 * sqrt(arrivals) - 10;
             outcome->rollback_share = fmax(outcome->rollback_share, (double)own->rollbacks / fmax(1, ended_of(own)));
         }
     }
 }
 
-void planner_add_selection(const struct planner *planner, size_t point, struct text *out) {
+void plan_add_selection(const struct plan *plan, size_t point, struct text *out) {
     SCOPED_TEXT(all);
     SCOPED_TEXT(varied);
-    experiment_select(planner->experiment, point, &all);
-    text_add(&varied, " --only '%s=", planner->key);
+    experiment_select(plan->experiment, point, &all);
+    text_add(&varied, " --only '%s=", plan->key);
     if (strstr(text_string(&all), varied.bytes) == NULL) {
         text_clear(&varied);
-        text_add(&varied, " --only %s=", planner->key);
+        text_add(&varied, " --only %s=", plan->key);
     }
     const char *bytes = text_string(&all), *own = strstr(bytes, text_string(&varied));
     const char *behind = own != NULL ? strstr(own + 1, " --only ") : NULL;
@@ -192,36 +193,36 @@ void planner_add_selection(const struct planner *planner, size_t point, struct t
              behind != NULL ? behind : "");
 }
 
-static const char *raised_by(const struct planner *planner, const struct probe *probe) {
-    return probe->raised > 0 ? planner->effects.items[probe->raised - 1].name : NULL;
+static const char *raised_by(const struct plan *plan, const struct probe *probe) {
+    return probe->raised > 0 ? plan->effects.items[probe->raised - 1].name : NULL;
 }
 
-static void add_replay(const struct planner *planner, const struct probe *probe, struct text *out) {
+static void add_replay(const struct plan *plan, const struct probe *probe, struct text *out) {
     SCOPED_TEXT(set);
-    text_add(&set, "%s=", planner->key);
-    planner_add_setting(planner, probe->point, probe->value, &set);
-    text_add(out, "%s --set ", planner->request->command);
+    text_add(&set, "%s=", plan->key);
+    plan_add_setting(plan, probe->point, probe->value, &set);
+    text_add(out, "%s --set ", plan->request->command);
     text_add_shell_word(out, set.bytes);
-    planner_add_selection(planner, probe->point, out);
+    plan_add_selection(plan, probe->point, out);
     text_add(out, " --only replication=%" PRIu64, probe->replication);
-    if (planner->facts->ignores_longer_above) {
+    if (plan->facts->ignores_longer_above) {
         text_add(out, " --longer-above 0");
     }
-    if (planner->facts->has_remote_clients) {
+    if (plan->facts->has_remote_clients) {
         text_add(out, " --remote-clients yes");
     }
     if (probe->is_long) {
-        text_add(out, " --duration %.9gs", PLANNER_LONG_FACTOR * (double)planner->facts->duration_ns / 1e9);
+        text_add(out, " --duration %.9gs", PLAN_LONG_FACTOR * (double)plan->facts->duration_ns / 1e9);
     }
-    if (planner->facts->price_error > 0 && planner->request->server == NULL) {
-        text_add(out, " # and divide all costs by %g", 1 - planner->facts->price_error);
+    if (plan->facts->price_error > 0 && plan->request->server == NULL) {
+        text_add(out, " # and divide all costs by %g", 1 - plan->facts->price_error);
     }
     if (probe->raised > 0) {
-        text_add(out, " # and add 10%% to %s", planner->effects.items[probe->raised - 1].name);
+        text_add(out, " # and add 10%% to %s", plan->effects.items[probe->raised - 1].name);
     }
 }
 
-void planner_copy_name(char *buffer, size_t size, const char *name) {
+void plan_copy_name(char *buffer, size_t size, const char *name) {
     size_t length = encoding_prefix_length(name, strlen(name), size - sizeof "...");
     snprintf(buffer, size, "%.*s%s", (int)length, name, name[length] != '\0' ? "..." : "");
 }
@@ -229,22 +230,22 @@ void planner_copy_name(char *buffer, size_t size, const char *name) {
 static void name_hot_row(const struct blames *blames, struct probe_outcome *outcome) {
     const struct blame_entry *row = blames_next_of(blames, NULL, BLAME_ROW);
     if (row != NULL) {
-        planner_copy_name(outcome->hot_row, sizeof outcome->hot_row, row->words[BLAME_CAUSE]);
+        plan_copy_name(outcome->hot_row, sizeof outcome->hot_row, row->words[BLAME_CAUSE]);
         outcome->hot_row_ns = row->wait_ns;
     }
 }
 
-static struct slow_type find_slow_type(const struct planner *planner, const struct run_spec *spec,
+static struct slow_type find_slow_type(const struct plan *plan, const struct run_spec *spec,
                                        const struct run_result *result) {
     struct slow_type slow = {0};
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct objective *objective = &planner->request->objectives[i];
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
         const struct metric *metric = metric_at(objective->of.metric);
         for (size_t t = 0; t < result->type_count && limits_response(objective) && objective->of.type[0] == '\0'; t++) {
             double value = metric->get(&result->types[t], metric->argument);
             if (!isnan(value) && objective_margin(objective, value) < slow.margin) {
                 slow = (struct slow_type){.objective = i, .value = value, .margin = objective_margin(objective, value)};
-                planner_copy_name(slow.name, sizeof slow.name, spec->workload->types.name(spec->workload_options, t));
+                plan_copy_name(slow.name, sizeof slow.name, spec->workload->types.name(spec->workload_options, t));
             }
         }
     }
@@ -261,7 +262,7 @@ static void describe_mix(const struct run_spec *spec, const struct run_result *r
                      100 * (double)commits / (double)result->commits);
         }
     }
-    planner_copy_name(outcome->mix, sizeof outcome->mix, text_string(&mix));
+    plan_copy_name(outcome->mix, sizeof outcome->mix, text_string(&mix));
 }
 
 static enum probe_end end_of(const struct run_result *result) {
@@ -271,11 +272,11 @@ static enum probe_end end_of(const struct run_result *result) {
     return result->status == RUN_TOO_MANY_LIVE ? PROBE_SATURATED : PROBE_REFUSED;
 }
 
-void planner_summarize(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
-                       struct probe_outcome *outcome) {
+void plan_summarize(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
+                    struct probe_outcome *outcome) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
-    CHECK(count <= PLANNER_METRICS_MAX);
+    CHECK(count <= PLAN_METRICS_MAX);
 
     outcome->end = end_of(result);
     if (outcome->end == PROBE_OK) {
@@ -283,14 +284,14 @@ void planner_summarize(const struct planner *planner, const struct run_spec *spe
         outcome->broken = (outcome->fails_audit && result->audit_promised) || result->promise_broken;
     }
     outcome->differences = result->differences;
-    outcome->keeps_up = keeps_up(planner, spec, result);
-    judge_types(planner, spec, result, outcome);
+    outcome->keeps_up = keeps_up(plan, spec, result);
+    judge_types(plan, spec, result, outcome);
 
     for (size_t i = 0; i < count; i++) {
         outcome->metrics[i] = metrics[i].get(result, metrics[i].argument);
     }
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct objective *objective = &planner->request->objectives[i];
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
         outcome->metrics[objective->slot] = metric_name_value(&objective->of, spec, result);
     }
 
@@ -298,16 +299,16 @@ void planner_summarize(const struct planner *planner, const struct run_spec *spe
         outcome->hotspots = *result->hotspots;
     }
     describe_mix(spec, result, outcome);
-    outcome->slow_type = find_slow_type(planner, spec, result);
+    outcome->slow_type = find_slow_type(plan, spec, result);
     outcome->piles_up =
         demand_of(spec).is_open && result->live_change >= PILE_MIN && result->live_change > result->live_before;
 }
 
 /* The metrics cover only commits. If an objective fails once the overdue transactions count too, that value applies. */
-static void count_overdue(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
+static void count_overdue(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
                           struct probe_outcome *outcome) {
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct objective *objective = &planner->request->objectives[i];
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
         const struct run_result *own = metric_name_result(&objective->of, spec, result);
         double *metric = &outcome->metrics[objective->slot];
         struct latency_limit limit;
@@ -342,36 +343,36 @@ static void shorten(struct run_spec *spec) {
 /* Runs a probe. The reply is a struct probe_outcome, followed by a message if the run was stopped or broke a
  * promise. */
 static void simulate(void *context, size_t job, struct text *out) {
-    const struct planner *planner = context;
-    const struct probe *probe = &planner->probes.items[planner->first_new + job];
+    const struct plan *plan = context;
+    const struct probe *probe = &plan->probes.items[plan->first_new + job];
     SCOPED_TEXT(replay);
     struct point point;
     struct probe_outcome outcome = {.end = PROBE_INVALID};
-    if (!planner_point(planner, probe->point, probe->value, &point)) {
+    if (!plan_point(plan, probe->point, probe->value, &point)) {
         text_add_bytes(out, (const char *)&outcome, sizeof outcome);
         point_free(&point);
         return;
     }
 
-    add_replay(planner, probe, &replay);
-    if (planner->request->server != NULL) {
+    add_replay(plan, probe, &replay);
+    if (plan->request->server != NULL) {
         shorten(&point.spec);
     } else {
-        planner_raise_costs(planner, raised_by(planner, probe), &point);
+        plan_raise_costs(plan, raised_by(plan, probe), &point);
     }
     if (probe->is_long) {
-        point.spec.duration_ns *= PLANNER_LONG_FACTOR;
+        point.spec.duration_ns *= PLAN_LONG_FACTOR;
     }
     point.spec.replication = probe->replication;
     point.spec.replay = text_string(&replay);
     point.spec.asks_hotspots = true;
-    point.spec.live_max = !demand_of(&point.spec).is_open ? 0 : live_max(planner, &point.spec);
+    point.spec.live_max = !demand_of(&point.spec).is_open ? 0 : live_max(plan, &point.spec);
     point.spec.warmup_ns = pilot_warmup_ns(&point.spec);
 
     struct run_result result;
     preload_simulate(&point.spec, &result);
-    planner_summarize(planner, &point.spec, &result, &outcome);
-    count_overdue(planner, &point.spec, &result, &outcome);
+    plan_summarize(plan, &point.spec, &result, &outcome);
+    count_overdue(plan, &point.spec, &result, &outcome);
     name_hot_row(&result.blames, &outcome);
     if (probe->raised > 0 && outcome.end == PROBE_REFUSED) {
         outcome.end = PROBE_SATURATED; /* only the test of sensitivity raised this cost, so the answer stays valid */
@@ -389,70 +390,69 @@ static void simulate(void *context, size_t job, struct text *out) {
 
 /* --- in the parent process --- */
 
-static void tell(struct planner *planner, const struct probe *probe, const char *sentence, size_t length) {
-    if (++planner->messages > MESSAGES_MAX) {
+static void print_with_replay(struct plan *plan, const struct probe *probe, const char *sentence, size_t length) {
+    if (++plan->messages > MESSAGES_MAX) {
         return;
     }
     SCOPED_TEXT(replay);
-    add_replay(planner, probe, &replay);
-    progress_clear(&planner->progress);
+    add_replay(plan, probe, &replay);
+    progress_clear(&plan->progress);
     fprintf(stderr, "ccsim: %.*s\n  replay: %s\n", (int)length, sentence, text_string(&replay));
 }
 
 static bool done(void *context, size_t job, const char *answer, size_t length) {
-    struct planner *planner = context;
-    struct probe *probe = &planner->probes.items[planner->first_new + job];
+    struct plan *plan = context;
+    struct probe *probe = &plan->probes.items[plan->first_new + job];
     CHECK(length >= sizeof probe->outcome);
     memcpy(&probe->outcome, answer, sizeof probe->outcome);
-    planner->broken = planner->broken || probe->outcome.broken;
-    planner->refused = planner->refused || probe->outcome.end == PROBE_REFUSED;
+    plan->broken = plan->broken || probe->outcome.broken;
+    plan->refused = plan->refused || probe->outcome.end == PROBE_REFUSED;
     if (length > sizeof probe->outcome) {
-        tell(planner, probe, answer + sizeof probe->outcome, length - sizeof probe->outcome);
+        print_with_replay(plan, probe, answer + sizeof probe->outcome, length - sizeof probe->outcome);
     }
-    planner->settled++;
-    return planner->request->server == NULL ||
-           progress_seconds_since(&planner->simulation_began) < PLANNER_SIMULATION_S;
+    plan->settled++;
+    return plan->request->server == NULL || progress_seconds_since(&plan->simulation_began) < PLAN_SIMULATION_S;
 }
 
 static void lost(void *context, size_t job, int wait_status) {
-    struct planner *planner = context;
-    struct probe *probe = &planner->probes.items[planner->first_new + job];
+    struct plan *plan = context;
+    struct probe *probe = &plan->probes.items[plan->first_new + job];
     (void)wait_status;
     static const char sentence[] = "a worker crashed; the other runs go on";
     probe->outcome.end = PROBE_LOST;
-    planner->lost = true;
-    tell(planner, probe, sentence, sizeof sentence - 1);
-    planner->settled++;
+    plan->lost = true;
+    print_with_replay(plan, probe, sentence, sizeof sentence - 1);
+    plan->settled++;
 }
 
 static void tick(void *context) {
-    struct planner *planner = context;
-    progress_show(&planner->progress, planner->settled);
+    struct plan *plan = context;
+    progress_show(&plan->progress, plan->settled);
 }
 
-enum exit_code planner_compute(struct planner *planner) {
-    int workers = planner->request->workers > 0 ? planner->request->workers : workers_default();
-    struct workers_order plan = {.jobs = planner->probes.count - planner->first_new,
-                                 .workers = workers,
-                                 .context = planner,
-                                 .run = simulate,
-                                 .done = done,
-                                 .lost = lost,
-                                 .tick = tick};
-    if (plan.jobs == 0) {
+enum exit_code plan_compute(struct plan *plan) {
+    int workers = plan->request->workers > 0 ? plan->request->workers : workers_default();
+    struct workers_order order = {.jobs = plan->probes.count - plan->first_new,
+                                  .workers = workers,
+                                  .context = plan,
+                                  .run = simulate,
+                                  .done = done,
+                                  .lost = lost,
+                                  .tick = tick};
+    if (order.jobs == 0) {
         return EXIT_CODE_DONE;
     }
-    planner->settled = 0;
-    progress_start(&planner->progress, plan.jobs, planner->request->quiet);
-    enum workers_end end = workers_run(&plan);
+    plan->settled = 0;
+    progress_start(&plan->progress, order.jobs, plan->request->quiet);
+    enum workers_end end = workers_run(&order);
     int failure = errno;
-    progress_clear(&planner->progress);
-    planner->first_new = planner->probes.count;
+    progress_clear(&plan->progress);
+    plan->first_new = plan->probes.count;
     switch (end) {
     case WORKERS_DONE: return EXIT_CODE_DONE;
     case WORKERS_INTERRUPTED: break;
     case WORKERS_STOPPED:
-        text_add(&planner->no_prediction, "the simulation took more than %d s", PLANNER_SIMULATION_S);
+        text_add(&plan->no_prediction, "the simulation took more than %d s", PLAN_SIMULATION_S);
         return EXIT_CODE_INCOMPLETE;
     case WORKERS_NO_PROCESS:
         fprintf(stderr, "ccsim: cannot start a worker process: %s\n", strerror(failure));

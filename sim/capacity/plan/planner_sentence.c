@@ -13,34 +13,34 @@
 
 /* --- words --- */
 
-void planner_add_value(const struct planner *planner, double value, struct text *out) {
+void plan_add_value(const struct plan *plan, double value, struct text *out) {
     static const char *const nouns[PLANNER_OTHER] = {"transactions a second", "clients", "connections", "CPUs"};
     static const char *const one[PLANNER_OTHER] = {"transaction a second", "client", "connection", "CPU"};
-    if (planner_is_whole(planner)) {
+    if (plan_is_whole(plan)) {
         text_add(out, "%.0f", value);
     } else {
-        planner_add_number(value, out);
+        plan_add_number(value, out);
     }
-    if (planner->varies_type) {
-        text_add(out, planner_is_rate(planner) ? " transaction%s a second of type %s" : " client%s of type %s",
-                 value == 1 ? "" : "s", strchr(planner->key, '.') + 1);
-    } else if (planner->request->vary == PLANNER_OTHER) {
-        text_add(out, "%s for %s", planner->unit == UNIT_MS ? " ms" : "", planner->key);
+    if (plan->varies_type) {
+        text_add(out, plan_is_rate(plan) ? " transaction%s a second of type %s" : " client%s of type %s",
+                 value == 1 ? "" : "s", strchr(plan->key, '.') + 1);
+    } else if (plan->request->vary == PLANNER_OTHER) {
+        text_add(out, "%s for %s", plan->unit == UNIT_MS ? " ms" : "", plan->key);
     } else {
-        text_add(out, " %s", (value == 1 ? one : nouns)[planner->request->vary]);
+        text_add(out, " %s", (value == 1 ? one : nouns)[plan->request->vary]);
     }
 }
 
-void planner_add_objectives(const struct planner *planner, struct text *out) {
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
+void plan_add_objectives(const struct plan *plan, struct text *out) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
         text_add(out, "%s", i > 0 ? " and " : "");
-        objective_add(&planner->request->objectives[i], out);
+        objective_add(&plan->request->objectives[i], out);
     }
 }
 
 /* Returns true if an earlier objective has the same metric, as with a lower and an upper limit. */
-bool planner_repeats_metric(const struct planner *planner, size_t objective) {
-    const struct objective *all = planner->request->objectives;
+bool plan_repeats_metric(const struct plan *plan, size_t objective) {
+    const struct objective *all = plan->request->objectives;
     size_t first = 0;
     while (strcmp(all[first].name, all[objective].name) != 0) {
         first++;
@@ -52,96 +52,95 @@ bool planner_repeats_metric(const struct planner *planner, size_t objective) {
 
 /* Ranks two answers at their recommended values. An answer without starvation wins. Then the goal decides, and then
  * the throughput. */
-static bool is_better(const struct planner *planner, const struct answer *first, const struct answer *second) {
+static bool is_better(const struct plan *plan, const struct answer *first, const struct answer *second) {
     if (answer_starves(first) != answer_starves(second)) {
         return answer_starves(second);
     }
     double a = first->value, b = second->value;
-    if (a != b && planner->goal != GOAL_BEST) {
-        return planner->goal == GOAL_MAX ? a > b : a < b;
+    if (a != b && plan->goal != GOAL_BEST) {
+        return plan->goal == GOAL_MAX ? a > b : a < b;
     }
     return answer_metric(first, "throughput_tps") > answer_metric(second, "throughput_tps");
 }
 
 /* Returns the best answer other than `except`, leaving out all points of `algorithm`. Both may be NULL. */
-static const struct answer *best_but(const struct planner *planner, const struct answer *except,
-                                     const char *algorithm) {
+static const struct answer *best_but(const struct plan *plan, const struct answer *except, const char *algorithm) {
     const struct answer *best = NULL;
-    for (size_t i = 0; i < planner->answers.count; i++) {
-        const struct answer *answer = &planner->answers.items[i];
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
         bool competes = answer != except && (algorithm == NULL || strcmp(algorithm, answer->algorithm) != 0);
-        if (competes && answer->found && (best == NULL || is_better(planner, answer, best))) {
+        if (competes && answer->found && (best == NULL || is_better(plan, answer, best))) {
             best = answer;
         }
     }
     return best;
 }
 
-bool planner_is_complete(const struct planner *planner) { return !planner->lost && !planner->refused; }
+bool plan_is_complete(const struct plan *plan) { return !plan->lost && !plan->refused; }
 
-const struct answer *planner_best(const struct planner *planner) {
-    return planner_is_complete(planner) ? best_but(planner, NULL, NULL) : NULL;
+const struct answer *plan_best(const struct plan *plan) {
+    return plan_is_complete(plan) ? best_but(plan, NULL, NULL) : NULL;
 }
 
-double planner_result(const struct planner *planner) {
-    const struct answer *best = planner_best(planner);
-    return planner->request->server != NULL ? planner->confirm.value : best != NULL ? best->value : 0;
+double plan_result(const struct plan *plan) {
+    const struct answer *best = plan_best(plan);
+    return plan->request->server != NULL ? plan->confirm.value : best != NULL ? best->value : 0;
 }
 
 /* Returns the spare capacity of the configured system as a share. It is negative if the config has too much load or
  * too few CPUs. */
-double planner_headroom(const struct planner *planner, const struct answer *answer) {
+double plan_headroom(const struct plan *plan, const struct answer *answer) {
     if (!answer->found || answer->current <= 0) {
         return (double)NAN;
     }
-    bool needed = planner->goal != GOAL_MAX;
+    bool needed = plan->goal != GOAL_MAX;
     return (needed ? answer->current / answer->value : answer->value / answer->current) - 1;
 }
 
-static void add_open_end(const struct planner *planner, const struct answer *answer, struct text *out) {
-    bool peaks_inside = planner->goal == GOAL_BEST && answer->value <= .98 * planner->most;
+static void add_open_end(const struct plan *plan, const struct answer *answer, struct text *out) {
+    bool peaks_inside = plan->goal == GOAL_BEST && answer->value <= .98 * plan->max;
     if (answer->open_end && !peaks_inside) {
-        text_add(out, " (the search ended there: extend it with %s)", planner_wants_least(planner) ? "--from" : "--to");
+        text_add(out, " (the search ended there: extend it with %s)", plan_wants_min(plan) ? "--from" : "--to");
     }
 }
 
 /* Adds a phrase such as "carries 98.2 transactions a second". If the objectives fail on both sides, it gives the
  * range: "meets the objective with 60.1 to 98.2 transactions a second". */
-static void add_most(const struct planner *planner, const struct answer *answer, struct text *out) {
-    enum planner_variable vary = planner->request->vary;
-    struct planner_rounded shown = planner_round(planner, answer);
+static void add_highest(const struct plan *plan, const struct answer *answer, struct text *out) {
+    enum planner_variable vary = plan->request->vary;
+    struct plan_rounded shown = plan_round(plan, answer);
     double other = shown.other_end > 0 ? shown.other_end : shown.value;
     if (answer->other_end > 0) {
         text_add(out, "meets the objective with ");
-    } else if (vary == PLANNER_OTHER && !planner->varies_type) {
+    } else if (vary == PLANNER_OTHER && !plan->varies_type) {
         text_add(out, "allows %s ", answer->open_end ? "at least" : "up to");
     } else {
         text_add(out, "%s %s", vary == PLANNER_TERMINALS ? "serves" : "carries", answer->open_end ? "at least " : "");
     }
     if (other != shown.value) {
-        planner_add_number(fmin(other, shown.value), out);
+        plan_add_number(fmin(other, shown.value), out);
         text_add(out, " to ");
     }
-    planner_add_value(planner, fmax(other, shown.value), out);
+    plan_add_value(plan, fmax(other, shown.value), out);
 }
 
-static void add_least(const struct planner *planner, const struct answer *answer, struct text *out) {
+static void add_lowest(const struct plan *plan, const struct answer *answer, struct text *out) {
     text_add(out, "needs %s",
-             answer->open_end                        ? "no more than "
-             : planner->request->vary == PLANNER_MPL ? "at least "
-                                                     : "");
-    struct planner_rounded shown = planner_round(planner, answer);
-    planner_add_value(planner, shown.value, out);
+             answer->open_end                     ? "no more than "
+             : plan->request->vary == PLANNER_MPL ? "at least "
+                                                  : "");
+    struct plan_rounded shown = plan_round(plan, answer);
+    plan_add_value(plan, shown.value, out);
     if (answer->other_end > 0) {
         text_add(out, " and allows at most %.9g", shown.other_end);
     }
 }
 
-static void add_best_pool(const struct planner *planner, const struct answer *answer, struct text *out) {
+static void add_best_pool(const struct plan *plan, const struct answer *answer, struct text *out) {
     text_add(out, "does %s with ", answer->flat_to > 0 ? "well" : "best");
-    planner_add_value(planner, answer->value, out);
+    plan_add_value(plan, answer->value, out);
     text_add(out, " (");
-    planner_add_number(answer_metric(answer, "throughput_tps"), out);
+    plan_add_number(answer_metric(answer, "throughput_tps"), out);
     text_add(out, " commits a second");
     if (answer->flat_to > 0) {
         text_add(out, "; %g to %g connections give the same throughput", fmin(answer->flat_from, answer->value),
@@ -150,29 +149,29 @@ static void add_best_pool(const struct planner *planner, const struct answer *an
     text_add(out, ")");
 }
 
-static void add_carries(const struct planner *planner, const struct answer *answer, struct text *out) {
+static void add_carries(const struct plan *plan, const struct answer *answer, struct text *out) {
     text_add(out, "%s ", text_string(&answer->label));
-    switch (planner->goal) {
-    case GOAL_MAX: add_most(planner, answer, out); break;
-    case GOAL_MIN: add_least(planner, answer, out); break;
-    case GOAL_BEST: add_best_pool(planner, answer, out); break;
+    switch (plan->goal) {
+    case GOAL_MAX: add_highest(plan, answer, out); break;
+    case GOAL_MIN: add_lowest(plan, answer, out); break;
+    case GOAL_BEST: add_best_pool(plan, answer, out); break;
     }
 }
 
-void planner_add_finding(const struct planner *planner, struct text *out) {
-    if (!planner_is_complete(planner)) {
+void plan_add_finding(const struct plan *plan, struct text *out) {
+    if (!plan_is_complete(plan)) {
         text_add(out, "No recommendation, because runs failed");
         return;
     }
 
-    const struct answer *best = planner_best(planner);
+    const struct answer *best = plan_best(plan);
     if (best != NULL) {
-        add_carries(planner, best, out);
+        add_carries(plan, best, out);
         text_add(out, " with ");
     } else {
         text_add(out, "Nothing that was tried meets ");
     }
-    planner_add_objectives(planner, out);
+    plan_add_objectives(plan, out);
 }
 
 static void add_choice(const char *key, const char *value, struct text *out) {
@@ -189,48 +188,48 @@ static void add_choice(const char *key, const char *value, struct text *out) {
 
 /* Returns the throughput by which choices are compared, or 0 if it is unknown. A search for the fewest resources
  * ends at about the same throughput for every choice, so it uses the peak throughput instead. */
-static double carried(const struct planner *planner, const struct answer *answer) {
-    if (planner_wants_least(planner)) {
-        return answer->rungs[answer->peak].throughput;
+static double carried(const struct plan *plan, const struct answer *answer) {
+    if (plan_wants_min(plan)) {
+        return answer->sweep[answer->peak].throughput;
     }
     return answer->found ? answer_metric(answer, "throughput_tps") : 0;
 }
 
 /* Compares the best point with each point that differs from it in one choice: "SKIP LOCKED carries 12 times as much
  * as FOR UPDATE; ". A search that ended at its bound gives no figure to divide by. */
-static void add_comparisons(const struct planner *planner, const struct answer *best, struct text *out) {
-    enum planner_variable vary = planner->request->vary;
-    if (vary == PLANNER_OTHER || (vary != PLANNER_ARRIVAL_RATE && vary != PLANNER_TERMINALS && !planner->is_closed)) {
+static void add_comparisons(const struct plan *plan, const struct answer *best, struct text *out) {
+    enum planner_variable vary = plan->request->vary;
+    if (vary == PLANNER_OTHER || (vary != PLANNER_ARRIVAL_RATE && vary != PLANNER_TERMINALS && !plan->is_closed)) {
         return; /* the search does not measure how much the system can carry */
     }
-    bool most = planner->goal == GOAL_MAX;
-    for (size_t i = 0; i < planner->answers.count; i++) {
-        const struct answer *other = &planner->answers.items[i];
-        struct planner_choice choice;
-        if (!(carried(planner, other) > 0) || (vary == PLANNER_ARRIVAL_RATE && other->open_end) ||
-            !planner_differ_in_choice(planner, best->point, other->point, &choice)) {
+    bool max = plan->goal == GOAL_MAX;
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *other = &plan->answers.items[i];
+        struct plan_choice choice;
+        if (!(carried(plan, other) > 0) || (vary == PLANNER_ARRIVAL_RATE && other->open_end) ||
+            !plan_differ_in_choice(plan, best->point, other->point, &choice)) {
             continue;
         }
-        double ratio = statistics_round(carried(planner, best) / carried(planner, other), 2);
+        double ratio = statistics_round(carried(plan, best) / carried(plan, other), 2);
         add_choice(choice.key, choice.first, out);
-        text_add(out, " carries %s", most && best->open_end && !other->open_end ? "at least " : "");
+        text_add(out, " carries %s", max && best->open_end && !other->open_end ? "at least " : "");
         if (ratio != 1) {
             text_add(out, "%g times ", ratio);
         }
         text_add(out, "as much as ");
         add_choice(choice.key, choice.second, out);
-        if (planner_wants_least(planner) || (most && other->open_end)) {
+        if (plan_wants_min(plan) || (max && other->open_end)) {
             text_add(out, " with up to ");
-            planner_add_value(planner, planner->most, out);
+            plan_add_value(plan, plan->max, out);
         }
         text_add(out, "; ");
     }
 }
 
-void planner_add_metrics(const struct planner *planner, const double *metrics, struct text *out) {
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        if (!planner_repeats_metric(planner, i)) {
-            const struct objective *objective = &planner->request->objectives[i];
+void plan_add_metrics(const struct plan *plan, const double *metrics, struct text *out) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (!plan_repeats_metric(plan, i)) {
+            const struct objective *objective = &plan->request->objectives[i];
             text_add(out, "%s%s = ", i > 0 ? ", " : " (", objective->label);
             objective_add_amount(objective->of.metric, metrics[objective->slot], out);
         }
@@ -245,58 +244,58 @@ void planner_add_metrics(const struct planner *planner, const double *metrics, s
 }
 
 /* Adds the value that came closest: "2pl with 111 transactions a second (throughput = 110.9/s)". */
-static void add_closest(const struct planner *planner, const struct answer *answer, struct text *out) {
+static void add_closest(const struct plan *plan, const struct answer *answer, struct text *out) {
     text_add(out, "%s with ", text_string(&answer->label));
-    planner_add_value(planner, answer->value, out);
-    if (isnan(answer->metrics[planner->request->objectives[answer->binding].slot])) {
+    plan_add_value(plan, answer->value, out);
+    if (isnan(answer->metrics[plan->request->objectives[answer->binding].slot])) {
         text_add(out, " (which it cannot keep up with)");
     } else {
-        planner_add_metrics(planner, answer->metrics, out);
+        plan_add_metrics(plan, answer->metrics, out);
     }
 }
 
-static void add_nothing_found(const struct planner *planner, struct text *out) {
+static void add_nothing_found(const struct plan *plan, struct text *out) {
     bool found_once = false;
-    for (size_t i = 0; i < planner->answers.count; i++) {
-        found_once = found_once || planner->answers.items[i].found_once;
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        found_once = found_once || plan->answers.items[i].found_once;
     }
-    planner_add_finding(planner, out);
+    plan_add_finding(plan, out);
     text_add(out, "%s", found_once ? " in every replication" : "");
-    for (size_t i = 0; i < planner->answers.count; i++) {
+    for (size_t i = 0; i < plan->answers.count; i++) {
         text_add(out, "%s", i > 0 ? ", " : "; closest: ");
-        add_closest(planner, &planner->answers.items[i], out);
+        add_closest(plan, &plan->answers.items[i], out);
     }
-    text_add(out, "; the search covered %g to ", planner->least);
-    planner_add_value(planner, planner->most, out);
+    text_add(out, "; the search covered %g to ", plan->min);
+    plan_add_value(plan, plan->max, out);
     text_add(out, " (--from, --to).%s", found_once ? " The metrics are means of the replications." : "");
-    if (planner_is_rate(planner) && !planner_asks_for_more(planner) && planner->request->from == 0) {
+    if (plan_is_rate(plan) && !plan_asks_for_more(plan) && plan->request->from == 0) {
         text_add(
             out,
             " A longer --duration lets the search start at a lower rate. That helps only if transactions queue or wait.");
     }
 }
 
-static void add_failures(const struct planner *planner, struct text *out) {
-    planner_add_finding(planner, out);
+static void add_failures(const struct plan *plan, struct text *out) {
+    plan_add_finding(plan, out);
     text_add(out, ".");
-    for (size_t i = 0; i < planner->answers.count; i++) {
-        const struct answer *answer = &planner->answers.items[i];
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
         if (answer->failed != NULL) {
             text_add(out, " %s has no answer: a run %s at %s=%.9g (%zu failed in all).", text_string(&answer->label),
-                     answer->failed->outcome.end == PROBE_LOST ? "crashed" : "was stopped",
-                     short_key_shown(planner->key), answer->failed->value, answer->failed_runs);
+                     answer->failed->outcome.end == PROBE_LOST ? "crashed" : "was stopped", short_key_shown(plan->key),
+                     answer->failed->value, answer->failed_runs);
         }
     }
     text_add(out, " Remove the cause that the error messages give, or avoid these runs with --from, --to or --only.");
 }
 
-static void add_starvation(const struct planner *planner, struct text *out) {
+static void add_starvation(const struct plan *plan, struct text *out) {
     bool unfair = false;
-    for (size_t i = 0; i < planner->answers.count; i++) {
-        const struct answer *answer = &planner->answers.items[i];
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
         if (answer_starves(answer)) {
             text_add(out, " Warning: under %s with ", text_string(&answer->label));
-            planner_add_value(planner, planner_round(planner, answer).value, out);
+            plan_add_value(plan, plan_round(plan, answer).value, out);
             text_add(out, ", ");
             starvation_add_sentence(&answer->starvation, out);
             text_add(out, ".");
@@ -308,47 +307,47 @@ static void add_starvation(const struct planner *planner, struct text *out) {
     }
 }
 
-void planner_add_slow_type(const struct planner *planner, const struct slow_type *slow, struct text *out) {
+void plan_add_slow_type(const struct plan *plan, const struct slow_type *slow, struct text *out) {
     if (slow->name[0] != '\0') {
         text_add(out, " Warning: the objective covers all types together; for %s alone, %s reaches ", slow->name,
-                 planner->request->objectives[slow->objective].label);
-        objective_add_amount(planner->request->objectives[slow->objective].of.metric, slow->value, out);
+                 plan->request->objectives[slow->objective].label);
+        objective_add_amount(plan->request->objectives[slow->objective].of.metric, slow->value, out);
         text_add(out, ".");
     }
 }
 
 /* Warns of many rollbacks, as when the stock of the set-up is sold out. They inflate the capacity, because a
  * rollback is often much cheaper than a commit. */
-void planner_add_rollbacks(const struct probe_outcome *outcome, struct text *out) {
+void plan_add_rollbacks(const struct probe_outcome *outcome, struct text *out) {
     if (outcome->rollback_share > .1) {
         text_add(out, " Warning: this load includes rollbacks, at least %.0f%% of one transaction type.",
                  floor(100 * outcome->rollback_share));
     }
 }
 
-void planner_add_broken_invariant(const struct planner *planner, struct text *out) {
-    double value = planner_broken_at(planner);
+void plan_add_broken_invariant(const struct plan *plan, struct text *out) {
+    double value = plan_broken_at(plan);
     if (value > 0) {
         text_add(out, " Warning: a run with ");
-        planner_add_value(planner, value, out);
+        plan_add_value(plan, value, out);
         text_add(out, " broke an invariant, so these transactions can leave wrong data.");
     }
 }
 
-static void add_hidden_delays(const struct planner *planner, const struct answer *best, struct text *out) {
-    planner_add_slow_type(planner, &best->slow_type, out);
-    planner_add_rollbacks(&planner_find(planner, best->point, 1, best->value)->outcome, out);
+static void add_hidden_delays(const struct plan *plan, const struct answer *best, struct text *out) {
+    plan_add_slow_type(plan, &best->slow_type, out);
+    plan_add_rollbacks(&plan_find(plan, best->point, 1, best->value)->outcome, out);
     if (best->piles_up) {
         text_add(out, " Warning: the backlog grows by ");
-        planner_add_number(statistics_round(answer_metric(best, "backlog_growth_tps"), 2), out);
+        plan_add_number(statistics_round(answer_metric(best, "backlog_growth_tps"), 2), out);
         text_add(out, " a second there, so this load may not be sustainable. Add an objective on response_max_ms.");
     }
 }
 
-static void add_near_overload(const struct planner *planner, struct text *out) {
+static void add_near_overload(const struct plan *plan, struct text *out) {
     SCOPED_TEXT(points);
-    for (size_t i = 0; i < planner->answers.count; i++) {
-        const struct answer *answer = &planner->answers.items[i];
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
         if (answer->found && answer->is_near_overload) {
             text_add(&points, "%s%s", points.length > 0 ? ", " : "", text_string(&answer->label));
         }
@@ -362,35 +361,35 @@ static void add_near_overload(const struct planner *planner, struct text *out) {
     }
 }
 
-static void add_collapses(const struct planner *planner, struct text *out) {
-    for (size_t i = 0; i < planner->answers.count; i++) {
-        const struct answer *answer = &planner->answers.items[i];
+static void add_collapses(const struct plan *plan, struct text *out) {
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
         if (answer->collapsed_at > 0) {
             text_add(out, " Under %s, the rate %g collapsed in a run that was %d times as long.",
-                     text_string(&answer->label), answer->collapsed_at, PLANNER_LONG_FACTOR);
+                     text_string(&answer->label), answer->collapsed_at, PLAN_LONG_FACTOR);
         }
     }
 }
 
-static void add_unmeasured(const struct planner *planner, struct text *out) {
+static void add_unmeasured(const struct plan *plan, struct text *out) {
     size_t count = 0;
-    for (size_t i = 0; i < planner->answers.count; i++) {
-        if (planner_is_unmeasured(planner, &planner->answers.items[i])) {
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        if (plan_is_unmeasured(plan, &plan->answers.items[i])) {
             text_add(out, "%s%s", count++ == 0 ? " Warning: the answer is untested for " : ", ",
-                     text_string(&planner->answers.items[i].label));
+                     text_string(&plan->answers.items[i].label));
         }
     }
     if (count > 0) {
         text_add(out, ", because the costs were measured only with ");
-        symptom_add_range(planner->facts->measured_clients, planner->facts->measured_cpus, out);
+        symptom_add_range(plan->facts->measured_clients, plan->facts->measured_cpus, out);
         text_add(out, ".");
     }
 }
 
-static void add_differences(const struct planner *planner, struct text *out) {
+static void add_differences(const struct plan *plan, struct text *out) {
     unsigned differences = 0;
-    for (size_t i = 0; i < planner->probes.count; i++) {
-        differences |= planner->probes.items[i].outcome.differences & DIFFERENCES_OF_SERVERS;
+    for (size_t i = 0; i < plan->probes.count; i++) {
+        differences |= plan->probes.items[i].outcome.differences & DIFFERENCES_OF_SERVERS;
     }
 
     if (differences != 0) {
@@ -400,7 +399,7 @@ static void add_differences(const struct planner *planner, struct text *out) {
     }
 }
 
-void planner_add_limit(const struct answer *answer, struct text *out) {
+void plan_add_limit(const struct answer *answer, struct text *out) {
     if (answer_ends_in_deadlocks(answer)) {
         text_add(out, "the limit is an overload with deadlocks, at a slightly higher rate");
     } else if (answer->limits.count == 0) {
@@ -409,62 +408,62 @@ void planner_add_limit(const struct answer *answer, struct text *out) {
         text_add(out, "no single queue or wait takes much of the response time there");
     } else {
         text_add(out, "the limit is the %s, ", answer->limits.items[0].name);
-        planner_add_number(answer->limits.items[0].ms, out);
+        plan_add_number(answer->limits.items[0].ms, out);
         text_add(out, " ms per commit");
     }
 }
 
 /* The user did not state this objective, but it may be the one that sets the answer. */
-static void add_give_up_limit(const struct planner *planner, const struct answer *answer, struct text *out) {
-    if (answer->metrics[metric_number("gave_up")] > 0 && !planner_allows_giving_up(planner)) {
+static void add_give_up_limit(const struct plan *plan, const struct answer *answer, struct text *out) {
+    if (answer->metrics[metric_number("gave_up")] > 0 && !plan_allows_giving_up(plan)) {
         text_add(out, " Some transactions give up, and more than %g%% of them would count as an overload.",
                  100 * OBJECTIVE_GIVE_UP_MAX);
     }
 }
 
-void planner_add_mix(const struct planner *planner, struct text *out) {
-    const struct answer *best = planner_best(planner);
-    if (best == NULL || planner->request->vary != PLANNER_ARRIVAL_RATE) {
+void plan_add_mix(const struct plan *plan, struct text *out) {
+    const struct answer *best = plan_best(plan);
+    if (best == NULL || plan->request->vary != PLANNER_ARRIVAL_RATE) {
         return;
     }
 
-    const char *mix = planner_find(planner, best->point, 1, best->value)->outcome.mix;
+    const char *mix = plan_find(plan, best->point, 1, best->value)->outcome.mix;
     if (mix[0] != '\0') {
         text_add(out, " The commits are a mix: %s.", mix);
     }
 }
 
-static void word_recommendation(const struct planner *planner, const struct answer *best, struct planner_words *words) {
+static void word_recommendation(const struct plan *plan, const struct answer *best, struct plan_words *words) {
     struct text *out = &words->number;
-    add_comparisons(planner, best, out);
-    planner_add_finding(planner, out);
-    add_open_end(planner, best, out);
-    if (best->current > 0 && planner->goal == GOAL_MAX) {
+    add_comparisons(plan, best, out);
+    plan_add_finding(plan, out);
+    add_open_end(plan, best, out);
+    if (best->current > 0 && plan->goal == GOAL_MAX) {
         text_add(out, "; that is %.2f times the given %g%s", best->value / best->current, best->current,
-                 planner->unit == UNIT_MS ? " ms" : "");
+                 plan->unit == UNIT_MS ? " ms" : "");
     }
     text_add(out, ".");
-    planner_add_limit(best, &words->limit);
+    plan_add_limit(best, &words->limit);
     text_add(&words->limit, ".");
     words->limit.bytes[0] = (char)toupper(words->limit.bytes[0]);
-    const struct answer *next = best_but(planner, best, best->algorithm);
-    next = next != NULL ? next : best_but(planner, best, NULL);
+    const struct answer *next = best_but(plan, best, best->algorithm);
+    next = next != NULL ? next : best_but(plan, best, NULL);
     if (next != NULL) {
         text_add(&words->notes, " Next, ");
-        add_carries(planner, next, &words->notes);
-        add_open_end(planner, next, &words->notes);
+        add_carries(plan, next, &words->notes);
+        add_open_end(plan, next, &words->notes);
         text_add(&words->notes, ".");
-    } else if (planner->answers.count > 1) {
+    } else if (plan->answers.count > 1) {
         text_add(&words->notes, " No other point meets the objective.");
     }
 }
 
-static void add_certainty(const struct planner *planner, struct text *out) {
-    const struct experiment_facts *facts = planner->facts;
+static void add_certainty(const struct plan *plan, struct text *out) {
+    const struct experiment_facts *facts = plan->facts;
     bool is_calibrated = (facts->measured_clients > 0 || facts->measured_cpus > 0) && !facts->has_unfitted_sql;
     text_add(out, "Simulated with %s costs, and not confirmed on a server%s.", is_calibrated ? "calibrated" : "assumed",
-             sweep_sql_is_used(planner->experiment) ? " (add --on)" : "");
-    if (planner->request->vary == PLANNER_MPL && !is_calibrated && planner_best(planner) != NULL) {
+             sweep_sql_is_used(plan->experiment) ? " (add --on)" : "");
+    if (plan->request->vary == PLANNER_MPL && !is_calibrated && plan_best(plan) != NULL) {
         text_add(out, " Without measurements, the pool size is a guess.");
     }
     if (facts->price_error > 0) {
@@ -482,40 +481,40 @@ static void add_certainty(const struct planner *planner, struct text *out) {
     }
 }
 
-struct planner_words planner_words_new(const struct planner *planner) {
-    struct planner_words words = {0};
-    const struct answer *best = planner_best(planner);
-    if (planner->request->server != NULL) {
-        planner_word_verdict(planner, &words);
+struct plan_words plan_words_new(const struct plan *plan) {
+    struct plan_words words = {0};
+    const struct answer *best = plan_best(plan);
+    if (plan->request->server != NULL) {
+        plan_word_verdict(plan, &words);
         return words;
     }
-    add_certainty(planner, &words.certainty);
+    add_certainty(plan, &words.certainty);
     if (best != NULL) {
-        word_recommendation(planner, best, &words);
-        planner_add_broken_invariant(planner, &words.certainty);
-        add_hidden_delays(planner, best, &words.certainty);
-        if (planner_has_busy_innodb_locks(planner, best)) {
+        word_recommendation(plan, best, &words);
+        plan_add_broken_invariant(plan, &words.certainty);
+        add_hidden_delays(plan, best, &words.certainty);
+        if (plan_has_busy_innodb_locks(plan, best)) {
             text_add(&words.certainty, " The answer is uncertain: " ADVICE_INNODB_LOCKS_TEXT);
         }
-        add_give_up_limit(planner, best, &words.notes);
-        add_near_overload(planner, best->is_near_overload ? &words.certainty : &words.notes);
+        add_give_up_limit(plan, best, &words.notes);
+        add_near_overload(plan, best->is_near_overload ? &words.certainty : &words.notes);
     } else {
-        if (planner_is_complete(planner)) {
-            add_nothing_found(planner, &words.number);
+        if (plan_is_complete(plan)) {
+            add_nothing_found(plan, &words.number);
         } else {
-            add_failures(planner, &words.number);
+            add_failures(plan, &words.number);
         }
         text_add(&words.limit, "No limit can be named without a value that meets the objective.");
     }
-    add_unmeasured(planner, &words.certainty);
-    add_collapses(planner, &words.notes);
-    planner_add_mix(planner, &words.notes);
-    add_starvation(planner, &words.notes);
-    add_differences(planner, &words.notes);
+    add_unmeasured(plan, &words.certainty);
+    add_collapses(plan, &words.notes);
+    plan_add_mix(plan, &words.notes);
+    add_starvation(plan, &words.notes);
+    add_differences(plan, &words.notes);
     return words;
 }
 
-void planner_words_free(struct planner_words *words) {
+void plan_words_free(struct plan_words *words) {
     text_free(&words->number);
     text_free(&words->limit);
     text_free(&words->certainty);

@@ -17,19 +17,19 @@
 
 enum { STATEMENT_BYTES = 60 };
 
-struct planner_visit {
-    struct planner *planner;
+struct plan_measurement {
+    struct plan *plan;
     const struct confirm_run *run;
-    struct planner_reading reading;
+    struct plan_reading reading;
     struct latency_sample *samples; /* for each objective: the response times of the latest check or short run */
     enum exit_code end;
 };
 
-bool planner_suits_server(const struct planner *planner) {
-    const struct experiment *sweep = planner->experiment;
-    const struct planner_request *request = planner->request;
-    if (request->vary == PLANNER_CPUS || (request->vary == PLANNER_OTHER && !planner->varies_type)) {
-        fprintf(stderr, "ccsim: --on cannot vary %s. Vary a rate, a number of clients or the pool\n", planner->key);
+bool plan_suits_server(const struct plan *plan) {
+    const struct experiment *sweep = plan->experiment;
+    const struct planner_request *request = plan->request;
+    if (request->vary == PLANNER_CPUS || (request->vary == PLANNER_OTHER && !plan->varies_type)) {
+        fprintf(stderr, "ccsim: --on cannot vary %s. Vary a rate, a number of clients or the pool\n", plan->key);
         return false;
     }
     for (size_t i = 0; i < sweep->dimensions.count; i++) {
@@ -44,7 +44,7 @@ bool planner_suits_server(const struct planner *planner) {
     return true;
 }
 
-static void name_statement(const struct run_result *result, struct planner_reading *reading) {
+static void name_statement(const struct run_result *result, struct plan_reading *reading) {
     const struct blame_entry *blame = blames_next_of(&result->blames, NULL, BLAME_STATEMENT);
     reading->blocked_share = result->blocked_area_ns / result->active_area_ns;
     if (blame != NULL) {
@@ -52,33 +52,33 @@ static void name_statement(const struct run_result *result, struct planner_readi
         text_add(&name, "%s, `", blame->words[BLAME_PLACE]);
         encoding_add_short(blame->words[BLAME_TEXT], STATEMENT_BYTES, &name);
         text_add(&name, "`");
-        planner_copy_name(reading->statement, sizeof reading->statement, name.bytes);
+        plan_copy_name(reading->statement, sizeof reading->statement, name.bytes);
     }
 }
 
 /* ---- In a worker ---- */
 
 /* Each run draws other transactions. */
-static void prepare_run(const struct planner *planner, const struct confirm_run *run, struct run_spec *spec) {
+static void prepare_run(const struct plan *plan, const struct confirm_run *run, struct run_spec *spec) {
     spec->warmup_ns = (int64_t)(run->warmup_s * 1e9);
     spec->duration_ns = (int64_t)(run->duration_s * 1e9);
     spec->series_ns = 0;
     spec->replication = 1;
-    if (planner->readings.count > 0) {
-        spec->replication += planner->readings.items[planner->readings.count - 1].replication;
+    if (plan->readings.count > 0) {
+        spec->replication += plan->readings.items[plan->readings.count - 1].replication;
     }
-    offer_choose_arrivals(spec, planner->key, run->is_check);
+    offer_choose_arrivals(spec, plan->key, run->is_check);
 }
 
-static void take_reading(struct planner_visit *visit, const struct run_spec *spec) {
-    const struct planner *planner = visit->planner;
-    const struct runner_server *server = planner->request->server;
+static void take_reading(struct plan_measurement *measurement, const struct run_spec *spec) {
+    const struct plan *plan = measurement->plan;
+    const struct runner_server *server = plan->request->server;
     struct run_result result = {0};
     struct runner_remarks remarks = {0};
     server->measure(server->context, spec, &result, &remarks);
 
-    struct planner_reading *reading = &visit->reading;
-    planner_summarize(planner, spec, &result, &reading->outcome);
+    struct plan_reading *reading = &measurement->reading;
+    plan_summarize(plan, spec, &result, &reading->outcome);
     name_statement(&result, reading);
     reading->replication = spec->replication;
     reading->think_s = (double)spec->system.think_time.mean_ns / 1e9;
@@ -99,14 +99,14 @@ static void take_reading(struct planner_visit *visit, const struct run_spec *spe
         }
     }
     const struct text *message = result.status == RUN_OK ? &remarks.warnings : &result.message;
-    planner_copy_name(reading->message, sizeof reading->message, text_string(message));
+    plan_copy_name(reading->message, sizeof reading->message, text_string(message));
     memcpy(reading->settings, remarks.settings, sizeof reading->settings);
 
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct objective *objective = &planner->request->objectives[i];
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
         struct latency_limit limit;
         if (objective_limits_latency(objective, &limit)) {
-            latency_add_run(&visit->samples[i], limit, metric_name_result(&objective->of, spec, &result));
+            latency_add_run(&measurement->samples[i], limit, metric_name_result(&objective->of, spec, &result));
         }
     }
     text_free(&remarks.warnings);
@@ -115,39 +115,39 @@ static void take_reading(struct planner_visit *visit, const struct run_spec *spe
 
 /* The worker is a fork, so it adds the run to its own copy of the samples. It answers with the reading and that copy. */
 static void run_on_server(void *context, size_t job, struct text *out) {
-    struct planner_visit *visit = context;
-    visit->reading =
-        (struct planner_reading){.outcome.end = PROBE_REFUSED, .message = "the config does not allow this value"};
+    struct plan_measurement *measurement = context;
+    measurement->reading =
+        (struct plan_reading){.outcome.end = PROBE_REFUSED, .message = "the config does not allow this value"};
     struct point point;
-    if (planner_point(visit->planner, job, visit->run->value, &point)) {
-        prepare_run(visit->planner, visit->run, &point.spec);
-        take_reading(visit, &point.spec);
+    if (plan_point(measurement->plan, job, measurement->run->value, &point)) {
+        prepare_run(measurement->plan, measurement->run, &point.spec);
+        take_reading(measurement, &point.spec);
     }
     point_free(&point);
 
-    text_add_bytes(out, (const char *)&visit->reading, sizeof visit->reading);
-    for (size_t i = 0; i < visit->planner->request->objective_count; i++) {
-        latency_pack(&visit->samples[i], out);
+    text_add_bytes(out, (const char *)&measurement->reading, sizeof measurement->reading);
+    for (size_t i = 0; i < measurement->plan->request->objective_count; i++) {
+        latency_pack(&measurement->samples[i], out);
     }
 }
 
 /* ---- In the parent process ---- */
 
-static void empty_samples(struct planner_visit *visit) {
-    for (size_t i = 0; i < visit->planner->request->objective_count; i++) {
-        latency_free(&visit->samples[i]);
+static void empty_samples(struct plan_measurement *measurement) {
+    for (size_t i = 0; i < measurement->plan->request->objective_count; i++) {
+        latency_free(&measurement->samples[i]);
     }
 }
 
 static bool done(void *context, size_t job, const char *answer, size_t length) {
-    struct planner_visit *visit = context;
-    CHECK(job == 0 && length >= sizeof visit->reading);
-    memcpy(&visit->reading, answer, sizeof visit->reading);
+    struct plan_measurement *measurement = context;
+    CHECK(job == 0 && length >= sizeof measurement->reading);
+    memcpy(&measurement->reading, answer, sizeof measurement->reading);
 
-    empty_samples(visit);
-    const char *rest = answer + sizeof visit->reading;
-    for (size_t i = 0; i < visit->planner->request->objective_count; i++) {
-        rest = latency_unpack(rest, &visit->samples[i]);
+    empty_samples(measurement);
+    const char *rest = answer + sizeof measurement->reading;
+    for (size_t i = 0; i < measurement->plan->request->objective_count; i++) {
+        rest = latency_unpack(rest, &measurement->samples[i]);
     }
     CHECK(rest == answer + length);
     return true;
@@ -157,62 +157,62 @@ static bool done(void *context, size_t job, const char *answer, size_t length) {
 static void lost(void *context, size_t job, int wait_status) { (void)context, (void)job, (void)wait_status; }
 
 /* Fills visit->reading. If the result is not EXIT_CODE_DONE, a message has been printed. */
-static enum exit_code run_worker(struct planner_visit *visit) {
-    const struct probe_outcome *outcome = &visit->reading.outcome;
-    visit->reading =
-        (struct planner_reading){.outcome.end = PROBE_LOST, .message = "a worker crashed or could not start"};
+static enum exit_code run_worker(struct plan_measurement *measurement) {
+    const struct probe_outcome *outcome = &measurement->reading.outcome;
+    measurement->reading =
+        (struct plan_reading){.outcome.end = PROBE_LOST, .message = "a worker crashed or could not start"};
     struct workers_order order = {
-        .jobs = 1, .workers = 1, .context = visit, .run = run_on_server, .done = done, .lost = lost};
+        .jobs = 1, .workers = 1, .context = measurement, .run = run_on_server, .done = done, .lost = lost};
     if (workers_run(&order) == WORKERS_INTERRUPTED) {
         fputs("ccsim: interrupted before the search had an answer\n", stderr);
         return EXIT_CODE_INTERRUPTED;
     }
 
     if (outcome->end != PROBE_OK) {
-        fprintf(stderr, "%s\n", visit->reading.message);
+        fprintf(stderr, "%s\n", measurement->reading.message);
         return outcome->end == PROBE_LOST ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
     }
     return EXIT_CODE_DONE;
 }
 
 static bool measure(void *context, struct confirm_run *run) {
-    struct planner_visit *visit = context;
-    struct planner *planner = visit->planner;
-    const char *key = short_key_shown(planner->key);
-    progress_start(&planner->progress, 1, planner->request->quiet);
-    if (planner->progress.on) {
+    struct plan_measurement *measurement = context;
+    struct plan *plan = measurement->plan;
+    const char *key = short_key_shown(plan->key);
+    progress_start(&plan->progress, 1, plan->request->quiet);
+    if (plan->progress.on) {
         fprintf(stderr, "ccsim: %s %s=%g for %.1f s\n", run->is_check ? "checking" : "trying", key, run->value,
                 run->duration_s);
     }
 
-    visit->run = run;
+    measurement->run = run;
     if (!run->continues) {
-        empty_samples(visit);
+        empty_samples(measurement);
     }
-    visit->end = run_worker(visit);
-    if (visit->end == EXIT_CODE_INTERRUPTED) {
+    measurement->end = run_worker(measurement);
+    if (measurement->end == EXIT_CODE_INTERRUPTED) {
         return false;
     }
-    if (visit->end != EXIT_CODE_DONE) {
+    if (measurement->end != EXIT_CODE_DONE) {
         fprintf(stderr, "ccsim: the plan has no answer, because the run with %s=%g failed\n", key, run->value);
         return false;
     }
-    if (!planner_objectives_are_defined(planner, &visit->reading.outcome, "on a server")) {
-        fputs(visit->reading.message, stderr); /* the warnings say why a wait time is missing */
-        visit->end = EXIT_CODE_USAGE;
+    if (!plan_objectives_are_defined(plan, &measurement->reading.outcome, "on a server")) {
+        fputs(measurement->reading.message, stderr); /* the warnings say why a wait time is missing */
+        measurement->end = EXIT_CODE_USAGE;
         return false;
     }
 
-    planner_judge(planner, visit->samples, &visit->reading, run);
-    vector_push(&planner->readings, visit->reading);
+    plan_judge(plan, measurement->samples, &measurement->reading, run);
+    vector_push(&plan->readings, measurement->reading);
     return true;
 }
 
 /* Returns the shortest run in which all clients have started, and their queue has settled. */
-static double cycles_s(const struct planner *planner) {
+static double cycles_s(const struct plan *plan) {
     struct point point;
     double cycles_ns = 0;
-    if (planner_point(planner, 0, planner->most, &point) && demand_of(&point.spec).clients > 0) {
+    if (plan_point(plan, 0, plan->max, &point) && demand_of(&point.spec).clients > 0) {
         const struct system_settings *system = &point.spec.system;
         cycles_ns = THINK_TIMES * fmax((double)system->think_time.mean_ns, (double)system->start_within_ns);
     }
@@ -220,35 +220,35 @@ static double cycles_s(const struct planner *planner) {
     return cycles_ns / 1e9;
 }
 
-enum exit_code planner_confirm(struct planner *planner) {
-    const struct planner_request *request = planner->request;
-    const struct answer *best = planner_best(planner);
-    struct planner_visit visit = {.planner = planner};
-    struct confirm *search = &planner->confirm;
-    *search = (struct confirm){.goal = planner->goal,
-                               .is_whole = planner_is_whole(planner),
-                               .least = planner->least,
-                               .most = planner->most,
-                               .budget_s = request->budget_s,
-                               .predicted = best != NULL ? best->value : 0,
-                               .cycles_s = cycles_s(planner),
-                               .context = &visit,
-                               .measure = measure};
+enum exit_code plan_confirm(struct plan *plan) {
+    const struct planner_request *request = plan->request;
+    const struct answer *best = plan_best(plan);
+    struct plan_measurement measurement = {.plan = plan};
+    struct confirmation *search = &plan->confirm;
+    *search = (struct confirmation){.goal = plan->goal,
+                                    .is_whole = plan_is_whole(plan),
+                                    .min = plan->min,
+                                    .max = plan->max,
+                                    .budget_s = request->budget_s,
+                                    .predicted = best != NULL ? best->value : 0,
+                                    .cycles_s = cycles_s(plan),
+                                    .context = &measurement,
+                                    .measure = measure};
 
     /* The default range of a rate depends on the length of the simulated runs, so the server gets a wider range. */
     if (!search->is_whole && request->from_text == NULL) {
-        search->least = fmin(search->least, 1);
+        search->min = fmin(search->min, 1);
     }
     if (!search->is_whole && request->to_text == NULL) {
-        search->most = fmax(search->most, RATE_MAX);
+        search->max = fmax(search->max, RATE_MAX);
     }
 
-    visit.samples = mem_new(request->objective_count, sizeof *visit.samples);
+    measurement.samples = mem_new(request->objective_count, sizeof *measurement.samples);
     confirm_search(search);
-    empty_samples(&visit);
-    mem_free(visit.samples);
+    empty_samples(&measurement);
+    mem_free(measurement.samples);
 
     search->context = NULL;
-    planner->took_s = progress_seconds_since(&request->began);
-    return visit.end;
+    plan->took_s = progress_seconds_since(&request->began);
+    return measurement.end;
 }

@@ -12,25 +12,25 @@
 enum { LINEAR_RANGE = 8 }; /* values that differ by a larger factor need a logarithmic axis */
 
 /* Returns NULL for the best pool, which the throughput decides. */
-static const struct objective *deciding_objective(const struct planner *planner) {
-    const struct answer *best = planner_best(planner);
+static const struct objective *deciding_objective(const struct plan *plan) {
+    const struct answer *best = plan_best(plan);
     if (best == NULL) {
-        return &planner->request->objectives[planner->answers.items[0].binding];
+        return &plan->request->objectives[plan->answers.items[0].binding];
     }
-    if (planner->goal == GOAL_BEST) {
+    if (plan->goal == GOAL_BEST) {
         return NULL;
     }
-    return &planner->request->objectives[best->binding];
+    return &plan->request->objectives[best->binding];
 }
 
-static bool needs_log_x(const struct planner *planner) {
+static bool needs_log_x(const struct plan *plan) {
     double lowest = HUGE_VAL;
     double highest = 0;
-    for (size_t i = 0; i < planner->answers.count; i++) {
-        lowest = fmin(lowest, planner->answers.items[i].value);
-        highest = fmax(highest, planner->answers.items[i].value);
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        lowest = fmin(lowest, plan->answers.items[i].value);
+        highest = fmax(highest, plan->answers.items[i].value);
     }
-    return planner_is_whole(planner) || highest > LINEAR_RANGE * lowest;
+    return plan_is_whole(plan) || highest > LINEAR_RANGE * lowest;
 }
 
 /* Chooses the scale of the y axis, and draws the limit if it lies on that axis. */
@@ -67,39 +67,39 @@ static bool *mark_starved(const struct cells *data, const char *metric, struct t
     return marks;
 }
 
-void planner_add_slide(const struct planner *planner, const char *curve_csv, struct text *script) {
-    static char name[] = PLANNER_NAME;
+void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text *script) {
+    static char name[] = PLAN_NAME;
     static char throughput[] = "throughput_tps";
     struct csv csv = {0};
-    CHECK(csv_parse(&csv, curve_csv, PLANNER_CURVE));
+    CHECK(csv_parse(&csv, curve_csv, PLAN_CURVE));
     struct cells data = csv.cells;
-    data.file = PLANNER_CURVE;
+    data.file = PLAN_CURVE;
     data.canvas = picture_canvas(&(struct picture_style){.size = "slide"});
-    data.changes = planner->facts->title;
+    data.changes = plan->facts->title;
 
-    struct figure figure = {.name = name, .x = planner->key, .y = throughput, .log_x = needs_log_x(planner)};
+    struct figure figure = {.name = name, .x = plan->key, .y = throughput, .log_x = needs_log_x(plan)};
     SCOPED_TEXT(caption);
     SCOPED_TEXT(y_label);
     const char *metric = throughput;
-    const struct objective *objective = deciding_objective(planner);
+    const struct objective *objective = deciding_objective(plan);
     text_add(&caption, "Simulated.");
     if (objective != NULL) {
         show_objective(objective, &figure, &data, &caption);
         metric = metric_at(objective->of.metric)->name;
         text_add(&y_label, "%s%s", objective->of.type, objective->of.type[0] != '\0' ? ": " : "");
     }
-    const struct answer *best = planner_best(planner);
+    const struct answer *best = plan_best(plan);
     if (best != NULL && best->is_near_overload) {
         text_add(&caption, " This rate borders on overload, so a longer run may collapse.");
     }
     bool *marks = mark_starved(&data, metric, &caption);
     data.misleading = marks;
-    planner_add_mix(planner, &caption);
+    plan_add_mix(plan, &caption);
 
     SCOPED_TEXT(title);
     SCOPED_TEXT(x_label);
-    planner_add_finding(planner, &title);
-    label_add(planner->key, cells_named(&data, 1, "workload"), &x_label);
+    plan_add_finding(plan, &title);
+    label_add(plan->key, cells_named(&data, 1, "workload"), &x_label);
     label_add(metric, NULL, &y_label);
     figure.title = title.bytes;
     figure.x_label = x_label.bytes;

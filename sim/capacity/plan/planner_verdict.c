@@ -11,7 +11,7 @@
 #define LOCK_BOUND .25 /* the share of the time in lock waits from which they count as the limit */
 
 /* Returns the latest run at this value, or else the latest of all. */
-static size_t run_at(const struct confirm *search, double value) {
+static size_t run_at(const struct confirmation *search, double value) {
     for (size_t i = search->runs.count; i-- > 0;) {
         if (search->runs.items[i].value == value) {
             return i;
@@ -22,7 +22,7 @@ static size_t run_at(const struct confirm *search, double value) {
 
 /* Returns the run that shows the bottleneck: the nearest run that missed the objectives, or else the run at the
  * answer. */
-static size_t limited_run(const struct confirm *search) {
+static size_t limited_run(const struct confirmation *search) {
     if (search->missed > 0) {
         return run_at(search, search->missed);
     }
@@ -41,21 +41,21 @@ static size_t limited_run(const struct confirm *search) {
     return nearest;
 }
 
-static bool simulation_agrees(const struct planner *planner) {
-    const struct confirm *search = &planner->confirm;
-    const struct answer *best = planner_best(planner);
+static bool simulation_agrees(const struct plan *plan) {
+    const struct confirmation *search = &plan->confirm;
+    const struct answer *best = plan_best(plan);
     if (best == NULL || search->value == 0) {
         return false;
     }
-    double ratio = planner_is_rate(planner)
+    double ratio = plan_is_rate(plan)
                        ? best->value / search->value
                        : answer_metric(best, "throughput_tps") / search->runs.items[search->check].throughput;
     return ratio < AGREES && ratio > 1 / AGREES;
 }
 
-static void add_number(const struct planner *planner, struct text *out) {
-    const struct confirm *search = &planner->confirm;
-    const char *server = planner->request->server->facts.server;
+static void add_number(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    const char *server = plan->request->server->facts.server;
     if (search->value == 0) {
         text_add(out, "On %s, no value passed a check of ", server);
     } else {
@@ -63,13 +63,13 @@ static void add_number(const struct planner *planner, struct text *out) {
                                                [GOAL_MIN] = {"needs no more than", "needs"},
                                                [GOAL_BEST] = {"does well with", "does well with"}};
         text_add(out, "%s %s ", server, verbs[search->goal][search->missed > 0]);
-        planner_add_value(planner, search->value, out);
+        plan_add_value(plan, search->value, out);
         if (search->goal == GOAL_BEST) {
             text_add(out, " (%.0f commits a second)", search->runs.items[search->check].throughput);
         }
         text_add(out, " with ");
     }
-    planner_add_objectives(planner, out);
+    plan_add_objectives(plan, out);
     if (search->same_from < search->same_to) {
         text_add(out,
                  search->is_noisy ? "; the runs were too noisy to choose among %g to %g connections"
@@ -79,14 +79,14 @@ static void add_number(const struct planner *planner, struct text *out) {
     text_add(out, ".");
 }
 
-static bool is_smallest_pool(const struct planner *planner) {
-    const struct confirm *search = &planner->confirm;
-    return planner->request->vary == PLANNER_MPL && search->goal == GOAL_MIN && search->value > 0 && search->missed > 0;
+static bool is_smallest_pool(const struct plan *plan) {
+    const struct confirmation *search = &plan->confirm;
+    return plan->request->vary == PLANNER_MPL && search->goal == GOAL_MIN && search->value > 0 && search->missed > 0;
 }
 
-static void add_limit(const struct planner *planner, struct text *out) {
-    const struct confirm *search = &planner->confirm;
-    const struct planner_reading *reading = &planner->readings.items[limited_run(search)];
+static void add_limit(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    const struct plan_reading *reading = &plan->readings.items[limited_run(search)];
     if (search->goal != GOAL_BEST && search->value > 0 && limited_run(search) == search->check) {
         text_add(out, "The search did not reach the limit.");
         return;
@@ -98,56 +98,56 @@ static void add_limit(const struct planner *planner, struct text *out) {
             text_add(out, "The limit is lock waits, mostly at %s (", reading->statement);
         } else {
             text_add(out, "%s (lock waits take only ",
-                     is_smallest_pool(planner) ? "The limit is the pool" : "The server shows no clear limit");
+                     is_smallest_pool(plan) ? "The limit is the pool" : "The server shows no clear limit");
         }
         text_add(out, "%.0f%% of the time in transactions at %g).", 100 * fmin(reading->blocked_share, 1),
                  search->runs.items[limited_run(search)].value);
     }
-    if (simulation_agrees(planner)) {
+    if (simulation_agrees(plan)) {
         text_add(out, " In the simulation at %g, ", search->predicted);
-        planner_add_limit(planner_best(planner), out);
+        plan_add_limit(plan_best(plan), out);
         text_add(out, ".");
     }
 }
 
-bool planner_has_met(const struct planner *planner, size_t number) {
-    const struct confirm_run *run = &planner->confirm.runs.items[number];
+bool plan_has_met(const struct plan *plan, size_t number) {
+    const struct confirm_run *run = &plan->confirm.runs.items[number];
     if (run->is_check || run->verdict != CONFIRM_UNDECIDED) {
         return run->verdict == CONFIRM_MET;
     }
-    return !run->is_beyond && planner_meets(planner, &planner->readings.items[number].outcome);
+    return !run->is_beyond && plan_meets(plan, &plan->readings.items[number].outcome);
 }
 
-const char *planner_verdict_of(const struct planner *planner, size_t number) {
-    const struct confirm_run *run = &planner->confirm.runs.items[number];
+const char *plan_verdict_of(const struct plan *plan, size_t number) {
+    const struct confirm_run *run = &plan->confirm.runs.items[number];
     if (run->verdict == CONFIRM_MISSED) {
-        return planner->readings.items[number].is_served ? "missed" : "overload";
+        return plan->readings.items[number].is_served ? "missed" : "overload";
     }
-    return planner_has_met(planner, number) ? "met" : "too short";
+    return plan_has_met(plan, number) ? "met" : "too short";
 }
 
-static void add_run(const struct planner *planner, size_t number, struct text *out) {
+static void add_run(const struct plan *plan, size_t number, struct text *out) {
     static const char *const verbs[] = {[CONFIRM_MISSED] = "missed the objective",
                                         [CONFIRM_UNDECIDED] = "stayed undecided",
                                         [CONFIRM_MET] = "met the objective"};
-    const struct confirm_run *run = &planner->confirm.runs.items[number];
-    const struct planner_reading *reading = &planner->readings.items[number];
+    const struct confirm_run *run = &plan->confirm.runs.items[number];
+    const struct plan_reading *reading = &plan->readings.items[number];
     bool is_overload = run->verdict == CONFIRM_MISSED && !reading->is_served;
     const char *verb = is_overload ? "was an overload" : verbs[run->verdict];
     const char *runs = run->continues ? "runs of altogether" : "a run of";
     text_add(out, "%g %s in %s %g s", run->value, verb, runs, statistics_round(run->judged_s, 3));
 
-    planner_add_metrics(planner, reading->outcome.metrics, out);
+    plan_add_metrics(plan, reading->outcome.metrics, out);
     if (reading->overdue > 0) {
         text_add(out, ", counting %" PRIu64 " unfinished transaction%s", reading->overdue,
                  reading->overdue == 1 ? "" : "s");
     }
 }
 
-static void add_needed_time(const struct planner *planner, struct text *out) {
-    const struct confirm *search = &planner->confirm;
-    const struct planner_reading *reading = &planner->readings.items[search->check];
-    const char *label = planner->request->objectives[reading->doubted].label;
+static void add_needed_time(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    const struct plan_reading *reading = &plan->readings.items[search->check];
+    const char *label = plan->request->objectives[reading->doubted].label;
     bool is_undecided = search->runs.items[search->check].verdict == CONFIRM_UNDECIDED;
     switch (is_undecided ? reading->doubt : DOUBT_NONE) {
     case DOUBT_FEW: text_add(out, " The check had too few transactions to judge %s.", label); break;
@@ -159,19 +159,19 @@ static void add_needed_time(const struct planner *planner, struct text *out) {
     text_add(out, " Plan again with --search-time %.0fs.", search->needed_s);
 }
 
-static void add_certainty(const struct planner *planner, struct text *out) {
-    const struct confirm *search = &planner->confirm;
+static void add_certainty(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
     bool has_check = search->value > 0 || search->needed_s > 0;
     text_add(out, "%s on the server: ", search->value > 0 ? "Confirmed" : "Not confirmed");
-    add_run(planner, has_check ? search->check : search->runs.count - 1, out);
+    add_run(plan, has_check ? search->check : search->runs.count - 1, out);
     if (search->value > 0 && search->missed > 0) {
         text_add(out, ", and ");
-        add_run(planner, limited_run(search), out);
+        add_run(plan, limited_run(search), out);
     }
     text_add(out, ".");
 
     if (search->needed_s > 0) {
-        add_needed_time(planner, out);
+        add_needed_time(plan, out);
     }
     if (search->needed_s > 0 && search->cycles_s > 0) {
         text_add(out, " With this think time, a check takes at least %g s.", statistics_round(search->cycles_s, 3));
@@ -179,24 +179,24 @@ static void add_certainty(const struct planner *planner, struct text *out) {
 
     if (search->predicted > 0) {
         text_add(out, " The simulation had predicted %g.", search->predicted);
-    } else if (planner->no_prediction.length == 0) {
+    } else if (plan->no_prediction.length == 0) {
         text_add(out, " The simulation had found no value that meets the objective.");
     }
-    text_add(out, " The plan took %.0f s.", planner->took_s);
+    text_add(out, " The plan took %.0f s.", plan->took_s);
 }
 
-static void add_warnings(const struct planner *planner, size_t run, struct text *out) {
-    for (const char *line = planner->readings.items[run].message; *line != '\0'; line += strspn(line, "\n")) {
+static void add_warnings(const struct plan *plan, size_t run, struct text *out) {
+    for (const char *line = plan->readings.items[run].message; *line != '\0'; line += strspn(line, "\n")) {
         size_t length = strcspn(line, "\n");
-        text_add(out, " Warning: at %g, %.*s", planner->confirm.runs.items[run].value, (int)length, line);
+        text_add(out, " Warning: at %g, %.*s", plan->confirm.runs.items[run].value, (int)length, line);
         line += length;
     }
 }
 
-static void add_doubts(const struct planner *planner, struct text *out) {
-    const struct confirm *search = &planner->confirm;
-    const struct probe_outcome *checked = &planner->readings.items[search->check].outcome;
-    if (is_smallest_pool(planner)) {
+static void add_doubts(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    const struct probe_outcome *checked = &plan->readings.items[search->check].outcome;
+    if (is_smallest_pool(plan)) {
         text_add(out, " This is the smallest pool that passed, so add a few connections as a reserve.");
     }
     if (search->is_erratic) {
@@ -206,43 +206,43 @@ static void add_doubts(const struct planner *planner, struct text *out) {
                  search->missed);
     }
 
-    double bound = planner_wants_least(planner) ? search->least : search->most;
-    if (search->value == bound && search->value != 1 && !planner->nothing_beyond) {
-        text_add(out, " The range ends there: extend it with %s.", planner_wants_least(planner) ? "--from" : "--to");
+    double bound = plan_wants_min(plan) ? search->min : search->max;
+    if (search->value == bound && search->value != 1 && !plan->nothing_beyond) {
+        text_add(out, " The range ends there: extend it with %s.", plan_wants_min(plan) ? "--from" : "--to");
     }
 
-    planner_add_rollbacks(checked, out);
-    planner_add_slow_type(planner, &checked->slow_type, out);
-    add_warnings(planner, search->check, out);
-    if (search->predicted > 0 && !simulation_agrees(planner)) {
+    plan_add_rollbacks(checked, out);
+    plan_add_slow_type(plan, &checked->slow_type, out);
+    add_warnings(plan, search->check, out);
+    if (search->predicted > 0 && !simulation_agrees(plan)) {
         text_add(out, " Warning: the simulation is far from the server here, so trust only the measured figures.");
     }
 }
 
-void planner_word_verdict(const struct planner *planner, struct planner_words *words) {
-    const struct confirm *search = &planner->confirm;
-    add_number(planner, &words->number);
-    add_limit(planner, &words->limit);
-    add_certainty(planner, &words->certainty);
-    planner_add_broken_invariant(planner, &words->certainty);
+void plan_word_verdict(const struct plan *plan, struct plan_words *words) {
+    const struct confirmation *search = &plan->confirm;
+    add_number(plan, &words->number);
+    add_limit(plan, &words->limit);
+    add_certainty(plan, &words->certainty);
+    plan_add_broken_invariant(plan, &words->certainty);
 
     if (search->is_late && search->needed_s == 0) {
         text_add(&words->notes, " The search was cut short to fit into %g s. Raise --search-time.", search->budget_s);
     }
     if (search->value > 0) {
-        add_doubts(planner, &words->certainty);
+        add_doubts(plan, &words->certainty);
     }
     if (search->value == 0 || search->missed > 0) {
-        add_warnings(planner, limited_run(search), &words->notes);
+        add_warnings(plan, limited_run(search), &words->notes);
     }
-    if (planner->request->server->facts.has_existing_tables) {
-        text_add(&words->notes, " The runs used existing tables, with seed %" PRIu64 ".", planner->facts->seed);
+    if (plan->request->server->facts.has_existing_tables) {
+        text_add(&words->notes, " The runs used existing tables, with seed %" PRIu64 ".", plan->facts->seed);
     }
-    if (planner->no_prediction.length > 0) {
-        text_add(&words->notes, " The whole search ran on the server, because %s.", planner->no_prediction.bytes);
-    } else if (planner->request->calibration[0] != '\0') {
-        text_add(&words->notes, " %s", planner->request->calibration);
-    } else if (planner->facts->price_error >= .5) {
+    if (plan->no_prediction.length > 0) {
+        text_add(&words->notes, " The whole search ran on the server, because %s.", plan->no_prediction.bytes);
+    } else if (plan->request->calibration[0] != '\0') {
+        text_add(&words->notes, " %s", plan->request->calibration);
+    } else if (plan->facts->price_error >= .5) {
         text_add(&words->notes, " Warning: the calibration of the simulated costs failed its test.");
     }
 }
