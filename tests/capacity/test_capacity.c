@@ -1,6 +1,6 @@
 /* test_capacity.c - `ccsim plan` against what is known exactly.
  *
- * The hot row under locking is a single server: whoever holds it alone does anything. With Poisson arrivals it is M/G/1
+ * The hot row under locking is a single server: only the holder of its lock can work. With Poisson arrivals it is M/G/1
  * with the service S = eight accesses of exp(1 ms) and a log force of 1 ms:
  *   mean        E S = 9 ms, E S^2 = 8 + 81 = 89 ms^2; response E S + L E S^2 / (2 (1 - L E S))  (Pollaczek, Khinchine)
  *   percentile  P(response > t) = C M(h) e^(-h t) for all but small t, where M(h) = e^h (1 - h)^-8 is the transform of S,
@@ -25,6 +25,7 @@ static json_t *plan(const char *config, const char *arguments) {
     assert_non_null(file);
     fputs(config, file);
     assert_int_equal(fclose(file), 0);
+
     snprintf(command, sizeof command, "%s plan %s --json --quiet -j1 %s", test_program(), path, arguments);
     FILE *pipe = popen(command, "r");
     assert_non_null(pipe);
@@ -97,16 +98,20 @@ static void carries_what_a_single_server_does(void **state) {
     } rows[] = {{"--slo 'response_mean_ms < 50' --from 88/s --to 110/s", rate_at(mean_response, 50), false},
                 {"--slo 'response_p99_ms < 100' --from 75/s --to 100/s", rate_at(p99_response, 100), false},
                 {"--slo 'response_p99_ms < 1s'", rate_at(p99_response, 1000), true}};
+
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (rows[i].is_long && !test_long()) {
             continue;
         }
         json_t *object = plan(HOT_ROW, rows[i].objective);
         const json_t *found = answer(object, 0);
-        double edge = real(found, "edge"), low = real(found, "low"), high = real(found, "high");
+        double edge = real(found, "edge");
+        double low = real(found, "low");
+        double high = real(found, "high");
         if (!(fabs(edge / rows[i].rate - 1) <= .02)) {
             fail_msg("%s: %g, not %g", rows[i].objective, edge, rows[i].rate);
         }
+
         assert_true(low < edge && edge < high && high / low < 1.1);
         assert_true(real(found, "value") < edge && real(found, "value") > .92 * edge);
         assert_string_equal(worst(found, "kind"), "rows");
@@ -145,12 +150,14 @@ static void whole_numbers_are_exact(void **state) {
         {"--vary system.terminals --slo 'throughput_tps > 700' --slo 'active_mean <= 7' --set workload.hot_rows=0 "
          "--set system.cpus=unlimited",
          NULL, 6, 7}};
+
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         char arguments[512];
         snprintf(arguments, sizeof arguments,
                  "%s --set experiment.replications=2 --set experiment.duration=%ds --set experiment.warmup=1s",
                  rows[i].arguments, test_long() ? 15 : 4);
         json_t *object = plan(HOT_ROW, arguments);
+
         const json_t *found = answer(object, 0);
         assert_near(real(found, "value"), rows[i].value, 0);
         assert_near(real(found, "low"), rows[i].value, 0);
@@ -167,7 +174,7 @@ static void whole_numbers_are_exact(void **state) {
 
 #define SHORT "--set experiment.replications=2 --set experiment.duration=10s --set experiment.warmup=1s "
 
-/* What it does not know it does not say. */
+/* A search that reaches a bound says so, and does not extrapolate. */
 static void bounds_are_told(void **state) {
     (void)state;
     json_t *object = plan(HOT_ROW, SHORT "--slo 'response_mean_ms < 500' --from 10/s --to 40/s");
@@ -185,8 +192,8 @@ static void bounds_are_told(void **state) {
 
 #define TWICE "--set experiment.replications=2 --set experiment.duration=100s "
 
-/* Who waits for nobody commits as often as he arrives: `throughput_tps > 70` holds from 70 a second on. At the hot row it does so
- * until the responses are too long, or the row is saturated. All of that lies between 64 and 128. */
+/* Below saturation, the throughput equals the rate, so `throughput_tps > 70` holds from 70 a second on. The range ends
+ * where the responses are too long, or the row is saturated. All of that lies between 64 and 128. */
 static void what_gets_easier_begins_somewhere(void **state) {
     (void)state;
     const struct {
@@ -215,7 +222,7 @@ static double assert_nowhere_met(const char *arguments, const char *words) {
     return measured_at;
 }
 
-/* Nor is it met by more than there is: the sentence says how close one comes. */
+/* A throughput above the capacity is never met, and the sentence names the closest rate. */
 static void what_nothing_meets_is_told_with_the_closest(void **state) {
     (void)state;
     assert_near(assert_nowhere_met(TWICE "--slo 'throughput_tps > 150'", "closest: 2pl with 11"), 111.1, 111.1 * .03);

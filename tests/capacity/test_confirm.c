@@ -1,7 +1,7 @@
 /* test_confirm.c - the search on a server, against a mock with a known edge, noise, stalls and its own clock. */
 #include <math.h>
 
-#include "sim/capacity/plan/confirm.h"
+#include "sim/capacity/plan/server/confirm.h"
 #include "tests/support/harness.h"
 
 enum { BUDGET_S = 140, SEEDS = 200 };
@@ -25,18 +25,41 @@ static double throughput(const struct mock *mock, double size) {
     return mock->peak > 0 ? 2 / (size / mock->peak + mock->peak / size) : fmin(size / 4, 1);
 }
 
+static bool draw_stall(struct mock *mock, bool is_check) {
+    if (!is_check) {
+        return uniform(mock) < mock->stalls;
+    }
+    mock->stalled_checks--;
+    return mock->stalled_checks >= 0;
+}
+
 static bool serve(void *context, struct confirm_run *run) {
     struct mock *mock = context;
     double speed = 1 + mock->noise * (2 * uniform(mock) - 1);
     double edge = speed * (run->is_check && mock->long_edge > 0 ? mock->long_edge : mock->edge);
     double load = mock->goal == GOAL_MIN ? edge / run->value : run->value / edge;
-    bool is_met = load <= 1 && (run->is_check ? mock->stalled_checks-- <= 0 : uniform(mock) >= mock->stalls);
+    bool is_met = load <= 1 && !draw_stall(mock, run->is_check);
+
     run->is_beyond = !is_met;
     run->verdict = is_met ? CONFIRM_MET : CONFIRM_MISSED;
     run->served_share = mock->goal == GOAL_MAX ? fmin(1, 1 / load) : 1;
     run->keeps_up = load < 1.15;
     run->throughput = 1000 * speed * throughput(mock, run->value);
-    return --mock->runs_left != 0;
+
+    mock->runs_left--;
+    return mock->runs_left != 0;
+}
+
+static void assert_value_is_checked(const struct confirmation *found) {
+    const struct confirm_run *check = &found->runs.items[found->check];
+    assert_true(check->is_check && check->verdict == CONFIRM_MET && check->value == found->value);
+
+    for (size_t i = 0; i < found->runs.count; i++) {
+        const struct confirm_run *run = &found->runs.items[i];
+        if (!found->is_whole && run->is_check && run->is_beyond) {
+            assert_true(run->value > found->value);
+        }
+    }
 }
 
 /* Checks the invariants of every search. */
@@ -47,19 +70,18 @@ static struct confirmation search(struct mock mock, double predicted) {
                                  .min = 1,
                                  .max = is_whole ? 128 : 1e5,
                                  .budget_s = BUDGET_S,
-                                 .predicted = predicted,
-                                 .context = &mock,
-                                 .measure = serve};
-    confirm_search(&found);
-    assert_true(mock.goal != GOAL_MIN || predicted > 0 || found.runs.items[0].value == 1);
+                                 .predicted = predicted};
+    struct confirm_server server = {.context = &mock, .measure = serve};
+    confirm_search(&found, &server);
+
     assert_true(found.spent_s <= BUDGET_S + 1e-6);
-    for (size_t i = 0; i < found.runs.count && found.value > 0; i++) {
-        const struct confirm_run *run = &found.runs.items[i];
-        assert_true(i != found.check || (run->is_check && run->verdict == CONFIRM_MET && run->value == found.value));
-        assert_true(is_whole || !run->is_check || !run->is_beyond || run->value > found.value);
+    if (mock.goal == GOAL_MIN && predicted == 0) {
+        assert_true(found.runs.items[0].value == 1);
+    }
+    if (found.value > 0) {
+        assert_value_is_checked(&found);
     }
     vector_free(&found.runs);
-    found.context = NULL;
     return found;
 }
 
@@ -71,7 +93,9 @@ static void the_rate_holds_and_a_third_more_does_not(void **state) {
         for (uint64_t seed = 1; seed <= SEEDS; seed++) {
             struct mock mock = {.edge = 1000, .noise = .08, .stalls = .05, .state = seed};
             double value = search(mock, predictions[i]).value;
-            good += value < 960 && 1.3 * value > 1040;
+            if (value < 960 && 1.3 * value > 1040) {
+                good++;
+            }
         }
         assert_in_range(good, SEEDS * 9 / 10, SEEDS);
     }
@@ -114,7 +138,10 @@ static void the_pool_is_near_the_best_and_meets_the_objective(void **state) {
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         struct mock mock = {
             .goal = GOAL_BEST, .edge = 1e9, .noise = .08, .peak = (double)(2 + seed % 40), .state = seed};
-        good += throughput(&mock, search(mock, (double)(seed % 7 * 20)).value) >= .9;
+        double predicted = (double)(seed % 7 * 20);
+        if (throughput(&mock, search(mock, predicted).value) >= .9) {
+            good++;
+        }
     }
     assert_in_range(good, SEEDS * 95 / 100, SEEDS);
     assert_int_equal(search((struct mock){.goal = GOAL_BEST, .edge = 20, .long_edge = 12, .peak = 64}, 8).value, 11);

@@ -1,7 +1,7 @@
 /* test_objective.c - the objectives of a plan: how they are read, and what they say of a value. */
 #include <math.h>
 
-#include "sim/capacity/plan/planner_private.h"
+#include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/core/base/memory.h"
 #include "sim/experiments/stats/metrics.h"
 #include "tests/support/harness.h"

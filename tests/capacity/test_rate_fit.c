@@ -16,8 +16,10 @@ struct simulated_server {
 
 /* The proportions differ from the fit's first guess. */
 static struct cost_settings true_costs(bool is_remote) {
-    return (struct cost_settings){.round_trip = distribution_constant(is_remote ? 300 * US : 0),
-                                  .cpu_client = distribution_constant(is_remote ? 0 : 12 * US),
+    int64_t round_trip_ns = is_remote ? 300 * US : 0;
+    int64_t client_ns = is_remote ? 0 : 12 * US;
+    return (struct cost_settings){.round_trip = distribution_constant(round_trip_ns),
+                                  .cpu_client = distribution_constant(client_ns),
                                   .cpu_message = distribution_lognormal(30 * US, .5),
                                   .cpu_statement = distribution_lognormal(120 * US, .5),
                                   .cpu_wake = distribution_lognormal(15 * US, .5),
@@ -32,8 +34,9 @@ static struct cost_settings true_costs(bool is_remote) {
 static double measure(struct simulated_server server, const struct rate_curve *probes, enum rate_kind kind,
                       int64_t clients) {
     bool burns = kind == RATE_BURN;
-    struct run_spec spec =
-        rate_curve_spec(&probes[burns ? RATE_PING : kind], probes, clients, (burns ? 1500000 : 200000) * US);
+    enum rate_kind simulated = burns ? RATE_PING : kind;
+    int64_t duration_ns = burns ? 1500000 * US : 200000 * US;
+    struct run_spec spec = rate_curve_spec(&probes[simulated], probes, clients, duration_ns);
     spec.system.cpus = server.cpus;
     spec.cost = true_costs(server.is_remote);
     if (burns) {

@@ -2,7 +2,8 @@
 #include <math.h>
 #include <stdio.h>
 
-#include "sim/capacity/plan/planner_private.h"
+#include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/search/edge_search.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/random/random.h"
 #include "sim/core/base/text/text.h"
@@ -39,7 +40,7 @@ static struct reply arrivals(const struct system *system, double rate) {
                           keeps_up};
 }
 
-/* --- a planner with one lane --- */
+/* --- a plan with one point and one replication --- */
 
 enum { OBJECTIVES_MAX = 2 };
 
@@ -49,6 +50,7 @@ struct bench {
     struct planner_request request;
     struct experiment_facts facts;
     struct plan plan;
+    struct edge_searches searches;
 };
 
 static void bench_open(struct bench *bench, enum planner_variable vary, double start, double max) {
@@ -74,8 +76,7 @@ static void bench_free(struct bench *bench) {
     for (size_t i = 0; i < bench->request.objective_count; i++) {
         objective_free(&bench->objectives[i]);
     }
-    vector_free(&bench->plan.searches.items[0].tried);
-    vector_free(&bench->plan.searches);
+    edge_searches_free(&bench->searches);
     vector_free(&bench->plan.probes);
 }
 
@@ -90,19 +91,19 @@ static struct probe_outcome outcome_of(const struct bench *bench, double value) 
 
 static const struct edge_search *run_search(struct bench *bench) {
     struct plan *plan = &bench->plan;
-    edge_searches_open(plan, 1, 1);
-    for (size_t done = 0; edge_searches_ask(plan); done = plan->probes.count) {
+    edge_searches_open(plan, &bench->searches, 1, 1);
+    for (size_t done = 0; edge_searches_ask(plan, &bench->searches); done = plan->probes.count) {
         for (size_t i = done; i < plan->probes.count; i++) {
             plan->probes.items[i].outcome = outcome_of(bench, plan->probes.items[i].value);
         }
-        edge_searches_advance(plan);
+        edge_searches_advance(plan, &bench->searches);
     }
-    return &plan->searches.items[0];
+    return &bench->searches.items[0];
 }
 
 /* --- whole numbers: every one is tried --- */
 
-enum { WHOLE_MAX = 128, WORLDS = 3000, RUNS_MAX = 8 + 12 }; /* the ladder, and two edges or a summit */
+enum { WHOLE_MAX = 128, WORLDS = 3000, RUNS_MAX = 8 + 12 }; /* the sweep, and two edges or a peak */
 
 struct kinds {
     size_t everywhere, nowhere, between_sweep_values;
@@ -114,28 +115,42 @@ static void hold_against_a_full_scan(struct bench *bench, struct kinds *kinds) {
     for (double value = 1; value <= WHOLE_MAX; value++) {
         struct probe_outcome outcome = outcome_of(bench, value);
         if (plan_meets(&bench->plan, &outcome)) {
-            lowest = lowest > 0 ? lowest : value;
+            if (lowest == 0) {
+                lowest = value;
+            }
             highest = value;
-            sweep_meets = sweep_meets || exp2(floor(log2(value))) == value;
+            bool is_power_of_two = exp2(floor(log2(value))) == value;
+            if (is_power_of_two) {
+                sweep_meets = true;
+            }
         }
     }
+
     const struct edge_search *search = run_search(bench);
-    double low = edge_search_edge(search, false).inside, high = edge_search_edge(search, true).inside;
-    if (search->found != (highest > 0) || (search->found && (low != lowest || high != highest))) {
+    double low = edge_search_edge(search, EDGE_LOWER).inside;
+    double high = edge_search_edge(search, EDGE_UPPER).inside;
+    bool has_same_range = low == lowest && high == highest;
+    bool agrees = search->found ? has_same_range : highest == 0;
+    if (!agrees) {
         fail_msg("%s, ...: %s %g to %g, not %g to %g", bench->objectives[0].text,
                  search->found ? "met with" : "closest", low, high, lowest, highest);
     }
     assert_in_range(bench->plan.probes.count, bench->plan.sweep_count, RUNS_MAX);
-    kinds->everywhere += lowest == 1 && highest == WHOLE_MAX;
-    kinds->nowhere += highest == 0;
-    kinds->between_sweep_values += highest > 0 && !sweep_meets;
+
+    if (highest == 0) {
+        kinds->nowhere++;
+    } else if (lowest == 1 && highest == WHOLE_MAX) {
+        kinds->everywhere++;
+    } else if (!sweep_meets) {
+        kinds->between_sweep_values++;
+    }
 }
 
 static double between(struct stream *stream, double low, double high) {
     return low * pow(high / low, stream_unit(stream));
 }
 
-/* A system and what is asked of it; the i-th. */
+/* Draws the system and the objectives of case number i. */
 typedef void draw(struct bench *bench, struct stream *stream, int i);
 
 static struct kinds hold_many(uint64_t seed, draw *draw_one) {
@@ -177,7 +192,8 @@ static void draw_cpus(struct bench *bench, struct stream *stream, int i) {
     (void)i;
     *bench = (struct bench){.system = {cpus, between(stream, 1, 50), between(stream, 1, 50), 0}};
     bench_open(bench, PLANNER_CPUS, 1, WHOLE_MAX);
-    double n = between(stream, 1, 12), other = n * between(stream, .9, 3);
+    double n = between(stream, 1, 12);
+    double other = n * between(stream, .9, 3);
     bench_ask(bench, "response_mean_ms", '<', 1.001 * cpus(&bench->system, n).response_ms);
     bench_ask(bench, "cpu_utilization", '>', .999 * cpus(&bench->system, other).utilization);
 }
@@ -188,7 +204,7 @@ static void cpus_are_found_as_by_a_full_scan(void **state) {
     assert_true(kinds.nowhere > 50 && kinds.between_sweep_values > 50);
 }
 
-/* --- rates: M/M/1 has more than `least` commits a second from there on, and responses below R until c - 1 / R --- */
+/* --- rates: M/M/1 has more than `min` commits a second from there on, and responses below R until c - 1 / R --- */
 
 enum { RATE_RUNS_MAX = 50 };
 #define WIDTH 1.0051 /* of what the search leaves open, and what rounding adds */
@@ -207,24 +223,25 @@ static void rates_have_two_edges(void **state) {
     stream_open(&stream, &(struct stream_key){.seed = 3, .purpose = STREAM_TEST});
     for (int i = 0; i < WORLDS; i++) {
         struct bench bench = {.system = {arrivals, .c = between(&stream, 50, 5000)}};
-        double max = bench.system.c * between(&stream, .1, .99), min = max * between(&stream, .3, 1.1);
+        double max = bench.system.c * between(&stream, .1, .99);
+        double min = max * between(&stream, .3, 1.1);
         bench_open(&bench, PLANNER_ARRIVAL_RATE, i % 2 == 0 ? 1 : between(&stream, 1, 1e4), 1e4);
         bench_ask(&bench, "throughput_tps", '>', min);
         bench_ask(&bench, "response_mean_ms", '<', 1e3 / (bench.system.c - max));
         const struct edge_search *search = run_search(&bench);
         if (search->found) {
-            assert_edge(edge_search_edge(search, false), min);
-            assert_edge(edge_search_edge(search, true), max);
+            assert_edge(edge_search_edge(search, EDGE_LOWER), min);
+            assert_edge(edge_search_edge(search, EDGE_UPPER), max);
+            found++;
         }
         assert_true(search->found || min * WIDTH > max);
         assert_in_range(bench.plan.probes.count, 1, RATE_RUNS_MAX);
-        found += search->found;
         bench_free(&bench);
     }
     assert_in_range(found, WORLDS / 2, WORLDS - 1);
 }
 
-/* What nothing meets: the closest is told, which is the most that the server carries, or the least that was tried. */
+/* If no rate meets the objectives, the search ends at the closest one: the server's capacity, or the lower bound. */
 static void the_closest_is_found(void **state) {
     (void)state;
     struct bench bench = {.system = {arrivals, .c = 110}};
@@ -232,26 +249,26 @@ static void the_closest_is_found(void **state) {
     bench_ask(&bench, "throughput_tps", '>', 200);
     const struct edge_search *search = run_search(&bench);
     assert_true(!search->found);
-    assert_edge(edge_search_edge(search, true), 110);
+    assert_edge(edge_search_edge(search, EDGE_UPPER), 110);
     bench_free(&bench);
     bench = (struct bench){.system = {arrivals, .c = 110}};
     bench_open(&bench, PLANNER_ARRIVAL_RATE, 60, 1e4);
     bench_ask(&bench, "response_mean_ms", '<', 5);
     search = run_search(&bench);
-    assert_true(!search->found && edge_search_edge(search, true).inside == 1);
+    assert_true(!search->found && edge_search_edge(search, EDGE_UPPER).inside == 1);
     assert_in_range(bench.plan.probes.count, 7, 8); /* 60 halved to 1, and hardly more */
     bench_free(&bench);
 }
 
-/* What gets harder holds below its edge: nothing is tried there. */
+/* An upper limit also holds at lower rates, so the search does not try them. */
 static void nothing_is_tried_in_vain(void **state) {
     (void)state;
     struct bench bench = {.system = {arrivals, .c = 110}};
     bench_open(&bench, PLANNER_ARRIVAL_RATE, 60, 1e4);
     bench_ask(&bench, "response_mean_ms", '<', 100);
     const struct edge_search *search = run_search(&bench);
-    assert_edge(edge_search_edge(search, true), 100);
-    assert_true(edge_search_edge(search, false).inside == 60 && edge_search_edge(search, false).outside == 0);
+    assert_edge(edge_search_edge(search, EDGE_UPPER), 100);
+    assert_true(edge_search_edge(search, EDGE_LOWER).inside == 60 && edge_search_edge(search, EDGE_LOWER).outside == 0);
     assert_int_equal(bench.plan.probes.count, 2 + 5); /* 60, 120, then five trials; bisection needs eight */
     bench_free(&bench);
 }

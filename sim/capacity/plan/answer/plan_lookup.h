@@ -1,0 +1,31 @@
+/* plan_lookup.h - finds the probes of a plan, and combines those of one value. */
+#ifndef CCSIM_CAPACITY_PLAN_ANSWER_PLAN_LOOKUP_H
+#define CCSIM_CAPACITY_PLAN_ANSWER_PLAN_LOOKUP_H
+
+#include "sim/capacity/plan/answer/plan.h"
+
+/* The values of the varied key on a curve, in rising order. All curves begin at the same value. */
+struct plan_curve {
+    double values[PLAN_SWEEP_MAX + 2];
+    size_t count;
+};
+
+/* Returns the probe with the usual costs and duration, or NULL. It is valid until another probe is requested. */
+const struct probe *plan_find(const struct plan *plan, size_t point, uint64_t replication, double value);
+/* Returns true for exactly one probe of each value that all replications of the point have tried. So a loop over the
+ * probes can visit each such value once. */
+bool plan_is_tried(const struct plan *plan, size_t point, const struct probe *probe);
+
+bool probe_has_failed(const struct probe *probe);
+/* The mean over the replications in which the metric is defined. */
+double plan_mean(const struct plan *plan, size_t point, double value, size_t slot);
+/* Sums up a value that all replications of the point have tried. */
+struct value_summary plan_summary_at(const struct plan *plan, size_t point, double value);
+/* Reads an array such as probe_outcome.metrics by name. Returns NaN if there is no such metric. */
+double plan_read_metric(const void *metrics, const char *name);
+/* Returns the starvation of the first replication that has any. */
+struct starvation plan_starvation(const struct plan *plan, size_t number, double value);
+
+struct plan_curve plan_curve_of(const struct plan *plan, const struct answer *answer);
+
+#endif

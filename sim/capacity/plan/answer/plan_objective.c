@@ -1,0 +1,86 @@
+#include "sim/capacity/plan/answer/plan_objective.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/experiments/stats/metrics.h"
+
+bool objective_needs_throughput(const struct objective *objective) {
+    size_t metric = objective->of.metric;
+    bool counts_commits = metric == metric_number("throughput_tps") || metric == metric_number("commits");
+    return counts_commits && !objective->below;
+}
+
+bool plan_objectives_are_defined(const struct plan *plan, const struct probe_outcome *outcome, const char *where) {
+    size_t columns;
+    metrics_all(&columns);
+    bool has_commits = outcome->end == PROBE_OK && outcome->metrics[metric_number("commits")] > 0;
+
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
+        if (has_commits && objective->of.metric < columns && isnan(outcome->metrics[objective->of.metric])) {
+            const struct metric *metric = metric_at(objective->of.metric);
+            fprintf(stderr, "ccsim: `%s': %s is not defined %s: %s\n", objective->text, metric->name, where,
+                    metric->help);
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool keeps_up(const struct probe_outcome *outcome) { return outcome->end == PROBE_OK && outcome->keeps_up; }
+
+bool plan_meets(const struct plan *plan, const struct probe_outcome *outcome) {
+    if (!keeps_up(outcome)) {
+        return false;
+    }
+
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
+        if (!objective_holds(objective, outcome->metrics[objective->slot])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+double plan_margin(const struct plan *plan, const struct probe_outcome *outcome) {
+    double min = keeps_up(outcome) ? (double)INFINITY : -(double)INFINITY;
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
+        min = fmin(min, objective_margin(objective, outcome->metrics[objective->slot]));
+    }
+    return min;
+}
+
+bool plan_asks_for_more(const struct plan *plan) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (!plan->request->objectives[i].below) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool plan_allows_giving_up(const struct plan *plan) {
+    return objectives_allow_giving_up(plan->request->objectives, plan->request->objective_count);
+}
+
+bool plan_repeats_metric(const struct plan *plan, size_t objective) {
+    const struct objective *all = plan->request->objectives;
+    for (size_t i = 0; i < objective; i++) {
+        if (strcmp(all[i].name, all[objective].name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool plan_has_met(const struct plan *plan, size_t number) {
+    const struct confirm_run *run = &plan->confirm.runs.items[number];
+    if (run->is_check || run->verdict != CONFIRM_UNDECIDED) {
+        return run->verdict == CONFIRM_MET;
+    }
+    return !run->is_beyond && plan_meets(plan, &plan->readings.items[number].outcome);
+}

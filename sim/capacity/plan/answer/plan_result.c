@@ -1,0 +1,114 @@
+#include "sim/capacity/plan/answer/plan_result.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/experiments/stats/metrics.h"
+
+#define LIMIT_FROM .05 /* a loss can be the limit if it takes this share of the mean response time */
+
+double answer_metric(const struct answer *answer, const char *name) { return answer->metrics[metric_number(name)]; }
+
+const struct limit *answer_limit(const struct answer *answer) {
+    const struct limit *first = &answer->limits.items[0];
+    if (answer->limits.count == 0 || first->ms < LIMIT_FROM * answer_metric(answer, "response_mean_ms")) {
+        return NULL;
+    }
+    return first;
+}
+
+bool answer_ends_in_deadlocks(const struct answer *answer) {
+    if (!answer->overload_has_deadlocks) {
+        return false;
+    }
+
+    const struct limit *limit = answer_limit(answer);
+    if (limit == NULL) {
+        return answer->collapsed_at > 0; /* a rate that was lowered after a collapse may show no limit of its own */
+    }
+    return limit->kind == LIMIT_ROWS;
+}
+
+/* Ranks two answers at their recommended values. An answer without starvation wins. Then the goal decides, and then
+ * the throughput. */
+static bool is_better(const struct plan *plan, const struct answer *first, const struct answer *second) {
+    if (answer_starves(first) && !answer_starves(second)) {
+        return false;
+    }
+    if (answer_starves(second) && !answer_starves(first)) {
+        return true;
+    }
+
+    if (plan->goal == GOAL_BEST || first->value == second->value) {
+        return answer_metric(first, "throughput_tps") > answer_metric(second, "throughput_tps");
+    }
+    return plan->goal == GOAL_MAX ? first->value > second->value : first->value < second->value;
+}
+
+/* Returns the best answer other than `except`, leaving out all points of `algorithm`. Both may be NULL. */
+static const struct answer *best_but(const struct plan *plan, const struct answer *except, const char *algorithm) {
+    const struct answer *best = NULL;
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
+        bool has_algorithm = algorithm != NULL && strcmp(algorithm, answer->algorithm) == 0;
+        if (answer == except || has_algorithm || !answer->found) {
+            continue;
+        }
+        if (best == NULL || is_better(plan, answer, best)) {
+            best = answer;
+        }
+    }
+    return best;
+}
+
+bool plan_is_complete(const struct plan *plan) { return !plan->lost && !plan->refused; }
+
+const struct answer *plan_best(const struct plan *plan) {
+    return plan_is_complete(plan) ? best_but(plan, NULL, NULL) : NULL;
+}
+
+const struct answer *plan_next_best(const struct plan *plan, const struct answer *best) {
+    const struct answer *of_other_algorithm = best_but(plan, best, best->algorithm);
+    if (of_other_algorithm != NULL) {
+        return of_other_algorithm;
+    }
+    return best_but(plan, best, NULL);
+}
+
+double plan_result(const struct plan *plan) {
+    if (plan->request->server != NULL) {
+        return plan->confirm.value;
+    }
+    const struct answer *best = plan_best(plan);
+    return best != NULL ? best->value : 0;
+}
+
+double plan_headroom(const struct plan *plan, const struct answer *answer) {
+    if (!answer->found || answer->current <= 0) {
+        return (double)NAN;
+    }
+    if (plan->goal == GOAL_MAX) {
+        return answer->value / answer->current - 1;
+    }
+    return answer->current / answer->value - 1;
+}
+
+double plan_broken_at(const struct plan *plan) {
+    double lowest = (double)INFINITY;
+    for (size_t i = 0; i < plan->readings.count; i++) {
+        if (plan->readings.items[i].outcome.fails_audit) {
+            lowest = fmin(lowest, plan->confirm.runs.items[i].value);
+        }
+    }
+
+    const struct answer *best = plan_best(plan);
+    if (plan->request->server == NULL && best != NULL) {
+        for (size_t i = 0; i < plan->probes.count; i++) {
+            const struct probe *probe = &plan->probes.items[i];
+            if (probe->point == best->point && probe->outcome.fails_audit) {
+                lowest = fmin(lowest, probe->value);
+            }
+        }
+    }
+    return isinf(lowest) ? 0 : lowest;
+}

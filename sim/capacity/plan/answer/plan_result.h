@@ -1,0 +1,26 @@
+/* plan_result.h - ranks the answers of a plan, and reads the result from them. */
+#ifndef CCSIM_CAPACITY_PLAN_ANSWER_PLAN_RESULT_H
+#define CCSIM_CAPACITY_PLAN_ANSWER_PLAN_RESULT_H
+
+#include "sim/capacity/plan/answer/plan.h"
+
+double answer_metric(const struct answer *answer, const char *name);
+/* Returns the first of `limits`, or NULL if it is too small a part of the response time to be called the limit. */
+const struct limit *answer_limit(const struct answer *answer);
+/* Whether the waits for rows are the limit, and turn into an overload with deadlocks at a slightly higher rate. */
+bool answer_ends_in_deadlocks(const struct answer *answer);
+
+bool plan_is_complete(const struct plan *plan);          /* no run crashed or was stopped */
+const struct answer *plan_best(const struct plan *plan); /* NULL: nothing meets the objectives, or a run failed */
+/* Returns the best answer of another algorithm, or else the next best of the same algorithm, or NULL. */
+const struct answer *plan_next_best(const struct plan *plan, const struct answer *best);
+/* Returns the recommended value, or 0. The answer of a real server overrides the simulation. */
+double plan_result(const struct plan *plan);
+/* Returns the spare capacity of the configured system as a share. It is negative if the config has too much load or
+ * too few CPUs, and NaN without an answer or a configured value. */
+double plan_headroom(const struct plan *plan, const struct answer *answer);
+/* Returns the lowest value at which a run broke an invariant, or 0. Only the server's runs count, or without a server
+ * the runs of the recommended point. */
+double plan_broken_at(const struct plan *plan);
+
+#endif

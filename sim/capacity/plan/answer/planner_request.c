@@ -1,0 +1,33 @@
+#include "sim/capacity/plan/answer/planner_request.h"
+
+#include "sim/capacity/plan/answer/plan.h"
+#include "sim/experiments/stats/metrics.h"
+
+const char *const planner_keys[PLANNER_OTHER] = {"system.arrival_rate", "system.terminals", "system.mpl",
+                                                 "system.cpus"};
+
+bool planner_objective_parse(const char *words, size_t position, struct objective *objective, struct text *error) {
+    if (!objective_parse(words, objective, error)) {
+        return false;
+    }
+
+    size_t columns;
+    metrics_all(&columns);
+    bool is_column = objective->of.type[0] == '\0' && objective->of.metric < columns;
+    objective->slot = is_column ? objective->of.metric : columns + position;
+    if (objective->slot >= PLAN_METRICS_MAX) {
+        text_add(error, "`%s': there are too many objectives", words);
+        objective_free(objective);
+        return false;
+    }
+    return true;
+}
+
+bool planner_watches(const struct planner_request *request) {
+    for (size_t i = 0; i < request->objective_count; i++) {
+        if (request->objectives[i].of.is_watch) {
+            return true;
+        }
+    }
+    return false;
+}

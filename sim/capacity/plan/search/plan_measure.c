@@ -1,0 +1,182 @@
+#include "sim/capacity/plan/search/plan_measure.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/capacity/plan/answer/plan_lookup.h"
+#include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/capacity/plan/search/plan_pool.h"
+#include "sim/experiments/stats/metrics.h"
+
+static void find_binding(const struct plan *plan, struct answer *answer) {
+    double min = (double)INFINITY;
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
+        double margin = objective_margin(objective, answer->metrics[objective->slot]);
+        if (margin < min) {
+            min = margin;
+            answer->binding = i;
+        }
+    }
+}
+
+void plan_find_failures(const struct plan *plan, struct answer *answer) {
+    answer->failed_runs = 0;
+    for (size_t i = 0; i < plan->probes.count; i++) {
+        const struct probe *probe = &plan->probes.items[i];
+        if (probe->point != answer->point || !probe_has_failed(probe)) {
+            continue;
+        }
+        answer->failed_runs++;
+        if (answer->failed == NULL || probe->value < answer->failed->value) {
+            answer->failed = probe;
+        }
+    }
+
+    if (answer->failed != NULL) {
+        answer->found = false;
+        answer->open_end = false;
+        answer->fitted = false;
+        answer->other_end = 0;
+    }
+}
+
+/* Looks for delays that a percentile of all transactions hides: a slow but rare transaction type, or a growing queue
+ * at a row that few transactions need. */
+static void find_hidden_delays(const struct plan *plan, struct answer *answer) {
+    if (!answer->found) {
+        return;
+    }
+
+    bool always_piles_up = true;
+    bool always_has_slow_type = true;
+    struct slow_type slowest = {0};
+    for (size_t r = 1; r <= (size_t)plan->facts->replications; r++) {
+        const struct probe_outcome *outcome = &plan_find(plan, answer->point, r, answer->value)->outcome;
+        if (!outcome->piles_up) {
+            always_piles_up = false;
+        }
+        if (outcome->slow_type.name[0] == '\0') {
+            always_has_slow_type = false;
+        }
+        if (outcome->slow_type.margin < slowest.margin) {
+            slowest = outcome->slow_type;
+        }
+    }
+
+    answer->piles_up = always_piles_up;
+    if (always_has_slow_type) {
+        answer->slow_type = slowest;
+    }
+}
+
+static double power(const struct value_summary *summary) { return summary->throughput / summary->response_ms; }
+
+/* Returns value > than. NaN, which an overloaded system gives, is less than any number. */
+static bool is_more(double value, double than) {
+    if (isnan(than)) {
+        return !isnan(value);
+    }
+    return value > than;
+}
+
+/* Finds the range of tried values that have the same throughput as the peak. A closed system needs three such
+ * values, because a higher peak may lie between two. */
+static void find_plateau(const struct plan *plan, struct answer *answer) {
+    const struct value_summary *sweep = answer->sweep;
+    const struct value_summary *peak = &sweep[answer->peak];
+    size_t first = answer->peak;
+    while (first > 0 && value_summary_equals_peak(&sweep[first - 1], peak)) {
+        first--;
+    }
+    size_t last = answer->peak;
+    while (last + 1 < answer->sweep_count && value_summary_equals_peak(&sweep[last + 1], peak)) {
+        last++;
+    }
+
+    bool is_closed = plan->is_closed || plan->request->vary == PLANNER_TERMINALS;
+    size_t values_needed = is_closed ? 3 : 2;
+    if (last - first + 1 >= values_needed) {
+        answer->flat_from = sweep[first].value;
+        answer->flat_to = sweep[last].value;
+    }
+}
+
+static void measure_sweep(const struct plan *plan, struct answer *answer) {
+    struct value_summary *sweep = answer->sweep;
+    answer->sweep_count = plan->sweep_count;
+    for (size_t i = 0; i < plan->sweep_count; i++) {
+        sweep[i] = plan_summary_at(plan, answer->point, plan->sweep_values[i]);
+        answer->usl_points[i] = (struct usl_point){sweep[i].value, sweep[i].throughput};
+        if (is_more(sweep[i].throughput, sweep[answer->peak].throughput)) {
+            answer->peak = i;
+        }
+        if (is_more(power(&sweep[i]), power(&sweep[answer->knee]))) {
+            answer->knee = i;
+        }
+    }
+
+    find_plateau(plan, answer);
+    if (plan->request->vary != PLANNER_OTHER && plan->sweep_count > 0) {
+        answer->fitted = usl_fit(answer->usl_points, plan->sweep_count, &answer->usl);
+    }
+}
+
+/* Moves the queue for a connection to the end of the bottlenecks. If the pool size is varied, waiting there is
+ * intended. */
+static void put_admission_last(struct limits *limits) {
+    for (size_t i = 0; i + 1 < limits->count; i++) {
+        if (limits->items[i].kind == LIMIT_ADMISSION) {
+            struct limit admission = limits->items[i];
+            limits->items[i] = limits->items[i + 1];
+            limits->items[i + 1] = admission;
+        }
+    }
+}
+
+/* Ranks the bottlenecks at the answer's value, with the hotspots of all replications. */
+static void find_limits(const struct plan *plan, struct answer *answer) {
+    struct hotspots hotspots = {0};
+    struct limit_evidence evidence = {
+        .read = plan_read_metric, .row = answer->metrics, .algorithm = answer->algorithm, .hotspots = &hotspots};
+    double sql_row_ns = 0;
+    for (uint64_t r = 1; r <= (uint64_t)plan->facts->replications; r++) {
+        const struct probe_outcome *outcome = &plan_find(plan, answer->point, r, answer->value)->outcome;
+        if (outcome->end != PROBE_OK) {
+            continue;
+        }
+        hotspots_merge(&hotspots, &outcome->hotspots);
+        evidence.hotspots_commits += outcome->metrics[metric_number("commits")];
+
+        /* The first replication that has a hot row names it. */
+        bool is_other_row = evidence.sql_row != NULL && strcmp(outcome->hot_row, evidence.sql_row) != 0;
+        if (outcome->hot_row[0] != '\0' && !is_other_row) {
+            evidence.sql_row = outcome->hot_row;
+            sql_row_ns += outcome->hot_row_ns;
+        }
+    }
+
+    if (evidence.hotspots_commits > 0) {
+        evidence.sql_row_share = sql_row_ns / (limit_rows_ns(&hotspots) + (double)hotspots.elsewhere_ns);
+        answer->limits = limit_rank(&evidence);
+    }
+
+    /* If conflicts keep the connections busy, the queue for the pool is only their effect. */
+    double admitted_ms = answer_metric(answer, "in_system_ms") - answer_metric(answer, "time_admission_ms");
+    double conflicts_ms = answer_metric(answer, "time_lock_wait_ms") + answer_metric(answer, "time_aborted_ms");
+    if (plan->request->vary == PLANNER_MPL || conflicts_ms > admitted_ms / 2) {
+        put_admission_last(&answer->limits);
+    }
+}
+
+void plan_measure(const struct plan *plan, struct answer *answer) {
+    for (size_t slot = 0; slot < PLAN_METRICS_MAX; slot++) {
+        answer->metrics[slot] = plan_mean(plan, answer->point, answer->value, slot);
+    }
+    find_binding(plan, answer);
+    measure_sweep(plan, answer);
+    find_limits(plan, answer);
+    plan_find_failures(plan, answer);
+    answer->starvation = plan_starvation(plan, answer->point, answer->value);
+    find_hidden_delays(plan, answer);
+}

@@ -1,0 +1,13 @@
+/* plan_measure.h - collects the metrics, bottlenecks and warnings at an answer's value. */
+#ifndef CCSIM_CAPACITY_PLAN_SEARCH_PLAN_MEASURE_H
+#define CCSIM_CAPACITY_PLAN_SEARCH_PLAN_MEASURE_H
+
+#include "sim/capacity/plan/answer/plan.h"
+
+/* Records the point's crashed or stopped runs. The search treats such a run as missing the objectives, so its result
+ * may only show where the failures begin. */
+void plan_find_failures(const struct plan *plan, struct answer *answer);
+/* Fills in the rest of an answer whose value is final. */
+void plan_measure(const struct plan *plan, struct answer *answer);
+
+#endif

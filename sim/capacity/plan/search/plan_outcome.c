@@ -1,0 +1,245 @@
+#include "sim/capacity/plan/search/plan_outcome.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "sim/capacity/plan/answer/plan_key.h"
+#include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/core/base/assertion.h"
+#include "sim/core/base/text/encoding.h"
+#include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/stats/latency.h"
+#include "sim/experiments/stats/metrics.h"
+#include "workloads/workload.h"
+
+enum { PILE_MIN = 20 }; /* a backlog that grows by fewer transactions does not count as piling up */
+
+double plan_total_rate(const struct run_spec *spec) {
+    return plan_value_of(PLANNER_ARRIVAL_RATE, spec) + demand_of(spec).own_per_second;
+}
+
+/* Returns the multiple of a response time limit beyond which the objective is almost certainly missed. With
+ * exponential response times, 2 in 10^9 exceed 20 times the mean, and 1 in 10^10 exceeds 5 times the 99th
+ * percentile. */
+static double hopeless_factor(const char *metric) {
+    bool is_tail = strcmp(metric, "response_p99_ms") == 0 || strcmp(metric, "response_max_ms") == 0;
+    return is_tail ? 5 : 20;
+}
+
+static bool limits_response(const struct objective *objective) {
+    return objective->below && strncmp(metric_at(objective->of.metric)->name, "response_", strlen("response_")) == 0;
+}
+
+/* Whether all arrivals are of this type. Otherwise its objective says nothing about the backlog. */
+static bool is_only_rate(const struct run_spec *spec, const char *type) {
+    const struct workload_types *types = &spec->workload->types;
+    if (types->load == NULL) {
+        return false;
+    }
+
+    for (size_t t = 0; t < types->count(spec->workload_options); t++) {
+        bool has_name = strcmp(types->name(spec->workload_options, t), type) == 0;
+        if (has_name && types->load(spec->workload_options, t).per_second == plan_total_rate(spec)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint64_t plan_live_max(const struct plan *plan, const struct run_spec *spec) {
+    enum { RESERVE = 200, LIVE_MAX = 1000000 };
+    double response_max_ms = 10e3;
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
+        if (!limits_response(objective)) {
+            continue;
+        }
+        bool covers_all_arrivals = objective->of.type[0] == '\0' || is_only_rate(spec, objective->of.type);
+        if (covers_all_arrivals) {
+            double hopeless_ms = hopeless_factor(metric_at(objective->of.metric)->name) * objective->limit;
+            response_max_ms = fmin(response_max_ms, hopeless_ms);
+        }
+    }
+
+    double backlog = plan_total_rate(spec) * response_max_ms / 1e3;
+    return (uint64_t)fmin((double)RESERVE + (double)demand_of(spec).clients + backlog, LIVE_MAX);
+}
+
+static double ended_of(const struct run_result *result) {
+    return (double)(result->commits + result->rollbacks + result->gave_up);
+}
+
+static bool gives_up(const struct plan *plan, const struct run_result *result) {
+    return (double)result->gave_up > OBJECTIVE_GIVE_UP_MAX * ended_of(result) && !plan_allows_giving_up(plan);
+}
+
+/* Checks the implicit objectives. At most 1% of the transactions may give up, unless an objective names gave_up.
+ * Neither the backlog nor a watched value with a limit may keep growing. */
+static bool keeps_up(const struct plan *plan, const struct run_spec *spec, const struct run_result *result) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (objective_watch_grows(&plan->request->objectives[i], result)) {
+            return false;
+        }
+    }
+    return !gives_up(plan, result) &&
+           !objective_backlog_grows(spec, result, plan_total_rate(spec) * result->sim_seconds);
+}
+
+static bool has_objective(const struct plan *plan, const char *type) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (strcasecmp(plan->request->objectives[i].of.type, type) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static double rollback_share(const struct run_result *result) {
+    return (double)result->rollbacks / fmax(1, ended_of(result));
+}
+
+/* Only the expected number of a type's arrivals is known, so its backlog gets a wide allowance: 1%, four standard
+ * deviations and ten transactions. */
+static bool type_keeps_up(const struct plan *plan, const struct run_result *own, double arrivals) {
+    double ended_min = .99 * arrivals - 4 * sqrt(arrivals) - 10;
+    return !gives_up(plan, own) && ended_of(own) >= ended_min;
+}
+
+/* A frequent type hides a rare one in the totals. So a type with its own load or objective is also judged alone. */
+static void judge_types(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
+                        struct probe_outcome *outcome) {
+    const struct workload_types *types = &spec->workload->types;
+    outcome->rollback_share = rollback_share(result);
+    for (size_t t = 0; t < result->type_count; t++) {
+        struct type_load load = {0};
+        if (types->load != NULL) {
+            load = types->load(spec->workload_options, t);
+        }
+        if (!load.is_own && !has_objective(plan, types->name(spec->workload_options, t))) {
+            continue;
+        }
+
+        const struct run_result *own = &result->types[t];
+        if (!type_keeps_up(plan, own, load.per_second * result->sim_seconds)) {
+            outcome->keeps_up = false;
+        }
+        outcome->rollback_share = fmax(outcome->rollback_share, rollback_share(own));
+    }
+}
+
+void plan_copy_name(char *buffer, size_t size, const char *name) {
+    size_t length = encoding_prefix_length(name, strlen(name), size - sizeof "...");
+    const char *ending = name[length] != '\0' ? "..." : "";
+    snprintf(buffer, size, "%.*s%s", (int)length, name, ending);
+}
+
+void plan_name_hot_row(const struct blames *blames, struct probe_outcome *outcome) {
+    const struct blame_entry *row = blames_next_of(blames, NULL, BLAME_ROW);
+    if (row != NULL) {
+        plan_copy_name(outcome->hot_row, sizeof outcome->hot_row, row->words[BLAME_CAUSE]);
+        outcome->hot_row_ns = row->wait_ns;
+    }
+}
+
+static struct slow_type find_slow_type(const struct plan *plan, const struct run_spec *spec,
+                                       const struct run_result *result) {
+    struct slow_type slow = {0};
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
+        bool covers_all_types = objective->of.type[0] == '\0';
+        if (!covers_all_types || !limits_response(objective)) {
+            continue;
+        }
+
+        const struct metric *metric = metric_at(objective->of.metric);
+        for (size_t t = 0; t < result->type_count; t++) {
+            double value = metric->get(&result->types[t], metric->argument);
+            double margin = objective_margin(objective, value);
+            if (!isnan(value) && margin < slow.margin) {
+                slow = (struct slow_type){.objective = i, .value = value, .margin = margin};
+                plan_copy_name(slow.name, sizeof slow.name, spec->workload->types.name(spec->workload_options, t));
+            }
+        }
+    }
+    return slow;
+}
+
+static void describe_mix(const struct run_spec *spec, const struct run_result *result, struct probe_outcome *outcome) {
+    SCOPED_TEXT(mix);
+    for (size_t t = 0; t < result->type_count; t++) {
+        uint64_t commits = result->types[t].commits;
+        if (commits == 0 || commits >= result->commits) {
+            continue;
+        }
+
+        if (mix.length > 0) {
+            text_add(&mix, ", ");
+        }
+        const char *name = spec->workload->types.name(spec->workload_options, t);
+        text_add(&mix, "%s %.0f%%", name, 100 * (double)commits / (double)result->commits);
+    }
+    plan_copy_name(outcome->mix, sizeof outcome->mix, text_string(&mix));
+}
+
+static enum probe_end end_of(const struct run_result *result) {
+    if (result->status == RUN_OK) {
+        return PROBE_OK;
+    }
+    return result->status == RUN_TOO_MANY_LIVE ? PROBE_SATURATED : PROBE_REFUSED;
+}
+
+void plan_summarize(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
+                    struct probe_outcome *outcome) {
+    size_t count;
+    const struct metric *metrics = metrics_all(&count);
+    CHECK(count <= PLAN_METRICS_MAX);
+
+    outcome->end = end_of(result);
+    if (outcome->end == PROBE_OK) {
+        outcome->fails_audit = result->audit == RUN_AUDIT_BROKEN;
+        bool breaks_promised_invariant = outcome->fails_audit && result->audit_promised;
+        outcome->broken = breaks_promised_invariant || result->promise_broken;
+    }
+    outcome->differences = result->differences;
+    outcome->keeps_up = keeps_up(plan, spec, result);
+    judge_types(plan, spec, result, outcome);
+
+    for (size_t i = 0; i < count; i++) {
+        outcome->metrics[i] = metrics[i].get(result, metrics[i].argument);
+    }
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
+        outcome->metrics[objective->slot] = metric_name_value(&objective->of, spec, result);
+    }
+
+    if (result->hotspots != NULL) {
+        outcome->hotspots = *result->hotspots;
+    }
+    describe_mix(spec, result, outcome);
+    outcome->slow_type = find_slow_type(plan, spec, result);
+    outcome->piles_up =
+        demand_of(spec).is_open && result->live_change >= PILE_MIN && result->live_change > result->live_before;
+}
+
+void plan_count_overdue(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
+                        struct probe_outcome *outcome) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
+        const struct run_result *own = metric_name_result(&objective->of, spec, result);
+        double *metric = &outcome->metrics[objective->slot];
+        struct latency_limit limit;
+        if (!objective_holds(objective, *metric) || !objective_limits_latency(objective, &limit)) {
+            continue;
+        }
+
+        struct latency_sample sample = {0};
+        latency_add_run(&sample, limit, own);
+        double value_ms = latency_judge(&sample, limit).value_ms;
+        if (sample.overdue > 0 && !objective_holds(objective, value_ms)) {
+            *metric = value_ms;
+        }
+        latency_free(&sample);
+    }
+}

@@ -1,0 +1,22 @@
+/* plan_outcome.h - reduces the result of a run to what a plan keeps of it, and decides whether the system kept up. */
+#ifndef CCSIM_CAPACITY_PLAN_SEARCH_PLAN_OUTCOME_H
+#define CCSIM_CAPACITY_PLAN_SEARCH_PLAN_OUTCOME_H
+
+#include "sim/capacity/plan/answer/plan.h"
+#include "sim/core/exec/run.h"
+
+/* Returns the arrivals per second of all transaction types together. */
+double plan_total_rate(const struct run_spec *spec);
+/* Returns the number of live transactions at which an open system is stopped as overloaded. By Little's law, it is
+ * the arrival rate times the longest plausible response time (at most 10 s), plus a reserve. */
+uint64_t plan_live_max(const struct plan *plan, const struct run_spec *spec);
+
+void plan_copy_name(char *buffer, size_t size, const char *name); /* a long name ends with ... */
+void plan_name_hot_row(const struct blames *blames, struct probe_outcome *outcome);
+void plan_summarize(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
+                    struct probe_outcome *outcome);
+/* The metrics cover only commits. If an objective fails once the overdue transactions count too, that value applies. */
+void plan_count_overdue(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
+                        struct probe_outcome *outcome);
+
+#endif

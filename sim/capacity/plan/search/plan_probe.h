@@ -1,0 +1,26 @@
+/* plan_probe.h - computes the planner's runs in parallel batches. */
+#ifndef CCSIM_CAPACITY_PLAN_SEARCH_PLAN_PROBE_H
+#define CCSIM_CAPACITY_PLAN_SEARCH_PLAN_PROBE_H
+
+#include <time.h>
+
+#include "sim/capacity/plan/answer/plan.h"
+#include "sim/system/progress.h"
+
+struct probe_runner {
+    struct plan *plan;
+    struct timespec began; /* the start of the simulation, on the monotonic clock */
+    size_t first_new;      /* the probes from this index on form the next or the current batch */
+    size_t finished;       /* the number of finished probes in the batch */
+    size_t messages;
+    struct progress progress;
+};
+
+/* Requests a probe, unless the same probe exists already. */
+void plan_ask(struct plan *plan, size_t point, uint64_t replication, double value);
+/* Requests a probe of the value in every replication. */
+void plan_ask_all(struct plan *plan, size_t point, double value);
+/* Computes the requested probes. Returns EXIT_CODE_DONE, EXIT_CODE_INTERRUPTED or EXIT_CODE_INCOMPLETE. */
+enum exit_code plan_compute(struct probe_runner *runner);
+
+#endif

@@ -1,0 +1,101 @@
+#include "sim/capacity/plan/search/plan_sensitivity.h"
+
+#include <math.h>
+
+#include "sim/capacity/plan/answer/plan_key.h"
+#include "sim/capacity/plan/answer/plan_lookup.h"
+#include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/search/plan_cost.h"
+#include "sim/experiments/stats/metrics.h"
+#include "sim/experiments/stats/statistics.h"
+
+static double change_of(const struct effect *effect, double base) {
+    if (effect->is_noise) {
+        return 0;
+    }
+    bool is_overload = isnan(effect->value);
+    return is_overload ? (double)INFINITY : fabs(effect->value - base);
+}
+
+/* Sorts the largest change first. Equal changes keep their order. */
+static void sort_effects(struct effect *effects, size_t count, double base) {
+    for (size_t i = 1; i < count; i++) {
+        struct effect moved = effects[i];
+        for (size_t k = i; k > 0 && change_of(&effects[k - 1], base) < change_of(&moved, base); k--) {
+            effects[k] = effects[k - 1];
+            effects[k - 1] = moved;
+        }
+    }
+}
+
+/* Whether raising a cost changed the metric by no more than the noise. The paired t test uses relative changes,
+ * because near overload the spread of a metric grows with its value. */
+static bool is_noise(const struct plan *plan, const struct probe *raised) {
+    size_t count = (size_t)plan->facts->replications;
+    size_t slot = plan->effect_metric;
+    double *changes = mem_new(count, sizeof *changes);
+    for (size_t i = 0; i < count; i++) {
+        double after = raised[i].outcome.metrics[slot];
+        double before = plan_find(plan, raised->point, i + 1, raised->value)->outcome.metrics[slot];
+        changes[i] = after == before ? 0 : (after - before) / (fabs(after) + fabs(before));
+    }
+
+    bool is_within = fabs(statistics_mean(changes, count)) <= statistics_half_width95(changes, count);
+    mem_free(changes);
+    return is_within;
+}
+
+/* `raised` has one probe for each replication. */
+static void sum_up_effect(const struct plan *plan, const struct probe *raised, struct effect *effect) {
+    size_t replications = (size_t)plan->facts->replications;
+    for (size_t i = 0; i < replications; i++) {
+        const struct probe_outcome *outcome = &raised[i].outcome;
+        if (outcome->end == PROBE_OK && outcome->keeps_up) {
+            effect->value += outcome->metrics[plan->effect_metric] / (double)replications;
+        } else {
+            effect->value = (double)NAN;
+        }
+        if (!plan_meets(plan, outcome)) {
+            effect->met = false;
+        }
+    }
+    effect->is_noise = !isnan(effect->value) && is_noise(plan, raised);
+}
+
+/* The effects are measured in the metric that decided the answer. */
+static void choose_metric(struct plan *plan, const struct answer *answer) {
+    if (plan->goal == GOAL_BEST) {
+        plan->effect_name = "throughput_tps";
+        plan->effect_metric = metric_number(plan->effect_name);
+    } else {
+        const struct objective *binding = &plan->request->objectives[answer->binding];
+        plan->effect_name = binding->name;
+        plan->effect_metric = binding->slot;
+    }
+}
+
+enum exit_code plan_measure_effects(struct probe_runner *runner, const struct answer *answer) {
+    struct plan *plan = runner->plan;
+    struct point point;
+    if (plan_point(plan, answer->point, answer->value, &point)) {
+        plan_list_effects(plan, &point);
+    }
+    point_free(&point);
+    choose_metric(plan, answer);
+
+    size_t replications = (size_t)plan->facts->replications;
+    size_t first_probe = plan->probes.count;
+    for (size_t i = 0; i < plan->effects.count; i++) {
+        for (uint64_t r = 1; r <= replications; r++) {
+            struct probe probe = {.point = answer->point, .replication = r, .value = answer->value, .raised = i + 1};
+            vector_push(&plan->probes, probe);
+        }
+    }
+    enum exit_code end = plan_compute(runner);
+
+    for (size_t i = 0; i < plan->effects.count; i++) {
+        sum_up_effect(plan, &plan->probes.items[first_probe + i * replications], &plan->effects.items[i]);
+    }
+    sort_effects(plan->effects.items, plan->effects.count, answer->metrics[plan->effect_metric]);
+    return end;
+}

@@ -1,0 +1,13 @@
+/* plan_judge.h - decides whether a run on a server has met its objectives, has missed them, or was too short. */
+#ifndef CCSIM_CAPACITY_PLAN_SERVER_PLAN_JUDGE_H
+#define CCSIM_CAPACITY_PLAN_SERVER_PLAN_JUDGE_H
+
+#include "sim/capacity/plan/answer/plan.h"
+#include "sim/experiments/stats/latency.h"
+
+/* Gives the verdict on a run that is not yet in plan->readings. `samples` has an entry for each objective, with the
+ * times of all runs of this check. The objectives' metrics in `reading` become those of the whole check. */
+void plan_judge(const struct plan *plan, const struct latency_sample *samples, struct plan_reading *reading,
+                struct confirm_run *run);
+
+#endif

@@ -1,0 +1,270 @@
+#include "sim/capacity/plan/server/plan_server.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/capacity/plan/answer/plan_key.h"
+#include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/capacity/plan/search/plan_outcome.h"
+#include "sim/capacity/plan/server/confirm.h"
+#include "sim/capacity/plan/server/offer.h"
+#include "sim/capacity/plan/server/plan_judge.h"
+#include "sim/core/base/assertion.h"
+#include "sim/core/base/text/encoding.h"
+#include "sim/core/exec/run.h"
+#include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/config/short_key.h"
+#include "sim/experiments/stats/latency.h"
+#include "sim/experiments/sweep/sweep.h"
+#include "sim/system/progress.h"
+#include "sim/system/workers.h"
+
+#define RATE_MAX 1e6
+/* A queue of thinking clients reaches 95% of its final length within this many think times. */
+#define THINK_TIMES 3
+
+enum { STATEMENT_BYTES = 60 };
+
+/* The state of the run that is being measured. */
+struct plan_measurement {
+    struct plan *plan;
+    const struct confirm_run *run;
+    struct plan_reading reading;
+    struct latency_sample *samples; /* for each objective: the response times of the latest check or short run */
+    enum exit_code end;
+};
+
+bool plan_suits_server(const struct plan *plan) {
+    const struct experiment *sweep = plan->experiment;
+    const struct planner_request *request = plan->request;
+    bool is_other_setting = request->vary == PLANNER_OTHER && !plan->varies_type;
+    if (request->vary == PLANNER_CPUS || is_other_setting) {
+        fprintf(stderr, "ccsim: --on cannot vary %s. Vary a rate, a number of clients or the pool\n", plan->key);
+        return false;
+    }
+
+    for (size_t i = 0; i < sweep->dimensions.count; i++) {
+        const struct dimension *dimension = &sweep->dimensions.items[i];
+        if (dimension->kept.count > 1 && dimension->axes.items[0] != sweep->algorithm_axis) {
+            const char *key = sweep->axes.items[dimension->axes.items[0]].key;
+            fprintf(stderr, "ccsim: --on confirms one point, but %s has several values. Add --set %s=VALUE\n",
+                    short_key_shown(key), short_key_shown(key));
+            return false;
+        }
+    }
+    return true;
+}
+
+static void name_statement(const struct run_result *result, struct plan_reading *reading) {
+    const struct blame_entry *blame = blames_next_of(&result->blames, NULL, BLAME_STATEMENT);
+    reading->blocked_share = result->blocked_area_ns / result->active_area_ns;
+    if (blame != NULL) {
+        SCOPED_TEXT(name);
+        text_add(&name, "%s, `", blame->words[BLAME_PLACE]);
+        encoding_add_short(blame->words[BLAME_TEXT], STATEMENT_BYTES, &name);
+        text_add(&name, "`");
+        plan_copy_name(reading->statement, sizeof reading->statement, name.bytes);
+    }
+}
+
+/* ---- In a worker ---- */
+
+/* Each run draws other transactions. */
+static void prepare_run(const struct plan *plan, const struct confirm_run *run, struct run_spec *spec) {
+    spec->warmup_ns = (int64_t)(run->warmup_s * 1e9);
+    spec->duration_ns = (int64_t)(run->duration_s * 1e9);
+    spec->series_ns = 0;
+    spec->replication = 1;
+    if (plan->readings.count > 0) {
+        spec->replication += plan->readings.items[plan->readings.count - 1].replication;
+    }
+    offer_choose_arrivals(spec, plan->key, run->is_check);
+}
+
+static void take_reading(struct plan_measurement *measurement, const struct run_spec *spec) {
+    const struct plan *plan = measurement->plan;
+    const struct runner_server *server = plan->request->server;
+    struct run_result result = {0};
+    struct runner_remarks remarks = {0};
+    server->measure(server->context, spec, &result, &remarks);
+
+    struct plan_reading *reading = &measurement->reading;
+    plan_summarize(plan, spec, &result, &reading->outcome);
+    name_statement(&result, reading);
+    reading->replication = spec->replication;
+    reading->think_s = (double)spec->system.think_time.mean_ns / 1e9;
+    reading->ended_per_second = (double)(result.commits + result.rollbacks) / result.sim_seconds;
+    reading->fastest_s = (double)result.unfinished.max_ns / 1e9;
+    if (result.commits > 0) {
+        reading->fastest_s = (double)histogram_quantile_ns(&result.response, 0) / 1e9;
+    }
+    reading->unfinished = result.unfinished.count;
+    reading->is_served = reading->outcome.keeps_up && offer_is_served(spec, &result);
+    if (remarks.is_lost) {
+        reading->outcome.end = PROBE_LOST;
+    }
+
+    for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
+        if (remarks.disturbances.has[kind]) {
+            text_add(&remarks.warnings, "%s\n", disturbance_sentence(kind));
+        }
+    }
+    const struct text *message = result.status == RUN_OK ? &remarks.warnings : &result.message;
+    plan_copy_name(reading->message, sizeof reading->message, text_string(message));
+    memcpy(reading->settings, remarks.settings, sizeof reading->settings);
+
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
+        struct latency_limit limit;
+        if (objective_limits_latency(objective, &limit)) {
+            latency_add_run(&measurement->samples[i], limit, metric_name_result(&objective->of, spec, &result));
+        }
+    }
+    text_free(&remarks.warnings);
+    run_result_free(&result);
+}
+
+/* The worker is a fork, so it adds the run to its own copy of the samples. It answers with the reading and that copy. */
+static void run_on_server(void *context, size_t job, struct text *out) {
+    struct plan_measurement *measurement = context;
+    measurement->reading =
+        (struct plan_reading){.outcome.end = PROBE_REFUSED, .message = "the config does not allow this value"};
+    struct point point;
+    if (plan_point(measurement->plan, job, measurement->run->value, &point)) {
+        prepare_run(measurement->plan, measurement->run, &point.spec);
+        take_reading(measurement, &point.spec);
+    }
+    point_free(&point);
+
+    text_add_bytes(out, (const char *)&measurement->reading, sizeof measurement->reading);
+    for (size_t i = 0; i < measurement->plan->request->objective_count; i++) {
+        latency_pack(&measurement->samples[i], out);
+    }
+}
+
+/* ---- In the parent process ---- */
+
+static void empty_samples(struct plan_measurement *measurement) {
+    for (size_t i = 0; i < measurement->plan->request->objective_count; i++) {
+        latency_free(&measurement->samples[i]);
+    }
+}
+
+static bool done(void *context, size_t job, const char *answer, size_t length) {
+    struct plan_measurement *measurement = context;
+    CHECK(job == 0 && length >= sizeof measurement->reading);
+    memcpy(&measurement->reading, answer, sizeof measurement->reading);
+
+    empty_samples(measurement);
+    const char *rest = answer + sizeof measurement->reading;
+    for (size_t i = 0; i < measurement->plan->request->objective_count; i++) {
+        rest = latency_unpack(rest, &measurement->samples[i]);
+    }
+    CHECK(rest == answer + length);
+    return true;
+}
+
+/* Called if the worker dies. There is nothing to do, because a run counts as lost until its result arrives. */
+static void lost(void *context, size_t job, int wait_status) {
+    (void)context;
+    (void)job;
+    (void)wait_status;
+}
+
+/* Fills visit->reading. If the result is not EXIT_CODE_DONE, a message has been printed. */
+static enum exit_code run_worker(struct plan_measurement *measurement) {
+    const struct probe_outcome *outcome = &measurement->reading.outcome;
+    measurement->reading =
+        (struct plan_reading){.outcome.end = PROBE_LOST, .message = "a worker crashed or could not start"};
+    struct workers_order order = {
+        .jobs = 1, .workers = 1, .context = measurement, .run = run_on_server, .done = done, .lost = lost};
+    if (workers_run(&order) == WORKERS_INTERRUPTED) {
+        fputs("ccsim: interrupted before the search had an answer\n", stderr);
+        return EXIT_CODE_INTERRUPTED;
+    }
+
+    if (outcome->end != PROBE_OK) {
+        fprintf(stderr, "%s\n", measurement->reading.message);
+        return outcome->end == PROBE_LOST ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
+    }
+    return EXIT_CODE_DONE;
+}
+
+static bool measure(void *context, struct confirm_run *run) {
+    struct plan_measurement *measurement = context;
+    struct plan *plan = measurement->plan;
+    const char *key = short_key_shown(plan->key);
+    struct progress progress = {0};
+    progress_start(&progress, 1, plan->request->quiet);
+    if (progress.on) {
+        fprintf(stderr, "ccsim: %s %s=%g for %.1f s\n", run->is_check ? "checking" : "trying", key, run->value,
+                run->duration_s);
+    }
+
+    measurement->run = run;
+    if (!run->continues) {
+        empty_samples(measurement);
+    }
+    measurement->end = run_worker(measurement);
+    if (measurement->end == EXIT_CODE_INTERRUPTED) {
+        return false;
+    }
+    if (measurement->end != EXIT_CODE_DONE) {
+        fprintf(stderr, "ccsim: the plan has no answer, because the run with %s=%g failed\n", key, run->value);
+        return false;
+    }
+    if (!plan_objectives_are_defined(plan, &measurement->reading.outcome, "on a server")) {
+        fputs(measurement->reading.message, stderr); /* the warnings say why a wait time is missing */
+        measurement->end = EXIT_CODE_USAGE;
+        return false;
+    }
+
+    plan_judge(plan, measurement->samples, &measurement->reading, run);
+    vector_push(&plan->readings, measurement->reading);
+    return true;
+}
+
+/* Returns the shortest run in which all clients have started, and their queue has settled. */
+static double cycles_s(const struct plan *plan) {
+    struct point point;
+    double cycles_ns = 0;
+    if (plan_point(plan, 0, plan->max, &point) && demand_of(&point.spec).clients > 0) {
+        const struct system_settings *system = &point.spec.system;
+        cycles_ns = THINK_TIMES * fmax((double)system->think_time.mean_ns, (double)system->start_within_ns);
+    }
+    point_free(&point);
+    return cycles_ns / 1e9;
+}
+
+enum exit_code plan_confirm(struct plan *plan) {
+    const struct planner_request *request = plan->request;
+    const struct answer *best = plan_best(plan);
+    struct plan_measurement measurement = {.plan = plan};
+    struct confirmation *search = &plan->confirm;
+    *search = (struct confirmation){.goal = plan->goal,
+                                    .is_whole = plan_is_whole(plan),
+                                    .min = plan->min,
+                                    .max = plan->max,
+                                    .budget_s = request->budget_s,
+                                    .predicted = best != NULL ? best->value : 0,
+                                    .cycles_s = cycles_s(plan)};
+
+    /* The default range of a rate depends on the length of the simulated runs, so the server gets a wider range. */
+    if (!search->is_whole && request->from_text == NULL) {
+        search->min = fmin(search->min, 1);
+    }
+    if (!search->is_whole && request->to_text == NULL) {
+        search->max = fmax(search->max, RATE_MAX);
+    }
+
+    measurement.samples = mem_new(request->objective_count, sizeof *measurement.samples);
+    struct confirm_server server = {.context = &measurement, .measure = measure};
+    confirm_search(search, &server);
+    empty_samples(&measurement);
+    mem_free(measurement.samples);
+
+    plan->took_s = progress_seconds_since(&request->began);
+    return measurement.end;
+}

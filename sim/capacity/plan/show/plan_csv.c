@@ -1,0 +1,178 @@
+#include "sim/capacity/plan/show/plan_csv.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/capacity/plan/answer/plan_lookup.h"
+#include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/show/plan_verdict.h"
+#include "sim/core/base/assertion.h"
+#include "sim/experiments/csv/csv.h"
+#include "sim/experiments/csv/rows.h"
+#include "sim/experiments/stats/metrics.h"
+#include "workloads/workload.h"
+
+/* --- the columns that all files have --- */
+
+static bool is_other_axis(const struct plan *plan, size_t axis) {
+    return strcmp(experiment_axis(plan->experiment, axis), plan->key) != 0;
+}
+
+static bool has_type_column(const struct plan *plan, size_t objective) {
+    const struct objective *own = &plan->request->objectives[objective];
+    size_t columns;
+    metrics_all(&columns);
+    return own->slot >= columns && !plan_repeats_metric(plan, objective);
+}
+
+static void add_header(const struct plan *plan, const char *own_columns, struct text *out) {
+    text_add(out, "algorithm,workload");
+    for (size_t i = 0; i < plan->facts->axes; i++) {
+        if (is_other_axis(plan, i)) {
+            rows_cell(out, experiment_axis(plan->experiment, i));
+        }
+    }
+    rows_cell(out, plan->key);
+    text_add(out, ",replications,%s", own_columns);
+
+    size_t count;
+    const struct metric *metrics = metrics_all(&count);
+    for (size_t i = 0; i < count; i++) {
+        rows_cell(out, metrics[i].name);
+    }
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (has_type_column(plan, i)) {
+            rows_cell(out, plan->request->objectives[i].name);
+        }
+    }
+    if (plan->request->server == NULL) {
+        rows_cell(out, "starvation");
+    }
+    text_add(out, "\n");
+}
+
+static void begin_row(const struct plan *plan, size_t number, double value, struct text *out) {
+    struct point point;
+    experiment_point(plan->experiment, number, &point);
+
+    /* The point has its values as one piece of CSV. Splitting it lets the row leave out the varied key. */
+    SCOPED_TEXT(line);
+    struct csv axes = {0};
+    text_add(&line, "%s,\n", text_string(&point.columns));
+    CHECK(csv_parse(&axes, line.bytes, PLAN_CURVE));
+
+    rows_quoted(out, point.algorithm);
+    rows_cell(out, point.spec.workload->name);
+    for (size_t i = 0; i < plan->facts->axes; i++) {
+        if (is_other_axis(plan, i)) {
+            rows_cell(out, cells_at(&axes.cells, 0, i));
+        }
+    }
+    rows_cell_number(out, value);
+    int64_t replications = plan->request->server != NULL ? 1 : plan->facts->replications;
+    rows_cell_number(out, (double)replications);
+
+    csv_free(&axes);
+    point_free(&point);
+}
+
+/* The mean of only those replications that were not overloaded would look too good, so the cell then stays empty. */
+static void add_mean(const struct plan *plan, size_t point, double value, size_t slot, struct text *out) {
+    for (uint64_t r = 1; r <= (uint64_t)plan->facts->replications; r++) {
+        if (plan_find(plan, point, r, value)->outcome.end != PROBE_OK) {
+            rows_cell(out, "");
+            return;
+        }
+    }
+    rows_cell_number(out, plan_mean(plan, point, value, slot));
+}
+
+static void end_row(const struct plan *plan, size_t point, double value, struct text *out) {
+    size_t count;
+    metrics_all(&count);
+    for (size_t slot = 0; slot < count; slot++) {
+        add_mean(plan, point, value, slot, out);
+    }
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (has_type_column(plan, i)) {
+            add_mean(plan, point, value, plan->request->objectives[i].slot, out);
+        }
+    }
+
+    struct starvation starvation = plan_starvation(plan, point, value);
+    SCOPED_TEXT(sentence);
+    if (starvation.kind != STARVATION_NONE) {
+        starvation_add_sentence(&starvation, &sentence);
+    }
+    rows_cell(out, text_string(&sentence));
+    text_add(out, "\n");
+}
+
+static void add_truth(bool holds, struct text *out) { rows_cell(out, holds ? "yes" : "no"); }
+
+/* --- the files --- */
+
+void plan_add_answers_csv(const struct plan *plan, struct text *out) {
+    add_header(plan, "met,search_ended,near_overload,edge,low,high", out);
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
+        bool has_edge = answer->found && !answer->open_end;
+        bool has_interval = has_edge && plan->facts->replications > 1;
+
+        begin_row(plan, answer->point, answer->value, out);
+        add_truth(answer->found, out);
+        add_truth(answer->open_end, out);
+        add_truth(answer->is_near_overload, out);
+        rows_cell_number(out, has_edge ? answer->estimate : (double)NAN);
+        rows_cell_number(out, has_interval ? answer->low : (double)NAN);
+        rows_cell_number(out, has_interval ? answer->high : (double)NAN);
+        end_row(plan, answer->point, answer->value, out);
+    }
+}
+
+void plan_add_curve_csv(const struct plan *plan, struct text *out) {
+    add_header(plan, "met", out);
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        size_t point = plan->answers.items[i].point;
+        struct plan_curve curve = plan_curve_of(plan, &plan->answers.items[i]);
+        for (size_t k = 0; k < curve.count; k++) {
+            begin_row(plan, point, curve.values[k], out);
+            add_truth(plan_summary_at(plan, point, curve.values[k]).met, out);
+            end_row(plan, point, curve.values[k], out);
+        }
+    }
+}
+
+static void add_measured_metrics(const struct plan *plan, const double *metrics, struct text *out) {
+    size_t count;
+    metrics_all(&count);
+    for (size_t slot = 0; slot < count; slot++) {
+        rows_cell_number(out, metrics[slot]);
+    }
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (has_type_column(plan, i)) {
+            rows_cell_number(out, metrics[plan->request->objectives[i].slot]);
+        }
+    }
+}
+
+void plan_add_server_csv(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    add_header(plan, "met,verdict,check,confirmed,search_time_needed_s,invariant_broken,seconds,overdue", out);
+    for (size_t i = 0; i < search->runs.count; i++) {
+        const struct confirm_run *run = &search->runs.items[i];
+        const struct plan_reading *reading = &plan->readings.items[i];
+
+        begin_row(plan, 0, run->value, out);
+        add_truth(plan_has_met(plan, i), out);
+        rows_cell(out, plan_verdict_of(plan, i));
+        add_truth(run->is_check, out);
+        add_truth(search->value > 0 && i == search->check, out);
+        rows_cell_number(out, search->needed_s > 0 ? search->needed_s : (double)NAN);
+        add_truth(reading->outcome.fails_audit, out);
+        rows_cell_number(out, run->duration_s);
+        rows_cell_number(out, (double)reading->overdue);
+        add_measured_metrics(plan, reading->outcome.metrics, out);
+        text_add(out, "\n");
+    }
+}

@@ -1,0 +1,96 @@
+#include "sim/capacity/plan/show/plan_folder.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/capacity/plan/show/plan_csv.h"
+#include "sim/capacity/plan/show/plan_page.h"
+#include "sim/capacity/plan/show/plan_slide.h"
+#include "sim/system/outfile.h"
+#include "sim/system/ownership.h"
+#include "sim/system/picture/picture.h"
+
+bool plan_open_folder(const char *folder) {
+    if (folder == NULL) {
+        return true;
+    }
+
+    bool created;
+    if (!outfile_make_folder(folder, &created)) {
+        fprintf(stderr, "ccsim: -o %s: %s\n", folder, strerror(errno));
+        return false;
+    }
+    return ownership_check(folder, PLAN_NAME ".html", OWNERSHIP_PAGE);
+}
+
+static void announce(const struct plan *plan, const char *name) {
+    if (!plan->request->quiet) {
+        fprintf(stderr, "ccsim: wrote %s/%s\n", plan->request->folder, name);
+    }
+}
+
+static enum exit_code save(const struct plan *plan, const char *name, enum ownership_kind kind,
+                           const struct text *content) {
+    SCOPED_TEXT(path);
+    text_add(&path, "%s/%s", plan->request->folder, name);
+    enum exit_code end = ownership_save(path.bytes, kind, content);
+    if (end == EXIT_CODE_DONE) {
+        announce(plan, name);
+    }
+    return end;
+}
+
+static void draw_slide(const struct plan *plan, const char *curve_csv) {
+    const char *folder = plan->request->folder;
+    if (!picture_may_draw(folder, PLAN_NAME, 1U << PICTURE_SVG)) {
+        return;
+    }
+
+    struct picture_job job = {.program = PICTURE_GNUPLOT,
+                              .folder = folder,
+                              .name = PLAN_NAME,
+                              .format = "svg",
+                              .again = "repeat the command"};
+    SCOPED_TEXT(script);
+    plan_add_slide(plan, curve_csv, &script);
+    if (picture_write_script(folder, PLAN_NAME ".gp", &script) && picture_draw(&job)) {
+        announce(plan, PLAN_NAME ".svg");
+    }
+}
+
+static bool write_simulation(const struct plan *plan) {
+    SCOPED_TEXT(answers);
+    plan_add_answers_csv(plan, &answers);
+    enum exit_code answers_end = save(plan, PLAN_NAME ".csv", OWNERSHIP_PLAN_TABLE, &answers);
+
+    SCOPED_TEXT(curve);
+    plan_add_curve_csv(plan, &curve);
+    enum exit_code curve_end = save(plan, PLAN_CURVE ".csv", OWNERSHIP_PLAN_TABLE, &curve);
+    if (curve_end == EXIT_CODE_DONE) {
+        draw_slide(plan, curve.bytes);
+    }
+    return answers_end != EXIT_CODE_INCOMPLETE && curve_end != EXIT_CODE_INCOMPLETE;
+}
+
+static bool write_measurements(const struct plan *plan) {
+    SCOPED_TEXT(runs);
+    plan_add_server_csv(plan, &runs);
+    enum exit_code end = save(plan, PLAN_SERVER ".csv", OWNERSHIP_PLAN_TABLE, &runs);
+    return end != EXIT_CODE_INCOMPLETE;
+}
+
+bool plan_write_folder(const struct plan *plan) {
+    SCOPED_TEXT(page);
+    plan_add_page(plan, &page);
+    enum exit_code end = save(plan, PLAN_NAME ".html", OWNERSHIP_PAGE, &page);
+    if (end != EXIT_CODE_DONE) {
+        return false;
+    }
+
+    /* A server's answer overrides the simulation. */
+    if (plan->request->server != NULL) {
+        return write_measurements(plan);
+    }
+    return write_simulation(plan);
+}

@@ -1,0 +1,56 @@
+#include "sim/capacity/plan/show/plan_number.h"
+
+#include <math.h>
+
+#include "sim/experiments/stats/statistics.h"
+
+enum { ANSWER_DIGITS = 3, DETAIL_DIGITS = 4 };
+
+void plan_add_number(double value, struct text *out) {
+    char number[32];
+    text_add(out, "%s", isnan(value) ? "-" : text_number(number, statistics_round(value, DETAIL_DIGITS)));
+}
+
+/* Returns the place value of the last digit that an answer shows. */
+static double last_digit_of(double value) { return pow(10, floor(log10(value)) + 1 - ANSWER_DIGITS); }
+
+static double round_up(double value) {
+    double nearest = statistics_round(value, ANSWER_DIGITS);
+    if (nearest >= value) {
+        return nearest;
+    }
+    return statistics_round(nearest + last_digit_of(value), ANSWER_DIGITS);
+}
+
+static double round_down(double value) {
+    double nearest = statistics_round(value, ANSWER_DIGITS);
+    if (nearest <= value) {
+        return nearest;
+    }
+    return statistics_round(nearest - last_digit_of(value), ANSWER_DIGITS);
+}
+
+struct plan_rounded plan_round(const struct plan *plan, const struct answer *answer) {
+    struct plan_rounded exact = {.value = answer->value, .other_end = answer->other_end};
+    if (plan_is_whole(plan)) {
+        return exact;
+    }
+
+    struct plan_rounded rounded;
+    bool ends_cross;
+    if (plan_wants_min(plan)) {
+        rounded.value = round_up(exact.value);
+        rounded.other_end = round_down(exact.other_end);
+        ends_cross = rounded.other_end < rounded.value;
+    } else {
+        rounded.value = round_down(exact.value);
+        rounded.other_end = round_up(exact.other_end);
+        ends_cross = rounded.other_end > rounded.value;
+    }
+
+    /* A narrow range may contain no number with three digits. */
+    if (exact.other_end > 0 && ends_cross) {
+        return exact;
+    }
+    return rounded;
+}

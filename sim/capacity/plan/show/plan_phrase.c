@@ -1,0 +1,110 @@
+#include "sim/capacity/plan/show/plan_phrase.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/capacity/plan/show/plan_number.h"
+#include "sim/experiments/stats/metrics.h"
+
+static void add_unit(const struct plan *plan, double value, struct text *out) {
+    const char *plural = value == 1 ? "" : "s";
+    if (plan->varies_type) {
+        const char *type = strchr(plan->key, '.') + 1;
+        if (plan_is_rate(plan)) {
+            text_add(out, " transaction%s a second of type %s", plural, type);
+        } else {
+            text_add(out, " client%s of type %s", plural, type);
+        }
+        return;
+    }
+
+    switch (plan->request->vary) {
+    case PLANNER_ARRIVAL_RATE: text_add(out, " transaction%s a second", plural); break;
+    case PLANNER_TERMINALS: text_add(out, " client%s", plural); break;
+    case PLANNER_MPL: text_add(out, " connection%s", plural); break;
+    case PLANNER_CPUS: text_add(out, " CPU%s", plural); break;
+    case PLANNER_OTHER:
+        if (plan->unit == UNIT_MS) {
+            text_add(out, " ms");
+        }
+        text_add(out, " for %s", plan->key);
+        break;
+    }
+}
+
+void plan_add_value(const struct plan *plan, double value, struct text *out) {
+    if (plan_is_whole(plan)) {
+        text_add(out, "%.0f", value);
+    } else {
+        plan_add_number(value, out);
+    }
+    add_unit(plan, value, out);
+}
+
+void plan_add_objectives(const struct plan *plan, struct text *out) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (i > 0) {
+            text_add(out, " and ");
+        }
+        objective_add(&plan->request->objectives[i], out);
+    }
+}
+
+void plan_add_metrics(const struct plan *plan, const double *metrics, struct text *out) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (!plan_repeats_metric(plan, i)) {
+            const struct objective *objective = &plan->request->objectives[i];
+            text_add(out, "%s%s = ", i > 0 ? ", " : " (", objective->label);
+            objective_add_amount(objective->of.metric, metrics[objective->slot], out);
+        }
+    }
+
+    double gave_up = metrics[metric_number("gave_up")];
+    double share = gave_up / (gave_up + metrics[metric_number("commits")] + metrics[metric_number("rollbacks")]);
+    if (share > OBJECTIVE_GIVE_UP_MAX) {
+        text_add(out, ", and %.1f%% of the transactions give up; the default limit is %g%%", 100 * share,
+                 100 * OBJECTIVE_GIVE_UP_MAX);
+    }
+    text_add(out, ")");
+}
+
+void plan_add_limit(const struct answer *answer, struct text *out) {
+    if (answer_ends_in_deadlocks(answer)) {
+        text_add(out, "the limit is an overload with deadlocks, at a slightly higher rate");
+    } else if (answer->limits.count == 0) {
+        text_add(out, "nothing queues or waits there");
+    } else if (answer_limit(answer) == NULL) {
+        text_add(out, "no single queue or wait takes much of the response time there");
+    } else {
+        text_add(out, "the limit is the %s, ", answer->limits.items[0].name);
+        plan_add_number(answer->limits.items[0].ms, out);
+        text_add(out, " ms per commit");
+    }
+}
+
+void plan_add_slow_type(const struct plan *plan, const struct slow_type *slow, struct text *out) {
+    if (slow->name[0] != '\0') {
+        text_add(out, " Warning: the objective covers all types together; for %s alone, %s reaches ", slow->name,
+                 plan->request->objectives[slow->objective].label);
+        objective_add_amount(plan->request->objectives[slow->objective].of.metric, slow->value, out);
+        text_add(out, ".");
+    }
+}
+
+void plan_add_rollbacks(const struct probe_outcome *outcome, struct text *out) {
+    if (outcome->rollback_share > .1) {
+        text_add(out, " Warning: this load includes rollbacks, at least %.0f%% of one transaction type.",
+                 floor(100 * outcome->rollback_share));
+    }
+}
+
+void plan_add_broken_invariant(const struct plan *plan, struct text *out) {
+    double value = plan_broken_at(plan);
+    if (value > 0) {
+        text_add(out, " Warning: a run with ");
+        plan_add_value(plan, value, out);
+        text_add(out, " broke an invariant, so these transactions can leave wrong data.");
+    }
+}

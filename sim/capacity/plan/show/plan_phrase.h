@@ -1,0 +1,29 @@
+/* plan_phrase.h - the phrases that the answers of the simulation and of a server share. */
+#ifndef CCSIM_CAPACITY_PLAN_SHOW_PLAN_PHRASE_H
+#define CCSIM_CAPACITY_PLAN_SHOW_PLAN_PHRASE_H
+
+#include "sim/capacity/plan/answer/plan.h"
+
+#define PLAN_FAILED_CALIBRATION .5 /* a price_error from which the calibration counts as failed */
+
+/* The three lines of the answer, and further sentences, each with a blank before it. */
+struct plan_words {
+    struct text number, limit, certainty, notes;
+};
+
+/* Adds a value of the varied key with its unit, such as "12 CPUs". */
+void plan_add_value(const struct plan *plan, double value, struct text *out);
+
+void plan_add_objectives(const struct plan *plan, struct text *out);
+/* Adds " (a = 1, b = 2)" for the objectives' metrics. */
+void plan_add_metrics(const struct plan *plan, const double *metrics, struct text *out);
+
+void plan_add_limit(const struct answer *answer, struct text *out);
+void plan_add_slow_type(const struct plan *plan, const struct slow_type *slow, struct text *out);
+/* Warns of many rollbacks, as when the stock of the set-up is sold out. They inflate the capacity, because a
+ * rollback is often much cheaper than a commit. */
+void plan_add_rollbacks(const struct probe_outcome *outcome, struct text *out);
+
+void plan_add_broken_invariant(const struct plan *plan, struct text *out);
+
+#endif

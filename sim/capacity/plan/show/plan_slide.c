@@ -1,0 +1,126 @@
+#include "sim/capacity/plan/show/plan_slide.h"
+
+#include <math.h>
+
+#include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/capacity/plan/show/plan_csv.h"
+#include "sim/capacity/plan/show/plan_sentence.h"
+#include "sim/core/base/assertion.h"
+#include "sim/experiments/config/label.h"
+#include "sim/experiments/csv/csv.h"
+#include "sim/experiments/figure/drawing.h"
+#include "sim/experiments/stats/metrics.h"
+#include "sim/system/picture/picture.h"
+
+enum { LINEAR_RANGE = 8 }; /* values that differ by a larger factor need a logarithmic axis */
+
+/* Returns NULL for the best pool, which the throughput decides. */
+static const struct objective *deciding_objective(const struct plan *plan) {
+    const struct answer *best = plan_best(plan);
+    if (best == NULL) {
+        return &plan->request->objectives[plan->answers.items[0].binding];
+    }
+    if (plan->goal == GOAL_BEST) {
+        return NULL;
+    }
+    return &plan->request->objectives[best->binding];
+}
+
+static bool needs_log_x(const struct plan *plan) {
+    double lowest = HUGE_VAL;
+    double highest = 0;
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        lowest = fmin(lowest, plan->answers.items[i].value);
+        highest = fmax(highest, plan->answers.items[i].value);
+    }
+    return plan_is_whole(plan) || highest > LINEAR_RANGE * lowest;
+}
+
+/* Chooses the scale of the y axis, and draws the limit if it lies on that axis. */
+static void show_objective(const struct objective *objective, struct figure *figure, struct cells *data,
+                           struct text *caption) {
+    double lowest = HUGE_VAL;
+    double highest = 0;
+    for (size_t row = 1; row < data->rows; row++) {
+        double value = cells_number(data, row, cells_column(data, objective->name));
+        lowest = fmin(lowest, value);
+        highest = fmax(highest, value);
+    }
+
+    figure->y = objective->name;
+    figure->log_y = lowest > 0 && lowest < objective->limit && highest > LINEAR_RANGE * objective->limit;
+    if (objective->limit > 0 && objective->limit <= highest) {
+        data->rule = objective->limit;
+        text_add(caption, " Dotted line: the objective.");
+    }
+}
+
+/* Returns a flag for each row. Free the array with mem_free. */
+static bool *mark_starved(const struct cells *data, const char *metric, struct text *caption) {
+    bool *marks = mem_new(data->rows, sizeof *marks);
+    if (!starvation_distorts(metric)) {
+        return marks;
+    }
+
+    bool has_mark = false;
+    for (size_t row = 1; row < data->rows; row++) {
+        bool starves = cells_named(data, row, "starvation")[0] != '\0';
+        if (starves && cells_named(data, row, metric)[0] != '\0') {
+            marks[row] = true;
+            has_mark = true;
+        }
+    }
+
+    if (has_mark) {
+        text_add(caption, " Hollow points omit unfinished work.");
+    }
+    return marks;
+}
+
+void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text *script) {
+    static char name[] = PLAN_NAME;
+    static char throughput[] = "throughput_tps";
+    struct csv csv = {0};
+    CHECK(csv_parse(&csv, curve_csv, PLAN_CURVE));
+    struct cells data = csv.cells;
+    data.file = PLAN_CURVE;
+    data.canvas = picture_canvas(&(struct picture_style){.size = "slide"});
+    data.changes = plan->facts->title;
+
+    struct figure figure = {.name = name, .x = plan->key, .y = throughput, .log_x = needs_log_x(plan)};
+    SCOPED_TEXT(caption);
+    SCOPED_TEXT(y_label);
+    const char *metric = throughput;
+    const struct objective *objective = deciding_objective(plan);
+    text_add(&caption, "Simulated.");
+    if (objective != NULL) {
+        show_objective(objective, &figure, &data, &caption);
+        metric = metric_at(objective->of.metric)->name;
+        if (objective->of.type[0] != '\0') {
+            text_add(&y_label, "%s: ", objective->of.type);
+        }
+    }
+
+    const struct answer *best = plan_best(plan);
+    if (best != NULL && best->is_near_overload) {
+        text_add(&caption, " This rate borders on overload, so a longer run may collapse.");
+    }
+    bool *marks = mark_starved(&data, metric, &caption);
+    data.misleading = marks;
+    plan_add_mix(plan, &caption);
+
+    SCOPED_TEXT(title);
+    SCOPED_TEXT(x_label);
+    plan_add_finding(plan, &title);
+    label_add(plan->key, cells_named(&data, 1, "workload"), &x_label);
+    label_add(metric, NULL, &y_label);
+    figure.title = title.bytes;
+    figure.x_label = x_label.bytes;
+    figure.y_label = y_label.bytes;
+    figure.caption = caption.bytes;
+
+    struct text error = {0};
+    CHECK_MSG(drawing_script(&figure, &data, script, &error), "%s", error.bytes);
+    mem_free(marks);
+    csv_free(&csv);
+}

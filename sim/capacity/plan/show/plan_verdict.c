@@ -1,0 +1,266 @@
+#include "sim/capacity/plan/show/plan_verdict.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/experiments/stats/statistics.h"
+
+#define AGREES     1.5 /* the simulation explains the limit only if its answer is within this ratio */
+#define LOCK_BOUND .25 /* the share of the time in lock waits from which they count as the limit */
+
+/* Returns the latest run at this value, or else the latest of all. */
+static size_t run_at(const struct confirmation *search, double value) {
+    for (size_t i = search->runs.count; i-- > 0;) {
+        if (search->runs.items[i].value == value) {
+            return i;
+        }
+    }
+    return search->runs.count - 1;
+}
+
+/* Returns the run that shows the bottleneck: the nearest run that missed the objectives, or else the run at the
+ * answer. */
+static size_t limited_run(const struct confirmation *search) {
+    if (search->missed > 0) {
+        return run_at(search, search->missed);
+    }
+    if (search->goal != GOAL_MAX || search->value == 0) {
+        return run_at(search, search->value);
+    }
+
+    size_t nearest = search->check;
+    for (size_t i = 0; i < search->runs.count; i++) {
+        const struct confirm_run *run = &search->runs.items[i];
+        bool is_nearer = nearest == search->check || run->value < search->runs.items[nearest].value;
+        if (run->is_beyond && run->value > search->value && is_nearer) {
+            nearest = i;
+        }
+    }
+    return nearest;
+}
+
+static bool simulation_agrees(const struct plan *plan) {
+    const struct confirmation *search = &plan->confirm;
+    const struct answer *best = plan_best(plan);
+    if (best == NULL || search->value == 0) {
+        return false;
+    }
+
+    double ratio;
+    if (plan_is_rate(plan)) {
+        ratio = best->value / search->value;
+    } else {
+        ratio = answer_metric(best, "throughput_tps") / search->runs.items[search->check].throughput;
+    }
+    return ratio < AGREES && ratio > 1 / AGREES;
+}
+
+static const char *verb_of(const struct confirmation *search) {
+    bool has_edge = search->missed > 0;
+    switch (search->goal) {
+    case GOAL_MAX: return has_edge ? "carries" : "carries at least";
+    case GOAL_MIN: return has_edge ? "needs" : "needs no more than";
+    default: return "does well with";
+    }
+}
+
+static void add_number(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    const char *server = plan->request->server->facts.server;
+    if (search->value == 0) {
+        text_add(out, "On %s, no value passed a check of ", server);
+    } else {
+        text_add(out, "%s %s ", server, verb_of(search));
+        plan_add_value(plan, search->value, out);
+        if (search->goal == GOAL_BEST) {
+            text_add(out, " (%.0f commits a second)", search->runs.items[search->check].throughput);
+        }
+        text_add(out, " with ");
+    }
+    plan_add_objectives(plan, out);
+
+    bool has_equal_pools = search->same_from < search->same_to;
+    if (has_equal_pools && search->is_noisy) {
+        text_add(out, "; the runs were too noisy to choose among %g to %g connections", search->same_from,
+                 search->same_to);
+    } else if (has_equal_pools) {
+        text_add(out, "; %g to %g connections give the same throughput, within the noise", search->same_from,
+                 search->same_to);
+    }
+    text_add(out, ".");
+}
+
+static bool is_smallest_pool(const struct plan *plan) {
+    const struct confirmation *search = &plan->confirm;
+    bool has_edge = search->value > 0 && search->missed > 0;
+    return plan->request->vary == PLANNER_MPL && search->goal == GOAL_MIN && has_edge;
+}
+
+static void add_lock_waits(const struct plan *plan, size_t run, struct text *out) {
+    const struct plan_reading *reading = &plan->readings.items[run];
+    if (isnan(reading->blocked_share)) {
+        text_add(out, "The server did not show its lock waits.");
+        return;
+    }
+
+    if (reading->blocked_share >= LOCK_BOUND) {
+        text_add(out, "The limit is lock waits, mostly at %s (", reading->statement);
+    } else if (is_smallest_pool(plan)) {
+        text_add(out, "The limit is the pool (lock waits take only ");
+    } else {
+        text_add(out, "The server shows no clear limit (lock waits take only ");
+    }
+    text_add(out, "%.0f%% of the time in transactions at %g).", 100 * fmin(reading->blocked_share, 1),
+             plan->confirm.runs.items[run].value);
+}
+
+static void add_limit(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    size_t run = limited_run(search);
+    if (search->goal != GOAL_BEST && search->value > 0 && run == search->check) {
+        text_add(out, "The search did not reach the limit.");
+        return;
+    }
+
+    add_lock_waits(plan, run, out);
+    if (simulation_agrees(plan)) {
+        text_add(out, " In the simulation at %g, ", search->predicted);
+        plan_add_limit(plan_best(plan), out);
+        text_add(out, ".");
+    }
+}
+
+const char *plan_verdict_of(const struct plan *plan, size_t number) {
+    const struct confirm_run *run = &plan->confirm.runs.items[number];
+    if (run->verdict == CONFIRM_MISSED) {
+        return plan->readings.items[number].is_served ? "missed" : "overload";
+    }
+    return plan_has_met(plan, number) ? "met" : "too short";
+}
+
+static void add_run(const struct plan *plan, size_t number, struct text *out) {
+    static const char *const verbs[] = {[CONFIRM_MISSED] = "missed the objective",
+                                        [CONFIRM_UNDECIDED] = "stayed undecided",
+                                        [CONFIRM_MET] = "met the objective"};
+    const struct confirm_run *run = &plan->confirm.runs.items[number];
+    const struct plan_reading *reading = &plan->readings.items[number];
+    bool is_overload = run->verdict == CONFIRM_MISSED && !reading->is_served;
+    const char *verb = is_overload ? "was an overload" : verbs[run->verdict];
+    const char *runs = run->continues ? "runs of altogether" : "a run of";
+    text_add(out, "%g %s in %s %g s", run->value, verb, runs, statistics_round(run->judged_s, 3));
+
+    plan_add_metrics(plan, reading->outcome.metrics, out);
+    if (reading->overdue > 0) {
+        text_add(out, ", counting %" PRIu64 " unfinished transaction%s", reading->overdue,
+                 text_plural(reading->overdue));
+    }
+}
+
+static void add_needed_time(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    const struct plan_reading *reading = &plan->readings.items[search->check];
+    const char *label = plan->request->objectives[reading->doubted].label;
+    bool is_undecided = search->runs.items[search->check].verdict == CONFIRM_UNDECIDED;
+    enum plan_doubt doubt = is_undecided ? reading->doubt : DOUBT_NONE;
+
+    switch (doubt) {
+    case DOUBT_FEW: text_add(out, " The check had too few transactions to judge %s.", label); break;
+    case DOUBT_CLOSE: text_add(out, " So near the limit, the %s of so few transactions may be luck.", label); break;
+    case DOUBT_UNFINISHED: text_add(out, " The check ended before its slowest transactions did."); break;
+    case DOUBT_THINK_TIME: text_add(out, " The check was too short for the clients to settle."); break;
+    case DOUBT_NONE: text_add(out, " No time was left to check another value."); break;
+    }
+    text_add(out, " Plan again with --search-time %.0fs.", search->needed_s);
+}
+
+static void add_certainty(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    bool has_check = search->value > 0 || search->needed_s > 0;
+    text_add(out, "%s on the server: ", search->value > 0 ? "Confirmed" : "Not confirmed");
+    add_run(plan, has_check ? search->check : search->runs.count - 1, out);
+    if (search->value > 0 && search->missed > 0) {
+        text_add(out, ", and ");
+        add_run(plan, limited_run(search), out);
+    }
+    text_add(out, ".");
+
+    if (search->needed_s > 0) {
+        add_needed_time(plan, out);
+    }
+    if (search->needed_s > 0 && search->cycles_s > 0) {
+        text_add(out, " With this think time, a check takes at least %g s.", statistics_round(search->cycles_s, 3));
+    }
+
+    if (search->predicted > 0) {
+        text_add(out, " The simulation had predicted %g.", search->predicted);
+    } else if (plan->no_prediction.length == 0) {
+        text_add(out, " The simulation had found no value that meets the objective.");
+    }
+    text_add(out, " The plan took %.0f s.", plan->took_s);
+}
+
+static void add_warnings(const struct plan *plan, size_t run, struct text *out) {
+    for (const char *line = plan->readings.items[run].message; *line != '\0'; line += strspn(line, "\n")) {
+        size_t length = strcspn(line, "\n");
+        text_add(out, " Warning: at %g, %.*s", plan->confirm.runs.items[run].value, (int)length, line);
+        line += length;
+    }
+}
+
+static void add_doubts(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    const struct probe_outcome *checked = &plan->readings.items[search->check].outcome;
+    if (is_smallest_pool(plan)) {
+        text_add(out, " This is the smallest pool that passed, so add a few connections as a reserve.");
+    }
+    if (search->is_erratic) {
+        text_add(out,
+                 " Warning: the server is erratic, because %g failed its check and a harder value passed. Plan "
+                 "again when the machine is quiet.",
+                 search->missed);
+    }
+
+    double bound = plan_wants_min(plan) ? search->min : search->max;
+    if (search->value == bound && search->value != 1 && !plan->nothing_beyond) {
+        text_add(out, " The range ends there: extend it with %s.", plan_wants_min(plan) ? "--from" : "--to");
+    }
+
+    plan_add_rollbacks(checked, out);
+    plan_add_slow_type(plan, &checked->slow_type, out);
+    add_warnings(plan, search->check, out);
+    if (search->predicted > 0 && !simulation_agrees(plan)) {
+        text_add(out, " Warning: the simulation is far from the server here, so trust only the measured figures.");
+    }
+}
+
+void plan_word_verdict(const struct plan *plan, struct plan_words *words) {
+    const struct confirmation *search = &plan->confirm;
+    add_number(plan, &words->number);
+    add_limit(plan, &words->limit);
+    add_certainty(plan, &words->certainty);
+    plan_add_broken_invariant(plan, &words->certainty);
+
+    if (search->is_late && search->needed_s == 0) {
+        text_add(&words->notes, " The search was cut short to fit into %g s. Raise --search-time.", search->budget_s);
+    }
+    if (search->value > 0) {
+        add_doubts(plan, &words->certainty);
+    }
+    if (search->value == 0 || search->missed > 0) {
+        add_warnings(plan, limited_run(search), &words->notes);
+    }
+
+    if (plan->request->server->facts.has_existing_tables) {
+        text_add(&words->notes, " The runs used existing tables, with seed %" PRIu64 ".", plan->facts->seed);
+    }
+    if (plan->no_prediction.length > 0) {
+        text_add(&words->notes, " The whole search ran on the server, because %s.", plan->no_prediction.bytes);
+    } else if (plan->request->calibration[0] != '\0') {
+        text_add(&words->notes, " %s", plan->request->calibration);
+    } else if (plan->facts->price_error >= PLAN_FAILED_CALIBRATION) {
+        text_add(&words->notes, " Warning: the calibration of the simulated costs failed its test.");
+    }
+}
