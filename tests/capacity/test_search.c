@@ -4,6 +4,7 @@
 
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/capacity/plan/search/edge_search.h"
+#include "sim/capacity/plan/search/plan_measure.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/random/random.h"
 #include "sim/core/base/text/text.h"
@@ -273,6 +274,21 @@ static void nothing_is_tried_in_vain(void **state) {
     bench_free(&bench);
 }
 
-TEST_GROUP(search, cmocka_unit_test(users_are_found_as_by_a_full_scan),
-           cmocka_unit_test(cpus_are_found_as_by_a_full_scan), cmocka_unit_test(rates_have_two_edges),
-           cmocka_unit_test(the_closest_is_found), cmocka_unit_test(nothing_is_tried_in_vain))
+/* The runs for the figures come after the first look at the failures, and may move the array of probes. */
+static void a_failed_run_is_found_again_after_the_probes_move(void **state) {
+    (void)state;
+    struct probe before = {.value = 4, .outcome.end = PROBE_LOST};
+    struct probe moved = before;
+    struct plan plan = {.probes = {.items = &before, .count = 1}};
+    struct answer answer = {0};
+    plan_find_failures(&plan, &answer);
+
+    plan.probes.items = &moved;
+    plan_find_failures(&plan, &answer);
+    assert_true(answer.failed == &moved);
+}
+
+TEST_GROUP(search, cmocka_unit_test(a_failed_run_is_found_again_after_the_probes_move),
+           cmocka_unit_test(users_are_found_as_by_a_full_scan), cmocka_unit_test(cpus_are_found_as_by_a_full_scan),
+           cmocka_unit_test(rates_have_two_edges), cmocka_unit_test(the_closest_is_found),
+           cmocka_unit_test(nothing_is_tried_in_vain))

@@ -22,6 +22,7 @@ static void find_binding(const struct plan *plan, struct answer *answer) {
 
 void plan_find_failures(const struct plan *plan, struct answer *answer) {
     answer->failed_runs = 0;
+    answer->failed = NULL; /* the probes may have moved since an earlier call */
     for (size_t i = 0; i < plan->probes.count; i++) {
         const struct probe *probe = &plan->probes.items[i];
         if (probe->point != answer->point || !probe_has_failed(probe)) {
