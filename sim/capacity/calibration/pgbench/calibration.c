@@ -9,7 +9,7 @@
 #include "sim/sql/define/sql_define.h"
 
 /* Costs vary by at least this share. With constant times, the same client would win every race for a row. */
-static const double least_spread = .03;
+static const double spread_min = .03;
 /* The coefficient of variation of CPU times. The constants of cpu_fit.c were fitted with this value. */
 static const double cpu_spread = .3;
 
@@ -91,7 +91,7 @@ static void match_ones(struct calibration *calibration) {
                 pgbench_report_matches(report, t, &calibration->sources.items[count], &calibration->errors);
                 struct calibration_script script = {.timing = &report->timings.items[t]};
                 script.spread =
-                    calibration->cpus > 0 ? cpu_spread : fmax(least_spread, pgbench_timing_spread(script.timing));
+                    calibration->cpus > 0 ? cpu_spread : fmax(spread_min, pgbench_timing_spread(script.timing));
                 vector_push(&calibration->scripts, script);
             }
         }
@@ -139,11 +139,11 @@ static void match_concurrent(struct calibration *calibration, const struct pgben
 }
 
 const struct pgbench_report *calibration_loaded_ping(const struct calibration *calibration) {
-    const struct pgbench_report *most = calibration->pings.items;
+    const struct pgbench_report *max = calibration->pings.items;
     for (size_t i = 1; i < calibration->pings.count; i++) {
-        most = calibration->pings.items[i].clients > most->clients ? &calibration->pings.items[i] : most;
+        max = calibration->pings.items[i].clients > max->clients ? &calibration->pings.items[i] : max;
     }
-    return most;
+    return max;
 }
 
 /* Checks that the reported CPU use is possible. A client occupies at most one CPU. The server's own processes may

@@ -59,8 +59,8 @@ static void set_common_costs(struct calibration *calibration) {
         for (size_t i = 0; i < script->commands.count; i++) {
             double latency_ms = calibration->scripts.items[s].timing->latencies.items[i].mean_ms;
             if (was_sent(&script->commands.items[i], latency_ms) && script->commands.items[i].sleep_ms == 0) {
-                double *least = forces_log(script, i) ? &forcing_ms : &plain_ms;
-                *least = fmin(*least, latency_ms);
+                double *min = forces_log(script, i) ? &forcing_ms : &plain_ms;
+                *min = fmin(*min, latency_ms);
             }
         }
     }
@@ -134,8 +134,8 @@ struct cpu_script calibration_cpu_script(const struct calibration *calibration, 
         if (!was_sent(command, latency_ms)) {
             continue;
         }
-        double *least = forces_log(script, i) ? &result.forcing_ms : &result.plain_ms;
-        *least = fmin(*least, latency_ms);
+        double *min = forces_log(script, i) ? &result.forcing_ms : &result.plain_ms;
+        *min = fmin(*min, latency_ms);
         result.forces += forces_log(script, i);
         if (is_message(command)) {
             result.messages++;
@@ -219,15 +219,15 @@ static void write_cpu_costs(const struct calibration *calibration, const struct 
     text_add(out, "wake         = 1us ; cpu_wake replaces the engine's default\n");
 }
 
-static int64_t most_clients(const struct calibration *calibration) {
-    int64_t most = calibration->many.clients > 1 ? calibration->many.clients : 1;
+static int64_t clients_max(const struct calibration *calibration) {
+    int64_t max = calibration->many.clients > 1 ? calibration->many.clients : 1;
     for (size_t i = 0; i < calibration->tests.count; i++) {
-        most = calibration->tests.items[i].clients > most ? calibration->tests.items[i].clients : most;
+        max = calibration->tests.items[i].clients > max ? calibration->tests.items[i].clients : max;
     }
     for (size_t i = 0; i < calibration->loaded.count; i++) {
-        most = calibration->loaded.items[i].clients > most ? calibration->loaded.items[i].clients : most;
+        max = calibration->loaded.items[i].clients > max ? calibration->loaded.items[i].clients : max;
     }
-    return most;
+    return max;
 }
 
 static void write_system(const struct calibration *calibration, const struct calibration_group *group,
@@ -269,7 +269,7 @@ void calibration_write(struct calibration *calibration, const struct calibration
     text_add(out, "\n[experiment]\nalgorithm    = %s\nwarmup       = %gs\nduration     = %.0fs\ncertify      = no\n",
              calibration_algorithm(calibration), seconds / 10, seconds);
     text_add(out, "price_error  = %d%%\n", calibration->margin_percent);
-    text_add(out, "measured_clients = %" PRId64 "\n", most_clients(calibration));
+    text_add(out, "measured_clients = %" PRId64 "\n", clients_max(calibration));
     write_system(calibration, group, out);
     if (calibration->deadlock_ms > 0) {
         text_add(out, "\n[%s]\ndetect       = after(%" PRId64 "ms) ; the server's deadlock_timeout\n",

@@ -138,13 +138,13 @@ static enum exit_code check_one_client(struct calibration *calibration) {
             return EXIT_CODE_USAGE;
         }
         /* Allow a larger error, because a short run takes each branch only a few times. */
-        int most = calibration->sources.items[i].branches ? 10 : 2;
-        if (100 * fabs(simulated / measured - 1) > most) {
+        int max = calibration->sources.items[i].branches ? 10 : 2;
+        if (100 * fabs(simulated / measured - 1) > max) {
             text_add(&calibration->errors,
                      "%s: one simulated client gets %.1f a second, but %.1f were measured. "
                      "The difference exceeds %d%%, so no config was written. Check that every statement finds its row, "
                      "and measure again on a quiet machine.\n",
-                     calibration->sources.items[i].path, simulated, measured, most);
+                     calibration->sources.items[i].path, simulated, measured, max);
             return EXIT_CODE_BROKEN;
         }
     }

@@ -5,7 +5,7 @@
 
 enum { CLIENTS_MAX = 1000 }; /* the number of clients to assume if :client_id selects the rows */
 
-struct use_visit {
+struct use_finder {
     struct script_uses *uses;
     const struct sql_schema *schema;
     struct sql_script *sql;
@@ -20,28 +20,28 @@ struct use_scope {
     const struct use_scope *outer;
 };
 
-static void visit_query(struct use_visit *visit, const struct sql_query *query, const struct use_scope *outer);
+static void visit_query(struct use_finder *finder, const struct sql_query *query, const struct use_scope *outer);
 
 /* ---- Tables and columns ---- */
 
 /* The result is valid until the next call. */
-static struct table_use *table_named(struct use_visit *visit, const char *schema, const char *name) {
-    for (size_t i = 0; i < visit->uses->tables.count; i++) {
-        struct table_use *table = &visit->uses->tables.items[i];
+static struct table_use *table_named(struct use_finder *finder, const char *schema, const char *name) {
+    for (size_t i = 0; i < finder->uses->tables.count; i++) {
+        struct table_use *table = &finder->uses->tables.items[i];
         if (sql_same_name(table->name, name) &&
             (schema == NULL || table->schema == NULL || sql_same_name(table->schema, schema))) {
             return table;
         }
     }
     struct table_use table = {
-        .schema = schema, .name = name, .script = visit->script, .line = visit->command->line, .rows = -1};
-    table.relation = visit->schema != NULL ? sql_relation_find(visit->schema, schema, name) : NULL;
-    vector_push(&visit->uses->tables, table);
-    return &visit->uses->tables.items[visit->uses->tables.count - 1];
+        .schema = schema, .name = name, .script = finder->script, .line = finder->command->line, .rows = -1};
+    table.relation = finder->schema != NULL ? sql_relation_find(finder->schema, schema, name) : NULL;
+    vector_push(&finder->uses->tables, table);
+    return &finder->uses->tables.items[finder->uses->tables.count - 1];
 }
 
 /* Returns NULL for a subquery, and for a query of WITH. */
-static struct table_use *table_of(struct use_visit *visit, const struct sql_source *source,
+static struct table_use *table_of(struct use_finder *finder, const struct sql_source *source,
                                   const struct use_scope *scope) {
     for (; scope != NULL && source->schema == NULL; scope = scope->outer) {
         for (size_t i = 0; i < scope->query->with.count; i++) {
@@ -50,7 +50,7 @@ static struct table_use *table_of(struct use_visit *visit, const struct sql_sour
             }
         }
     }
-    return source->query == NULL ? table_named(visit, source->schema, source->name) : NULL;
+    return source->query == NULL ? table_named(finder, source->schema, source->name) : NULL;
 }
 
 static bool has_column(const struct table_use *table, const char *name) {
@@ -66,80 +66,80 @@ static bool has_column(const struct table_use *table, const char *name) {
 
 /* Finds the table of the query to which a column belongs. Without a schema, an unknown column is assigned to the
  * query's first table. */
-static const struct sql_source *source_of(struct use_visit *visit, const struct sql_expr *column,
+static const struct sql_source *source_of(struct use_finder *finder, const struct sql_expr *column,
                                           const struct use_scope *scope) {
     for (; scope != NULL; scope = scope->outer) {
         const struct sql_sources *sources = &scope->query->sources;
         for (size_t i = 0; i < sources->count; i++) {
-            const struct table_use *table = table_of(visit, sources->items[i], scope);
+            const struct table_use *table = table_of(finder, sources->items[i], scope);
             if (column->table != NULL ? sql_same_name(column->table, sources->items[i]->alias)
                                       : table != NULL && has_column(table, column->name)) {
                 return sources->items[i];
             }
         }
         if (sources->count > 0 &&
-            (column->table != NULL ? sql_same_name(column->table, "excluded") : visit->schema == NULL)) {
+            (column->table != NULL ? sql_same_name(column->table, "excluded") : finder->schema == NULL)) {
             return sources->items[0];
         }
     }
     return NULL;
 }
 
-static void add_use(struct use_visit *visit, const struct use_scope *scope, struct column_use use) {
-    struct table_use *table = visit->command == NULL ? &visit->uses->tables.items[visit->checked]
-                              : use.source != NULL   ? table_of(visit, use.source, scope)
-                                                     : NULL;
-    use.command = visit->command;
+static void add_use(struct use_finder *finder, const struct use_scope *scope, struct column_use use) {
+    struct table_use *table = finder->command == NULL ? &finder->uses->tables.items[finder->checked]
+                              : use.source != NULL    ? table_of(finder, use.source, scope)
+                                                      : NULL;
+    use.command = finder->command;
     if (table != NULL) {
         vector_push(&table->uses, use);
     }
 }
 
-static void use_column(struct use_visit *visit, const struct use_scope *scope, const struct sql_expr *column,
+static void use_column(struct use_finder *finder, const struct use_scope *scope, const struct sql_expr *column,
                        struct column_use use) {
     while (column->op == SQL_CAST) {
         column = column->args.items[0];
     }
     if (column->op == SQL_COLUMN) {
         use.column = column->name;
-        use.source = source_of(visit, column, scope);
-        add_use(visit, scope, use);
+        use.source = source_of(finder, column, scope);
+        add_use(finder, scope, use);
     }
 }
 
 /* ---- Expressions ---- */
 
-static struct script_value value_of(struct use_visit *visit, const struct sql_expr *expr) {
-    return script_value_of(visit->sql, visit->variables, expr);
+static struct script_value value_of(struct use_finder *finder, const struct sql_expr *expr) {
+    return script_value_of(finder->sql, finder->variables, expr);
 }
 
-static void visit_expr(struct use_visit *visit, const struct sql_expr *expr, const struct use_scope *scope) {
+static void visit_expr(struct use_finder *finder, const struct sql_expr *expr, const struct use_scope *scope) {
     if (expr == NULL) {
         return;
     }
     if (expr->op == SQL_COLUMN) {
-        use_column(visit, scope, expr, (struct column_use){.kind = USE_MENTION});
+        use_column(finder, scope, expr, (struct column_use){.kind = USE_MENTION});
     } else if (expr->op == SQL_FUNCTION && strcmp(expr->name, "[:]") == 0) {
-        use_column(visit, scope, expr->args.items[0],
+        use_column(finder, scope, expr->args.items[0],
                    (struct column_use){.kind = USE_MENTION, .value.kind = SQL_OPAQUE});
     } else if (expr->op == SQL_FUNCTION && strcmp(expr->name, "pg_sleep") == 0 && expr->args.count == 1) {
-        struct script_value seconds = value_of(visit, expr->args.items[0]);
-        visit->command->sleep_ms += seconds.is_bounded ? 1e3 * seconds.mean : NAN;
+        struct script_value seconds = value_of(finder, expr->args.items[0]);
+        finder->command->sleep_ms += seconds.is_bounded ? 1e3 * seconds.mean : NAN;
     }
     for (size_t i = 0; i < expr->args.count; i++) {
-        visit_expr(visit, expr->args.items[i], scope);
+        visit_expr(finder, expr->args.items[i], scope);
     }
     if (expr->query != NULL) {
-        visit_query(visit, expr->query, scope);
+        visit_query(finder, expr->query, scope);
     }
 }
 
-static void test(struct use_visit *visit, const struct use_scope *scope, const struct sql_expr *column,
+static void test(struct use_finder *finder, const struct use_scope *scope, const struct sql_expr *column,
                  enum sql_operator op, struct script_value value) {
-    use_column(visit, scope, column, (struct column_use){.kind = USE_TEST, .op = op, .value = value});
+    use_column(finder, scope, column, (struct column_use){.kind = USE_TEST, .op = op, .value = value});
 }
 
-static void visit_tests(struct use_visit *visit, const struct sql_expr *expr, const struct use_scope *scope) {
+static void visit_tests(struct use_finder *finder, const struct sql_expr *expr, const struct use_scope *scope) {
     static const enum sql_operator mirrored[] = {[SQL_EQ] = SQL_EQ, [SQL_NE] = SQL_NE, [SQL_LT] = SQL_GT,
                                                  [SQL_LE] = SQL_GE, [SQL_GT] = SQL_LT, [SQL_GE] = SQL_LE};
     if (expr == NULL) {
@@ -149,19 +149,19 @@ static void visit_tests(struct use_visit *visit, const struct sql_expr *expr, co
     enum sql_operator op = expr->op;
     if (op == SQL_AND || op == SQL_OR) {
         for (size_t i = 0; i < expr->args.count; i++) {
-            visit_tests(visit, args[i], scope);
+            visit_tests(finder, args[i], scope);
         }
     } else if (sql_operator_compares(op) && op != SQL_SAME) {
-        test(visit, scope, args[0], op, value_of(visit, args[1]));
-        test(visit, scope, args[1], mirrored[op], value_of(visit, args[0]));
+        test(finder, scope, args[0], op, value_of(finder, args[1]));
+        test(finder, scope, args[1], mirrored[op], value_of(finder, args[0]));
     } else if (op == SQL_IN) {
         for (size_t i = 1; i < expr->args.count; i++) {
-            test(visit, scope, args[0], SQL_EQ, value_of(visit, args[i]));
+            test(finder, scope, args[0], SQL_EQ, value_of(finder, args[i]));
         }
     } else if (op == SQL_IN_QUERY || op == SQL_IS_NULL) {
-        test(visit, scope, args[0], SQL_EQ, (struct script_value){.literal = op == SQL_IS_NULL ? "NULL" : NULL});
+        test(finder, scope, args[0], SQL_EQ, (struct script_value){.literal = op == SQL_IS_NULL ? "NULL" : NULL});
     } else if (op == SQL_COLUMN || op == SQL_NOT) {
-        test(visit, scope, op == SQL_NOT ? args[0] : expr, SQL_EQ,
+        test(finder, scope, op == SQL_NOT ? args[0] : expr, SQL_EQ,
              (struct script_value){.kind = SQL_BOOLEAN, .literal = op == SQL_NOT ? "false" : "true"});
     }
 }
@@ -169,13 +169,13 @@ static void visit_tests(struct use_visit *visit, const struct sql_expr *expr, co
 /* ---- Statements ---- */
 
 /* A stored value must exist in the parent of a foreign key. */
-static void store(struct use_visit *visit, const struct use_scope *scope, struct column_use use) {
-    const struct table_use *table = use.source != NULL ? table_of(visit, use.source, scope) : NULL;
+static void store(struct use_finder *finder, const struct use_scope *scope, struct column_use use) {
+    const struct table_use *table = use.source != NULL ? table_of(finder, use.source, scope) : NULL;
     const struct sql_relation *relation = table != NULL ? table->relation : NULL;
     if (relation != NULL && use.column == NULL && use.position < relation->columns.count) {
         use.column = relation->columns.items[use.position].name;
     }
-    add_use(visit, scope, use);
+    add_use(finder, scope, use);
     for (size_t i = 0; relation != NULL && i < relation->parents.count; i++) {
         const struct sql_reference *reference = relation->parents.items[i];
         for (size_t k = 0; k < reference->columns.count; k++) {
@@ -184,15 +184,15 @@ static void store(struct use_visit *visit, const struct use_scope *scope, struct
                 lookup.kind = USE_TEST;
                 lookup.op = SQL_EQ;
                 lookup.column = reference->parent->columns.items[reference->parent_columns.items[k]].name;
-                lookup.command = visit->command;
-                struct table_use *parent = table_named(visit, reference->parent->schema, reference->parent->name);
+                lookup.command = finder->command;
+                struct table_use *parent = table_named(finder, reference->parent->schema, reference->parent->name);
                 vector_push(&parent->uses, lookup);
             }
         }
     }
 }
 
-static void visit_insert(struct use_visit *visit, const struct sql_query *query, const struct use_scope *scope) {
+static void visit_insert(struct use_finder *finder, const struct sql_query *query, const struct use_scope *scope) {
     const struct sql_query *input = query->input;
     const struct sql_exprs *row = input->verb == SQL_ROWS && input->rows.count > 0 ? input->rows.items : NULL;
     size_t given = row != NULL ? row->count : input->items.count;
@@ -200,90 +200,90 @@ static void visit_insert(struct use_visit *visit, const struct sql_query *query,
         struct column_use use = {.kind = USE_INSERT, .position = i, .op = SQL_EQ, .source = query->target};
         use.column = i < query->columns.count ? query->columns.items[i] : NULL;
         if (i < given) {
-            use.value = value_of(visit, row != NULL ? row->items[i] : input->items.items[i].expr);
+            use.value = value_of(finder, row != NULL ? row->items[i] : input->items.items[i].expr);
         }
         for (size_t k = 0; k < query->arbiter.count; k++) {
             use.kind =
                 use.column != NULL && sql_same_name(query->arbiter.items[k]->name, use.column) ? USE_ARBITER : use.kind;
         }
-        store(visit, scope, use);
+        store(finder, scope, use);
     }
-    visit_query(visit, input, &(struct use_scope){&(struct sql_query){.with = query->with}, scope->outer});
+    visit_query(finder, input, &(struct use_scope){&(struct sql_query){.with = query->with}, scope->outer});
 }
 
-static void visit_sources(struct use_visit *visit, const struct sql_query *query, const struct use_scope *scope) {
+static void visit_sources(struct use_finder *finder, const struct sql_query *query, const struct use_scope *scope) {
     bool changes = query->verb == SQL_UPDATE || query->verb == SQL_DELETE || query->verb == SQL_INSERT;
-    visit->command->changes_rows |= changes;
-    visit->uses->has_queue |=
+    finder->command->changes_rows |= changes;
+    finder->uses->has_queue |=
         query->verb == SQL_DELETE || (query->limit != NULL && query->locking.strength != SQL_UNLOCKED);
     for (size_t i = 0; i < query->sources.count; i++) {
         const struct sql_source *source = query->sources.items[i];
-        struct table_use *table = table_of(visit, source, scope);
+        struct table_use *table = table_of(finder, source, scope);
         if (table != NULL) {
-            visit->command->has_table = true;
+            finder->command->has_table = true;
             table->deletes |= query->verb == SQL_DELETE && source == query->target;
         } else if (source->query != NULL) {
-            visit_query(visit, source->query, scope);
+            visit_query(finder, source->query, scope);
         }
         if (query->verb != SQL_INSERT) {
-            add_use(visit, scope, (struct column_use){.kind = USE_SEARCH, .source = source});
+            add_use(finder, scope, (struct column_use){.kind = USE_SEARCH, .source = source});
         }
         for (size_t k = 0; k < source->shared.count; k++) {
             struct column_use use = {
                 .kind = USE_TEST, .column = source->shared.items[k], .op = SQL_EQ, .source = source};
-            add_use(visit, scope, use);
-            add_use(visit, scope,
+            add_use(finder, scope, use);
+            add_use(finder, scope,
                     (struct column_use){.kind = USE_MENTION, .column = use.column, .source = query->sources.items[0]});
         }
-        visit_tests(visit, source->on, scope);
-        visit_expr(visit, source->on, scope);
+        visit_tests(finder, source->on, scope);
+        visit_expr(finder, source->on, scope);
     }
 }
 
-static void visit_query(struct use_visit *visit, const struct sql_query *query, const struct use_scope *outer) {
+static void visit_query(struct use_finder *finder, const struct sql_query *query, const struct use_scope *outer) {
     struct use_scope scope = {query, outer};
     for (size_t i = 0; i < query->with.count; i++) {
-        visit_query(visit, query->with.items[i].query,
+        visit_query(finder, query->with.items[i].query,
                     &(struct use_scope){&(struct sql_query){.with = query->with}, outer});
     }
-    visit_sources(visit, query, &scope);
+    visit_sources(finder, query, &scope);
     if (query->verb == SQL_INSERT) {
-        visit_insert(visit, query, &scope);
+        visit_insert(finder, query, &scope);
     }
-    visit_tests(visit, query->where, &scope);
-    visit_expr(visit, query->where, &scope);
-    visit_expr(visit, query->having, &scope);
+    visit_tests(finder, query->where, &scope);
+    visit_expr(finder, query->where, &scope);
+    visit_expr(finder, query->having, &scope);
     for (size_t i = 0; i < query->order.count; i++) {
-        use_column(visit, &scope, query->order.items[i].expr,
+        use_column(finder, &scope, query->order.items[i].expr,
                    (struct column_use){.kind = i == 0 ? USE_ORDER : USE_MENTION});
-        visit_expr(visit, query->order.items[i].expr, &scope);
+        visit_expr(finder, query->order.items[i].expr, &scope);
     }
     for (size_t i = 0; i < query->assignments.count; i++) {
         const struct sql_assignment *assignment = &query->assignments.items[i];
-        store(visit, &scope,
+        store(finder, &scope,
               (struct column_use){.kind = USE_UPDATE,
                                   .column = assignment->name,
-                                  .value = value_of(visit, assignment->expr),
+                                  .value = value_of(finder, assignment->expr),
                                   .source = query->target});
-        visit_expr(visit, assignment->expr, &scope);
+        visit_expr(finder, assignment->expr, &scope);
     }
     for (size_t i = 0; i < query->items.count; i++) {
-        visit_expr(visit, query->items.items[i].expr, &scope);
+        visit_expr(finder, query->items.items[i].expr, &scope);
     }
     for (size_t i = 0; i < query->group.count; i++) {
-        visit_expr(visit, query->group.items[i], &scope);
+        visit_expr(finder, query->group.items[i], &scope);
     }
     for (size_t i = 0; i < query->rows.count; i++) {
         for (size_t k = 0; k < query->rows.items[i].count; k++) {
-            visit_expr(visit, query->rows.items[i].items[k], &scope);
+            visit_expr(finder, query->rows.items[i].items[k], &scope);
         }
     }
     for (size_t i = 0; i < query->arms.count; i++) {
-        visit_query(visit, query->arms.items[i], &scope);
+        visit_query(finder, query->arms.items[i], &scope);
     }
-    if (query->locking.patience == SQL_NOWAIT && visit->uses->nowait_script == NULL) {
-        visit->uses->nowait_script = visit->script;
-        visit->uses->nowait_line = visit->command->line;
+    if (query->locking.patience == SQL_NOWAIT && finder->uses->nowait_script == NULL) {
+        finder->uses->nowait_script = finder->script;
+        finder->uses->nowait_line = finder->command->line;
     }
 }
 
@@ -312,33 +312,33 @@ static struct script_value first_value(const struct sql_names *defines, const ch
 }
 
 /* A variable keeps its value until the next run of the script, so its first value counts only if nothing changes it. */
-static void start_variables(struct use_visit *visit, const struct sql_names *defines) {
-    for (size_t i = 0; i < visit->sql->variables.count; i++) {
-        visit->variables[i] = first_value(defines, visit->sql->variables.items[i]);
+static void start_variables(struct use_finder *finder, const struct sql_names *defines) {
+    for (size_t i = 0; i < finder->sql->variables.count; i++) {
+        finder->variables[i] = first_value(defines, finder->sql->variables.items[i]);
     }
-    for (size_t i = 0; i < visit->sql->steps.count; i++) {
-        const struct sql_statement *statement = visit->sql->steps.items[i];
+    for (size_t i = 0; i < finder->sql->steps.count; i++) {
+        const struct sql_statement *statement = finder->sql->steps.items[i];
         for (size_t k = 0; k < statement->stores.count; k++) {
-            visit->variables[statement->stores.items[k]] = (struct script_value){0};
+            finder->variables[statement->stores.items[k]] = (struct script_value){0};
         }
     }
 }
 
-static void visit_command(struct use_visit *visit, struct pgbench_command *command, bool may_be_skipped) {
+static void visit_command(struct use_finder *finder, struct pgbench_command *command, bool may_be_skipped) {
     const struct sql_statement *statement = command->statement;
     struct script_value value = {0};
-    visit->command = command;
+    finder->command = command;
     command->sleep_ms = 0;
     if (statement->command == SQL_QUERY) {
-        visit_query(visit, statement->query, NULL);
+        visit_query(finder, statement->query, NULL);
     } else if (statement->command == SQL_ASSIGN || statement->command == SQL_SLEEP) {
-        value = value_of(visit, statement->query->items.items[0].expr);
+        value = value_of(finder, statement->query->items.items[0].expr);
     }
     if (statement->command == SQL_SLEEP) {
         command->sleep_ms = value.is_bounded ? value.mean / 1e3 : NAN;
     }
     for (size_t i = 0; i < statement->stores.count; i++) {
-        struct script_value *variable = &visit->variables[statement->stores.items[i]];
+        struct script_value *variable = &finder->variables[statement->stores.items[i]];
         if (may_be_skipped && variable->is_bounded) {
             script_value_include(variable, &value);
         } else {
@@ -352,22 +352,22 @@ void script_use_find(struct script_uses *uses, struct pgbench_scripts *scripts, 
     script_use_free(uses);
     for (size_t s = 0; s < scripts->count; s++) {
         struct pgbench_script *script = &scripts->items[s];
-        struct use_visit visit = {.uses = uses, .schema = schema, .sql = script->sql, .script = script};
-        visit.variables = mem_new(script->sql->variables.count + 1, sizeof *visit.variables);
-        start_variables(&visit, defines);
+        struct use_finder finder = {.uses = uses, .schema = schema, .sql = script->sql, .script = script};
+        finder.variables = mem_new(script->sql->variables.count + 1, sizeof *finder.variables);
+        start_variables(&finder, defines);
         int depth = 0;
         for (size_t i = 0; i < script->commands.count; i++) {
             enum sql_command kind = script->commands.items[i].statement->command;
             depth += (kind == SQL_IF) - (kind == SQL_ENDIF);
-            visit_command(&visit, &script->commands.items[i], depth > 0);
+            visit_command(&finder, &script->commands.items[i], depth > 0);
         }
-        mem_free(visit.variables);
+        mem_free(finder.variables);
     }
     for (size_t t = 0; t < uses->tables.count; t++) {
         const struct sql_relation *relation = uses->tables.items[t].relation;
-        struct use_visit visit = {.uses = uses, .schema = schema, .sql = definition, .checked = t};
+        struct use_finder finder = {.uses = uses, .schema = schema, .sql = definition, .checked = t};
         for (size_t i = 0; relation != NULL && i < relation->checks.count; i++) {
-            visit_tests(&visit, relation->checks.items[i].expr, NULL);
+            visit_tests(&finder, relation->checks.items[i].expr, NULL);
         }
     }
 }

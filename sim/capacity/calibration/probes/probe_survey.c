@@ -18,7 +18,7 @@ enum {
     WINDOW_MIN_NS = 50000000
 };
 
-struct probe_surveyor {
+struct probe_survey_state {
     const struct server_target *target;
     struct run_spec spec;
     const char *name;
@@ -47,7 +47,7 @@ static void print_notes(const struct runner_remarks *remarks) {
 /* Runs in a worker process. Only the first run reports the settings of its clients. */
 static void measure_run(void *context, size_t job, struct text *answer) {
     (void)job;
-    const struct probe_surveyor *survey = context;
+    const struct probe_survey_state *survey = context;
     struct run_result result = {0};
     struct runner_remarks remarks = {0};
     struct server_target target = *survey->target;
@@ -72,7 +72,7 @@ static void measure_run(void *context, size_t job, struct text *answer) {
 
 static bool take_run(void *context, size_t job, const char *answer, size_t length) {
     (void)job;
-    struct probe_surveyor *survey = context;
+    struct probe_survey_state *survey = context;
     struct probe_survey_answer head;
     memcpy(&head, answer, sizeof head);
     survey->end = head.end;
@@ -100,12 +100,12 @@ static bool take_run(void *context, size_t job, const char *answer, size_t lengt
 
 static void lose_run(void *context, size_t job, int wait_status) {
     (void)job;
-    struct probe_surveyor *survey = context;
+    struct probe_survey_state *survey = context;
     fprintf(stderr, "ccsim: the process that measures `%s` failed with status %d\n", survey->name, wait_status);
     survey->end = EXIT_CODE_INCOMPLETE;
 }
 
-static void measure(struct probe_surveyor *survey) {
+static void measure(struct probe_survey_state *survey) {
     enum workers_end end = workers_run(&(struct workers_order){1, 1, survey, measure_run, take_run, lose_run, NULL});
     if (end == WORKERS_INTERRUPTED) {
         survey->end = EXIT_CODE_INTERRUPTED;
@@ -115,7 +115,7 @@ static void measure(struct probe_surveyor *survey) {
 }
 
 /* The model includes the driver, so the driver does not disturb a calibration. */
-static void print_disturbances(const struct probe_surveyor *survey) {
+static void print_disturbances(const struct probe_survey_state *survey) {
     for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
         if (kind != DISTURBANCE_DRIVER && survey->disturbed_runs[kind] > 0) {
             fprintf(stderr, "ccsim: warning: in %zu of the calibration's %zu runs, %s\n", survey->disturbed_runs[kind],
@@ -144,7 +144,7 @@ static bool is_due(enum rate_kind kind, uint64_t round, int64_t end_ns) {
 
 enum exit_code probe_survey(const struct server_target *target, const struct rate_curve *curves, int64_t seconds,
                             struct text *probes, struct text *own, struct text *settings) {
-    struct probe_surveyor survey = {
+    struct probe_survey_state survey = {
         .target = target, .settings = settings, .is_remote = server_is_remote(target->control)};
     int64_t end_ns = server_now_ns() + seconds * SERVER_SECOND_NS, window_ns = seconds * SERVER_SECOND_NS / WINDOWS;
     window_ns = window_ns > WINDOW_MIN_NS ? window_ns : WINDOW_MIN_NS;

@@ -37,16 +37,16 @@ bool rate_curve_is_probe(const char *name) {
     return false;
 }
 
-void rate_curve_plan(struct rate_curve *curve, enum rate_kind kind, int64_t most) {
+void rate_curve_plan(struct rate_curve *curve, enum rate_kind kind, int64_t clients_max) {
     curve->name = kinds[kind].name;
     int64_t last = 0;
-    for (const int *clients = kinds[kind].clients; *clients > 0 && last < most; clients++) {
-        last = *clients < most ? *clients : most;
+    for (const int *clients = kinds[kind].clients; *clients > 0 && last < clients_max; clients++) {
+        last = *clients < clients_max ? *clients : clients_max;
         vector_push(&curve->points, ((struct rate_point){.clients = last}));
     }
 }
 
-void rate_curve_load_probes(struct rate_curve *curves, const char *server, int64_t most, bool is_live) {
+void rate_curve_load_probes(struct rate_curve *curves, const char *server, int64_t clients_max, bool is_live) {
     for (enum rate_kind kind = 0; kind < RATE_OWN; kind++) {
         SCOPED_TEXT(config);
         struct text errors = {0};
@@ -69,7 +69,7 @@ void rate_curve_load_probes(struct rate_curve *curves, const char *server, int64
         CHECK(curves[kind].experiment != NULL);
         experiment_point(curves[kind].experiment, 0, &curves[kind].setting);
         /* Skip the probe for deadlocks on PostgreSQL. Its reads take no locks, so the probe would not deadlock. */
-        rate_curve_plan(&curves[kind], kind, kind == RATE_CLASH && strcmp(server, "postgres") == 0 ? 0 : most);
+        rate_curve_plan(&curves[kind], kind, kind == RATE_CLASH && strcmp(server, "postgres") == 0 ? 0 : clients_max);
     }
 }
 

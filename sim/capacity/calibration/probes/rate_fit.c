@@ -175,15 +175,15 @@ static void find_errors(struct rate_problem *problem, const gsl_vector *x, gsl_v
 static void improve(struct rate_problem *problem, double difference, gsl_vector *x, gsl_vector *errors) {
     static const double dampings[] = {.045, .17, .55};
     gsl_matrix *slopes = gsl_matrix_alloc(errors->size, x->size);
-    gsl_vector *trial = gsl_vector_alloc(x->size), *then = gsl_vector_alloc(errors->size);
+    gsl_vector *trial = gsl_vector_alloc(x->size), *trial_errors = gsl_vector_alloc(errors->size);
     gsl_multifit_linear_workspace *work = gsl_multifit_linear_alloc(errors->size, x->size);
     for (size_t i = 0; i < x->size; i++) {
         gsl_vector_memcpy(trial, x);
         *gsl_vector_ptr(trial, i) += difference;
-        find_errors(problem, trial, then);
-        gsl_vector_sub(then, errors);
-        gsl_vector_scale(then, 1 / difference);
-        gsl_matrix_set_col(slopes, i, then);
+        find_errors(problem, trial, trial_errors);
+        gsl_vector_sub(trial_errors, errors);
+        gsl_vector_scale(trial_errors, 1 / difference);
+        gsl_matrix_set_col(slopes, i, trial_errors);
     }
     gsl_multifit_linear_svd(slopes, work);
     for (size_t k = 0; k < sizeof dampings / sizeof *dampings; k++) {
@@ -192,16 +192,16 @@ static void improve(struct rate_problem *problem, double difference, gsl_vector 
         for (size_t i = 0; i < x->size; i++) {
             gsl_vector_set(trial, i, gsl_vector_get(x, i) - fmax(-1, fmin(1, gsl_vector_get(trial, i))));
         }
-        find_errors(problem, trial, then);
-        if (gsl_blas_dnrm2(then) < gsl_blas_dnrm2(errors)) {
+        find_errors(problem, trial, trial_errors);
+        if (gsl_blas_dnrm2(trial_errors) < gsl_blas_dnrm2(errors)) {
             gsl_vector_memcpy(x, trial);
-            gsl_vector_memcpy(errors, then);
+            gsl_vector_memcpy(errors, trial_errors);
             break;
         }
     }
     gsl_multifit_linear_free(work);
     gsl_vector_free(trial);
-    gsl_vector_free(then);
+    gsl_vector_free(trial_errors);
     gsl_matrix_free(slopes);
 }
 

@@ -28,9 +28,9 @@ static enum csv_type column_type(const char *name, size_t column, const void *co
     return strcmp(name, "clients") == 0 || strstr(name, "_s") != NULL ? CSV_NUMBER : CSV_TEXT;
 }
 
-static bool is_between(const struct cells *runs, size_t row, const char *column, double least, double most) {
+static bool is_between(const struct cells *runs, size_t row, const char *column, double min, double max) {
     double value;
-    return text_parse_number(cells_named(runs, row, column), &value) && value >= least && value <= most;
+    return text_parse_number(cells_named(runs, row, column), &value) && value >= min && value <= max;
 }
 
 static bool has_cell(const struct cells *table, const char *column, const char *value) {

@@ -84,8 +84,8 @@ static bool take_label(char **at, const char *label) {
     return true;
 }
 
-static const char *take_whole(char *at, int64_t most, int64_t *whole) {
-    bool valid = text_parse_integer(at, whole) && *whole >= 1 && *whole <= most;
+static const char *take_whole(char *at, int64_t max, int64_t *whole) {
+    bool valid = text_parse_integer(at, whole) && *whole >= 1 && *whole <= max;
     return valid ? NULL : "the number is invalid or too large; give the report as pgbench printed it";
 }
 
