@@ -34,16 +34,19 @@ struct probe_fitting {
 /* ---- The SQL ---- */
 
 /* If no algorithm of the config models the server, the default algorithm for that server is used instead. */
-static bool load_curves(struct probe_fitting *fitting, struct rate_curve *curves, struct text *errors) {
+static bool load_curves(struct probe_fitting *fitting, bool is_live, struct text *errors) {
+    struct rate_curve *curves = is_live ? fitting->live : fitting->model;
     struct experiment_request request = fitting->order.experiment;
-    request.is_live = curves == fitting->live;
+    request.is_live = is_live;
     request.may_shorten = false;
     request.note = NULL;
+
     rate_curve_load_probes(curves, fitting->server, fitting->clients, request.is_live);
     rate_curve_plan(&curves[RATE_OWN], RATE_OWN, fitting->clients);
     if (!sweep_sql_is_alone(&request) && rate_curve_load(&curves[RATE_OWN], &request, curves, errors)) {
         return true;
     }
+
     SCOPED_TEXT(choice);
     VECTOR(const char *) sets = {0};
     text_add(&choice, "algorithm=%s", fitting->server);
@@ -53,10 +56,19 @@ static bool load_curves(struct probe_fitting *fitting, struct rate_curve *curves
     }
     request.sets = sets.items;
     request.set_count = sets.count;
+
     text_clear(errors);
     bool good = rate_curve_load(&curves[RATE_OWN], &request, curves, errors);
     vector_free(&sets);
     return good;
+}
+
+static bool load_for_server(struct probe_fitting *fitting, struct text *errors) {
+    return load_curves(fitting, true, errors);
+}
+
+static bool load_for_model(struct probe_fitting *fitting, struct text *errors) {
+    return load_curves(fitting, false, errors);
 }
 
 /* Whether the URL spells out the value, as `part` or as a parameter. */
@@ -107,8 +119,7 @@ static uint64_t digest_settings(uint64_t key, const char *settings) {
 
     SCOPED_TEXT(others);
     text_add(&others, "%.*s%s", (int)(level - settings), settings, strchrnul(level + 1, '\n'));
-    key = text_digest(key, others.bytes);
-    return key;
+    return text_digest(key, others.bytes);
 }
 
 static uint64_t digest_givens(uint64_t key, const struct sql_givens *givens) {
@@ -122,28 +133,43 @@ static int64_t stated_cpus(const struct probe_fitting *fitting) {
     return experiment_facts(fitting->model[RATE_OWN].experiment)->stated_cpus;
 }
 
+/* Adds the facts that tell this server from another one with the same version. */
+static uint64_t digest_server(uint64_t key, const struct server_target *target) {
+    bool is_temporary = target->server.process != 0;
+    if (is_temporary) {
+        /* The parent folder decides whether the log is on a disk. */
+        const char *folder = target->folder.path.bytes;
+        size_t parent_length = (size_t)(strrchr(folder, '/') - folder);
+        return outfile_digest_bytes(key, folder, parent_length);
+    }
+
+    key = digest_settings(key, text_string(&target->settings));
+    return digest_address(key, target);
+}
+
+/* Returns a digest of everything that must be unchanged if a stored calibration is to be reused. */
 static uint64_t find_key(const struct probe_fitting *fitting) {
     const struct server_target *target = fitting->order.target;
     const struct run_spec *spec = &fitting->model[RATE_OWN].setting.spec;
     const struct sql_load_options *options = spec->workload_options;
     char host[256] = "";
     gethostname(host, sizeof host - 1);
-    uint64_t key = text_digest(sweep_sql_is_alone(&fitting->order.experiment), release_version);
-    key = text_digest(text_digest(key, host), text_string(&target->version));
-    key = digest_add(digest_add(key, (uint64_t)spec->system.drivers), target->order.prepares);
+
+    uint64_t key = sweep_sql_is_alone(&fitting->order.experiment) ? 1 : 0;
+    key = text_digest(key, release_version);
+    key = text_digest(key, host);
+    key = text_digest(key, text_string(&target->version));
+    key = digest_add(key, (uint64_t)spec->system.drivers);
+    key = digest_add(key, target->order.prepares);
     key = digest_add(key, (uint64_t)stated_cpus(fitting));
     key = digest_add(key, (uint64_t)workers_default()); /* taskset limits the driver and a temporary server */
+    key = digest_server(key, target);
 
-    if (target->server.process == 0) {
-        key = digest_address(digest_settings(key, text_string(&target->settings)), target);
-    } else { /* the parent folder decides whether the log is on a disk */
-        key = outfile_digest_bytes(key, target->folder.path.bytes,
-                                   (size_t)(strrchr(target->folder.path.bytes, '/') - target->folder.path.bytes));
-    }
-
-    key = option_digest(spec->algorithm->options, spec->algorithm_options, text_digest(key, spec->algorithm->name));
+    key = text_digest(key, spec->algorithm->name);
+    key = option_digest(spec->algorithm->options, spec->algorithm_options, key);
     key = text_digest(key, text_string(&options->bundle->source.text));
-    return digest_givens(digest_givens(key, &options->variables), &options->weights);
+    key = digest_givens(key, &options->variables);
+    return digest_givens(key, &options->weights);
 }
 
 /* ---- The config ---- */
@@ -157,8 +183,11 @@ static double describe_points(const struct probe_fitting *fitting, struct rate_c
     for (size_t i = 0; i < own->points.count; i++) {
         const struct rate_point *point = &own->points.items[i];
         text_add(out, "%s%" PRId64, text_separator(i, own->points.count, " and "), point->clients);
-        worst = fmax(worst, ceil(100 * fabs(fmax(1, point->simulated) / fmax(1, point->measured) - 1)));
+        double error = fabs(fmax(1, point->simulated) / fmax(1, point->measured) - 1);
+        worst = fmax(worst, ceil(100 * error));
     }
+
+    /* The text becomes the value of a key, so its length is limited, and a semicolon would start a comment. */
     text_add(out, " clients (%s", own->setting.algorithm);
     for (size_t i = 0; i < options->variables.count && out->length < OPTION_TEXT_SIZE / 3; i++) {
         const struct sql_given *given = &options->variables.items[i];
@@ -168,8 +197,10 @@ static double describe_points(const struct probe_fitting *fitting, struct rate_c
 
     text_add(out, "). The server has ");
     rate_cpus_describe(cpus, out);
-    text_add(out, ". The fit misses the runs of this SQL by up to %.0f%%%s", worst,
-             worst > MARGIN_MIN_PERCENT ? ", so it is too uncertain for planning" : "");
+    text_add(out, ". The fit misses the runs of this SQL by up to %.0f%%", worst);
+    if (worst > MARGIN_MIN_PERCENT) {
+        text_add(out, ", so it is too uncertain for planning");
+    }
     return worst;
 }
 
@@ -186,37 +217,55 @@ static bool write_config(const struct probe_fitting *fitting, const struct rate_
 
     text_add(&config, "fitted_sql = %016" PRIx64 "\n", experiment_sql_digest(fitting->model[RATE_OWN].experiment));
     text_add(&config, "measured_cpus = %" PRId64 "\n", fit->cpus.count);
-    text_add(&config, "price_error = %d%%\nmeasured_clients = %" PRId64 "\nfitted_to = %s%s\n\n",
-             has_failed ? MARGIN_FAILED_PERCENT : MARGIN_MIN_PERCENT, fitting->clients, points.bytes,
-             fit->us[RATE_LOG_FORCE] > 0 ? ". Commits wait for a disk, which makes predictions unreliable" : "");
+    text_add(&config, "price_error = %d%%\n", has_failed ? MARGIN_FAILED_PERCENT : MARGIN_MIN_PERCENT);
+    text_add(&config, "measured_clients = %" PRId64 "\n", fitting->clients);
+    text_add(&config, "fitted_to = %s", points.bytes);
+    if (fit->us[RATE_LOG_FORCE] > 0) {
+        text_add(&config, ". Commits wait for a disk, which makes predictions unreliable");
+    }
+    text_add(&config, "\n\n");
+
     rate_fit_write(fit, &config);
-    bool written = picture_write(fitting->folder.bytes, "costs.ini", &config);
-    return written;
+    return picture_write(fitting->folder.bytes, "costs.ini", &config);
 }
 
-/* Takes the stored config, if it is for this server and SQL, and was measured for at least `seconds`. */
+/* Returns the config's value of fitted_to, up to the end of the text. Returns NULL unless the config is for this server
+ * and SQL, and was measured for at least `seconds`. */
+static const char *fitted_points(const struct probe_fitting *fitting, const char *config, int64_t seconds) {
+    static const char key[] = "\nfitted_to = ";
+    if (config == NULL || strncmp(config, fitting->head.bytes, fitting->head.length) != 0) {
+        return NULL;
+    }
+
+    int64_t measured_seconds = strtoll(config + fitting->head.length, NULL, 10);
+    const char *line = strstr(config, key);
+    if (measured_seconds < seconds || line == NULL) {
+        return NULL;
+    }
+    return line + strlen(key);
+}
+
+/* Makes the stored config the last file of the result's experiment, if fitted_points accepts it. */
 static bool adopt_config(const struct probe_fitting *fitting, int64_t seconds) {
-    static const char points_key[] = "\nfitted_to = ";
     struct probe_calibration *result = fitting->result;
     text_add(&result->path, "%s/costs.ini", fitting->folder.bytes);
     char *config = outfile_load(result->path.bytes);
-    const char *points = config != NULL ? strstr(config, points_key) : NULL;
-    bool fits = points != NULL && strncmp(config, fitting->head.bytes, fitting->head.length) == 0 &&
-                strtoll(config + fitting->head.length, NULL, 10) >= seconds;
-    if (fits) {
-        points += strlen(points_key);
-        text_add(&result->sentence, "The costs were fitted to %.*s.", (int)strcspn(points, "\n"), points);
-        for (size_t i = 0; i < result->experiment.file_count; i++) {
-            vector_push(&result->files, result->experiment.files[i]);
-        }
-        vector_push(&result->files, result->path.bytes);
-        result->experiment.files = result->files.items;
-        result->experiment.file_count = result->files.count;
-    } else {
+    const char *points = fitted_points(fitting, config, seconds);
+    if (points == NULL) {
         text_clear(&result->path);
+        mem_free(config);
+        return false;
     }
+    text_add(&result->sentence, "The costs were fitted to %.*s.", (int)strcspn(points, "\n"), points);
     mem_free(config);
-    return fits;
+
+    for (size_t i = 0; i < result->experiment.file_count; i++) {
+        vector_push(&result->files, result->experiment.files[i]);
+    }
+    vector_push(&result->files, result->path.bytes);
+    result->experiment.files = result->files.items;
+    result->experiment.file_count = result->files.count;
+    return true;
 }
 
 /* ---- A new calibration ---- */
@@ -225,20 +274,26 @@ static bool adopt_config(const struct probe_fitting *fitting, int64_t seconds) {
 static bool clear_folder(const char *folder, bool is_quiet) {
     static const char *const names[] = {"costs.ini", "probes.csv", "curves.csv", "settings.txt",
                                         "fit.csv",   "fit.gp",     "fit.svg"};
-    SCOPED_TEXT(place);
-    SCOPED_TEXT(path);
-    bool created, good = outfile_make_folder(folder, &created);
-    for (size_t i = 0; good && i < sizeof names / sizeof *names; i++) {
-        text_clear(&path);
-        text_add(&path, "%s/%s", folder, names[i]);
-        good = !outfile_exists(folder, names[i]) || outfile_set_aside(path.bytes, &place);
-    }
-    if (!good) {
+    bool created;
+    if (!outfile_make_folder(folder, &created)) {
         fprintf(stderr, "ccsim: %s: %s\n", folder, strerror(errno));
-    } else if (place.length > 0 && !is_quiet) {
+        return false;
+    }
+
+    SCOPED_TEXT(place);
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        SCOPED_TEXT(path);
+        text_add(&path, "%s/%s", folder, names[i]);
+        if (outfile_exists(folder, names[i]) && !outfile_set_aside(path.bytes, &place)) {
+            fprintf(stderr, "ccsim: %s: %s\n", folder, strerror(errno));
+            return false;
+        }
+    }
+
+    if (place.length > 0 && !is_quiet) {
         fprintf(stderr, "ccsim: the earlier calibration is now in %s\n", place.bytes);
     }
-    return good;
+    return true;
 }
 
 static enum exit_code measure(struct probe_fitting *fitting) {
@@ -248,17 +303,23 @@ static enum exit_code measure(struct probe_fitting *fitting) {
     const char *folder = fitting->folder.bytes;
     enum exit_code end =
         probe_survey(fitting->order.target, fitting->live, fitting->order.seconds, &probes, &own, &settings);
+
+    /* The finished runs are saved even after a failure. */
     if (!picture_write(folder, "probes.csv", &probes) || !picture_write(folder, "curves.csv", &own) ||
         !picture_write(folder, "settings.txt", &settings)) {
-        end = EXIT_CODE_INCOMPLETE;
+        return EXIT_CODE_INCOMPLETE;
     }
-    for (int kind = 0; kind < RATE_KINDS && end == EXIT_CODE_DONE; kind++) {
+    if (end != EXIT_CODE_DONE) {
+        return end;
+    }
+
+    for (int kind = 0; kind < RATE_KINDS; kind++) {
         struct csv runs = {0};
         csv_parse(&runs, kind == RATE_OWN ? own.bytes : probes.bytes, folder);
         rate_curve_read(&fitting->model[kind], &runs.cells, fitting->server);
         csv_free(&runs);
     }
-    return end;
+    return EXIT_CODE_DONE;
 }
 
 static enum exit_code fit_costs(struct probe_fitting *fitting) {
@@ -266,50 +327,84 @@ static enum exit_code fit_costs(struct probe_fitting *fitting) {
     struct rate_fit fit = {.probes = fitting->model, .errors = &errors, .cpus.count = stated_cpus(fitting)};
     rate_fit_server(&fit);
     rate_fit_workload(&fit, &fitting->model[RATE_OWN]);
-    enum exit_code end = fit.end == EXIT_CODE_INTERRUPTED ? EXIT_CODE_INTERRUPTED : EXIT_CODE_DONE;
+
     if (fit.end == EXIT_CODE_DONE) {
-        end = write_config(fitting, &fit) && adopt_config(fitting, 0) ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
+        int64_t any_seconds = 0;
+        if (!write_config(fitting, &fit) || !adopt_config(fitting, any_seconds)) {
+            return EXIT_CODE_INCOMPLETE;
+        }
     } else {
         text_add(&fitting->result->sentence, "No calibration: %.*s. The measurements are in %s.",
                  (int)strcspn(text_string(&errors), "\n"), text_string(&errors), fitting->folder.bytes);
     }
-    if (end == EXIT_CODE_DONE && !fitting->order.skips_figure) {
+    if (fit.end == EXIT_CODE_INTERRUPTED) {
+        return EXIT_CODE_INTERRUPTED;
+    }
+
+    if (!fitting->order.skips_figure) {
         rate_curve_draw(fitting->model, fitting->folder.bytes);
     }
-    return end;
+    return EXIT_CODE_DONE;
+}
+
+/* Each measurement replaces the subfolder of measured results, so the calibration stands beside it. */
+static void add_calibration_folder(const char *results, struct text *out) {
+    size_t length = strlen(results);
+    const char *slash = strrchr(results, '/');
+    if (slash != NULL && strcmp(slash + 1, MANIFEST_MEASURED_FOLDER) == 0) {
+        length = (size_t)(slash - results);
+    }
+    text_add(out, "%.*s/calibration", (int)length, results);
+}
+
+static enum exit_code calibrate_anew(struct probe_fitting *fitting) {
+    const struct probe_calibration_order *order = &fitting->order;
+    if (!order->quiet) {
+        fprintf(stderr, "ccsim: calibrating for %" PRId64 " s with up to %" PRId64 " clients", order->seconds,
+                fitting->clients);
+        if (fitting->clients < PROBE_CALIBRATION_CLIENTS) {
+            fputs(" (the server limits the connections)", stderr);
+        }
+        fprintf(stderr, ", into %s\n", fitting->folder.bytes);
+    }
+
+    if (!clear_folder(fitting->folder.bytes, order->quiet)) {
+        return EXIT_CODE_INCOMPLETE;
+    }
+    enum exit_code end = measure(fitting);
+    if (end != EXIT_CODE_DONE) {
+        return end;
+    }
+    return fit_costs(fitting);
 }
 
 static enum exit_code find_config(struct probe_fitting *fitting) {
     const struct probe_calibration_order *order = &fitting->order;
-    /* Each measurement replaces the subfolder of measured results, so the calibration stands beside it. */
-    const char *last = strrchr(order->folder, '/');
-    size_t omitted = last != NULL && strcmp(last + 1, MANIFEST_MEASURED_FOLDER) == 0 ? strlen(last) : 0;
-    text_add(&fitting->folder, "%.*s/calibration", (int)(strlen(order->folder) - omitted), order->folder);
+    add_calibration_folder(order->folder, &fitting->folder);
     text_add(&fitting->head, "; Written by ccsim calibrate. Server and SQL %016" PRIx64 ", measured for ",
              find_key(fitting));
-    if (!order->fresh && adopt_config(fitting, order->seconds)) {
-        if (!order->quiet) {
-            fprintf(stderr, "ccsim: using the calibration in %s. Delete this folder to measure again\n",
-                    fitting->folder.bytes);
-        }
-        return EXIT_CODE_DONE;
+    if (order->fresh || !adopt_config(fitting, order->seconds)) {
+        return calibrate_anew(fitting);
     }
+
     if (!order->quiet) {
-        fprintf(stderr, "ccsim: calibrating for %" PRId64 " s with up to %" PRId64 " clients%s, into %s\n",
-                order->seconds, fitting->clients,
-                fitting->clients < PROBE_CALIBRATION_CLIENTS ? " (the server limits the connections)" : "",
+        fprintf(stderr, "ccsim: using the calibration in %s. Delete this folder to measure again\n",
                 fitting->folder.bytes);
     }
-    enum exit_code end = clear_folder(fitting->folder.bytes, order->quiet) ? measure(fitting) : EXIT_CODE_INCOMPLETE;
-    return end == EXIT_CODE_DONE ? fit_costs(fitting) : end;
+    return EXIT_CODE_DONE;
 }
 
 static const char *find_obstacle(const struct server_target *target) {
-    return target->driver == &server_sqlite ? "it needs PostgreSQL, MySQL or MariaDB"
-           : target->order.existing_tables  ? "its probes need a scratch database, and --existing-tables has none"
-           : target->room < PROBE_CALIBRATION_CLIENTS_MIN
-               ? "it needs 16 clients, and the server accepts fewer connections"
-               : NULL;
+    if (target->driver == &server_sqlite) {
+        return "it needs PostgreSQL, MySQL or MariaDB";
+    }
+    if (target->order.existing_tables) {
+        return "its probes need a scratch database, and --existing-tables has none";
+    }
+    if (target->room < PROBE_CALIBRATION_CLIENTS_MIN) {
+        return "it needs 16 clients, and the server accepts fewer connections";
+    }
+    return NULL;
 }
 
 enum exit_code probe_calibrate(const struct probe_calibration_order *order, struct probe_calibration *calibration) {
@@ -322,20 +417,23 @@ enum exit_code probe_calibrate(const struct probe_calibration_order *order, stru
     while (fitting.clients > order->target->room) {
         fitting.clients /= 2;
     }
+
     SCOPED_TEXT(errors);
     const char *obstacle = find_obstacle(order->target);
     enum exit_code end = EXIT_CODE_DONE;
     if (obstacle != NULL) {
         text_add(&calibration->sentence, "No calibration: %s.", obstacle);
-    } else if (!load_curves(&fitting, fitting.live, &errors) || !load_curves(&fitting, fitting.model, &errors)) {
+    } else if (!load_for_server(&fitting, &errors) || !load_for_model(&fitting, &errors)) {
         calibration->is_refused = true;
         text_add(&calibration->sentence, "%.*s", (int)strcspn(text_string(&errors), "\n"), text_string(&errors));
     } else {
         /* All curves run with the system of the first probe. */
         int64_t drivers = fitting.model[RATE_OWN].setting.spec.system.drivers;
-        fitting.model[0].setting.spec.system.drivers = fitting.live[0].setting.spec.system.drivers = drivers;
+        fitting.model[0].setting.spec.system.drivers = drivers;
+        fitting.live[0].setting.spec.system.drivers = drivers;
         end = find_config(&fitting);
     }
+
     for (int kind = 0; kind < RATE_KINDS; kind++) {
         rate_curve_free(&fitting.model[kind]);
         rate_curve_free(&fitting.live[kind]);

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/capacity/calibration/probes/rate_cpus.h"
 #include "sim/servers/driver/server_wait.h"
@@ -54,7 +55,10 @@ static void measure_run(void *context, size_t job, struct text *answer) {
     target.order.skips_watches = true;
     server_measure_with_retry(&target, &survey->spec, &result, &remarks);
 
-    struct probe_survey_answer head = {EXIT_CODE_DONE, result.commits, result.rollbacks, remarks.disturbances};
+    struct probe_survey_answer head = {.end = EXIT_CODE_DONE,
+                                       .commits = result.commits,
+                                       .rollbacks = result.rollbacks,
+                                       .disturbances = remarks.disturbances};
     const char *rest = "";
     if (result.status != RUN_OK) {
         head.end = remarks.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
@@ -82,10 +86,10 @@ static bool take_run(void *context, size_t job, const char *answer, size_t lengt
     }
 
     double seconds = (double)survey->spec.duration_ns / 1e9;
-    text_add(survey->rows, "%s,%s,%" PRId64 ",%.1f,%.1f,%s,%" PRId64 "\n", server_algorithm(survey->target),
-             survey->name, survey->spec.system.terminals, (double)head.commits / seconds,
-             (double)head.rollbacks / seconds, survey->is_remote ? "yes" : "no",
-             survey->spec.system.drivers > 1 ? survey->spec.system.drivers : 1);
+    const struct system_settings *system = &survey->spec.system;
+    text_add(survey->rows, "%s,%s,%" PRId64, server_algorithm(survey->target), survey->name, system->terminals);
+    text_add(survey->rows, ",%.1f,%.1f", (double)head.commits / seconds, (double)head.rollbacks / seconds);
+    text_add(survey->rows, ",%s,%" PRId64 "\n", survey->is_remote ? "yes" : "no", MAX(system->drivers, 1));
     text_add_bytes(survey->settings, answer + sizeof head, length - sizeof head);
 
     survey->latest_rate = (double)(head.commits + head.rollbacks) / seconds;
@@ -106,7 +110,9 @@ static void lose_run(void *context, size_t job, int wait_status) {
 }
 
 static void measure(struct probe_survey_state *survey) {
-    enum workers_end end = workers_run(&(struct workers_order){1, 1, survey, measure_run, take_run, lose_run, NULL});
+    struct workers_order order = {
+        .jobs = 1, .workers = 1, .context = survey, .run = measure_run, .done = take_run, .lost = lose_run};
+    enum workers_end end = workers_run(&order);
     if (end == WORKERS_INTERRUPTED) {
         survey->end = EXIT_CODE_INTERRUPTED;
     } else if (end == WORKERS_NO_PROCESS) {
@@ -133,7 +139,8 @@ static void extend_warmup(struct run_spec *spec, double rate) {
 }
 
 static bool is_due(enum rate_kind kind, uint64_t round, int64_t end_ns) {
-    if (round == 1 || (kind == RATE_BURN && round <= RATE_CPUS_ROUNDS)) {
+    bool counts_cpus = kind == RATE_BURN && round <= RATE_CPUS_ROUNDS;
+    if (round == 1 || counts_cpus) {
         return true;
     }
     if (kind == RATE_OWN && round > OWN_ROUNDS) {
@@ -146,8 +153,8 @@ enum exit_code probe_survey(const struct server_target *target, const struct rat
                             struct text *probes, struct text *own, struct text *settings) {
     struct probe_survey_state survey = {
         .target = target, .settings = settings, .is_remote = server_is_remote(target->control)};
-    int64_t end_ns = server_now_ns() + seconds * SERVER_SECOND_NS, window_ns = seconds * SERVER_SECOND_NS / WINDOWS;
-    window_ns = window_ns > WINDOW_MIN_NS ? window_ns : WINDOW_MIN_NS;
+    int64_t end_ns = server_now_ns() + seconds * SERVER_SECOND_NS;
+    int64_t window_ns = MAX(seconds * SERVER_SECOND_NS / WINDOWS, WINDOW_MIN_NS);
     text_add(probes, RATE_HEADER "\n");
     text_add(own, RATE_HEADER "\n");
 
@@ -159,7 +166,10 @@ enum exit_code probe_survey(const struct server_target *target, const struct rat
             survey.name = curve->name;
             survey.rows = kind == RATE_OWN ? own : probes;
 
-            for (size_t i = 0; i < curve->points.count && is_due((enum rate_kind)kind, round, end_ns); i++) {
+            for (size_t i = 0; i < curve->points.count; i++) {
+                if (!is_due((enum rate_kind)kind, round, end_ns)) {
+                    break;
+                }
                 survey.spec = rate_curve_spec(curve, curves, curve->points.items[i].clients, duration_ns);
                 survey.spec.replication = round;
                 if (i > 0) {

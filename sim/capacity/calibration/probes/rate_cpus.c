@@ -34,7 +34,8 @@ struct rate_cpus rate_cpus_count(const struct rate_curve *probes) {
         }
 
         double busy = fmin(point->measured * cpu_seconds, (double)point->clients);
-        if (point->measured / alone >= QUEUED_SHARE * (double)point->clients) {
+        bool leaves_cpus_idle = point->measured / alone >= QUEUED_SHARE * (double)point->clients;
+        if (leaves_cpus_idle) {
             count = fmax(count, busy);
         } else if (has_burn || estimates.count == 0) { /* updates get slower with more clients */
             vector_push(&estimates, busy);
@@ -47,7 +48,8 @@ struct rate_cpus rate_cpus_count(const struct rate_curve *probes) {
         origin = RATE_CPUS_COUNTED;
     }
     vector_free(&estimates);
-    return (struct rate_cpus){llround(fmin(count, RATE_CPUS_MAX)), has_burn ? origin : RATE_CPUS_GUESSED};
+    return (struct rate_cpus){.count = llround(fmin(count, RATE_CPUS_MAX)),
+                              .origin = has_burn ? origin : RATE_CPUS_GUESSED};
 }
 
 void rate_cpus_describe(struct rate_cpus cpus, struct text *out) {

@@ -23,7 +23,11 @@ static const char *const names[RATE_COSTS] = {"round_trip", "statement", "cpu_cl
 static const char *format_cost(char *buffer, const struct rate_fit *fit, enum rate_cost cost) {
     double us = fmin(fit->us[cost], 1e7);
     bool is_constant = cost >= RATE_WAKE || us < .001;
-    snprintf(buffer, VALUE_BYTES, is_constant ? "%.3fus" : "lognormal(%.3fus, 0.5)", us);
+    if (is_constant) {
+        snprintf(buffer, VALUE_BYTES, "%.3fus", us);
+    } else {
+        snprintf(buffer, VALUE_BYTES, "lognormal(%.3fus, 0.5)", us);
+    }
     return buffer;
 }
 
@@ -97,7 +101,9 @@ static void simulate_run(void *context, size_t job, struct text *answer) {
     preload_simulate(&spec, &result);
     double rate = 1e9 * (double)result.commits / (double)spec.duration_ns;
     text_add_bytes(answer, (const char *)&rate, sizeof rate);
-    text_add(answer, "%s", result.status != RUN_OK ? text_string(&result.message) : "");
+    if (result.status != RUN_OK) {
+        text_add(answer, "%s", text_string(&result.message));
+    }
     run_result_free(&result);
 }
 
@@ -119,9 +125,17 @@ static void lose_run(void *context, size_t job, int wait_status) {
 }
 
 static void simulate(struct rate_problem *problem) {
-    struct workers_order order = {
-        problem->runs.count, workers_default(), problem, simulate_run, take_run, lose_run, NULL};
-    enum workers_end end = problem->fit->end == EXIT_CODE_DONE ? workers_run(&order) : WORKERS_STOPPED;
+    if (problem->fit->end != EXIT_CODE_DONE) {
+        return;
+    }
+
+    struct workers_order order = {.jobs = problem->runs.count,
+                                  .workers = workers_default(),
+                                  .context = problem,
+                                  .run = simulate_run,
+                                  .done = take_run,
+                                  .lost = lose_run};
+    enum workers_end end = workers_run(&order);
     if (end == WORKERS_INTERRUPTED) {
         problem->fit->end = EXIT_CODE_INTERRUPTED;
     } else if (end == WORKERS_NO_PROCESS) {
@@ -160,6 +174,8 @@ static void find_errors(struct rate_problem *problem, const gsl_vector *x, gsl_v
         double factor = exp(group->freedom * gsl_vector_get(x, i));
         problem->fit->us[group->cost] = problem->start_us[group->cost] * factor;
         problem->fit->us[group->partner] = problem->start_us[group->partner] * factor;
+
+        /* After the errors of the runs, each group has one that pulls its factor towards 1. */
         gsl_vector_set(errors, problem->runs.count + i, problem->pull / group->freedom * gsl_vector_get(x, i));
     }
 
@@ -170,38 +186,66 @@ static void find_errors(struct rate_problem *problem, const gsl_vector *x, gsl_v
     }
 }
 
+/* Estimates how each error changes with each element of `x`, by moving that element by `difference`. */
+static void find_slopes(struct rate_problem *problem, double difference, const gsl_vector *x, const gsl_vector *errors,
+                        gsl_matrix *slopes) {
+    gsl_vector *moved = gsl_vector_alloc(x->size);
+    gsl_vector *column = gsl_vector_alloc(errors->size);
+    for (size_t i = 0; i < x->size; i++) {
+        gsl_vector_memcpy(moved, x);
+        gsl_vector_set(moved, i, gsl_vector_get(x, i) + difference);
+        find_errors(problem, moved, column);
+
+        gsl_vector_sub(column, errors);
+        gsl_vector_scale(column, 1 / difference);
+        gsl_matrix_set_col(slopes, i, column);
+    }
+    gsl_vector_free(moved);
+    gsl_vector_free(column);
+}
+
+/* Subtracts `step` from `x` if that lowers the errors, and then returns true. No element moves by more than 1. */
+static bool try_step(struct rate_problem *problem, const gsl_vector *step, gsl_vector *x, gsl_vector *errors) {
+    gsl_vector *trial = gsl_vector_alloc(x->size);
+    for (size_t i = 0; i < x->size; i++) {
+        double bounded = fmax(-1, fmin(1, gsl_vector_get(step, i)));
+        gsl_vector_set(trial, i, gsl_vector_get(x, i) - bounded);
+    }
+
+    gsl_vector *trial_errors = gsl_vector_alloc(errors->size);
+    find_errors(problem, trial, trial_errors);
+    bool is_better = gsl_blas_dnrm2(trial_errors) < gsl_blas_dnrm2(errors);
+    if (is_better) {
+        gsl_vector_memcpy(x, trial);
+        gsl_vector_memcpy(errors, trial_errors);
+    }
+
+    gsl_vector_free(trial);
+    gsl_vector_free(trial_errors);
+    return is_better;
+}
+
 /* One step of Levenberg's method. The noise of simulations needs wide differences and bounded moves, so GSL solves the
  * linear problem of each step, and does not drive the search. */
 static void improve(struct rate_problem *problem, double difference, gsl_vector *x, gsl_vector *errors) {
-    static const double dampings[] = {.045, .17, .55};
     gsl_matrix *slopes = gsl_matrix_alloc(errors->size, x->size);
-    gsl_vector *trial = gsl_vector_alloc(x->size), *trial_errors = gsl_vector_alloc(errors->size);
     gsl_multifit_linear_workspace *work = gsl_multifit_linear_alloc(errors->size, x->size);
-    for (size_t i = 0; i < x->size; i++) {
-        gsl_vector_memcpy(trial, x);
-        *gsl_vector_ptr(trial, i) += difference;
-        find_errors(problem, trial, trial_errors);
-        gsl_vector_sub(trial_errors, errors);
-        gsl_vector_scale(trial_errors, 1 / difference);
-        gsl_matrix_set_col(slopes, i, trial_errors);
-    }
+    find_slopes(problem, difference, x, errors, slopes);
     gsl_multifit_linear_svd(slopes, work);
-    for (size_t k = 0; k < sizeof dampings / sizeof *dampings; k++) {
+
+    /* More damping gives a shorter step. */
+    static const double dampings[] = {.045, .17, .55};
+    gsl_vector *step = gsl_vector_alloc(x->size);
+    for (size_t i = 0; i < sizeof dampings / sizeof *dampings; i++) {
         double residual, length;
-        gsl_multifit_linear_solve(dampings[k], slopes, errors, trial, &residual, &length, work);
-        for (size_t i = 0; i < x->size; i++) {
-            gsl_vector_set(trial, i, gsl_vector_get(x, i) - fmax(-1, fmin(1, gsl_vector_get(trial, i))));
-        }
-        find_errors(problem, trial, trial_errors);
-        if (gsl_blas_dnrm2(trial_errors) < gsl_blas_dnrm2(errors)) {
-            gsl_vector_memcpy(x, trial);
-            gsl_vector_memcpy(errors, trial_errors);
+        gsl_multifit_linear_solve(dampings[i], slopes, errors, step, &residual, &length, work);
+        if (try_step(problem, step, x, errors)) {
             break;
         }
     }
+
+    gsl_vector_free(step);
     gsl_multifit_linear_free(work);
-    gsl_vector_free(trial);
-    gsl_vector_free(trial_errors);
     gsl_matrix_free(slopes);
 }
 
@@ -212,9 +256,13 @@ static void solve(struct rate_problem *problem) {
     memcpy(problem->start_us, problem->fit->us, sizeof problem->start_us);
     find_errors(problem, x, errors);
     for (int i = 0; i < ITERATIONS; i++) {
-        improve(problem, i % 2 == 0 ? .3 : -.3, x, errors);
+        double difference = i % 2 == 0 ? .3 : -.3;
+        improve(problem, difference, x, errors);
     }
+
+    /* The last trial may have been rejected, so set the costs and the simulated throughputs from `x` again. */
     find_errors(problem, x, errors);
+
     gsl_vector_free(x);
     gsl_vector_free(errors);
     vector_free(&problem->runs);
@@ -228,7 +276,7 @@ static double gap_us(struct rate_fit *fit, const struct rate_curve *curve, int c
     double rate = rate_curve_at(curve, clients);
     if (rate < 1 && fit->end == EXIT_CODE_DONE) {
         text_add(fit->errors, "the fit needs at least one transaction a second from the curve `%s` with %d client%s\n",
-                 curve->name, clients, clients == 1 ? "" : "s");
+                 curve->name, clients, text_plural((uint64_t)clients));
         fit->end = EXIT_CODE_BROKEN;
     }
     return 1e6 / fmax(1, rate);
@@ -238,7 +286,8 @@ enum { PROBE_MESSAGES = 3 }; /* BEGIN, the update, and COMMIT or ROLLBACK */
 
 /* The CPU time of one message is at most its latency, and at most what all CPUs had for it in any run. */
 static double guess_message_us(struct rate_fit *fit) {
-    const struct rate_curve *ping = &fit->probes[RATE_PING], *cold = &fit->probes[RATE_COLD];
+    const struct rate_curve *ping = &fit->probes[RATE_PING];
+    const struct rate_curve *cold = &fit->probes[RATE_COLD];
     double cpus = (double)fit->cpus.count;
     double us = gap_us(fit, ping, 1);
     us = fmin(us, cpus * gap_us(fit, ping, 8));
@@ -262,9 +311,11 @@ static void guess_costs(struct rate_fit *fit) {
     } else {
         us[RATE_CPU_CLIENT] = .3 * unit;
     }
-    us[RATE_CPU_MESSAGE] = us[RATE_CPU_WAKE] = .55 * unit;
+    us[RATE_CPU_MESSAGE] = .55 * unit;
+    us[RATE_CPU_WAKE] = .55 * unit;
     us[RATE_WAKE] = .3 * unit;
-    us[RATE_CPU_MOVE] = us[RATE_CPU_RESUME] = unit;
+    us[RATE_CPU_MOVE] = unit;
+    us[RATE_CPU_RESUME] = unit;
     us[RATE_CPU_ABORT] = .2 * unit;
     us[RATE_CPU_CROWD] = .015 * unit;
     us[RATE_CPU_WAITER] = .03 * unit;
@@ -272,14 +323,16 @@ static void guess_costs(struct rate_fit *fit) {
 
     us[RATE_CPU_STATEMENT] = fmax(unit, undo - PROBE_MESSAGES * ping);
     us[RATE_DEADLOCK] = probes[RATE_CLASH].points.count > 0 ? 200 : 0;
-    us[RATE_LOG_FORCE] = cold > 1.5 * undo ? cold - undo : 0;
-    us[RATE_OVERSLEEP] = fmin(300, fmax(0, gap_us(fit, &probes[RATE_NAP], 1) - cold - RATE_NAP_US));
+    bool commits_wait_for_disk = cold > 1.5 * undo;
+    us[RATE_LOG_FORCE] = commits_wait_for_disk ? cold - undo : 0;
+    double oversleep = gap_us(fit, &probes[RATE_NAP], 1) - cold - RATE_NAP_US;
+    us[RATE_OVERSLEEP] = fmin(300, fmax(0, oversleep));
 }
 
 /* Adds a group of costs that the fit scales together. Scaling cannot change a cost of 0, so it needs no factor. */
 static void add_group(struct rate_problem *problem, enum rate_cost cost, enum rate_cost partner) {
     if (problem->fit->us[cost] > 0) {
-        vector_push(&problem->groups, ((struct rate_group){cost, partner, 1}));
+        vector_push(&problem->groups, ((struct rate_group){.cost = cost, .partner = partner, .freedom = 1}));
     }
 }
 
@@ -317,7 +370,8 @@ void rate_fit_workload(struct rate_fit *fit, struct rate_curve *curve) {
     add_group(&problem, RATE_LOG_FORCE, RATE_LOG_FORCE);
 
     /* No probe shows what the user's rows cost. So latency that nothing else explains becomes CPU time for rows. */
-    vector_push(&problem.groups, ((struct rate_group){RATE_CPU_ACCESS, RATE_CPU_ACCESS, 3}));
+    struct rate_group rows = {.cost = RATE_CPU_ACCESS, .partner = RATE_CPU_ACCESS, .freedom = 3};
+    vector_push(&problem.groups, rows);
 
     add_curve(&problem, curve);
     solve(&problem);

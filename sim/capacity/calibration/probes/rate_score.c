@@ -12,14 +12,21 @@ enum { CLIENTS_MAX = 10000 };
 
 static const char *const servers[] = {"mariadb", "mysql", "postgres"};
 
+#define RESTORE "ccsim calibrate --on"
+
+/* The numbers of predictions within 15% and 30% of the measurement. */
+struct rate_hits {
+    int within_15, within_30;
+};
+
 struct rate_score {
     const char *folder, *server;
     int64_t stated_cpus;
     struct text sql_folder, errors;
     struct csv variants, probes, curves;
-    /* The points within 15% and 30% of the measurement. [0]: predicted by the fit. [1]: copied from the base
-     * workload's curve. */
-    int points, within_15[2], within_30[2];
+    int points;
+    struct rate_hits fitted; /* predicted by the fit */
+    struct rate_hits copied; /* copied from the base workload's curve */
 };
 
 static enum csv_type column_type(const char *name, size_t column, const void *context) {
@@ -90,32 +97,63 @@ static void note_unused_curves(const struct rate_score *score) {
     }
 }
 
-static bool read_table(const struct rate_score *score, struct csv *csv, const char *name) {
-    bool has_runs = csv != &score->variants;
-    struct csv_layout layout = {.header = has_runs ? RATE_HEADER : "variant,file,variables,postgres,mysql,mariadb,cpus",
-                                .required = has_runs ? 5 : 3,
-                                .type_of = column_type,
-                                .restore = "ccsim calibrate --on"};
+static bool read_runs(const struct rate_score *score, struct csv *csv, const char *name) {
+    struct csv_layout layout = {.header = RATE_HEADER, .required = 5, .type_of = column_type, .restore = RESTORE};
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s", score->folder, name);
-    bool good = csv_read(csv, path.bytes, &layout) == EXIT_CODE_DONE;
-    for (size_t row = 1; good && has_runs && row < csv->cells.rows; row++) {
+    if (csv_read(csv, path.bytes, &layout) != EXIT_CODE_DONE) {
+        return false;
+    }
+
+    for (size_t row = 1; row < csv->cells.rows; row++) {
         const char *fault = find_fault(score, csv, row);
         if (fault != NULL) {
             fprintf(stderr, "%s:%zu: %s\n", path.bytes, csv->lines[row], fault);
-            good = false;
+            return false;
         }
+    }
+    return true;
+}
+
+static bool read_variants(struct rate_score *score) {
+    struct csv *csv = &score->variants;
+    struct csv_layout layout = {.header = "variant,file,variables,postgres,mysql,mariadb,cpus",
+                                .required = 3,
+                                .type_of = column_type,
+                                .restore = RESTORE};
+    SCOPED_TEXT(path);
+    text_add(&path, "%s/variants.csv", score->folder);
+    if (csv_read(csv, path.bytes, &layout) != EXIT_CODE_DONE) {
+        return false;
     }
 
-    for (size_t row = 1; good && !has_runs && row < csv->cells.rows; row++) {
-        good =
-            cells_named(&csv->cells, row, "cpus")[0] == '\0' || is_between(&csv->cells, row, "cpus", 1, RATE_CPUS_MAX);
-        if (!good) {
+    for (size_t row = 1; row < csv->cells.rows; row++) {
+        bool has_cpus = cells_named(&csv->cells, row, "cpus")[0] != '\0';
+        if (has_cpus && !is_between(&csv->cells, row, "cpus", 1, RATE_CPUS_MAX)) {
             fprintf(stderr, "%s:%zu: expected 1 to %d CPUs, or an empty cell\n", path.bytes, csv->lines[row],
                     RATE_CPUS_MAX);
+            return false;
         }
     }
-    return good;
+    return true;
+}
+
+/* Adds a line KEY=VALUE for the variant's algorithm, its level, and each of its variables. */
+static void add_settings(const struct rate_score *score, size_t row, struct text *lines) {
+    text_add(lines, "algorithm=%s", score->server);
+    const char *level = cells_named(&score->variants.cells, row, score->server);
+    if (level[0] != '\0') {
+        text_add(lines, "\nlevel=%s", level);
+    }
+
+    const char *variables = cells_named(&score->variants.cells, row, "variables");
+    variables += strspn(variables, " ");
+    while (*variables != '\0') {
+        size_t length = strcspn(variables, " ");
+        text_add(lines, "\nvariables.%.*s", (int)length, variables);
+        variables += length;
+        variables += strspn(variables, " ");
+    }
 }
 
 /* Returns false after a failure, or if the variant was not measured on this server. */
@@ -126,19 +164,16 @@ static bool load_variant(struct rate_score *score, struct rate_fit *fit, size_t 
     if (curve->points.count == 0 || fit->end != EXIT_CODE_DONE) {
         return false;
     }
-    SCOPED_TEXT(path);
+
     SCOPED_TEXT(lines);
-    const char *level = cells_named(variants, row, score->server);
-    text_add(&path, "%s/%s", score->sql_folder.bytes, cells_named(variants, row, "file"));
-    text_add(&lines, "algorithm=%s%s%s", score->server, level[0] != '\0' ? "\nlevel=" : "", level);
-    for (const char *at = cells_named(variants, row, "variables"); *(at += strspn(at, " ")) != '\0';
-         at += strcspn(at, " ")) {
-        text_add(&lines, "\nvariables.%.*s", (int)strcspn(at, " "), at);
-    }
+    add_settings(score, row, &lines);
     VECTOR(const char *) sets = {0};
     for (char *rest = lines.bytes; rest != NULL;) {
         vector_push(&sets, strsep(&rest, "\n"));
     }
+
+    SCOPED_TEXT(path);
+    text_add(&path, "%s/%s", score->sql_folder.bytes, cells_named(variants, row, "file"));
     const char *file = path.bytes;
     struct experiment_request request = {.files = &file, .file_count = 1, .sets = sets.items, .set_count = sets.count};
     if (!rate_curve_load(curve, &request, fit->probes, &score->errors)) {
@@ -150,24 +185,36 @@ static bool load_variant(struct rate_score *score, struct rate_fit *fit, size_t 
     return fit->end == EXIT_CODE_DONE;
 }
 
+static void count_prediction(struct rate_hits *hits, double predicted, double measured) {
+    double error = fabs(fmax(1, predicted) / fmax(1, measured) - 1);
+    if (error <= .15) {
+        hits->within_15++;
+    }
+    if (error <= .3) {
+        hits->within_30++;
+    }
+}
+
 static void count_points(struct rate_score *score, const struct rate_curve *curve, const struct rate_curve *base) {
     for (size_t i = 0; i < curve->points.count; i++) {
         const struct rate_point *point = &curve->points.items[i];
-        const double predicted[2] = {point->simulated, rate_curve_at(base, point->clients)};
-        printf("%s%s,%s,%" PRId64 ",%.1f,%.1f,%.1f\n",
-               score->points++ == 0 ? "server,variant,clients,measured,fitted,base_curve\n" : "", score->server,
-               curve->name, point->clients, point->measured, predicted[0], predicted[1]);
-        for (int method = 0; method < 2; method++) {
-            double error = fabs(fmax(1, predicted[method]) / fmax(1, point->measured) - 1);
-            score->within_15[method] += error <= .15;
-            score->within_30[method] += error <= .3;
+        double from_base = rate_curve_at(base, point->clients);
+        if (score->points == 0) {
+            printf("server,variant,clients,measured,fitted,base_curve\n");
         }
+        printf("%s,%s,%" PRId64 ",%.1f,%.1f,%.1f\n", score->server, curve->name, point->clients, point->measured,
+               point->simulated, from_base);
+
+        score->points++;
+        count_prediction(&score->fitted, point->simulated, point->measured);
+        count_prediction(&score->copied, from_base, point->measured);
     }
 }
 
 /* The fit sees only the points that a calibration measures. */
 static void fit_base(struct rate_fit *fit, const struct rate_curve *base) {
-    struct rate_curve planned = {0}, seen = {.name = base->name, .setting = base->setting};
+    struct rate_curve planned = {0};
+    struct rate_curve seen = {.name = base->name, .setting = base->setting};
     rate_curve_plan(&planned, RATE_OWN, base->points.items[base->points.count - 1].clients);
     for (size_t i = 0; i < base->points.count; i++) {
         for (size_t k = 0; k < planned.points.count; k++) {
@@ -176,94 +223,142 @@ static void fit_base(struct rate_fit *fit, const struct rate_curve *base) {
             }
         }
     }
+
     rate_fit_workload(fit, &seen);
     rate_curve_free(&planned);
     rate_curve_free(&seen);
 }
 
+/* `fit` is a copy, because a variant may have its own number of CPUs. */
+static enum exit_code score_variant(struct rate_score *score, struct rate_fit fit, size_t row,
+                                    const struct rate_curve *base) {
+    int64_t own_cpus = strtoll(cells_named(&score->variants.cells, row, "cpus"), NULL, 10);
+    if (own_cpus > 0) {
+        fit.cpus.count = own_cpus;
+    }
+
+    struct rate_curve curve = {0};
+    if (load_variant(score, &fit, row, &curve)) {
+        rate_fit_predict(&fit, &curve);
+    }
+    if (fit.end == EXIT_CODE_DONE) {
+        count_points(score, &curve, base);
+    }
+    rate_curve_free(&curve);
+    return fit.end;
+}
+
+/* Fits a copy of the server's costs to a base workload, and predicts the other variants of its file. */
 static enum exit_code score_base(struct rate_score *score, struct rate_fit fit, size_t base_row) {
+    struct rate_curve base = {0};
+    if (!load_variant(score, &fit, base_row, &base)) {
+        rate_curve_free(&base);
+        return fit.end;
+    }
+    fit_base(&fit, &base);
+
     const struct cells *variants = &score->variants.cells;
-    struct rate_curve base = {0}, curve = {0};
-    if (load_variant(score, &fit, base_row, &base)) {
-        fit_base(&fit, &base);
-        int64_t calibrated_cpus = fit.cpus.count;
-        for (size_t row = 1; row < variants->rows; row++) {
-            if (row != base_row &&
-                strcmp(cells_named(variants, row, "file"), cells_named(variants, base_row, "file")) == 0 &&
-                load_variant(score, &fit, row, &curve)) {
-                int64_t own_cpus = strtoll(cells_named(variants, row, "cpus"), NULL, 10);
-                fit.cpus.count = own_cpus > 0 ? own_cpus : calibrated_cpus;
-                rate_fit_predict(&fit, &curve);
-            }
-            if (fit.end == EXIT_CODE_DONE) {
-                count_points(score, &curve, &base);
-            }
-            rate_curve_free(&curve);
+    const char *file = cells_named(variants, base_row, "file");
+    for (size_t row = 1; row < variants->rows; row++) {
+        if (row != base_row && strcmp(cells_named(variants, row, "file"), file) == 0) {
+            fit.end = score_variant(score, fit, row, &base);
         }
     }
     rate_curve_free(&base);
     return fit.end;
 }
 
-static enum exit_code score_server(struct rate_score *score) {
-    struct rate_curve probes[RATE_OWN];
+static enum exit_code fit_and_score(struct rate_score *score, struct rate_curve *probes) {
     struct rate_fit fit = {.probes = probes, .cpus.count = score->stated_cpus, .errors = &score->errors};
-    size_t points = 0;
-    rate_curve_load_probes(probes, score->server, 0, false);
-    for (int kind = 0; kind < RATE_OWN; kind++) {
-        rate_curve_read(&probes[kind], &score->probes.cells, score->server);
-        points += probes[kind].points.count;
-    }
-    if (points > 0) {
-        rate_fit_server(&fit);
-    }
-    if (points > 0 && fit.end == EXIT_CODE_DONE) {
-        SCOPED_TEXT(cpus);
-        rate_cpus_describe(fit.cpus, &cpus);
-        fprintf(stderr, "The %s server has %s.\n", score->server, cpus.bytes);
-        if (strcmp(score->server, "postgres") != 0) {
-            fprintf(stderr, "The predictions for hot rows are uncertain: " ADVICE_INNODB_LOCKS_TEXT "\n");
-        }
+    rate_fit_server(&fit);
+    if (fit.end != EXIT_CODE_DONE) {
+        return fit.end;
     }
 
-    for (size_t row = 1; points > 0 && row < score->variants.cells.rows; row++) {
+    SCOPED_TEXT(cpus);
+    rate_cpus_describe(fit.cpus, &cpus);
+    fprintf(stderr, "The %s server has %s.\n", score->server, cpus.bytes);
+    if (strcmp(score->server, "postgres") != 0) {
+        fprintf(stderr, "The predictions for hot rows are uncertain: " ADVICE_INNODB_LOCKS_TEXT "\n");
+    }
+
+    for (size_t row = 1; row < score->variants.cells.rows; row++) {
         const char *ending = strrchr(cells_named(&score->variants.cells, row, "variant"), '.');
         if (ending != NULL && strcmp(ending, ".base") == 0) {
             fit.end = score_base(score, fit, row);
         }
     }
+    return fit.end;
+}
+
+/* Skips a server without probes. */
+static enum exit_code score_server(struct rate_score *score) {
+    struct rate_curve probes[RATE_OWN];
+    int64_t planned_clients = 0; /* the points come from the file */
+    bool is_live = false;
+    rate_curve_load_probes(probes, score->server, planned_clients, is_live);
+
+    size_t points = 0;
+    for (int kind = 0; kind < RATE_OWN; kind++) {
+        rate_curve_read(&probes[kind], &score->probes.cells, score->server);
+        points += probes[kind].points.count;
+    }
+
+    enum exit_code end = EXIT_CODE_DONE;
+    if (points > 0) {
+        end = fit_and_score(score, probes);
+    }
     for (int kind = 0; kind < RATE_OWN; kind++) {
         rate_curve_free(&probes[kind]);
     }
-    return fit.end;
+    return end;
+}
+
+static enum exit_code score_servers(struct rate_score *score) {
+    if (!read_variants(score) || !read_runs(score, &score->probes, "probes.csv") ||
+        !read_runs(score, &score->curves, "curves.csv")) {
+        return EXIT_CODE_USAGE;
+    }
+    note_unused_curves(score);
+
+    for (size_t i = 0; i < sizeof servers / sizeof *servers; i++) {
+        score->server = servers[i];
+        enum exit_code end = score_server(score);
+        if (end != EXIT_CODE_DONE) {
+            return end;
+        }
+    }
+
+    if (score->points == 0) {
+        fprintf(stderr,
+                "%s/variants.csv:1: no server has probes, a variant NAME.base, and another variant of its file\n",
+                score->folder);
+        return EXIT_CODE_USAGE;
+    }
+    return EXIT_CODE_DONE;
+}
+
+static void print_hits(const char *method, struct rate_hits hits, int points) {
+    fprintf(stderr, "The %s puts %d of %d points within 15%%, and %d within 30%%.\n", method, hits.within_15, points,
+            hits.within_30);
 }
 
 enum exit_code rate_score(const char *folder, const char *sql_folder, int64_t stated_cpus) {
     struct rate_score score = {.folder = folder, .stated_cpus = stated_cpus};
-    text_add(&score.sql_folder, sql_folder != NULL ? "%s" : "%s/sql", sql_folder != NULL ? sql_folder : folder);
-    bool good = read_table(&score, &score.variants, "variants.csv") &&
-                read_table(&score, &score.probes, "probes.csv") && read_table(&score, &score.curves, "curves.csv");
-    if (good) {
-        note_unused_curves(&score);
+    if (sql_folder != NULL) {
+        text_add(&score.sql_folder, "%s", sql_folder);
+    } else {
+        text_add(&score.sql_folder, "%s/sql", folder);
     }
 
-    enum exit_code end = good ? EXIT_CODE_DONE : EXIT_CODE_USAGE;
-    for (size_t i = 0; end == EXIT_CODE_DONE && i < sizeof servers / sizeof *servers; i++) {
-        score.server = servers[i];
-        end = score_server(&score);
-    }
+    enum exit_code end = score_servers(&score);
     fflush(stdout);
-    if (end == EXIT_CODE_DONE && score.points == 0) {
-        fprintf(stderr,
-                "%s/variants.csv:1: no server has probes, a variant NAME.base, and another variant of its file\n",
-                folder);
-        end = EXIT_CODE_USAGE;
-    }
-    for (int method = 0; end == EXIT_CODE_DONE && method < 2; method++) {
-        fprintf(stderr, "The %s puts %d of %d points within 15%%, and %d within 30%%.\n",
-                method == 0 ? "fit" : "base's curve", score.within_15[method], score.points, score.within_30[method]);
+    if (end == EXIT_CODE_DONE) {
+        print_hits("fit", score.fitted, score.points);
+        print_hits("base's curve", score.copied, score.points);
     }
     fputs(text_string(&score.errors), stderr);
+
     csv_free(&score.variants);
     csv_free(&score.probes);
     csv_free(&score.curves);
