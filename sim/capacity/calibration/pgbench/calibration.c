@@ -13,6 +13,15 @@ static const double spread_min = .03;
 /* The coefficient of variation of CPU times. The constants of cpu_fit.c were fitted with this value. */
 static const double cpu_spread = .3;
 
+static bool accesses_table(const struct pgbench_script *script) {
+    for (size_t i = 0; i < script->commands.count; i++) {
+        if (script->commands.items[i].has_table) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool calibration_read(struct calibration *calibration) {
     struct text *errors = &calibration->errors;
     for (size_t i = 0; i < calibration->arguments.count; i++) {
@@ -24,14 +33,11 @@ bool calibration_read(struct calibration *calibration) {
     if (errors->length > 0) {
         return false;
     }
-    script_use_find(&calibration->uses, &calibration->sources, &calibration->defines, NULL, NULL);
+
+    script_use_find_without_schema(&calibration->uses, &calibration->sources, &calibration->defines);
     for (size_t s = 0; s < calibration->sources.count; s++) {
         const struct pgbench_script *script = &calibration->sources.items[s];
-        bool has_table = false;
-        for (size_t i = 0; i < script->commands.count; i++) {
-            has_table |= script->commands.items[i].has_table;
-        }
-        if (!has_table) {
+        if (!accesses_table(script)) {
             text_add(errors, "%s:1: the script accesses no table; write a SELECT, UPDATE, DELETE or INSERT\n",
                      script->path);
         }
@@ -73,6 +79,7 @@ static void compare_log(struct calibration *calibration, const struct pgbench_re
     for (size_t i = 0; i < report->timings.count; i++) {
         logged += report->timings.items[i].logged_us.count;
     }
+
     if (report->has_log && (double)logged != report->processed) {
         text_add(&calibration->notes,
                  "Report %zu with one client has %.0f transactions, but its log has %zu. "
@@ -81,21 +88,30 @@ static void compare_log(struct calibration *calibration, const struct pgbench_re
     }
 }
 
+static void add_measured_script(struct calibration *calibration, struct pgbench_timing *timing) {
+    struct calibration_script script = {.timing = timing, .spread = cpu_spread};
+    if (calibration->cpus == 0) {
+        script.spread = fmax(spread_min, pgbench_timing_spread(timing));
+    }
+    vector_push(&calibration->scripts, script);
+}
+
+/* Pairs the scripts with the timings of the runs with one client. A report may cover several scripts. */
 static void match_ones(struct calibration *calibration) {
-    size_t count = 0, wanted = calibration->sources.count;
+    size_t wanted = calibration->sources.count;
+    size_t count = 0;
     for (size_t r = 0; r < calibration->ones.count; r++) {
         struct pgbench_report *report = &calibration->ones.items[r];
         compare_log(calibration, report, r + 1);
-        for (size_t t = 0; t < report->timings.count; t++, count++) {
+        for (size_t t = 0; t < report->timings.count; t++) {
             if (count < wanted) {
                 pgbench_report_matches(report, t, &calibration->sources.items[count], &calibration->errors);
-                struct calibration_script script = {.timing = &report->timings.items[t]};
-                script.spread =
-                    calibration->cpus > 0 ? cpu_spread : fmax(spread_min, pgbench_timing_spread(script.timing));
-                vector_push(&calibration->scripts, script);
+                add_measured_script(calibration, &report->timings.items[t]);
             }
+            count++;
         }
     }
+
     if (count != wanted) {
         text_add(&calibration->errors,
                  "--one: the number of measured scripts is %zu instead of %zu; "
@@ -107,8 +123,10 @@ static void match_ones(struct calibration *calibration) {
 static void match_weights(struct calibration *calibration, const struct pgbench_report *report) {
     const struct pgbench_scripts *scripts = &calibration->sources;
     for (size_t i = 1; i < report->weights.count && i < scripts->count; i++) {
-        const struct pgbench_weight *first = report->weights.items, *own = &report->weights.items[i];
-        if (own->weight * scripts->items[0].weight != first->weight * scripts->items[i].weight) {
+        const struct pgbench_weight *first = &report->weights.items[0];
+        const struct pgbench_weight *own = &report->weights.items[i];
+        bool has_same_ratio = own->weight * scripts->items[0].weight == first->weight * scripts->items[i].weight;
+        if (!has_same_ratio) {
             text_add(&calibration->errors,
                      "%s:%zu: this run weighs %s and %s as %" PRId64 " to %" PRId64 ", but the arguments as %" PRId64
                      " to %" PRId64 "; give the same weights, as in a.sql@3\n",
@@ -141,7 +159,9 @@ static void match_concurrent(struct calibration *calibration, const struct pgben
 const struct pgbench_report *calibration_loaded_ping(const struct calibration *calibration) {
     const struct pgbench_report *max = calibration->pings.items;
     for (size_t i = 1; i < calibration->pings.count; i++) {
-        max = calibration->pings.items[i].clients > max->clients ? &calibration->pings.items[i] : max;
+        if (calibration->pings.items[i].clients > max->clients) {
+            max = &calibration->pings.items[i];
+        }
     }
     return max;
 }
@@ -167,16 +187,29 @@ static void match_loaded(struct calibration *calibration, size_t index) {
     struct text *errors = &calibration->errors;
     check_busy(calibration, &calibration->ones.items[index]);
     check_busy(calibration, loaded);
+
     if (loaded->clients == 1 || loaded->timings.count > 1 || strcmp(loaded->mode, mode) != 0) {
         text_add(errors, "%s:%zu: --loaded needs a run of one script with several clients and with -M %s\n",
                  loaded->name, loaded->clients_line, mode);
     } else if (loaded->timings.count == 1) {
         pgbench_report_matches(loaded, 0, &calibration->sources.items[index], errors);
     }
+
     if (calibration->many.clients > 0 && calibration->many.clients < 2 * loaded->clients) {
         text_add(errors, "%s:%zu: --many needs at least twice the clients of --loaded\n", calibration->many.name,
                  calibration->many.clients_line);
     }
+}
+
+/* A report without latencies does not show its statements, so it is trusted. */
+static bool may_be_ping(const struct pgbench_report *report) {
+    if (report->timings.count == 0) {
+        return true;
+    }
+
+    const struct pgbench_timing *timing = &report->timings.items[0];
+    bool has_one_statement = report->timings.count == 1 && timing->latencies.count == 1;
+    return has_one_statement && strncasecmp(timing->latencies.items[0].text, "SELECT 1", strlen("SELECT 1")) == 0;
 }
 
 static void match_cpu_runs(struct calibration *calibration) {
@@ -189,17 +222,18 @@ static void match_cpu_runs(struct calibration *calibration) {
         text_add(&calibration->errors, "--cpus: add --ping with a run of SELECT 1 that had several clients\n");
         return;
     }
+
     check_busy(calibration, calibration_loaded_ping(calibration));
     for (size_t i = 0; i < calibration->pings.count; i++) {
         const struct pgbench_report *ping = &calibration->pings.items[i];
-        const struct pgbench_timing *timing = ping->timings.items;
-        if (ping->timings.count > 0 && (ping->timings.count > 1 || timing->latencies.count != 1 ||
-                                        strncasecmp(timing->latencies.items[0].text, "SELECT 1", 8) != 0)) {
-            text_add(&calibration->errors, "%s:%zu: --ping needs a run of SELECT 1\n", ping->name, timing->line);
+        if (!may_be_ping(ping)) {
+            text_add(&calibration->errors, "%s:%zu: --ping needs a run of SELECT 1\n", ping->name,
+                     ping->timings.items[0].line);
         } else if (ping->clients == 1) {
             calibration->ping_ms = 1e3 / ping->tps;
         }
     }
+
     for (size_t i = 0; i < count; i++) {
         match_loaded(calibration, i);
     }
@@ -210,6 +244,7 @@ bool calibration_match(struct calibration *calibration) {
     if (calibration->cpus > 0) {
         match_cpu_runs(calibration);
     }
+
     match_concurrent(calibration, &calibration->many);
     for (size_t i = 0; i < calibration->tests.count; i++) {
         const struct pgbench_report *test = &calibration->tests.items[i];
@@ -224,7 +259,10 @@ bool calibration_match(struct calibration *calibration) {
                      test->clients_line);
         }
     }
-    if (calibration->many.clients > 0 || calibration->tests.count + calibration->loaded.count > 0) {
+
+    bool has_concurrent_run =
+        calibration->many.clients > 0 || calibration->tests.count > 0 || calibration->loaded.count > 0;
+    if (has_concurrent_run) {
         calibration_has_nowait(calibration, "Give only reports of one client.", &calibration->errors);
     }
     return calibration->errors.length == 0;
@@ -246,6 +284,7 @@ void calibration_free(struct calibration *calibration) {
     vector_free(&calibration->loaded);
     vector_free(&calibration->pings);
     pgbench_report_free(&calibration->many);
+
     script_use_free(&calibration->uses);
     pgbench_file_free(&calibration->sources);
     sql_define_free(&calibration->schema);
@@ -255,6 +294,7 @@ void calibration_free(struct calibration *calibration) {
     sql_arena_free(&calibration->arena);
     text_free(&calibration->ddl);
     text_free(&calibration->setup);
+
     vector_free(&calibration->server_tables);
     vector_free(&calibration->arguments);
     vector_free(&calibration->rows);

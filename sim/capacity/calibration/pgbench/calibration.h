@@ -109,7 +109,13 @@ bool calibration_ask_server(struct calibration *calibration, struct pgbench_proc
 /* Sets up and measures the scripts, and sets the costs. A run with one client lasts `seconds`. */
 enum exit_code calibration_measure(struct calibration *calibration, struct pgbench_process *process, int seconds);
 
-/* --- calibration_config.c --- */
+/* --- calibration_cost.c --- */
+
+#define CALIBRATION_SLEEP_SPREAD .03 /* the coefficient of variation of sleeps, in a config with CPU times */
+enum { CALIBRATION_COST_BYTES = 64 };
+
+/* Writes the distribution of a cost into `buffer`, which has CALIBRATION_COST_BYTES, and returns the buffer. */
+char *calibration_format_cost(char *buffer, double mean_ms, double spread);
 
 /* Some consecutive scripts, and the weighted means of their measurements. */
 struct calibration_group {
@@ -123,6 +129,9 @@ void calibration_set_costs(struct calibration *calibration);
 struct cpu_script calibration_cpu_script(const struct calibration *calibration, size_t index);
 /* Adds the comment `-- cost:` if the command has a cost. */
 void calibration_add_cost(const struct calibration *calibration, size_t script, size_t index, struct text *out);
+
+/* --- calibration_config.c --- */
+
 const char *calibration_algorithm(const struct calibration *calibration);
 void calibration_write(struct calibration *calibration, const struct calibration_group *group, struct text *out);
 

@@ -46,8 +46,7 @@ static struct experiment *load_scripts(struct calibration *calibration) {
     SCOPED_TEXT(config);
     text_add(&config, "[experiment]\nalgorithm = %s\n[system]\nterminals = 1\n", calibration_algorithm(calibration));
     calibration_write_sql(calibration, 0, calibration->sources.count, &config);
-    struct experiment *experiment = load(calibration, config.bytes);
-    return experiment;
+    return load(calibration, config.bytes);
 }
 
 bool calibration_try(struct calibration *calibration) {
@@ -62,6 +61,7 @@ static bool check_writes(struct calibration *calibration) {
     if (experiment == NULL) {
         return false;
     }
+
     struct point point;
     experiment_point(experiment, 0, &point);
     enum { ROUNDS = 100 };
@@ -73,11 +73,22 @@ static bool check_writes(struct calibration *calibration) {
 }
 
 static bool rolls_back(const struct calibration *calibration) {
-    bool found = false;
     for (size_t i = 0; i < calibration->sources.count; i++) {
-        found |= calibration->sources.items[i].rolls_back;
+        if (calibration->sources.items[i].rolls_back) {
+            return true;
+        }
     }
-    return found;
+    return false;
+}
+
+static void check_run(struct calibration *calibration, const char *config, const struct run_result *result) {
+    bool has_many_rollbacks = result->rollbacks > result->commits / 20;
+    if (result->status != RUN_OK) {
+        calibration_report_error(calibration, config, text_string(&result->message), result->statement_failed);
+    } else if (has_many_rollbacks && !rolls_back(calibration)) {
+        text_add(&calibration->errors,
+                 "ccsim: many simulated transactions violate a constraint; give tables and rows with --schema\n");
+    }
 }
 
 /* Repeats the config's run until it has enough transactions. One longer run could empty a job queue. pgbench counts a
@@ -85,24 +96,25 @@ static bool rolls_back(const struct calibration *calibration) {
 static double mean_throughput(struct calibration *calibration, const char *config, struct run_spec *spec,
                               double wanted) {
     enum { REPLICATIONS_MAX = 50 };
-    double ended = 0, failed = 0, seconds = 0, busy_ns = 0;
-    for (spec->replication = 1;
-         ended < wanted && spec->replication <= REPLICATIONS_MAX && calibration->errors.length == 0;
-         spec->replication++) {
-        struct run_result result;
-        preload_simulate(spec, &result);
-        if (result.status != RUN_OK) {
-            calibration_report_error(calibration, config, text_string(&result.message), result.statement_failed);
-        } else if (result.rollbacks > result.commits / 20 && !rolls_back(calibration)) {
-            text_add(&calibration->errors,
-                     "ccsim: many simulated transactions violate a constraint; give tables and rows with --schema\n");
+    double ended = 0, failed = 0;
+    double seconds = 0, busy_ns = 0;
+    for (uint64_t replication = 1; replication <= REPLICATIONS_MAX; replication++) {
+        if (ended >= wanted || calibration->errors.length > 0) {
+            break;
         }
+
+        struct run_result result;
+        spec->replication = replication;
+        preload_simulate(spec, &result);
+        check_run(calibration, config, &result);
+
         ended += (double)(result.commits + result.rollbacks);
         failed += (double)result.gave_up;
         busy_ns += result.cpu_busy_ns;
         seconds += result.sim_seconds;
         run_result_free(&result);
     }
+
     calibration->failed_share = failed / fmax(1, ended + failed);
     calibration->busy_share = busy_ns / (1e9 * seconds * (double)spec->system.cpus);
     return ended / seconds;
@@ -113,38 +125,46 @@ static double simulate(struct calibration *calibration, const struct calibration
     if (calibration->errors.length > 0) {
         return NAN;
     }
+
     SCOPED_TEXT(config);
     calibration_write(calibration, group, &config);
     struct experiment *experiment = load(calibration, config.bytes);
-    double tps = NAN;
-    if (experiment != NULL) {
-        struct point point;
-        experiment_point(experiment, 0, &point);
-        point.spec.system.terminals = clients;
-        /* The check with one client needs a standard error of 0.4%. */
-        tps =
-            mean_throughput(calibration, config.bytes, &point.spec, clients == 1 ? pow(group->spread / .004, 2) : 3000);
-        point_free(&point);
-        experiment_free(experiment);
+    if (experiment == NULL) {
+        return NAN;
     }
+
+    double transactions = 3000;
+    if (clients == 1) {
+        transactions = pow(group->spread / .004, 2); /* this check needs a standard error of 0.4% */
+    }
+
+    struct point point;
+    experiment_point(experiment, 0, &point);
+    point.spec.system.terminals = clients;
+    double tps = mean_throughput(calibration, config.bytes, &point.spec, transactions);
+    point_free(&point);
+    experiment_free(experiment);
     return tps;
 }
 
 static enum exit_code check_one_client(struct calibration *calibration) {
     for (size_t i = 0; i < calibration->scripts.count; i++) {
         struct calibration_group group = calibration_group(calibration, i, 1);
-        double simulated = simulate(calibration, &group, 1), measured = 1e3 / group.cycle_ms;
+        double simulated = simulate(calibration, &group, 1);
+        double measured = 1e3 / group.cycle_ms;
         if (calibration->errors.length > 0) {
             return EXIT_CODE_USAGE;
         }
+
         /* Allow a larger error, because a short run takes each branch only a few times. */
-        int max = calibration->sources.items[i].branches ? 10 : 2;
-        if (100 * fabs(simulated / measured - 1) > max) {
+        int max_percent = calibration->sources.items[i].branches ? 10 : 2;
+        if (100 * fabs(simulated / measured - 1) > max_percent) {
             text_add(&calibration->errors,
                      "%s: one simulated client gets %.1f a second, but %.1f were measured. "
                      "The difference exceeds %d%%, so no config was written. Check that every statement finds its row, "
                      "and measure again on a quiet machine.\n",
-                     calibration->sources.items[i].path, simulated, measured, max);
+                     calibration->sources.items[i].path, simulated, measured, max_percent);
+            text_add(&calibration->errors, "%s", text_string(&calibration->notes));
             return EXIT_CODE_BROKEN;
         }
     }
@@ -165,11 +185,27 @@ static void compare_failures(struct calibration *calibration, const struct pgben
 }
 
 /* The locks of a trigger are missing from the model, so they are the likeliest cause of a prediction that is too high. */
-static const char *suspect(const struct calibration *calibration, bool is_too_high, const char *otherwise) {
-    return is_too_high && strstr(text_string(&calibration->ddl), CALIBRATION_TRIGGERS) != NULL
-               ? "A trigger may be the cause, because ccsim does not simulate the locks of triggers. `ccsim plan "
-                 "--on` measures with triggers."
-               : otherwise;
+static const char trigger_hint[] = "A trigger may be the cause, because ccsim does not simulate the locks of triggers. "
+                                   "`ccsim plan --on` measures with triggers.";
+
+static bool has_triggers(const struct calibration *calibration) {
+    return strstr(text_string(&calibration->ddl), CALIBRATION_TRIGGERS) != NULL;
+}
+
+/* Returns the relative error of the latest simulation. A large error gets a note that ends with `hint`. */
+static double compare_throughput(struct calibration *calibration, const struct pgbench_report *report, double simulated,
+                                 const char *hint) {
+    if (simulated > report->tps && has_triggers(calibration)) {
+        hint = trigger_hint;
+    }
+
+    double error = fabs(simulated / report->tps - 1);
+    if (error > .1) {
+        text_add(&calibration->notes,
+                 "The config gives %" PRId64 " client%s %.1f a second, but %.1f were measured. %s\n", report->clients,
+                 text_plural((uint64_t)report->clients), simulated, report->tps, hint);
+    }
+    return error;
 }
 
 static double try_waiter(struct calibration *calibration, const struct calibration_group *all, double waiter_ms) {
@@ -177,15 +213,28 @@ static double try_waiter(struct calibration *calibration, const struct calibrati
     return simulate(calibration, all, calibration->many.clients);
 }
 
-/* Fits cost.cpu_waiter, and returns the relative error that remains. If the clients hardly wait, a typical value is
+/* Returns the cost of a waiter that gives the measured throughput. If the clients hardly wait, a typical value is
  * kept: a fit would attribute unrelated slowdowns to the few waiters. */
-static double fit_waiter(struct calibration *calibration, const struct calibration_group *all) {
+static double choose_waiter_ms(struct calibration *calibration, const struct calibration_group *all) {
     const struct pgbench_report *many = &calibration->many;
-    double without_cost = try_waiter(calibration, all, 0), without_waits = 1e3 * (double)many->clients / all->cycle_ms;
-    calibration->waiter_fitted =
-        without_cost < .9 * without_waits && try_waiter(calibration, all, waiter_max_ms) < many->tps;
-    double low = 0, high = without_cost > many->tps ? waiter_max_ms : 0;
-    for (int i = 0; calibration->waiter_fitted && high > 0 && i < BISECTIONS; i++) {
+    double tps_without_cost = try_waiter(calibration, all, 0);
+    double tps_without_waits = 1e3 * (double)many->clients / all->cycle_ms;
+    bool clients_wait = tps_without_cost < .9 * tps_without_waits;
+    if (!clients_wait) {
+        return waiter_typical_ms;
+    }
+    bool can_explain_loss = try_waiter(calibration, all, waiter_max_ms) < many->tps;
+    if (!can_explain_loss) {
+        return waiter_typical_ms;
+    }
+
+    calibration->waiter_fitted = true;
+    if (tps_without_cost <= many->tps) {
+        return 0;
+    }
+
+    double low = 0, high = waiter_max_ms;
+    for (int i = 0; i < BISECTIONS; i++) {
         double middle = (low + high) / 2;
         if (try_waiter(calibration, all, middle) > many->tps) {
             low = middle;
@@ -193,18 +242,21 @@ static double fit_waiter(struct calibration *calibration, const struct calibrati
             high = middle;
         }
     }
-    double simulated = try_waiter(calibration, all, calibration->waiter_fitted ? (low + high) / 2 : waiter_typical_ms);
+    return (low + high) / 2;
+}
+
+/* Fits cost.cpu_waiter, and returns the relative error that remains. */
+static double fit_waiter(struct calibration *calibration, const struct calibration_group *all) {
+    const struct pgbench_report *many = &calibration->many;
+    double waiter_ms = choose_waiter_ms(calibration, all);
+    double simulated = try_waiter(calibration, all, waiter_ms);
     compare_failures(calibration, many);
-    double error = fabs(simulated / many->tps - 1);
-    if (error > .1) {
-        text_add(&calibration->notes,
-                 "The config gives %" PRId64 " clients %.1f a second, but %.1f were measured. %s\n", many->clients,
-                 simulated, many->tps,
-                 suspect(calibration, simulated > many->tps,
-                         simulated > many->tps ? "Locks do not explain the loss. Check whether the CPUs were the limit."
-                                               : "The run with one client may have been disturbed."));
+
+    const char *hint = "The run with one client may have been disturbed.";
+    if (simulated > many->tps) {
+        hint = "Locks do not explain the loss. Check whether the CPUs were the limit.";
     }
-    return error;
+    return compare_throughput(calibration, many, simulated, hint);
 }
 
 static struct cpu_run try_costs(void *context, const struct cpu_costs *costs, size_t first, size_t count,
@@ -213,24 +265,16 @@ static struct cpu_run try_costs(void *context, const struct cpu_costs *costs, si
     struct calibration_group group = calibration_group(calibration, first, count);
     calibration->costs = *costs;
     double tps = simulate(calibration, &group, clients);
-    return (struct cpu_run){clients, tps, calibration->busy_share};
+    return (struct cpu_run){.clients = clients, .tps = tps, .busy = calibration->busy_share};
 }
 
 /* Returns the relative error of the present costs for a run that the fit has used. */
-static double compare_run(struct calibration *calibration, size_t first, size_t count,
-                          const struct pgbench_report *report) {
-    double simulated = try_costs(calibration, &calibration->costs, first, count, report->clients).tps;
-    double error = fabs(simulated / report->tps - 1);
+static double compare_run(struct calibration *calibration, const struct pgbench_report *report) {
+    struct calibration_group all = calibration_group(calibration, 0, calibration->scripts.count);
+    double simulated = simulate(calibration, &all, report->clients);
     compare_failures(calibration, report);
-    if (error > .1) {
-        text_add(&calibration->notes,
-                 "The config gives %" PRId64 " client%s %.1f a second, but %.1f were measured. "
-                 "%s\n",
-                 report->clients, report->clients == 1 ? "" : "s", simulated, report->tps,
-                 suspect(calibration, simulated > report->tps,
-                         "Check --cpus, and whether the clients' machine was the limit."));
-    }
-    return error;
+    return compare_throughput(calibration, report, simulated,
+                              "Check --cpus, and whether the clients' machine was the limit.");
 }
 
 static bool can_fit(struct calibration *calibration, const struct cpu_script *script, const char *path) {
@@ -245,35 +289,48 @@ static bool can_fit(struct calibration *calibration, const struct cpu_script *sc
     return calibration->errors.length == 0;
 }
 
-/* Fits the CPU times, and returns the relative error that remains. */
-static double fit_cpu_time(struct calibration *calibration) {
-    const struct pgbench_report *ping = calibration_loaded_ping(calibration), *many = &calibration->many;
-    struct cpu_run unit = {ping->clients, ping->tps, ping->busy};
+/* Sets calibration->costs, unless a script cannot be fitted. */
+static void fit_cpu_costs(struct calibration *calibration) {
+    size_t count = calibration->scripts.count;
+    struct cpu_script *scripts = mem_new(count, sizeof *scripts);
+    for (size_t i = 0; i < count; i++) {
+        scripts[i] = calibration_cpu_script(calibration, i);
+        if (!can_fit(calibration, &scripts[i], calibration->sources.items[i].path)) {
+            mem_free(scripts);
+            return;
+        }
+    }
+
+    const struct pgbench_report *ping = calibration_loaded_ping(calibration);
+    struct cpu_run unit = {.clients = ping->clients, .tps = ping->tps, .busy = ping->busy};
     struct cpu_fit fit = {.cpus = calibration->cpus,
                           .unit_ms = cpu_run_time_ms(&unit, calibration->cpus),
                           .is_queue = calibration->uses.has_queue,
-                          .scripts = mem_new(calibration->scripts.count, sizeof *fit.scripts),
-                          .count = calibration->scripts.count,
-                          .crowded = {.clients = many->clients, .tps = many->tps},
+                          .scripts = scripts,
+                          .count = count,
+                          .crowded = {.clients = calibration->many.clients, .tps = calibration->many.tps},
                           .simulate = try_costs,
                           .context = calibration};
-    bool valid = true;
-    for (size_t i = 0; valid && i < fit.count; i++) {
-        fit.scripts[i] = calibration_cpu_script(calibration, i);
-        valid = can_fit(calibration, &fit.scripts[i], calibration->sources.items[i].path);
+    calibration->costs = cpu_fit_costs(&fit);
+    mem_free(scripts);
+}
+
+/* Fits the CPU times, and returns the relative error that remains. */
+static double fit_cpu_time(struct calibration *calibration) {
+    fit_cpu_costs(calibration);
+
+    double error = 0;
+    if (calibration->many.clients > 0) {
+        error = compare_run(calibration, &calibration->many);
     }
-    if (valid) {
-        calibration->costs = cpu_fit_costs(&fit);
-    }
-    mem_free(fit.scripts);
-    double error = many->clients > 0 ? compare_run(calibration, 0, fit.count, many) : 0;
-    if (fit.count == 1) {
-        error = fmax(error, compare_run(calibration, 0, 1, calibration->ones.items));
-        error = fmax(error, compare_run(calibration, 0, 1, calibration->loaded.items));
+    if (calibration->scripts.count == 1) {
+        error = fmax(error, compare_run(calibration, &calibration->ones.items[0]));
+        error = fmax(error, compare_run(calibration, &calibration->loaded.items[0]));
     } else {
         text_add(&calibration->notes,
                  "The scripts share one mean CPU time for a statement. Calibrate again to change their weights.\n");
     }
+
     if (calibration->cpus > 1) {
         text_add(&calibration->notes,
                  "The model of CPU time fits servers with one CPU. With two CPUs, it predicted twice the "
@@ -284,71 +341,100 @@ static double fit_cpu_time(struct calibration *calibration) {
 
 static int decimals(double tps) { return tps < 100 ? 1 : 0; }
 
+/* The simulation of a test run, and its relative error. */
+struct test_prediction {
+    int64_t clients;
+    double tps, error;
+};
+
+static struct test_prediction worst_prediction(struct calibration *calibration, const struct calibration_group *all) {
+    struct test_prediction worst = {0};
+    for (size_t i = 0; i < calibration->tests.count; i++) {
+        const struct pgbench_report *test = &calibration->tests.items[i];
+        double tps = worst.tps; /* a repeat with the same clients needs no new simulation */
+        if (test->clients != worst.clients) {
+            tps = simulate(calibration, all, test->clients);
+            compare_failures(calibration, test);
+        }
+
+        double error = fabs(tps / test->tps - 1);
+        if (error >= worst.error) {
+            worst = (struct test_prediction){.clients = test->clients, .tps = tps, .error = error};
+        }
+    }
+    return worst;
+}
+
 /* Starts the sentence on the accuracy with the test run that was predicted worst. Returns that run's error in
  * percent. */
 static double describe_tests(struct calibration *calibration, const struct calibration_group *all) {
-    double worst = 0, predicted = 0, lowest = INFINITY, highest = 0;
-    int64_t clients = 0;
+    struct test_prediction worst = worst_prediction(calibration, all);
+    double lowest = INFINITY, highest = 0;
     for (size_t i = 0; i < calibration->tests.count; i++) {
         const struct pgbench_report *test = &calibration->tests.items[i];
-        double simulated = predicted;
-        if (test->clients != clients) {
-            simulated = simulate(calibration, all, test->clients);
-            compare_failures(calibration, test);
-        }
-        double error = fabs(simulated / test->tps - 1);
-        if (error >= worst) {
-            worst = error;
-            predicted = simulated;
-            clients = test->clients;
+        if (test->clients == worst.clients) {
+            lowest = fmin(lowest, test->tps);
+            highest = fmax(highest, test->tps);
         }
     }
-    for (size_t i = 0; i < calibration->tests.count; i++) {
-        if (calibration->tests.items[i].clients == clients) {
-            lowest = fmin(lowest, calibration->tests.items[i].tps);
-            highest = fmax(highest, calibration->tests.items[i].tps);
-        }
+
+    bool is_too_high = worst.tps > 1.1 * highest;
+    bool has_hint = strstr(text_string(&calibration->notes), trigger_hint) != NULL;
+    if (is_too_high && has_triggers(calibration) && !has_hint) {
+        text_add(&calibration->notes, "The prediction is too high. %s\n", trigger_hint);
     }
-    const char *cause = suspect(calibration, predicted > 1.1 * highest, "");
-    if (strstr(text_string(&calibration->notes), cause) == NULL) {
-        text_add(&calibration->notes, "The prediction is too high. %s\n", cause);
+
+    struct text *out = &calibration->sentence;
+    double percent = fmax(1, round(100 * worst.error));
+    text_add(out, "is off by %.0f%% with %" PRId64 " clients", percent, worst.clients);
+    text_add(out, " (predicted %.*f a second, measured %.*f", decimals(worst.tps), worst.tps, decimals(lowest), lowest);
+    double last_digit = pow(10, -decimals(lowest));
+    if (highest - lowest >= last_digit) {
+        text_add(out, " to %.*f", decimals(highest), highest);
     }
-    double percent = fmax(1, round(100 * worst));
-    text_add(&calibration->sentence,
-             "is off by %.0f%% with %" PRId64 " clients (predicted %.*f a second, measured %.*f", percent, clients,
-             decimals(predicted), predicted, decimals(lowest), lowest);
-    if (highest - lowest >= pow(10, -decimals(lowest))) {
-        text_add(&calibration->sentence, " to %.*f", decimals(highest), highest);
-    }
-    text_add(&calibration->sentence, ")");
+    text_add(out, ")");
     return percent;
+}
+
+/* Starts the sentence on the accuracy. Returns the safety margin that the tests call for, in percent. */
+static double describe_accuracy(struct calibration *calibration, const struct calibration_group *all) {
+    if (calibration->tests.count > 0) {
+        return 2 * describe_tests(calibration, all);
+    }
+    if (calibration->cpus > 0) {
+        text_add(&calibration->sentence, "is fitted to all runs, and no measurement has tested it (add --test)");
+        return MARGIN_UNTESTED_CPU_PERCENT;
+    }
+
+    double predicted = simulate(calibration, all, 8);
+    text_add(&calibration->sentence,
+             "predicts %.*f a second for 8 clients, which no measurement has tested (add --test)", decimals(predicted),
+             predicted);
+    return MARGIN_UNTESTED_PERCENT;
 }
 
 enum exit_code calibration_fit(struct calibration *calibration) {
     calibration->waiter_ms = waiter_typical_ms;
-    bool has_cpus = calibration->cpus > 0;
-    enum exit_code end = !check_writes(calibration) ? EXIT_CODE_USAGE
-                         : has_cpus                 ? EXIT_CODE_DONE
-                                                    : check_one_client(calibration);
-    if (end != EXIT_CODE_DONE) {
-        text_add(&calibration->errors, "%s", end == EXIT_CODE_BROKEN ? text_string(&calibration->notes) : "");
-        return end;
+    if (!check_writes(calibration)) {
+        return EXIT_CODE_USAGE;
     }
+    if (calibration->cpus == 0) {
+        enum exit_code end = check_one_client(calibration);
+        if (end != EXIT_CODE_DONE) {
+            return end;
+        }
+    }
+
     struct calibration_group all = calibration_group(calibration, 0, calibration->scripts.count);
-    double misfit = has_cpus                        ? fit_cpu_time(calibration)
-                    : calibration->many.clients > 0 ? fit_waiter(calibration, &all)
-                                                    : 0;
-    double margin = has_cpus ? MARGIN_UNTESTED_CPU_PERCENT : MARGIN_UNTESTED_PERCENT;
-    if (calibration->tests.count > 0) {
-        margin = 2 * describe_tests(calibration, &all);
-    } else if (has_cpus) {
-        text_add(&calibration->sentence, "is fitted to all runs, and no measurement has tested it (add --test)");
-    } else {
-        double predicted = simulate(calibration, &all, 8);
-        text_add(&calibration->sentence,
-                 "predicts %.*f a second for 8 clients, which no measurement has tested (add --test)",
-                 decimals(predicted), predicted);
+    double misfit = 0;
+    if (calibration->cpus > 0) {
+        misfit = fit_cpu_time(calibration);
+    } else if (calibration->many.clients > 0) {
+        misfit = fit_waiter(calibration, &all);
     }
+
+    /* The margin also covers the error of the fit itself, and the drift of the machine. */
+    double margin = describe_accuracy(calibration, &all);
     margin = fmax(margin, ceil(100 * fmax(misfit, calibration->drift)));
     calibration->margin_percent = (int)fmin(margin, MARGIN_MAX_PERCENT);
     if (margin > MARGIN_MAX_PERCENT) {

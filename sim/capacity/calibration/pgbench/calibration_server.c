@@ -52,8 +52,11 @@ static const char body[] =
 /* Writes the name in hexadecimal digits, so that it needs no quoting for pgbench or for the server. */
 static void add_name(const struct table_use *table, struct text *out) {
     SCOPED_TEXT(name);
-    text_add(&name, "%s%s%s", table->schema != NULL ? table->schema : "", table->schema != NULL ? "." : "",
-             table->name);
+    if (table->schema != NULL) {
+        text_add(&name, "%s.", table->schema);
+    }
+    text_add(&name, "%s", table->name);
+
     text_add(out, "lower(convert_from(decode('");
     for (size_t i = 0; i < name.length; i++) {
         text_add(out, "%02x", (unsigned char)name.bytes[i]);
@@ -61,31 +64,55 @@ static void add_name(const struct table_use *table, struct text *out) {
     text_add(out, "', 'hex'), 'UTF8'))");
 }
 
+/* Returns a copy of the line's next field, or "" if there is none. */
+static const char *take_field(struct sql_arena *arena, char **line) {
+    const char *field = strsep(line, "\t");
+    if (field == NULL) {
+        return "";
+    }
+    return sql_arena_string(arena, field, strlen(field));
+}
+
+/* Reads the answer's lines up to the first empty one. Returns the DDL that follows, or NULL. */
+static const char *read_tables(struct calibration *calibration, char *answer) {
+    while (answer != NULL) {
+        char *line = strsep(&answer, "\n");
+        if (line[0] == '\0') {
+            break;
+        }
+
+        struct server_table table;
+        table.rows = strtoll(take_field(&calibration->arena, &line), NULL, 10);
+        table.schema = take_field(&calibration->arena, &line);
+        table.name = take_field(&calibration->arena, &line);
+        table.sql_name = take_field(&calibration->arena, &line);
+        vector_push(&calibration->server_tables, table);
+    }
+    return answer;
+}
+
 static bool ask_tables(struct calibration *calibration, struct pgbench_process *process) {
     SCOPED_TEXT(block);
-    SCOPED_TEXT(answer);
     text_add(&block, "%sARRAY[", declarations);
     for (size_t i = 0; i < calibration->uses.tables.count; i++) {
-        text_add(&block, "%s", i > 0 ? ", " : "");
+        if (i > 0) {
+            text_add(&block, ", ");
+        }
         add_name(&calibration->uses.tables.items[i], &block);
     }
     text_add(&block, "];\n");
-    bool ran = pgbench_process_ask_text(process, block.bytes, body, &answer, &calibration->errors);
-    char *at = answer.bytes;
-    for (char *line; at != NULL && (line = strsep(&at, "\n"))[0] != '\0';) {
-        struct server_table table = {.rows = strtoll(strsep(&line, "\t"), NULL, 10)};
-        const char **fields[] = {&table.schema, &table.name, &table.sql_name};
-        for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
-            const char *field = line != NULL ? strsep(&line, "\t") : "";
-            *fields[i] = sql_arena_string(&calibration->arena, field, strlen(field));
-        }
-        vector_push(&calibration->server_tables, table);
+
+    SCOPED_TEXT(answer);
+    if (!pgbench_process_ask_text(process, block.bytes, body, &answer, &calibration->errors)) {
+        return false;
     }
-    if (at != NULL && calibration->schema_path == NULL) {
-        text_add(&calibration->ddl, "%s", at);
+
+    const char *ddl = read_tables(calibration, answer.bytes);
+    if (ddl != NULL && calibration->schema_path == NULL) {
+        text_add(&calibration->ddl, "%s", ddl);
         calibration->has_server_schema = true;
     }
-    return ran;
+    return true;
 }
 
 /* pgbench takes the scale of its standard scripts from the database. */
@@ -99,14 +126,31 @@ static bool ask_scale(struct calibration *calibration, struct pgbench_process *p
     return true;
 }
 
+static bool ask_level(struct calibration *calibration, struct pgbench_process *process) {
+    const char *query = "CASE current_setting('default_transaction_isolation') "
+                        "WHEN 'serializable' THEN 2 WHEN 'repeatable read' THEN 1 ELSE 0 END";
+    int64_t answer;
+    if (!pgbench_process_ask(process, query, &answer, &calibration->errors)) {
+        return false;
+    }
+
+    switch (answer) {
+    case 2: calibration->level = LEVEL_SER; break;
+    case 1: calibration->level = LEVEL_RR; break;
+    default: calibration->level = LEVEL_RC; break;
+    }
+    return true;
+}
+
+static bool ask_deadlock_timeout(struct calibration *calibration, struct pgbench_process *process) {
+    const char *query = "SELECT setting FROM pg_settings WHERE name = 'deadlock_timeout'";
+    return pgbench_process_ask(process, query, &calibration->deadlock_ms, &calibration->errors);
+}
+
 bool calibration_ask_server(struct calibration *calibration, struct pgbench_process *process) {
-    int64_t level = 0;
-    bool answered = pgbench_process_ask(process,
-                                        "CASE current_setting('default_transaction_isolation') "
-                                        "WHEN 'serializable' THEN 2 WHEN 'repeatable read' THEN 1 ELSE 0 END",
-                                        &level, &calibration->errors) &&
-                    pgbench_process_ask(process, "SELECT setting FROM pg_settings WHERE name = 'deadlock_timeout'",
-                                        &calibration->deadlock_ms, &calibration->errors);
-    calibration->level = level == 2 ? LEVEL_SER : level == 1 ? LEVEL_RR : LEVEL_RC;
-    return answered && ask_scale(calibration, process) && ask_tables(calibration, process);
+    if (!ask_level(calibration, process) || !ask_deadlock_timeout(calibration, process) ||
+        !ask_scale(calibration, process)) {
+        return false;
+    }
+    return ask_tables(calibration, process);
 }

@@ -15,22 +15,30 @@ static void add_variable(const char *name, const char *value, struct text *out) 
         text_add(out, "\\set %s %s\n", name, value);
         return;
     }
+
     text_add(out, "\\set %s '", name);
     for (; *value != '\0'; value++) {
-        text_add(out, "%s%c", *value == '\'' ? "'" : "", *value == '\n' || *value == '\r' ? ' ' : *value);
+        if (*value == '\'') {
+            text_add(out, "''");
+        } else if (*value == '\n' || *value == '\r') {
+            text_add(out, " ");
+        } else {
+            text_add(out, "%c", *value);
+        }
     }
     text_add(out, "'\n");
 }
 
 static bool is_used(const struct calibration *calibration, const char *name) {
-    bool found = false;
     for (size_t s = 0; s < calibration->sources.count; s++) {
         const struct sql_names *names = &calibration->sources.items[s].sql->variables;
         for (size_t i = 0; i < names->count; i++) {
-            found |= strcmp(names->items[i], name) == 0;
+            if (strcmp(names->items[i], name) == 0) {
+                return true;
+            }
         }
     }
-    return found;
+    return false;
 }
 
 static void add_variables(struct calibration *calibration) {
@@ -39,7 +47,8 @@ static void add_variables(struct calibration *calibration) {
         size_t length = strcspn(defines->items[i], "=");
         const char *name = sql_arena_string(&calibration->arena, defines->items[i], length);
         const char *value = script_use_define(defines, name);
-        if (value == defines->items[i] + length + 1 && is_used(calibration, name)) {
+        bool is_last_definition = value == defines->items[i] + length + 1;
+        if (is_last_definition && is_used(calibration, name)) {
             add_variable(name, value, &calibration->setup);
         }
     }
@@ -49,8 +58,10 @@ static void add_variables(struct calibration *calibration) {
 static int64_t define_scale(struct calibration *calibration, int64_t scale) {
     const char *given = script_use_define(&calibration->defines, "scale");
     if (given != NULL) {
-        return text_parse_integer(given, &scale) && scale > 0 ? scale : 1;
+        bool is_valid = text_parse_integer(given, &scale) && scale > 0;
+        return is_valid ? scale : 1;
     }
+
     SCOPED_TEXT(define);
     text_add(&define, "scale=%" PRId64, scale);
     const char *copy = sql_arena_string(&calibration->arena, define.bytes, define.length);
@@ -84,24 +95,40 @@ const char *calibration_line(const char *text, size_t number) {
     return text;
 }
 
-static bool define(struct calibration *calibration) {
+static bool read_schema(struct calibration *calibration, struct sql_mistake *mistake) {
     struct sql_script *script = &calibration->definition;
-    struct sql_mistake mistake = {0};
-    const char *ddl = text_string(&calibration->ddl);
-    if (sql_script_read(script, ddl, calibration->ddl.length, SQL_POSTGRES, &mistake) && script->steps.count > 0) {
-        sql_refuse(&mistake, script->steps.items[0]->place, "a schema has no sessions and no transaction types");
+    bool is_read =
+        sql_script_read(script, text_string(&calibration->ddl), calibration->ddl.length, SQL_POSTGRES, mistake);
+    if (is_read && script->steps.count > 0) {
+        sql_refuse(mistake, script->steps.items[0]->place, "a schema has no sessions and no transaction types");
     }
-    if (!mistake.found && sql_define(&calibration->schema, script, &mistake)) {
-        for (size_t i = 0; i < script->setup.count; i++) {
-            if (script->setup.items[i]->command == SQL_DEFINE) {
-                sql_define_reveal(&calibration->schema, script->setup.items[i], 0);
-            }
+    if (mistake->found || !sql_define(&calibration->schema, script, mistake)) {
+        return false;
+    }
+
+    for (size_t i = 0; i < script->setup.count; i++) {
+        if (script->setup.items[i]->command == SQL_DEFINE) {
+            sql_define_reveal(&calibration->schema, script->setup.items[i], 0);
         }
-    } else if (calibration->schema_path != NULL) {
-        text_add(&calibration->errors, "%s:%u:%u: %s\n", calibration->schema_path, mistake.place.line,
-                 mistake.place.column, text_string(&mistake.message));
+    }
+    return true;
+}
+
+static void report_mistake(struct calibration *calibration, const struct sql_mistake *mistake) {
+    const char *message = text_string(&mistake->message);
+    if (calibration->schema_path != NULL) {
+        text_add(&calibration->errors, "%s:%u:%u: %s\n", calibration->schema_path, mistake->place.line,
+                 mistake->place.column, message);
     } else {
-        calibration_report_setup(calibration, calibration_line(ddl, mistake.place.line), text_string(&mistake.message));
+        const char *line = calibration_line(text_string(&calibration->ddl), mistake->place.line);
+        calibration_report_setup(calibration, line, message);
+    }
+}
+
+static bool define(struct calibration *calibration) {
+    struct sql_mistake mistake = {0};
+    if (!read_schema(calibration, &mistake)) {
+        report_mistake(calibration, &mistake);
     }
     text_free(&mistake.message);
     return !mistake.found;
@@ -109,83 +136,134 @@ static bool define(struct calibration *calibration) {
 
 /* ---- Rows ---- */
 
+/* Parses the NUMBER of TABLE=NUMBER. */
+static bool parse_rows(const char *setting, int64_t *rows) {
+    const char *equals = strchr(setting, '=');
+    if (equals == NULL) {
+        return false;
+    }
+
+    char *number = spelling_standard(equals + 1);
+    bool is_number = text_parse_integer(number, rows);
+    mem_free(number);
+    return is_number && *rows >= 0;
+}
+
+/* Applies one --rows. */
 static void set_rows(struct calibration *calibration, const char *setting) {
-    size_t length = strcspn(setting, "=");
-    char *name = text_trim(sql_arena_string(&calibration->arena, setting, length));
-    char *number = spelling_standard(setting + length + (setting[length] == '='));
+    const char *name = text_trim(sql_arena_string(&calibration->arena, setting, strcspn(setting, "=")));
+    int64_t rows = 0;
+    bool has_number = parse_rows(setting, &rows);
+
     SCOPED_TEXT(known);
-    int64_t rows;
-    bool valid = text_parse_integer(number, &rows) && rows >= 0, found = false;
+    bool is_applied = false;
     for (size_t i = 0; i < calibration->uses.tables.count; i++) {
         struct table_use *table = &calibration->uses.tables.items[i];
-        size_t start = known.length + 1;
-        text_add(&known, " ");
-        table_add_name(table->schema, table->name, &known);
-        if (valid && (sql_same_name(name, table->name) || sql_same_name(name, known.bytes + start))) {
+        SCOPED_TEXT(full_name);
+        table_add_name(table->schema, table->name, &full_name);
+        text_add(&known, " %s", full_name.bytes);
+
+        bool is_named = sql_same_name(name, table->name) || sql_same_name(name, full_name.bytes);
+        if (has_number && is_named) {
             table->rows = rows;
             table->is_estimate = false;
-            found = true;
+            is_applied = true;
         }
     }
-    if (!found) {
+
+    if (!is_applied) {
         text_add(&calibration->errors, "--rows %s: expected TABLE=NUMBER with one of the tables%s\n", setting,
                  text_string(&known));
     }
-    mem_free(number);
 }
 
+/* Whether the user's schema inserts rows into the table. */
 static bool has_own_rows(const struct calibration *calibration, const struct table_use *table) {
-    bool found = false;
     for (size_t i = 0; i < calibration->definition.setup.count; i++) {
         const struct sql_query *query = calibration->definition.setup.items[i]->query;
-        found |= query != NULL && query->verb == SQL_INSERT &&
-                 sql_relation_find(&calibration->schema, query->target->schema, query->target->name) == table->relation;
+        if (query == NULL || query->verb != SQL_INSERT) {
+            continue;
+        }
+        if (sql_relation_find(&calibration->schema, query->target->schema, query->target->name) == table->relation) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 static void take_server_rows(const struct calibration *calibration, struct table_use *table) {
     for (size_t i = 0; i < calibration->server_tables.count; i++) {
         const struct server_table *found = &calibration->server_tables.items[i];
-        if (sql_same_name(found->name, table->name) &&
-            (table->schema == NULL || sql_same_name(found->schema, table->schema))) {
+        bool schema_matches = table->schema == NULL || sql_same_name(found->schema, table->schema);
+        if (schema_matches && sql_same_name(found->name, table->name)) {
             table->rows = found->rows;
-            table->is_estimate = found->rows > 1000000;
+            table->is_estimate = found->rows > 1000000; /* calibration_server.c counts only smaller tables */
             table->server_name = found->sql_name;
         }
     }
 }
 
+static void report_missing_table(struct calibration *calibration, const struct table_use *table) {
+    text_add(&calibration->errors, "%s:%zu: ", table->script->path, table->line);
+    if (calibration->schema_path != NULL) {
+        text_add(&calibration->errors, "%s has no table %s\n", calibration->schema_path, table->name);
+    } else {
+        text_add(&calibration->errors, "the database has no table %s. ccsim does not model views\n", table->name);
+    }
+}
+
 static void size_table(struct calibration *calibration, struct table_use *table, int64_t scale) {
     if (table->relation == NULL) {
-        text_add(&calibration->errors, "%s:%zu: %s has no table %s%s\n", table->script->path, table->line,
-                 calibration->schema_path != NULL ? calibration->schema_path : "the database", table->name,
-                 calibration->schema_path != NULL ? "" : ". ccsim does not model views");
+        report_missing_table(calibration, table);
     } else if (has_own_rows(calibration, table)) {
         table->rows = 0;
     } else if (!table_size(table, scale)) {
-        text_add(&calibration->errors, "ccsim: %s the table %s; add --rows %s=NUMBER\n",
-                 table->rows < 0 ? "the scripts do not show the size of"
-                                 : "a run cannot hold the more than 10 million rows of",
-                 table->name, table->name);
+        const char *problem = table->rows < 0 ? "the scripts do not show the size of"
+                                              : "a run cannot hold the more than 10 million rows of";
+        text_add(&calibration->errors, "ccsim: %s the table %s; add --rows %s=NUMBER\n", problem, table->name,
+                 table->name);
     }
+}
+
+/* The user's --rows overrides the server's count. */
+static bool size_tables(struct calibration *calibration, int64_t scale) {
+    struct script_uses *uses = &calibration->uses;
+    for (size_t i = 0; i < uses->tables.count; i++) {
+        take_server_rows(calibration, &uses->tables.items[i]);
+    }
+    for (size_t i = 0; i < calibration->rows.count; i++) {
+        set_rows(calibration, calibration->rows.items[i]);
+    }
+
+    for (size_t i = 0; i < uses->tables.count; i++) {
+        size_table(calibration, &uses->tables.items[i], scale);
+    }
+    return calibration->errors.length == 0;
 }
 
 static void add_rows(struct calibration *calibration) {
     const struct script_uses *uses = &calibration->uses;
     struct text *out = &calibration->setup;
-    bool folds = false, refers = false;
+    bool folds = false, has_foreign_keys = false;
     for (size_t i = 0; i < uses->tables.count; i++) {
-        folds |= uses->tables.items[i].folded_key != NULL;
-        refers |= uses->tables.items[i].rows > 0 && uses->tables.items[i].relation->parents.count > 0;
+        const struct table_use *table = &uses->tables.items[i];
+        if (table->folded_key != NULL) {
+            folds = true;
+        }
+        if (table->rows > 0 && table->relation->parents.count > 0) {
+            has_foreign_keys = true;
+        }
     }
+
     text_add(out, "\n-- Generated rows. Check that each statement finds as many rows as on your server.\n");
     if (folds) {
         text_add(out,
                  "-- A larger table gets only this many rows, and the scripts' keys wrap around.\n\\set rows_most %d\n",
                  TABLE_FOLDED_ROWS);
     }
-    text_add(out, "%s", refers ? "SET foreign_key_checks = 0; -- only for the set-up\n" : "");
+    if (has_foreign_keys) {
+        text_add(out, "SET foreign_key_checks = 0; -- only for the set-up\n");
+    }
     for (size_t i = 0; i < uses->tables.count; i++) {
         table_fill(uses, &uses->tables.items[i], out);
     }
@@ -204,45 +282,53 @@ static bool deletes_rows(const struct calibration *calibration) {
     return false;
 }
 
-bool calibration_set_up(struct calibration *calibration, int64_t scale) {
-    struct script_uses *uses = &calibration->uses;
-    scale = define_scale(calibration, scale);
-    script_use_find(uses, &calibration->sources, &calibration->defines, NULL, NULL);
-    bool is_assumed = calibration->schema_path == NULL && !calibration->has_server_schema;
-    if (is_assumed) {
-        assume_schema(calibration);
-    } else if (calibration->has_server_schema && strstr(text_string(&calibration->ddl), CALIBRATION_TRIGGERS) != NULL) {
+static void note_missing_locks(struct calibration *calibration) {
+    const char *ddl = text_string(&calibration->ddl);
+    if (calibration->has_server_schema && strstr(ddl, CALIBRATION_TRIGGERS) != NULL) {
         text_add(&calibration->notes,
                  "The tables have triggers. The costs include the time of the triggers, but their locks are not "
                  "simulated.\n");
     }
-    if (strstr(text_string(&calibration->ddl), CALIBRATION_CASCADES) != NULL && deletes_rows(calibration)) {
+    if (strstr(ddl, CALIBRATION_CASCADES) != NULL && deletes_rows(calibration)) {
         text_add(&calibration->notes,
                  "A DELETE may cascade into tables that no script names. Its locks there are not simulated.\n");
     }
+}
+
+static void add_schema(struct calibration *calibration) {
+    struct text *out = &calibration->setup;
+    if (calibration->has_server_schema) {
+        text_add(out, "-- The schema comes from the server.\n");
+    } else if (calibration->schema_path != NULL) {
+        text_add(out, "-- The schema comes from --schema.\n");
+    } else {
+        text_add(out, "-- The schema is assumed from the statements.\n");
+    }
+
+    calibration->ddl_offset = out->length;
+    text_add(out, "%s", text_string(&calibration->ddl));
+}
+
+bool calibration_set_up(struct calibration *calibration, int64_t scale) {
+    struct script_uses *uses = &calibration->uses;
+    scale = define_scale(calibration, scale);
+    script_use_find_without_schema(uses, &calibration->sources, &calibration->defines);
+    if (calibration->schema_path == NULL && !calibration->has_server_schema) {
+        assume_schema(calibration);
+    }
+    note_missing_locks(calibration);
     if (!define(calibration)) {
         return false;
     }
+
+    /* The schema shows to which table each column belongs, and adds the uses by constraints. */
     script_use_find(uses, &calibration->sources, &calibration->defines, &calibration->definition, &calibration->schema);
-    for (size_t i = 0; i < uses->tables.count; i++) {
-        take_server_rows(calibration, &uses->tables.items[i]);
-    }
-    for (size_t i = 0; i < calibration->rows.count; i++) {
-        set_rows(calibration, calibration->rows.items[i]);
-    }
-    for (size_t i = 0; i < uses->tables.count; i++) {
-        size_table(calibration, &uses->tables.items[i], scale);
-    }
-    if (calibration->errors.length > 0) {
+    if (!size_tables(calibration, scale)) {
         return false;
     }
+
     add_variables(calibration);
-    text_add(&calibration->setup, "-- The schema %s.\n",
-             is_assumed                       ? "is assumed from the statements"
-             : calibration->has_server_schema ? "comes from the server"
-                                              : "comes from --schema");
-    calibration->ddl_offset = calibration->setup.length;
-    text_add(&calibration->setup, "%s", text_string(&calibration->ddl));
+    add_schema(calibration);
     add_rows(calibration);
     return true;
 }

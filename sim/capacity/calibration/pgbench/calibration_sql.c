@@ -9,46 +9,94 @@
 static size_t count_lines(const char *text, size_t length) {
     size_t count = 0;
     for (size_t i = 0; i < length; i++) {
-        count += text[i] == '\n';
+        if (text[i] == '\n') {
+            count++;
+        }
     }
     return count;
 }
 
-/* Copies SQL into the config. A line that starts with `[` is indented, because it would otherwise begin a new
- * section. `is_one_line` joins the lines, for commands such as \set. */
-static void add_text(const char *text, bool is_one_line, struct text *out) {
+/* Copies a byte of SQL into the config. A line that starts with `[` is indented, because it would otherwise begin a new
+ * section. */
+static void add_byte(char byte, struct text *out) {
+    if (byte == '[' && out->bytes[out->length - 1] == '\n') {
+        text_add(out, " ");
+    }
+    text_add_bytes(out, &byte, 1);
+}
+
+static void add_text(const char *text, struct text *out) {
     for (const char *at = text; *at != '\0'; at++) {
-        if (is_one_line && at[strspn(at, " ")] == '\n') {
-            at += strspn(at, " \t\n") - 1;
+        add_byte(*at, out);
+    }
+}
+
+/* Like add_text, but joins the lines, for commands such as \set. */
+static void add_as_one_line(const char *text, struct text *out) {
+    while (*text != '\0') {
+        bool is_at_line_end = text[strspn(text, " ")] == '\n';
+        if (is_at_line_end) {
             text_add(out, " ");
+            text += strspn(text, " \t\n");
         } else {
-            text_add(out, "%s%c", *at == '[' && out->bytes[out->length - 1] == '\n' ? " " : "", *at);
+            add_byte(*text, out);
+            text++;
         }
     }
 }
 
-static bool assigns(const struct pgbench_script *script, const struct sql_statement *statement, const char *variable) {
-    bool found = false;
-    for (size_t i = 0; i < statement->stores.count; i++) {
-        found |= script->sql->variables.items[statement->stores.items[i]] == variable;
+static void add_command(const struct pgbench_command *command, struct text *out) {
+    const struct sql_statement *statement = command->statement;
+    if (command->think_time) {
+        text_add(out, "-- system.think_time replaces ");
     }
-    return found;
+    if (pgbench_is_sql(command)) {
+        add_text(statement->text, out);
+    } else {
+        add_as_one_line(statement->text, out);
+    }
+
+    if (statement->gset != NULL) {
+        text_add(out, " %s", statement->gset);
+    } else if (pgbench_is_sql(command)) {
+        text_add(out, ";");
+    }
+}
+
+static bool assigns(const struct pgbench_script *script, const struct sql_statement *statement, const char *variable) {
+    for (size_t i = 0; i < statement->stores.count; i++) {
+        if (script->sql->variables.items[statement->stores.items[i]] == variable) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the first of the commands that are sure to run before the use, with the same value of its variable. */
+static const struct pgbench_command *unchanged_since(const struct pgbench_script *script,
+                                                     const struct column_use *use) {
+    if (script->branches) {
+        return use->command;
+    }
+
+    const struct pgbench_command *since = use->command;
+    while (since > script->commands.items && !assigns(script, since[-1].statement, use->value.variable)) {
+        since--;
+    }
+    return since;
 }
 
 /* Whether an earlier use has already reduced the variable modulo the table's size (folding, see table_setup.h). */
 static bool is_folded(const struct pgbench_script *script, const struct table_use *table,
                       const struct column_use *use) {
-    const struct pgbench_command *since = use->command;
-    while (!script->branches && since > script->commands.items &&
-           !assigns(script, since[-1].statement, use->value.variable)) {
-        since--;
-    }
-    bool found = false;
+    const struct pgbench_command *since = unchanged_since(script, use);
     for (const struct column_use *earlier = table->uses.items; earlier < use; earlier++) {
-        found |=
-            earlier->value.variable == use->value.variable && earlier->command >= since && table_folds(table, earlier);
+        bool has_same_value = earlier->value.variable == use->value.variable && earlier->command >= since;
+        if (has_same_value && table_folds(table, earlier)) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 static void add_folds(const struct script_uses *uses, const struct pgbench_script *script,
@@ -67,23 +115,22 @@ static void add_folds(const struct script_uses *uses, const struct pgbench_scrip
 
 static void add_script(const struct calibration *calibration, size_t index, struct text *out) {
     const struct pgbench_script *script = &calibration->sources.items[index];
-    size_t counted = 0, line = 1;
+    bool is_measured = index < calibration->scripts.count;
     text_add(out, "\n-- transaction %s, weight %" PRId64 "\n", script->name, script->weight);
+
+    size_t line = 1;
+    size_t counted_bytes = 0;
     for (size_t i = 0; i < script->commands.count; i++) {
         struct pgbench_command *command = &script->commands.items[i];
-        const struct sql_statement *statement = command->statement;
         add_folds(&calibration->uses, script, command, out);
-        line += count_lines(out->bytes + counted, out->length - counted);
-        counted = out->length;
+
+        /* This line number leads from an error in the config back to the command. */
+        line += count_lines(out->bytes + counted_bytes, out->length - counted_bytes);
+        counted_bytes = out->length;
         command->config_line = line;
-        text_add(out, "%s", command->think_time ? "-- system.think_time replaces " : "");
-        add_text(statement->text, !pgbench_is_sql(command), out);
-        if (statement->gset != NULL) {
-            text_add(out, " %s", statement->gset);
-        } else if (pgbench_is_sql(command)) {
-            text_add(out, ";");
-        }
-        if (index < calibration->scripts.count) {
+
+        add_command(command, out);
+        if (is_measured) {
             calibration_add_cost(calibration, index, i, out);
         }
         text_add(out, "\n");
@@ -94,7 +141,9 @@ void calibration_write_sql(struct calibration *calibration, size_t first, size_t
     text_add(out, "\n[workload]\nname         = sql\n\n[sql]\n");
     calibration->ddl_line =
         1 + count_lines(out->bytes, out->length) + count_lines(calibration->setup.bytes, calibration->ddl_offset);
-    add_text(calibration->setup.bytes, false, out);
+    add_text(calibration->setup.bytes, out);
+
+    /* A script that is left out must lose the lines that it had in an earlier config. */
     for (size_t s = 0; s < calibration->sources.count; s++) {
         for (size_t i = 0; i < calibration->sources.items[s].commands.count; i++) {
             calibration->sources.items[s].commands.items[i].config_line = SIZE_MAX;
@@ -105,35 +154,63 @@ void calibration_write_sql(struct calibration *calibration, size_t first, size_t
     }
 }
 
-void calibration_report_error(struct calibration *calibration, const char *config, const char *error,
-                              bool statement_failed) {
-    char *rest;
-    bool has_place = strncmp(error, CALIBRATION_CONFIG ":", strlen(CALIBRATION_CONFIG ":")) == 0;
-    size_t line = has_place ? strtoul(error + strlen(CALIBRATION_CONFIG ":"), &rest, 10) : 0;
-    if (line == 0) {
-        text_add(&calibration->errors, "ccsim: %.*s\n", (int)strcspn(error, "\n"), error);
-        return;
-    }
-    rest += strspn(rest, ":0123456789 ");
-    const char *message = sql_arena_string(&calibration->arena, rest, strcspn(rest, "\n")), *path = NULL;
-    size_t own_line = line + 1 - calibration->ddl_line;
+/* Returns the script from which a line of the config comes, and sets the line in that script. Returns NULL if the line
+ * stands before all scripts. */
+static const char *find_script_line(const struct calibration *calibration, size_t config_line, size_t *script_line) {
+    const char *path = NULL;
     for (size_t s = 0; s < calibration->sources.count; s++) {
         const struct pgbench_script *script = &calibration->sources.items[s];
-        for (size_t i = 0; i < script->commands.count && script->commands.items[i].config_line <= line; i++) {
+        for (size_t i = 0; i < script->commands.count; i++) {
+            const struct pgbench_command *command = &script->commands.items[i];
+            if (command->config_line > config_line) {
+                break;
+            }
             path = script->path;
-            own_line = script->commands.items[i].line + line - script->commands.items[i].config_line;
+            *script_line = command->line + (config_line - command->config_line);
         }
     }
-    if (path != NULL) {
-        text_add(&calibration->errors, "%s:%zu: %s\n", path, own_line, message);
+    return path;
+}
+
+/* Splits "the config:LINE:COLUMN: message". Returns the line, or 0 if the error has no place. */
+static size_t split_error(struct sql_arena *arena, const char *error, const char **message) {
+    static const char prefix[] = CALIBRATION_CONFIG ":";
+    if (strncmp(error, prefix, strlen(prefix)) != 0) {
+        return 0;
+    }
+
+    char *rest;
+    size_t line = strtoul(error + strlen(prefix), &rest, 10);
+    rest += strspn(rest, ":0123456789 ");
+    *message = sql_arena_string(arena, rest, strcspn(rest, "\n"));
+    return line;
+}
+
+void calibration_report_error(struct calibration *calibration, const char *config, const char *error,
+                              bool statement_failed) {
+    struct text *errors = &calibration->errors;
+    const char *message = NULL;
+    size_t line = split_error(&calibration->arena, error, &message);
+    if (line == 0) {
+        text_add(errors, "ccsim: %.*s\n", (int)strcspn(error, "\n"), error);
+        return;
+    }
+
+    size_t script_line = 0;
+    const char *script = find_script_line(calibration, line, &script_line);
+    if (script != NULL) {
+        text_add(errors, "%s:%zu: %s\n", script, script_line, message);
         if (statement_failed) {
-            text_add(
-                &calibration->errors,
-                "If the generated rows are the cause, add --rows TABLE=NUMBER, or give tables and rows with --schema.\n");
+            text_add(errors, "If the generated rows are the cause, add --rows TABLE=NUMBER, or give tables and rows "
+                             "with --schema.\n");
         }
-    } else if (calibration->schema_path != NULL &&
-               own_line <= count_lines(calibration->ddl.bytes, calibration->ddl.length)) {
-        text_add(&calibration->errors, "%s:%zu: %s\n", calibration->schema_path, own_line, message);
+        return;
+    }
+
+    size_t schema_line = line + 1 - calibration->ddl_line;
+    bool is_in_schema = schema_line <= count_lines(calibration->ddl.bytes, calibration->ddl.length);
+    if (is_in_schema && calibration->schema_path != NULL) {
+        text_add(errors, "%s:%zu: %s\n", calibration->schema_path, schema_line, message);
     } else {
         calibration_report_setup(calibration, calibration_line(config, line), message);
     }

@@ -35,50 +35,73 @@ static double cheapest_message_ms(const struct cpu_fit *fit, const struct cpu_sc
 /* A config has one cost for each kind of work, so several scripts get their mean. */
 static struct cpu_costs costs_of(const struct cpu_fit *fit, size_t first, size_t count, double crowd) {
     struct cpu_script sum = {0};
-    double message_ms = fit->unit_ms, forces_ms = 0;
+    double message_ms = fit->unit_ms;
+    double forces_ms = 0;
     for (size_t i = first; i < first + count; i++) {
         const struct cpu_script *script = &fit->scripts[i];
         double weight = count > 1 ? script->weight : 1;
-        message_ms = weight > 0 ? fmin(message_ms, cheapest_message_ms(fit, script)) : message_ms;
+        if (weight > 0) {
+            message_ms = fmin(message_ms, cheapest_message_ms(fit, script));
+        }
+
         sum.messages += weight * script->messages;
         sum.statements += weight * script->statements;
         sum.forces += weight * script->forces;
         sum.cpu_ms += weight * script->cpu_ms;
         sum.trips_ms += weight * script->trips_ms;
         sum.waits_ms += weight * script->waits_ms;
+
+        /* The log flushes explain a part of the waiting, and the statements get the rest. */
         if (script->forces > 0) {
-            forces_ms +=
-                weight * fmin(script->waits_ms, script->forces * fmax(0, script->forcing_ms - script->plain_ms));
+            double force_ms = fmax(0, script->forcing_ms - script->plain_ms);
+            forces_ms += weight * fmin(script->waits_ms, script->forces * force_ms);
         }
     }
-    return (struct cpu_costs){.trip_ms = sum.trips_ms / sum.messages,
+
+    struct cpu_costs costs = {.trip_ms = sum.trips_ms / sum.messages,
                               .force_ms = sum.forces > 0 ? forces_ms / sum.forces : 0,
                               .statement_ms = (sum.waits_ms - forces_ms) / sum.statements,
                               .cpu_message_ms = message_ms,
                               .cpu_statement_ms = fmax(0, sum.cpu_ms - message_ms * sum.messages) / sum.statements,
                               .cpu_wake_ms = wake_units * fit->unit_ms,
-                              /* Divide by the CPUs, because only the transactions on the same CPU slow a transaction
-                               * down. */
-                              .cpu_crowd_ms = crowd * fit->unit_ms / (double)fit->cpus,
-                              .cpu_hop_ms = fit->is_queue ? 0 : hop_units * fit->unit_ms,
                               .cpu_abort_ms = abort_units * fit->unit_ms};
+    if (!fit->is_queue) {
+        costs.cpu_hop_ms = hop_units * fit->unit_ms;
+    }
+
+    /* Divide by the CPUs, because only the transactions on the same CPU slow a transaction down. */
+    costs.cpu_crowd_ms = crowd * fit->unit_ms / (double)fit->cpus;
+    return costs;
 }
 
+/* Simulates one script alone and under load, and corrects its times towards the measurements. */
 static void improve(const struct cpu_fit *fit, size_t index, double crowd) {
     struct cpu_script *script = &fit->scripts[index];
     struct cpu_costs costs = costs_of(fit, index, 1, crowd);
     struct cpu_run one = fit->simulate(fit->context, &costs, index, 1, 1);
     struct cpu_run loaded = fit->simulate(fit->context, &costs, index, 1, script->loaded.clients);
-    if (!(one.tps > 0 && loaded.tps > 0)) {
+    bool has_results = one.tps > 0 && loaded.tps > 0;
+    if (!has_results) {
         return;
     }
-    double factor = script->loaded.busy >= saturated && loaded.busy >= saturated
-                        ? loaded.tps / script->loaded.tps
-                        : cpu_run_time_ms(&script->loaded, fit->cpus) / cpu_run_time_ms(&loaded, fit->cpus);
-    double gap_ms = 1e3 / script->one.tps - 1e3 / one.tps - (factor - 1) * script->cpu_ms;
-    double *idle_ms = script->waits_ms > 0 ? &script->waits_ms : &script->trips_ms;
+
+    /* The run under load corrects the CPU time. */
+    double factor;
+    if (script->loaded.busy >= saturated && loaded.busy >= saturated) {
+        factor = loaded.tps / script->loaded.tps;
+    } else {
+        factor = cpu_run_time_ms(&script->loaded, fit->cpus) / cpu_run_time_ms(&loaded, fit->cpus);
+    }
+    double added_cpu_ms = (factor - 1) * script->cpu_ms;
     script->cpu_ms *= factor;
-    *idle_ms = fmax(0, *idle_ms + gap_ms);
+
+    /* The time that one client still lacks is time without a CPU. */
+    double gap_ms = 1e3 / script->one.tps - 1e3 / one.tps - added_cpu_ms;
+    if (script->waits_ms > 0) {
+        script->waits_ms = fmax(0, script->waits_ms + gap_ms);
+    } else {
+        script->trips_ms = fmax(0, script->trips_ms + gap_ms);
+    }
 }
 
 static struct cpu_costs fit_with(const struct cpu_fit *fit, double crowd) {
@@ -95,6 +118,7 @@ struct cpu_costs cpu_fit_costs(const struct cpu_fit *fit) {
     if (fit->crowded.clients == 0) {
         return fit_with(fit, crowd_units);
     }
+
     double low = 0, high = crowd_max_units;
     for (int i = 0; i < BISECTIONS; i++) {
         double middle = (low + high) / 2;

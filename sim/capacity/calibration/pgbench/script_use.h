@@ -54,6 +54,8 @@ struct script_uses {
  * NULL. */
 void script_use_find(struct script_uses *uses, struct pgbench_scripts *scripts, const struct sql_names *defines,
                      struct sql_script *definition, const struct sql_schema *schema);
+void script_use_find_without_schema(struct script_uses *uses, struct pgbench_scripts *scripts,
+                                    const struct sql_names *defines);
 /* The value of the last of the `defines` with this name, or NULL. */
 const char *script_use_define(const struct sql_names *defines, const char *name);
 void script_use_free(struct script_uses *uses);

@@ -2,6 +2,7 @@
 
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 struct script_value script_value_between(double low, double high) {
     return (struct script_value){.kind = SQL_INTEGER,
@@ -12,15 +13,26 @@ struct script_value script_value_between(double low, double high) {
 }
 
 void script_value_include(struct script_value *all, const struct script_value *more) {
-    if (more->is_bounded && !all->is_bounded) {
-        *all = *more;
-    } else if (more->is_bounded) {
-        all->scales = more->high > all->high ? more->scales : all->scales || (more->high == all->high && more->scales);
-        all->low = fmin(all->low, more->low);
-        all->high = fmax(all->high, more->high);
-        all->mean = NAN;
-        all->literal = all->variable = NULL;
+    if (!more->is_bounded) {
+        return;
     }
+    if (!all->is_bounded) {
+        *all = *more;
+        return;
+    }
+
+    /* `scales` describes the upper bound, so it comes from the value that sets this bound. */
+    if (more->high > all->high) {
+        all->scales = more->scales;
+    } else if (more->high == all->high && more->scales) {
+        all->scales = true;
+    }
+
+    all->low = fmin(all->low, more->low);
+    all->high = fmax(all->high, more->high);
+    all->mean = NAN;
+    all->literal = NULL;
+    all->variable = NULL;
 }
 
 static struct script_value constant(struct sql_script *script, const struct sql_expr *expr) {
@@ -29,7 +41,9 @@ static struct script_value constant(struct sql_script *script, const struct sql_
     SCOPED_TEXT(literal);
     double number;
     sql_literal_add(&script->values, expr->value, kind, &literal);
-    if ((kind == SQL_INTEGER || kind == SQL_DECIMAL) && text_parse_number(literal.bytes, &number)) {
+
+    bool is_numeric = kind == SQL_INTEGER || kind == SQL_DECIMAL;
+    if (is_numeric && text_parse_number(literal.bytes, &number)) {
         value = script_value_between(number, number);
     }
     value.kind = kind;
@@ -37,26 +51,42 @@ static struct script_value constant(struct sql_script *script, const struct sql_
     return value;
 }
 
-static double apply(enum sql_operator op, double a, double b) {
-    return op == SQL_ADD ? a + b : op == SQL_SUBTRACT ? a - b : op == SQL_MULTIPLY ? a * b : a / b;
+static double apply(enum sql_operator op, double left, double right) {
+    switch (op) {
+    case SQL_ADD: return left + right;
+    case SQL_SUBTRACT: return left - right;
+    case SQL_MULTIPLY: return left * right;
+    default: return left / right;
+    }
 }
 
-/* Computes the bounds of `a op b`. The smallest and the largest result occur where both operands are at a bound. */
-static struct script_value compute(enum sql_operator op, const struct script_value *a, const struct script_value *b) {
-    enum sql_kind kind = a->kind > b->kind ? a->kind : b->kind;
-    if (!a->is_bounded || !b->is_bounded || (op == SQL_DIVIDE && b->low <= 0 && b->high >= 0)) {
-        return (struct script_value){.kind = a->kind == SQL_TIMESTAMP ? SQL_TIMESTAMP : kind};
+/* Computes the bounds of `left op right`. The extreme results occur where both operands are at a bound. */
+static struct script_value compute(enum sql_operator op, const struct script_value *left,
+                                   const struct script_value *right) {
+    enum sql_kind kind = MAX(left->kind, right->kind); /* an integer and a decimal give a decimal */
+    bool may_divide_by_zero = op == SQL_DIVIDE && right->low <= 0 && right->high >= 0;
+    if (!left->is_bounded || !right->is_bounded || may_divide_by_zero) {
+        return (struct script_value){.kind = left->kind == SQL_TIMESTAMP ? SQL_TIMESTAMP : kind};
     }
+
+    const double corners[] = {apply(op, left->low, right->low), apply(op, left->low, right->high),
+                              apply(op, left->high, right->low), apply(op, left->high, right->high)};
     double low = INFINITY, high = -INFINITY;
-    for (int i = 0; i < 4; i++) {
-        double corner = apply(op, i < 2 ? a->low : a->high, i % 2 == 0 ? b->low : b->high);
-        low = fmin(low, kind == SQL_INTEGER ? trunc(corner) : corner);
-        high = fmax(high, kind == SQL_INTEGER ? trunc(corner) : corner);
+    for (size_t i = 0; i < sizeof corners / sizeof *corners; i++) {
+        double corner = kind == SQL_INTEGER ? trunc(corners[i]) : corners[i];
+        low = fmin(low, corner);
+        high = fmax(high, corner);
     }
+
     struct script_value value = script_value_between(low, high);
     value.kind = kind;
-    value.mean = op == SQL_DIVIDE && low < high ? NAN : op == SQL_DIVIDE ? low : apply(op, a->mean, b->mean);
-    value.scales = op == SQL_MULTIPLY && a->scales != b->scales;
+    if (op == SQL_DIVIDE) {
+        value.mean = low < high ? NAN : low; /* the mean of a quotient is known only if it is constant */
+    } else {
+        value.mean = apply(op, left->mean, right->mean);
+    }
+    bool exactly_one_scales = left->scales != right->scales;
+    value.scales = op == SQL_MULTIPLY && exactly_one_scales;
     return value;
 }
 
@@ -67,70 +97,114 @@ static struct script_value below(const struct script_value *limit) {
     return value;
 }
 
-static struct script_value call(const char *name, size_t count, const struct script_value *a,
-                                const struct script_value *b) {
-    if (strncmp(name, "random", strlen("random")) == 0 && a->is_bounded && b->is_bounded) {
-        struct script_value value = script_value_between(a->low, b->high);
-        value.mean = count == 2 ? value.mean : NAN;
-        value.scales = b->scales;
-        return value;
+/* Guesses the type of a function's result from its name. */
+static enum sql_kind result_kind(const char *name) {
+    if (strcmp(name, "now") == 0 || strstr(name, "timestamp") != NULL || strcmp(name, "current_date") == 0) {
+        return SQL_TIMESTAMP;
     }
-    if (strcmp(name, "/") == 0) {
-        return compute(SQL_DIVIDE, a, b);
+    if (strstr(name, "uuid") != NULL) {
+        return SQL_UUID;
     }
-    if (strcmp(name, "permute") == 0) {
-        return below(b);
+    if (strstr(name, "json") != NULL) {
+        return SQL_TEXT;
     }
-    bool is_time = strcmp(name, "now") == 0 || strstr(name, "timestamp") != NULL || strcmp(name, "current_date") == 0;
-    return (struct script_value){.kind = is_time                        ? SQL_TIMESTAMP
-                                         : strstr(name, "uuid") != NULL ? SQL_UUID
-                                         : strstr(name, "json") != NULL ? SQL_TEXT
-                                         : strstr(" md5 repeat lower upper concat substr lpad rpad ", name) != NULL &&
-                                                 name[0] != '\0'
-                                             ? SQL_TEXT
-                                             : SQL_UNKNOWN};
+
+    static const char *const text_functions[] = {"md5", "repeat", "lower", "upper", "concat", "substr", "lpad", "rpad"};
+    for (size_t i = 0; i < sizeof text_functions / sizeof *text_functions; i++) {
+        if (strcmp(name, text_functions[i]) == 0) {
+            return SQL_TEXT;
+        }
+    }
+    return SQL_UNKNOWN;
 }
 
-static struct script_value join(const struct script_value *a, const struct script_value *b) {
-    struct script_value value = {0};
-    if (b->literal != NULL && strcmp(b->literal, "''") == 0) {
-        value = *a;
-    } else if (a->literal != NULL && a->kind == SQL_TEXT) {
-        value = *b;
-        value.prefix = a->literal;
+static struct script_value call(const char *name, size_t arguments, const struct script_value *first,
+                                const struct script_value *second) {
+    bool is_random = strncmp(name, "random", strlen("random")) == 0;
+    if (is_random && first->is_bounded && second->is_bounded) {
+        struct script_value value = script_value_between(first->low, second->high);
+        bool is_uniform = arguments == 2;
+        if (!is_uniform) {
+            value.mean = NAN;
+        }
+        value.scales = second->scales;
+        return value;
     }
+
+    if (strcmp(name, "/") == 0) {
+        return compute(SQL_DIVIDE, first, second);
+    }
+    if (strcmp(name, "permute") == 0) {
+        return below(second);
+    }
+    return (struct script_value){.kind = result_kind(name)};
+}
+
+/* The bounds of a number survive in `number || ''` and in `'prefix' || number`. */
+static struct script_value join(const struct script_value *left, const struct script_value *right) {
+    struct script_value value = {0};
+    if (right->literal != NULL && strcmp(right->literal, "''") == 0) {
+        value = *left;
+    } else if (left->literal != NULL && left->kind == SQL_TEXT) {
+        value = *right;
+        value.prefix = left->literal;
+    }
+
     value.kind = SQL_TEXT;
-    value.literal = value.variable = NULL;
+    value.literal = NULL;
+    value.variable = NULL;
+    return value;
+}
+
+/* The arguments of CASE are pairs of a condition and a result, and then the result of ELSE. */
+static struct script_value any_result(struct sql_script *script, const struct script_value *variables,
+                                      const struct sql_expr *expr) {
+    struct script_value all = {0};
+    for (size_t i = 1; i < expr->args.count; i++) {
+        bool is_result = i % 2 == 1 || i + 1 == expr->args.count;
+        if (is_result) {
+            struct script_value result = script_value_of(script, variables, expr->args.items[i]);
+            script_value_include(&all, &result);
+        }
+    }
+    return all;
+}
+
+static struct script_value variable_value(const struct sql_script *script, const struct script_value *variables,
+                                          const struct sql_expr *expr) {
+    struct script_value value = {0};
+    if (variables != NULL) {
+        value = variables[expr->value];
+    }
+    value.variable = script->variables.items[expr->value];
     return value;
 }
 
 struct script_value script_value_of(struct sql_script *script, const struct script_value *variables,
                                     const struct sql_expr *expr) {
-    struct script_value a = {0}, b = {0};
-    if (expr->args.count > 0 && expr->op != SQL_CASE) {
-        a = script_value_of(script, variables, expr->args.items[0]);
-        b = expr->args.count > 1 ? script_value_of(script, variables, expr->args.items[1]) : b;
+    if (expr->op == SQL_CASE) {
+        return any_result(script, variables, expr);
     }
+
+    struct script_value first = {0}, second = {0};
+    if (expr->args.count > 0) {
+        first = script_value_of(script, variables, expr->args.items[0]);
+    }
+    if (expr->args.count > 1) {
+        second = script_value_of(script, variables, expr->args.items[1]);
+    }
+
     switch (expr->op) {
     case SQL_VALUE: return constant(script, expr);
-    case SQL_VARIABLE:
-        a = variables != NULL ? variables[expr->value] : a;
-        a.variable = script->variables.items[expr->value];
-        return a;
+    case SQL_VARIABLE: return variable_value(script, variables, expr);
     case SQL_ADD:
     case SQL_SUBTRACT:
     case SQL_MULTIPLY:
-    case SQL_DIVIDE: return compute(expr->op, &a, &b);
-    case SQL_REMAINDER: return below(&b);
-    case SQL_CONCAT: return join(&a, &b);
-    case SQL_CAST: a.kind = expr->type.kind; return a;
-    case SQL_FUNCTION: return call(expr->name, expr->args.count, &a, &b);
-    case SQL_CASE:
-        for (size_t i = 1; i < expr->args.count; i += i + 2 == expr->args.count ? 1 : 2) {
-            b = script_value_of(script, variables, expr->args.items[i]);
-            script_value_include(&a, &b);
-        }
-        return a;
+    case SQL_DIVIDE: return compute(expr->op, &first, &second);
+    case SQL_REMAINDER: return below(&second);
+    case SQL_CONCAT: return join(&first, &second);
+    case SQL_CAST: first.kind = expr->type.kind; return first;
+    case SQL_FUNCTION: return call(expr->name, expr->args.count, &first, &second);
     default: return (struct script_value){0};
     }
 }

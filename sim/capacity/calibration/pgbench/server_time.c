@@ -16,14 +16,18 @@ struct process_times {
 /* The fields are numbered as in proc_pid_stat(5). A process that does not exist gives zeros. */
 static struct process_times read_process(int64_t id) {
     enum { FIELD_PARENT = 4, FIELD_USER = 14, FIELD_SYSTEM, FIELD_CHILD_USER, FIELD_CHILD_SYSTEM, FIELDS };
-    char path[64], line[1024] = "";
+    char path[64];
     snprintf(path, sizeof path, "/proc/%" PRId64 "/stat", id);
     FILE *file = fopen(path, "r");
     if (file == NULL) {
         return (struct process_times){0};
     }
-    char *at = fgets(line, sizeof line, file) != NULL ? strrchr(line, ')') : NULL;
+    char line[1024] = "";
+    bool has_line = fgets(line, sizeof line, file) != NULL;
     fclose(file);
+
+    /* The line begins like "12 (name) S ". The name may contain blanks and brackets. */
+    char *at = has_line ? strrchr(line, ')') : NULL;
     if (at == NULL || strlen(at) < strlen(") S ")) {
         return (struct process_times){0};
     }
@@ -32,8 +36,9 @@ static struct process_times read_process(int64_t id) {
     for (int i = FIELD_PARENT; i < FIELDS; i++) {
         fields[i] = strtoll(at, &at, 10);
     }
-    return (struct process_times){.is_postgres =
-                                      strstr(line, "(postgres)") != NULL || strstr(line, "(postmaster)") != NULL,
+
+    bool is_postgres = strstr(line, "(postgres)") != NULL || strstr(line, "(postmaster)") != NULL;
+    return (struct process_times){.is_postgres = is_postgres,
                                   .parent = fields[FIELD_PARENT],
                                   .own_ticks = fields[FIELD_USER] + fields[FIELD_SYSTEM],
                                   .ended_ticks = fields[FIELD_CHILD_USER] + fields[FIELD_CHILD_SYSTEM]};
@@ -50,9 +55,12 @@ static int64_t ticks_of_children(int64_t server) {
     if (folder == NULL) {
         return 0;
     }
-    for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
+
+    for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
         struct process_times process = read_process(strtoll(entry->d_name, NULL, 10));
-        ticks += process.parent == server ? process.own_ticks + process.ended_ticks : 0;
+        if (process.parent == server) {
+            ticks += process.own_ticks + process.ended_ticks;
+        }
     }
     closedir(folder);
     return ticks;

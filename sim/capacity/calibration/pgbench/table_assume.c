@@ -1,61 +1,128 @@
 /* table_assume.c - derives a table's columns, key and indexes from the statements that use it. */
+#include <ctype.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/capacity/calibration/pgbench/table_setup.h"
 
-static void add_word(const char *name, struct text *out) {
-    static const char reserved[] = " all any array case check column default desc end from group in index key limit "
-                                   "offset order primary select set table to unique user values when where ";
-    const char *listed = strstr(reserved, name);
-    while (listed != NULL && name[0] != '\0' && (listed[-1] != ' ' || listed[strlen(name)] != ' ')) {
-        listed = strstr(listed + 1, name);
+static bool needs_quotes(const char *name) {
+    static const char *const reserved[] = {"all",   "any",    "array", "case",    "check",  "column", "default",
+                                           "desc",  "end",    "from",  "group",   "in",     "index",  "key",
+                                           "limit", "offset", "order", "primary", "select", "set",    "table",
+                                           "to",    "unique", "user",  "values",  "when",   "where"};
+    for (size_t i = 0; i < sizeof reserved / sizeof *reserved; i++) {
+        if (strcmp(name, reserved[i]) == 0) {
+            return true;
+        }
     }
-    if (listed == NULL && name[0] > '9' && name[strspn(name, "abcdefghijklmnopqrstuvwxyz_0123456789")] == '\0') {
+
+    bool has_other_characters = strspn(name, "abcdefghijklmnopqrstuvwxyz_0123456789") < strlen(name);
+    return name[0] == '\0' || isdigit((unsigned char)name[0]) || has_other_characters;
+}
+
+void table_add_identifier(const char *name, struct text *out) {
+    if (!needs_quotes(name)) {
         text_add(out, "%s", name);
         return;
     }
+
     text_add(out, "\"");
     for (; *name != '\0'; name++) {
-        text_add(out, "%s%c", *name == '"' ? "\"" : "", *name);
+        if (*name == '"') {
+            text_add(out, "\"\"");
+        } else {
+            text_add(out, "%c", *name);
+        }
     }
     text_add(out, "\"");
 }
 
 void table_add_name(const char *schema, const char *name, struct text *out) {
     if (schema != NULL) {
-        add_word(schema, out);
+        table_add_identifier(schema, out);
         text_add(out, ".");
     }
-    add_word(name, out);
+    table_add_identifier(name, out);
 }
 
-/* Rates how likely it is that the used column is the table's key. A higher rank is more likely. */
-static int key_rank(const struct column_use *use) {
-    bool is_constant = use->value.literal != NULL;
-    if (use->kind == USE_TEST && use->op == SQL_EQ) {
-        return use->value.is_bounded && !is_constant ? 5 : !is_constant ? 4 : use->value.is_bounded ? 3 : 0;
+/* The signs that a column is the table's key, from the weakest to the strongest. */
+enum key_rank {
+    RANK_NONE,
+    RANK_RANGE,          /* column < :random */
+    RANK_ORDER,          /* ORDER BY column */
+    RANK_EQUALS_NUMBER,  /* column = 1 */
+    RANK_EQUALS_UNKNOWN, /* column = :result_of_a_query */
+    RANK_EQUALS_RANDOM,  /* column = :random */
+    RANK_ARBITER         /* ON CONFLICT (column) */
+};
+
+static enum key_rank key_rank(const struct column_use *use) {
+    if (use->kind == USE_ARBITER) {
+        return RANK_ARBITER;
     }
-    bool is_range = use->kind == USE_TEST && use->op != SQL_NE && use->value.is_bounded && !is_constant;
-    return use->kind == USE_ARBITER ? 6 : use->kind == USE_ORDER ? 2 : is_range;
+    if (use->kind == USE_ORDER) {
+        return RANK_ORDER;
+    }
+    if (use->kind != USE_TEST || use->op == SQL_NE) {
+        return RANK_NONE;
+    }
+
+    bool is_constant = use->value.literal != NULL;
+    bool is_random = use->value.is_bounded && !is_constant;
+    if (use->op != SQL_EQ) {
+        return is_random ? RANK_RANGE : RANK_NONE;
+    }
+    if (is_constant) {
+        return use->value.is_bounded ? RANK_EQUALS_NUMBER : RANK_NONE;
+    }
+    return is_random ? RANK_EQUALS_RANDOM : RANK_EQUALS_UNKNOWN;
+}
+
+/* Returns the use whose column is most likely the key, or NULL. */
+static const struct column_use *guess_key(const struct table_use *table) {
+    const struct column_use *key = NULL;
+    enum key_rank best = RANK_NONE;
+    for (size_t i = 0; i < table->uses.count; i++) {
+        if (key_rank(&table->uses.items[i]) > best) {
+            key = &table->uses.items[i];
+            best = key_rank(key);
+        }
+    }
+    return key;
 }
 
 /* Whether the column is part of the key. If one search compares several columns with random values, they form a
  * composite key. */
 static bool is_key(const struct table_use *table, const struct column_use *key, const char *column) {
-    bool found = key != NULL && sql_same_name(key->column, column);
-    for (size_t i = 0; key != NULL && key_rank(key) >= 5 && i < table->uses.count; i++) {
-        const struct column_use *use = &table->uses.items[i];
-        found |= use->source == key->source && key_rank(use) == key_rank(key) && sql_same_name(use->column, column);
+    if (key == NULL) {
+        return false;
     }
-    return found;
+    if (key_rank(key) < RANK_EQUALS_RANDOM) {
+        return sql_same_name(key->column, column);
+    }
+
+    for (size_t i = 0; i < table->uses.count; i++) {
+        const struct column_use *use = &table->uses.items[i];
+        bool is_like_key = use->source == key->source && key_rank(use) == key_rank(key);
+        if (is_like_key && sql_same_name(use->column, column)) {
+            return true;
+        }
+    }
+    return false;
 }
 
+/* Whether this is the first use of a named column. */
 static bool is_first(const struct table_use *table, const struct column_use *use) {
-    const struct column_use *earlier = table->uses.items;
-    while (use->column != NULL && !sql_same_name(earlier->column, use->column)) {
-        earlier++;
+    if (use->column == NULL) {
+        return false;
     }
-    return use->column != NULL && earlier == use;
+
+    for (const struct column_use *earlier = table->uses.items; earlier < use; earlier++) {
+        if (sql_same_name(earlier->column, use->column)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 static const char *type_name(enum sql_kind kind) {
@@ -70,9 +137,19 @@ static enum sql_kind kind_of(const struct table_use *table, const char *column) 
     enum sql_kind kind = SQL_INTEGER;
     for (size_t i = 0; i < table->uses.count; i++) {
         const struct column_use *use = &table->uses.items[i];
-        kind = sql_same_name(use->column, column) && use->value.kind > kind ? use->value.kind : kind;
+        if (sql_same_name(use->column, column)) {
+            kind = MAX(kind, use->value.kind);
+        }
     }
     return kind;
+}
+
+/* Starts the next line inside CREATE TABLE. */
+static void begin_definition(struct text *columns) {
+    if (columns->length > 0) {
+        text_add(columns, ",");
+    }
+    text_add(columns, "\n    ");
 }
 
 /* Invents the columns column_1, column_2 and so on for an INSERT that does not name its columns. */
@@ -81,78 +158,132 @@ static void add_unnamed(const struct table_use *table, struct text *columns) {
     for (size_t i = 0; i < table->uses.count; i++) {
         const struct column_use *use = &table->uses.items[i];
         if (use->kind == USE_INSERT && use->column == NULL && use->position == count) {
-            text_add(columns, ",\n    column_%zu %s", ++count,
-                     use->value.kind == SQL_UNKNOWN ? "text" : type_name(use->value.kind));
+            const char *type = use->value.kind == SQL_UNKNOWN ? "text" : type_name(use->value.kind);
+            count++;
+            begin_definition(columns);
+            text_add(columns, "column_%zu %s", count, type);
         }
     }
 }
 
-static void add_index(const struct table_use *table, const char *column, const char *key, struct text *out) {
+static void add_index(const struct table_use *table, const char *columns, struct text *out) {
     text_add(out, "CREATE INDEX ON ");
     table_add_name(table->schema, table->name, out);
-    text_add(out, " (");
-    if (column != NULL) {
-        table_add_name(NULL, column, out);
-    }
-    text_add(out, "%s%s);\n", column != NULL && key[0] != '\0' ? ", " : "", key);
+    text_add(out, " (%s);\n", columns);
 }
 
-/* Whether a search without the key tests this column for equality. */
-static bool needs_index(const struct table_use *table, const struct column_use *key, const char *column) {
+static bool searches_by_key(const struct table_use *table, const struct column_use *key,
+                            const struct sql_source *search) {
     for (size_t i = 0; i < table->uses.count; i++) {
         const struct column_use *use = &table->uses.items[i];
-        bool needs = use->kind == USE_TEST && use->op == SQL_EQ && sql_same_name(use->column, column);
-        for (size_t k = 0; needs && k < table->uses.count; k++) {
-            const struct column_use *other = &table->uses.items[k];
-            needs = other->source != use->source || other->op != SQL_EQ || !is_key(table, key, other->column);
-        }
-        if (needs) {
+        if (use->source == search && use->op == SQL_EQ && is_key(table, key, use->column)) {
             return true;
         }
     }
     return false;
 }
 
-void table_assume(const struct table_use *table, struct text *out) {
-    const struct column_use *key = NULL, *uses = table->uses.items;
-    bool inserts = false, inserts_key = false;
+/* Whether a search without the key tests this column for equality. */
+static bool needs_index(const struct table_use *table, const struct column_use *key, const char *column) {
     for (size_t i = 0; i < table->uses.count; i++) {
-        key = key_rank(&uses[i]) > (key != NULL ? key_rank(key) : 0) ? &uses[i] : key;
+        const struct column_use *use = &table->uses.items[i];
+        bool tests_equality = use->kind == USE_TEST && use->op == SQL_EQ && sql_same_name(use->column, column);
+        if (tests_equality && !searches_by_key(table, key, use->source)) {
+            return true;
+        }
     }
+    return false;
+}
+
+/* Each index has the searched column, followed by the columns of the key. */
+static void add_secondary_indexes(const struct table_use *table, const struct column_use *key,
+                                  const struct text *key_names, struct text *out) {
     for (size_t i = 0; i < table->uses.count; i++) {
-        inserts |= uses[i].kind == USE_INSERT;
-        inserts_key |= uses[i].kind == USE_INSERT && is_key(table, key, uses[i].column);
+        const struct column_use *use = &table->uses.items[i];
+        if (!is_first(table, use) || !needs_index(table, key, use->column)) {
+            continue;
+        }
+
+        SCOPED_TEXT(columns);
+        table_add_identifier(use->column, &columns);
+        if (key_names->length > 0) {
+            text_add(&columns, ", %s", key_names->bytes);
+        }
+        add_index(table, columns.bytes, out);
     }
-    SCOPED_TEXT(columns);
-    SCOPED_TEXT(keys);
-    SCOPED_TEXT(indexes);
-    add_unnamed(table, &columns);
+}
+
+/* How the scripts' INSERTs treat the key. An upsert counts as INSERTS_NONE, because it tolerates an existing key. */
+enum key_inserts { INSERTS_NONE, INSERTS_OMIT_KEY, INSERTS_GIVE_KEY };
+
+static enum key_inserts inserts_of(const struct table_use *table, const struct column_use *key) {
+    if (key == NULL || key->kind == USE_ARBITER) {
+        return INSERTS_NONE;
+    }
+
+    enum key_inserts inserts = INSERTS_NONE;
     for (size_t i = 0; i < table->uses.count; i++) {
-        if (is_first(table, &uses[i])) {
-            bool in_key = is_key(table, key, uses[i].column);
-            enum sql_kind kind = kind_of(table, uses[i].column);
-            bool is_serial = in_key && inserts && !inserts_key && kind == SQL_INTEGER && key->kind != USE_ARBITER;
-            text_add(&columns, ",\n    ");
-            table_add_name(NULL, uses[i].column, &columns);
-            text_add(&columns, " %s", is_serial ? "bigserial" : type_name(kind));
-            if (in_key) {
-                text_add(&keys, "%s", keys.length > 0 ? ", " : "");
-                table_add_name(NULL, uses[i].column, &keys);
+        const struct column_use *use = &table->uses.items[i];
+        if (use->kind != USE_INSERT) {
+            continue;
+        }
+        if (is_key(table, key, use->column)) {
+            return INSERTS_GIVE_KEY;
+        }
+        inserts = INSERTS_OMIT_KEY;
+    }
+    return inserts;
+}
+
+/* Defines the columns that the scripts name, and lists those of the key in `key_names`. */
+static void add_named(const struct table_use *table, const struct column_use *key, struct text *columns,
+                      struct text *key_names) {
+    bool generates_keys = inserts_of(table, key) == INSERTS_OMIT_KEY;
+    for (size_t i = 0; i < table->uses.count; i++) {
+        const struct column_use *use = &table->uses.items[i];
+        if (!is_first(table, use)) {
+            continue;
+        }
+
+        bool in_key = is_key(table, key, use->column);
+        enum sql_kind kind = kind_of(table, use->column);
+        bool is_serial = in_key && generates_keys && kind == SQL_INTEGER;
+        begin_definition(columns);
+        table_add_identifier(use->column, columns);
+        text_add(columns, " %s", is_serial ? "bigserial" : type_name(kind));
+
+        if (in_key) {
+            if (key_names->length > 0) {
+                text_add(key_names, ", ");
             }
+            table_add_identifier(use->column, key_names);
         }
     }
+}
+
+void table_assume(const struct table_use *table, struct text *out) {
+    const struct column_use *key = guess_key(table);
+    SCOPED_TEXT(columns);
+    SCOPED_TEXT(key_names);
+    add_unnamed(table, &columns);
+    add_named(table, key, &columns, &key_names);
+    if (columns.length == 0) {
+        begin_definition(&columns);
+        text_add(&columns, "id bigint");
+    }
+
     /* pgbench would stop at a duplicate key. So if the scripts insert the same key repeatedly, it cannot be unique. */
-    if (key != NULL && inserts_key && !table->deletes && key->kind != USE_ARBITER) {
-        add_index(table, NULL, keys.bytes, &indexes);
-    } else if (key != NULL) {
-        text_add(&columns, ",\n    PRIMARY KEY (%s)", keys.bytes);
+    bool has_duplicates = inserts_of(table, key) == INSERTS_GIVE_KEY && !table->deletes;
+    if (key != NULL && !has_duplicates) {
+        begin_definition(&columns);
+        text_add(&columns, "PRIMARY KEY (%s)", key_names.bytes);
     }
-    for (size_t i = 0; i < table->uses.count; i++) {
-        if (is_first(table, &uses[i]) && needs_index(table, key, uses[i].column)) {
-            add_index(table, uses[i].column, text_string(&keys), &indexes);
-        }
-    }
+
     text_add(out, "CREATE TABLE ");
     table_add_name(table->schema, table->name, out);
-    text_add(out, " (%s\n);\n%s", columns.length > 0 ? columns.bytes + 1 : "\n    id bigint", text_string(&indexes));
+    text_add(out, " (%s\n);\n", columns.bytes);
+    if (has_duplicates) {
+        add_index(table, key_names.bytes, out);
+    }
+    add_secondary_indexes(table, key, &key_names, out);
 }

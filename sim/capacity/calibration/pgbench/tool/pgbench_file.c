@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/text/encoding.h"
 #include "sim/sql/read/sql_plain.h"
@@ -11,6 +12,10 @@
 #include "sim/system/outfile.h"
 
 enum { WEIGHT_MAX = 1000000, NAME_BYTES = 32 };
+
+/* The SQL reader needs the name of a transaction type, so this line is put before each script. */
+#define HEADER       "-- transaction script\n"
+#define HEADER_LINES 1
 
 /* ---- The standard scripts, as `pgbench --show-script` prints them ---- */
 
@@ -28,10 +33,16 @@ enum { WEIGHT_MAX = 1000000, NAME_BYTES = 32 };
     "VALUES (:tid, :bid, :aid, :delta, CURRENT_TIMESTAMP);\nEND;\n"
 
 const char *pgbench_builtin(const char *name) {
-    return strcmp(name, "tpcb-like") == 0       ? UPDATE_ACCOUNT UPDATE_TOTALS INSERT_HISTORY
-           : strcmp(name, "simple-update") == 0 ? UPDATE_ACCOUNT INSERT_HISTORY
-           : strcmp(name, "select-only") == 0   ? DRAW_ACCOUNT READ_ACCOUNT
-                                                : NULL;
+    if (strcmp(name, "tpcb-like") == 0) {
+        return UPDATE_ACCOUNT UPDATE_TOTALS INSERT_HISTORY;
+    }
+    if (strcmp(name, "simple-update") == 0) {
+        return UPDATE_ACCOUNT INSERT_HISTORY;
+    }
+    if (strcmp(name, "select-only") == 0) {
+        return DRAW_ACCOUNT READ_ACCOUNT;
+    }
+    return NULL;
 }
 
 /* ---- Commands ---- */
@@ -41,24 +52,26 @@ struct pgbench_file_host {
     const struct sql_names *defines;
 };
 
-/* Line 1 is the comment that names the transaction type, and is no line of the script. */
 static bool has_line(const struct sql_pgbench *pgbench, uint32_t line) {
     (void)pgbench;
-    return line > 1;
+    return line > HEADER_LINES;
 }
 
 static bool is_defined(const struct sql_pgbench *pgbench, const char *name) {
     const struct sql_names *defines = ((const struct pgbench_file_host *)pgbench)->defines;
-    bool found = strcmp(name, "client_id") == 0 || strcmp(name, "scale") == 0;
     for (size_t i = 0; i < defines->count; i++) {
-        found |= strcspn(defines->items[i], "=") == strlen(name) && strncmp(defines->items[i], name, strlen(name)) == 0;
+        size_t length = strcspn(defines->items[i], "=");
+        if (length == strlen(name) && strncmp(defines->items[i], name, length) == 0) {
+            return true;
+        }
     }
-    return found;
+    return strcmp(name, "client_id") == 0 || strcmp(name, "scale") == 0;
 }
 
 static void refuse_batches(const struct text *text, struct sql_mistake *mistake) {
-    struct sql_lexer lexer = {text->bytes, text->bytes + text->length, {1, 1}, SQL_POSTGRES};
-    for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
+    struct sql_lexer lexer = {
+        .at = text->bytes, .end = text->bytes + text->length, .place = {1, 1}, .dialect = SQL_POSTGRES};
+    for (struct sql_token token = sql_token_next(&lexer); token.kind != SQL_TOKEN_END; token = sql_token_next(&lexer)) {
         if (strncmp(token.start, "\\;", 2) == 0 || sql_token_is(&token, "\\startpipeline")) {
             sql_refuse(mistake, token.place, "calibrate needs the latency of each statement; send them one by one");
         }
@@ -68,60 +81,88 @@ static void refuse_batches(const struct text *text, struct sql_mistake *mistake)
 static void refuse_retries(const struct sql_script *sql, struct sql_mistake *mistake) {
     for (size_t i = 0; i < sql->steps.count; i++) {
         const struct sql_statement *statement = sql->steps.items[i];
-        if (statement->command == SQL_RETRY ||
-            (sql->row_count != SIZE_MAX && strstr(statement->text, ":ROW_COUNT") != NULL)) {
+        bool uses_row_count = sql->row_count != SIZE_MAX && strstr(statement->text, ":ROW_COUNT") != NULL;
+        if (statement->command == SQL_RETRY || uses_row_count) {
             sql_refuse(mistake, statement->place, "calibrate uses pgbench, which has no \\retry and no :ROW_COUNT");
         }
     }
 }
 
-static void list_commands(struct pgbench_script *script) {
+/* A sleep between two SQL commands is no think time. */
+static void unmark_inner_sleeps(struct pgbench_script *script) {
     size_t first_sql = SIZE_MAX, last_sql = 0;
-    bool inside = false;
-    int depth = 0;
-    for (size_t i = 0; i < script->sql->steps.count; i++) {
-        const struct sql_statement *statement = script->sql->steps.items[i];
-        enum sql_command kind = statement->command;
-        inside |= kind == SQL_BEGIN;
-        depth += (kind == SQL_IF) - (kind == SQL_ENDIF);
-        struct pgbench_command command = {.statement = statement,
-                                          .line = statement->place.line - 1,
-                                          .inside = inside,
-                                          .think_time = kind == SQL_SLEEP && depth == 0};
-        inside &= kind != SQL_COMMIT && kind != SQL_ROLLBACK;
-        script->branches |= kind == SQL_IF;
-        script->rolls_back |= kind == SQL_ROLLBACK;
-        if (pgbench_is_sql(&command)) {
-            first_sql = i < first_sql ? i : first_sql;
+    for (size_t i = 0; i < script->commands.count; i++) {
+        if (pgbench_is_sql(&script->commands.items[i])) {
+            first_sql = MIN(first_sql, i);
             last_sql = i;
         }
-        vector_push(&script->commands, command);
     }
+
     for (size_t i = first_sql; i < last_sql; i++) {
         script->commands.items[i].think_time = false;
     }
 }
 
+static void list_commands(struct pgbench_script *script) {
+    bool in_transaction = false;
+    int open_ifs = 0;
+    for (size_t i = 0; i < script->sql->steps.count; i++) {
+        const struct sql_statement *statement = script->sql->steps.items[i];
+        enum sql_command kind = statement->command;
+        struct pgbench_command command = {.statement = statement,
+                                          .line = statement->place.line - HEADER_LINES,
+                                          .inside = in_transaction || kind == SQL_BEGIN,
+                                          .think_time = kind == SQL_SLEEP && open_ifs == 0};
+        vector_push(&script->commands, command);
+
+        switch (kind) {
+        case SQL_BEGIN: in_transaction = true; break;
+        case SQL_COMMIT: in_transaction = false; break;
+        case SQL_ROLLBACK:
+            in_transaction = false;
+            script->rolls_back = true;
+            break;
+        case SQL_IF:
+            open_ifs++;
+            script->branches = true;
+            break;
+        case SQL_ENDIF: open_ifs--; break;
+        default: break;
+        }
+    }
+
+    unmark_inner_sleeps(script);
+}
+
 /* ---- Files ---- */
 
 bool pgbench_file_load(const char *path, struct text *out, struct text *errors) {
-    char *bytes = mem_new(SQL_FILE_BYTES_MAX + 2, 1);
     FILE *file = fopen(path, "rbe");
-    size_t length = file != NULL ? fread(bytes, 1, SQL_FILE_BYTES_MAX + 1, file) : 0, before = errors->length;
-    if (file == NULL || ferror(file)) {
+    if (file == NULL) {
+        text_add(errors, "%s: cannot read the file: %s\n", path, strerror(errno));
+        return false;
+    }
+
+    /* One extra byte shows that the file is too long, and another one ends the string. */
+    char *bytes = mem_new(SQL_FILE_BYTES_MAX + 2, 1);
+    size_t length = fread(bytes, 1, SQL_FILE_BYTES_MAX + 1, file);
+    bool has_null_byte = strlen(bytes) < length;
+
+    bool is_loaded = false;
+    if (ferror(file)) {
         text_add(errors, "%s: cannot read the file: %s\n", path, strerror(errno));
     } else if (encoding_problem(bytes, length) != NULL) {
         text_add(errors, "%s:1: %s\n", path, encoding_problem(bytes, length));
-    } else if (strlen(bytes) < length || length > SQL_FILE_BYTES_MAX) {
+    } else if (has_null_byte || length > SQL_FILE_BYTES_MAX) {
         text_add(errors, "%s:1: this is not a text of at most %d MiB\n", path, SQL_FILE_BYTES_MAX >> 20);
     } else {
         sql_plain_add(bytes, length, out);
+        is_loaded = true;
     }
-    if (file != NULL) {
-        fclose(file);
-    }
+
+    fclose(file);
     mem_free(bytes);
-    return errors->length == before;
+    return is_loaded;
 }
 
 /* Whether the name works in `-- transaction NAME`. The SQL reader takes `-- transaction commits`, for example, for
@@ -137,18 +178,30 @@ static bool can_name_type(const char *name) {
     return can;
 }
 
-static char *make_name(const struct pgbench_scripts *scripts, const char *path) {
-    const char *stem = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
-    struct text name = {0};
-    text_add(&name, "%s", isalpha((unsigned char)stem[0]) ? "" : "script_");
-    for (; *stem != '\0' && *stem != '.' && name.length < NAME_BYTES; stem++) {
-        text_add(&name, "%c", isalnum((unsigned char)*stem) ? *stem : '_');
-    }
-    bool is_free = can_name_type(name.bytes);
+static bool is_taken(const struct pgbench_scripts *scripts, const char *name) {
     for (size_t i = 0; i < scripts->count; i++) {
-        is_free &= !sql_same_name(scripts->items[i].name, name.bytes);
+        if (sql_same_name(scripts->items[i].name, name)) {
+            return true;
+        }
     }
-    if (!is_free) {
+    return false;
+}
+
+/* Derives the name of a transaction type from the name of its file. */
+static char *make_name(const struct pgbench_scripts *scripts, const char *path) {
+    const char *slash = strrchr(path, '/');
+    const char *stem = slash != NULL ? slash + 1 : path;
+    size_t stem_length = strcspn(stem, ".");
+
+    struct text name = {0};
+    if (!isalpha((unsigned char)stem[0])) {
+        text_add(&name, "script_");
+    }
+    for (size_t i = 0; i < stem_length && name.length < NAME_BYTES; i++) {
+        text_add(&name, "%c", isalnum((unsigned char)stem[i]) ? stem[i] : '_');
+    }
+
+    if (!can_name_type(name.bytes) || is_taken(scripts, name.bytes)) {
         text_add(&name, "_%zu", scripts->count + 1);
     }
     return name.bytes;
@@ -156,7 +209,7 @@ static char *make_name(const struct pgbench_scripts *scripts, const char *path) 
 
 static void parse(struct pgbench_script *script, const struct text *text, const struct sql_names *defines,
                   struct text *errors) {
-    struct pgbench_file_host host = {{has_line, is_defined}, defines};
+    struct pgbench_file_host host = {.pgbench = {.has_line = has_line, .defines = is_defined}, .defines = defines};
     struct sql_mistake mistake = {0};
     refuse_batches(text, &mistake);
     script->sql = mem_new(1, sizeof *script->sql);
@@ -164,34 +217,58 @@ static void parse(struct pgbench_script *script, const struct text *text, const 
         refuse_retries(script->sql, &mistake);
         list_commands(script);
     }
+
     if (mistake.found) {
-        text_add(errors, "%s:%u:%u: %s\n", script->path, mistake.place.line - 1, mistake.place.column,
+        text_add(errors, "%s:%u:%u: %s\n", script->path, mistake.place.line - HEADER_LINES, mistake.place.column,
                  text_string(&mistake.message));
     }
     text_free(&mistake.message);
 }
 
+/* Moves an ending such as @3 from the script's path to its weight. Returns false if the weight is invalid. */
+static bool take_weight(struct pgbench_script *script) {
+    char *mark = strrchr(script->path, '@');
+    if (mark == NULL || strchr(mark, '/') != NULL) {
+        return true;
+    }
+
+    *mark = '\0';
+    return text_parse_integer(mark + 1, &script->weight) && script->weight >= 1 && script->weight <= WEIGHT_MAX;
+}
+
+static void read_script(struct pgbench_script *script, const struct sql_names *defines, struct text *errors) {
+    SCOPED_TEXT(text);
+    text_add(&text, HEADER);
+    const char *builtin = pgbench_builtin(script->path);
+    if (builtin != NULL) {
+        text_add(&text, "%s", builtin);
+        parse(script, &text, defines, errors);
+        return;
+    }
+
+    if (!pgbench_file_load(script->path, &text, errors)) {
+        return;
+    }
+    parse(script, &text, defines, errors);
+
+    /* If loading has cleaned up the text, pgbench needs the clean text too. */
+    char *original = outfile_load(script->path);
+    const char *plain = text.bytes + strlen(HEADER);
+    if (original != NULL && strcmp(original, plain) != 0) {
+        script->plain = mem_string(plain);
+    }
+    mem_free(original);
+}
+
 void pgbench_file_add(struct pgbench_scripts *scripts, const char *argument, const struct sql_names *defines,
                       struct text *errors) {
     struct pgbench_script script = {.path = mem_string(argument), .weight = 1};
-    SCOPED_TEXT(text);
-    char *mark = strrchr(script.path, '@');
-    bool good = true;
-    if (mark != NULL && strchr(mark, '/') == NULL) {
-        *mark = '\0';
-        good = text_parse_integer(mark + 1, &script.weight) && script.weight >= 1 && script.weight <= WEIGHT_MAX;
-    }
-    const char *builtin = pgbench_builtin(script.path);
-    text_add(&text, "-- transaction script\n%s", builtin != NULL ? builtin : "");
-    if (!good) {
+    if (take_weight(&script)) {
+        read_script(&script, defines, errors);
+    } else {
         text_add(errors, "%s: the weight must be a whole number from 1 to %d, as in a.sql@3\n", argument, WEIGHT_MAX);
-    } else if (builtin != NULL || pgbench_file_load(script.path, &text, errors)) {
-        parse(&script, &text, defines, errors);
-        char *saved = builtin == NULL ? outfile_load(script.path) : NULL;
-        const char *plain = strchr(text.bytes, '\n') + 1;
-        script.plain = saved != NULL && strcmp(saved, plain) != 0 ? mem_string(plain) : NULL;
-        mem_free(saved);
     }
+
     script.name = make_name(scripts, script.path);
     vector_push(scripts, script);
 }

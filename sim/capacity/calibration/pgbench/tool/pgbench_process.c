@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -41,6 +42,10 @@ static const struct pgbench_flag {
 
 /* Sets *value if the word contains the flag's value. */
 static const struct pgbench_flag *find_flag(const char *word, const char **value) {
+    if (word[0] != '-') {
+        return NULL;
+    }
+
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
         size_t length = strlen(flags[i].name);
         if (strcspn(word, "=") == length && strncmp(word, flags[i].name, length) == 0) {
@@ -66,18 +71,20 @@ static bool take_flag(struct pgbench_process *process, const struct pgbench_flag
 }
 
 bool pgbench_process_parse(struct pgbench_process *process, char *const *words, struct text *errors) {
-    process->program = *words++;
+    process->program = words[0];
     process->scale = 1;
-    for (; *words != NULL; words++) {
-        const char *word = *words, *value = NULL;
+    for (size_t i = 1; words[i] != NULL; i++) {
+        const char *word = words[i];
         if (word[0] != '-' && process->database == NULL) {
             process->database = word;
             continue;
         }
         if (strcmp(word, "-n") == 0 || strcmp(word, "-r") == 0 || strcmp(word, "-l") == 0) {
-            continue;
+            continue; /* calibrate adds these flags itself */
         }
-        const struct pgbench_flag *flag = word[0] == '-' ? find_flag(word, &value) : NULL;
+
+        const char *value = NULL;
+        const struct pgbench_flag *flag = find_flag(word, &value);
         if (flag == NULL) {
             text_add(errors,
                      "`%s' cannot be passed to pgbench, because calibrate chooses the runs; give only the database "
@@ -85,7 +92,11 @@ bool pgbench_process_parse(struct pgbench_process *process, char *const *words, 
                      word);
             return false;
         }
-        value = value != NULL ? value : *++words;
+
+        if (value == NULL) {
+            i++;
+            value = words[i];
+        }
         if (value == NULL || !take_flag(process, flag, value)) {
             text_add(errors, "the value of pgbench's flag `%s' is missing or invalid", word);
             return false;
@@ -107,15 +118,20 @@ bool pgbench_process_interrupted(void) { return interrupted != 0; }
 
 bool pgbench_process_open(struct pgbench_process *process, struct text *errors) {
     const char *parent = getenv("TMPDIR");
-    text_add(&process->folder, "%s/ccsim-XXXXXX", parent != NULL && parent[0] != '\0' ? parent : "/tmp");
+    if (parent == NULL || parent[0] == '\0') {
+        parent = "/tmp";
+    }
+    text_add(&process->folder, "%s/ccsim-XXXXXX", parent);
     if (mkdtemp(process->folder.bytes) == NULL) {
         text_add(errors, "%s: %s; set TMPDIR to a writable folder\n", process->folder.bytes, strerror(errno));
         text_clear(&process->folder);
         return false;
     }
+
     text_add(&process->output, "%s/output", process->folder.bytes);
     text_add(&process->messages, "%s/messages", process->folder.bytes);
     text_add(&process->probe, "%s/probe.sql", process->folder.bytes);
+
     for (size_t i = 0; i < STOP_SIGNALS; i++) {
         sigaction(stop_signals[i], NULL, &saved_actions[i]);
         if (saved_actions[i].sa_handler != SIG_IGN) {
@@ -131,11 +147,13 @@ static bool collect_files(const struct pgbench_process *process, struct pgbench_
     if (folder == NULL) {
         return true;
     }
+
     bool valid = true;
-    for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
+    for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
         SCOPED_TEXT(path);
         text_add(&path, "%s/%s", process->folder.bytes, entry->d_name);
-        if (valid && report != NULL && strncmp(entry->d_name, "log.", 4) == 0) {
+        bool is_log = strncmp(entry->d_name, "log.", strlen("log.")) == 0;
+        if (valid && report != NULL && is_log) {
             valid = pgbench_report_add_log(report, path.bytes, errors);
         }
         unlink(path.bytes);
@@ -152,6 +170,7 @@ void pgbench_process_close(struct pgbench_process *process) {
             sigaction(stop_signals[i], &saved_actions[i], NULL);
         }
     }
+
     free_words(&process->flags);
     vector_free(&process->defines);
     text_free(&process->folder);
@@ -163,14 +182,12 @@ void pgbench_process_close(struct pgbench_process *process) {
 /* --- one job --- */
 
 /* A server rejects a byte order mark or a curly quote, so pgbench gets a plain copy of such a script. */
-static struct text path_of(const struct pgbench_process *process, const struct pgbench_script *script) {
-    struct text path = {0};
+static void add_path(const struct pgbench_process *process, const struct pgbench_script *script, struct text *out) {
     if (script->plain != NULL) {
-        text_add(&path, "%s/plain-%s.sql", process->folder.bytes, script->name);
+        text_add(out, "%s/plain-%s.sql", process->folder.bytes, script->name);
     } else {
-        text_add(&path, "%s", script->path);
+        text_add(out, "%s", script->path);
     }
-    return path;
 }
 
 /* A job of 0 seconds runs its script once. */
@@ -181,9 +198,15 @@ static void build_command(const struct pgbench_process *process, const struct pg
         ADD_WORD(words, "%s", fixed[i]);
     }
     ADD_WORD(words, "--client=%d", job->clients);
-    ADD_WORD(words, "--jobs=%d", workers_default() < job->clients ? workers_default() : job->clients);
-    ADD_WORD(words, "--%s=%d", job->seconds > 0 ? "time" : "transactions", job->seconds > 0 ? job->seconds : 1);
+    int processors = workers_default();
+    ADD_WORD(words, "--jobs=%d", MIN(processors, job->clients));
+    if (job->seconds > 0) {
+        ADD_WORD(words, "--time=%d", job->seconds);
+    } else {
+        ADD_WORD(words, "--transactions=1");
+    }
     ADD_WORD(words, "--scale=%" PRId64, process->scale);
+
     if (job->sql != NULL) {
         ADD_WORD(words, "--file=%s@1", process->probe.bytes);
     } else if (job->clients == 1) {
@@ -192,11 +215,13 @@ static void build_command(const struct pgbench_process *process, const struct pg
     }
     for (size_t i = 0; i < job->script_count; i++) {
         const struct pgbench_script *script = &job->scripts[i];
-        struct text path = path_of(process, script);
-        ADD_WORD(words, "--%s=%s@%" PRId64, pgbench_builtin(script->path) != NULL ? "builtin" : "file", path.bytes,
-                 job->script_count > 1 ? script->weight : 1);
-        text_free(&path);
+        const char *flag = pgbench_builtin(script->path) != NULL ? "--builtin" : "--file";
+        int64_t weight = job->script_count > 1 ? script->weight : 1;
+        SCOPED_TEXT(path);
+        add_path(process, script, &path);
+        ADD_WORD(words, "%s=%s@%" PRId64, flag, path.bytes, weight);
     }
+
     for (size_t i = 0; i < process->defines.count; i++) {
         ADD_WORD(words, "--define=%s", process->defines.items[i]);
     }
@@ -217,30 +242,43 @@ static bool redirect(int descriptor, const char *path) {
     return file >= 0 && dup2(file, descriptor) >= 0;
 }
 
-/* Returns 0 or an error number. pgbench changes the database, so it must end even if ccsim is killed. */
+/* Runs in the child. If pgbench cannot start, it writes errno to `error_pipe`. pgbench changes the database, so it must
+ * end even if ccsim is killed. */
+static _Noreturn void exec_pgbench(const struct pgbench_process *process, char *const *words, pid_t parent,
+                                   int error_pipe) {
+    bool dies_with_parent = prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent;
+    if (dies_with_parent && redirect(STDOUT_FILENO, process->output.bytes) &&
+        redirect(STDERR_FILENO, process->messages.bytes)) {
+        execvp(process->program, words);
+    }
+
+    int error = errno;
+    bool is_reported = write(error_pipe, &error, sizeof error) > 0;
+    _exit(is_reported ? 127 : 126);
+}
+
+/* Returns 0 or an error number. */
 static int start(const struct pgbench_process *process, const struct pgbench_job *job, pid_t *child) {
-    int failures[2];
-    if (pipe2(failures, O_CLOEXEC) != 0) {
+    int error_pipe[2];
+    if (pipe2(error_pipe, O_CLOEXEC) != 0) {
         return errno;
     }
+
     struct pgbench_words words = {0};
     build_command(process, job, &words);
     pid_t parent = getpid();
     *child = fork();
-    int error = *child < 0 ? errno : 0;
     if (*child == 0) {
-        if (prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent &&
-            redirect(STDOUT_FILENO, process->output.bytes) && redirect(STDERR_FILENO, process->messages.bytes)) {
-            execvp(process->program, words.items);
-        }
-        error = errno;
-        _exit(write(failures[1], &error, sizeof error) > 0 ? 127 : 126);
+        exec_pgbench(process, words.items, parent, error_pipe[1]);
     }
-    close(failures[1]);
-    if (read(failures[0], &error, sizeof error) > 0) {
+    int error = *child < 0 ? errno : 0;
+
+    /* A successful exec closes the pipe, so that nothing is read. */
+    close(error_pipe[1]);
+    if (read(error_pipe[0], &error, sizeof error) > 0) {
         waitpid(*child, NULL, 0);
     }
-    close(failures[0]);
+    close(error_pipe[0]);
     free_words(&words);
     return error;
 }
@@ -249,43 +287,86 @@ static int start(const struct pgbench_process *process, const struct pgbench_job
 static bool await(pid_t child, int seconds) {
     struct timespec began;
     clock_gettime(CLOCK_MONOTONIC, &began);
-    bool counts = seconds > 0 && isatty(STDERR_FILENO);
-    int status = -1, shown = -1;
+    bool shows_time = seconds > 0 && isatty(STDERR_FILENO);
+
+    int status = -1;
+    int shown = -1;
     while (waitpid(child, &status, WNOHANG) == 0) {
         if (interrupted != 0) {
             kill(child, SIGTERM);
         }
         int elapsed = (int)progress_seconds_since(&began);
-        if (counts && elapsed != shown) {
+        if (shows_time && elapsed != shown) {
             fprintf(stderr, "\r  %d of %d s", elapsed, seconds);
             shown = elapsed;
         }
         nanosleep(&(struct timespec){.tv_nsec = 50000000}, NULL);
     }
-    fputs(counts ? "\r\033[K" : "", stderr);
+
+    if (shows_time) {
+        fputs("\r\033[K", stderr); /* erases the line */
+    }
     return status == 0 && interrupted == 0;
 }
 
 static bool write_script(const char *path, const char *sql, struct text *errors) {
     FILE *file = fopen(path, "we");
-    bool written = file != NULL && fputs(sql, file) >= 0;
-    if ((file != NULL && fclose(file) != 0) || !written) {
-        text_add(errors, "%s: %s\n", path, strerror(errno));
+    if (file != NULL) {
+        bool is_written = fputs(sql, file) >= 0;
+        bool is_closed = fclose(file) == 0;
+        if (is_written && is_closed) {
+            return true;
+        }
+    }
+
+    text_add(errors, "%s: %s\n", path, strerror(errno));
+    return false;
+}
+
+/* Writes the job's own SQL, and the plain copies of its scripts. */
+static bool write_scripts(const struct pgbench_process *process, const struct pgbench_job *job, struct text *errors) {
+    if (job->sql != NULL && !write_script(process->probe.bytes, job->sql, errors)) {
         return false;
+    }
+
+    for (size_t i = 0; i < job->script_count; i++) {
+        const struct pgbench_script *script = &job->scripts[i];
+        if (script->plain == NULL) {
+            continue;
+        }
+        SCOPED_TEXT(path);
+        add_path(process, script, &path);
+        if (!write_script(path.bytes, script->plain, errors)) {
+            return false;
+        }
     }
     return true;
 }
 
-static bool run(const struct pgbench_process *process, const struct pgbench_job *job, struct text *errors) {
-    bool written = job->sql == NULL || write_script(process->probe.bytes, job->sql, errors);
-    for (size_t i = 0; i < job->script_count && written; i++) {
-        struct text path = path_of(process, &job->scripts[i]);
-        written = job->scripts[i].plain == NULL || write_script(path.bytes, job->scripts[i].plain, errors);
-        text_free(&path);
+/* Adds what the last job printed on stderr. */
+static void load_messages(const struct pgbench_process *process, struct text *out) {
+    char *messages = outfile_load(process->messages.bytes);
+    text_add(out, "%s", messages != NULL ? messages : "");
+    mem_free(messages);
+}
+
+static void report_failure(const struct pgbench_process *process, const struct pgbench_job *job, struct text *errors) {
+    SCOPED_TEXT(messages);
+    load_messages(process, &messages);
+    const char *trimmed = text_trim(messages.bytes);
+    text_add(errors, "ccsim: pgbench failed (%s):\n%.2000s\n", job->title, trimmed);
+
+    if (strstr(trimmed, "bind message supplies") != NULL || strstr(trimmed, "type of parameter $") != NULL) {
+        text_add(errors,
+                 "ccsim: a prepared statement cannot have a variable inside quotes; add -M simple after pgbench\n");
     }
-    if (!written) {
+}
+
+static bool run(const struct pgbench_process *process, const struct pgbench_job *job, struct text *errors) {
+    if (!write_scripts(process, job, errors)) {
         return false;
     }
+
     pid_t child = 0;
     int error = start(process, job, &child);
     if (error != 0) {
@@ -293,24 +374,19 @@ static bool run(const struct pgbench_process *process, const struct pgbench_job 
                  process->program, strerror(error));
         return false;
     }
-    if (await(child, job->seconds)) {
-        return true;
+
+    if (!await(child, job->seconds)) {
+        report_failure(process, job, errors);
+        return false;
     }
-    char *messages = outfile_load(process->messages.bytes);
-    text_add(errors, "ccsim: pgbench failed (%s):\n%.2000s\n", job->title, messages != NULL ? text_trim(messages) : "");
-    if (messages != NULL &&
-        (strstr(messages, "bind message supplies") != NULL || strstr(messages, "type of parameter $") != NULL)) {
-        text_add(errors,
-                 "ccsim: a prepared statement cannot have a variable inside quotes; add -M simple after pgbench\n");
-    }
-    mem_free(messages);
-    return false;
+    return true;
 }
 
 bool pgbench_process_measure(struct pgbench_process *process, const struct pgbench_job *job,
                              struct pgbench_report *report, struct text *errors) {
     *report = (struct pgbench_report){0};
-    fprintf(stderr, "%s: %d client%s for %d s\n", job->title, job->clients, job->clients == 1 ? "" : "s", job->seconds);
+    fprintf(stderr, "%s: %d client%s for %d s\n", job->title, job->clients, text_plural((uint64_t)job->clients),
+            job->seconds);
     if (!run(process, job, errors) || !pgbench_report_read(report, process->output.bytes, "pgbench's report", errors)) {
         return false;
     }
@@ -323,20 +399,20 @@ bool pgbench_process_ask(struct pgbench_process *process, const char *query, int
     static const char label[] = "): int ";
     SCOPED_TEXT(sql);
     text_add(&sql, "SELECT (%s) AS answer \\gset\n\\set answer debug(:answer)\n", query);
-    bool ran = run(process, &(struct pgbench_job){.title = "a first query", .clients = 1, .sql = sql.bytes}, errors);
-    if (!ran) {
+    struct pgbench_job job = {.title = "a first query", .clients = 1, .sql = sql.bytes};
+    if (!run(process, &job, errors)) {
         return false;
     }
-    char *messages = outfile_load(process->messages.bytes);
-    const char *found = messages != NULL ? strstr(messages, label) : NULL;
-    bool answered = found != NULL;
-    if (answered) {
-        *answer = strtoll(found + strlen(label), NULL, 10);
-    } else {
+
+    SCOPED_TEXT(messages);
+    load_messages(process, &messages);
+    const char *found = strstr(messages.bytes, label);
+    if (found == NULL) {
         text_add(errors, "ccsim: %s did not answer a query; use pgbench 12 or later\n", process->program);
+        return false;
     }
-    mem_free(messages);
-    return answered;
+    *answer = strtoll(found + strlen(label), NULL, 10);
+    return true;
 }
 
 /* pgbench prints the server's messages of the level INFO, whatever client_min_messages says. */
@@ -346,13 +422,21 @@ bool pgbench_process_ask_text(struct pgbench_process *process, const char *decla
     SCOPED_TEXT(sql);
     text_add(&sql, "DO $ccsim$ DECLARE answer text = ''; %sBEGIN\n%sRAISE INFO '%s%%%s', answer; END $ccsim$;\n",
              declarations, body, start, end);
-    bool ran =
-        run(process, &(struct pgbench_job){.title = "a query for the schema", .clients = 1, .sql = sql.bytes}, errors);
-    char *messages = ran ? outfile_load(process->messages.bytes) : NULL;
-    const char *from = messages != NULL ? strstr(messages, start) : NULL, *to = from != NULL ? strstr(from, end) : NULL;
-    if (to != NULL) {
-        text_add_bytes(answer, from + strlen(start), (size_t)(to - from) - strlen(start));
+    struct pgbench_job job = {.title = "a query for the schema", .clients = 1, .sql = sql.bytes};
+    if (!run(process, &job, errors)) {
+        return false;
     }
-    mem_free(messages);
-    return ran;
+
+    SCOPED_TEXT(messages);
+    load_messages(process, &messages);
+    const char *from = strstr(messages.bytes, start);
+    if (from == NULL) {
+        return true;
+    }
+    from += strlen(start);
+    const char *to = strstr(from, end);
+    if (to != NULL) {
+        text_add_bytes(answer, from, (size_t)(to - from));
+    }
+    return true;
 }

@@ -25,35 +25,64 @@ struct pgbench_report_reader {
 /* Returns the length of the next line, including its end. */
 static size_t next_line(FILE *file, char *line) {
     size_t length = 0;
-    for (int byte = 0; byte != '\n' && length < LINE_BYTES && (byte = getc(file)) != EOF;) {
+    while (length < LINE_BYTES) {
+        int byte = getc(file);
+        if (byte == EOF) {
+            break;
+        }
         line[length++] = (char)byte;
+        if (byte == '\n') {
+            break;
+        }
     }
+
     line[length] = '\0';
     return length;
 }
 
-/* Passes each non-empty line to `take`, which returns a problem or NULL. */
-static bool read_lines(struct pgbench_report *report, const char *path, const char *name,
-                       const char *(*take)(struct pgbench_report_reader *, char *), struct text *errors) {
+/* Parses a line that is not empty. Returns a problem or NULL. */
+typedef const char *line_parser(struct pgbench_report_reader *reader, char *line);
+
+static const char *take_line(struct pgbench_report_reader *reader, const char *line, size_t length, line_parser *take) {
+    if (reader->line == 1 && encoding_problem(line, length) != NULL) {
+        return encoding_problem(line, length);
+    }
+    bool has_null_byte = strlen(line) < length;
+    if (length == LINE_BYTES || has_null_byte) {
+        return "this is not a text file of pgbench; give the file uncompressed";
+    }
+
+    char *plain = spelling_ascii(line);
+    char *content = text_trim(plain);
+    const char *problem = NULL;
+    if (content[0] != '\0') {
+        problem = take(reader, content);
+    }
+    mem_free(plain);
+    return problem;
+}
+
+/* Passes each non-empty line to `take`, and stops at the first problem. */
+static bool read_lines(struct pgbench_report *report, const char *path, const char *name, line_parser *take,
+                       struct text *errors) {
     FILE *file = fopen(path, "re");
     if (file == NULL) {
         text_add(errors, "%s: %s\n", name, strerror(errno));
         return false;
     }
+
     struct pgbench_report_reader reader = {.report = report};
     char line[LINE_BYTES + 1];
     const char *problem = NULL;
-    for (size_t length; problem == NULL && (length = next_line(file, line)) > 0;) {
-        problem = ++reader.line == 1 ? encoding_problem(line, length) : NULL;
-        if (problem == NULL && (length == LINE_BYTES || strlen(line) < length)) {
-            problem = "this is not a text file of pgbench; give the file uncompressed";
+    while (problem == NULL) {
+        size_t length = next_line(file, line);
+        if (length == 0) {
+            break;
         }
-        char *plain = spelling_ascii(line), *content = text_trim(plain);
-        if (problem == NULL && content[0] != '\0') {
-            problem = take(&reader, content);
-        }
-        mem_free(plain);
+        reader.line++;
+        problem = take_line(&reader, line, length, take);
     }
+
     bool failed = ferror(file) != 0;
     if (failed) {
         text_add(errors, "%s: %s\n", name, strerror(errno));
@@ -68,7 +97,8 @@ static bool read_lines(struct pgbench_report *report, const char *path, const ch
 static bool take_number(char **at, double *value) {
     char *end;
     *value = strtod(*at, &end);
-    if (!isdigit((unsigned char)**at) || (*end != '\0' && !isblank((unsigned char)*end))) {
+    bool ends_word = *end == '\0' || isblank((unsigned char)*end);
+    if (!isdigit((unsigned char)**at) || !ends_word) {
         return false;
     }
     *at = end + strspn(end, " \t");
@@ -107,7 +137,10 @@ static const char *unsuitable_run(char *at) {
     if (strstr(at, "including reconnection times") != NULL) {
         return "each transaction opened a new connection; measure without -C";
     }
-    return take_label(&at, "rate limit schedule lag") ? "the rate was limited; measure without -R" : NULL;
+    if (take_label(&at, "rate limit schedule lag")) {
+        return "the rate was limited; measure without -R";
+    }
+    return NULL;
 }
 
 static void take_totals(struct pgbench_report *report, size_t line, char *at) {
@@ -121,29 +154,59 @@ static void take_totals(struct pgbench_report *report, size_t line, char *at) {
     }
 }
 
-static const char *take_report_line(struct pgbench_report_reader *reader, char *at) {
+/* Parses a throughput or a latency. In a whole line, more words follow it. */
+static const char *take_measurement(char *at, double *number) {
+    if (at[strspn(at, "0123456789")] == ',') {
+        return "the number has a decimal comma; write a point, as in 45.6";
+    }
+    if (strpbrk(at, " \t") == NULL) {
+        return "the line is cut off; save the whole output of pgbench";
+    }
+    if (!take_number(&at, number) || *number < 1e-3 || *number > 1e7) {
+        return "expected a positive number such as 45.6; measure until some transactions have finished";
+    }
+    return NULL;
+}
+
+static const char *take_clients(struct pgbench_report_reader *reader, char *at) {
+    reader->report->clients_line = reader->line;
+    if (reader->report->clients > 0) {
+        return "a second report begins here; save each run in a file of its own";
+    }
+    return take_whole(at, CLIENTS_MAX, &reader->report->clients);
+}
+
+static const char *take_weight(struct pgbench_report_reader *reader, const char *at) {
+    struct pgbench_weight weight = {.weight = strtoll(at, NULL, 10), .line = reader->line};
+    vector_push(&reader->report->weights, weight);
+    if (weight.weight < 0 || weight.weight > NUMBER_MAX) {
+        return "the weight is invalid";
+    }
+    return NULL;
+}
+
+static const char *begin_table(struct pgbench_report_reader *reader) {
     struct pgbench_report *report = reader->report;
-    bool is_continuation = reader->continued;
-    reader->continued = reader->in_table && at[strlen(at) - 1] == '\\';
-    if (is_continuation) {
-        return NULL;
+    struct pgbench_timing timing = {.line = reader->line, .cycle_ms = reader->average_ms};
+    vector_push(&report->timings, timing);
+    reader->in_table = true;
+
+    if (report->timings.count > 1 && report->timings.items[0].cycle_ms == 0) {
+        return "the lines `latency average` are missing; give the whole report";
     }
-    reader->in_table = reader->in_table && isdigit((unsigned char)at[0]);
-    const char *problem = reader->in_table ? take_latency(reader, at) : unsuitable_run(at);
-    if (reader->in_table || problem != NULL) {
-        return problem;
-    }
-    take_totals(report, reader->line, at);
-    take_label(&at, "-");
+    return NULL;
+}
+
+/* Lines with an unknown label are skipped. */
+static const char *take_labelled_line(struct pgbench_report_reader *reader, char *at) {
+    struct pgbench_report *report = reader->report;
+    take_label(&at, "-"); /* the lines about one of several scripts begin with a dash */
+
     if (take_label(&at, "number of clients:")) {
-        report->clients_line = reader->line;
-        return report->clients > 0 ? "a second report begins here; save each run in a file of its own"
-                                   : take_whole(at, CLIENTS_MAX, &report->clients);
+        return take_clients(reader, at);
     }
     if (take_label(&at, "weight:")) {
-        struct pgbench_weight weight = {strtoll(at, NULL, 10), reader->line};
-        vector_push(&report->weights, weight);
-        return weight.weight < 0 || weight.weight > NUMBER_MAX ? "the weight is invalid" : NULL;
+        return take_weight(reader, at);
     }
     if (take_label(&at, "scaling factor:")) {
         return take_whole(at, NUMBER_MAX, &report->scale);
@@ -151,27 +214,38 @@ static const char *take_report_line(struct pgbench_report_reader *reader, char *
     if (take_label(&at, "maximum number of tries:")) {
         return take_whole(at, NUMBER_MAX, &report->tries);
     }
-    double *number = take_label(&at, "tps =")               ? &report->tps
-                     : take_label(&at, "latency average =") ? &reader->average_ms
-                                                            : NULL;
-    if (number != NULL && at[strspn(at, "0123456789")] == ',') {
-        return "the number has a decimal comma; write a point, as in 45.6";
+
+    if (take_label(&at, "tps =")) {
+        return take_measurement(at, &report->tps);
     }
-    if (number != NULL && strpbrk(at, " \t") == NULL) {
-        return "the line is cut off; save the whole output of pgbench";
-    }
-    if (number != NULL && (!take_number(&at, number) || *number < 1e-3 || *number > 1e7)) {
-        return "expected a positive number such as 45.6; measure until some transactions have finished";
+    if (take_label(&at, "latency average =")) {
+        return take_measurement(at, &reader->average_ms);
     }
     if (take_label(&at, "statement latencies in milliseconds")) {
-        struct pgbench_timing timing = {.line = reader->line, .cycle_ms = reader->average_ms};
-        vector_push(&report->timings, timing);
-        reader->in_table = true;
-        if (report->timings.count > 1 && report->timings.items[0].cycle_ms == 0) {
-            return "the lines `latency average` are missing; give the whole report";
-        }
+        return begin_table(reader);
     }
     return NULL;
+}
+
+static const char *take_report_line(struct pgbench_report_reader *reader, char *at) {
+    bool is_continuation = reader->continued;
+    reader->continued = reader->in_table && at[strlen(at) - 1] == '\\';
+    if (is_continuation) {
+        return NULL;
+    }
+
+    /* The table of latencies ends at the first line that does not begin with a number. */
+    if (reader->in_table && isdigit((unsigned char)at[0])) {
+        return take_latency(reader, at);
+    }
+    reader->in_table = false;
+
+    const char *problem = unsuitable_run(at);
+    if (problem != NULL) {
+        return problem;
+    }
+    take_totals(reader->report, reader->line, at);
+    return take_labelled_line(reader, at);
 }
 
 bool pgbench_report_read(struct pgbench_report *report, const char *path, const char *name, struct text *errors) {
@@ -184,12 +258,14 @@ bool pgbench_report_read(struct pgbench_report *report, const char *path, const 
                  report->clients == 0 ? "number of clients" : "tps");
         return false;
     }
+
     if (report->timings.count == 1) {
         report->timings.items[0].cycle_ms = 1e3 * (double)report->clients / report->tps;
     }
     return true;
 }
 
+/* A line begins with the client, the number of the transaction, its time, and the number of its script. */
 static const char *take_log_line(struct pgbench_report_reader *reader, char *at) {
     static const char invalid[] =
         "this is not a line of a transaction log; give the files of pgbench -l, without --aggregate-interval";
@@ -200,12 +276,15 @@ static const char *take_log_line(struct pgbench_report_reader *reader, char *at)
     if (client > 0) {
         return "the log has several clients; give the log of the run with -c 1";
     }
+
+    /* A failed transaction has a word in place of its time. */
     if (take_label(&at, "failed") || take_label(&at, "serialization") || take_label(&at, "deadlock")) {
         return NULL;
     }
     if (!take_number(&at, &time_us) || time_us > 1e3 * NUMBER_MAX || !take_number(&at, &script)) {
         return invalid;
     }
+
     if (script >= (double)reader->report->timings.count) {
         return "the log has more scripts than the report; put each --log after the --one of the same run";
     }
@@ -218,12 +297,14 @@ bool pgbench_report_add_log(struct pgbench_report *report, const char *path, str
     return read_lines(report, path, path, take_log_line, errors);
 }
 
+static bool is_end_or_comment(const char *at) { return *at == '\0' || strncmp(at, "/*", strlen("/*")) == 0; }
+
 /* pgbench shortens the commands in its report, so the comparison ends with the shorter text or at a comment. */
 static bool same_start(const char *a, const char *b) {
     for (;; a++, b++) {
         a += strspn(a, " \t\r;");
         b += strspn(b, " \t\r;");
-        if (*a == '\0' || *b == '\0' || strncmp(a, "/*", 2) == 0 || strncmp(b, "/*", 2) == 0) {
+        if (is_end_or_comment(a) || is_end_or_comment(b)) {
             return true;
         }
         if (tolower((unsigned char)*a) != tolower((unsigned char)*b)) {
@@ -242,6 +323,7 @@ bool pgbench_report_matches(const struct pgbench_report *report, size_t index, c
             report->name, timing->line, timing->latencies.count, script->path, script->commands.count);
         return false;
     }
+
     for (size_t i = 0; i < script->commands.count; i++) {
         const struct pgbench_latency *latency = &timing->latencies.items[i];
         char *command = spelling_ascii(script->commands.items[i].statement->text);
@@ -259,7 +341,8 @@ bool pgbench_report_matches(const struct pgbench_report *report, size_t index, c
 
 void pgbench_report_average(struct pgbench_report *report, const struct pgbench_report *repeat) {
     report->processed += repeat->processed;
-    report->tps = 2 / (1 / report->tps + 1 / repeat->tps);
+    report->tps = 2 / (1 / report->tps + 1 / repeat->tps); /* this averages the times of a transaction */
+
     for (size_t t = 0; t < report->timings.count; t++) {
         struct pgbench_timing *own = &report->timings.items[t];
         const struct pgbench_timing *other = &repeat->timings.items[t];
