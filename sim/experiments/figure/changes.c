@@ -52,8 +52,7 @@ static bool is_set_from(const struct changes *changes, size_t first, const char 
 bool changes_set_figure_key(const struct changes *changes, const struct figure *figure, const char *key) {
     SCOPED_TEXT(full);
     text_add(&full, "figure.%s.%s", figure->name, key);
-    bool found = is_set_from(changes, 0, text_string(&full));
-    return found;
+    return is_set_from(changes, 0, text_string(&full));
 }
 
 bool changes_set_title(const struct changes *changes) { return is_set_from(changes, 0, "experiment.title"); }

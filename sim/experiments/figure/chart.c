@@ -7,6 +7,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/rows.h"
@@ -18,20 +19,33 @@ static bool same_cell(const struct chart *chart, size_t column, size_t row, size
 /* Collects the values of x. Words have no order and get bars. Numbers and "unlimited" get lines. */
 static void form_choose(struct chart *chart) {
     const struct figure *figure = chart->figure;
-    bool has_words = false, has_unlimited = false;
-    for (size_t r = 1; figure->source == FIGURE_SUMMARY && r < chart->data->rows; r++) {
-        if (chart->x_places[r] == chart->x_rows.count) {
-            double x = cells_number(chart->data, r, chart->x_column);
-            vector_push(&chart->x_rows, r);
-            has_words = has_words || (isnan(x) && cells_at(chart->data, r, chart->x_column)[0] != '\0');
-            has_unlimited = has_unlimited || isinf(x);
+    if (figure->source == FIGURE_SUMMARY) {
+        for (size_t row = 1; row < chart->data->rows; row++) {
+            bool is_new_value = chart->x_places[row] == chart->x_rows.count;
+            if (is_new_value) {
+                vector_push(&chart->x_rows, row);
+            }
         }
     }
+
+    bool has_words = false, has_unlimited = false;
+    for (size_t i = 0; i < chart->x_rows.count; i++) {
+        size_t row = chart->x_rows.items[i];
+        double x = cells_number(chart->data, row, chart->x_column);
+        if (isinf(x)) {
+            has_unlimited = true;
+        } else if (isnan(x) && cells_at(chart->data, row, chart->x_column)[0] != '\0') {
+            has_words = true;
+        }
+    }
+
+    bool is_measured = chart->overlay != NULL;
+    bool x_is_axis = chart->x_column < cells_keys(chart->data);
     if (figure_is_stacked(figure->kind)) {
         chart->form = CHART_STACKS;
     } else if (has_words || figure->kind == FIGURE_BARS) {
-        chart->form = figure->log_y || chart->overlay != NULL ? CHART_DOTS : CHART_BARS;
-    } else if (chart->overlay != NULL && chart->x_rows.count == 1 && chart->x_column < cells_keys(chart->data)) {
+        chart->form = figure->log_y || is_measured ? CHART_DOTS : CHART_BARS;
+    } else if (is_measured && chart->x_rows.count == 1 && x_is_axis) {
         chart->form = CHART_DOTS; /* a line through one predicted value would be invisible */
     }
     chart->is_numbered = has_unlimited || chart->form != CHART_LINES;
@@ -47,47 +61,65 @@ static bool follows_x(const struct chart *chart, size_t column) {
     return true;
 }
 
+static bool varies_along_curve(const struct chart *chart, size_t column, size_t axes_end) {
+    bool x_is_metric = chart->x_column >= axes_end;
+    if (x_is_metric) {
+        return column + 1 == axes_end; /* the innermost axis */
+    }
+    return follows_x(chart, column);
+}
+
 /* Chooses the figure's group, then the other axes that vary independently of x. */
 static void keys_choose(struct chart *chart) {
     const struct cells *data = chart->data;
-    bool is_summary = chart->figure->source == FIGURE_SUMMARY;
-    size_t axes_end = cells_column(data, is_summary ? "replications" : "replication");
     size_t group = chart->figure->group != NULL ? cells_column(data, chart->figure->group) : data->width;
     if (group < data->width && group != chart->x_column) {
         vector_push(&chart->keys, group);
     }
-    for (size_t i = 0; i < axes_end; i++) {
-        /* If x is a metric, the innermost axis varies along each curve. */
-        bool is_along = is_summary && (chart->x_column < axes_end ? follows_x(chart, i) : i + 1 == axes_end);
-        if (i != group && !is_along && drawing_varies(data, i)) {
-            vector_push(&chart->keys, i);
+
+    bool is_summary = chart->figure->source == FIGURE_SUMMARY;
+    size_t axes_end = cells_column(data, is_summary ? "replications" : "replication");
+    for (size_t column = 0; column < axes_end; column++) {
+        bool is_along = is_summary && varies_along_curve(chart, column, axes_end);
+        if (column != group && !is_along && drawing_varies(data, column)) {
+            vector_push(&chart->keys, column);
         }
     }
 }
 
 static void groups_find(struct chart *chart) {
     chart->group_places = cells_number_values(chart->data, chart->keys.items, chart->keys.count);
-    for (size_t r = 1; r < chart->data->rows; r++) {
-        if (chart->group_places[r] == chart->groups.count) {
-            vector_push(&chart->groups, r);
+    for (size_t row = 1; row < chart->data->rows; row++) {
+        bool is_new_group = chart->group_places[row] == chart->groups.count;
+        if (is_new_group) {
+            vector_push(&chart->groups, row);
         }
     }
-    size_t most = chart->form == CHART_STACKS ? CHART_CURVES_MAX : CHART_CURVES_MAX / chart->metrics.count;
-    most = most > 0 ? most : 1;
-    chart->groups_omitted = chart->groups.count > most ? chart->groups.count - most : 0;
-    chart->groups.count -= chart->groups_omitted;
+
+    size_t curves_per_group = chart->form == CHART_STACKS ? 1 : chart->metrics.count;
+    size_t groups_max = MAX(CHART_CURVES_MAX / curves_per_group, 1);
+    if (chart->groups.count > groups_max) {
+        chart->groups_omitted = chart->groups.count - groups_max;
+        chart->groups.count = groups_max;
+    }
+}
+
+static bool has_positive_value(const struct cells *data, const char *metric) {
+    size_t column = cells_column(data, metric);
+    for (size_t row = 1; row < data->rows; row++) {
+        if (cells_number(data, row, column) > 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Removes the layers of a stack that are empty in every bar. If all are empty, the last one stays. */
 static void layers_choose(struct chart *chart) {
     size_t kept = 0;
     for (size_t m = 0; m < chart->metrics.count; m++) {
-        size_t column = cells_column(chart->data, chart->metrics.items[m]);
-        bool is_used = kept == 0 && m + 1 == chart->metrics.count;
-        for (size_t r = 1; !is_used && r < chart->data->rows; r++) {
-            is_used = cells_number(chart->data, r, column) > 0;
-        }
-        if (is_used) {
+        bool is_only_one_left = kept == 0 && m + 1 == chart->metrics.count;
+        if (is_only_one_left || has_positive_value(chart->data, chart->metrics.items[m])) {
             chart->metrics.items[kept++] = chart->metrics.items[m];
         }
     }
@@ -98,7 +130,9 @@ static double layers_sum(const struct chart *chart, size_t row, size_t count) {
     double sum = 0;
     for (size_t m = 0; m < count; m++) {
         double value = cells_number(chart->data, row, cells_column(chart->data, chart->metrics.items[m]));
-        sum += isfinite(value) ? value : 0;
+        if (isfinite(value)) {
+            sum += value;
+        }
     }
     return sum;
 }
@@ -113,28 +147,39 @@ static double layer_top(const struct chart *chart, size_t row, size_t metric) {
 }
 
 double chart_x_at(const struct chart *chart, const struct chart_curve *curve, const struct cells *file, size_t row) {
-    return chart->is_numbered ? (double)chart->x_places[row] + 1 + chart_offset(chart, curve)
-                              : rows_value(cells_named(file, row, drawing_x_column(chart->figure)));
+    if (chart->is_numbered) {
+        return (double)chart->x_places[row] + 1 + chart_offset(chart, curve);
+    }
+    return rows_value(cells_named(file, row, drawing_x_column(chart->figure)));
 }
 
 static void points_read(const struct chart *chart, struct chart_curve *curve) {
     const struct cells *data = chart->data;
-    bool is_histogram = chart->figure->source == FIGURE_HISTOGRAMS, is_stack = chart->form == CHART_STACKS;
+    const char *metric = chart->metrics.items[curve->metric];
     SCOPED_TEXT(interval);
-    text_add(&interval, "%s_ci95", chart->metrics.items[curve->metric]);
-    size_t y = cells_column(data, is_histogram ? "count" : chart->metrics.items[curve->metric]);
-    size_t half = cells_column(data, text_string(&interval)), measured = cells_column(data, "metric");
-    for (size_t r = 1; r < data->rows; r++) {
-        if (chart->group_places[r] != curve->group ||
-            (measured < data->width && strcmp(cells_at(data, r, measured), chart->figure->x) != 0)) {
+    text_add(&interval, "%s_ci95", metric);
+    size_t interval_column = cells_column(data, text_string(&interval));
+    size_t y_column = cells_column(data, chart->figure->source == FIGURE_HISTOGRAMS ? "count" : metric);
+    size_t metric_column = cells_column(data, "metric"); /* says to which histogram a row belongs */
+
+    for (size_t row = 1; row < data->rows; row++) {
+        if (chart->group_places[row] != curve->group) {
             continue;
         }
-        struct chart_point point = {.x = chart_x_at(chart, curve, data, r),
-                                    .y =
-                                        is_stack ? layer_top(chart, r, curve->metric) : cells_number(chart->data, r, y),
-                                    .row = r};
-        point.below = point.above =
-            isfinite(cells_number(chart->data, r, half)) && !is_stack ? cells_number(chart->data, r, half) : 0;
+        if (metric_column < data->width && strcmp(cells_at(data, row, metric_column), chart->figure->x) != 0) {
+            continue;
+        }
+
+        struct chart_point point = {.x = chart_x_at(chart, curve, data, row), .row = row};
+        if (chart->form == CHART_STACKS) {
+            point.y = layer_top(chart, row, curve->metric);
+        } else {
+            point.y = cells_number(data, row, y_column);
+            double half_width = cells_number(data, row, interval_column);
+            if (isfinite(half_width)) {
+                point.below = point.above = half_width;
+            }
+        }
         if (isfinite(point.x) && isfinite(point.y)) {
             vector_push(&curve->points, point);
         }
@@ -143,27 +188,44 @@ static void points_read(const struct chart *chart, struct chart_curve *curve) {
 
 static int by_x(const void *left, const void *right) {
     const struct chart_point *a = left, *b = right;
-    return a->x != b->x ? (a->x > b->x) - (a->x < b->x) : (a->row > b->row) - (a->row < b->row);
+    if (a->x != b->x) {
+        return a->x < b->x ? -1 : 1;
+    }
+    if (a->row != b->row) {
+        return a->row < b->row ? -1 : 1;
+    }
+    return 0;
 }
 
 /* Combines the replications as gnuplot does: to the mean at each x, or to the cumulative share of the counts. */
 static void points_pool(struct chart_curve *curve, bool is_cumulative) {
     struct chart_point *points = curve->points.items;
     qsort(points, curve->points.count, sizeof *points, by_x);
+
     size_t kept = 0;
+    size_t first = 0;
     double total = 0;
-    for (size_t first = 0, end = 0; first < curve->points.count; first = end) {
+    while (first < curve->points.count) {
+        size_t end = first;
         double sum = 0;
         while (end < curve->points.count && points[end].x == points[first].x) {
-            sum += points[end++].y;
+            sum += points[end].y;
+            end++;
         }
         total += sum;
+
+        double mean = sum / (double)(end - first);
         points[kept] = points[first];
-        points[kept++].y = is_cumulative ? total : sum / (double)(end - first);
+        points[kept].y = is_cumulative ? total : mean;
+        kept++;
+        first = end;
     }
     curve->points.count = kept;
-    for (size_t i = 0; is_cumulative && total > 0 && i < kept; i++) {
-        points[i].y /= total;
+
+    if (is_cumulative && total > 0) {
+        for (size_t i = 0; i < kept; i++) {
+            points[i].y /= total;
+        }
     }
 }
 
@@ -174,54 +236,94 @@ static void points_check(struct chart *chart, struct chart_curve *curve) {
         struct chart_point point = curve->points.items[i];
         chart->has_points = true;
         if (chart->figure->log_y && point.y <= 0) {
-            chart->has_zeros = curve->has_zeros = true;
+            chart->has_zeros = true;
+            curve->has_zeros = true;
             continue;
         }
-        chart->has_wide_intervals |= chart->figure->log_y && point.below >= CHART_WIDE_INTERVAL * point.y;
+
+        if (chart->figure->log_y && point.below >= CHART_WIDE_INTERVAL * point.y) {
+            chart->has_wide_intervals = true;
+        }
         curve->points.items[kept++] = point;
     }
     curve->points.count = kept;
 }
 
+static void add_group_name(const struct chart *chart, size_t row, struct text *name) {
+    bool has_long_names = chart->is_in_row && chart->keys.count > 1;
+    bool is_brief = has_long_names || chart->groups.count * chart->metrics.count > CHART_CURVES_FEW;
+    bool is_only_curve = chart->keys.count == 0 && chart->form == CHART_LINES;
+    if (is_only_curve) {
+        const size_t column = DRAWING_ALGORITHM_COLUMN;
+        drawing_add_label(chart->figure, chart->data, &column, 1, row, is_brief, name);
+    } else {
+        drawing_add_label(chart->figure, chart->data, chart->keys.items, chart->keys.count, row, is_brief, name);
+    }
+}
+
 /* "(0)" marks a curve of zeros on a logarithmic axis. "*" marks a curve with misleading times (caption.h). */
 static void curve_name(const struct chart *chart, struct chart_curve *curve) {
     size_t row = chart->groups.items[curve->group];
-    if (chart->form != CHART_STACKS && (chart->groups.count > 1 || chart->metrics.count == 1)) {
-        bool has_long_names = chart->is_in_row && chart->keys.count > 1;
-        bool is_brief = has_long_names || chart->groups.count * chart->metrics.count > CHART_CURVES_FEW;
-        static const size_t algorithm[] = {0}; /* names the only curve of a chart */
-        bool is_alone = chart->keys.count == 0 && chart->form == CHART_LINES;
-        drawing_add_label(chart->figure, chart->data, is_alone ? algorithm : chart->keys.items,
-                          is_alone ? 1 : chart->keys.count, row, is_brief, &curve->name);
+    bool is_stack = chart->form == CHART_STACKS;
+    bool only_metrics_differ = chart->groups.count == 1 && chart->metrics.count > 1;
+    if (!is_stack && !only_metrics_differ) {
+        add_group_name(chart, row, &curve->name);
     }
-    if (chart->form == CHART_STACKS || chart->metrics.count > 1) {
-        text_add(&curve->name, "%s", curve->name.length > 0 ? ": " : "");
-        if (!drawing_add_given_name(chart->figure, "", chart->metrics.items[curve->metric], &curve->name)) {
-            label_add_words(chart->metrics.items[curve->metric], NULL, &curve->name);
+    if (is_stack || chart->metrics.count > 1) {
+        const char *metric = chart->metrics.items[curve->metric];
+        if (curve->name.length > 0) {
+            text_add(&curve->name, ": ");
+        }
+        if (!drawing_add_given_name(chart->figure, "", metric, &curve->name)) {
+            label_add_words(metric, NULL, &curve->name);
         }
     }
-    if (chart->data->limits != NULL && curve->points.count > 0) {
-        curve->limit = chart->data->limits[curve->points.items[curve->points.count - 1].row];
+
+    if (curve->has_zeros && curve->points.count == 0) {
+        text_add(&curve->name, " (0)");
     }
-    bool is_marked = chart->figure->source != FIGURE_SUMMARY && drawing_misleads(chart->data, row);
-    text_add(&curve->name, "%s%s", curve->has_zeros && curve->points.count == 0 ? " (0)" : "", is_marked ? " *" : "");
+    if (chart->figure->source != FIGURE_SUMMARY && drawing_misleads(chart->data, row)) {
+        text_add(&curve->name, " *");
+    }
+
+    if (chart->data->limits != NULL && curve->points.count > 0) {
+        size_t last_row = curve->points.items[curve->points.count - 1].row;
+        curve->limit = chart->data->limits[last_row];
+    }
+}
+
+static bool groups_differ_in_algorithm(const struct chart *chart) {
+    if (chart->x_column == DRAWING_ALGORITHM_COLUMN) {
+        return false;
+    }
+    for (size_t g = 1; g < chart->groups.count; g++) {
+        if (!same_cell(chart, DRAWING_ALGORITHM_COLUMN, chart->groups.items[g], chart->groups.items[0])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The curves of one group share a colour. If there is only one group, or a stack, each metric has a colour instead. */
 static void looks_choose(struct chart *chart) {
     size_t metrics = chart->metrics.count;
-    bool by_metric = chart->form == CHART_STACKS || (chart->groups.count == 1 && metrics > 1);
-    bool by_algorithm = false;
-    for (size_t g = 1; g < chart->groups.count; g++) {
-        by_algorithm |= chart->x_column != 0 && !same_cell(chart, 0, chart->groups.items[g], chart->groups.items[0]);
-    }
-    by_algorithm = !by_metric && (by_algorithm || chart->groups.count == 1);
-    struct drawing_look *looks = drawing_looks(chart->figure, chart->data, chart->groups.items,
-                                               by_metric ? metrics : chart->groups.count, by_algorithm);
+    bool only_metrics_differ = chart->groups.count == 1 && metrics > 1;
+    bool by_metric = chart->form == CHART_STACKS || only_metrics_differ;
+    bool groups_are_algorithms = chart->groups.count == 1 || groups_differ_in_algorithm(chart);
+    bool by_algorithm = !by_metric && groups_are_algorithms;
+    size_t look_count = by_metric ? metrics : chart->groups.count;
+    struct drawing_look *looks =
+        drawing_looks(chart->figure, chart->data, chart->groups.items, look_count, by_algorithm);
+
     for (size_t i = 0; i < chart->curves.count; i++) {
         struct chart_curve *curve = &chart->curves.items[i];
-        curve->look = looks[by_metric ? curve->metric : curve->group];
-        curve->look.repeat = by_metric ? curve->look.repeat : curve->look.repeat * metrics + curve->metric;
+        if (by_metric) {
+            curve->look = looks[curve->metric];
+        } else {
+            /* Each metric of a group uses the group's colour once more. */
+            curve->look = looks[curve->group];
+            curve->look.repeat = curve->look.repeat * metrics + curve->metric;
+        }
     }
     mem_free(looks);
 }
@@ -257,35 +359,50 @@ static void marks_choose(struct chart *chart) {
     }
 }
 
+static void curve_add(struct chart *chart, size_t group, size_t metric) {
+    struct chart_curve curve = {.group = group, .metric = metric, .leader = chart->curves.count};
+    if (chart->form == CHART_STACKS) {
+        curve.leader = metric; /* the same layer in the first group */
+    }
+
+    points_read(chart, &curve);
+    if (chart->figure->source != FIGURE_SUMMARY && curve.points.count > 0) {
+        bool is_cumulative = chart->figure->source == FIGURE_HISTOGRAMS;
+        points_pool(&curve, is_cumulative);
+    }
+    if (chart->overlay != NULL) {
+        chart_read_measured(chart, &curve);
+    }
+    points_check(chart, &curve);
+
+    curve_name(chart, &curve);
+    vector_push(&chart->curves, curve);
+}
+
 void chart_read(struct chart *chart) {
+    /* Only a summary has its values of x numbered. Without a column, all rows get the same place. */
+    size_t numbered_columns = chart->figure->source == FIGURE_SUMMARY ? 1 : 0;
     chart->x_column = cells_column(chart->data, drawing_x_column(chart->figure));
-    chart->x_places = cells_number_values(chart->data, &chart->x_column, chart->figure->source == FIGURE_SUMMARY);
+    chart->x_places = cells_number_values(chart->data, &chart->x_column, numbered_columns);
     form_choose(chart);
     if (chart->form == CHART_STACKS) {
         layers_choose(chart);
     }
+
     keys_choose(chart);
     groups_find(chart);
-    for (size_t i = 0; i < chart->groups.count * chart->metrics.count; i++) {
-        struct chart_curve curve = {.group = i / chart->metrics.count, .metric = i % chart->metrics.count};
-        curve.leader = chart->form == CHART_STACKS ? curve.metric : i;
-        points_read(chart, &curve);
-        if (chart->figure->source != FIGURE_SUMMARY && curve.points.count > 0) {
-            points_pool(&curve, chart->figure->source == FIGURE_HISTOGRAMS);
+    for (size_t group = 0; group < chart->groups.count; group++) {
+        for (size_t metric = 0; metric < chart->metrics.count; metric++) {
+            curve_add(chart, group, metric);
         }
-        if (chart->overlay != NULL) {
-            chart_read_measured(chart, &curve);
-        }
-        points_check(chart, &curve);
-        curve_name(chart, &curve);
-        vector_push(&chart->curves, curve);
     }
+
     looks_choose(chart);
     marks_choose(chart);
 }
 
 bool chart_has_algorithm_bars(const struct chart *chart) {
-    return chart->form == CHART_BARS && chart->x_column == 0 && chart->curves.count == 1;
+    return chart->form == CHART_BARS && chart->x_column == DRAWING_ALGORITHM_COLUMN && chart->curves.count == 1;
 }
 
 double chart_bar_width(const struct chart *chart) {
@@ -301,8 +418,10 @@ double chart_offset(const struct chart *chart, const struct chart_curve *curve) 
     return chart->form == CHART_LINES ? 0 : (place - middle) * chart_bar_width(chart);
 }
 
+static const double CLOSE_SHARE = 0.01; /* of an axis */
+
 static bool is_close(const struct chart_axis *axis, double a, double b) {
-    return fabs(chart_fraction(axis, a) - chart_fraction(axis, b)) < 0.01;
+    return fabs(chart_fraction(axis, a) - chart_fraction(axis, b)) < CLOSE_SHARE;
 }
 
 static double peak_of(const struct chart_curve *curve) {
@@ -320,38 +439,62 @@ static bool lies_on(const struct chart *chart, const struct chart_curve *a, cons
         while (k < b->points.count && b->points.items[k].x <= a->points.items[i].x) {
             height = chart_fraction(&chart->y, b->points.items[k++].y);
         }
-        if (fabs(chart_fraction(&chart->y, a->points.items[i].y) - height) >= 0.01) {
+        if (fabs(chart_fraction(&chart->y, a->points.items[i].y) - height) >= CLOSE_SHARE) {
             return false;
         }
     }
     return true;
 }
 
+static const char *limit_of(const struct chart_curve *curve) { return curve->limit != NULL ? curve->limit : ""; }
+
+static bool points_coincide(const struct chart *chart, const struct chart_point *a, const struct chart_point *b) {
+    bool a_has_cross = drawing_misleads(chart->data, a->row);
+    bool b_has_cross = drawing_misleads(chart->data, b->row);
+    return is_close(&chart->x, a->x, b->x) && is_close(&chart->y, a->y, b->y) && a_has_cross == b_has_cross;
+}
+
 static bool coincide(const struct chart *chart, const struct chart_curve *a, const struct chart_curve *b) {
     if (chart->figure->source == FIGURE_HISTOGRAMS) {
         return lies_on(chart, a, b) && lies_on(chart, b, a);
     }
+    if (strcmp(limit_of(a), limit_of(b)) != 0 || a->points.count != b->points.count) {
+        return false;
+    }
+
     /* Curves whose peaks differ by more than 10% stay separate, even if both lie near zero. A few anomalies must not
      * look the same as none. */
-    bool same = strcmp(a->limit != NULL ? a->limit : "", b->limit != NULL ? b->limit : "") == 0 &&
-                a->points.count == b->points.count && fabs(peak_of(a) - peak_of(b)) <= 0.1 * peak_of(a);
-    for (size_t i = 0; same && i < a->points.count; i++) {
-        const struct chart_point *p = &a->points.items[i], *q = &b->points.items[i];
-        same = is_close(&chart->x, p->x, q->x) && is_close(&chart->y, p->y, q->y) &&
-               drawing_misleads(chart->data, p->row) == drawing_misleads(chart->data, q->row);
+    bool peaks_agree = fabs(peak_of(a) - peak_of(b)) <= 0.1 * peak_of(a);
+    if (!peaks_agree) {
+        return false;
     }
-    return same;
+
+    for (size_t i = 0; i < a->points.count; i++) {
+        if (!points_coincide(chart, &a->points.items[i], &b->points.items[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 void chart_merge(struct chart *chart) {
-    for (size_t i = 0; chart->form == CHART_LINES && i < chart->curves.count; i++) {
+    if (chart->form != CHART_LINES) {
+        return;
+    }
+
+    for (size_t i = 0; i < chart->curves.count; i++) {
         struct chart_curve *curve = &chart->curves.items[i];
-        for (size_t k = 0; k < i && curve->leader == i && curve->points.count > 0; k++) {
-            struct chart_curve *leader = &chart->curves.items[k];
-            if (leader->leader == k && coincide(chart, leader, curve)) {
+        if (curve->points.count == 0) {
+            continue;
+        }
+        for (size_t k = 0; k < i; k++) {
+            struct chart_curve *earlier = &chart->curves.items[k];
+            bool is_leader = earlier->leader == k;
+            if (is_leader && coincide(chart, earlier, curve)) {
                 curve->leader = k;
-                text_add(&leader->name, "\n%s", text_string(&curve->name));
+                text_add(&earlier->name, "\n%s", text_string(&curve->name));
                 chart->has_merged = true;
+                break;
             }
         }
     }

@@ -148,6 +148,7 @@ void chart_add_sample(const struct chart *chart, const struct chart_curve *curve
 /* Adds the curve's name, with as many merged names on each line as fit in `width`. Returns the widest line's width. */
 double chart_wrap_name(const struct chart_curve *curve, double font, double width, struct text *out);
 size_t chart_line_count(const struct text *text);
+double chart_widest_line(const struct text *text, double font);
 /* Whether no curve, bar, error bar or legend touches the box. */
 bool chart_is_free(const struct chart *chart, struct chart_box box);
 /* Adds a white rectangle that hides the grid. */

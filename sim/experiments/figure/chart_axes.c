@@ -7,8 +7,9 @@
 #include "sim/experiments/figure/chart.h"
 #include "sim/experiments/stats/metrics.h"
 
-static const double TIC_FONT = 0.9,
-                    TIC_DROP = 1.24; /* size, and distance below the axis, relative to the canvas's font */
+/* The size of a tic's text and its distance below the axis, relative to the canvas's font. */
+static const double TIC_FONT = 0.9;
+static const double TIC_DROP = 1.24;
 
 void chart_add_position(const struct chart *chart, double x, double y, struct text *out) {
     text_add(out, "screen %.4f, %.4f", x / chart->data->canvas.width, y / chart->data->canvas.height);
@@ -33,8 +34,10 @@ void chart_add_bold_label(const struct chart *chart, const char *words, double x
 }
 
 double chart_fraction(const struct chart_axis *axis, double value) {
-    return axis->log_base > 0 ? log(value / axis->from) / log(axis->to / axis->from)
-                              : (value - axis->from) / (axis->to - axis->from);
+    if (axis->log_base > 0) {
+        return log(value / axis->from) / log(axis->to / axis->from);
+    }
+    return (value - axis->from) / (axis->to - axis->from);
 }
 
 double chart_x(const struct chart *chart, double value) {
@@ -47,62 +50,99 @@ double chart_y(const struct chart *chart, double value) {
 
 /* ---- Ranges ---- */
 
+static bool is_power_of_two(double value) {
+    int exponent;
+    return frexp(value, &exponent) == 0.5;
+}
+
 /* 2 if all values of x are powers of two, else 10. */
 static int log_base_of_x(const struct chart *chart) {
     for (size_t i = 0; i < chart->x_rows.count; i++) {
-        int exponent;
-        if (frexp(rows_value(cells_at(chart->data, chart->x_rows.items[i], chart->x_column)), &exponent) != 0.5) {
+        if (!is_power_of_two(rows_value(cells_at(chart->data, chart->x_rows.items[i], chart->x_column)))) {
             return 10;
         }
     }
     return chart->x_rows.count > 0 ? 2 : 10;
 }
 
+static void box_include(struct chart_box *box, const struct chart_point *points, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        const struct chart_point *point = &points[i];
+        bool counts_lower_half = point->below < CHART_WIDE_INTERVAL * fabs(point->y);
+        double low = counts_lower_half ? point->y - point->below : point->y;
+        box->left = fmin(box->left, point->x);
+        box->right = fmax(box->right, point->x);
+        box->bottom = fmin(box->bottom, low);
+        box->top = fmax(box->top, point->y + point->above);
+    }
+}
+
 /* Returns the extreme values of all points and error bars. */
 static struct chart_box extremes(const struct chart *chart) {
-    struct chart_box box = {HUGE_VAL, -HUGE_VAL, HUGE_VAL, -HUGE_VAL};
+    struct chart_box box = {.left = HUGE_VAL, .right = -HUGE_VAL, .bottom = HUGE_VAL, .top = -HUGE_VAL};
     for (size_t c = 0; c < chart->curves.count; c++) {
         const struct chart_curve *curve = &chart->curves.items[c];
-        for (size_t i = 0, count = curve->points.count; i < count + curve->predicted.count; i++) {
-            struct chart_point p = i < count ? curve->points.items[i] : curve->predicted.items[i - count];
-            double low = p.below < CHART_WIDE_INTERVAL * fabs(p.y) ? p.y - p.below : p.y;
-            box = (struct chart_box){fmin(box.left, p.x), fmax(box.right, p.x), fmin(box.bottom, low),
-                                     fmax(box.top, p.y + p.above)};
+        box_include(&box, curve->points.items, curve->points.count);
+        box_include(&box, curve->predicted.items, curve->predicted.count);
+    }
+
+    /* A value of x belongs on the axis even if no curve has a point there. */
+    if (!chart->is_numbered) {
+        for (size_t i = 0; i < chart->x_rows.count; i++) {
+            double x = rows_value(cells_at(chart->data, chart->x_rows.items[i], chart->x_column));
+            box.left = fmin(box.left, x);
+            box.right = fmax(box.right, x);
         }
     }
-    for (size_t i = 0; !chart->is_numbered && i < chart->x_rows.count; i++) {
-        double x = rows_value(cells_at(chart->data, chart->x_rows.items[i], chart->x_column));
-        box.left = fmin(box.left, x);
-        box.right = fmax(box.right, x);
-    }
-    if (box.left > box.right) {
+
+    bool is_empty = box.left > box.right;
+    if (is_empty) {
         box.left = box.right = 1;
     }
     return box;
 }
 
+/* How often a numbered axis shows the values of x. One empty position follows each repetition. */
+static size_t x_repetitions(const struct chart *chart) { return chart->form == CHART_STACKS ? chart->groups.count : 1; }
+
+static struct chart_axis numbered_x_range(const struct chart *chart) {
+    size_t end = (chart->x_rows.count + 1) * x_repetitions(chart);
+    double margin = 0.1;
+    if (chart->form != CHART_LINES) {
+        margin = 0.65;
+    } else if (chart->overlay != NULL) {
+        margin = 0.03 * (double)end; /* measured points are shifted sideways */
+    }
+    return (struct chart_axis){.from = 1 - margin, .to = (double)end - 1 + margin};
+}
+
 static struct chart_axis x_range(const struct chart *chart, double low, double high) {
+    const double margin_share = 0.025;
     if (chart->is_numbered) {
-        size_t end = (chart->x_rows.count + 1) * (chart->form == CHART_STACKS ? chart->groups.count : 1);
-        double margin = chart->form != CHART_LINES ? 0.65 : chart->overlay != NULL ? 0.03 * (double)end : 0.1;
-        return (struct chart_axis){.from = 1 - margin, .to = (double)end - 1 + margin};
+        return numbered_x_range(chart);
     }
     if (chart->figure->log_x && low > 0) {
-        double factor = high > low ? pow(high / low, 0.025) : 1.5;
+        double factor = high > low ? pow(high / low, margin_share) : 1.5;
         return (struct chart_axis){.from = low / factor, .to = high * factor, .log_base = log_base_of_x(chart)};
     }
-    low = low > 0 && low < 0.15 * high ? 0 : low;
-    double margin = high > low ? 0.025 * (high - low) : 0.5;
+
+    bool starts_near_zero = low > 0 && low < 0.15 * high;
+    if (starts_near_zero) {
+        low = 0;
+    }
+    double margin = high > low ? margin_share * (high - low) : 0.5;
     return (struct chart_axis){.from = low - margin, .to = high + margin};
 }
 
 /* Whether an error bar would reach beyond the symbol of its point. */
 static bool has_visible_intervals(const struct chart *chart) {
-    double least = chart->form == CHART_BARS || chart->overlay != NULL ? 0 : 0.02;
+    bool shows_any_length = chart->form == CHART_BARS || chart->overlay != NULL;
+    double hidden_share = shows_any_length ? 0 : 0.02;
     for (size_t c = 0; c < chart->curves.count; c++) {
         for (size_t i = 0; i < chart->curves.items[c].points.count; i++) {
-            struct chart_point p = chart->curves.items[c].points.items[i];
-            if (chart_fraction(&chart->y, p.y + p.above) - chart_fraction(&chart->y, p.y) > least) {
+            struct chart_point point = chart->curves.items[c].points.items[i];
+            double share = chart_fraction(&chart->y, point.y + point.above) - chart_fraction(&chart->y, point.y);
+            if (share > hidden_share) {
                 return true;
             }
         }
@@ -117,12 +157,17 @@ void chart_choose_ranges(struct chart *chart) {
     if (figure->log_y && box.top > 0) {
         chart->y = (struct chart_axis){.from = box.bottom / 1.3, .to = box.top * 1.3, .log_base = 10};
     } else {
-        chart->y.to = box.top > 0 && figure->kind != FIGURE_SHARES ? 1.05 * box.top : 1;
+        bool follows_values = box.top > 0 && figure->kind != FIGURE_SHARES;
+        chart->y.to = follows_values ? 1.05 * box.top : 1;
         chart->y.from = fmin(0, 1.05 * box.bottom);
     }
+
     chart->has_intervals = has_visible_intervals(chart);
-    chart->has_wide_intervals &= chart->has_intervals;
-    chart->x.is_percent = label_is_share(figure->x, cells_at(chart->data, 1, 1));
+    if (!chart->has_intervals) {
+        chart->has_wide_intervals = false;
+    }
+
+    chart->x.is_percent = label_is_share(figure->x, cells_at(chart->data, 1, DRAWING_WORKLOAD_COLUMN));
     chart->y.is_percent = figure->kind == FIGURE_SHARES || figure->source == FIGURE_HISTOGRAMS ||
                           label_is_share(chart->metrics.items[0], NULL);
 }
@@ -130,8 +175,12 @@ void chart_choose_ranges(struct chart *chart) {
 /* ---- Tics ---- */
 
 static void add_number(const struct chart_axis *axis, double value, struct text *out) {
-    label_add_number(axis->is_percent ? 100 * value : value, out);
-    text_add(out, "%s", axis->is_percent ? "%" : "");
+    if (axis->is_percent) {
+        label_add_number(100 * value, out);
+        text_add(out, "%%");
+    } else {
+        label_add_number(value, out);
+    }
 }
 
 static void tic_add(struct chart_axis *axis, double value) {
@@ -149,62 +198,87 @@ static void tics_free(struct chart_axis *axis) {
     vector_free(&axis->tics);
 }
 
-static double linear_step(const struct chart_axis *axis, double most) {
-    double least = (axis->to - axis->from) / most, power = pow(10, floor(log10(least)));
-    return power * (least <= power ? 1 : least <= 2 * power ? 2 : least <= 5 * power ? 5 : 10);
+static double linear_step(const struct chart_axis *axis, double steps_max) {
+    return drawing_round_step((axis->to - axis->from) / steps_max);
 }
 
-static void linear_tics(struct chart_axis *axis, double most) {
-    double step = linear_step(axis, most);
-    for (int i = 0; i <= (int)most + 1; i++) {
+static void linear_tics(struct chart_axis *axis, double tics_max) {
+    double step = linear_step(axis, tics_max);
+    for (int i = 0; i <= (int)tics_max + 1; i++) {
         tic_add(axis, (floor(axis->from / step) + i) * step);
     }
 }
 
-/* Chooses at most about `most` tics. A logarithmic axis gets the powers of its base, and 2 and 5, or 3, if there is room. */
-static void numeric_tics(struct chart_axis *axis, double most) {
-    most = fmin(fmax(most, 3), axis->log_base > 0 ? 12 : 9);
-    if (axis->log_base == 0 || (axis->log_base == 10 && axis->to < 6 * axis->from)) {
-        linear_tics(axis, most);
-        return;
-    }
-    double low = log(axis->from) / log(axis->log_base), high = log(axis->to) / log(axis->log_base);
-    bool has_digits = axis->log_base == 10 && high - low < fmax(fmin(most / 3.5, 3), 1.5);
-    int stride = 1 + (int)((high - low) / most);
+/* Adds the powers of the base. If there is room, a decade also gets 2 and 5, or else 3. */
+static void logarithmic_tics(struct chart_axis *axis, double tics_max) {
+    double low = log(axis->from) / log(axis->log_base);
+    double high = log(axis->to) / log(axis->log_base);
+    double powers = high - low;
+    double detailed_decades_max = fmax(fmin(tics_max / 3.5, 3), 1.5);
+    bool fits_2_and_5 = axis->log_base == 10 && powers < detailed_decades_max;
+    bool fits_3 = axis->log_base == 10 && powers < tics_max / 2;
+
+    int stride = 1 + (int)(powers / tics_max);
     for (int power = (int)ceil(low) - stride; power <= (int)floor(high); power += stride) {
         tic_add(axis, pow(axis->log_base, power));
-        if (has_digits) {
+        if (fits_2_and_5) {
             tic_add(axis, 2 * pow(10, power));
             tic_add(axis, 5 * pow(10, power));
-        } else if (axis->log_base == 10 && high - low < most / 2) {
+        } else if (fits_3) {
             tic_add(axis, 3 * pow(10, power));
         }
     }
 }
 
+static void numeric_tics(struct chart_axis *axis, double tics_that_fit) {
+    double limit = axis->log_base > 0 ? 12 : 9;
+    double tics_max = fmin(fmax(tics_that_fit, 3), limit);
+    bool is_part_of_decade = axis->log_base == 10 && axis->to < 6 * axis->from;
+    if (axis->log_base == 0 || is_part_of_decade) {
+        linear_tics(axis, tics_max);
+    } else {
+        logarithmic_tics(axis, tics_max);
+    }
+}
+
+static bool has_full_name(const struct chart *chart, const char *cell) {
+    SCOPED_TEXT(unused);
+    return chart->x_column == DRAWING_ALGORITHM_COLUMN ||
+           drawing_add_given_name(chart->figure, chart->figure->x, cell, &unused);
+}
+
+/* Adds the label for the row's value of x. Returns whether it is a number. */
+static bool add_numbered_label(const struct chart *chart, size_t row, bool is_brief, struct text *label) {
+    const char *cell = cells_at(chart->data, row, chart->x_column);
+    if (!is_brief && has_full_name(chart, cell)) {
+        drawing_add_label(chart->figure, chart->data, &chart->x_column, 1, row, is_brief, label);
+        char *before_bracket = strstr(text_string(label), " (");
+        if (before_bracket != NULL) {
+            *before_bracket = '\n';
+        }
+        return false;
+    }
+
+    if (isfinite(rows_value(cell))) {
+        add_number(&chart->x, rows_value(cell), label);
+        return true;
+    }
+    if (chart->is_in_row && isinf(rows_value(cell))) {
+        text_add(label, "∞");
+        return true;
+    }
+    text_add(label, "%s", drawing_shown(cell));
+    return false;
+}
+
 /* Adds a tic for each value of x, and repeats them for each group of stacks. Returns whether all are numbers. */
 static bool numbered_tics(struct chart *chart, bool is_brief) {
     bool are_numbers = true;
-    for (size_t g = 0; g < (chart->form == CHART_STACKS ? chart->groups.count : 1); g++) {
+    for (size_t group = 0; group < x_repetitions(chart); group++) {
+        size_t first_position = group * (chart->x_rows.count + 1) + 1;
         for (size_t i = 0; i < chart->x_rows.count; i++) {
-            const char *cell = cells_at(chart->data, chart->x_rows.items[i], chart->x_column);
-            struct chart_tic tic = {.value = (double)(g * (chart->x_rows.count + 1) + i + 1)};
-            if (!is_brief &&
-                (chart->x_column == 0 || drawing_add_given_name(chart->figure, chart->figure->x, cell, &tic.label))) {
-                text_clear(&tic.label);
-                drawing_add_label(chart->figure, chart->data, &chart->x_column, 1, chart->x_rows.items[i], false,
-                                  &tic.label);
-                char *blank = strstr(text_string(&tic.label), " (");
-                if (blank != NULL) {
-                    *blank = '\n';
-                }
-                are_numbers = false;
-            } else if (isfinite(rows_value(cell))) {
-                add_number(&chart->x, rows_value(cell), &tic.label);
-            } else if (chart->is_in_row && isinf(rows_value(cell))) {
-                text_add(&tic.label, "∞");
-            } else {
-                text_add(&tic.label, "%s", drawing_shown(cell));
+            struct chart_tic tic = {.value = (double)(first_position + i)};
+            if (!add_numbered_label(chart, chart->x_rows.items[i], is_brief, &tic.label)) {
                 are_numbers = false;
             }
             vector_push(&chart->x.tics, tic);
@@ -216,11 +290,7 @@ static bool numbered_tics(struct chart *chart, bool is_brief) {
 static double widest_tic(const struct chart_axis *axis, double font) {
     double width = 0;
     for (size_t i = 0; i < axis->tics.count; i++) {
-        char *label = mem_string(text_string(&axis->tics.items[i].label));
-        for (char *rest = label; rest != NULL;) {
-            width = fmax(width, canvas_text_width(strsep(&rest, "\n"), font));
-        }
-        mem_free(label);
+        width = fmax(width, chart_widest_line(&axis->tics.items[i].label, font));
     }
     return width;
 }
@@ -231,9 +301,12 @@ static void add_axis(const struct chart_axis *axis, char name, const char *style
     if (axis->log_base > 0) {
         text_add(out, "set logscale %c %d\n", name, axis->log_base);
     }
+
     text_add(out, "set %ctics scale 0 %s font ',%.1f' (", name, style, font);
     for (size_t i = 0; i < axis->tics.count; i++) {
-        text_add(out, i > 0 ? ", " : "");
+        if (i > 0) {
+            text_add(out, ", ");
+        }
         drawing_add_tic(out, text_string(&axis->tics.items[i].label));
         text_add(out, " %s", text_number(number, axis->tics.items[i].value));
     }
@@ -247,14 +320,17 @@ double chart_fitting_font(const char *words, double font, double width) {
 }
 
 static void y_tics(struct chart *chart) {
-    double height = chart->graph.top - chart->graph.bottom;
-    double most = fmax(3, fmin(height / (1.9 * chart->data->canvas.font), chart->y.log_base > 0 ? 7 : 5.5));
-    double step = linear_step(&chart->y, most);
-    double next = ceil(chart->y.to / step) * step;
-    if (chart->y.log_base == 0 && next < 1.08 * chart->y.to) { /* a peak is easier to read below a grid line */
-        chart->y.to = fmax(chart->y.to, next);
+    double tics_that_fit = (chart->graph.top - chart->graph.bottom) / (1.9 * chart->data->canvas.font);
+    double limit = chart->y.log_base > 0 ? 7 : 5.5;
+    double tics_max = fmax(3, fmin(tics_that_fit, limit));
+
+    /* A peak is easier to read below a grid line, so the axis grows to the next line if that is near. */
+    double step = linear_step(&chart->y, tics_max);
+    double next_line = ceil(chart->y.to / step) * step;
+    if (chart->y.log_base == 0 && next_line < 1.08 * chart->y.to) {
+        chart->y.to = fmax(chart->y.to, next_line);
     }
-    numeric_tics(&chart->y, most);
+    numeric_tics(&chart->y, tics_max);
 }
 
 /* Aborts or waits below this value hardly matter. An axis that ended lower would make their noise look like a finding. */
@@ -311,24 +387,37 @@ double chart_add_y_axis(struct chart *chart, struct text *out) {
 
 /* Adds the name of each group of stacks, starting at graph.bottom. Long names alternate between two lines. */
 static void add_group_names(struct chart *chart, struct text *out) {
-    double font = chart->data->canvas.font, width = chart->graph.right - chart->graph.left, size = 2 * font;
+    double font = chart->data->canvas.font;
+    double width = chart->graph.right - chart->graph.left;
+    bool is_brief = chart->groups.count > 4;
     struct text *names = mem_new(chart->groups.count, sizeof *names);
+    double size = 2 * font; /* shrinks until every name fits under its group */
     for (size_t g = 0; g < chart->groups.count; g++) {
         drawing_add_label(chart->figure, chart->data, chart->keys.items, chart->keys.count, chart->groups.items[g],
-                          chart->groups.count > 4, &names[g]);
+                          is_brief, &names[g]);
         size = chart_fitting_font(text_string(&names[g]), size, width / (double)chart->groups.count);
     }
-    size_t lines = size < 0.65 * font ? 2 : 1;
-    size = fmin(lines == 2 ? 1.7 * size : size, TIC_FONT * font);
+
+    size_t lines = 1;
+    if (size < 0.65 * font) {
+        lines = 2;
+        size *= 1.7;
+    }
+    size = fmin(size, TIC_FONT * font);
+    double line_height = 1.2 * size;
+
     for (size_t g = 0; g < chart->groups.count; g++) {
-        double x = width * chart_fraction(&chart->x, ((double)g + 0.5) * (double)(chart->x_rows.count + 1));
-        double y = chart->graph.bottom + 1.2 * size * ((double)(lines - g % lines) - 0.4);
-        x = fmin(x, width + font / 2 - canvas_text_width(text_string(&names[g]), size) / 2);
+        double group_middle = ((double)g + 0.5) * (double)(chart->x_rows.count + 1);
+        double x_max = width + font / 2 - canvas_text_width(text_string(&names[g]), size) / 2;
+        double x = fmin(width * chart_fraction(&chart->x, group_middle), x_max);
+        size_t line_from_top = g % lines;
+        double y = chart->graph.bottom + line_height * ((double)(lines - line_from_top) - 0.4);
         chart_add_label(chart, text_string(&names[g]), chart->graph.left + x, y, size, out);
         text_add(out, " center\n");
         text_free(&names[g]);
     }
-    chart->graph.bottom += 1.2 * size * (double)lines;
+
+    chart->graph.bottom += line_height * (double)lines;
     mem_free(names);
 }
 
@@ -348,40 +437,79 @@ static const char *level_tics(const struct chart *chart) {
     return chart->is_in_row ? "norotate offset 0, 0.33" : "norotate offset 0, 0.1";
 }
 
-/* Adds the tics of a numbered axis. If they do not fit, names are brief, numbers are thinned out, and words are slanted. */
+static bool has_tic_of_two_lines(const struct chart_axis *axis) {
+    for (size_t i = 0; i < axis->tics.count; i++) {
+        if (chart_line_count(&axis->tics.items[i].label) > 1) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Keeps one in `stride` labels, counted back from the last value of x. */
+static void tics_thin_out(struct chart *chart, size_t stride) {
+    size_t values = chart->x_rows.count;
+    for (size_t i = 0; i < chart->x.tics.count; i++) {
+        size_t distance_to_last = values - 1 - i % values;
+        if (distance_to_last % stride != 0) {
+            text_clear(&chart->x.tics.items[i].label);
+        }
+    }
+}
+
+static void add_slanted_axis(struct chart *chart, double font, double pitch, struct text *out) {
+    double half_height = (chart->graph.top - chart->graph.bottom) / 2;
+    double diagonal_to_left_edge = 1.4 * (chart->graph.left + pitch / 2);
+    double room = fmin(half_height, diagonal_to_left_edge);
+    double fitting = font * fmin(1, room / widest_tic(&chart->x, font));
+    font = fmin(0.7 * pitch, fitting);
+
+    chart->graph.bottom += 0.7 * widest_tic(&chart->x, font) - 0.5 * font;
+    add_axis(&chart->x, 'x', "rotate by 45 right offset 0, 0", font, out);
+}
+
+/* If the labels would touch, numbers are thinned out and words are slanted. `pitch` is the distance between two tics. */
+static void add_brief_axis(struct chart *chart, double font, double pitch, struct text *out) {
+    const bool is_brief = true;
+    bool are_numbers = numbered_tics(chart, is_brief);
+    if (widest_tic(&chart->x, font) + font / 2 > pitch) {
+        font *= 0.85;
+    }
+
+    size_t positions_per_label = (size_t)ceil((widest_tic(&chart->x, font) + font / 2) / pitch);
+    if (!are_numbers && positions_per_label > 1) {
+        add_slanted_axis(chart, font, pitch, out);
+        return;
+    }
+    if (are_numbers) {
+        tics_thin_out(chart, positions_per_label);
+    }
+    add_axis(&chart->x, 'x', level_tics(chart), font, out);
+}
+
+/* Adds the tics of a numbered axis. They get full names if these fit in a readable font. */
 static void add_numbered_axis(struct chart *chart, double font, struct text *out) {
-    bool is_named_in_legend = chart->is_in_row && chart->x_column == 0;
+    bool is_named_in_legend = chart->is_in_row && chart->x_column == DRAWING_ALGORITHM_COLUMN;
     bool are_numbers = numbered_tics(chart, is_named_in_legend);
     double pitch = (chart->graph.right - chart->graph.left) / (chart->x.to - chart->x.from);
     if (chart->is_in_row && widest_tic(&chart->x, font) > pitch) {
         tics_break(&chart->x);
     }
-    double fitting = 0.92 * pitch / fmax(widest_tic(&chart->x, 1), 1);
-    if (!are_numbers && fitting >= 0.62 * font) {
-        bool has_two_lines = false;
-        for (size_t i = 0; i < chart->x.tics.count; i++) {
-            has_two_lines |= chart_line_count(&chart->x.tics.items[i].label) > 1;
-        }
-        chart->graph.bottom += has_two_lines ? CANVAS_LINE * fmin(font, fitting) : 0;
-        add_axis(&chart->x, 'x', level_tics(chart), fmin(font, fitting), out);
+
+    double width_in_fonts = fmax(widest_tic(&chart->x, 1), 1);
+    double fitting_font = 0.92 * pitch / width_in_fonts;
+    bool is_readable = fitting_font >= 0.62 * font;
+    if (are_numbers || !is_readable) {
+        tics_free(&chart->x);
+        add_brief_axis(chart, font, pitch, out);
         return;
     }
-    tics_free(&chart->x);
-    are_numbers = numbered_tics(chart, true);
-    font *= widest_tic(&chart->x, font) + font / 2 > pitch ? 0.85 : 1;
-    size_t stride = (size_t)ceil((widest_tic(&chart->x, font) + font / 2) / pitch), count = chart->x_rows.count;
-    for (size_t i = 0; are_numbers && i < chart->x.tics.count; i++) {
-        if ((count - 1 - i % count) % stride != 0) {
-            text_clear(&chart->x.tics.items[i].label);
-        }
+
+    font = fmin(font, fitting_font);
+    if (has_tic_of_two_lines(&chart->x)) {
+        chart->graph.bottom += CANVAS_LINE * font;
     }
-    bool is_slanted = !are_numbers && stride > 1;
-    if (is_slanted) {
-        double room = fmin((chart->graph.top - chart->graph.bottom) / 2, 1.4 * (chart->graph.left + pitch / 2));
-        font = fmin(0.7 * pitch, font * fmin(1, room / widest_tic(&chart->x, font)));
-        chart->graph.bottom += 0.7 * widest_tic(&chart->x, font) - 0.5 * font;
-    }
-    add_axis(&chart->x, 'x', is_slanted ? "rotate by 45 right offset 0, 0" : level_tics(chart), font, out);
+    add_axis(&chart->x, 'x', level_tics(chart), font, out);
 }
 
 static const double VALUE_TIC_FONT = 0.83;
@@ -407,34 +535,64 @@ static bool value_tics(struct chart *chart, double font) {
     return true;
 }
 
-void chart_add_x_axis(struct chart *chart, const char *label, struct text *out) {
-    double font = chart->data->canvas.font, width = chart->graph.right - chart->graph.left;
+/* The label stands to the right of the tics if there is room, and otherwise under them. */
+static void add_x_axis_label(struct chart *chart, const char *label, struct text *out) {
+    const struct canvas *canvas = &chart->data->canvas;
+    double font = canvas->font;
     double beside = chart->graph.right + 1.3 * font;
-    bool is_beside = label != NULL && !chart->is_numbered && chart->x.to < 1e4 &&
-                     beside + canvas_text_width(label, TIC_FONT * font) < chart->data->canvas.width - font / 2;
-    if (is_beside) {
-        chart_add_label(chart, label, beside, chart->graph.bottom + (DRAWING_TICS_FONTS - TIC_DROP) * font,
-                        TIC_FONT * font, out);
+    bool has_short_tics = !chart->is_numbered && chart->x.to < 1e4;
+    bool fits_beside = beside + canvas_text_width(label, TIC_FONT * font) < canvas->width - font / 2;
+    if (has_short_tics && fits_beside) {
+        double y = chart->graph.bottom + (DRAWING_TICS_FONTS - TIC_DROP) * font;
+        chart_add_label(chart, label, beside, y, TIC_FONT * font, out);
         text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
-    } else if (label != NULL) {
-        chart->graph.bottom +=
-            drawing_add_x_label(&chart->data->canvas, label, chart->graph.right, chart->graph.bottom, out);
+        return;
+    }
+
+    chart->graph.bottom += drawing_add_x_label(canvas, label, chart->graph.right, chart->graph.bottom, out);
+    if (chart->is_numbered) {
         /* Without this gap, the axis label would look like a part of the last name. */
-        chart->graph.bottom += chart->is_numbered ? 0.5 * font : 0;
+        chart->graph.bottom += 0.5 * font;
+    }
+}
+
+/* Estimates the length of the longest number on the axis. */
+static double tic_characters(const struct chart_axis *axis) {
+    double size = fabs(axis->to);
+    if (size >= 1e6) {
+        return 10;
+    }
+
+    double characters = fmax(3, ceil(fabs(log10(size))));
+    bool has_thousands_separator = size >= 1e4;
+    if (has_thousands_separator) {
+        characters++;
+    }
+    if (axis->is_percent) {
+        characters++;
+    }
+    return characters;
+}
+
+void chart_add_x_axis(struct chart *chart, const char *label, struct text *out) {
+    if (label != NULL) {
+        add_x_axis_label(chart, label, out);
     }
     if (chart->form == CHART_STACKS && chart->keys.count > 0) {
         add_group_names(chart, out);
     }
+
+    double font = chart->data->canvas.font;
     if (chart->is_numbered) {
         add_numbered_axis(chart, TIC_FONT * font, out);
     } else if (chart->is_in_row && value_tics(chart, VALUE_TIC_FONT * font)) {
         add_axis(&chart->x, 'x', level_tics(chart), VALUE_TIC_FONT * font, out);
     } else {
-        double size = fabs(chart->x.to),
-               digits = size >= 1e6 ? 10 : fmax(3, ceil(fabs(log10(size)))) + (size >= 1e4) + chart->x.is_percent;
-        numeric_tics(&chart->x, width / ((0.55 * digits + 0.4) * font));
+        double tic_width = (0.55 * tic_characters(&chart->x) + 0.4) * font;
+        numeric_tics(&chart->x, (chart->graph.right - chart->graph.left) / tic_width);
         add_axis(&chart->x, 'x', level_tics(chart), TIC_FONT * font, out);
     }
+
     tics_free(&chart->x);
     chart->graph.bottom += DRAWING_TICS_FONTS * font;
 }

@@ -21,23 +21,27 @@ static bool has_bars(const struct chart *chart) { return chart->form == CHART_BA
 
 void chart_add_sample(const struct chart *chart, const struct chart_curve *curve, double x, double y, double width,
                       struct text *out) {
-    if (chart->form != CHART_DOTS) {
-        double half = has_bars(chart) ? width / 2 : 0;
-        text_add(out, has_bars(chart) ? "set object rectangle from " : "set arrow from ");
-        chart_add_position(chart, x, y - half, out);
+    if (has_bars(chart)) {
+        text_add(out, "set object rectangle from ");
+        chart_add_position(chart, x, y - width / 2, out);
         text_add(out, " to ");
-        chart_add_position(chart, x + width, y + half, out);
-        text_add(out, has_bars(chart) ? " front noclip" : " front nohead");
-        if (has_bars(chart)) {
-            chart_add_fill_style(curve, out);
-        } else {
-            chart_add_line_style(chart, curve, out);
-        }
+        chart_add_position(chart, x + width, y + width / 2, out);
+        text_add(out, " front noclip");
+        chart_add_fill_style(curve, out);
+        text_add(out, "\n");
+        return;
+    }
+
+    if (chart->form == CHART_LINES) {
+        text_add(out, "set arrow from ");
+        chart_add_position(chart, x, y, out);
+        text_add(out, " to ");
+        chart_add_position(chart, x + width, y, out);
+        text_add(out, " front nohead");
+        chart_add_line_style(chart, curve, out);
         text_add(out, "\n");
     }
-    if (!has_bars(chart)) {
-        chart_add_symbol(chart, curve, x + width / 2, y, out);
-    }
+    chart_add_symbol(chart, curve, x + width / 2, y, out);
 }
 
 static void add_name_lines(const struct chart *chart, const struct legend *legend, const struct chart_curve *curve,
@@ -56,8 +60,10 @@ static void add_name_lines(const struct chart *chart, const struct legend *legen
 
 /* Sets the legend's width and height. Adds its commands unless `out` is NULL. */
 static void legend_lay_out(const struct chart *chart, struct legend *legend, struct text *out) {
-    double font = legend->font, sample = chart->form == CHART_LINES ? 2.1 * chart->data->canvas.font : 0.85 * font,
-           indent = sample + 0.4 * font;
+    double font = legend->font;
+    double sample = chart->form == CHART_LINES ? 2.1 * chart->data->canvas.font : 0.85 * font;
+    double indent = sample + 0.4 * font;
+
     double x = 0, row_top = 0;
     legend->width = legend->height = 0;
     for (size_t i = 0; i < chart->curves.count; i++) {
@@ -65,6 +71,7 @@ static void legend_lay_out(const struct chart *chart, struct legend *legend, str
         if (curve->leader != i || curve->name.length == 0) {
             continue;
         }
+
         SCOPED_TEXT(name);
         double letter = legend->is_bold ? CANVAS_BOLD * font : font;
         double width = indent + chart_wrap_name(curve, letter, legend->room - indent, &name);
@@ -74,6 +81,7 @@ static void legend_lay_out(const struct chart *chart, struct legend *legend, str
         }
         legend->width = fmax(legend->width, x + width);
         legend->height = fmax(legend->height, row_top + LINE * font * (double)chart_line_count(&name));
+
         if (out != NULL) {
             double y = legend->top - row_top - LINE * font / 2;
             chart_add_sample(chart, curve, legend->left + x, y, sample, out);
@@ -85,36 +93,67 @@ static void legend_lay_out(const struct chart *chart, struct legend *legend, str
 
 /* Whether the line from (x1, y1) to (x2, y2) touches the box. */
 static bool touches(const struct chart_box *box, double x1, double y1, double x2, double y2) {
-    double left = fmax(fmin(x1, x2), box->left), right = fmin(fmax(x1, x2), box->right);
-    double a = x1 != x2 ? y1 + (y2 - y1) * (left - x1) / (x2 - x1) : y1;
-    double b = x1 != x2 ? y1 + (y2 - y1) * (right - x1) / (x2 - x1) : y2;
-    return left <= right && fmax(a, b) >= box->bottom && fmin(a, b) <= box->top;
+    /* Clip the line to the box's range of x, and compare the heights of its two ends. */
+    double left = fmax(fmin(x1, x2), box->left);
+    double right = fmin(fmax(x1, x2), box->right);
+    double y_left = y1, y_right = y2;
+    if (x1 != x2) {
+        y_left = y1 + (y2 - y1) * (left - x1) / (x2 - x1);
+        y_right = y1 + (y2 - y1) * (right - x1) / (x2 - x1);
+    }
+    return left <= right && fmax(y_left, y_right) >= box->bottom && fmin(y_left, y_right) <= box->top;
+}
+
+static bool segment_touches(const struct chart *chart, const struct chart_box *box, const struct chart_point *from,
+                            const struct chart_point *to) {
+    return touches(box, chart_x(chart, from->x), chart_y(chart, from->y), chart_x(chart, to->x), chart_y(chart, to->y));
+}
+
+/* Whether the box touches the point's bar, its error bar, or its line to the previous point. */
+static bool point_touches(const struct chart *chart, const struct chart_box *box, const struct chart_point *point,
+                          const struct chart_point *previous) {
+    double x = chart_x(chart, point->x);
+    double high = chart_y(chart, point->y + point->above);
+    if (has_bars(chart)) {
+        double half_width = chart_x(chart, point->x + chart_bar_width(chart) / 2) - x;
+        bool is_clear = box->right < x - half_width || box->left > x + half_width || box->bottom > high;
+        return !is_clear;
+    }
+
+    double low = chart_y(chart, fmax(point->y - point->below, chart->y.from));
+    return touches(box, x, low, x, high) || segment_touches(chart, box, point, previous);
+}
+
+static bool curve_touches(const struct chart *chart, const struct chart_box *box, const struct chart_curve *curve) {
+    for (size_t i = 0; i < curve->points.count; i++) {
+        size_t previous = i > 0 ? i - 1 : 0;
+        if (point_touches(chart, box, &curve->points.items[i], &curve->points.items[previous])) {
+            return true;
+        }
+    }
+
+    for (size_t i = 1; i < curve->predicted.count; i++) {
+        if (segment_touches(chart, box, &curve->predicted.items[i], &curve->predicted.items[i - 1])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool chart_is_free(const struct chart *chart, struct chart_box box) {
     const struct chart_box *legend = &chart->legend;
-    bool is_free = box.right <= legend->left || box.left >= legend->right || box.top <= legend->bottom ||
-                   box.bottom >= legend->top;
-    for (size_t c = 0; is_free && c < chart->curves.count; c++) {
-        const struct chart_curve *curve = &chart->curves.items[c];
-        for (size_t i = 0; is_free && i < curve->points.count; i++) {
-            const struct chart_point *p = &curve->points.items[i], *before = i > 0 ? p - 1 : p;
-            double x = chart_x(chart, p->x), high = chart_y(chart, p->y + p->above);
-            if (has_bars(chart)) {
-                double half = chart_x(chart, p->x + chart_bar_width(chart) / 2) - x;
-                is_free = box.right < x - half || box.left > x + half || box.bottom > high;
-            } else {
-                is_free = !touches(&box, x, chart_y(chart, fmax(p->y - p->below, chart->y.from)), x, high) &&
-                          !touches(&box, x, chart_y(chart, p->y), chart_x(chart, before->x), chart_y(chart, before->y));
-            }
-        }
-        for (size_t i = 1; is_free && i < curve->predicted.count; i++) {
-            const struct chart_point *p = &curve->predicted.items[i];
-            is_free = !touches(&box, chart_x(chart, p->x), chart_y(chart, p->y), chart_x(chart, p[-1].x),
-                               chart_y(chart, p[-1].y));
+    bool is_beside_legend = box.right <= legend->left || box.left >= legend->right;
+    bool is_above_or_below_legend = box.top <= legend->bottom || box.bottom >= legend->top;
+    if (!is_beside_legend && !is_above_or_below_legend) {
+        return false;
+    }
+
+    for (size_t c = 0; c < chart->curves.count; c++) {
+        if (curve_touches(chart, &box, &chart->curves.items[c])) {
+            return false;
         }
     }
-    return is_free;
+    return true;
 }
 
 void chart_add_paper(const struct chart *chart, struct chart_box box, struct text *out) {
@@ -127,17 +166,30 @@ void chart_add_paper(const struct chart *chart, struct chart_box box, struct tex
 
 /* Tries the corners of the graph, then the middles of its sides. */
 static bool place_inside(const struct chart *chart, struct legend *legend) {
-    static const double places[][2] = {{0, 1}, {1, 1}, {1, 0}, {0, 0}, {0, 0.5}, {1, 0.5}, {0.5, 1}, {0.5, 0}};
-    double width = chart->graph.right - chart->graph.left, height = chart->graph.top - chart->graph.bottom;
+    static const struct {
+        double x, y; /* shares of the room that the legend leaves, from the lower left corner */
+    } places[] = {{0, 1}, {1, 1}, {1, 0}, {0, 0}, {0, 0.5}, {1, 0.5}, {0.5, 1}, {0.5, 0}};
+    double width = chart->graph.right - chart->graph.left;
+    double height = chart->graph.top - chart->graph.bottom;
     legend->room = width / 2;
     legend_lay_out(chart, legend, NULL);
-    double pad = 0.5 * legend->font, wide = (legend->width + 2 * pad) / width, high = (legend->height + pad) / height;
-    for (size_t i = 0; wide < 1 && high < 1 && i < sizeof places / sizeof places[0]; i++) {
-        double left = chart->graph.left + places[i][0] * (1 - wide) * width;
-        double bottom = chart->graph.bottom + places[i][1] * (1 - high) * height;
-        if (chart_is_free(chart, (struct chart_box){left, left + wide * width, bottom, bottom + high * height})) {
-            legend->left = left + pad;
-            legend->top = bottom + high * height - pad / 2;
+
+    double pad = 0.5 * legend->font;
+    double width_share = (legend->width + 2 * pad) / width;
+    double height_share = (legend->height + pad) / height;
+    bool fits = width_share < 1 && height_share < 1;
+    if (!fits) {
+        return false;
+    }
+
+    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
+        struct chart_box box = {.left = chart->graph.left + places[i].x * (1 - width_share) * width,
+                                .bottom = chart->graph.bottom + places[i].y * (1 - height_share) * height};
+        box.right = box.left + width_share * width;
+        box.top = box.bottom + height_share * height;
+        if (chart_is_free(chart, box)) {
+            legend->left = box.left + pad;
+            legend->top = box.top - pad / 2;
             return true;
         }
     }
@@ -150,22 +202,27 @@ static void place_above(struct chart *chart, struct legend *legend) {
     double height = HEIGHT_MAX * (chart->graph.top - chart->graph.bottom);
     *legend = (struct legend){
         .top = chart->graph.top + legend->font / 2, .font = legend->font, .room = edge - chart->graph.left};
+
     legend_lay_out(chart, legend, NULL);
     while ((legend->height > height || legend->width > legend->room) && legend->font > 1) {
         legend->font *= 0.95;
         legend_lay_out(chart, legend, NULL);
     }
+
     legend->left = chart->graph.left;
     chart->graph.top -= legend->height;
 }
 
 void chart_add_legend(struct chart *chart, struct text *out) {
     struct legend legend = {.font = 0.85 * chart->data->canvas.font, .is_column = true};
-    if (chart->form != CHART_LINES || !place_inside(chart, &legend)) {
+    bool is_inside = chart->form == CHART_LINES && place_inside(chart, &legend);
+    if (!is_inside) {
         place_above(chart, &legend);
     } else if (legend.height > 0) {
-        chart->legend =
-            (struct chart_box){legend.left, legend.left + legend.width, legend.top - legend.height, legend.top};
+        chart->legend = (struct chart_box){.left = legend.left,
+                                           .right = legend.left + legend.width,
+                                           .bottom = legend.top - legend.height,
+                                           .top = legend.top};
         chart_add_paper(chart, chart->legend, out);
     }
     legend_lay_out(chart, &legend, out);
@@ -201,11 +258,14 @@ double chart_add_shared_legend(const struct chart *chart, struct chart_box room,
     struct chart copy = *chart;
     copy.curves.items = bars;
     copy.curves.count = chart->x_rows.count;
+
+    const bool by_algorithm = true;
+    const bool is_brief = false;
     struct drawing_look *looks =
-        drawing_looks(chart->figure, chart->data, chart->x_rows.items, copy.curves.count, true);
+        drawing_looks(chart->figure, chart->data, chart->x_rows.items, copy.curves.count, by_algorithm);
     for (size_t i = 0; i < copy.curves.count; i++) {
         bars[i] = (struct chart_curve){.leader = i, .look.hue = looks[i].hue};
-        drawing_add_label(chart->figure, chart->data, &chart->x_column, 1, chart->x_rows.items[i], false,
+        drawing_add_label(chart->figure, chart->data, &chart->x_column, 1, chart->x_rows.items[i], is_brief,
                           &bars[i].name);
     }
 

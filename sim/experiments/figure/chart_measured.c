@@ -15,23 +15,30 @@ static const double KEY_FONT = 0.9, KEY_SAMPLE = 1.6, KEY_GAP = 0.5; /* in font 
 static double range_end(const struct chart *chart, const struct chart_curve *curve, size_t row, const char *end) {
     SCOPED_TEXT(name);
     text_add(&name, "%s_%s", chart->metrics.items[curve->metric], end);
-    double value = rows_value(cells_named(&chart->overlay->ranges.csv.cells, row, text_string(&name)));
-    return value;
+    return rows_value(cells_named(&chart->overlay->ranges.csv.cells, row, text_string(&name)));
 }
 
 void chart_read_measured(struct chart *chart, struct chart_curve *curve) {
-    const struct cells *prediction = &chart->overlay->prediction.csv.cells;
+    if (curve->points.count == 0) {
+        return;
+    }
+
     for (size_t i = 0; i < curve->points.count; i++) {
         struct chart_point *point = &curve->points.items[i];
         point->above = fmax(range_end(chart, curve, point->row, "highest") - point->y, 0);
         point->below = fmax(point->y - range_end(chart, curve, point->row, "lowest"), 0);
     }
-    for (size_t row = 1; row < prediction->rows && curve->points.count > 0; row++) {
+
+    const struct cells *prediction = &chart->overlay->prediction.csv.cells;
+    for (size_t row = 1; row < prediction->rows; row++) {
+        if (chart->group_places[row] != curve->group) {
+            continue;
+        }
         struct chart_point point = {.x = chart_x_at(chart, curve, prediction, row),
                                     .y = rows_value(cells_named(prediction, row, chart->metrics.items[curve->metric])),
                                     .row = row};
-        if (chart->group_places[row] == curve->group && isfinite(point.x) && isfinite(point.y) &&
-            (point.y > 0 || !chart->figure->log_y)) {
+        bool fits_y_axis = point.y > 0 || !chart->figure->log_y;
+        if (isfinite(point.x) && isfinite(point.y) && fits_y_axis) {
             vector_push(&curve->predicted, point);
             chart->has_prediction = true;
         }
@@ -42,6 +49,7 @@ void chart_shift_measured(struct chart *chart) {
     if (chart->form != CHART_LINES || chart->x_column >= cells_keys(chart->data)) {
         return;
     }
+
     const struct canvas *canvas = &chart->data->canvas;
     const struct chart_axis *x = &chart->x;
     double gaps = (double)chart->curves.count - 1;
@@ -49,37 +57,76 @@ void chart_shift_measured(struct chart *chart) {
     for (size_t c = 0; c < chart->curves.count; c++) {
         struct chart_curve *curve = &chart->curves.items[c];
         double share = ((double)c - gaps / 2) * step;
-        curve->shift = x->log_base > 0 ? pow(x->to / x->from, share) : share * (x->to - x->from);
-        for (struct chart_point *p = curve->points.items; p < curve->points.items + curve->points.count; p++) {
-            p->x = x->log_base > 0 ? p->x * curve->shift : p->x + curve->shift;
+        if (x->log_base > 0) {
+            curve->shift = pow(x->to / x->from, share);
+        } else {
+            curve->shift = share * (x->to - x->from);
+        }
+
+        for (size_t i = 0; i < curve->points.count; i++) {
+            if (x->log_base > 0) {
+                curve->points.items[i].x *= curve->shift;
+            } else {
+                curve->points.items[i].x += curve->shift;
+            }
         }
     }
 }
 
+/* Adds a point and the words, from `left` on. */
+static void add_measured_entry(const struct chart *chart, const char *words, double left, double y, struct text *out) {
+    double font = KEY_FONT * chart->data->canvas.font;
+    chart_add_label(chart, words, left + (0.5 + KEY_GAP) * font, y, font, out);
+    text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
+
+    text_add(out, "set label '' at ");
+    chart_add_position(chart, left + 0.3 * font, y, out);
+    text_add(out, " front point pointtype 7 pointsize %g linecolor rgb '" DRAWING_SOFT "'\n",
+             chart->is_in_row ? CHART_ROW_SYMBOL_SCALE : 1);
+}
+
+/* Adds a piece of line and the word "simulated", from `left` on. */
+static void add_simulated_entry(const struct chart *chart, double left, double y, struct text *out) {
+    double font = KEY_FONT * chart->data->canvas.font;
+    text_add(out, "set arrow from ");
+    chart_add_position(chart, left, y, out);
+    text_add(out, " to ");
+    chart_add_position(chart, left + KEY_SAMPLE * font, y, out);
+    text_add(out, " front nohead linewidth %.1f linecolor rgb '" DRAWING_SOFT "'\n", 0.215 * chart->data->canvas.font);
+
+    chart_add_label(chart, "simulated", left + (KEY_SAMPLE + KEY_GAP) * font, y, font, out);
+    text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
+}
+
 double chart_add_key(const struct chart *chart, const char *unit, double top, struct text *out) {
     const struct canvas *canvas = &chart->data->canvas;
-    double font = KEY_FONT * canvas->font, margin = DRAWING_MARGIN * canvas->width, edge = canvas->width - margin;
+    double font = KEY_FONT * canvas->font;
+    double margin = DRAWING_MARGIN * canvas->width;
+    double edge = canvas->width - margin;
     double start = margin;
     if (unit[0] != '\0') {
         start += canvas_text_width(unit, font) + font;
     }
-    double rest = (KEY_SAMPLE + 3 * KEY_GAP + 1) * font + canvas_text_width("simulated", font);
-    SCOPED_TEXT(words);
-    text_add(&words, "measured on %s", text_string(&chart->overlay->measured->server));
-    const char *measured = start + canvas_text_width(words.bytes, font) + rest <= edge ? words.bytes : "measured";
-    double width = canvas_text_width(measured, font) + rest, below = start + width > edge ? CANVAS_LINE * font : 0;
-    double left = below > 0 ? margin : fmax(start, chart->graph.right - width), right = left + width;
-    double y = top - below - CANVAS_LINE / 2 * font, line = right - rest + (1 + 2 * KEY_GAP) * font;
-    chart_add_label(chart, measured, left + (0.5 + KEY_GAP) * font, y, font, out);
-    text_add(out, " textcolor rgb '" DRAWING_SOFT "'\nset label '' at ");
-    chart_add_position(chart, left + 0.3 * font, y, out);
-    text_add(out, " front point pointtype 7 pointsize %g linecolor rgb '" DRAWING_SOFT "'\nset arrow from ",
-             chart->is_in_row ? CHART_ROW_SYMBOL_SCALE : 1);
-    chart_add_position(chart, line, y, out);
-    text_add(out, " to ");
-    chart_add_position(chart, line + KEY_SAMPLE * font, y, out);
-    text_add(out, " front nohead linewidth %.1f linecolor rgb '" DRAWING_SOFT "'\n", 0.215 * canvas->font);
-    chart_add_label(chart, "simulated", line + (KEY_SAMPLE + KEY_GAP) * font, y, font, out);
-    text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
-    return below;
+
+    /* Only the words of the first entry vary. They name the server if there is room. */
+    double fixed_width = (KEY_SAMPLE + 3 * KEY_GAP + 1) * font + canvas_text_width("simulated", font);
+    SCOPED_TEXT(with_server);
+    text_add(&with_server, "measured on %s", text_string(&chart->overlay->measured->server));
+    bool server_fits = start + canvas_text_width(with_server.bytes, font) + fixed_width <= edge;
+    const char *words = server_fits ? with_server.bytes : "measured";
+    double width = canvas_text_width(words, font) + fixed_width;
+
+    double left = fmax(start, chart->graph.right - width);
+    double extra_height = 0;
+    bool needs_own_line = start + width > edge;
+    if (needs_own_line) {
+        left = margin;
+        extra_height = CANVAS_LINE * font;
+    }
+
+    double y = top - extra_height - CANVAS_LINE / 2 * font;
+    double point_and_gaps = (1 + 2 * KEY_GAP) * font;
+    add_measured_entry(chart, words, left, y, out);
+    add_simulated_entry(chart, left + width - fixed_width + point_and_gaps, y, out);
+    return extra_height;
 }

@@ -1,6 +1,7 @@
 /* chart_names.c - writes the names of curves at their right ends.
  *
- * Each name follows its curve's symbol, so that it needs no colour. Names that would overlap move apart, and a thin line then joins each name to its curve. */
+ * Each name follows its curve's symbol, so that it needs no colour. Names that would overlap move apart, and a thin
+ * line then joins each name to its curve. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -29,28 +30,59 @@ struct curve_names {
 size_t chart_line_count(const struct text *text) {
     size_t count = 1;
     for (size_t i = 0; i < text->length; i++) {
-        count += text->bytes[i] == '\n';
+        if (text->bytes[i] == '\n') {
+            count++;
+        }
     }
     return count;
 }
 
-/* Returns the first blank outside brackets, or NULL. */
-static char *next_blank(char *at) {
-    for (int depth = 0; *at != '\0' && (depth > 0 || *at != ' '); at++) {
-        depth += (*at == '(') - (*at == ')');
+double chart_widest_line(const struct text *text, double font) {
+    double widest = 0;
+    char *copy = mem_string(text_string(text));
+    for (char *rest = copy; rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        widest = fmax(widest, canvas_text_width(line, font));
     }
-    return *at != '\0' ? at : NULL;
+    mem_free(copy);
+    return widest;
 }
 
-/* Adds one name. If it is too wide, a new line starts at its bracket, or else at the last blank that fits. */
+/* Returns the first blank outside brackets, or NULL. */
+static char *next_blank(char *at) {
+    int depth = 0;
+    for (; *at != '\0'; at++) {
+        if (*at == '(') {
+            depth++;
+        } else if (*at == ')') {
+            depth--;
+        } else if (*at == ' ' && depth <= 0) {
+            return at;
+        }
+    }
+    return NULL;
+}
+
+/* Returns the blank before a bracket, or else the last blank that fits, or else the first blank. */
+static char *line_end(char *name, double font, double width) {
+    char *cut = next_blank(name);
+    for (char *blank = cut; blank != NULL; blank = next_blank(blank + 1)) {
+        SCOPED_TEXT(line);
+        text_add(&line, "%.*s", (int)(blank - name), name);
+        if (canvas_text_width(text_string(&line), font) <= width) {
+            cut = blank;
+        }
+        if (cut[1] == '(') {
+            break;
+        }
+    }
+    return cut;
+}
+
+/* Adds one name, in several lines if it is too wide. */
 static void add_broken(char *name, double font, double width, struct text *out) {
     while (canvas_text_width(name, font) > width && next_blank(name) != NULL) {
-        char *cut = next_blank(name);
-        for (char *blank = cut; blank != NULL && cut[1] != '('; blank = next_blank(blank + 1)) {
-            *blank = '\0';
-            cut = canvas_text_width(name, font) <= width ? blank : cut;
-            *blank = ' ';
-        }
+        char *cut = line_end(name, font, width);
         text_add(out, "%.*s\n", (int)(cut - name), name);
         name = cut + 1;
     }
@@ -64,35 +96,40 @@ static double last_line_width(const struct text *text, double font) {
 
 /* Adds the lines of the curve's name, without the words that say what limits the curve. */
 static void add_name(const struct chart_curve *curve, double font, double width, struct text *out) {
-    char *copy = mem_string(text_string(&curve->name)), *rest = copy;
+    char *copy = mem_string(text_string(&curve->name));
     const char *separator = strchr(copy, ',') != NULL ? ";" : ",";
-    while (rest != NULL) {
+    double separator_width = font / 3;
+
+    for (char *rest = copy; rest != NULL;) {
         char *piece = strsep(&rest, "\n");
-        if (piece != copy) {
-            text_add(out, last_line_width(out, font) + canvas_text_width(piece, font) + font <= width ? " " : "\n");
+        bool is_first = piece == copy;
+        bool is_last = rest == NULL;
+        if (!is_first) {
+            bool fits_on_line = last_line_width(out, font) + canvas_text_width(piece, font) + font <= width;
+            text_add(out, fits_on_line ? " " : "\n");
         }
-        add_broken(piece, font, width - (rest != NULL ? font / 3 : 0), out);
-        text_add(out, "%s", rest != NULL ? separator : "");
+        if (is_last) {
+            add_broken(piece, font, width, out);
+        } else {
+            add_broken(piece, font, width - separator_width, out);
+            text_add(out, "%s", separator);
+        }
     }
     mem_free(copy);
 }
 
 double chart_wrap_name(const struct chart_curve *curve, double font, double width, struct text *out) {
     add_name(curve, font, width, out);
-    char *limit = curve->limit != NULL ? mem_string(curve->limit) : NULL;
-    for (char *rest = limit; rest != NULL;) {
-        SCOPED_TEXT(lines);
-        canvas_wrap(strsep(&rest, "\n"), font, width, &lines);
-        text_add(out, "\n%s", text_string(&lines));
+    if (curve->limit != NULL) {
+        char *limit = mem_string(curve->limit);
+        for (char *rest = limit; rest != NULL;) {
+            SCOPED_TEXT(lines);
+            canvas_wrap(strsep(&rest, "\n"), font, width, &lines);
+            text_add(out, "\n%s", text_string(&lines));
+        }
+        mem_free(limit);
     }
-    mem_free(limit);
-    double widest = 0;
-    char *copy = mem_string(text_string(out));
-    for (char *rest = copy; rest != NULL;) {
-        widest = fmax(widest, canvas_text_width(strsep(&rest, "\n"), font));
-    }
-    mem_free(copy);
-    return widest;
+    return chart_widest_line(out, font);
 }
 
 /* Returns how far curve `a` is above `b` at their last points that visibly differ, or else at their ends. */
@@ -111,6 +148,7 @@ static bool name_insert(const struct chart *chart, const struct chart_curve *cur
     if (curve->points.count == 0 || curve->name.length == 0 || names->count == CHART_CURVES_MAX) {
         return false;
     }
+
     const struct chart_point *end = &curve->points.items[curve->points.count - 1];
     SCOPED_TEXT(wrapped);
     double room = names->width_max - INDENT * names->font;
@@ -119,11 +157,15 @@ static bool name_insert(const struct chart *chart, const struct chart_curve *cur
                         .end_x = chart_x(chart, end->x),
                         .end_y = chart_y(chart, end->y),
                         .height = LINE * names->font * (double)chart_line_count(&wrapped)};
-    size_t i = names->count++;
-    for (; i > 0 && last_lead(chart, names->items[i - 1].curve, curve) >= 0; i--) {
-        names->items[i] = names->items[i - 1];
+
+    /* Insertion sort: the names of higher curves move up by one place. */
+    size_t place = names->count;
+    while (place > 0 && last_lead(chart, names->items[place - 1].curve, curve) >= 0) {
+        names->items[place] = names->items[place - 1];
+        place--;
     }
-    names->items[i] = name;
+    names->items[place] = name;
+    names->count++;
     return chart_fraction(&chart->x, end->x) > 0.9;
 }
 
@@ -135,7 +177,9 @@ static double block_place(struct name *first, const struct name *last, double lo
         sum += name->end_y - name->y;
         height += name->height;
     }
-    double bottom = fmin(fmax(sum / (double)(last - first + 1), low), high - height);
+
+    double ideal_bottom = sum / (double)(last - first + 1);
+    double bottom = fmin(fmax(ideal_bottom, low), high - height);
     for (struct name *name = first; name <= last; name++) {
         name->y += bottom;
     }
@@ -152,42 +196,91 @@ static bool has_dashes(const struct chart *chart) {
     return false;
 }
 
-/* Returns whether the names fit. */
+/* Gives each name its y. Names that would overlap form a block. Returns false if a block is higher than the graph. */
+static bool names_spread(const struct chart *chart, struct curve_names *names) {
+    double low = chart->graph.bottom - 0.6 * names->font;
+    double high = chart->graph.top + 0.6 * names->font;
+    for (size_t i = 0; i < names->count; i++) {
+        struct name *last = &names->items[i];
+        double bottom = block_place(last, last, low, high);
+        for (size_t first = i; first > 0; first--) {
+            struct name *below = &names->items[first - 1];
+            bool overlaps = bottom < below->y + below->height / 2;
+            if (!overlaps) {
+                break;
+            }
+            bottom = block_place(below, last, low, high);
+        }
+
+        bool is_inside = bottom >= low;
+        if (!is_inside) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool names_are_near_curves(const struct curve_names *names) {
+    for (size_t i = 0; i < names->count; i++) {
+        bool is_near = fabs(names->items[i].y - names->items[i].end_y) <= SHIFT_MAX * names->font;
+        if (!is_near) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Lays out the names in a font of `size`, relative to the canvas's font. Returns whether they fit. */
 static bool names_try(const struct chart *chart, double size, struct curve_names *names) {
     *names = (struct curve_names){.font = size * chart->data->canvas.font,
                                   .width_max = WIDTH_MAX * chart->data->canvas.width};
     names->shows_lines = has_dashes(chart);
     names->sample_width = (names->shows_lines ? 2.3 : 1.2) * chart->data->canvas.font;
+    if (chart->form != CHART_LINES || chart->figure->source == FIGURE_HISTOGRAMS) {
+        return false;
+    }
 
-    bool fit = chart->form == CHART_LINES && chart->figure->source != FIGURE_HISTOGRAMS;
-    for (size_t i = 0; fit && i < chart->curves.count; i++) {
-        fit = chart->curves.items[i].leader != i || name_insert(chart, &chart->curves.items[i], names);
-    }
-    if (chart->figure->source == FIGURE_SERIES && names->count > 1) { /* a legend, if all series end in one line */
-        fit = fit && names->items[names->count - 1].end_y - names->items[0].end_y > TIE * names->font;
-    }
-    double low = chart->graph.bottom - 0.6 * names->font, high = chart->graph.top + 0.6 * names->font;
-    for (size_t i = 0; i < names->count; i++) {
-        struct name *first = &names->items[i];
-        double bottom = block_place(first, first, low, high);
-        while (first > names->items && bottom < first[-1].y + first[-1].height / 2) {
-            bottom = block_place(--first, &names->items[i], low, high);
+    for (size_t i = 0; i < chart->curves.count; i++) {
+        const struct chart_curve *curve = &chart->curves.items[i];
+        bool is_merged = curve->leader != i;
+        if (is_merged) {
+            continue;
         }
-        fit = fit && bottom >= low;
+        if (!name_insert(chart, curve, names)) {
+            return false;
+        }
     }
-    for (size_t i = 0; i < names->count; i++) {
-        fit = fit && fabs(names->items[i].y - names->items[i].end_y) <= SHIFT_MAX * names->font;
+
+    /* Series that all end in one line need a legend. */
+    if (chart->figure->source == FIGURE_SERIES && names->count > 1) {
+        bool end_apart = names->items[names->count - 1].end_y - names->items[0].end_y > TIE * names->font;
+        if (!end_apart) {
+            return false;
+        }
     }
-    return fit && names->width + INDENT * names->font <= names->width_max;
+
+    if (!names_spread(chart, names)) {
+        return false;
+    }
+    return names_are_near_curves(names) && names->width + INDENT * names->font <= names->width_max;
 }
 
 static bool names_place(const struct chart *chart, struct curve_names *names) {
-    return names_try(chart, 0.9, names) || names_try(chart, 0.78, names) || names_try(chart, 0.68, names);
+    static const double sizes[] = {0.9, 0.78, 0.68};
+    for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
+        if (names_try(chart, sizes[i], names)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 double chart_names_width(const struct chart *chart) {
     struct curve_names names;
-    return names_place(chart, &names) ? names.sample_width + names.width + (INDENT + 0.8) * names.font : 0;
+    if (!names_place(chart, &names)) {
+        return 0;
+    }
+    return names.sample_width + names.width + (INDENT + 0.8) * names.font;
 }
 
 static void add_name_sample(const struct chart *chart, const struct curve_names *names, const struct name *name,
@@ -202,34 +295,52 @@ static void add_name_sample(const struct chart *chart, const struct curve_names 
     }
 }
 
+static void add_line_to_curve(const struct chart *chart, const struct name *name, double font, struct text *out) {
+    text_add(out, "set arrow from ");
+    chart_add_position(chart, name->end_x + 0.5 * font, name->end_y, out);
+    text_add(out, " to ");
+    chart_add_position(chart, chart->graph.right + (INDENT - 0.15) * font, name->y, out);
+    text_add(out, " nohead linewidth 1 linecolor rgb '%s'\n", look_colours[name->curve->look.hue].light);
+}
+
+/* Adds a label for each line. The name is bold, and the words about the curve's limit are not. */
+static void add_name_labels(const struct chart *chart, const struct curve_names *names, const struct name *name,
+                            struct text *out) {
+    double font = names->font;
+    double room = names->width_max - INDENT * font;
+    SCOPED_TEXT(bold_lines);
+    SCOPED_TEXT(all_lines);
+    add_name(name->curve, CANVAS_BOLD * font, room, &bold_lines);
+    chart_wrap_name(name->curve, CANVAS_BOLD * font, room, &all_lines);
+
+    double x = chart->graph.right + INDENT * font + names->sample_width;
+    double y = name->y + (name->height + LINE * font) / 2;
+    char *rest = all_lines.bytes;
+    for (size_t line = 0; rest != NULL; line++) {
+        y -= LINE * font;
+        text_add(out, "set label ");
+        drawing_add_quoted(out, strsep(&rest, "\n"));
+        text_add(out, " at ");
+        chart_add_position(chart, x, y, out);
+        text_add(out, " font ");
+        if (line < chart_line_count(&bold_lines)) {
+            text_add(out, "bold . ");
+        }
+        text_add(out, "',%.1f' textcolor rgb '%s'\n", font, look_colours[name->curve->look.hue].text);
+    }
+}
+
 void chart_add_names(const struct chart *chart, struct text *out) {
     struct curve_names names;
     names_place(chart, &names);
-    double font = names.font, right = chart->graph.right;
-    for (const struct name *name = names.items; name < names.items + names.count; name++) {
-        if (fabs(name->y - name->end_y) > name->height / 2) {
-            text_add(out, "set arrow from ");
-            chart_add_position(chart, name->end_x + 0.5 * font, name->end_y, out);
-            text_add(out, " to ");
-            chart_add_position(chart, right + (INDENT - 0.15) * font, name->y, out);
-            text_add(out, " nohead linewidth 1 linecolor rgb '%s'\n", look_colours[name->curve->look.hue].light);
+
+    for (size_t i = 0; i < names.count; i++) {
+        const struct name *name = &names.items[i];
+        bool has_moved_away = fabs(name->y - name->end_y) > name->height / 2;
+        if (has_moved_away) {
+            add_line_to_curve(chart, name, names.font, out);
         }
         add_name_sample(chart, &names, name, out);
-
-        SCOPED_TEXT(wrapped);
-        add_name(name->curve, CANVAS_BOLD * font, names.width_max - INDENT * font, &wrapped);
-        size_t bold_lines = chart_line_count(&wrapped), line = 0;
-        text_clear(&wrapped);
-        chart_wrap_name(name->curve, CANVAS_BOLD * font, names.width_max - INDENT * font, &wrapped);
-        double y = name->y + (name->height + LINE * font) / 2;
-        for (char *rest = wrapped.bytes; rest != NULL;) {
-            y -= LINE * font;
-            text_add(out, "set label ");
-            drawing_add_quoted(out, strsep(&rest, "\n"));
-            text_add(out, " at ");
-            chart_add_position(chart, right + INDENT * font + names.sample_width, y, out);
-            text_add(out, " font %s',%.1f' textcolor rgb '%s'\n", line++ < bold_lines ? "bold . " : "", font,
-                     look_colours[name->curve->look.hue].text);
-        }
+        add_name_labels(chart, &names, name, out);
     }
 }

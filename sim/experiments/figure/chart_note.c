@@ -8,11 +8,18 @@
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/figure/chart.h"
 
-static const double NOTE_FONT = 0.95;                       /* relative to the canvas's font */
-static const double LINE = 1.35, RING = 0.64, LEADER = 2.4; /* in units of the note's font */
-static const double WIDTH_MIN = 9;                          /* a short note stays on one line */
-/* Penalties for covering a curve and for extending the y axis, as distances in font sizes. */
-static const double CROSSING_COST = 15, COVERING_COST = 100, GROWTH_COST = 2.5;
+static const double NOTE_FONT = 0.95; /* relative to the canvas's font */
+
+/* Lengths in units of the note's font. */
+static const double LINE = 1.35;   /* the height of a line of text */
+static const double RING = 0.64;   /* the ring's radius */
+static const double LEADER = 2.4;  /* the shortest line from the ring to the text beside it */
+static const double WIDTH_MIN = 9; /* a short note stays on one line */
+
+/* Penalties, as distances in font sizes. */
+static const double CROSSING_COST = 15;  /* the line crosses a curve */
+static const double COVERING_COST = 100; /* the text covers a curve */
+static const double GROWTH_COST = 2.5;   /* the y axis grows by one step */
 
 struct note {
     double x, y;                   /* the ring's centre */
@@ -22,74 +29,122 @@ struct note {
     double cost;
 };
 
+static double cut_last_value(char *words) {
+    char *last = words + strlen(words);
+    while (last > words && last[-1] != ',' && last[-1] != ' ') {
+        last--;
+    }
+    double value = rows_value(last);
+    *last = '\0';
+    return value;
+}
+
+/* Returns the selected point that is nearest to x, or the first one if x is NaN. In a stack, returns the last one,
+ * which belongs to the top layer. */
+static const struct chart_point *selected_point(const struct chart *chart, const struct selection *selection,
+                                                double x) {
+    const struct chart_point *found = NULL;
+    for (size_t c = 0; c < chart->curves.count; c++) {
+        const struct chart_curve *curve = &chart->curves.items[c];
+        for (size_t i = 0; i < curve->points.count; i++) {
+            const struct chart_point *point = &curve->points.items[i];
+            if (!selection_has(selection, chart->data, point->row)) {
+                continue;
+            }
+            bool is_nearest = found == NULL || fabs(point->x - x) < fabs(found->x - x);
+            if (is_nearest || chart->form == CHART_STACKS) {
+                found = point;
+            }
+        }
+    }
+    return found;
+}
+
 /* In a series or a distribution, the last value of note_at is x, and the nearest point counts. */
 const struct chart_point *chart_note_point(const struct chart *chart) {
     if (chart->figure->note == NULL || chart->figure->note_at == NULL) {
         return NULL;
     }
+
     char *words = mem_string(chart->figure->note_at);
     double x = (double)NAN;
     if (chart->figure->source != FIGURE_SUMMARY) {
-        char *last = words + strlen(words);
-        while (last > words && strchr(", ", last[-1]) == NULL) {
-            last--;
-        }
-        x = rows_value(last);
-        *last = '\0';
+        x = cut_last_value(words);
     }
+
     struct selection selection = {0};
-    SCOPED_TEXT(unused);
+    SCOPED_TEXT(ignored_error);
     const struct chart_point *found = NULL;
-    bool good = selection_add(&selection, chart->data, words, &unused);
-    for (size_t c = 0; good && c < chart->curves.count; c++) {
-        const struct chart_curve *curve = &chart->curves.items[c];
-        for (size_t i = 0; i < curve->points.count; i++) {
-            const struct chart_point *point = &curve->points.items[i];
-            if (selection_has(&selection, chart->data, point->row) &&
-                (found == NULL || chart->form == CHART_STACKS || fabs(point->x - x) < fabs(found->x - x))) {
-                found = point;
-            }
-        }
+    if (selection_add(&selection, chart->data, words, &ignored_error)) {
+        found = selected_point(chart, &selection, x);
     }
     vector_free(&selection.terms);
     mem_free(words);
     return found;
 }
 
+static struct chart_box padded(struct chart_box box, double pad) {
+    return (struct chart_box){
+        .left = box.left - pad, .right = box.right + pad, .bottom = box.bottom - pad, .top = box.top + pad};
+}
+
+/* Tests small squares along the line. The first ones are skipped, because the line starts on a curve. */
 static bool line_is_free(const struct chart *chart, const struct note *note) {
     double step = 0.4 * note->font;
     for (int i = 3; i * step < note->distance; i++) {
         double fraction = i * step / note->distance;
-        double x = note->x + fraction * (note->end_x - note->x), y = note->y + fraction * (note->end_y - note->y);
-        if (!chart_is_free(chart, (struct chart_box){x - step / 2, x + step / 2, y - step / 2, y + step / 2})) {
+        double x = note->x + fraction * (note->end_x - note->x);
+        double y = note->y + fraction * (note->end_y - note->y);
+        struct chart_box spot = {.left = x, .right = x, .bottom = y, .top = y};
+        if (!chart_is_free(chart, padded(spot, step / 2))) {
             return false;
         }
     }
     return true;
 }
 
-/* Makes the note `best` if its box is a better place. A level or upright line is preferred. */
+/* Lets the line end at the nearest side of the box, and adds its cost. The best line is short, level or upright, and
+ * meets the middle of the left or right side. */
+static void line_choose(struct note *note, bool is_beside) {
+    struct chart_box box = note->box;
+    double font = note->font;
+    double middle = (box.bottom + box.top) / 2;
+    double end_cost = 0.5;
+    note->end_x = fmin(fmax(note->x, box.left), box.right);
+    if (is_beside) {
+        note->end_y = fmin(fmax(note->y, box.bottom + font / 2), box.top - font / 2);
+        end_cost = 0.3 * fabs(note->end_y - middle) / font;
+    } else {
+        note->end_y = note->y > middle ? box.top : box.bottom;
+    }
+
+    double dx = note->end_x - note->x;
+    double dy = note->end_y - note->y;
+    double slant = fmin(fabs(dx), fabs(dy));
+    note->distance = hypot(dx, dy);
+    note->cost += (note->distance + slant) / font;
+    note->cost += end_cost;
+}
+
+/* Makes the note `best` if its box is a better place. */
 static void place_try(const struct chart *chart, struct note note, struct note *best) {
-    struct chart_box box = note.box;
-    double font = note.font, middle = (box.bottom + box.top) / 2;
-    bool is_beside = note.x < box.left || note.x > box.right;
-    note.end_x = fmin(fmax(note.x, box.left), box.right);
-    note.end_y = !is_beside ? (note.y > middle ? box.top : box.bottom)
-                            : fmin(fmax(note.y, box.bottom + font / 2), box.top - font / 2);
-    note.distance = hypot(note.end_x - note.x, note.end_y - note.y);
-    note.cost += (note.distance + fmin(fabs(note.end_x - note.x), fabs(note.end_y - note.y))) / font;
-    note.cost += is_beside ? 0.3 * fabs(note.end_y - middle) / font : 0.5;
-    bool covers_ring = !is_beside && note.y > box.bottom && note.y < box.top;
-    if (note.cost >= best->cost || covers_ring || note.distance < (is_beside ? LEADER : 0.7 * LEADER) * font) {
+    bool is_beside = note.x < note.box.left || note.x > note.box.right;
+    line_choose(&note, is_beside);
+
+    bool covers_ring = !is_beside && note.y > note.box.bottom && note.y < note.box.top;
+    double distance_min = (is_beside ? LEADER : 0.7 * LEADER) * note.font;
+    if (note.cost >= best->cost || covers_ring || note.distance < distance_min) {
         return;
     }
-    double pad = 0.45 * font;
-    if (!chart_is_free(chart, (struct chart_box){box.left - pad, box.right + pad, box.bottom - pad, box.top + pad})) {
+
+    if (!chart_is_free(chart, padded(note.box, 0.45 * note.font))) {
         note.cost += COVERING_COST;
     } else if (!line_is_free(chart, &note)) {
         note.cost += CROSSING_COST;
     }
-    *best = note.cost < best->cost ? note : *best;
+    if (note.cost < best->cost) {
+        *best = note;
+    }
 }
 
 /* Sets `wrap` for about `lines` lines of equal length, and gives the box its size. */
@@ -100,54 +155,128 @@ static void shape(const char *words, int lines, struct note *note) {
         text_clear(&wrapped);
         note->wrap += note->font / 2;
     }
-    note->box = (struct chart_box){.top = LINE * note->font * (double)chart_line_count(&wrapped)};
-    for (char *rest = wrapped.bytes; rest != NULL;) {
-        note->box.right = fmax(note->box.right, canvas_text_width(strsep(&rest, "\n"), note->font));
+    note->box = (struct chart_box){.right = chart_widest_line(&wrapped, note->font),
+                                   .top = LINE * note->font * (double)chart_line_count(&wrapped)};
+}
+
+/* Tries the note's box at each place of a grid over the graph. */
+static void grid_try(const struct chart *chart, struct note note, struct note *best) {
+    enum { STEPS = 60 };
+    const struct chart_box *graph = &chart->graph;
+    double width = note.box.right; /* shape() has put the box at the origin */
+    double height = note.box.top;
+    double spare_width = graph->right - graph->left - width;
+    double spare_height = graph->top - graph->bottom - height;
+    bool fits = spare_width > 0 && spare_height > 0;
+    if (!fits) {
+        return;
+    }
+
+    for (int row = 0; row < STEPS; row++) {
+        for (int column = 0; column < STEPS; column++) {
+            double left = graph->left + spare_width * column / (STEPS - 1);
+            double bottom = graph->bottom + 0.2 * note.font + spare_height * row / (STEPS - 1);
+            note.box =
+                (struct chart_box){.left = left, .right = left + width, .bottom = bottom, .top = bottom + height};
+            place_try(chart, note, best);
+        }
     }
 }
 
 /* Finds the best place for the note's text. The cost of the place is infinite if the text fits nowhere in the graph. */
 static struct note place_best(const struct chart *chart, const struct chart_point *point) {
-    enum { STEPS = 60, LINES_MAX = 5 };
-    const struct chart_box *graph = &chart->graph;
+    enum { LINES_MAX = 5 };
+    static const struct { double scale, cost; } fonts[] = {{.scale = 1, .cost = 0}, {.scale = 0.85, .cost = 3}};
+    const double preferred_lines = 2;
+
     struct note best = {.cost = HUGE_VAL};
-    for (int i = 0; i < 2 * LINES_MAX; i++) {
-        int lines = 1 + i / 2;
-        struct note note = {.x = chart_x(chart, point->x),
-                            .y = chart_y(chart, point->y),
-                            .font = (i % 2 == 0 ? 1 : 0.85) * NOTE_FONT * chart->data->canvas.font,
-                            .cost = 2 * fabs(lines - 2.0) + 3 * (i % 2)};
-        shape(chart->figure->note, lines, &note);
-        double width = note.box.right, height = note.box.top;
-        double across = graph->right - graph->left - width, up = graph->top - graph->bottom - height;
-        for (int k = 0; across > 0 && up > 0 && k < STEPS * STEPS; k++) {
-            int column = k % STEPS, row = k / STEPS;
-            double left = graph->left + across * column / (STEPS - 1);
-            double bottom = graph->bottom + 0.2 * note.font + up * row / (STEPS - 1);
-            note.box = (struct chart_box){left, left + width, bottom, bottom + height};
-            place_try(chart, note, &best);
+    for (int lines = 1; lines <= LINES_MAX; lines++) {
+        for (size_t i = 0; i < sizeof fonts / sizeof fonts[0]; i++) {
+            struct note note = {.x = chart_x(chart, point->x),
+                                .y = chart_y(chart, point->y),
+                                .font = fonts[i].scale * NOTE_FONT * chart->data->canvas.font,
+                                .cost = 2 * fabs(lines - preferred_lines) + fonts[i].cost};
+            shape(chart->figure->note, lines, &note);
+            grid_try(chart, note, &best);
         }
     }
     return best;
 }
 
+/* Extends the axis by a share of its length: upwards, or downwards if `growth` is negative. A linear axis grows only
+ * upwards. */
+static struct chart_axis axis_grown(struct chart_axis axis, double growth) {
+    if (axis.log_base == 0) {
+        axis.to += fmax(growth, 0) * (axis.to - axis.from);
+    } else if (growth > 0) {
+        axis.to *= pow(axis.to / axis.from, growth);
+    } else {
+        axis.from *= pow(axis.to / axis.from, growth);
+    }
+    return axis;
+}
+
 void chart_make_room_for_note(struct chart *chart) {
-    static const double growths[] = {0, 0.12, -0.12, 0.25, -0.25, 0.4, -0.4}; /* upwards, or downwards if negative */
+    static const double growths[] = {0, 0.12, -0.12, 0.25, -0.25, 0.4, -0.4};
+    const double growth_step = 0.12;
     const struct chart_point *point = chart_note_point(chart);
-    struct chart_axis first = chart->y, best = first;
-    double least = HUGE_VAL;
-    for (size_t i = 0; point != NULL && i < sizeof growths / sizeof growths[0]; i++) {
-        chart->y = first;
-        if (first.log_base > 0) {
-            *(growths[i] > 0 ? &chart->y.to : &chart->y.from) *= pow(first.to / first.from, growths[i]);
-        } else {
-            chart->y.to += fmax(growths[i], 0) * (first.to - first.from);
+    if (point == NULL) {
+        return;
+    }
+
+    struct chart_axis original = chart->y;
+    struct chart_axis best = original;
+    double best_cost = HUGE_VAL;
+    for (size_t i = 0; i < sizeof growths / sizeof growths[0]; i++) {
+        chart->y = axis_grown(original, growths[i]);
+        double cost = place_best(chart, point).cost + GROWTH_COST * fabs(growths[i]) / growth_step;
+        if (cost < best_cost) {
+            best = chart->y;
+            best_cost = cost;
         }
-        double cost = place_best(chart, point).cost + GROWTH_COST * fabs(growths[i]) / 0.12;
-        best = cost < least ? chart->y : best;
-        least = fmin(least, cost);
     }
     chart->y = best;
+}
+
+static void add_ring_and_line(const struct chart *chart, const struct note *note, struct text *out) {
+    double radius = RING * note->font;
+    text_add(out, "set object circle at ");
+    chart_add_position(chart, note->x, note->y, out);
+    text_add(out, " size screen %.4f front noclip fillstyle empty border rgb '" DRAWING_INK "' linewidth 2\n",
+             radius / chart->data->canvas.width);
+
+    /* The line starts on the ring and stops short of the text. Both ends are shares of the whole distance. */
+    double start = radius / note->distance;
+    double end = 1 - 0.25 * note->font / note->distance;
+    double dx = note->end_x - note->x;
+    double dy = note->end_y - note->y;
+    text_add(out, "set arrow from ");
+    chart_add_position(chart, note->x + start * dx, note->y + start * dy, out);
+    text_add(out, " to ");
+    chart_add_position(chart, note->x + end * dx, note->y + end * dy, out);
+    text_add(out, " front nohead linewidth 2 linecolor rgb '" DRAWING_INK "'\n");
+}
+
+static void add_note_text(const struct chart *chart, const struct note *note, struct text *out) {
+    /* The viewer's font may be narrower than the estimate, so the text is aligned at the side of the line. */
+    const char *alignment = "center";
+    double x = (note->box.left + note->box.right) / 2;
+    if (note->x > note->box.right) {
+        alignment = "right";
+        x = note->box.right;
+    } else if (note->x < note->box.left + note->font) {
+        alignment = "left";
+        x = note->box.left;
+    }
+
+    SCOPED_TEXT(wrapped);
+    canvas_wrap(chart->figure->note, note->font, note->wrap, &wrapped);
+    double y = note->box.top + LINE * note->font / 2;
+    for (char *rest = wrapped.bytes; rest != NULL;) {
+        y -= LINE * note->font;
+        chart_add_label(chart, strsep(&rest, "\n"), x, y, note->font, out);
+        text_add(out, " %s textcolor rgb '" DRAWING_INK "'\n", alignment);
+    }
 }
 
 void chart_add_note(const struct chart *chart, struct text *out) {
@@ -159,30 +288,11 @@ void chart_add_note(const struct chart *chart, struct text *out) {
     if (isinf(note.cost)) {
         return;
     }
-    double start = RING * note.font / note.distance, end = 1 - 0.25 * note.font / note.distance;
-    double dx = note.end_x - note.x, dy = note.end_y - note.y;
+
     struct chart_box paper = note.box;
     paper.left -= 0.25 * note.font;
     paper.right += 0.25 * note.font;
     chart_add_paper(chart, paper, out);
-    text_add(out, "set object circle at ");
-    chart_add_position(chart, note.x, note.y, out);
-    text_add(out,
-             " size screen %.4f front noclip fillstyle empty border rgb '" DRAWING_INK "' linewidth 2\nset arrow from ",
-             RING * note.font / chart->data->canvas.width);
-    chart_add_position(chart, note.x + start * dx, note.y + start * dy, out);
-    text_add(out, " to ");
-    chart_add_position(chart, note.x + end * dx, note.y + end * dy, out);
-    text_add(out, " front nohead linewidth 2 linecolor rgb '" DRAWING_INK "'\n");
-    /* The viewer's font may be narrower than the estimate, so the text is aligned at the side of the line. */
-    bool is_left = note.x > note.box.right, is_right = note.x < note.box.left + note.font;
-    double x = is_left ? note.box.right : is_right ? note.box.left : (note.box.left + note.box.right) / 2;
-    double y = note.box.top + LINE * note.font / 2;
-    SCOPED_TEXT(wrapped);
-    canvas_wrap(chart->figure->note, note.font, note.wrap, &wrapped);
-    for (char *rest = wrapped.bytes; rest != NULL;) {
-        y -= LINE * note.font;
-        chart_add_label(chart, strsep(&rest, "\n"), x, y, note.font, out);
-        text_add(out, " %s textcolor rgb '" DRAWING_INK "'\n", is_left ? "right" : is_right ? "left" : "center");
-    }
+    add_ring_and_line(chart, &note, out);
+    add_note_text(chart, &note, out);
 }

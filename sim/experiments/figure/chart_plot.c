@@ -16,12 +16,14 @@ static const char *point_colour(const struct chart *chart, const struct chart_cu
 }
 
 void chart_add_line_style(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
-    bool is_thin = chart->curves.count > CHART_CURVES_FEW || chart->figure->source == FIGURE_SERIES ||
-                   chart->figure->source == FIGURE_WATCHES || (chart->overlay != NULL && !chart->has_prediction);
+    bool is_over_time = chart->figure->source == FIGURE_SERIES || chart->figure->source == FIGURE_WATCHES;
+    bool joins_measurements = chart->overlay != NULL && !chart->has_prediction;
+    bool is_thin = chart->curves.count > CHART_CURVES_FEW || is_over_time || joins_measurements;
     double width = (is_thin ? 0.13 : 0.215) * chart->data->canvas.font;
     if (chart->is_in_row) {
         width *= CHART_ROW_SCALE;
     }
+
     /* In SVG, gnuplot gives an arrow the dashes of the previous arrow, unless their widths or colours differ. */
     width += 0.01 * (double)curve->dashes;
     text_add(out, " linecolor rgb '%s' linewidth %.2f dashtype %s", colour_of(curve), width, dashes[curve->dashes]);
@@ -29,8 +31,10 @@ void chart_add_line_style(const struct chart *chart, const struct chart_curve *c
 
 /* A colour becomes paler each time it repeats. Ink is paler from the start, to keep its error bars visible. */
 void chart_add_fill_style(const struct chart_curve *curve, struct text *out) {
+    double first_density = curve->look.hue == LOOK_INK ? 0.75 : 1;
+    double density = first_density / (1 + 1.2 * (double)curve->look.repeat);
     text_add(out, " fillcolor rgb '%s' fillstyle solid %.2f border rgb '#FFFFFF' linewidth 0.5", colour_of(curve),
-             (curve->look.hue == LOOK_INK ? 0.75 : 1) / (1 + 1.2 * (double)curve->look.repeat));
+             density);
 }
 
 static double point_size(const struct chart *chart, int type) {
@@ -79,6 +83,7 @@ static void add_same(const struct cells *data, size_t column, size_t row, struct
         drawing_add_quoted(out, cell);
         return;
     }
+
     text_add(out, "strstrt(' ");
     for (size_t other = 1; other < data->rows; other++) {
         if (strcmp(cells_at(data, other, column), cell) == 0) {
@@ -88,23 +93,43 @@ static void add_same(const struct cells *data, size_t column, size_t row, struct
     text_add(out, "', sprintf(' %%d ', int(column(0)))) > 0");
 }
 
-/* Defines x_N(offset) for each group N. The function is undefined for the rows of other groups. */
-static void add_x_functions(const struct chart *chart, struct text *out) {
+static void add_x_of(const struct chart *chart, struct text *out) {
     text_add(out, "x_of(row) = ");
-    for (size_t i = 0; chart->is_numbered && i < chart->x_rows.count; i++) {
+    if (!chart->is_numbered) {
+        text_add(out, "number('%s')\n", cells_at(chart->data, 0, chart->x_column));
+        return;
+    }
+
+    for (size_t i = 0; i < chart->x_rows.count; i++) {
         add_same(chart->data, chart->x_column, chart->x_rows.items[i], out);
         text_add(out, " ? %zu : ", i + 1);
     }
-    text_add(out, chart->is_numbered ? "NaN\n" : "number('%s')\n", cells_at(chart->data, 0, chart->x_column));
-    for (size_t g = 0; g < chart->groups.count; g++) {
-        text_add(out, "x_%zu(offset) = %s", g + 1, chart->keys.count == 0 ? "1" : "");
-        for (size_t k = 0; k < chart->keys.count; k++) {
-            text_add(out, k > 0 ? " && " : "");
-            add_same(chart->data, chart->keys.items[k], chart->groups.items[g], out);
+    text_add(out, "NaN\n");
+}
+
+/* Adds a gnuplot condition that selects the rows of a group. */
+static void add_group_condition(const struct chart *chart, size_t group, struct text *out) {
+    if (chart->keys.count == 0) {
+        text_add(out, "1");
+    }
+    for (size_t k = 0; k < chart->keys.count; k++) {
+        if (k > 0) {
+            text_add(out, " && ");
         }
-        if (chart->figure->source == FIGURE_HISTOGRAMS) {
-            text_add(out, " && strcol('metric') eq '%s'", chart->figure->x);
-        }
+        add_same(chart->data, chart->keys.items[k], chart->groups.items[group], out);
+    }
+
+    if (chart->figure->source == FIGURE_HISTOGRAMS) {
+        text_add(out, " && strcol('metric') eq '%s'", chart->figure->x);
+    }
+}
+
+/* Defines x_N(offset) for each group N. The function is undefined for the rows of other groups. */
+static void add_x_functions(const struct chart *chart, struct text *out) {
+    add_x_of(chart, out);
+    for (size_t group = 0; group < chart->groups.count; group++) {
+        text_add(out, "x_%zu(offset) = ", group + 1);
+        add_group_condition(chart, group, out);
         text_add(out, " ? x_of(0) + offset : NaN\n");
     }
 }
@@ -115,6 +140,7 @@ static void add_overlay_files(const struct chart *chart, struct text *out) {
         drawing_add_quoted(out, text_string(&chart->overlay->prediction.file));
         text_add(out, "\n");
     }
+
     text_add(out, "ranges = ");
     drawing_add_quoted(out, text_string(&chart->overlay->ranges.file));
     text_add(out, " # ccsim plot makes it from runs.csv\nhigh(name) = number(name . '_highest')\nlow(name) = ");
@@ -124,9 +150,11 @@ static void add_overlay_files(const struct chart *chart, struct text *out) {
     text_add(out, "number(name . '_lowest')\n");
 }
 
+/* Defines the gnuplot functions that read a value, the ends of its error bar, and the height of a stack's layer. */
 static void add_y_functions(const struct chart *chart, struct text *out) {
     text_add(out, "number(name) = strlen(strcol(name)) > 0 ? column(name) : NaN\n");
     text_add(out, "amount(name) = strlen(strcol(name)) > 0 ? column(name) : 0\n");
+
     if (chart->overlay != NULL) {
         add_overlay_files(chart, out);
     } else if (chart->has_intervals) {
@@ -136,6 +164,7 @@ static void add_y_functions(const struct chart *chart, struct text *out) {
         }
         text_add(out, "number(name) - half(name)\n");
     }
+
     if (chart->form == CHART_STACKS) {
         text_add(out, "layers(n) = 0.0");
         for (size_t m = 0; m < chart->metrics.count; m++) {
@@ -153,7 +182,11 @@ static void add_y_functions(const struct chart *chart, struct text *out) {
  * to draw, or is NULL. */
 static void add_using(const struct chart *chart, const struct chart_curve *curve, const char *file, const char *rows,
                       struct text *out) {
-    text_add(out, "%s%s using (", out->length > 0 ? ", \\\n    " : "", file);
+    if (out->length > 0) {
+        text_add(out, ", \\\n    ");
+    }
+
+    text_add(out, "%s using (", file);
     if (rows != NULL) {
         text_add(out, "strstrt(' %s', sprintf(' %%d ', int(column(0)))) == 0 ? NaN : ", rows);
     }
@@ -162,6 +195,7 @@ static void add_using(const struct chart *chart, const struct chart_curve *curve
         text_add(out, " %c %g", chart->x.log_base > 0 ? '*' : '+', curve->shift);
     }
     text_add(out, "):");
+
     if (chart->form == CHART_STACKS) {
         text_add(out, "(height(%zu))", curve->metric + 1);
     } else {
@@ -172,11 +206,13 @@ static void add_using(const struct chart *chart, const struct chart_curve *curve
 
 /* If x is the algorithm and each has one bar, the bars get the algorithms' colours. */
 static void add_coloured_bars(const struct chart *chart, struct text *out) {
+    const bool by_algorithm = true;
     struct drawing_look *looks =
-        drawing_looks(chart->figure, chart->data, chart->x_rows.items, chart->x_rows.count, true);
+        drawing_looks(chart->figure, chart->data, chart->x_rows.items, chart->x_rows.count, by_algorithm);
     text_add(out, ":(%g):(", chart_bar_width(chart));
     for (size_t i = 0; i < chart->x_rows.count; i++) {
-        text_add(out, "x_of(0) == %zu ? 0x%s : ", i + 1, look_colours[looks[i].hue].light + 1);
+        const char *hex_digits = look_colours[looks[i].hue].light + strlen("#");
+        text_add(out, "x_of(0) == %zu ? 0x%s : ", i + 1, hex_digits);
     }
     text_add(out, "0) with boxes linecolor rgb variable fillstyle solid noborder");
     mem_free(looks);
@@ -189,6 +225,7 @@ static void add_curve(const struct chart *chart, const struct chart_curve *curve
                                                        [FIGURE_HISTOGRAMS] = " smooth cnormal",
                                                        [FIGURE_TYPES] = "",
                                                        [FIGURE_WATCHES] = " smooth unique"};
+
     add_using(chart, curve, chart->has_prediction ? "prediction" : "data", NULL, out);
     if (chart->form == CHART_LINES) {
         text_add(out, "%s with lines", smooth[chart->figure->source]);
@@ -202,6 +239,7 @@ static void add_curve(const struct chart *chart, const struct chart_curve *curve
         text_add(out, ":(%g) with boxes", chart_bar_width(chart));
         chart_add_fill_style(curve, out);
     }
+
     text_add(out, " title ");
     drawing_add_quoted(out, text_string(&curve->name));
 }
@@ -215,10 +253,12 @@ static void add_symbols(const struct chart *chart, const struct chart_curve *cur
 
 static void add_error_bars(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
     const char *metric = chart->metrics.items[curve->metric];
-    add_using(chart, curve, chart->overlay != NULL ? "ranges" : "data", NULL, out);
+    const char *file = chart->overlay != NULL ? "ranges" : "data";
+    int line_width = chart->overlay != NULL ? 2 : 1;
+    const char *colour = chart->form == CHART_BARS ? "#000000" : point_colour(chart, curve);
+    add_using(chart, curve, file, NULL, out);
     text_add(out, ":(low('%s')):(high('%s')) with yerrorbars pointtype -1 linewidth %d linecolor rgb '%s' notitle",
-             metric, metric, chart->overlay != NULL ? 2 : 1,
-             chart->form == CHART_BARS ? "#000000" : point_colour(chart, curve));
+             metric, metric, line_width, colour);
 }
 
 static bool takes_crosses(const struct chart *chart, const struct chart_curve *curve) {
@@ -244,29 +284,56 @@ static void add_crosses(const struct chart *chart, const struct chart_curve *cur
     }
 }
 
-void chart_add_plot(const struct chart *chart, struct text *out) {
+static void add_lines_or_bars(const struct chart *chart, struct text *plot) {
     const struct chart_curve *curves = chart->curves.items;
-    size_t count = chart->curves.count;
-    bool is_stack = chart->form == CHART_STACKS, is_summary = chart->figure->source == FIGURE_SUMMARY;
-    SCOPED_TEXT(plot);
-    for (size_t i = 0; (chart->form != CHART_DOTS || chart->has_prediction) && i < count; i++) {
-        if (is_stack || (curves[i].leader == i && (!chart->has_prediction || curves[i].predicted.count > 0))) {
-            add_curve(chart, &curves[is_stack ? count - 1 - i : i], &plot); /* lower layers cover higher ones */
+    if (chart->form == CHART_DOTS && !chart->has_prediction) {
+        return;
+    }
+
+    /* Every layer is a bar from 0 upwards, so the lower layers are drawn over the higher ones. */
+    if (chart->form == CHART_STACKS) {
+        for (size_t i = chart->curves.count; i > 0; i--) {
+            add_curve(chart, &curves[i - 1], plot);
+        }
+        return;
+    }
+
+    for (size_t i = 0; i < chart->curves.count; i++) {
+        bool is_leader = curves[i].leader == i;
+        bool lacks_prediction = chart->has_prediction && curves[i].predicted.count == 0;
+        if (is_leader && !lacks_prediction) {
+            add_curve(chart, &curves[i], plot);
         }
     }
-    for (size_t i = 0; is_summary && !is_stack && i < count; i++) {
-        if (chart->has_intervals) {
-            add_error_bars(chart, &curves[i], &plot);
-        }
-        if (chart->form != CHART_BARS && curves[i].leader == i) {
-            add_symbols(chart, &curves[i], &plot);
+}
+
+static void add_point_marks(const struct chart *chart, struct text *plot) {
+    const struct chart_curve *curves = chart->curves.items;
+    if (chart->form != CHART_STACKS) {
+        for (size_t i = 0; i < chart->curves.count; i++) {
+            if (chart->has_intervals) {
+                add_error_bars(chart, &curves[i], plot);
+            }
+            if (chart->form != CHART_BARS && curves[i].leader == i) {
+                add_symbols(chart, &curves[i], plot);
+            }
         }
     }
-    for (size_t i = 0; is_summary && i < count; i++) {
+
+    for (size_t i = 0; i < chart->curves.count; i++) {
         if (takes_crosses(chart, &curves[i])) {
-            add_crosses(chart, &curves[i], &plot);
+            add_crosses(chart, &curves[i], plot);
         }
     }
+}
+
+void chart_add_plot(const struct chart *chart, struct text *out) {
+    SCOPED_TEXT(plot);
+    add_lines_or_bars(chart, &plot);
+    if (chart->figure->source == FIGURE_SUMMARY) {
+        add_point_marks(chart, &plot);
+    }
+
     add_y_functions(chart, out);
     add_x_functions(chart, out);
     text_add(out, "plot %s\n", text_string(&plot));

@@ -49,7 +49,7 @@ static void add_heading(struct chart *chart, bool is_first, struct text *out) {
         text_add(&unit, "%s", chart->figure->y_label);
     }
     if (chart->y.log_base > 0) {
-        text_add(&unit, "%slog scale", unit.length > 0 ? ", " : "");
+        text_add(&unit, unit.length > 0 ? ", log scale" : "log scale");
     }
 
     struct chart_box *box = &chart->graph;
@@ -77,6 +77,25 @@ static void add_x_label(struct chart *chart, struct text *out) {
     box->bottom += 1.2 * font;
 }
 
+static void add_bar_number(const struct chart_axis *axis, double y, struct text *out) {
+    double value = axis->is_percent ? 100 * y : y;
+    bool would_round_to_all = axis->is_percent && value >= 99.5 && value < 100;
+    bool is_negligible = y < 0.001 * axis->to && value < 0.5;
+    if (would_round_to_all) {
+        text_add(out, "%.1f", fmin(value, 99.9));
+    } else if (value >= 10) {
+        text_add(out, "%.0f", value);
+    } else if (is_negligible) {
+        text_add(out, "0");
+    } else {
+        text_add(out, "%.2g", value);
+    }
+
+    if (axis->is_percent) {
+        text_add(out, "%%");
+    }
+}
+
 /* Writes the value of each bar above it, if all values have room. */
 static void add_bar_values(const struct chart *chart, struct text *out) {
     double font = chart->data->canvas.font;
@@ -89,19 +108,8 @@ static void add_bar_values(const struct chart *chart, struct text *out) {
     const struct chart_curve *bars = &chart->curves.items[0];
     for (size_t i = 0; i < bars->points.count; i++) {
         const struct chart_point *bar = &bars->points.items[i];
-        double value = chart->y.is_percent ? 100 * bar->y : bar->y;
-        bool would_round_to_all = chart->y.is_percent && value >= 99.5 && value < 100;
         SCOPED_TEXT(words);
-        if (would_round_to_all) {
-            text_add(&words, "%.1f", fmin(value, 99.9));
-        } else if (value >= 10) {
-            text_add(&words, "%.0f", value);
-        } else if (bar->y < 0.001 * chart->y.to && value < 0.5) {
-            text_add(&words, "0");
-        } else {
-            text_add(&words, "%.2g", value);
-        }
-        text_add(&words, "%s", chart->y.is_percent ? "%" : "");
+        add_bar_number(&chart->y, bar->y, &words);
 
         double y = chart_y(chart, bar->y + bar->above) + 0.85 * size;
         if (drawing_misleads(chart->data, bar->row)) {
@@ -117,7 +125,7 @@ static void add_other_delay(const struct chart *chart, struct chart_box *room, s
     if (strcmp(chart->metrics.items[0], METRIC_WAIT_PER_COMMIT) != 0) {
         return;
     }
-    struct text sentence = {0};
+    SCOPED_TEXT(sentence);
     const struct chart_curve *curve = overview_add_other_delay(chart, &sentence);
     if (curve == NULL) {
         return;
@@ -125,11 +133,10 @@ static void add_other_delay(const struct chart *chart, struct chart_box *room, s
 
     double font = chart->data->canvas.font;
     double size = chart_fitting_font(sentence.bytes, UNIT_FONT * font, room->right - room->left);
-    const char *colour = chart->x_column == 0 ? DRAWING_INK : look_colours[curve->look.hue].text;
+    const char *colour = chart->x_column == DRAWING_ALGORITHM_COLUMN ? DRAWING_INK : look_colours[curve->look.hue].text;
     chart_add_label(chart, sentence.bytes, room->left, room->bottom + 0.6 * font, size, out);
     text_add(out, " textcolor rgb '%s'\n", colour);
     room->bottom += 1.5 * font;
-    text_free(&sentence);
 }
 
 /* Divides the width among the charts, and adds all but their plots. The graphs get the same size. */
@@ -142,13 +149,14 @@ static void add_columns(struct chart *charts, size_t count, struct chart_box roo
         charts[i].graph.left = room.left + (double)i * pitch;
         charts[i].graph.right = charts[i].graph.left + pitch - COLUMN_GAP * font;
         add_heading(&charts[i], i == 0, &commands[i]);
-        tics_width = fmax(tics_width, chart_add_y_axis(&charts[i], &commands[i]) - room.left);
+        double margin = chart_add_y_axis(&charts[i], &commands[i]);
+        tics_width = fmax(tics_width, margin - room.left);
     }
 
     double bottom = room.bottom;
     for (size_t i = 0; i < count; i++) {
         charts[i].graph.left += tics_width;
-        bool is_over_algorithms = charts[i].x_column == 0;
+        bool is_over_algorithms = charts[i].x_column == DRAWING_ALGORITHM_COLUMN;
         if (!is_over_algorithms) {
             add_x_label(&charts[i], &commands[i]);
         }

@@ -44,67 +44,98 @@ struct panels {
 /* Adds the metric to the chart that has its unit. */
 static bool panels_add(struct panels *panels, const struct figure *figure, const struct cells *data, const char *metric,
                        struct text *error) {
-    size_t i = 0;
-    while (i < panels->count &&
-           strcmp(label_unit(metric, NULL), label_unit(panels->charts[i].metrics.items[0], NULL)) != 0) {
-        i++;
+    for (size_t i = 0; i < panels->count; i++) {
+        struct chart *chart = &panels->charts[i];
+        if (strcmp(label_unit(metric, NULL), label_unit(chart->metrics.items[0], NULL)) == 0) {
+            vector_push(&chart->metrics, metric);
+            return true;
+        }
     }
-    if (i == FIGURE_UNITS_MAX) {
+    if (panels->count == FIGURE_UNITS_MAX) {
         text_add(error, "[figure %s]: the metrics have more than %d units", figure->name, FIGURE_UNITS_MAX);
         return false;
     }
-    if (i == panels->count) {
-        bool has_overlay = data->overlay != NULL && data->overlay->ranges.csv.cells.rows > 0;
-        panels->charts[panels->count++] =
-            (struct chart){.figure = figure, .data = data, .overlay = has_overlay ? data->overlay : NULL};
+
+    struct chart *added = &panels->charts[panels->count++];
+    *added = (struct chart){.figure = figure, .data = data};
+    if (data->overlay != NULL && data->overlay->ranges.csv.cells.rows > 0) {
+        added->overlay = data->overlay;
     }
-    vector_push(&panels->charts[i].metrics, metric);
+    vector_push(&added->metrics, metric);
     return true;
+}
+
+static void explain_error_bars(const struct overlay *overlay, struct text *out) {
+    if (overlay == NULL) {
+        text_add(out, "Error bars: 95%% confidence intervals of the mean. ");
+    } else if (overlay->runs_least < overlay->runs_max) {
+        text_add(out, "Bars: lowest to highest of up to %zu runs. ", overlay->runs_max);
+    } else {
+        text_add(out, "Bars: lowest to highest of %zu runs. ", overlay->runs_max);
+    }
 }
 
 /* Adds the sentences that explain the marks in the charts. */
 static void add_explanations(const struct panels *panels, struct text *out) {
-    bool intervals = false, wide = false, zeros = false, merged = false;
+    bool has_intervals = false, has_wide_intervals = false;
+    bool omits_zeros = false, has_merged = false;
     size_t omitted = 0;
-    for (const struct chart *chart = panels->charts; chart < panels->charts + panels->count; chart++) {
-        intervals |= chart->has_intervals;
-        wide |= chart->has_wide_intervals;
-        zeros |= chart->has_zeros && chart->y.log_base > 0;
-        merged |= chart->has_merged;
-        omitted += chart->groups_omitted * (chart->form == CHART_STACKS ? 1 : chart->metrics.count);
+    for (size_t i = 0; i < panels->count; i++) {
+        const struct chart *chart = &panels->charts[i];
+        has_intervals |= chart->has_intervals;
+        has_wide_intervals |= chart->has_wide_intervals;
+        omits_zeros |= chart->has_zeros && chart->y.log_base > 0;
+        has_merged |= chart->has_merged;
+        size_t curves_per_group = chart->form == CHART_STACKS ? 1 : chart->metrics.count;
+        omitted += chart->groups_omitted * curves_per_group;
     }
+
     if (omitted > 0) {
-        text_add(out, "Further %s not shown: %zu. ", panels->charts[0].form == CHART_LINES ? "curves" : "groups",
-                 omitted);
+        const char *noun = panels->charts[0].form == CHART_LINES ? "curves" : "groups";
+        text_add(out, "Further %s not shown: %zu. ", noun, omitted);
     }
-    const struct overlay *overlay = panels->charts[0].overlay;
-    if (intervals && overlay != NULL) {
-        text_add(out, "Bars: lowest to highest of %s%zu runs. ",
-                 overlay->runs_least < overlay->runs_max ? "up to " : "", overlay->runs_max);
+    if (has_intervals) {
+        explain_error_bars(panels->charts[0].overlay, out);
     }
-    text_add(out, "%s%s%s%s", intervals && overlay == NULL ? "Error bars: 95% confidence intervals of the mean. " : "",
-             wide ? "A bar that would end near or below 0 has no lower half. " : "",
-             zeros ? "The logarithmic axis omits zeros. " : "",
-             merged ? "Curves named together differ by less than 1% of the axis. " : "");
+    if (has_wide_intervals) {
+        text_add(out, "A bar that would end near or below 0 has no lower half. ");
+    }
+    if (omits_zeros) {
+        text_add(out, "The logarithmic axis omits zeros. ");
+    }
+    if (has_merged) {
+        text_add(out, "Curves named together differ by less than 1%% of the axis. ");
+    }
+}
+
+static bool all_metrics_start_with(const struct chart *chart, const char *prefix) {
+    for (size_t m = 0; m < chart->metrics.count; m++) {
+        if (strncmp(chart->metrics.items[m], prefix, strlen(prefix)) != 0) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* Returns words that describe all metrics of the chart. */
 static const char *common_words(const struct chart *chart) {
-    static const char *const families[][2] = {{"aborts_", "aborted attempts"},
-                                              {"time_", "time per commit"},
-                                              {"response_", "response time"},
-                                              {"wait_", "time blocked"}};
+    static const struct {
+        const char *prefix, *words;
+    } families[] = {{"aborts_", "aborted attempts"},
+                    {"time_", "time per commit"},
+                    {"response_", "response time"},
+                    {"wait_", "time blocked"}};
     for (size_t i = 0; i < sizeof families / sizeof families[0]; i++) {
-        size_t m = 0, length = strlen(families[i][0]);
-        while (m < chart->metrics.count && strncmp(chart->metrics.items[m], families[i][0], length) == 0) {
-            m++;
-        }
-        if (m == chart->metrics.count) {
-            return families[i][1];
+        if (all_metrics_start_with(chart, families[i].prefix)) {
+            return families[i].words;
         }
     }
+
     const char *unit = label_unit(chart->metrics.items[0], NULL);
-    return strcmp(unit, "ms") == 0 ? "time" : unit[0] != '\0' ? unit : "value";
+    if (strcmp(unit, "ms") == 0) {
+        return "time";
+    }
+    return unit[0] != '\0' ? unit : "value";
 }
 
 static void add_y_label(const struct chart *chart, bool is_first, struct text *out) {
@@ -115,18 +146,23 @@ static void add_y_label(const struct chart *chart, bool is_first, struct text *o
     } else if (chart->metrics.count == 1) {
         label_add(chart->metrics.items[0], NULL, out);
     } else {
-        bool is_time = strcmp(label_unit(chart->metrics.items[0], NULL), "ms") == 0;
-        text_add(out, "%s%s", common_words(chart), is_time ? " (ms)" : "");
+        text_add(out, "%s", common_words(chart));
+        if (strcmp(label_unit(chart->metrics.items[0], NULL), "ms") == 0) {
+            text_add(out, " (ms)");
+        }
     }
+
     if (chart->y.log_base > 0) {
-        text_add(out, out->length > 0 && out->bytes[out->length - 1] == ')' ? ", log scale" : " (log scale)");
+        bool ends_with_bracket = out->length > 0 && out->bytes[out->length - 1] == ')';
+        text_add(out, ends_with_bracket ? ", log scale" : " (log scale)");
     }
 }
 
 /* Adds the y axes, and chooses the left and right edges, which all charts share. */
 static void add_y_axes(struct panels *panels, struct text *commands) {
     const struct canvas *canvas = &panels->charts[0].data->canvas;
-    double left = 0, right = 1.8 * canvas->font;
+    double left = 0;
+    double right = 1.8 * canvas->font;
     for (size_t i = 0; i < panels->count; i++) {
         left = fmax(left, chart_add_y_axis(&panels->charts[i], &commands[i]));
         right = fmax(right, chart_names_width(&panels->charts[i]));
@@ -140,29 +176,33 @@ static void add_y_axes(struct panels *panels, struct text *commands) {
 /* Divides the height among the charts, and adds their x axes and the labels of their y axes. */
 static void add_x_axes(struct panels *panels, struct drawing_room room, struct text *commands) {
     const struct canvas *canvas = &panels->charts[0].data->canvas;
-    double top = room.top * canvas->height, bottom = room.bottom * canvas->height;
+    double top = room.top * canvas->height;
+    double bottom = room.bottom * canvas->height;
     double height = (top - bottom - 1.2 * canvas->font) / (double)panels->count;
+
     bool has_key = false;
     for (size_t i = 0; i < panels->count; i++) {
         struct chart *chart = &panels->charts[i];
         bool is_last = i + 1 == panels->count;
         chart->graph.top = top - (double)i * height;
         chart->graph.bottom = is_last ? bottom : chart->graph.top - height;
+
         SCOPED_TEXT(label);
         add_y_label(chart, i == 0, &label);
-        double unit = drawing_add_unit(canvas, text_string(&label), chart->graph.top, &commands[i]);
+        double label_height = drawing_add_unit(canvas, text_string(&label), chart->graph.top, &commands[i]);
         if (chart->has_prediction && !has_key) {
-            unit += chart_add_key(chart, text_string(&label), chart->graph.top, &commands[i]);
+            label_height += chart_add_key(chart, text_string(&label), chart->graph.top, &commands[i]);
             has_key = true;
         }
-        chart->graph.top -= unit;
+        chart->graph.top -= label_height;
+
         chart_add_x_axis(chart, is_last ? chart->figure->x_label : NULL, &commands[i]);
         chart->graph.bottom = fmin(chart->graph.bottom, chart->graph.top - canvas->font);
     }
 }
 
-/* The height of a graph decides its margins, and the width decides the height of its x axis. A first pass with
- * estimated margins therefore finds the heights. */
+/* Puts the charts one above the other. The height of a graph decides its margins, and the width decides the height of
+ * its x axis. So the layout starts with estimated margins, and is refined in a draft whose commands are discarded. */
 static void add_stack(struct panels *panels, struct drawing_room room, struct text *commands) {
     struct text draft[FIGURE_UNITS_MAX] = {0};
     for (struct chart *chart = panels->charts; chart < panels->charts + panels->count; chart++) {
@@ -172,6 +212,7 @@ static void add_stack(struct panels *panels, struct drawing_room room, struct te
     add_x_axes(panels, room, draft);
     add_y_axes(panels, draft);
     add_x_axes(panels, room, draft);
+
     chart_make_room_for_note(&panels->charts[0]);
     add_y_axes(panels, commands);
     add_x_axes(panels, room, commands);
@@ -205,21 +246,29 @@ static void add_panels(struct panels *panels, struct drawing_room room, struct t
 
     text_add(out, "unset key\nset errorbars %g\n", panels->charts[0].overlay != NULL ? 0 : 0.6);
     text_add(out, "set pointintervalbox 0.001\n"); /* gnuplot erases a disc of this size behind each error bar */
-    text_add(out, "set grid layerdefault ytics linetype 1 linewidth 1.3 linecolor rgb '#e4e2dc'\n%s",
-             panels->count > 1 ? "set multiplot\n" : "");
+    text_add(out, "set grid layerdefault ytics linetype 1 linewidth 1.3 linecolor rgb '#e4e2dc'\n");
+
+    if (panels->count > 1) {
+        text_add(out, "set multiplot\n");
+    }
     for (size_t i = 0; i < panels->count; i++) {
-        text_add(out, "%s%s", i > 0 ? "unset label\nunset arrow\nunset object\nunset logscale\n" : "",
-                 commands[i].bytes);
+        if (i > 0) {
+            text_add(out, "unset label\nunset arrow\nunset object\nunset logscale\n");
+        }
+        text_add(out, "%s", commands[i].bytes);
         add_margins(&panels->charts[i], out);
         chart_add_plot(&panels->charts[i], out);
         text_free(&commands[i]);
     }
-    text_add(out, "%s", panels->count > 1 ? "unset multiplot\n" : "");
+    if (panels->count > 1) {
+        text_add(out, "unset multiplot\n");
+    }
 }
 
 /* Charts can share a legend if they have the same curves. A note and the curves' limits need a wide chart. */
 static bool fit_in_row(const struct panels *panels, const struct figure *figure, const struct canvas *canvas) {
-    if (panels->count < 2 || figure->source != FIGURE_SUMMARY || figure->note != NULL || figure->limits) {
+    bool needs_wide_chart = figure->note != NULL || figure->limits;
+    if (panels->count < 2 || figure->source != FIGURE_SUMMARY || needs_wide_chart) {
         return false;
     }
     for (size_t i = 0; i < panels->count; i++) {
@@ -252,11 +301,13 @@ static void panels_draw(struct panels *panels, const struct figure *figure, cons
         }
         has_points |= chart->has_points;
     }
+
     SCOPED_TEXT(explanation);
     if (panels->unmeasured.length > 0) {
         text_add(&explanation, "Not measured: %s. ", text_string(&panels->unmeasured));
     }
     add_explanations(panels, &explanation);
+
     struct drawing_room room = drawing_head(figure, data, text_string(&explanation), script);
     if (has_points) {
         add_panels(panels, room, script);
@@ -265,25 +316,43 @@ static void panels_draw(struct panels *panels, const struct figure *figure, cons
     }
 }
 
+/* Puts each of the metrics into a chart, or lists it as not measured. The charts keep pointers into `metrics`. */
+static bool panels_fill(struct panels *panels, const struct figure *figure, const struct cells *data, char *metrics,
+                        struct text *error) {
+    bool is_measured = data->overlay != NULL;
+    while (metrics != NULL) {
+        const char *metric = strsep(&metrics, " ");
+        if (is_measured && figure->source == FIGURE_HISTOGRAMS && strcmp(figure->x, "wait") == 0) {
+            text_add(&panels->unmeasured, "the distribution of waits");
+            continue;
+        }
+
+        bool lacks_column = figure->is_standard && cells_column(data, metric) == data->width;
+        bool lacks_values = is_measured && cells_are_empty(data, metric);
+        if (lacks_column || lacks_values) {
+            if (panels->unmeasured.length > 0) {
+                text_add(&panels->unmeasured, ", ");
+            }
+            text_add(&panels->unmeasured, "%s", metric);
+            continue;
+        }
+
+        if (!has_column(figure, data, metric, error) || !panels_add(panels, figure, data, metric, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool charts_script(const struct figure *figure, const struct cells *data, struct text *script,
                           struct text *error) {
     struct panels panels = {0};
     char *metrics = mem_string(figure->y);
-    bool good = true;
-    for (char *rest = metrics; good && rest != NULL;) {
-        const char *metric = strsep(&rest, " ");
-        bool lacks_column = figure->is_standard && cells_column(data, metric) == data->width;
-        if (data->overlay != NULL && figure->source == FIGURE_HISTOGRAMS && strcmp(figure->x, "wait") == 0) {
-            text_add(&panels.unmeasured, "the distribution of waits");
-        } else if (lacks_column || (data->overlay != NULL && cells_are_empty(data, metric))) {
-            text_add(&panels.unmeasured, "%s%s", panels.unmeasured.length > 0 ? ", " : "", metric);
-        } else {
-            good = has_column(figure, data, metric, error) && panels_add(&panels, figure, data, metric, error);
-        }
-    }
+    bool good = panels_fill(&panels, figure, data, metrics, error);
     if (good) {
         panels_draw(&panels, figure, data, script);
     }
+
     for (size_t i = 0; i < panels.count; i++) {
         chart_free(&panels.charts[i]);
     }
@@ -301,9 +370,12 @@ bool drawing_script(const struct figure *figure, const struct cells *data, struc
     if (!has_column(figure, data, drawing_x_column(figure), error) || !has_column(figure, data, figure->group, error)) {
         return false;
     }
-    if (figure->kind == FIGURE_MAP) {
-        return has_column(figure, data, figure->y, error) && has_column(figure, data, figure->value, error) &&
-               drawing_map(figure, data, script, error);
+    if (figure->kind != FIGURE_MAP) {
+        return charts_script(figure, data, script, error);
     }
-    return charts_script(figure, data, script, error);
+
+    if (!has_column(figure, data, figure->y, error) || !has_column(figure, data, figure->value, error)) {
+        return false;
+    }
+    return drawing_map(figure, data, script, error);
 }

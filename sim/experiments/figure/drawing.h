@@ -21,6 +21,8 @@ bool drawing_script(const struct figure *figure, const struct cells *data, struc
 #define DRAWING_SOFT   "#565d69" /* axes and captions */
 #define DRAWING_MARGIN 0.035     /* the share of the width at the left of all text */
 
+enum { DRAWING_ALGORITHM_COLUMN, DRAWING_WORKLOAD_COLUMN }; /* the first columns of a file of results */
+
 static inline bool drawing_misleads(const struct cells *data, size_t row) {
     return data->misleading != NULL && data->misleading[row];
 }
@@ -39,6 +41,8 @@ double drawing_add_unit(const struct canvas *canvas, const char *label, double t
 /* Adds the label of an x axis, which ends at `right`, above `bottom`. Returns its height. */
 double drawing_add_x_label(const struct canvas *canvas, const char *label, double right, double bottom,
                            struct text *out);
+/* Rounds the distance between two tics up to 1, 2 or 5 times a power of ten. */
+double drawing_round_step(double step_min);
 #define DRAWING_TICS_FONTS 2.0 /* the height of the text of the x axis's tics, in font sizes */
 /* Adds the commands for the base line and the colour of the tics. */
 void drawing_add_frame(struct text *out);
@@ -71,7 +75,8 @@ struct drawing_look {
     size_t repeat; /* the number of earlier groups with this hue; it selects dashes, a symbol or a paler fill */
 };
 /* Returns the look of the group of each row; free the array with mem_free. With `by_algorithm`, an algorithm gets its
- * own colour. So does a variant, unless the colour is taken. In a map or a standard figure, algorithms share no colour either. All other groups get free colours. */
+ * own colour. So does a variant, unless the colour is taken. In a map or a standard figure, algorithms share no colour
+ * either. All other groups get free colours. */
 struct drawing_look *drawing_looks(const struct figure *figure, const struct cells *data, const size_t *rows,
                                    size_t count, bool by_algorithm);
 

@@ -9,16 +9,27 @@
 const char *drawing_shown(const char *value) { return strcmp(value, "inf") == 0 ? "unlimited" : value; }
 
 bool drawing_add_given_name(const struct figure *figure, const char *column, const char *value, struct text *out) {
-    char *names = mem_string(figure != NULL && figure->names != NULL ? figure->names : "");
-    bool found = false;
-    for (char *rest = names; rest != NULL && !found;) {
-        char *name = strsep(&rest, "|");
-        const char *key = label_after_axis(column, text_trim(strsep(&name, ":")));
-        found = strcmp(key, drawing_shown(value)) == 0 && name != NULL;
-        text_add(out, "%s", found ? text_trim(name) : "");
+    if (figure == NULL || figure->names == NULL) {
+        return false;
     }
-    mem_free(names);
-    return found;
+
+    SCOPED_TEXT(names); /* KEY: NAME | KEY: NAME */
+    text_add(&names, "%s", figure->names);
+    for (char *rest = names.bytes; rest != NULL;) {
+        char *entry = strsep(&rest, "|");
+        char *colon = strchr(entry, ':');
+        if (colon == NULL) {
+            continue;
+        }
+
+        *colon = '\0';
+        const char *key = label_after_axis(column, text_trim(entry));
+        if (strcmp(key, drawing_shown(value)) == 0) {
+            text_add(out, "%s", text_trim(colon + 1));
+            return true;
+        }
+    }
+    return false;
 }
 
 void drawing_add_algorithm(const char *name, struct text *out) {
@@ -30,31 +41,50 @@ void drawing_add_algorithm(const char *name, struct text *out) {
     }
 }
 
-/* A flag such as --level gives each algorithm an axis of its own, with the same name and the same values. Returns whether one of `others` is such a twin of the column. */
+/* A flag such as --level gives each algorithm an axis of its own, with the same name and the same values. Such columns
+ * are twins. */
+static bool are_twins(const struct cells *data, size_t column, size_t other) {
+    if (strcmp(label_short(cells_at(data, 0, column)), label_short(cells_at(data, 0, other))) != 0) {
+        return false;
+    }
+    for (size_t row = 1; row < data->rows; row++) {
+        if (strcmp(cells_at(data, row, column), cells_at(data, row, other)) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool has_twin(const struct cells *data, size_t column, const size_t *others, size_t count) {
     for (size_t k = 0; k < count; k++) {
-        bool is_twin = strcmp(label_short(cells_at(data, 0, column)), label_short(cells_at(data, 0, others[k]))) == 0;
-        for (size_t row = 1; is_twin && row < data->rows; row++) {
-            is_twin = strcmp(cells_at(data, row, column), cells_at(data, row, others[k])) == 0;
-        }
-        if (is_twin) {
+        if (are_twins(data, column, others[k])) {
             return true;
         }
     }
     return false;
 }
 
+static void add_key_as_words(const char *key, struct text *out) {
+    for (const char *at = key; *at != '\0'; at++) {
+        text_add(out, "%c", *at == '_' ? ' ' : *at);
+    }
+}
+
 void drawing_add_label(const struct figure *figure, const struct cells *data, const size_t *columns, size_t count,
                        size_t row, bool is_brief, struct text *label) {
     for (size_t k = 0; k < count; k++) {
         size_t column = columns[k];
-        if (has_twin(data, column, columns, k)) {
+        bool has_earlier_twin = has_twin(data, column, columns, k);
+        if (has_earlier_twin) {
             continue;
         }
+        if (k > 0) {
+            text_add(label, ", ");
+        }
 
-        const char *name = cells_at(data, 0, column), *value = cells_at(data, row, column);
+        const char *name = cells_at(data, 0, column);
+        const char *value = cells_at(data, row, column);
         bool is_algorithm = strcmp(name, "algorithm") == 0;
-        text_add(label, "%s", k > 0 ? ", " : "");
         if (drawing_add_given_name(figure, name, value, label)) {
             continue;
         }
@@ -62,15 +92,14 @@ void drawing_add_label(const struct figure *figure, const struct cells *data, co
             drawing_add_algorithm(value, label);
             continue;
         }
+
         if (!is_algorithm && strcmp(name, "workload") != 0) {
-            bool stands_for_twins = has_twin(data, column, &columns[k + 1], count - k - 1);
-            const char *key = stands_for_twins ? label_short(name) : label_distinct(name, data->cells, data->width);
-            for (const char *at = key; *at != '\0'; at++) {
-                text_add_bytes(label, *at == '_' ? " " : at, 1);
-            }
+            bool has_later_twin = has_twin(data, column, &columns[k + 1], count - k - 1);
+            const char *key = has_later_twin ? label_short(name) : label_distinct(name, data->cells, data->width);
+            add_key_as_words(key, label);
             text_add(label, " ");
         }
-        label_add_value(name, cells_at(data, row, 1), value, label);
+        label_add_value(name, cells_at(data, row, DRAWING_WORKLOAD_COLUMN), value, label);
     }
 }
 
@@ -84,39 +113,85 @@ static const struct cc_ops *variant_type(const struct figure *figure, const char
     return NULL;
 }
 
+/* Of equally used hues, returns the first one from `first` on. */
 static enum look_hue least_used(const size_t *uses, size_t first) {
     size_t best = first;
-    for (size_t i = first; i < first + LOOK_HUES; i++) {
-        best = uses[i % LOOK_HUES] < uses[best] ? i % LOOK_HUES : best;
+    for (size_t i = 0; i < LOOK_HUES; i++) {
+        size_t hue = (first + i) % LOOK_HUES;
+        if (uses[hue] < uses[best]) {
+            best = hue;
+        }
     }
     return (enum look_hue)best;
 }
 
+static size_t first_free_hue(const struct figure *figure, bool by_algorithm) {
+    /* Readers take blue and amber for locking and optimistic control if a figure names algorithms. */
+    if (figure_is_stacked(figure->kind)) {
+        return LOOK_GREEN;
+    }
+    return by_algorithm ? LOOK_INK : LOOK_BLUE;
+}
+
+/* The algorithms choose their colours first, then the variants, and then all other groups. */
+enum palette_round { ROUND_ALGORITHMS, ROUND_VARIANTS, ROUND_OTHERS, ROUNDS };
+
+struct palette {
+    const struct figure *figure;
+    const struct cells *data;
+    const size_t *rows; /* a row of each group */
+    struct drawing_look *looks;
+    bool *has_look;
+    size_t uses[LOOK_HUES];
+};
+
+static void hue_assign(struct palette *palette, size_t group, enum look_hue hue) {
+    palette->looks[group] = (struct drawing_look){.hue = hue, .repeat = palette->uses[hue]};
+    palette->has_look[group] = true;
+    palette->uses[hue]++;
+}
+
+/* Gives the group the hue of an earlier group with the same algorithm or variant, or else its algorithm's own hue if
+ * that is available. */
+static void try_algorithm_hue(struct palette *palette, size_t group, enum palette_round round) {
+    const char *name = cells_at(palette->data, palette->rows[group], DRAWING_ALGORITHM_COLUMN);
+    for (size_t earlier = 0; earlier < group; earlier++) {
+        const char *earlier_name = cells_at(palette->data, palette->rows[earlier], DRAWING_ALGORITHM_COLUMN);
+        if (palette->has_look[earlier] && strcmp(earlier_name, name) == 0) {
+            hue_assign(palette, group, palette->looks[earlier].hue);
+            return;
+        }
+    }
+
+    const struct figure *figure = palette->figure;
+    const struct cc_ops *algorithm = round == ROUND_ALGORITHMS ? cc_find(name) : variant_type(figure, name);
+    if (algorithm == NULL) {
+        return;
+    }
+    enum look_hue hue = look_of(algorithm).hue;
+    bool may_share = round == ROUND_ALGORITHMS && figure->kind != FIGURE_MAP && !figure->is_standard;
+    if (may_share || palette->uses[hue] == 0) {
+        hue_assign(palette, group, hue);
+    }
+}
+
 struct drawing_look *drawing_looks(const struct figure *figure, const struct cells *data, const size_t *rows,
                                    size_t count, bool by_algorithm) {
-    enum { ALGORITHMS, VARIANTS, OTHERS, ROUNDS };
-    struct drawing_look *looks = mem_new(count + 1, sizeof *looks);
-    bool *has_look = mem_new(count + 1, sizeof *has_look);
-    size_t uses[LOOK_HUES] = {0};
-    /* Readers take blue and amber for locking and optimistic control if a figure names algorithms. */
-    size_t first_free = figure_is_stacked(figure->kind) ? LOOK_GREEN : by_algorithm ? LOOK_INK : LOOK_BLUE;
-    for (int round = 0; round < ROUNDS; round++) {
-        for (size_t i = 0; i < count; i++) {
-            const char *name = by_algorithm ? cells_at(data, rows[i], 0) : "";
-            const struct cc_ops *ops = round == ALGORITHMS ? cc_find(name) : variant_type(figure, name);
-            size_t twin = 0; /* a group with the same algorithm or variant */
-            while (twin < i && !(by_algorithm && has_look[twin] && strcmp(cells_at(data, rows[twin], 0), name) == 0)) {
-                twin++;
+    struct palette palette = {.figure = figure, .data = data, .rows = rows};
+    palette.looks = mem_new(count + 1, sizeof *palette.looks);
+    palette.has_look = mem_new(count + 1, sizeof *palette.has_look);
+
+    for (enum palette_round round = ROUND_ALGORITHMS; round < ROUNDS; round++) {
+        for (size_t group = 0; group < count; group++) {
+            if (by_algorithm && !palette.has_look[group]) {
+                try_algorithm_hue(&palette, group, round);
             }
-            bool may_share = round == ALGORITHMS && figure->kind != FIGURE_MAP && !figure->is_standard;
-            bool has_own = ops != NULL && (may_share || uses[look_of(ops).hue] == 0);
-            if (!has_look[i] && (twin < i || has_own || round == OTHERS)) {
-                looks[i].hue = twin < i ? looks[twin].hue : has_own ? look_of(ops).hue : least_used(uses, first_free);
-                looks[i].repeat = uses[looks[i].hue]++;
-                has_look[i] = true;
+            if (round == ROUND_OTHERS && !palette.has_look[group]) {
+                hue_assign(&palette, group, least_used(palette.uses, first_free_hue(figure, by_algorithm)));
             }
         }
     }
-    mem_free(has_look);
-    return looks;
+
+    mem_free(palette.has_look);
+    return palette.looks;
 }

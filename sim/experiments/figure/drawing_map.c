@@ -14,7 +14,7 @@
 struct map {
     const struct figure *figure;
     const struct cells *data;
-    size_t x, y, group, value, ci;
+    size_t x, y, group, value, ci;         /* columns */
     VECTOR(size_t) x_rows, y_rows, groups; /* rows in which a value first appears */
     size_t *group_places;                  /* for each row: its index in groups */
     size_t *first_rows, *next_rows;        /* the list of the rows of each cell; 0 ends a list */
@@ -28,7 +28,9 @@ static size_t *first_at(const struct map *map, size_t x, size_t y) {
 }
 
 static void values_find(struct map *map) {
-    size_t *xs = cells_number_values(map->data, &map->x, 1), *ys = cells_number_values(map->data, &map->y, 1);
+    /* Values are numbered in the order in which they first appear, so a new value has the next number. */
+    size_t *xs = cells_number_values(map->data, &map->x, 1);
+    size_t *ys = cells_number_values(map->data, &map->y, 1);
     map->group_places = cells_number_values(map->data, &map->group, 1);
     for (size_t row = 1; row < map->data->rows; row++) {
         if (xs[row] == map->x_rows.count) {
@@ -41,9 +43,11 @@ static void values_find(struct map *map) {
             vector_push(&map->groups, row);
         }
     }
+
+    /* The rows are prepended from the last one on, so each cell's list has the order of the file. */
     map->first_rows = mem_new(map->x_rows.count * map->y_rows.count, sizeof *map->first_rows);
     map->next_rows = mem_new(map->data->rows, sizeof *map->next_rows);
-    for (size_t row = map->data->rows; row-- > 1;) {
+    for (size_t row = map->data->rows - 1; row > 0; row--) {
         map->next_rows[row] = *first_at(map, xs[row], ys[row]);
         *first_at(map, xs[row], ys[row]) = row;
     }
@@ -55,7 +59,8 @@ static void values_find(struct map *map) {
 static bool is_closed(const struct map *map, struct text *error) {
     size_t axes = cells_keys(map->data);
     for (size_t i = 0; i < axes && i < map->data->width; i++) {
-        if (i != map->x && i != map->y && i != map->group && drawing_varies(map->data, i)) {
+        bool is_shown = i == map->x || i == map->y || i == map->group;
+        if (!is_shown && drawing_varies(map->data, i)) {
             text_add(error, "[figure %s]: a map shows x, y and group, and `%s` varies too: pick a value with --only",
                      map->figure->name, cells_at(map->data, 0, i));
             return false;
@@ -65,7 +70,8 @@ static bool is_closed(const struct map *map, struct text *error) {
 }
 
 static bool is_better(const struct map *map, size_t row, size_t than) {
-    double value = cells_number(map->data, row, map->value), other = cells_number(map->data, than, map->value);
+    double value = cells_number(map->data, row, map->value);
+    double other = cells_number(map->data, than, map->value);
     return map->figure->lowest ? value < other : value > other;
 }
 
@@ -73,73 +79,97 @@ static bool is_better(const struct map *map, size_t row, size_t than) {
 static void ranking(const struct map *map, size_t x, size_t y, size_t *best, size_t *second) {
     *best = *second = 0;
     for (size_t row = *first_at(map, x, y); row > 0; row = map->next_rows[row]) {
-        bool counts = isfinite(cells_number(map->data, row, map->value)) && !drawing_misleads(map->data, row);
-        if (counts && (*best == 0 || is_better(map, row, *best))) {
+        if (!isfinite(cells_number(map->data, row, map->value)) || drawing_misleads(map->data, row)) {
+            continue;
+        }
+
+        if (*best == 0 || is_better(map, row, *best)) {
             *second = *best;
             *best = row;
-        } else if (counts && (*second == 0 || is_better(map, row, *second))) {
+        } else if (*second == 0 || is_better(map, row, *second)) {
             *second = row;
         }
     }
 }
 
 static bool is_tie(const struct map *map, size_t best, size_t second) {
-    double ours = cells_number(map->data, best, map->ci), theirs = cells_number(map->data, second, map->ci);
+    double ours = cells_number(map->data, best, map->ci);
+    double theirs = cells_number(map->data, second, map->ci);
     double apart = fabs(cells_number(map->data, best, map->value) - cells_number(map->data, second, map->value));
-    return apart == 0 || (!isnan(ours) && !isnan(theirs) && apart < sqrt(ours * ours + theirs * theirs));
+    bool is_within_intervals = !isnan(ours) && !isnan(theirs) && apart < sqrt(ours * ours + theirs * theirs);
+    return apart == 0 || is_within_intervals;
 }
 
 /* Adds the winner's lead, such as "+12%", or a tie, such as "= occ". */
 static void add_lead(const struct map *map, size_t best, size_t second, struct text *out) {
     if (second == 0) {
         text_add(out, " ");
-    } else if (is_tie(map, best, second)) {
+        return;
+    }
+    if (is_tie(map, best, second)) {
         text_add(out, "= %s", drawing_shown(cells_at(map->data, second, map->group)));
+        return;
+    }
+
+    double best_value = cells_number(map->data, best, map->value);
+    double second_value = cells_number(map->data, second, map->value);
+    double high = fmax(best_value, second_value);
+    double low = fmin(best_value, second_value);
+    double lead_percent = (high / low - 1) * 100;
+    if (low <= 0 || lead_percent > 900) {
+        text_add(out, "> 10 x");
+    } else if (lead_percent < 9.95) {
+        text_add(out, "+%.1f%%", lead_percent);
     } else {
-        double high = cells_number(map->data, map->figure->lowest ? second : best, map->value);
-        double low = cells_number(map->data, map->figure->lowest ? best : second, map->value);
-        double lead = (high / low - 1) * 100;
-        if (lead > 900 || !(low > 0)) {
-            text_add(out, "> 10 x");
-        } else {
-            text_add(out, lead < 9.95 ? "+%.1f%%" : "+%.0f%%", lead);
-        }
+        text_add(out, "+%.0f%%", lead_percent);
     }
 }
 
 /* Adds the winner's name as a cell of the data block, which has no way to write a double quote. */
 static void add_name(const struct map *map, size_t row, struct text *out) {
     enum { COLUMNS_FEW = 4 }; /* narrower cells get brief names */
+    const char *value = cells_at(map->data, row, map->group);
     size_t start = out->length;
-    if (map->group == 0) {
-        drawing_add_label(map->figure, map->data, &map->group, 1, row, map->x_rows.count > COLUMNS_FEW, out);
-    } else if (!drawing_add_given_name(map->figure, map->figure->group, cells_at(map->data, row, map->group), out)) {
-        text_add(out, "%s", drawing_shown(cells_at(map->data, row, map->group)));
+    if (map->group == DRAWING_ALGORITHM_COLUMN) {
+        bool is_brief = map->x_rows.count > COLUMNS_FEW;
+        drawing_add_label(map->figure, map->data, &map->group, 1, row, is_brief, out);
+    } else if (!drawing_add_given_name(map->figure, map->figure->group, value, out)) {
+        text_add(out, "%s", drawing_shown(value));
     }
-    for (char *at = out->bytes + start; (at = strpbrk(at, "\"\n")) != NULL;) {
-        *at = *at == '"' ? '\'' : ' ';
+
+    for (size_t i = start; i < out->length; i++) {
+        if (out->bytes[i] == '"') {
+            out->bytes[i] = '\'';
+        } else if (out->bytes[i] == '\n') {
+            out->bytes[i] = ' ';
+        }
     }
+}
+
+static void add_cell(struct map *map, size_t x, size_t y, struct text *out) {
+    size_t best, second;
+    ranking(map, x, y, &best, &second);
+    if (best == 0) {
+        return;
+    }
+
+    SCOPED_TEXT(name);
+    SCOPED_TEXT(lead);
+    add_name(map, best, &name);
+    add_lead(map, best, second, &lead);
+    map->name_width = fmax(map->name_width, canvas_text_width(text_string(&name), 1));
+    map->lead_width = fmax(map->lead_width, canvas_text_width(text_string(&lead), 1));
+
+    size_t group = map->group_places[best];
+    map->wins[group] = true;
+    text_add(out, "%zu,%zu,%zu,\"%s\",\"%s\"\n", x + 1, y + 1, group + 1, text_string(&name), text_string(&lead));
 }
 
 static void add_cells(struct map *map, struct text *out) {
     text_add(out, "$cells << END\nx,y,number of the best group,its name,by how much\n");
     for (size_t y = 0; y < map->y_rows.count; y++) {
         for (size_t x = 0; x < map->x_rows.count; x++) {
-            size_t best, second;
-            ranking(map, x, y, &best, &second);
-            if (best > 0) {
-                size_t group = map->group_places[best];
-                map->wins[group] = true;
-                text_add(out, "%zu,%zu,%zu,\"", x + 1, y + 1, group + 1);
-                size_t name = out->length;
-                add_name(map, best, out);
-                map->name_width = fmax(map->name_width, canvas_text_width(out->bytes + name, 1));
-                text_add(out, "\",\"");
-                size_t lead = out->length;
-                add_lead(map, best, second, out);
-                map->lead_width = fmax(map->lead_width, canvas_text_width(out->bytes + lead, 1));
-                text_add(out, "\"\n");
-            }
+            add_cell(map, x, y, out);
         }
     }
     text_add(out, "END\n");
@@ -147,12 +177,14 @@ static void add_cells(struct map *map, struct text *out) {
 
 /* Shares are percentages. Other units stand in the label of the axis. */
 static const char *tic_text(const struct map *map, size_t row, size_t column, struct text *buffer) {
-    const char *name = cells_at(map->data, 0, column), *workload = cells_at(map->data, row, 1);
+    const char *name = cells_at(map->data, 0, column);
+    const char *workload = cells_at(map->data, row, 1);
     const char *cell = cells_at(map->data, row, column);
     text_clear(buffer);
     if (drawing_add_given_name(map->figure, name, cell, buffer)) {
         return text_string(buffer);
     }
+
     if (label_is_share(name, workload)) {
         label_add_value(name, workload, cell, buffer);
     } else if (isfinite(rows_value(cell))) {
@@ -178,62 +210,84 @@ static void add_tics(const struct map *map, const char *axis, const size_t *rows
     SCOPED_TEXT(tic);
     text_add(out, "set %stics (", axis);
     for (size_t i = 0; i < count; i++) {
-        text_add(out, i > 0 ? ", " : "");
+        if (i > 0) {
+            text_add(out, ", ");
+        }
         drawing_add_tic(out, tic_text(map, rows[i], column, &tic));
         text_add(out, " %zu", i + 1);
     }
     text_add(out, ") scale 0\nset %srange [0.5:%zu.5]\n", axis, count);
 }
 
-/* Sets the margins and chooses fonts that fit into a cell. The cells carry names, so a map has no legend. */
+/* Chooses the fonts of the tics and of the cells' texts, so that they fit cells of this size. */
+static void add_fonts(struct map *map, double cell_width, double cell_height, struct text *out) {
+    double font_max = 0.9 * map->data->canvas.font;
+    double x_font = 0.9 * cell_width / tics_width(map, map->x_rows.items, map->x_rows.count, map->x);
+    text_add(out, "set xtics font ',%.0f'\n", ceil(fmin(font_max, x_font)));
+    text_add(out, "set ytics font ',%.0f'\n", ceil(fmin(font_max, cell_height)));
+
+    double two_line_font = fmin(font_max, cell_height / 2.4);
+    double fitting_name_font = 0.94 * cell_width / fmax(map->name_width, 1);
+    double fitting_lead_font = cell_width / fmax(map->lead_width, 1);
+    map->name_font = fmax(1, fmin(two_line_font, fitting_name_font));
+    map->lead_font = fmax(1, fmin(0.85 * two_line_font, fitting_lead_font));
+}
+
+/* Adds the labels of the axes, the margins and the fonts. The cells carry names, so a map has no legend. */
 static void add_layout(struct map *map, struct drawing_room room, struct text *out) {
     const struct canvas *canvas = &map->data->canvas;
-    double tics = (0.8 + 0.9 * tics_width(map, map->y_rows.items, map->y_rows.count, map->y)) * canvas->font;
-    double left = fmin(DRAWING_MARGIN * canvas->width + tics, canvas->width / 2),
-           right = (1 - DRAWING_MARGIN) * canvas->width;
-    double top = room.top * canvas->height, bottom = room.bottom * canvas->height;
-    top -= drawing_add_unit(canvas, map->figure->y_label, top, out) - 0.3 * canvas->font;
-    bottom += drawing_add_x_label(canvas, map->figure->x_label, right, bottom, out) + DRAWING_TICS_FONTS * canvas->font;
+    double y_tics_width = (0.8 + 0.9 * tics_width(map, map->y_rows.items, map->y_rows.count, map->y)) * canvas->font;
+    double left = fmin(DRAWING_MARGIN * canvas->width + y_tics_width, canvas->width / 2);
+    double right = (1 - DRAWING_MARGIN) * canvas->width;
+    double top = room.top * canvas->height;
+    double bottom = room.bottom * canvas->height;
+
+    double y_label_height = drawing_add_unit(canvas, map->figure->y_label, top, out);
+    double x_label_height = drawing_add_x_label(canvas, map->figure->x_label, right, bottom, out);
+    top -= y_label_height - 0.3 * canvas->font;
+    bottom += x_label_height + DRAWING_TICS_FONTS * canvas->font;
     top = fmax(top, bottom + canvas->font);
-    double width = (right - left) / (double)map->x_rows.count, height = (top - bottom) / (double)map->y_rows.count;
-    double x_font = 0.9 * width / tics_width(map, map->x_rows.items, map->x_rows.count, map->x);
-    text_add(out, "unset key\nunset border\nset lmargin at screen %.3f\nset rmargin at screen %.3f\n",
-             left / canvas->width, right / canvas->width);
-    text_add(out, "set bmargin at screen %.3f\nset tmargin at screen %.3f\n", bottom / canvas->height,
-             top / canvas->height);
-    text_add(out, "set xtics font ',%.0f'\nset ytics font ',%.0f'\n", ceil(fmin(0.9 * canvas->font, x_font)),
-             ceil(fmin(0.9 * canvas->font, height)));
-    double font = fmin(0.9 * canvas->font, height / 2.4);
-    map->name_font = fmax(1, fmin(font, 0.94 * width / fmax(map->name_width, 1)));
-    map->lead_font = fmax(1, fmin(0.85 * font, width / fmax(map->lead_width, 1)));
+
+    text_add(out, "unset key\nunset border\n");
+    text_add(out, "set lmargin at screen %.3f\n", left / canvas->width);
+    text_add(out, "set rmargin at screen %.3f\n", right / canvas->width);
+    text_add(out, "set bmargin at screen %.3f\n", bottom / canvas->height);
+    text_add(out, "set tmargin at screen %.3f\n", top / canvas->height);
+    add_fonts(map, (right - left) / (double)map->x_rows.count, (top - bottom) / (double)map->y_rows.count, out);
+}
+
+/* Adds an element of the plot command, which fills the cells that the row's group wins. */
+static void add_won_cells(const struct map *map, size_t row, enum look_hue hue, struct text *out) {
+    text_add(out,
+             "$cells using ($3 == %zu ? $1 : NaN):2:($1 - 0.5):($1 + 0.5):($2 - 0.5):($2 + 0.5) with boxxyerror "
+             "fillstyle solid 0.4 border linecolor rgb 'white' fillcolor rgb '%s' title ",
+             map->group_places[row] + 1, look_colours[hue].light);
+    drawing_add_quoted(out, drawing_shown(cells_at(map->data, row, map->group)));
+    text_add(out, ", \\\n    ");
 }
 
 static void add_plots(const struct map *map, struct text *out) {
-    if (memchr(map->wins, 1, map->groups.count) == NULL) {
+    VECTOR(size_t) winners = {0}; /* the first row of each group that wins a cell */
+    for (size_t i = 0; i < map->groups.count; i++) {
+        if (map->wins[i]) {
+            vector_push(&winners, map->groups.items[i]);
+        }
+    }
+    if (winners.count == 0) {
         drawing_add_empty_plot(out);
         return;
     }
-    VECTOR(size_t) rows = {0};
-    for (size_t i = 0; i < map->groups.count; i++) {
-        if (map->wins[i]) {
-            vector_push(&rows, map->groups.items[i]);
-        }
-    }
-    struct drawing_look *looks = drawing_looks(map->figure, map->data, rows.items, rows.count, map->group == 0);
+
+    bool by_algorithm = map->group == DRAWING_ALGORITHM_COLUMN;
+    struct drawing_look *looks = drawing_looks(map->figure, map->data, winners.items, winners.count, by_algorithm);
     text_add(out, "plot ");
-    for (size_t i = 0, winners = 0; i < map->groups.count; i++) {
-        if (map->wins[i]) {
-            text_add(
-                out,
-                "$cells using ($3 == %zu ? $1 : NaN):2:($1 - 0.5):($1 + 0.5):($2 - 0.5):($2 + 0.5) with boxxyerror "
-                "fillstyle solid 0.4 border linecolor rgb 'white' fillcolor rgb '%s' title ",
-                i + 1, look_colours[looks[winners++].hue].light);
-            drawing_add_quoted(out, drawing_shown(cells_at(map->data, map->groups.items[i], map->group)));
-            text_add(out, ", \\\n    ");
-        }
+    for (size_t i = 0; i < winners.count; i++) {
+        add_won_cells(map, winners.items[i], looks[i].hue, out);
     }
     mem_free(looks);
-    vector_free(&rows);
+    vector_free(&winners);
+
+    /* The name (column 4) stands above the middle of its cell, and the lead (column 5) below it. */
     double offset = 0.28 * (map->name_font + map->lead_font) / map->data->canvas.height;
     text_add(out,
              "$cells using 1:2:4 with labels offset screen 0,%.4f font ',%.0f' notitle, \\\n"
@@ -244,10 +298,9 @@ static void add_plots(const struct map *map, struct text *out) {
 static struct drawing_room add_head(const struct map *map, struct text *out) {
     SCOPED_TEXT(caption);
     text_add(&caption, "Cells: the %s ", map->figure->lowest ? "lowest" : "highest");
-    label_add_words(map->figure->value, cells_at(map->data, 1, 1), &caption);
+    label_add_words(map->figure->value, cells_at(map->data, 1, DRAWING_WORKLOAD_COLUMN), &caption);
     text_add(&caption, " and its lead over the second best. \"=\" marks a tie within the 95%% confidence intervals.");
-    struct drawing_room room = drawing_head(map->figure, map->data, text_string(&caption), out);
-    return room;
+    return drawing_head(map->figure, map->data, text_string(&caption), out);
 }
 
 bool drawing_map(const struct figure *figure, const struct cells *data, struct text *script, struct text *error) {
@@ -260,17 +313,20 @@ bool drawing_map(const struct figure *figure, const struct cells *data, struct t
                       .group = cells_column(data, figure->group),
                       .value = cells_column(data, figure->value),
                       .ci = cells_column(data, text_string(&ci))};
-    bool good = is_closed(&map, error);
-    if (good) {
-        values_find(&map);
-        map.wins = mem_new(map.groups.count, sizeof *map.wins);
-        struct drawing_room room = add_head(&map, script);
-        add_cells(&map, script);
-        add_tics(&map, "x", map.x_rows.items, map.x_rows.count, map.x, script);
-        add_tics(&map, "y", map.y_rows.items, map.y_rows.count, map.y, script);
-        add_layout(&map, room, script);
-        add_plots(&map, script);
+    if (!is_closed(&map, error)) {
+        return false;
     }
+
+    values_find(&map);
+    map.wins = mem_new(map.groups.count, sizeof *map.wins);
+
+    struct drawing_room room = add_head(&map, script);
+    add_cells(&map, script);
+    add_tics(&map, "x", map.x_rows.items, map.x_rows.count, map.x, script);
+    add_tics(&map, "y", map.y_rows.items, map.y_rows.count, map.y, script);
+    add_layout(&map, room, script);
+    add_plots(&map, script);
+
     vector_free(&map.x_rows);
     vector_free(&map.y_rows);
     vector_free(&map.groups);
@@ -278,5 +334,5 @@ bool drawing_map(const struct figure *figure, const struct cells *data, struct t
     mem_free(map.first_rows);
     mem_free(map.next_rows);
     mem_free(map.wins);
-    return good;
+    return true;
 }

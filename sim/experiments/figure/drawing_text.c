@@ -15,7 +15,7 @@ void drawing_add_quoted(struct text *out, const char *words) {
         if (*p == '\'') {
             text_add(out, "' . \"\\047\" . '");
         } else {
-            text_add_bytes(out, *p == '\n' ? " " : p, 1);
+            text_add(out, "%c", *p == '\n' ? ' ' : *p);
         }
     }
     text_add(out, "'");
@@ -28,8 +28,10 @@ void drawing_add_tic(struct text *out, const char *label) {
             drawing_add_quoted(out, text_string(&format));
             text_add(out, " . \"\\n\" . ");
             text_clear(&format);
+        } else if (*label == '%') {
+            text_add(&format, "%%%%");
         } else {
-            text_add(&format, "%c%s", *label, *label == '%' ? "%" : "");
+            text_add(&format, "%c", *label);
         }
     }
     drawing_add_quoted(out, text_string(&format));
@@ -38,13 +40,20 @@ void drawing_add_tic(struct text *out, const char *label) {
 int drawing_add_lines(const char *words, double font, double width, struct text *out) {
     SCOPED_TEXT(wrapped);
     canvas_wrap(words, font, width, &wrapped);
+
     int count = 0;
     char *rest = wrapped.bytes;
     while (rest != NULL && *rest != '\0') {
-        text_add(out, count++ > 0 ? " . \"\\n\" . " : "");
+        if (count > 0) {
+            text_add(out, " . \"\\n\" . ");
+        }
         drawing_add_quoted(out, strsep(&rest, "\n"));
+        count++;
     }
-    text_add(out, count == 0 ? "''" : "");
+
+    if (count == 0) {
+        text_add(out, "''");
+    }
     return count;
 }
 
@@ -56,11 +65,14 @@ static double note_font_least(const struct canvas *canvas) {
     return ceil(fmin(6 / (72 * canvas->pdf_inches), 0.75 * canvas->font) - 1e-6);
 }
 
-static double note_height_least(const struct canvas *canvas, const char *words) {
+static double wrapped_height(const char *words, double font, double width) {
     SCOPED_TEXT(unused);
-    double font = note_font_least(canvas);
-    int lines = canvas_wrap(words, font, text_room(canvas), &unused);
+    int lines = canvas_wrap(words, font, width, &unused);
     return lines * CANVAS_LINE * font;
+}
+
+static double note_height_least(const struct canvas *canvas, const char *words) {
+    return wrapped_height(words, note_font_least(canvas), text_room(canvas));
 }
 
 /* Text across the picture. `font` and `share` are relative to the canvas's font and height. */
@@ -68,47 +80,80 @@ struct block {
     const char *words;
     double font, share;
     bool is_title;
+    bool ends_at_y; /* add_block gets the y of the block's bottom, and not of its top */
 };
 
-/* Adds a label at the left margin, which starts at `y` and runs down, or ends there if `is_above`. Returns its height.
- * The font shrinks to avoid a second line, or to fit the share. The text takes up to twice its share before it shrinks
- * below note_font_least. */
-static double add_block(const struct canvas *canvas, struct block block, double y, bool is_above, struct text *out) {
+/* Shrinks the block's font a little if that avoids a second line, and then as far as `height` demands. */
+static double block_font(const struct canvas *canvas, const struct block *block, double width, double height) {
     enum { FONT_MIN = 6 };
-    double least = note_font_least(canvas), width = text_room(canvas) / (block.is_title ? CANVAS_BOLD : 1);
-    double share = block.share * canvas->height,
-           height = fmin(fmax(share, note_height_least(canvas, block.words)), 2 * share);
-    double font = fmax(round(block.font * canvas->font), least),
-           one_line = floor(width / fmax(canvas_text_width(block.words, 1), 1));
-    if (one_line < font && one_line >= fmax((block.is_title ? 0.72 : 0.8) * font, least)) {
-        font = one_line;
+    double readable_font = note_font_least(canvas);
+    double font = fmax(round(block->font * canvas->font), readable_font);
+
+    double width_in_fonts = fmax(canvas_text_width(block->words, 1), 1);
+    double one_line_font = floor(width / width_in_fonts);
+    double scale_min = block->is_title ? 0.72 : 0.8;
+    if (one_line_font < font && one_line_font >= fmax(scale_min * font, readable_font)) {
+        font = one_line_font;
     }
-    SCOPED_TEXT(lines);
-    while (font > FONT_MIN && canvas_wrap(block.words, font, width, &lines) * CANVAS_LINE * font > height) {
-        text_clear(&lines);
+
+    while (font > FONT_MIN && wrapped_height(block->words, font, width) > height) {
         font--;
     }
+    return font;
+}
+
+/* Adds a label at the left margin, which starts at `y` and runs down, or ends there. Returns its height. */
+static double add_block(const struct canvas *canvas, struct block block, double y, struct text *out) {
+    double width = text_room(canvas);
+    if (block.is_title) {
+        width /= CANVAS_BOLD;
+    }
+
+    /* The text takes up to twice its share before it shrinks below note_font_least. */
+    double share = block.share * canvas->height;
+    double height_max = fmin(fmax(share, note_height_least(canvas, block.words)), 2 * share);
+    double font = block_font(canvas, &block, width, height_max);
+
     text_add(out, "set label ");
-    height = fmin(height, drawing_add_lines(block.words, font, width, out) * CANVAS_LINE * font);
-    text_add(out, " at screen %g, %.3f left font %s',%g' textcolor rgb '%s'\n", DRAWING_MARGIN,
-             (y + (is_above ? height : 0) - CANVAS_LINE / 2 * font) / canvas->height, block.is_title ? "bold . " : "",
-             font, block.is_title ? DRAWING_INK : DRAWING_SOFT);
+    int lines = drawing_add_lines(block.words, font, width, out);
+    double height = fmin(height_max, lines * CANVAS_LINE * font);
+    double top = block.ends_at_y ? y + height : y;
+    text_add(out, " at screen %g, %.3f left", DRAWING_MARGIN, (top - CANVAS_LINE / 2 * font) / canvas->height);
+    if (block.is_title) {
+        text_add(out, " font bold . ',%g' textcolor rgb '" DRAWING_INK "'\n", font);
+    } else {
+        text_add(out, " font ',%g' textcolor rgb '" DRAWING_SOFT "'\n", font);
+    }
     return height;
 }
 
 double drawing_add_title(const struct canvas *canvas, const char *title, const char *changes, struct text *out) {
-    const struct block blocks[] = {{canvas->has_title ? title : NULL, 1.4, 0.14, true}, {changes, 0.72, 0.1, false}};
     double used = (canvas->has_title ? 0.9 : 0.3) * canvas->font;
-    for (size_t i = 0; i < sizeof blocks / sizeof blocks[0]; i++) {
-        if (blocks[i].words != NULL && blocks[i].words[0] != '\0') {
-            used += add_block(canvas, blocks[i], canvas->height - used, false, out);
-        }
+    if (canvas->has_title && title != NULL && title[0] != '\0') {
+        struct block block = {.words = title, .font = 1.4, .share = 0.14, .is_title = true};
+        used += add_block(canvas, block, canvas->height - used, out);
+    }
+    if (changes != NULL && changes[0] != '\0') {
+        struct block block = {.words = changes, .font = 0.72, .share = 0.1};
+        used += add_block(canvas, block, canvas->height - used, out);
     }
     return used + 0.5 * canvas->font;
 }
 
 double drawing_add_unit(const struct canvas *canvas, const char *label, double top, struct text *out) {
-    return add_block(canvas, (struct block){label, 0.9, 0.08, false}, top, false, out) + 0.6 * canvas->font;
+    struct block block = {.words = label, .font = 0.9, .share = 0.08};
+    return add_block(canvas, block, top, out) + 0.6 * canvas->font;
+}
+
+double drawing_round_step(double step_min) {
+    static const double factors[] = {1, 2, 5};
+    double power = pow(10, floor(log10(step_min)));
+    for (size_t i = 0; i < sizeof factors / sizeof factors[0]; i++) {
+        if (step_min <= factors[i] * power) {
+            return factors[i] * power;
+        }
+    }
+    return 10 * power;
 }
 
 double drawing_add_x_label(const struct canvas *canvas, const char *label, double right, double bottom,
@@ -129,7 +174,8 @@ void drawing_add_frame(struct text *out) {
 
 /* Removes the reason from each line about starved points. */
 static void reasons_remove(char *caption) {
-    for (char *reason; (reason = strstr(caption, ", because ")) != NULL;) {
+    const char *marker = ", because ";
+    for (char *reason = strstr(caption, marker); reason != NULL; reason = strstr(caption, marker)) {
         const char *rest = strchrnul(reason, '\n');
         *reason = '.';
         memmove(reason + 1, rest, strlen(rest) + 1);
@@ -143,8 +189,12 @@ static void add_shortened(const struct canvas *canvas, const char *whole, struct
         reasons_remove(caption);
     }
     text_add(out, "%s", caption);
-    for (char *end; note_height_least(canvas, text_string(out)) > canvas->height / 3 &&
-                    (end = strrchr(text_trim(caption), '\n')) != NULL;) {
+
+    while (note_height_least(canvas, text_string(out)) > canvas->height / 3) {
+        char *end = strrchr(text_trim(caption), '\n');
+        if (end == NULL) {
+            break;
+        }
         *end = '\0';
         text_clear(out);
         text_add(out, "%s\nThe table marks all starved points.", caption);
@@ -154,63 +204,107 @@ static void add_shortened(const struct canvas *canvas, const char *whole, struct
 
 static const double CAPTION_FONT = 0.75;
 
+static void drop_last_sentences(char *caption, double font, double width) {
+    for (char *end = caption + strlen(caption); end > caption; end--) {
+        bool ends_sentence = end[-1] == '.' && end[0] == ' ';
+        if (ends_sentence && canvas_text_width(caption, font) > width) {
+            *end = '\0';
+        }
+    }
+}
+
 /* Adds as many of the caption's sentences as fit on one line. The first sentence is cut if it is too long. */
 static void add_one_line(const struct canvas *canvas, const char *whole, struct text *out) {
-    double font = ceil(0.8 * round(CAPTION_FONT * canvas->font));
     char *caption = mem_string(whole);
     reasons_remove(caption);
     for (char *at = strchr(caption, '\n'); at != NULL; at = strchr(at, '\n')) {
         *at = ' ';
     }
     text_trim(caption);
-    for (char *end = caption + strlen(caption); end > caption && canvas_text_width(caption, font) > text_room(canvas);
-         end--) {
-        if (end[-1] == '.' && end[0] == ' ') {
-            *end = '\0';
-        }
-    }
-    bool is_cut = canvas_text_width(caption, font) > text_room(canvas);
-    canvas_wrap(caption, font, text_room(canvas) - (is_cut ? font : 0), out);
-    if (is_cut) {
-        out->length = strcspn(text_string(out), "\n");
+
+    double font = ceil(0.8 * round(CAPTION_FONT * canvas->font));
+    double width = text_room(canvas);
+    drop_last_sentences(caption, font, width);
+    if (canvas_text_width(caption, font) > width) {
+        double dots_width = font;
+        canvas_wrap(caption, font, width - dots_width, out);
+        out->length = strcspn(text_string(out), "\n"); /* keeps only the first line */
         text_add(out, "...");
+    } else {
+        canvas_wrap(caption, font, width, out);
     }
     mem_free(caption);
 }
 
-/* Returns the caption's height. The server and the warnings come first on a slide, which has room for little else. */
+/* Each part may be empty. */
+struct caption_parts {
+    const char *own;         /* from the config */
+    const char *explanation; /* how to read the marks. In a measured figure, it starts with the server */
+    const char *warnings;
+    bool is_measured;
+};
+
+/* The server and the warnings come first on a slide, which has room for little else. */
+static void add_slide_caption(const struct figure *figure, const struct canvas *canvas,
+                              const struct caption_parts *parts, struct text *out) {
+    bool has_own = parts->own[0] != '\0';
+    bool needs_own_line = parts->is_measured || (figure_is_overview(figure) && has_own);
+    if (needs_own_line && parts->warnings[0] != '\0') {
+        SCOPED_TEXT(second_line);
+        add_one_line(canvas, parts->is_measured ? parts->explanation : parts->own, out);
+        add_one_line(canvas, parts->warnings, &second_line);
+        text_add(out, "\n%s", text_string(&second_line));
+        return;
+    }
+
+    SCOPED_TEXT(whole);
+    if (parts->is_measured) {
+        text_add(&whole, "%s%s%s", parts->explanation, parts->warnings, parts->own);
+    } else {
+        text_add(&whole, "%s%s", parts->warnings, has_own ? parts->own : parts->explanation);
+    }
+    add_one_line(canvas, text_string(&whole), out);
+}
+
+static void add_full_caption(const struct canvas *canvas, const struct caption_parts *parts, struct text *out) {
+    SCOPED_TEXT(whole);
+    if (parts->own[0] != '\0') {
+        text_add(&whole, "%s\n", parts->own);
+    }
+    text_add(&whole, "%s\n%s", parts->explanation, parts->warnings);
+    add_shortened(canvas, text_string(&whole), out);
+}
+
+/* Returns the caption's height, with the gaps around it. */
 static double add_caption(const struct figure *figure, const struct cells *data, const char *explanation,
                           struct text *out) {
-    const struct canvas *canvas = &data->canvas;
-    const char *own = figure->caption != NULL ? figure->caption : "",
-               *warnings = data->caption != NULL ? data->caption : "";
-    SCOPED_TEXT(whole);
-    SCOPED_TEXT(shown);
-    SCOPED_TEXT(origin);
+    struct caption_parts parts = {.explanation = explanation, .is_measured = data->overlay != NULL};
+    parts.own = figure->caption != NULL ? figure->caption : "";
+    parts.warnings = data->caption != NULL ? data->caption : "";
+    SCOPED_TEXT(with_server);
     if (data->overlay != NULL) {
-        text_add(&origin, "Measured on %s. %s", text_string(&data->overlay->measured->place), explanation);
-        explanation = origin.bytes;
+        text_add(&with_server, "Measured on %s. %s", text_string(&data->overlay->measured->place), explanation);
+        parts.explanation = with_server.bytes;
     }
-    bool needs_own_line = origin.length > 0 || (figure_is_overview(figure) && own[0] != '\0');
-    if (canvas->is_slide && needs_own_line && warnings[0] != '\0') {
-        add_one_line(canvas, origin.length > 0 ? origin.bytes : own, &shown);
-        add_one_line(canvas, warnings, &whole);
-        text_add(&shown, "\n%s", text_string(&whole));
-    } else if (canvas->is_slide) {
-        text_add(&whole, "%s%s%s%s", text_string(&origin), warnings, own,
-                 own[0] == '\0' && origin.length == 0 ? explanation : "");
-        add_one_line(canvas, text_string(&whole), &shown);
+
+    const struct canvas *canvas = &data->canvas;
+    SCOPED_TEXT(shown);
+    if (canvas->is_slide) {
+        add_slide_caption(figure, canvas, &parts, &shown);
     } else {
-        text_add(&whole, "%s%s%s\n%s", own, own[0] != '\0' ? "\n" : "", explanation, warnings);
-        add_shortened(canvas, text_string(&whole), &shown);
+        add_full_caption(canvas, &parts, &shown);
     }
-    double height = 0.3 * canvas->font;
-    if (canvas->has_caption && text_string(&shown)[strspn(text_string(&shown), "\n")] != '\0') {
-        height = 0.6 * canvas->font;
-        height += add_block(canvas, (struct block){shown.bytes, CAPTION_FONT, 0.2, false}, height, true, out) +
-                  0.3 * canvas->font;
+
+    double gap_above = 0.3 * canvas->font;
+    bool is_blank = strspn(text_string(&shown), "\n") == shown.length;
+    if (!canvas->has_caption || is_blank) {
+        return gap_above;
     }
-    return height;
+
+    double gap_below = 0.6 * canvas->font;
+    struct block block = {.words = shown.bytes, .font = CAPTION_FONT, .share = 0.2, .ends_at_y = true};
+    double height = add_block(canvas, block, gap_below, out);
+    return height + gap_above + gap_below;
 }
 
 struct drawing_room drawing_head(const struct figure *figure, const struct cells *data, const char *explanation,
@@ -222,11 +316,12 @@ struct drawing_room drawing_head(const struct figure *figure, const struct cells
                  data->rule, data->rule);
     }
     text_add(out, "set key autotitle columnheader\n"); /* gnuplot 5.2 has no `set datafile columnheaders` */
-    double top =
-        drawing_add_title(canvas, figure->finding != NULL ? figure->finding : figure->title, data->changes, out);
+
+    const char *title = figure->finding != NULL ? figure->finding : figure->title;
+    double top = drawing_add_title(canvas, title, data->changes, out);
     double bottom = add_caption(figure, data, explanation, out);
     drawing_add_frame(out);
-    return (struct drawing_room){bottom / canvas->height, 1 - top / canvas->height};
+    return (struct drawing_room){.bottom = bottom / canvas->height, .top = 1 - top / canvas->height};
 }
 
 void drawing_add_empty_plot(struct text *out) {

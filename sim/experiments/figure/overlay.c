@@ -2,6 +2,7 @@
 
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
@@ -16,31 +17,39 @@ static bool table_make(struct overlay_table *table, const char *folder, const st
     text_add(&path, "%s/%s.csv", folder, name);
     char *original = outfile_load(text_string(&path));
     bool is_same = original != NULL && strcmp(original, text_string(content)) == 0;
+    mem_free(original);
+
+    CHECK(csv_parse(&table->csv, text_string(content), name));
     if (is_same) {
         text_add(&table->file, "%s.csv", name);
-    } else {
-        text_add(&table->file, PICTURE_TABLE_NAME, figure->name, name);
+        return true;
     }
-    mem_free(original);
-    CHECK(csv_parse(&table->csv, text_string(content), name));
-    return is_same || picture_write(folder, text_string(&table->file), content);
+    text_add(&table->file, PICTURE_TABLE_NAME, figure->name, name);
+    return picture_write(folder, text_string(&table->file), content);
 }
 
 /* Adds the row of the prediction for a row of the data. A point without a prediction gets empty cells. */
 static void add_predicted(const struct cells *data, size_t row, const struct cells *prediction, struct text *out) {
-    size_t keys = cells_keys(data), found = cells_find_point(prediction, data, row);
+    size_t keys = cells_keys(data);
+    size_t found = cells_find_point(prediction, data, row);
     for (size_t column = 0; column < prediction->width; column++) {
-        rows_quoted(out, column < keys              ? cells_at(data, row, column)
-                         : found < prediction->rows ? cells_at(prediction, found, column)
-                                                    : "");
+        const char *cell = "";
+        if (column < keys) {
+            cell = cells_at(data, row, column);
+        } else if (found < prediction->rows) {
+            cell = cells_at(prediction, found, column);
+        }
+        rows_quoted(out, cell);
         text_add(out, column + 1 < prediction->width ? "," : "\n");
     }
 }
 
 static void add_range(struct overlay *overlay, const struct cells *data, size_t row, const struct cells *runs,
                       const char *metric, struct text *out) {
-    double lowest = (double)NAN, highest = (double)NAN;
-    size_t keys = cells_keys(data), count = 0;
+    double lowest = (double)NAN;
+    double highest = (double)NAN;
+    size_t keys = cells_keys(data);
+    size_t count = 0;
     for (size_t run = 1; run < runs->rows; run++) {
         if (cells_same_point(runs, run, data, row, keys)) {
             double value = rows_value(cells_named(runs, run, metric));
@@ -51,20 +60,28 @@ static void add_range(struct overlay *overlay, const struct cells *data, size_t 
     }
     rows_cell_number(out, lowest);
     rows_cell_number(out, highest);
-    overlay->runs_least = row == 1 || count < overlay->runs_least ? count : overlay->runs_least;
-    overlay->runs_max = count > overlay->runs_max ? count : overlay->runs_max;
+
+    bool is_first_point = row == 1;
+    if (is_first_point || count < overlay->runs_least) {
+        overlay->runs_least = count;
+    }
+    overlay->runs_max = MAX(overlay->runs_max, count);
 }
 
+/* Adds a line of the table of ranges. Row 0 gives its header. */
 static void add_ranges(struct overlay *overlay, const struct figure *figure, const struct cells *data, size_t row,
                        const struct cells *runs, struct text *out) {
     size_t keys = cells_keys(data);
     for (size_t column = 0; column < keys; column++) {
-        text_add(out, column > 0 ? "," : "");
+        if (column > 0) {
+            text_add(out, ",");
+        }
         rows_quoted(out, cells_at(data, row, column));
     }
     if (cells_column(data, figure->x) >= keys) { /* x is a metric */
         rows_cell(out, cells_named(data, row, figure->x));
     }
+
     char *metrics = mem_string(figure->y);
     for (char *rest = metrics; rest != NULL;) {
         const char *metric = strsep(&rest, " ");
@@ -84,20 +101,25 @@ static void add_ranges(struct overlay *overlay, const struct figure *figure, con
 
 bool overlay_make(struct overlay *overlay, const char *folder, const struct figure *figure, const struct cells *data,
                   const struct cells *prediction, const struct cells *runs) {
-    if (figure->source != FIGURE_SUMMARY || (figure->kind != FIGURE_CURVES && figure->kind != FIGURE_BARS) ||
-        data->rows == 0) {
+    bool has_curves_or_bars = figure->kind == FIGURE_CURVES || figure->kind == FIGURE_BARS;
+    if (figure->source != FIGURE_SUMMARY || !has_curves_or_bars || data->rows == 0) {
         return true;
     }
+
     SCOPED_TEXT(predicted);
     SCOPED_TEXT(ranges);
     for (size_t row = 0; row < data->rows; row++) {
         add_predicted(data, row, prediction, &predicted);
         add_ranges(overlay, figure, data, row, runs, &ranges);
     }
-    bool good =
-        table_make(&overlay->ranges, folder, figure, PICTURE_RANGES, &ranges) &&
-        (prediction->rows == 0 || table_make(&overlay->prediction, folder, figure, PICTURE_PREDICTION, &predicted));
-    return good;
+
+    if (!table_make(&overlay->ranges, folder, figure, PICTURE_RANGES, &ranges)) {
+        return false;
+    }
+    if (prediction->rows == 0) {
+        return true;
+    }
+    return table_make(&overlay->prediction, folder, figure, PICTURE_PREDICTION, &predicted);
 }
 
 void overlay_free(struct overlay *overlay) {

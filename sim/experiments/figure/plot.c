@@ -47,8 +47,10 @@ static void complete_stored(struct figure *stored, const struct figure *loaded) 
 static struct figures figures_list(const struct plot *plot) {
     struct figures figures = {0};
     bool is_changed = plot->changes.sets.count > plot->first_own_set;
-    for (size_t i = 0; !is_changed && i < plot->manifest.count; i++) {
-        vector_push(&figures, plot->manifest.figures[i]);
+    if (!is_changed) {
+        for (size_t i = 0; i < plot->manifest.count; i++) {
+            vector_push(&figures, plot->manifest.figures[i]);
+        }
     }
     if (plot->experiment == NULL) {
         return figures;
@@ -134,6 +136,7 @@ static bool config_load(struct plot *plot, struct text *errors) {
     if (request.set_count > 0) {
         request.sets = (const char *const *)&plot->changes.sets.items[plot->first_own_set];
     }
+
     experiment_free(plot->experiment);
     text_clear(errors);
     plot->experiment = experiment_load(&request, errors);
@@ -141,7 +144,10 @@ static bool config_load(struct plot *plot, struct text *errors) {
 }
 
 static void set_keys(struct plot *plot, const struct figure *figure) {
-    for (size_t i = 0; figure != NULL && i < plot->request->key_count; i++) {
+    if (figure == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < plot->request->key_count; i++) {
         const struct plot_key *key = &plot->request->keys[i];
         struct text set = {0};
         text_add(&set, "figure.%s.%s=%s", figure->name, key->name, key->value);
@@ -162,6 +168,7 @@ static bool config_change(struct plot *plot, struct text *errors) {
             vector_push(&plot->changes.onlys, mem_string(request->onlys[i]));
         }
     }
+
     if (!config_load(plot, errors)) {
         return false;
     }
@@ -206,38 +213,61 @@ static enum exit_code experiment_draw(const struct plot_request *request) {
     return end;
 }
 
-/* `run` and `trace` have the same default folder, so a folder may hold the results of both. */
-static enum exit_code folder_draw(const struct plot_request *request) {
-    bool has_trace = request->with_trace && outfile_exists(request->folder, "trace.csv");
-    if (!has_trace || outfile_exists(request->folder, "manifest.json")) {
-        enum exit_code end = experiment_draw(request);
-        if (!has_trace || end != EXIT_CODE_DONE || is_for_one_figure(request)) {
-            return end;
-        }
-    } else if (is_for_one_figure(request)) {
+/* Returns false after a message if the request has flags that do not apply to a trace. */
+static bool trace_check_flags(const struct plot_request *request) {
+    if (is_for_one_figure(request)) {
         fprintf(
             stderr,
             "ccsim: --x, --y, --title, --log, --kind and -o are for the figures of `ccsim run`, but %s holds a trace.\n",
             request->folder);
-        return EXIT_CODE_USAGE;
-    } else if (request->only_count > 0) {
+        return false;
+    }
+    if (request->only_count > 0) {
         fprintf(stderr, "ccsim: --only %s: a trace has no curves to select.\n", request->onlys[0]);
-        return EXIT_CODE_USAGE;
-    } else if (request->set_count > 0) {
+        return false;
+    }
+    if (request->set_count > 0) {
         fprintf(stderr, "ccsim: --set %s: a trace has no [figure] sections. To change its title, edit %s/trace.json.\n",
                 request->sets[0], request->folder);
+        return false;
+    }
+    return true;
+}
+
+static enum exit_code trace_draw(const struct plot_request *request) {
+    if (!timeline_may_draw(request->folder, &request->style)) {
         return EXIT_CODE_USAGE;
     }
-    enum exit_code end =
-        timeline_may_draw(request->folder, &request->style) ? timeline_reload(request->folder) : EXIT_CODE_USAGE;
+    enum exit_code end = timeline_reload(request->folder);
     if (end != EXIT_CODE_DONE) {
         return end;
     }
+    if (!timeline_write_scripts(request->folder, &request->style)) {
+        return EXIT_CODE_INCOMPLETE;
+    }
+
     SCOPED_TEXT(again);
     plot_add_command(request, &again);
-    bool good = timeline_write_scripts(request->folder, &request->style) &&
-                timeline_draw(request->folder, &request->style, text_string(&again), request->list);
-    return good ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
+    bool is_drawn = timeline_draw(request->folder, &request->style, text_string(&again), request->list);
+    return is_drawn ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
+}
+
+/* `run` and `trace` have the same default folder, so a folder may hold the results of both. */
+static enum exit_code folder_draw(const struct plot_request *request) {
+    bool has_trace = request->with_trace && outfile_exists(request->folder, "trace.csv");
+    if (!has_trace) {
+        return experiment_draw(request);
+    }
+
+    if (outfile_exists(request->folder, "manifest.json")) {
+        enum exit_code end = experiment_draw(request);
+        if (end != EXIT_CODE_DONE || is_for_one_figure(request)) {
+            return end;
+        }
+    } else if (!trace_check_flags(request)) {
+        return EXIT_CODE_USAGE;
+    }
+    return trace_draw(request);
 }
 
 /* Commands that draw in one folder wait for each other, because they write the same scripts. They cannot use the lock
@@ -250,6 +280,7 @@ enum exit_code plot_draw(const struct plot_request *request) {
     if (lock >= 0) {
         flock(lock, LOCK_EX);
     }
+
     enum exit_code end = folder_draw(request);
     if (lock >= 0) {
         close(lock);
@@ -260,8 +291,9 @@ enum exit_code plot_draw(const struct plot_request *request) {
 enum exit_code plot_completeness(const char *folder) {
     struct manifest_figures figures;
     SCOPED_TEXT(error);
-    bool missing =
-        manifest_read_figures(folder, &figures, &error) && figures.runs_finished + figures.runs_refused < figures.runs;
+    bool has_manifest = manifest_read_figures(folder, &figures, &error);
+    bool missing = has_manifest && figures.runs_finished + figures.runs_refused < figures.runs;
+
     if (missing && manifest_is_measured(&figures)) {
         fprintf(stderr, "ccsim: %s holds %zu of %zu runs in full, because the measurement was not completed\n", folder,
                 figures.runs_finished, figures.runs);

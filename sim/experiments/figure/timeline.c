@@ -46,9 +46,13 @@ static void add_span(const struct trace *trace, const struct trace_span *span, s
     add_name(&span->who, &name);
     add_row(span->table, span->key, &row);
     for (size_t i = 0; i < span->count; i++) {
-        text_add(&others, i > 0 ? " " : "");
+        if (i > 0) {
+            text_add(&others, " ");
+        }
         add_name(&trace->names.items[span->first + i], &others);
     }
+
+    /* The cells have the order of TIMELINE_COLUMNS. */
     text_add(&line, "%" PRIu32, span->who.lane);
     rows_cell(&line, text_string(&name));
     rows_cell_number(&line, (double)span->attempt);
@@ -61,6 +65,7 @@ static void add_span(const struct trace *trace, const struct trace_span *span, s
         text_add(&line, "%" PRIu32, trace->names.items[span->first].lane);
     }
     rows_cell(&line, span->reason != NULL ? span->reason : "");
+
     if (trace->sites.count > 0) {
         add_site_cells(trace, span, &line);
     }
@@ -68,7 +73,12 @@ static void add_span(const struct trace *trace, const struct trace_span *span, s
 }
 
 void timeline_csv(const struct trace *trace, struct text *out) {
-    text_add(out, TIMELINE_COLUMNS "%s\n", trace->sites.count > 0 ? TIMELINE_SITE_COLUMNS : "");
+    text_add(out, TIMELINE_COLUMNS);
+    if (trace->sites.count > 0) {
+        text_add(out, TIMELINE_SITE_COLUMNS);
+    }
+    text_add(out, "\n");
+
     for (size_t i = 0; i < trace->spans.count; i++) {
         add_span(trace, &trace->spans.items[i], out);
     }
@@ -76,27 +86,35 @@ void timeline_csv(const struct trace *trace, struct text *out) {
 
 /* ---- The wait-for graph ---- */
 
-/* Returns true if the wait-for graph has a path from `from` to `goal`. `seen` is indexed by lane. The edges of one
- * waiter are adjacent. */
+/* Returns true if the wait-for graph has a path from `from` to `goal`. `seen` is indexed by lane. */
 static bool reaches(const struct trace *trace, uint32_t from, uint32_t goal, bool *seen) {
     if (from == goal) {
         return true;
     }
+
     VECTOR(uint32_t) todo = {0};
     vector_push(&todo, from);
-    bool found = false;
-    while (todo.count > 0 && !found) {
+    while (todo.count > 0) {
         uint32_t lane = todo.items[--todo.count];
-        for (size_t i = 0; i < trace->edges.count && !found && !seen[lane]; i++) {
-            if (trace->edges.items[i].from.lane == lane) {
-                found = trace->edges.items[i].to.lane == goal;
-                vector_push(&todo, trace->edges.items[i].to.lane);
-            }
+        if (seen[lane]) {
+            continue;
         }
         seen[lane] = true;
+
+        for (size_t i = 0; i < trace->edges.count; i++) {
+            const struct trace_edge *edge = &trace->edges.items[i];
+            if (edge->from.lane != lane) {
+                continue;
+            }
+            if (edge->to.lane == goal) {
+                vector_free(&todo);
+                return true;
+            }
+            vector_push(&todo, edge->to.lane);
+        }
     }
     vector_free(&todo);
-    return found;
+    return false;
 }
 
 static bool on_cycle(const struct trace *trace, const struct trace_edge *edge, uint32_t lanes) {
@@ -113,13 +131,20 @@ struct timeline_node {
     bool has_holder;                       /* one of its blockers does not wait for the same row */
 };
 
-static bool same_row(const struct trace_edge *a, const struct trace_edge *b) {
-    return b != NULL && a->table != NULL && b->table != NULL && a->key == b->key && strcmp(a->table, b->table) == 0;
+/* Whether the edge's blocker itself waits for the same row. */
+static bool blocker_is_queued(const struct timeline_node *nodes, const struct trace_edge *edge) {
+    const struct trace_edge *next = nodes[edge->to.lane].wait;
+    if (next == NULL || edge->table == NULL || next->table == NULL) {
+        return false;
+    }
+    return edge->key == next->key && strcmp(edge->table, next->table) == 0;
 }
 
 static const char *colour_of(const struct trace_name *name) {
     static const enum look_hue hues[] = {LOOK_GREEN, LOOK_BLUE, LOOK_VIOLET, LOOK_AMBER, LOOK_PINK, LOOK_GREY};
-    return look_colours[hues[(name->terminal > 0 ? name->terminal : name->lane) % (sizeof hues / sizeof *hues)]].text;
+    uint64_t number = name->terminal > 0 ? name->terminal : name->lane;
+    enum look_hue hue = hues[number % (sizeof hues / sizeof *hues)];
+    return look_colours[hue].text;
 }
 
 static void add_node(const struct trace_name *name, struct text *out) {
@@ -138,24 +163,47 @@ static void add_box(const struct trace_edge *edge, struct text *out) {
     encoding_add_label(text_string(&words), out);
 }
 
+static void add_box_style(const struct trace_edge *edge, bool is_queued, struct text *out) {
+    SCOPED_TEXT(row);
+    add_row(edge->table, edge->key, &row);
+
+    add_box(edge, out);
+    text_add(out, " [label=");
+    encoding_add_label(row.length > 0 ? text_string(&row) : "waits for", out);
+    text_add(out, ", color=\"%s\"", colour_of(&edge->to));
+    if (is_queued) {
+        text_add(out, ", style=\"rounded,dashed\"");
+    }
+    text_add(out, "];\n");
+}
+
 /* The first wait for a box continues to the blocker. Later waits end at the box. */
 static void add_edge(const struct trace_edge *edge, bool is_on_cycle, bool is_queued, struct text *out) {
     SCOPED_TEXT(box);
-    SCOPED_TEXT(row);
     add_box(edge, &box);
     bool is_first = strstr(text_string(out), text_string(&box)) == NULL;
+
     add_node(&edge->from, out);
-    text_add(out, " ->%s [color=\"%s\"%s%s];\n", text_string(&box), colour_of(&edge->from),
-             is_first ? ", dir=none" : "", is_on_cycle ? ", penwidth=4" : "");
+    text_add(out, " ->%s [color=\"%s\"", text_string(&box), colour_of(&edge->from));
     if (is_first) {
-        add_row(edge->table, edge->key, &row);
-        text_add(out, "%s [label=", text_string(&box));
-        encoding_add_label(row.length > 0 ? text_string(&row) : "waits for", out);
-        text_add(out, ", color=\"%s\"%s];\n%s ->", colour_of(&edge->to), is_queued ? ", style=\"rounded,dashed\"" : "",
-                 text_string(&box));
-        add_node(&edge->to, out);
-        text_add(out, " [%scolor=\"%s\"];\n", is_on_cycle ? "penwidth=4, " : "", colour_of(&edge->from));
+        text_add(out, ", dir=none");
     }
+    if (is_on_cycle) {
+        text_add(out, ", penwidth=4");
+    }
+    text_add(out, "];\n");
+    if (!is_first) {
+        return;
+    }
+
+    add_box_style(edge, is_queued, out);
+    text_add(out, "%s ->", text_string(&box));
+    add_node(&edge->to, out);
+    text_add(out, " [");
+    if (is_on_cycle) {
+        text_add(out, "penwidth=4, ");
+    }
+    text_add(out, "color=\"%s\"];\n", colour_of(&edge->from));
 }
 
 /* Pins a cycle that follows the edge to a ring. A box is on the left, so that further waiters fill the sides. */
@@ -164,14 +212,18 @@ static void add_ring(const struct timeline_node *nodes, uint32_t lanes, const st
     for (uint32_t i = 0; i < lanes; i++) { /* a path of `lanes` waits must have entered a cycle */
         edge = nodes[edge->to.lane].cycle;
     }
+
+    /* Each wait of the cycle takes two places: one for its box, and one for its blocker. */
     int places = 2;
     for (uint32_t lane = edge->to.lane; lane != edge->from.lane; lane = nodes[lane].cycle->to.lane) {
         places += 2;
     }
+
     text_add(out, "  layout=neato; overlap=false; sep=\"+12\"; splines=true;\n"
                   "  deadlock [shape=plain, label=<<b>deadlock</b>>, fontsize=22, pos=\"0,0!\"];\n");
     for (int i = 0; i < places; i++) {
-        double angle = 2 * M_PI * i / places, inches = 0.6 + 0.25 * places;
+        double angle = 2 * M_PI * i / places;
+        double inches = 0.6 + 0.25 * places;
         if (i % 2 == 0) {
             add_box(edge, out);
         } else {
@@ -182,49 +234,79 @@ static void add_ring(const struct timeline_node *nodes, uint32_t lanes, const st
     }
 }
 
-void timeline_graph(const struct trace *trace, struct text *out) {
-    enum { RING_NODES_MAX = 8 }; /* a larger graph is easier to read in layers */
-    uint32_t lanes = (uint32_t)trace->open.count, count = 0;
-    struct timeline_node *nodes = mem_new(lanes + 1, sizeof *nodes);
-    bool *is_drawn = mem_new(trace->edges.count + 1, sizeof *is_drawn);
-    const struct trace_edge *edges = trace->edges.items, *ring = NULL;
-    for (size_t i = 0; i < trace->edges.count; i++) {
-        nodes[edges[i].from.lane] = (struct timeline_node){.name = &edges[i].from, .wait = &edges[i]};
-        nodes[edges[i].to.lane].name = &edges[i].to;
-    }
+/* Adds the edges, and completes the nodes. Returns an edge that is on a cycle, or NULL. */
+static const struct trace_edge *add_edges(const struct trace *trace, struct timeline_node *nodes, uint32_t lanes,
+                                          struct text *out) {
+    const struct trace_edge *edges = trace->edges.items;
+    const struct trace_edge *cycle = NULL;
+    bool *is_on_cycle = mem_new(trace->edges.count + 1, sizeof *is_on_cycle);
+
+    /* Cycles come first, because only the first wait for a box continues to the blocker. */
     for (size_t i = 0; i < trace->edges.count; i++) {
         struct timeline_node *waiter = &nodes[edges[i].from.lane];
-        bool is_queued = same_row(&edges[i], nodes[edges[i].to.lane].wait);
-        waiter->has_holder |= !is_queued;
-        is_drawn[i] = on_cycle(trace, &edges[i], lanes);
-        if (is_drawn[i]) {
-            ring = waiter->cycle = waiter->cycle != NULL ? waiter->cycle : &edges[i];
-            add_edge(&edges[i], true, is_queued, out);
+        bool is_queued = blocker_is_queued(nodes, &edges[i]);
+        if (!is_queued) {
+            waiter->has_holder = true;
+        }
+
+        is_on_cycle[i] = on_cycle(trace, &edges[i], lanes);
+        if (is_on_cycle[i]) {
+            if (waiter->cycle == NULL) {
+                waiter->cycle = &edges[i];
+            }
+            cycle = waiter->cycle;
+            add_edge(&edges[i], is_on_cycle[i], is_queued, out);
         }
     }
+
+    /* A wait within a row's queue is left out if a holder blocks the waiter too. */
     for (size_t i = 0; i < trace->edges.count; i++) {
-        bool is_queued = same_row(&edges[i], nodes[edges[i].to.lane].wait);
-        if (!is_drawn[i] && !(is_queued && nodes[edges[i].from.lane].has_holder)) {
-            add_edge(&edges[i], false, is_queued, out);
+        bool is_queued = blocker_is_queued(nodes, &edges[i]);
+        bool is_left_out = is_queued && nodes[edges[i].from.lane].has_holder;
+        if (!is_on_cycle[i] && !is_left_out) {
+            add_edge(&edges[i], is_on_cycle[i], is_queued, out);
         }
     }
+
+    mem_free(is_on_cycle);
+    return cycle;
+}
+
+static void add_node_style(const struct trace_name *name, struct text *out) {
+    add_node(name, out);
+    if (name->terminal > 0) {
+        text_add(out, " [label=<<b>Client<br/>%" PRIu64 "</b>>", name->terminal);
+    } else {
+        text_add(out, " [label=<<b>T%" PRIu64 "</b>>", name->number);
+    }
+    text_add(out, ", shape=circle, style=filled, width=1.1, margin=0, fontcolor=white, color=\"%s\"];\n",
+             colour_of(name));
+}
+
+void timeline_graph(const struct trace *trace, struct text *out) {
+    enum { RING_NODES_MAX = 8 }; /* a larger graph is easier to read in layers */
+    uint32_t lanes = (uint32_t)trace->open.count;
+    struct timeline_node *nodes = mem_new(lanes + 1, sizeof *nodes);
+    for (size_t i = 0; i < trace->edges.count; i++) {
+        const struct trace_edge *edge = &trace->edges.items[i];
+        nodes[edge->from.lane] = (struct timeline_node){.name = &edge->from, .wait = edge};
+        nodes[edge->to.lane].name = &edge->to;
+    }
+
+    const struct trace_edge *cycle = add_edges(trace, nodes, lanes, out);
+
+    uint32_t node_count = 0;
     for (uint32_t lane = 0; lane <= lanes; lane++) {
-        const struct trace_name *name = nodes[lane].name;
-        if (name != NULL) {
-            count++;
-            add_node(name, out);
-            text_add(out,
-                     " [label=<<b>%s%" PRIu64
-                     "</b>>, shape=circle, style=filled, width=1.1, margin=0, fontcolor=white, color=\"%s\"];\n",
-                     name->terminal > 0 ? "Client<br/>" : "T", name->terminal > 0 ? name->terminal : name->number,
-                     colour_of(name));
+        if (nodes[lane].name != NULL) {
+            add_node_style(nodes[lane].name, out);
+            node_count++;
         }
     }
-    if (ring != NULL && count <= RING_NODES_MAX) {
-        add_ring(nodes, lanes, ring, out);
+
+    if (cycle != NULL && node_count <= RING_NODES_MAX) {
+        add_ring(nodes, lanes, cycle, out);
     }
     mem_free(nodes);
-    mem_free(is_drawn);
 }
 
 /* ---- The busiest instant ---- */
@@ -234,9 +316,13 @@ struct timeline_change {
     int by;
 };
 
+/* Orders by time. Within one instant, the ends of waits come first. */
 static int compare(const void *left, const void *right) {
     const struct timeline_change *a = left, *b = right;
-    return a->at_ns != b->at_ns ? (a->at_ns < b->at_ns ? -1 : 1) : a->by - b->by;
+    if (a->at_ns != b->at_ns) {
+        return a->at_ns < b->at_ns ? -1 : 1;
+    }
+    return a->by - b->by;
 }
 
 int64_t timeline_busiest_ns(const struct trace *trace) {
@@ -244,13 +330,14 @@ int64_t timeline_busiest_ns(const struct trace *trace) {
     for (size_t i = 0; i < trace->spans.count; i++) {
         const struct trace_span *span = &trace->spans.items[i];
         if (span->what == TRACE_WAIT) {
-            vector_push(&changes, ((struct timeline_change){span->from_ns, 1}));
-            vector_push(&changes, ((struct timeline_change){span->to_ns, -1}));
+            vector_push(&changes, ((struct timeline_change){.at_ns = span->from_ns, .by = 1}));
+            vector_push(&changes, ((struct timeline_change){.at_ns = span->to_ns, .by = -1}));
         }
     }
     if (changes.count > 0) {
         qsort(changes.items, changes.count, sizeof *changes.items, compare);
     }
+
     int64_t best_ns = trace->from_ns + (trace->to_ns - trace->from_ns) / 2;
     int waiting = 0, most = 0;
     for (size_t i = 0; i + 1 < changes.count; i++) {

@@ -8,13 +8,20 @@
 #include "sim/system/jsonout.h"
 #include "sim/system/ownership.h"
 
+static json_t *lane_name(const struct trace *trace, const struct trace_name *owner) {
+    if (owner->is_branch) {
+        return json_sprintf("at %s", trace->sites.items[owner->site]);
+    }
+    if (owner->terminal > 0) {
+        return json_sprintf("coordinator %zu", (size_t)owner->terminal);
+    }
+    return json_string("coordinator");
+}
+
 static json_t *lane_names(const struct trace *trace) {
     json_t *names = json_array();
     for (size_t i = 0; i < trace->owners.count && i < TIMELINE_LANES; i++) {
-        const struct trace_name *owner = &trace->owners.items[i];
-        json_array_append_new(names, owner->is_branch      ? json_sprintf("at %s", trace->sites.items[owner->site])
-                                     : owner->terminal > 0 ? json_sprintf("coordinator %zu", (size_t)owner->terminal)
-                                                           : json_string("coordinator"));
+        json_array_append_new(names, lane_name(trace, &trace->owners.items[i]));
     }
     return names;
 }
@@ -37,24 +44,36 @@ static json_t *string_of(const char *words) {
     return string != NULL ? string : json_string("");
 }
 
+static void add_view_json(const struct trace *trace, const struct timeline_words *words, struct text *out) {
+    SCOPED_TEXT(graph);
+    timeline_graph(trace, &graph);
+    bool is_closed = trace->spans.count > 0 && trace->spans.items[0].who.terminal > 0;
+
+    json_t *root = json_object();
+    json_object_set_new(root, "title", string_of(words->title));
+    json_object_set_new(root, "changes", string_of(words->changes));
+    json_object_set_new(root, "algorithm", json_string(words->algorithm));
+    json_object_set_new(root, "graph", json_string(text_string(&graph)));
+    json_object_set_new(root, "from_ms", json_real((double)trace->from_ns / 1e6));
+    json_object_set_new(root, "to_ms", json_real((double)trace->to_ns / 1e6));
+    json_object_set_new(root, "at_ms", json_real((double)trace->at_ns / 1e6));
+    json_object_set_new(root, "lanes", json_integer((int)trace->lanes));
+    json_object_set_new(root, "closed", json_boolean(is_closed));
+    json_object_set_new(root, "lane_names", lane_names(trace));
+    json_object_set_new(root, "spans", span_counts(trace));
+
+    jsonout_add(root, JSON_INDENT(2), out);
+    text_add(out, "\n");
+    json_decref(root);
+}
+
 bool timeline_store(const struct trace *trace, const struct timeline_words *words, const char *folder) {
     SCOPED_TEXT(csv);
-    SCOPED_TEXT(graph);
     SCOPED_TEXT(json);
     timeline_csv(trace, &csv);
-    timeline_graph(trace, &graph);
-    json_t *root = json_pack(
-        "{s:o, s:o, s:s, s:s, s:f, s:f, s:f, s:i, s:b, s:o, s:o}", "title", string_of(words->title), "changes",
-        string_of(words->changes), "algorithm", words->algorithm, "graph", text_string(&graph), "from_ms",
-        (double)trace->from_ns / 1e6, "to_ms", (double)trace->to_ns / 1e6, "at_ms", (double)trace->at_ns / 1e6, "lanes",
-        (int)trace->lanes, "closed", trace->spans.count > 0 && trace->spans.items[0].who.terminal > 0, "lane_names",
-        lane_names(trace), "spans", span_counts(trace));
-    jsonout_add(root, JSON_INDENT(2), &json);
-    text_add(&json, "\n");
-    bool good = picture_write(folder, "trace.csv", &csv) && picture_write(folder, "trace.json", &json) &&
-                picture_write_data(folder, "timeline", "trace", &csv);
-    json_decref(root);
-    return good;
+    add_view_json(trace, words, &json);
+    return picture_write(folder, "trace.csv", &csv) && picture_write(folder, "trace.json", &json) &&
+           picture_write_data(folder, "timeline", "trace", &csv);
 }
 
 /* The view's strings belong to `root`. */
@@ -67,6 +86,7 @@ static bool view_read(json_t *root, struct timeline_view *view, json_error_t *er
                        "lanes", &view->lanes, "closed", &closed, "lane_names", &names, "spans", &counts) != 0) {
         return false;
     }
+
     view->is_closed = closed != 0;
     view->has_sites = json_array_size(names) > 0;
     for (size_t i = 0; i < TIMELINE_LANES; i++) {
@@ -79,28 +99,36 @@ static bool view_read(json_t *root, struct timeline_view *view, json_error_t *er
     return true;
 }
 
-bool timeline_write_scripts(const char *folder, const struct picture_style *style) {
-    SCOPED_TEXT(path);
+static bool scripts_write(const char *folder, const struct timeline_view *view) {
     SCOPED_TEXT(script);
     SCOPED_TEXT(graph);
+    timeline_script(view, &script);
+    timeline_graph_script(view, &graph);
+    return picture_write_script(folder, "timeline.gp", &script) && picture_write_script(folder, "waits.dot", &graph);
+}
+
+bool timeline_write_scripts(const char *folder, const struct picture_style *style) {
+    SCOPED_TEXT(path);
+    text_add(&path, "%s/trace.json", folder);
+    if (access(text_string(&path), F_OK) != 0) {
+        if (style->size != NULL || style->no_title) {
+            fprintf(stderr, "ccsim: %s is missing, and --size and --no-title need it. Run ccsim trace again.\n",
+                    text_string(&path));
+            return false;
+        }
+        return true; /* the folder keeps its scripts */
+    }
+
     struct timeline_view view = {.canvas = picture_canvas(style), .has_size = style->size != NULL};
     json_error_t error;
-    text_add(&path, "%s/trace.json", folder);
     json_t *root = json_load_file(text_string(&path), 0, &error);
-    bool good = root != NULL && view_read(root, &view, &error);
-    if (good) {
-        timeline_script(&view, &script);
-        timeline_graph_script(&view, &graph);
-        good =
-            picture_write_script(folder, "timeline.gp", &script) && picture_write_script(folder, "waits.dot", &graph);
-    } else if (access(text_string(&path), F_OK) == 0) {
+    if (root == NULL || !view_read(root, &view, &error)) {
         fprintf(stderr, "ccsim: %s: %s. Run ccsim trace again.\n", text_string(&path), error.text);
-    } else if (style->size != NULL || style->no_title) {
-        fprintf(stderr, "ccsim: %s is missing, and --size and --no-title need it. Run ccsim trace again.\n",
-                text_string(&path));
-    } else {
-        good = true;
+        json_decref(root);
+        return false;
     }
+
+    bool good = scripts_write(folder, &view);
     json_decref(root);
     return good;
 }
@@ -108,9 +136,9 @@ bool timeline_write_scripts(const char *folder, const struct picture_style *styl
 static enum csv_type type_of(const char *name, size_t column, const void *context) {
     (void)column;
     (void)context;
-    bool is_number = strcmp(name, "lane") == 0 || strstr(name, "_ms") != NULL || strcmp(name, "blocker") == 0 ||
-                     strcmp(name, "receiver") == 0;
-    return is_number ? CSV_NUMBER : CSV_TEXT;
+    bool is_lane = strcmp(name, "lane") == 0 || strcmp(name, "blocker") == 0 || strcmp(name, "receiver") == 0;
+    bool is_time = strstr(name, "_ms") != NULL;
+    return is_lane || is_time ? CSV_NUMBER : CSV_TEXT;
 }
 
 enum exit_code timeline_reload(const char *folder) {
@@ -123,10 +151,13 @@ enum exit_code timeline_reload(const char *folder) {
                                 .type_of = type_of,
                                 .restore = "run ccsim trace again",
                                 .may_be_empty = true};
+
     enum exit_code end = csv_read(&csv, text_string(&path), &layout);
     if (end == EXIT_CODE_DONE) {
         csv_add(&csv.cells, &content);
-        end = picture_write_data(folder, "timeline", "trace", &content) ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
+        if (!picture_write_data(folder, "timeline", "trace", &content)) {
+            end = EXIT_CODE_INCOMPLETE;
+        }
     }
     csv_free(&csv);
     return end;
@@ -147,22 +178,28 @@ bool timeline_may_store(const char *folder) {
 }
 
 bool timeline_draw(const char *folder, const struct picture_style *style, const char *again, FILE *list) {
-    unsigned formats = formats_of(style);
-    bool good = true;
+    bool all_drawn = true;
     for (unsigned i = 0; i < PICTURE_FORMATS; i++) {
-        if ((formats >> i & 1) != 0) {
-            struct picture_job job = {.program = PICTURE_GNUPLOT,
-                                      .folder = folder,
-                                      .name = "timeline",
-                                      .format = picture_formats[i],
-                                      .again = again,
-                                      .list = list};
-            good = picture_draw(&job) && good;
+        bool is_wanted = (formats_of(style) & (1U << i)) != 0;
+        if (!is_wanted) {
+            continue;
+        }
 
-            job.program = PICTURE_DOT;
-            job.name = "waits";
-            good = picture_draw(&job) && good;
+        struct picture_job job = {.program = PICTURE_GNUPLOT,
+                                  .folder = folder,
+                                  .name = "timeline",
+                                  .format = picture_formats[i],
+                                  .again = again,
+                                  .list = list};
+        if (!picture_draw(&job)) {
+            all_drawn = false;
+        }
+
+        job.program = PICTURE_DOT;
+        job.name = "waits";
+        if (!picture_draw(&job)) {
+            all_drawn = false;
         }
     }
-    return good;
+    return all_drawn;
 }
