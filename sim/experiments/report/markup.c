@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/text/terminal.h"
 
@@ -37,19 +38,29 @@ static const char *const latex_escapes[128] = {['\\'] = "\\textbackslash{}",
                                                [']'] = "{]}",
                                                ['*'] = "{*}"};
 
+static void add_markdown_byte(unsigned char byte, struct text *out) {
+    if (strchr("\\`*_[]<>|&~$^#@", byte) != NULL) {
+        text_add(out, "\\");
+    }
+    text_add(out, "%c", byte);
+}
+
 void markup_add_text(enum markup markup, const char *text, struct text *out) {
     const char *const *escapes = markup == MARKUP_HTML ? html_escapes : latex_escapes;
     for (const char *at = text; *at != '\0'; at++) {
         unsigned char byte = (unsigned char)*at;
+        bool starts_ligature = markup == MARKUP_LATEX && at[1] == at[0] && strchr("-',", byte) != NULL;
+
         if (markup != MARKUP_HTML && iscntrl(byte)) {
             text_add(out, " ");
         } else if (markup == MARKUP_MARKDOWN) {
-            text_add(out, "%s%c", strchr("\\`*_[]<>|&~$^#@", byte) != NULL ? "\\" : "", byte);
-        } else if (byte < 0x80 && escapes[byte] != NULL) {
+            add_markdown_byte(byte, out);
+        } else if (isascii(byte) && escapes[byte] != NULL) {
             text_add(out, "%s", escapes[byte]);
+        } else if (starts_ligature) {
+            text_add(out, "%c{}", byte);
         } else {
-            bool is_ligature = markup == MARKUP_LATEX && at[1] == at[0] && strchr("-',", byte) != NULL;
-            text_add(out, "%c%s", byte, is_ligature ? "{}" : "");
+            text_add(out, "%c", byte);
         }
     }
 }
@@ -61,7 +72,8 @@ void markup_add_html(const char *before, const char *text, const char *after, st
 }
 
 void markup_add_lines(enum markup markup, const char *before, const char *lines, const char *after, struct text *out) {
-    char *copy = mem_string(lines), *rest = NULL;
+    char *copy = mem_string(lines);
+    char *rest = NULL;
     for (char *line = strtok_r(copy, "\n", &rest); line != NULL; line = strtok_r(NULL, "\n", &rest)) {
         text_add(out, "%s", before);
         markup_add_text(markup, text_trim(line), out);
@@ -74,29 +86,33 @@ void markup_add_lines(enum markup markup, const char *before, const char *lines,
 static void add_cell(enum markup markup, const char *cell, struct text *out) {
     static const char *const marks[] = {
         [MARKUP_MARKDOWN] = "\\*", [MARKUP_LATEX] = "\\rlap{*}", [MARKUP_HTML] = "<span class=\"mark\">*</span>"};
-    char *copy = mem_string(cell), *star = strrchr(copy, '*');
+    char *copy = mem_string(cell);
+    char *star = strrchr(copy, '*');
     bool marked = star != NULL && star[1] == '\0';
     if (marked) {
         *star = '\0';
     }
     markup_add_text(markup, text_trim(copy), out);
-    text_add(out, "%s", marked ? marks[markup] : "");
+    if (marked) {
+        text_add(out, "%s", marks[markup]);
+    }
     mem_free(copy);
 }
 
 /* ---- Widths ---- */
 
-static size_t larger(size_t a, size_t b) { return a > b ? a : b; }
-
 /* Adds the wrapped heading and returns the width of the column. */
 static size_t heading_wrap(const struct grid_column *column, size_t rows, struct text *heading) {
     size_t width = 0;
     for (size_t row = 0; row < rows; row++) {
-        width = larger(width, terminal_text_width(column->cells[row]));
+        size_t cell_width = terminal_text_width(column->cells[row]);
+        width = MAX(width, cell_width);
     }
-    terminal_add_wrapped(heading, column->heading, 0, larger(width, HEADING_WIDTH));
+
+    terminal_add_wrapped(heading, column->heading, 0, MAX(width, HEADING_WIDTH));
     for (const char *at = text_string(heading); *at != '\0'; at++) {
-        width = larger(width, strcspn(at, "\n"));
+        size_t rest_of_line = strcspn(at, "\n");
+        width = MAX(width, rest_of_line);
     }
     return width;
 }
@@ -105,26 +121,43 @@ size_t markup_table_width(const struct grid *grid) {
     size_t width = 0;
     for (size_t c = 0; c < grid->columns.count; c++) {
         SCOPED_TEXT(heading);
-        width += heading_wrap(&grid->columns.items[c], grid->rows, &heading) + (c > 0 ? GUTTER : 0);
+        width += heading_wrap(&grid->columns.items[c], grid->rows, &heading);
+        if (c > 0) {
+            width += GUTTER;
+        }
     }
     return width;
 }
 
 /* ---- Tables ---- */
 
+static void add_markdown_cell(const char *cell, struct text *out) {
+    text_add(out, "| ");
+    add_cell(MARKUP_MARKDOWN, cell, out);
+    text_add(out, " ");
+}
+
 static void add_markdown(const struct summary_table *table, const char *caption, struct text *out) {
-    const struct grid *grid = &table->grid;
-    text_add(out,
-             "Table: "); /* Pandoc's caption; the prefix also keeps a title such as `1. Locks` from starting a list */
+    /* This is Pandoc's caption. The prefix also keeps a title such as `1. Locks` from starting a list. */
+    text_add(out, "Table: ");
     markup_add_text(MARKUP_MARKDOWN, caption, out);
     text_add(out, "\n\n");
-    for (size_t line = 0; line < grid->rows + 2; line++) {
+
+    const struct grid *grid = &table->grid;
+    for (size_t c = 0; c < grid->columns.count; c++) {
+        add_markdown_cell(grid->columns.items[c].heading, out);
+    }
+    text_add(out, "|\n");
+
+    for (size_t c = 0; c < grid->columns.count; c++) {
+        const char *alignment = grid->columns.items[c].words ? ":--" : "--:";
+        add_markdown_cell(alignment, out);
+    }
+    text_add(out, "|\n");
+
+    for (size_t row = 0; row < grid->rows; row++) {
         for (size_t c = 0; c < grid->columns.count; c++) {
-            const struct grid_column *column = &grid->columns.items[c];
-            const char *rule = column->words ? ":--" : "--:";
-            text_add(out, "| ");
-            add_cell(MARKUP_MARKDOWN, line == 0 ? column->heading : line == 1 ? rule : column->cells[line - 2], out);
-            text_add(out, " ");
+            add_markdown_cell(grid->columns.items[c].cells[row], out);
         }
         text_add(out, "|\n");
     }
@@ -137,6 +170,8 @@ static void add_tabular(const struct grid *grid, size_t from, size_t end, struct
         text_add(out, "%c", grid->columns.items[c].words ? 'l' : 'r');
     }
     text_add(out, "}\n\\toprule\n");
+
+    /* Each heading is a small table of its own, so that it can have several lines. */
     for (size_t c = 0; c < grid->columns.count; c++) {
         SCOPED_TEXT(heading);
         heading_wrap(&grid->columns.items[c], grid->rows, &heading);
@@ -144,8 +179,11 @@ static void add_tabular(const struct grid *grid, size_t from, size_t end, struct
         markup_add_lines(MARKUP_LATEX, "", text_string(&heading), "\\\\", out);
         text_add(out, "\\end{tabular} %s\n", c + 1 < grid->columns.count ? "&" : "\\\\\n\\midrule");
     }
+
     for (size_t row = from; row < end; row++) {
-        text_add(out, "%s", row > from && grid->starts_group[row] ? "\\addlinespace[2pt]\n" : "");
+        if (row > from && grid->starts_group[row]) {
+            text_add(out, "\\addlinespace[2pt]\n");
+        }
         for (size_t c = 0; c < grid->columns.count; c++) {
             add_cell(MARKUP_LATEX, grid->columns.items[c].cells[row], out);
             text_add(out, "%s", c + 1 < grid->columns.count ? " & " : " \\\\\n");
@@ -168,38 +206,63 @@ static size_t float_end(const struct grid *grid, size_t from) {
 
 static void add_latex(const struct summary_table *table, const char *caption, struct text *out) {
     text_add(out, "%% Needs \\usepackage{booktabs,graphicx}.\n");
-    for (size_t from = 0, end, floats = 1; from < table->grid.rows; from = end, floats++) {
-        end = float_end(&table->grid, from);
+    size_t from = 0;
+    for (size_t floats = 1; from < table->grid.rows; floats++) {
+        size_t end = float_end(&table->grid, from);
         text_add(out, "\\begin{table}\n\\caption{");
         markup_add_text(MARKUP_LATEX, from == 0 ? caption : "The previous table, continued.", out);
         text_add(out, "}\n\\smallskip\\centering\\footnotesize\\setlength{\\tabcolsep}{4pt}"
                       "\\renewcommand{\\arraystretch}{0.92}\n"
                       "\\resizebox{\\ifdim\\width>\\linewidth\\linewidth\\else\\width\\fi}{!}{%%\n");
         add_tabular(&table->grid, from, end, out);
+
         text_add(out, "}\\par\\smallskip\\raggedright\\scriptsize\n");
         if (end == table->grid.rows) {
             markup_add_lines(MARKUP_LATEX, "", text_string(&table->notes), "\\par\n", out);
         }
-        text_add(out, "\\end{table}\n%s", floats % FLOATS_PENDING == 0 ? "\\clearpage\n" : "");
+        text_add(out, "\\end{table}\n");
+
+        if (floats % FLOATS_PENDING == 0) {
+            text_add(out, "\\clearpage\n");
+        }
+        from = end;
     }
+}
+
+static void add_html_cell(const char *tag, const struct grid_column *column, const char *cell, struct text *out) {
+    if (column->words) {
+        text_add(out, "<%s class=\"words\">", tag);
+    } else {
+        text_add(out, "<%s>", tag);
+    }
+    add_cell(MARKUP_HTML, cell, out);
+    text_add(out, "</%s>", tag);
 }
 
 static void add_html(const struct summary_table *table, const char *caption, struct text *out) {
     const struct grid *grid = &table->grid;
+    const struct grid_column *columns = grid->columns.items;
     markup_add_lines(MARKUP_HTML, "<p class=\"caption\">", caption, "</p>\n", out);
-    text_add(out, "<div class=\"table\" tabindex=\"0\"><table style=\"--characters: %zu\">\n<thead>\n",
+    text_add(out, "<div class=\"table\" tabindex=\"0\"><table style=\"--characters: %zu\">\n",
              markup_table_width(grid));
-    for (size_t line = 0; line <= grid->rows; line++) {
-        const char *tag = line == 0 ? "th" : "td";
-        text_add(out, "%s<tr>", line > 0 && grid->starts_group[line - 1] ? "</tbody><tbody>\n" : "");
-        for (size_t c = 0; c < grid->columns.count; c++) {
-            const struct grid_column *column = &grid->columns.items[c];
-            text_add(out, "<%s%s>", tag, column->words ? " class=\"words\"" : "");
-            add_cell(MARKUP_HTML, line == 0 ? column->heading : column->cells[line - 1], out);
-            text_add(out, "</%s>", tag);
-        }
-        text_add(out, "</tr>\n%s", line == 0 ? "</thead><tbody>\n" : "");
+
+    text_add(out, "<thead>\n<tr>");
+    for (size_t c = 0; c < grid->columns.count; c++) {
+        add_html_cell("th", &columns[c], columns[c].heading, out);
     }
+    text_add(out, "</tr>\n</thead><tbody>\n");
+
+    for (size_t row = 0; row < grid->rows; row++) {
+        if (grid->starts_group[row]) {
+            text_add(out, "</tbody><tbody>\n");
+        }
+        text_add(out, "<tr>");
+        for (size_t c = 0; c < grid->columns.count; c++) {
+            add_html_cell("td", &columns[c], columns[c].cells[row], out);
+        }
+        text_add(out, "</tr>\n");
+    }
+
     text_add(out, "</tbody></table></div>\n");
     markup_add_lines(MARKUP_HTML, "<p class=\"note\">", text_string(&table->notes), "</p>\n", out);
 }

@@ -23,7 +23,8 @@ static void block_enter(enum block *open, enum block next, struct text *out) {
 }
 
 static void add_line(enum block *open, const char *line, struct text *out) {
-    if ((line[0] == '*' || line[0] == '-') && line[1] == ' ') {
+    bool has_bullet = line[0] == '*' || line[0] == '-';
+    if (has_bullet && line[1] == ' ') {
         block_enter(open, BLOCK_LIST, out);
         text_add(out, "<li>");
         line += 2;
@@ -36,27 +37,37 @@ static void add_line(enum block *open, const char *line, struct text *out) {
     text_add(out, "\n");
 }
 
+static bool starts_expectation(const char *line) {
+    return strncmp(line, "Expected", strlen("Expected")) == 0 ||
+           strncasecmp(line, "expected:", strlen("expected:")) == 0;
+}
+
 void report_description_add(const char *description, const char *changes, struct text *out) {
     char *copy = mem_string(description);
+    char *first_line = copy + strspn(copy, "\n");
     enum block open = BLOCK_NONE;
     bool has_expectation = false;
-    for (char *rest = copy + strspn(copy, "\n"), *first = rest; rest != NULL && *rest != '\0';) {
+
+    for (char *rest = first_line; rest != NULL && *rest != '\0';) {
         const char *line = strsep(&rest, "\n");
-        if (!has_expectation && (strncmp(line, "Expected", strlen("Expected")) == 0 ||
-                                 strncasecmp(line, "expected:", strlen("expected:")) == 0)) {
+        if (!has_expectation && starts_expectation(line)) {
             has_expectation = true;
             block_enter(&open, BLOCK_NONE, out);
             text_add(out, "<h2>Expected outcome</h2>\n");
-            line = strcasecmp(line, "expected:") == 0 ? "" : line;
-        } else if (line == first) {
+            if (strcasecmp(line, "expected:") == 0) {
+                line = ""; /* it would only repeat the heading */
+            }
+        } else if (line == first_line) {
             text_add(out, "<h2>Question</h2>\n");
         }
         add_line(&open, line, out);
     }
     block_enter(&open, BLOCK_NONE, out);
-    markup_add_lines(MARKUP_HTML,
-                     description[0] != '\0' ? "<p class=\"warning\">The text above describes the unchanged config. "
-                                            : "<p class=\"warning\">",
-                     changes, "</p>\n", out);
     mem_free(copy);
+
+    const char *before_changes = "<p class=\"warning\">";
+    if (description[0] != '\0') {
+        before_changes = "<p class=\"warning\">The text above describes the unchanged config. ";
+    }
+    markup_add_lines(MARKUP_HTML, before_changes, changes, "</p>\n", out);
 }

@@ -42,6 +42,7 @@ static void choose_fitting(const struct report_folder *folder, struct summary_co
     report_folder_choose(folder, "throughput_tps", &wanted);
     report_folder_choose(folder, "abort_rate", &wanted);
     report_folder_choose(folder, "response_p99_ms", &wanted);
+
     if (wanted.count > 0) {
         choose_with_spread(folder, wanted.items[0], columns);
     }
@@ -55,36 +56,45 @@ static void choose_fitting(const struct report_folder *folder, struct summary_co
     vector_free(&wanted);
 }
 
-/* `names` receives the names of the two columns, to which `columns` points. */
-static bool choose_of_type(struct report_folder *folder, const char *words, struct text names[2],
+/* Owns the names of the two columns of a metric such as TYPE.commits. */
+struct type_column_names {
+    struct text mean, spread;
+};
+
+static bool choose_of_type(struct report_folder *folder, const char *words, struct type_column_names *names,
                            struct summary_columns *columns) {
     struct metric_name name = {0};
-    if (!metric_name_parse(words, &name, &names[0]) ||
+    SCOPED_TEXT(ignored_error);
+    if (!metric_name_parse(words, &name, &ignored_error) ||
         !type_summary_append(&folder->types.cells, &name, &folder->table)) {
         fprintf(stderr,
                 "ccsim: --metrics %s: %s/types.csv has no type `%s'. Only a run with several types writes that file\n",
                 words, folder->path, name.type);
         return false;
     }
-    metric_name_add(&name, &names[0]);
-    text_add(&names[1], "%s" SUMMARY_SPREAD, names[0].bytes);
-    vector_push(columns, names[0].bytes);
-    vector_push(columns, names[1].bytes);
+
+    metric_name_add(&name, &names->mean);
+    text_add(&names->spread, "%s" SUMMARY_SPREAD, names->mean.bytes);
+    vector_push(columns, names->mean.bytes);
+    vector_push(columns, names->spread.bytes);
     return true;
 }
 
-static bool choose(struct report_folder *folder, const struct export_request *request, struct text *names,
+static bool choose(struct report_folder *folder, const struct export_request *request, struct type_column_names *names,
                    struct summary_columns *columns) {
     if (request->metric_count == 0) {
         choose_fitting(folder, columns);
     }
+
     for (size_t i = 0; i < request->metric_count; i++) {
-        if (strchr(request->metrics[i], '.') != NULL) {
-            if (!choose_of_type(folder, request->metrics[i], &names[2 * i], columns)) {
+        bool is_of_type = strchr(request->metrics[i], '.') != NULL;
+        if (is_of_type) {
+            if (!choose_of_type(folder, request->metrics[i], &names[i], columns)) {
                 return false;
             }
             continue;
         }
+
         size_t before = columns->count;
         bool found = choose_with_spread(folder, request->metrics[i], columns);
         if (manifest_is_measured(&folder->manifest) && columns->count == before) {
@@ -100,14 +110,21 @@ static bool choose(struct report_folder *folder, const struct export_request *re
 
 static void add_caption(const struct report_folder *folder, const struct summary_table *table, struct text *out) {
     text_add(out, "%s", folder->manifest.title);
-    text_add(out, "%s ", out->length > 0 && strchr(".?!", out->bytes[out->length - 1]) == NULL ? "." : "");
+    bool lacks_full_stop = out->length > 0 && strchr(".?!", out->bytes[out->length - 1]) == NULL;
+    text_add(out, lacks_full_stop ? ". " : " ");
     if (folder->changes.length > 0) {
         text_add(out, "%s. ", text_string(&folder->changes));
     }
-    text_add(out, "%s%s", text_string(&folder->method),
-             table->has_spread ? " ± is half the 95% confidence interval." : "");
-    const struct text *reason = &folder->manifest.measured.no_prediction;
-    text_add(out, "%s%s", reason->length > 0 ? " " : "", text_string(reason));
+
+    text_add(out, "%s", text_string(&folder->method));
+    if (table->has_spread) {
+        text_add(out, " ± is half the 95%% confidence interval.");
+    }
+
+    const struct text *no_prediction = &folder->manifest.measured.no_prediction;
+    if (no_prediction->length > 0) {
+        text_add(out, " %s", text_string(no_prediction));
+    }
     for (const char *at = text_string(&folder->caveats); *at != '\0'; at += strcspn(at, "\n") + 1) {
         text_add(out, " %.*s", (int)strcspn(at, "\n"), at);
     }
@@ -135,22 +152,31 @@ static void add_watches_and_verdict(const struct report_folder *folder, struct t
     }
 }
 
+static void add_terminal_report(const struct report_folder *folder, struct text *out) {
+    terminal_add_wrapped(out, text_string(&folder->caveats), 0, summary_width());
+    if (out->length > 0) {
+        text_add(out, "\n");
+    }
+
+    bool is_measured = manifest_is_measured(&folder->manifest);
+    summary_add(&folder->table.cells, is_measured, out);
+    report_types_add_lines(&folder->types.cells, &folder->table.cells, is_measured, out);
+
+    struct ceiling_source source = report_folder_source(folder);
+    ceilings_add_wrapped(&source, out);
+    report_waits_add_lines(&folder->summary.cells, &folder->waits.cells, summary_width(), out);
+    add_watches_and_verdict(folder, out);
+}
+
 static void print_table(const struct report_folder *folder, const struct summary_columns *columns,
                         enum export_format format) {
     struct summary_table table = summary_table_new(&folder->table.cells, columns);
     SCOPED_TEXT(caption);
-    SCOPED_TEXT(out);
     add_caption(folder, &table, &caption);
+
+    SCOPED_TEXT(out);
     if (format == EXPORT_TEXT) {
-        terminal_add_wrapped(&out, text_string(&folder->caveats), 0, summary_width());
-        text_add(&out, "%s", out.length > 0 ? "\n" : "");
-        summary_add(&folder->table.cells, manifest_is_measured(&folder->manifest), &out);
-        report_types_add_lines(&folder->types.cells, &folder->table.cells, manifest_is_measured(&folder->manifest),
-                               &out);
-        struct ceiling_source source = report_folder_source(folder);
-        ceilings_add_wrapped(&source, &out);
-        report_waits_add_lines(&folder->summary.cells, &folder->waits.cells, summary_width(), &out);
-        add_watches_and_verdict(folder, &out);
+        add_terminal_report(folder, &out);
     } else if (format == EXPORT_CSV) {
         fputs(text_string(&folder->caveats), stderr);
         if (table.lacks_samples) {
@@ -163,6 +189,7 @@ static void print_table(const struct report_folder *folder, const struct summary
     } else {
         markup_add_table(MARKUP_MARKDOWN, &table, text_string(&caption), &out);
     }
+
     fputs(text_string(&out), stdout);
     summary_table_free(&table);
 }
@@ -175,26 +202,36 @@ static void print_warnings(const struct report_folder *folder) {
     }
 }
 
-enum exit_code report_export(const char *path, const struct export_request *request) {
-    struct report_folder folder;
+static enum exit_code export_folder(struct report_folder *folder, const struct export_request *request) {
+    if (request->format == EXPORT_JSON) {
+        report_json_print(folder);
+        return EXIT_CODE_DONE;
+    }
+
     struct summary_columns columns = {0};
-    struct text names[2 * EXPORT_METRICS_MAX] = {0};
-    enum exit_code end = report_folder_open(&folder, path);
-    if (end == EXIT_CODE_DONE && request->format == EXPORT_JSON) {
-        report_json_print(&folder);
-    } else if (end == EXIT_CODE_DONE && !choose(&folder, request, names, &columns)) {
-        end = EXIT_CODE_INCOMPLETE;
-    } else if (end == EXIT_CODE_DONE) {
-        print_table(&folder, &columns, request->format);
+    struct type_column_names names[EXPORT_METRICS_MAX] = {0};
+    bool has_columns = choose(folder, request, names, &columns);
+    if (has_columns) {
+        print_table(folder, &columns, request->format);
         if (request->warns) {
-            print_warnings(&folder);
+            print_warnings(folder);
         }
     }
 
-    for (size_t i = 0; i < 2 * request->metric_count; i++) {
-        text_free(&names[i]);
+    for (size_t i = 0; i < request->metric_count; i++) {
+        text_free(&names[i].mean);
+        text_free(&names[i].spread);
     }
     vector_free(&columns);
+    return has_columns ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
+}
+
+enum exit_code report_export(const char *path, const struct export_request *request) {
+    struct report_folder folder;
+    enum exit_code end = report_folder_open(&folder, path);
+    if (end == EXIT_CODE_DONE) {
+        end = export_folder(&folder, request);
+    }
     report_folder_close(&folder);
     return end;
 }

@@ -11,39 +11,64 @@
 #include "sim/experiments/results/reload.h"
 #include "sim/experiments/results/summary_rows.h"
 
-static void table_make(struct report_folder *folder, const struct cells *runs) {
-    const struct cells *summary = &folder->summary.cells, *compare = &folder->compare.cells;
-    const struct experiment_facts *facts = folder->experiment != NULL ? experiment_facts(folder->experiment) : NULL;
+static void table_add_points(const struct report_folder *folder, const struct cells *runs, struct summary_rows *table) {
+    const struct cells *summary = &folder->summary.cells;
+    const struct cells *compare = &folder->compare.cells;
     size_t keys = cells_keys(summary);
-    struct advice advice = {0};
-    struct summary_rows table = {
-        .experiment = facts != NULL && keys == CELLS_FIRST_AXIS + facts->axes ? folder->experiment : NULL,
-        .advice = &advice,
-        .baseline = compare->rows > 0 ? cells_named(compare, 1, "compared_to") : NULL,
-        .prediction = folder->prediction.cells.rows > 0 ? &folder->prediction.cells : NULL};
+    bool has_all_points =
+        folder->experiment != NULL && experiment_facts(folder->experiment)->points == summary->rows - 1;
     struct advice_point *points = caption_judge(summary, runs, &folder->types.cells, folder->experiment);
-    summary_rows_add(&table, &(struct advice_point){.means = {summary, 0}}, NULL);
-    /* compare.csv has the order of summary.csv, without the baseline's rows. `next` is its first unused row. */
-    for (size_t row = 1, next = 1; row < summary->rows; row++) {
-        bool is_compared = next < compare->rows && cells_same_point(compare, next, summary, row, keys);
-        if (points[row].number == SIZE_MAX && facts != NULL && facts->points == summary->rows - 1) {
+
+    /* compare.csv has the order of summary.csv, without the baseline's rows. This is its first unused row. */
+    struct cells_row comparison = {.file = compare, .row = 1};
+    for (size_t row = 1; row < summary->rows; row++) {
+        if (points[row].number == SIZE_MAX && has_all_points) {
             points[row].number = row - 1; /* the user has renamed the row's algorithm */
         }
-        summary_rows_add(&table, &points[row], is_compared ? &(struct cells_row){compare, next++} : NULL);
+
+        if (comparison.row < compare->rows && cells_same_point(compare, comparison.row, summary, row, keys)) {
+            summary_rows_add(table, &points[row], &comparison);
+            comparison.row++;
+        } else {
+            summary_rows_add(table, &points[row], NULL);
+        }
     }
-    csv_take(&folder->table, &table.content, table.count);
-    advice_add(&advice, folder->experiment, false, &folder->warnings);
     mem_free(points);
+}
+
+static void table_make(struct report_folder *folder, const struct cells *runs) {
+    struct advice advice = {0};
+    struct summary_rows table = {.advice = &advice};
+    size_t stored_axes = cells_keys(&folder->summary.cells) - CELLS_FIRST_AXIS;
+    if (folder->experiment != NULL && experiment_facts(folder->experiment)->axes == stored_axes) {
+        table.experiment = folder->experiment;
+    }
+    if (folder->compare.cells.rows > 0) {
+        table.baseline = cells_named(&folder->compare.cells, 1, "compared_to");
+    }
+    if (folder->prediction.cells.rows > 0) {
+        table.prediction = &folder->prediction.cells;
+    }
+
+    struct advice_point header = {.means = {.file = &folder->summary.cells, .row = 0}};
+    summary_rows_add(&table, &header, NULL);
+    table_add_points(folder, runs, &table);
+    csv_take(&folder->table, &table.content, table.count);
+
+    const bool is_labelled = false;
+    advice_add(&advice, folder->experiment, is_labelled, &folder->warnings);
 }
 
 static void method_make(struct report_folder *folder) {
     const struct cells *summary = &folder->summary.cells;
-    double least = (double)INFINITY, most = 0;
+    double least = (double)INFINITY;
+    double most = 0;
     for (size_t row = 1; row < summary->rows; row++) {
         double replications = rows_value(cells_named(summary, row, "replications"));
-        least = replications < least ? replications : least;
-        most = replications > most ? replications : most;
+        least = fmin(least, replications);
+        most = fmax(most, replications);
     }
+
     struct text *out = &folder->method;
     if (manifest_is_measured(&folder->manifest)) {
         text_add(out, "Measured on %s. ", text_string(&folder->manifest.measured.place));
@@ -57,9 +82,11 @@ static void method_make(struct report_folder *folder) {
 }
 
 static void caveats_make(struct report_folder *folder) {
-    if (folder->experiment != NULL && (!manifest_is_measured(&folder->manifest) || folder->prediction.cells.rows > 0)) {
+    bool has_simulated_numbers = !manifest_is_measured(&folder->manifest) || folder->prediction.cells.rows > 0;
+    if (folder->experiment != NULL && has_simulated_numbers) {
         advice_add_failed_test(experiment_facts(folder->experiment), &folder->caveats);
     }
+
     folder->sql_has_changed = manifest_sql_has_changed(&folder->manifest, folder->experiment);
     if (folder->sql_has_changed) {
         text_add(
@@ -83,23 +110,54 @@ static void command_read(struct report_folder *folder) {
 static bool manifest_open(struct report_folder *folder) {
     struct manifest_figures *manifest = &folder->manifest;
     SCOPED_TEXT(error);
-    bool good = manifest_read_figures(folder->path, manifest, &error);
-    if (good && (manifest->title == NULL || manifest->command == NULL || manifest->config == NULL ||
-                 manifest->config[0] == '\0')) {
-        text_add(&error, "%s/manifest.json lacks the title, the command or the config. Run the experiment again",
-                 folder->path);
-        good = false;
-    }
-    if (good) {
-        struct experiment_request request = {.files = &folder->path,
-                                             .file_count = 1,
-                                             .text = manifest->config,
-                                             .is_live = manifest_is_measured(manifest)};
-        folder->experiment = experiment_load(&request, &folder->config_error);
-    } else {
+    if (!manifest_read_figures(folder->path, manifest, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
+        return false;
     }
-    return good;
+
+    bool has_config = manifest->config != NULL && manifest->config[0] != '\0';
+    if (manifest->title == NULL || manifest->command == NULL || !has_config) {
+        fprintf(stderr,
+                "ccsim: %s/manifest.json lacks the title, the command or the config. Run the experiment again\n",
+                folder->path);
+        return false;
+    }
+
+    struct experiment_request request = {
+        .files = &folder->path, .file_count = 1, .text = manifest->config, .is_live = manifest_is_measured(manifest)};
+    folder->experiment = experiment_load(&request, &folder->config_error);
+    return true;
+}
+
+static enum exit_code tables_load(struct report_folder *folder, struct csv *runs) {
+    struct reload_source source = {folder->path, &folder->manifest, folder->experiment};
+    enum exit_code end = reload_table(&folder->summary, &source, "summary");
+    if (end != EXIT_CODE_DONE) {
+        return end;
+    }
+
+    const struct {
+        const char *name;
+        struct csv *csv;
+        bool is_wanted;
+    } optional[] = {
+        {"runs", runs, true},
+        {"compare", &folder->compare, true},
+        {"waits", &folder->waits, true},
+        {"types", &folder->types, folder->manifest.has_types},
+        {"watches", &folder->watches, folder->manifest.has_watches},
+        {"prediction", &folder->prediction, manifest_is_measured(&folder->manifest)},
+    };
+    for (size_t i = 0; i < sizeof optional / sizeof optional[0]; i++) {
+        if (!optional[i].is_wanted) {
+            continue;
+        }
+        end = reload_optional(optional[i].csv, &source, optional[i].name);
+        if (end != EXIT_CODE_DONE) {
+            return end;
+        }
+    }
+    return EXIT_CODE_DONE;
 }
 
 enum exit_code report_folder_open(struct report_folder *folder, const char *path) {
@@ -107,21 +165,9 @@ enum exit_code report_folder_open(struct report_folder *folder, const char *path
     if (!manifest_open(folder)) {
         return EXIT_CODE_INCOMPLETE;
     }
-    struct reload_source source = {path, &folder->manifest, folder->experiment};
+
     struct csv runs = {0};
-    enum exit_code end = reload_table(&folder->summary, &source, "summary");
-    end = end == EXIT_CODE_DONE ? reload_optional(&runs, &source, "runs") : end;
-    end = end == EXIT_CODE_DONE ? reload_optional(&folder->compare, &source, "compare") : end;
-    end = end == EXIT_CODE_DONE ? reload_optional(&folder->waits, &source, "waits") : end;
-    if (end == EXIT_CODE_DONE && folder->manifest.has_types) {
-        end = reload_optional(&folder->types, &source, "types");
-    }
-    if (end == EXIT_CODE_DONE && folder->manifest.has_watches) {
-        end = reload_optional(&folder->watches, &source, "watches");
-    }
-    if (end == EXIT_CODE_DONE && manifest_is_measured(&folder->manifest)) {
-        end = reload_optional(&folder->prediction, &source, "prediction");
-    }
+    enum exit_code end = tables_load(folder, &runs);
     if (end == EXIT_CODE_DONE) {
         command_read(folder);
         table_make(folder, &runs.cells);
@@ -169,6 +215,7 @@ bool report_folder_choose(const struct report_folder *folder, const char *name, 
             return true;
         }
     }
+
     /* A column of half-widths is kept even if it is empty, because the table puts the prediction after it. */
     if (!manifest_is_measured(&folder->manifest) || strstr(name, SUMMARY_SPREAD) != NULL ||
         !cells_are_empty(summary, name)) {

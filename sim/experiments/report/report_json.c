@@ -10,6 +10,7 @@ static json_t *cell_value(const char *column, const char *cell) {
     if (*cell == '\0') {
         return json_null();
     }
+
     /* A digest or the name of a variant may look like a number. */
     bool is_name =
         strcmp(column, "algorithm") == 0 || strcmp(column, "compared_to") == 0 || strcmp(column, "digest") == 0;
@@ -17,6 +18,7 @@ static json_t *cell_value(const char *column, const char *cell) {
     if (is_name || !isfinite(number)) {
         return jsonout_string(cell);
     }
+
     int64_t integer;
     return text_parse_integer(cell, &integer) ? json_integer(integer) : json_real(number);
 }
@@ -53,6 +55,7 @@ static json_t *limits_of(const struct report_folder *folder) {
         SCOPED_TEXT(sentence);
         double share = curve->verdict.share;
         ceiling_add_sentence(&curve->verdict, share, &sentence);
+
         json_object_set_new(object, "limit", json_string(limit_words[curve->verdict.cause].key));
         json_object_set_new(object, "share", isnan(share) ? json_null() : json_real(round(1e4 * share) / 1e4));
         json_object_set_new(object, "sentence", jsonout_string(text_string(&sentence)));
@@ -66,6 +69,7 @@ static void print_facts(const struct report_folder *folder) {
     const struct manifest_figures *manifest = &folder->manifest;
     SCOPED_TEXT(warnings);
     text_add(&warnings, "%s%s", text_string(&folder->caveats), text_string(&folder->warnings));
+
     json_t *facts = json_pack("{ss ss so sI sI so}", "title", manifest->title, "command", manifest->command, "folder",
                               jsonout_string(folder->path), "runs", (json_int_t)manifest->runs, "runs_finished",
                               (json_int_t)manifest->runs_finished, "warnings", jsonout_lines(text_string(&warnings)));
@@ -76,6 +80,7 @@ static void print_facts(const struct report_folder *folder) {
     if (manifest->verdict != NULL) {
         json_object_set(facts, "verdict", manifest->verdict);
     }
+
     json_dumpf(facts, stdout, JSON_EMBED);
     json_decref(facts);
 }

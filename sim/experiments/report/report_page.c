@@ -48,6 +48,16 @@ static void add_head(const char *title, struct text *out) {
     markup_add_html("<h1 dir=\"auto\">", title, "</h1>\n", out);
 }
 
+static bool has_title(const struct ini *ini, const char *title) {
+    for (size_t i = 0; i < ini->entries.count; i++) {
+        const struct ini_entry *entry = &ini->entries.items[i];
+        if (strcmp(entry->key, "title") == 0 && strcmp(entry->value, title) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The manifests of version 0.1.0 have no description. The config file supplies it, if it still has the same title. */
 static char *description_from_config(const struct report_folder *folder) {
     const char *path = folder->command.count > FIRST_CONFIG ? folder->command.items[FIRST_CONFIG] : "";
@@ -57,12 +67,9 @@ static char *description_from_config(const struct report_folder *folder) {
     if (stat(path, &file) == 0 && S_ISREG(file.st_mode)) {
         ini_read(&ini, path, 0, &ignored);
     }
-    bool same = false;
-    for (size_t i = 0; i < ini.entries.count && !same; i++) {
-        const struct ini_entry *entry = &ini.entries.items[i];
-        same = strcmp(entry->key, "title") == 0 && strcmp(entry->value, folder->manifest.title) == 0;
-    }
-    char *description = mem_string(same ? text_string(&ini.description) : "");
+
+    bool is_same_config = has_title(&ini, folder->manifest.title);
+    char *description = mem_string(is_same_config ? text_string(&ini.description) : "");
     ini_free(&ini);
     mistakes_free(&ignored);
     return description;
@@ -82,9 +89,11 @@ static void add_description(const struct report_folder *folder, struct text *out
 
 static void add_server(const struct measured *measured, bool has_prediction, struct text *out) {
     markup_add_html("<p><b>Measured on ", text_string(&measured->place), ".</b>", out);
-    text_add(out, "%s</p>\n",
-             has_prediction ? " Only the lines and columns that are named &ldquo;simulated&rdquo; come from the model."
-                            : "");
+    if (has_prediction) {
+        text_add(out, " Only the lines and columns that are named &ldquo;simulated&rdquo; come from the model.");
+    }
+    text_add(out, "</p>\n");
+
     markup_add_lines(MARKUP_HTML, "<p class=\"warning\">", text_string(&measured->no_prediction), "</p>\n", out);
     markup_add_lines(MARKUP_HTML, "<p class=\"warning\">", text_string(&measured->notes), "</p>\n", out);
     if (measured->settings.length > 0) {
@@ -120,6 +129,7 @@ static enum exit_code draw_missing(const char *folder, const struct manifest_fig
     if (!lacks_any) {
         return EXIT_CODE_DONE;
     }
+
     enum exit_code end = plot_draw(&(struct plot_request){.folder = folder});
     return lacks_own ? end : EXIT_CODE_DONE;
 }
@@ -131,24 +141,20 @@ static enum exit_code add_figure(const struct report_folder *folder, const struc
         return EXIT_CODE_DONE;
     }
 
-    struct text path = {0};
+    SCOPED_TEXT(path);
     text_add(&path, "%s/%s.svg", folder->path, figure->name);
     if (figure->is_standard && !seal_is_intact(path.bytes)) { /* it was not drawn, or the file is the user's */
-        text_free(&path);
         return EXIT_CODE_DONE;
     }
 
-    enum exit_code end = EXIT_CODE_DONE;
     char *svg = outfile_load(path.bytes);
-    if (svg != NULL) {
-        add_image(figure->title, svg, out);
-    } else {
-        end = EXIT_CODE_INCOMPLETE;
+    if (svg == NULL) {
         fprintf(stderr, "ccsim: %s: %s\n", path.bytes, strerror(errno));
+        return EXIT_CODE_INCOMPLETE;
     }
+    add_image(figure->title, svg, out);
     mem_free(svg);
-    text_free(&path);
-    return end;
+    return EXIT_CODE_DONE;
 }
 
 static void add_precision(const struct report_folder *folder, bool has_intervals, struct text *out) {
@@ -162,41 +168,65 @@ static void add_precision(const struct report_folder *folder, bool has_intervals
     } else if (has_intervals) {
         text_add(out,
                  "<p>An error bar is the 95%% confidence interval of a mean, and ± in the table is half its width. The "
-                 "interval comes from Student's t distribution over independent replications%s. It covers the "
-                 "randomness of the simulation, but not the difference between the model and a real database.</p>\n",
-                 has_batches ? ", or over the batches of a single run" : "");
+                 "interval comes from Student's t distribution over independent replications");
+        if (has_batches) {
+            text_add(out, ", or over the batches of a single run");
+        }
+        text_add(out, ". It covers the randomness of the simulation, but not the difference between the model and a "
+                      "real database.</p>\n");
     } else {
         text_add(out, "<p>There are no error bars, because each point has a single run. Run at least two replications "
                       "to get 95%% confidence intervals.</p>\n");
     }
+
     markup_add_lines(MARKUP_HTML, "<p class=\"warning\">Warning: ", text_string(&folder->warnings), "</p>\n", out);
 }
 
 /* The names point into the header of summary.csv, so their addresses have the order of its columns. */
 static int by_position(const void *left, const void *right) {
-    const char *a = *(const char *const *)left, *b = *(const char *const *)right;
-    return (a > b) - (a < b);
+    const char *a = *(const char *const *)left;
+    const char *b = *(const char *const *)right;
+    if (a == b) {
+        return 0;
+    }
+    return a < b ? -1 : 1;
+}
+
+/* Returns the end of the panel that starts at column `first`. A half-width stays with its mean. */
+static size_t panel_end(const struct summary_columns *columns, size_t first) {
+    enum { PANEL_COLUMNS = 8 };
+    size_t end = first + PANEL_COLUMNS;
+    bool leaves_at_most_one = end + 1 >= columns->count;
+    if (leaves_at_most_one) {
+        return columns->count;
+    }
+
+    while (end < columns->count && strstr(columns->items[end], SUMMARY_SPREAD) != NULL) {
+        end++;
+    }
+    return end;
 }
 
 /* Splits a wide table, so that it stays legible in print. Returns whether it shows a confidence interval. */
 static bool add_table_panels(const struct report_folder *folder, const struct summary_columns *columns,
                              struct text *out) {
-    enum { PANEL_COLUMNS = 8 };
     bool has_spread = false;
-    for (size_t next = 0; next < columns->count;) {
-        const char *caption = next == 0 ? text_string(&folder->method) : "Further metrics of the same points.";
-        struct summary_columns panel = {.with_extras = next == 0};
-        bool is_last = columns->count - next <= PANEL_COLUMNS + 1;
-        for (; next < columns->count &&
-               (is_last || panel.count < PANEL_COLUMNS || strstr(columns->items[next], SUMMARY_SPREAD) != NULL);
-             next++) {
-            vector_push(&panel, columns->items[next]);
+    size_t first = 0;
+    while (first < columns->count) {
+        size_t end = panel_end(columns, first);
+        struct summary_columns panel = {.with_extras = first == 0};
+        for (size_t i = first; i < end; i++) {
+            vector_push(&panel, columns->items[i]);
         }
+
+        const char *caption = first == 0 ? text_string(&folder->method) : "Further metrics of the same points.";
         struct summary_table table = summary_table_new(&folder->table.cells, &panel);
         markup_add_table(MARKUP_HTML, &table, caption, out);
-        has_spread = has_spread || table.has_spread;
+        has_spread |= table.has_spread;
+
         summary_table_free(&table);
         vector_free(&panel);
+        first = end;
     }
     return has_spread;
 }
@@ -212,11 +242,13 @@ static void add_table(const struct report_folder *folder, struct text *out) {
     for (size_t i = 0; i < sizeof usual / sizeof usual[0]; i++) {
         report_folder_choose(folder, summary_stored_metric(&folder->summary.cells, usual[i]), &columns);
     }
+
     size_t usual_count = columns.count;
     report_folder_choose_plotted(folder, &columns);
     if (columns.count > usual_count) {
         qsort(columns.items + usual_count, columns.count - usual_count, sizeof *columns.items, by_position);
     }
+
     text_add(out, "<h2>Table</h2>\n");
     add_caveats(folder, out);
     bool has_spread = add_table_panels(folder, &columns, out);
@@ -231,28 +263,30 @@ static void add_table(const struct report_folder *folder, struct text *out) {
 #define REPEAT_FLAGS "--fresh -o repeated"
 
 static bool is_stream(const char *path) {
-    return strcmp(path, "-") == 0 || strcmp(path, "/dev/stdin") == 0 ||
-           strncmp(path, "/dev/fd/", strlen("/dev/fd/")) == 0 || strncmp(path, "/proc/", strlen("/proc/")) == 0;
+    bool is_stdin = strcmp(path, "-") == 0 || strcmp(path, "/dev/stdin") == 0;
+    bool is_descriptor =
+        strncmp(path, "/dev/fd/", strlen("/dev/fd/")) == 0 || strncmp(path, "/proc/", strlen("/proc/")) == 0;
+    return is_stdin || is_descriptor;
 }
 
 /* Adds the stored command, unless it read a config from a pipe. */
 static void add_command(const struct report_folder *folder, struct text *out) {
     SCOPED_TEXT(command);
-    bool has_files = true;
     for (size_t i = 0; i < folder->command.count; i++) {
         const char *word = folder->command.items[i];
-        if (strcmp(word, "-o") == 0) {
-            i++;
-        } else {
-            has_files = has_files && !is_stream(word);
-            text_add_shell_word(&command, word);
-            text_add(&command, " ");
+        if (is_stream(word)) {
+            return;
         }
+        if (strcmp(word, "-o") == 0) {
+            i++; /* skips the folder too */
+            continue;
+        }
+        text_add_shell_word(&command, word);
+        text_add(&command, " ");
     }
-    if (has_files) {
-        markup_add_html("<p>With the original config files:</p>\n<pre id=\"command\">", text_string(&command),
-                        REPEAT_FLAGS "</pre>\n", out);
-    }
+
+    markup_add_html("<p>With the original config files:</p>\n<pre id=\"command\">", text_string(&command),
+                    REPEAT_FLAGS "</pre>\n", out);
 }
 
 /* Whether the stored config does not reflect this flag. */
@@ -267,12 +301,14 @@ static bool config_lacks(const char *flag, const char *value) {
 }
 
 static void add_script(const struct report_folder *folder, struct text *out) {
-    SCOPED_TEXT(script);
+    /* The word that ends the here-document must not occur in the config. */
     SCOPED_TEXT(end);
     text_add(&end, "END");
     while (strstr(folder->manifest.config, end.bytes) != NULL) {
         text_add(&end, "_");
     }
+
+    SCOPED_TEXT(script);
     text_add(&script, "cat >repeated.ini <<'%s'\n%s%s\nccsim run repeated.ini", end.bytes, folder->manifest.config,
              end.bytes);
     for (size_t i = 1; i < folder->command.count; i++) {
@@ -286,10 +322,12 @@ static void add_script(const struct report_folder *folder, struct text *out) {
         }
     }
 
-    const char *needs = folder->experiment == NULL                  ? ""
-                        : sweep_sql_needs_files(folder->experiment) ? ", but need the SQL files"
-                                                                    : " and need no other file";
-    text_add(out, "<p class=\"caption\">These commands contain all settings%s:</p>\n", needs);
+    text_add(out, "<p class=\"caption\">These commands contain all settings");
+    if (folder->experiment != NULL) {
+        bool needs_files = sweep_sql_needs_files(folder->experiment);
+        text_add(out, needs_files ? ", but need the SQL files" : " and need no other file");
+    }
+    text_add(out, ":</p>\n");
     markup_add_html("<pre id=\"config\">", script.bytes, " " REPEAT_FLAGS "</pre>\n", out);
 }
 
@@ -300,9 +338,12 @@ static void add_repetition(const struct report_folder *folder, struct text *out)
     if (manifest->source != NULL) {
         markup_add_html(" (SHA-256 of the source: <code>", manifest->source, "</code>)", out);
     }
-    text_add(out, ". %s</p>\n",
-             manifest_is_measured(manifest) ? "Each measurement gives other numbers, even on the same machine."
-                                            : "The same program gives the same runs on any machine.");
+    if (manifest_is_measured(manifest)) {
+        text_add(out, ". Each measurement gives other numbers, even on the same machine.</p>\n");
+    } else {
+        text_add(out, ". The same program gives the same runs on any machine.</p>\n");
+    }
+
     add_command(folder, out);
     add_script(folder, out);
 }
@@ -340,33 +381,55 @@ static void add_limits(const struct report_folder *folder, struct text *out) {
     ceilings_free(&ceilings);
 }
 
+static enum exit_code add_figures(const struct report_folder *folder, struct text *out) {
+    if (folder->manifest.count == 0) {
+        return EXIT_CODE_DONE;
+    }
+    add_caveats(folder, out);
+    enum exit_code end = draw_missing(folder->path, &folder->manifest);
+    if (end != EXIT_CODE_DONE) {
+        return end;
+    }
+
+    text_add(out, "<h2>Figures</h2>\n");
+    for (size_t i = 0; i < folder->manifest.count; i++) {
+        end = add_figure(folder, &folder->manifest.figures[i], out);
+        if (end != EXIT_CODE_DONE) {
+            return end;
+        }
+    }
+    return EXIT_CODE_DONE;
+}
+
+static enum exit_code add_page(const struct report_folder *folder, struct text *out) {
+    add_head(folder->manifest.title, out);
+    if (manifest_is_measured(&folder->manifest)) {
+        bool has_prediction = folder->prediction.cells.rows > 0;
+        add_server(&folder->manifest.measured, has_prediction, out);
+    }
+    add_description(folder, out);
+    add_section("Verdict", report_folder_verdict(folder), out);
+
+    enum exit_code end = add_figures(folder, out);
+    if (end != EXIT_CODE_DONE) {
+        return end;
+    }
+
+    add_table(folder, out);
+    add_watches(folder, out);
+    add_unread_config(folder, out);
+    add_limits(folder, out);
+    report_waits_add_html(&folder->summary.cells, &folder->waits.cells, out);
+    add_repetition(folder, out);
+    text_add(out, "</main>\n</body>\n</html>\n");
+    return EXIT_CODE_DONE;
+}
+
 enum exit_code report_page_add(const char *path, struct text *out) {
     struct report_folder folder;
     enum exit_code end = report_folder_open(&folder, path);
     if (end == EXIT_CODE_DONE) {
-        add_head(folder.manifest.title, out);
-        if (manifest_is_measured(&folder.manifest)) {
-            add_server(&folder.manifest.measured, folder.prediction.cells.rows > 0, out);
-        }
-        add_description(&folder, out);
-        add_section("Verdict", report_folder_verdict(&folder), out);
-        if (folder.manifest.count > 0) {
-            add_caveats(&folder, out);
-        }
-        end = draw_missing(path, &folder.manifest);
-    }
-    for (size_t i = 0; end == EXIT_CODE_DONE && i < folder.manifest.count; i++) {
-        text_add(out, "%s", i == 0 ? "<h2>Figures</h2>\n" : "");
-        end = add_figure(&folder, &folder.manifest.figures[i], out);
-    }
-    if (end == EXIT_CODE_DONE) {
-        add_table(&folder, out);
-        add_watches(&folder, out);
-        add_unread_config(&folder, out);
-        add_limits(&folder, out);
-        report_waits_add_html(&folder.summary.cells, &folder.waits.cells, out);
-        add_repetition(&folder, out);
-        text_add(out, "</main>\n</body>\n</html>\n");
+        end = add_page(&folder, out);
     }
     report_folder_close(&folder);
     return end;

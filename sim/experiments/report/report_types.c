@@ -8,8 +8,14 @@
 void report_types_add_lines(const struct cells *types, const struct cells *table, bool is_measured, struct text *out) {
     struct csv summary = {0};
     if (type_summary_make(types, table, &summary)) {
-        text_add(out, "\nEach transaction type%s:\n", is_measured ? ", as measured" : "");
-        summary_add(&summary.cells, true, out);
+        text_add(out, "\nEach transaction type");
+        if (is_measured) {
+            text_add(out, ", as measured");
+        }
+        text_add(out, ":\n");
+
+        const bool is_brief = true; /* like the table of a measurement */
+        summary_add(&summary.cells, is_brief, out);
     }
     csv_free(&summary);
 }
@@ -17,8 +23,8 @@ void report_types_add_lines(const struct cells *types, const struct cells *table
 void report_types_add_html(const struct cells *types, const struct cells *table, const struct summary_columns *wanted,
                            struct text *out) {
     struct summary_columns columns = {0};
-    struct csv summary = {0};
     for (size_t i = 0; i < wanted->count; i++) {
+        /* A half-width follows its metric, and is shown if types.csv has that metric. */
         bool is_spread = i > 0 && strstr(wanted->items[i], SUMMARY_SPREAD) != NULL;
         const char *name = summary_stored_metric(types, wanted->items[i]);
         const char *metric = is_spread ? wanted->items[i - 1] : name;
@@ -26,6 +32,8 @@ void report_types_add_html(const struct cells *types, const struct cells *table,
             vector_push(&columns, name);
         }
     }
+
+    struct csv summary = {0};
     if (type_summary_make(types, table, &summary)) {
         struct summary_table shown = summary_table_new(&summary.cells, &columns);
         markup_add_table(MARKUP_HTML, &shown, "Each transaction type at the same points.", out);

@@ -12,7 +12,10 @@
 #include "sim/experiments/results/ceiling.h"
 
 enum { LINES_MAX = 3 };
-static const double SHOWN_FROM = 0.05, REPORTED_FROM = 0.001, HOT_FROM = 0.25;
+/* The smallest shares of an entry. */
+static const double SHOWN_FROM = 0.05;     /* in the terminal */
+static const double REPORTED_FROM = 0.001; /* in the HTML report */
+static const double HOT_FROM = 0.25;       /* of a hot row */
 
 static const char *const titles[BLAME_KINDS] = {"Statements that wait",
                                                 "Rows and gaps that they wait for",
@@ -66,8 +69,12 @@ static double lost_ms(const struct cells *summary, size_t row) {
 static size_t find_worst(const struct cells *summary, const char *algorithm) {
     size_t worst = 0;
     for (size_t row = 1; row < summary->rows; row++) {
-        bool fits = algorithm == NULL || strcmp(cells_at(summary, row, 0), algorithm) == 0;
-        worst = fits && (worst == 0 || lost_ms(summary, row) >= lost_ms(summary, worst)) ? row : worst;
+        if (algorithm != NULL && strcmp(cells_at(summary, row, 0), algorithm) != 0) {
+            continue;
+        }
+        if (worst == 0 || lost_ms(summary, row) >= lost_ms(summary, worst)) {
+            worst = row;
+        }
     }
     return worst;
 }
@@ -77,24 +84,29 @@ static void add_ms(double ms, struct text *out) { text_add(out, ms >= 10 ? "%.0f
 static void add_heading(const struct cells *summary, size_t point, struct text *out) {
     text_add(out, "%s loses the most time", cells_at(summary, point, 0));
     for (size_t column = CELLS_FIRST_AXIS; column < cells_keys(summary); column++) {
-        text_add(out, "%s %s=%s", column == CELLS_FIRST_AXIS ? " at" : "",
-                 short_key_shown(cells_at(summary, 0, column)), cells_at(summary, point, column));
+        if (column == CELLS_FIRST_AXIS) {
+            text_add(out, " at");
+        }
+        text_add(out, " %s=%s", short_key_shown(cells_at(summary, 0, column)), cells_at(summary, point, column));
     }
     if (isinf(lost_ms(summary, point))) {
         text_add(out, ": nothing commits.");
         return;
     }
+
     text_add(out, ": for each commit, ");
     if (has_value(summary, point, wait_metric(summary, point))) {
         add_ms(waited_ms(summary, point), out);
         text_add(out, " in waits and ");
     }
+
     if (has_causes(summary, point)) {
         add_ms(aborted_ms(summary, point), out);
         text_add(out, " in aborts.");
     } else {
         double aborts = value_named(summary, point, "aborts") / fmax(value_named(summary, point, "commits"), 1e-9);
-        text_add(out, aborts >= 10 || aborts == 0 ? "%.0f aborts." : "%.2g aborts.", aborts);
+        bool needs_no_decimals = aborts >= 10 || aborts == 0;
+        text_add(out, needs_no_decimals ? "%.0f aborts." : "%.2g aborts.", aborts);
     }
 }
 
@@ -102,10 +114,11 @@ static void add_heading(const struct cells *summary, size_t point, struct text *
 
 /* The kinds in the order in which they are shown. The larger loss comes first. */
 static const enum blame_kind *order_of(const struct cells *summary, size_t point) {
-    static const enum blame_kind orders[2][BLAME_KINDS] = {
-        {BLAME_STATEMENT, BLAME_ROW, BLAME_TABLE, BLAME_DEADLOCK, BLAME_FAILURE, BLAME_ROLLBACK},
-        {BLAME_FAILURE, BLAME_DEADLOCK, BLAME_STATEMENT, BLAME_ROW, BLAME_TABLE, BLAME_ROLLBACK}};
-    return orders[aborted_ms(summary, point) > waited_ms(summary, point)];
+    static const enum blame_kind waits_first[BLAME_KINDS] = {BLAME_STATEMENT, BLAME_ROW,     BLAME_TABLE,
+                                                             BLAME_DEADLOCK,  BLAME_FAILURE, BLAME_ROLLBACK};
+    static const enum blame_kind aborts_first[BLAME_KINDS] = {BLAME_FAILURE, BLAME_DEADLOCK, BLAME_STATEMENT,
+                                                              BLAME_ROW,     BLAME_TABLE,    BLAME_ROLLBACK};
+    return aborted_ms(summary, point) > waited_ms(summary, point) ? aborts_first : waits_first;
 }
 
 static const char *word_of(const struct blame_entry *blame, enum blame_word word) {
@@ -114,15 +127,17 @@ static const char *word_of(const struct blame_entry *blame, enum blame_word word
 
 static void add_title(const struct blames *blames, enum blame_kind kind, struct text *out) {
     double count = 0;
-    for (const struct blame_entry *blame = NULL; (blame = blames_next_of(blames, blame, kind)) != NULL;) {
+    const struct blame_entry *first = blames_next_of(blames, NULL, kind);
+    for (const struct blame_entry *blame = first; blame != NULL; blame = blames_next_of(blames, blame, kind)) {
         count += blame->count;
     }
+
     text_add(out, "%s", titles[kind]);
     if (kind == BLAME_STATEMENT) {
         text_add(out, ", by share of all waiting");
     } else if (!blame_is_wait(kind)) {
-        text_add(out, ", by share of %.0f %s%s", count, kind == BLAME_FAILURE ? "abort" : blame_kind_names[kind],
-                 count == 1 ? "" : "s");
+        const char *noun = kind == BLAME_FAILURE ? "abort" : blame_kind_names[kind];
+        text_add(out, ", by share of %.0f %s%s", count, noun, count == 1 ? "" : "s");
     }
 }
 
@@ -132,24 +147,39 @@ static void add_line(const char *start, const char *place, const char *words, si
     SCOPED_TEXT(line);
     text_add(&line, "%6s  ", start);
     encoding_add_plain(place, &line);
-    text_add(&line, "%s", place[0] != '\0' ? "  " : "");
+    if (place[0] != '\0') {
+        text_add(&line, "  ");
+    }
     encoding_add_plain(words, &line);
+
     size_t length = line.length;
     if (terminal_text_width(line.bytes) > width) {
         length = encoding_prefix_length(line.bytes, line.length, width - strlen("..."));
     }
-    text_add(out, "%.*s%s\n", (int)length, line.bytes, length < line.length ? "..." : "");
+    text_add(out, "%.*s", (int)length, line.bytes);
+    if (length < line.length) {
+        text_add(out, "...");
+    }
+    text_add(out, "\n");
 }
 
 static void add_entry(const struct blame_entry *blame, double share, size_t width, struct text *out) {
     SCOPED_TEXT(start);
+    if (share < 0.005) {
+        text_add(&start, "<1%%");
+    } else {
+        text_add(&start, "%.0f%%", 100 * share);
+    }
+
     SCOPED_TEXT(place);
-    text_add(&start, share < 0.005 ? "<1%%" : "%.0f%%", 100 * share);
     text_add(&place, "%s", word_of(blame, BLAME_PLACE));
     if (blame->kind >= BLAME_FAILURE) {
         text_add(&place, " (%s)", word_of(blame, BLAME_CAUSE));
     }
-    add_line(start.bytes, text_string(&place), word_of(blame, place.length > 0 ? BLAME_TEXT : BLAME_CAUSE), width, out);
+    bool is_statement = place.length > 0;
+    const char *words = word_of(blame, is_statement ? BLAME_TEXT : BLAME_CAUSE);
+    add_line(start.bytes, text_string(&place), words, width, out);
+
     if (blame->words[BLAME_OTHER_PLACE] != NULL) {
         add_line("with", word_of(blame, BLAME_OTHER_PLACE), word_of(blame, BLAME_OTHER_TEXT), width, out);
     } else if (blame->kind == BLAME_STATEMENT && blame->words[BLAME_CAUSE] != NULL) {
@@ -160,25 +190,38 @@ static void add_entry(const struct blame_entry *blame, double share, size_t widt
 /* Whether the entry is worth showing. A table is left out if there is a hot row. The victim of a deadlock is left out,
  * because the pair of statements says more. */
 static bool is_telling(const struct blames *blames, const struct blame_entry *blame) {
-    const struct blame_entry *row = blames_next_of(blames, NULL, BLAME_ROW);
-    bool has_hot_row = row != NULL && blames_share(blames, row) >= HOT_FROM;
+    if (blame->kind == BLAME_TABLE) {
+        const struct blame_entry *row = blames_next_of(blames, NULL, BLAME_ROW);
+        bool has_hot_row = row != NULL && blames_share(blames, row) >= HOT_FROM;
+        return !has_hot_row;
+    }
+
     const char *cause = word_of(blame, BLAME_CAUSE);
-    return blame->kind == BLAME_TABLE     ? !has_hot_row
-           : blame->kind == BLAME_FAILURE ? strcmp(cause, reason_texts[REASON_DEADLOCK].name) != 0
-                                          : strcmp(cause, BLAME_OTHER_ROWS) != 0;
+    if (blame->kind == BLAME_FAILURE) {
+        return strcmp(cause, reason_texts[REASON_DEADLOCK].name) != 0;
+    }
+    return strcmp(cause, BLAME_OTHER_ROWS) != 0;
 }
 
 static void add_kind(const struct blames *blames, enum blame_kind kind, size_t width, struct text *out) {
     int shown = 0;
-    for (const struct blame_entry *blame = NULL;
-         shown < LINES_MAX && (blame = blames_next_of(blames, blame, kind)) != NULL;) {
+    const struct blame_entry *first = blames_next_of(blames, NULL, kind);
+    for (const struct blame_entry *blame = first; blame != NULL; blame = blames_next_of(blames, blame, kind)) {
         double share = blames_share(blames, blame);
-        if (is_telling(blames, blame) && ((shown == 0 && kind != BLAME_ROW) || share >= SHOWN_FROM)) {
-            if (shown++ == 0) {
-                add_title(blames, kind, out);
-                text_add(out, ":\n");
-            }
-            add_entry(blame, share, width, out);
+        bool may_be_small = shown == 0 && kind != BLAME_ROW;
+        bool is_large_enough = may_be_small || share >= SHOWN_FROM;
+        if (!is_large_enough || !is_telling(blames, blame)) {
+            continue;
+        }
+
+        if (shown == 0) {
+            add_title(blames, kind, out);
+            text_add(out, ":\n");
+        }
+        add_entry(blame, share, width, out);
+        shown++;
+        if (shown == LINES_MAX) {
+            return;
         }
     }
 }
@@ -206,6 +249,7 @@ static void add_html_row(const struct blames *blames, const struct blame_entry *
     if (blame->count > 0) { /* samples of a server's waits give no count */
         text_add(out, "%.0f times", blame->count);
     }
+
     text_add(out, "</td><td class=\"sql\">");
     markup_add_lines(MARKUP_HTML, "", word_of(blame, BLAME_PLACE), " ", out);
     markup_add_lines(MARKUP_HTML, "<code>", word_of(blame, BLAME_TEXT), "</code>", out);
@@ -216,27 +260,34 @@ static void add_html_row(const struct blames *blames, const struct blame_entry *
     text_add(out, "</td></tr>\n");
 }
 
+static void add_html_kind(const struct blames *blames, enum blame_kind kind, struct text *out) {
+    const struct blame_entry *first = blames_next_of(blames, NULL, kind);
+    if (first == NULL) {
+        return;
+    }
+
+    text_add(out, "<div class=\"table\"><table>\n<thead><tr><th class=\"words\" colspan=\"3\">");
+    add_title(blames, kind, out);
+    text_add(out, "</th></tr></thead><tbody>\n");
+
+    for (const struct blame_entry *blame = first; blame != NULL; blame = blames_next_of(blames, blame, kind)) {
+        if (!blame_is_wait(kind) || blames_share(blames, blame) >= REPORTED_FROM) {
+            add_html_row(blames, blame, out);
+        }
+    }
+    text_add(out, "</tbody></table></div>\n");
+}
+
 static void add_html_point(const struct cells *summary, size_t point, const struct cells *waits, struct text *out) {
     struct blames blames = ceiling_blames(summary, point, waits);
-    SCOPED_TEXT(heading);
     if (blames_next(&blames, NULL) != NULL) {
+        SCOPED_TEXT(heading);
         add_heading(summary, point, &heading);
+        markup_add_lines(MARKUP_HTML, "<p class=\"caption\"><b>", text_string(&heading), "</b></p>\n", out);
     }
-    markup_add_lines(MARKUP_HTML, "<p class=\"caption\"><b>", text_string(&heading), "</b></p>\n", out);
+
     for (int i = 0; i < BLAME_KINDS; i++) {
-        enum blame_kind kind = order_of(summary, point)[i];
-        const struct blame_entry *blame = blames_next_of(&blames, NULL, kind);
-        if (blame != NULL) {
-            text_add(out, "<div class=\"table\"><table>\n<thead><tr><th class=\"words\" colspan=\"3\">");
-            add_title(&blames, kind, out);
-            text_add(out, "</th></tr></thead><tbody>\n");
-            for (; blame != NULL; blame = blames_next_of(&blames, blame, kind)) {
-                if (!blame_is_wait(kind) || blames_share(&blames, blame) >= REPORTED_FROM) {
-                    add_html_row(&blames, blame, out);
-                }
-            }
-            text_add(out, "</tbody></table></div>\n");
-        }
+        add_html_kind(&blames, order_of(summary, point)[i], out);
     }
     blames_free(&blames);
 }
@@ -247,9 +298,13 @@ void report_waits_add_html(const struct cells *summary, const struct cells *wait
     }
     text_add(out, "<h2>Where the time goes</h2>\n<p>The counts are sums over the replications. Waits below 0.1%% are "
                   "left out. waits.csv has the lists of every run.</p>\n");
-    size_t *algorithms = cells_number_values(summary, &(size_t){0}, 1);
-    for (size_t row = 1, seen = 0; row < summary->rows; row++) {
-        if (algorithms[row] == seen) {
+
+    const size_t algorithm_column = 0;
+    size_t *algorithms = cells_number_values(summary, &algorithm_column, 1);
+    size_t seen = 0;
+    for (size_t row = 1; row < summary->rows; row++) {
+        bool is_new_algorithm = algorithms[row] == seen;
+        if (is_new_algorithm) {
             add_html_point(summary, find_worst(summary, cells_at(summary, row, 0)), waits, out);
             seen++;
         }

@@ -1,5 +1,7 @@
 #include "sim/experiments/report/report_watches.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/encoding.h"
 #include "sim/experiments/config/short_key.h"
@@ -14,9 +16,10 @@ static void add_line(const struct cells *watches, const size_t *groups, size_t h
     size_t replication = cells_column(watches, "replication");
     size_t first = highest, last = highest;
     for (size_t row = 1; row < watches->rows; row++) {
-        if (groups[row] == groups[highest] &&
-            cells_number(watches, row, replication) == cells_number(watches, highest, replication)) {
-            first = row < first ? row : first;
+        bool is_same_run = groups[row] == groups[highest] &&
+                           cells_number(watches, row, replication) == cells_number(watches, highest, replication);
+        if (is_same_run) {
+            first = MIN(first, row);
             last = row;
         }
     }
