@@ -45,7 +45,7 @@ struct advice_finding {
     size_t points, worst_point;
     double worst;                 /* severity at the worst point; larger is worse */
     double remedy;                /* at the worst point: replications needed, or the warm-up in seconds */
-    size_t replications;          /* number of replications at the worst point */
+    size_t replications;          /* number of replications at the worst point; only for ADVICE_WIDE */
     struct starvation starvation; /* the mark of the worst point; only in advice.marks */
 };
 

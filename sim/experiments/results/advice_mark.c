@@ -15,7 +15,9 @@ static double arrival_rate(const struct run_spec *spec, double warmup_s) {
         if (i + 1 < profile->count) {
             to_s = from_s + (double)profile->period[i].duration_ns / 1e9;
         }
-        arrivals += profile->period[i].per_second * fmax(fmin(to_s, warmup_s + window_s) - fmax(from_s, warmup_s), 0);
+
+        double overlap_s = fmin(to_s, warmup_s + window_s) - fmax(from_s, warmup_s);
+        arrivals += profile->period[i].per_second * fmax(overlap_s, 0);
         from_s = to_s;
     }
     return arrivals / window_s + demand_of(spec).own_per_second;

@@ -42,11 +42,22 @@ static void clear_file(struct folder *folder, const char *file, enum action acti
     if (folder->failed || strchr(file, '/') != NULL || access(path, F_OK) != 0) {
         return;
     }
-    folder->failed = action == ACTION_DELETE ? unlink(path) != 0 : !outfile_set_aside(path, &folder->place);
+
+    if (action == ACTION_DELETE) {
+        folder->failed = unlink(path) != 0;
+    } else {
+        folder->failed = !outfile_set_aside(path, &folder->place);
+    }
     if (folder->failed) {
         text_add(folder->error, "%s: cannot clear away this outdated file: %s", path, strerror(errno));
-    } else if (action == ACTION_SET_ASIDE) {
-        text_add(&folder->moved, "%s%s", folder->moved.length > 0 ? ", " : "", file);
+        return;
+    }
+
+    if (action == ACTION_SET_ASIDE) {
+        if (folder->moved.length > 0) {
+            text_add(&folder->moved, ", ");
+        }
+        text_add(&folder->moved, "%s", file);
     }
 }
 
@@ -106,50 +117,76 @@ static bool may_write(struct folder *folder, const char *file) {
     return is_of_standard_figure(folder->next, file) || picture_allows(folder->name, file, folder->error);
 }
 
+static const char *kind_of_results(const json_t *manifest) { return is_measured(manifest) ? "measured" : "simulated"; }
+
+static bool may_write_all(struct folder *folder) {
+    const char *previous_kind = kind_of_results(folder->previous);
+    const char *next_kind = kind_of_results(folder->next);
+    if (folder->previous != NULL && strcmp(previous_kind, next_kind) != 0) {
+        text_add(folder->error, "%s holds %s results, and these would be %s. Choose another folder with -o",
+                 folder->name, previous_kind, next_kind);
+        return false;
+    }
+
+    const json_t *files = json_object_get(folder->next, "files");
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        if (!may_write(folder, string_of(json_array_get(files, i)))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 bool folder_accepts(const char *name, const char *manifest, struct text *error) {
     struct folder folder;
     folder_open(&folder, name, manifest, error);
-    const json_t *files = json_object_get(folder.next, "files");
-    bool good = folder.previous == NULL || is_measured(folder.previous) == is_measured(folder.next);
-    if (!good) {
-        text_add(error, "%s holds %s results, and these would be %s. Choose another folder with -o", name,
-                 is_measured(folder.previous) ? "measured" : "simulated",
-                 is_measured(folder.next) ? "measured" : "simulated");
-    }
-    for (size_t i = 0; good && i < json_array_size(files); i++) {
-        good = may_write(&folder, string_of(json_array_get(files, i)));
-    }
+    bool good = may_write_all(&folder);
     folder_close(&folder);
     return good;
 }
 
+/* `file` is relative to the folder. */
+static bool is_reserved(const char *manifest, const char *file) {
+    json_t *parsed = json_loads(manifest, 0, NULL);
+    bool is_listed = manifest_lists(parsed, file);
+    json_decref(parsed);
+
+    bool is_kept_folder = strcmp(file, "set-aside") == 0 || strcmp(file, "interrupted") == 0;
+    bool has_working_name = has_ending(file, ".part") || strstr(file, ".ccsim.csv") != NULL;
+    bool is_working_file = has_working_name && strchr(file, '/') == NULL;
+    return is_listed || is_kept_folder || is_working_file;
+}
+
 bool folder_needs(const char *name, const char *manifest, const char *path) {
+    /* With a final slash, a path is a prefix only of itself and of the paths below it. */
     SCOPED_TEXT(place);
     SCOPED_TEXT(wanted);
     outfile_resolve(name, &place);
     outfile_resolve(path, &wanted);
     text_add(&place, "/");
     text_add(&wanted, "/");
-    bool needed = strncmp(place.bytes, wanted.bytes, wanted.length) == 0; /* the folder, or one above it */
-    if (!needed && strncmp(place.bytes, wanted.bytes, place.length) == 0) {
-        wanted.bytes[--wanted.length] = '\0';
-        const char *file = wanted.bytes + place.length;
-        json_t *next = json_loads(manifest, 0, NULL);
-        bool is_kept_folder = strcmp(file, "set-aside") == 0 || strcmp(file, "interrupted") == 0;
-        bool is_working_file =
-            strchr(file, '/') == NULL && (has_ending(file, ".part") || strstr(file, ".ccsim.csv") != NULL);
-        needed = manifest_lists(next, file) || is_kept_folder || is_working_file;
-        json_decref(next);
+
+    bool is_folder_or_above = strncmp(place.bytes, wanted.bytes, wanted.length) == 0;
+    if (is_folder_or_above) {
+        return true;
     }
-    return needed;
+    bool is_inside = strncmp(place.bytes, wanted.bytes, place.length) == 0;
+    if (!is_inside) {
+        return false;
+    }
+
+    wanted.bytes[wanted.length - 1] = '\0'; /* removes the slash again */
+    return is_reserved(manifest, wanted.bytes + place.length);
 }
 
 /* Whether the table is as the previous results left it. The manifests of 0.1.0 and 0.2.0 have no digests. */
 static bool is_unedited(struct folder *folder, const char *file) {
     const json_t *digest = json_object_get(json_object_get(folder->previous, "digests"), file);
     const char *path = path_of(folder, file);
-    return manifest_lists(folder->previous, file) && ownership_holds(path, OWNERSHIP_TABLE) &&
-           (digest == NULL || strtoull(string_of(digest), NULL, 16) == outfile_digest(path));
+    if (!manifest_lists(folder->previous, file) || !ownership_holds(path, OWNERSHIP_TABLE)) {
+        return false;
+    }
+    return digest == NULL || strtoull(string_of(digest), NULL, 16) == outfile_digest(path);
 }
 
 static void set_aside_edited(struct folder *folder) {
@@ -160,6 +197,7 @@ static void set_aside_edited(struct folder *folder) {
             clear_file(folder, file, ACTION_SET_ASIDE);
         }
     }
+
     if (folder->moved.length > 0) {
         fprintf(stderr, "ccsim: tables that may have been edited were moved to %s: %s\n", text_string(&folder->place),
                 text_string(&folder->moved));
@@ -173,8 +211,14 @@ static void clear_tables(struct folder *folder, bool keep_all) {
     const json_t *files = json_object_get(folder->previous, "files");
     for (size_t i = 0; i < json_array_size(files); i++) {
         const char *file = string_of(json_array_get(files, i));
-        if (has_ending(file, ".csv") && (keep_all || !will_be_written(folder, file))) {
-            clear_file(folder, file, keep_all || !is_unedited(folder, file) ? ACTION_SET_ASIDE : ACTION_DELETE);
+        if (!has_ending(file, ".csv")) {
+            continue;
+        }
+
+        if (keep_all) {
+            clear_file(folder, file, ACTION_SET_ASIDE);
+        } else if (!will_be_written(folder, file)) {
+            clear_file(folder, file, is_unedited(folder, file) ? ACTION_DELETE : ACTION_SET_ASIDE);
         }
     }
 }
@@ -207,9 +251,14 @@ static void clear_figure(struct folder *folder, const json_t *figure, bool keep_
     text_clear(&file);
     text_add(&file, PICTURE_DATA_NAME, name);
     clear_file(folder, text_string(&file), keep_all ? ACTION_SET_ASIDE : ACTION_DELETE);
-    for (int table = 0; table < 2 && is_measured(folder->previous); table++) {
+    if (!is_measured(folder->previous)) {
+        return;
+    }
+
+    static const char *const overlay_tables[] = {PICTURE_PREDICTION, PICTURE_RANGES};
+    for (size_t i = 0; i < sizeof overlay_tables / sizeof overlay_tables[0]; i++) {
         text_clear(&file);
-        text_add(&file, PICTURE_TABLE_NAME, name, table == 0 ? PICTURE_PREDICTION : PICTURE_RANGES);
+        text_add(&file, PICTURE_TABLE_NAME, name, overlay_tables[i]);
         clear_file(folder, text_string(&file), ACTION_SET_ASIDE);
     }
 }
@@ -258,9 +307,11 @@ static bool share_a_name(const char *one, const char *other) {
 }
 
 static void set_aside_results(struct folder *folder, const char *previous_config, const char *next_config) {
-    clear_tables(folder, true);
-    clear_figures(folder, true);
+    const bool keep_all = true;
+    clear_tables(folder, keep_all);
+    clear_figures(folder, keep_all);
     clear_file(folder, "manifest.json", ACTION_SET_ASIDE);
+
     if (folder->moved.length > 0 && is_measured(folder->previous)) {
         fprintf(stderr, "ccsim: the previous measurement was moved to %s\n", text_string(&folder->place));
     } else if (folder->moved.length > 0) {
@@ -271,15 +322,18 @@ static void set_aside_results(struct folder *folder, const char *previous_config
     }
 }
 
-static void clear_outdated(struct folder *folder, bool results_change) {
-    if (results_change) {
-        clear_figures(folder, false);
-        clear_tables(folder, false);
-    }
+static void clear_outdated(struct folder *folder) {
+    const bool keep_all = false;
+    clear_figures(folder, keep_all);
+    clear_tables(folder, keep_all);
+
     if (folder->moved.length > 0) {
-        fprintf(stderr, "ccsim: figures of the previous results were moved to %s: %s. `ccsim plot` draws new ones.%s\n",
-                text_string(&folder->place), text_string(&folder->moved),
-                strstr(folder->moved.bytes, REPORT_PAGE_NAME) != NULL ? " `ccsim report` writes a new report." : "");
+        fprintf(stderr, "ccsim: figures of the previous results were moved to %s: %s. `ccsim plot` draws new ones.",
+                text_string(&folder->place), text_string(&folder->moved));
+        if (strstr(folder->moved.bytes, REPORT_PAGE_NAME) != NULL) {
+            fprintf(stderr, " `ccsim report` writes a new report.");
+        }
+        fprintf(stderr, "\n");
     }
 }
 
@@ -287,20 +341,26 @@ bool folder_prepare(const char *name, const char *manifest, const char *summary_
     if (!folder_accepts(name, manifest, error)) {
         return false;
     }
+
     struct folder folder;
     folder_open(&folder, name, manifest, error);
     SCOPED_TEXT(previous_config);
     SCOPED_TEXT(next_config);
     add_config_path(folder.previous, &previous_config);
     add_config_path(folder.next, &next_config);
+
     bool same_config = json_equal(json_object_get(folder.previous, "config"), json_object_get(folder.next, "config"));
-    if (is_measured(folder.previous) ||
-        (!same_config && share_a_name(text_string(&previous_config), text_string(&next_config)))) {
+    bool is_other_experiment = !same_config && share_a_name(text_string(&previous_config), text_string(&next_config));
+    if (is_measured(folder.previous) || is_other_experiment) {
         set_aside_results(&folder, text_string(&previous_config), text_string(&next_config));
     } else if (folder.previous != NULL) {
-        clear_outdated(&folder,
-                       !same_config || outfile_digest(path_of(&folder, "summary.csv")) != outfile_digest(summary_path));
+        bool same_results =
+            same_config && outfile_digest(path_of(&folder, "summary.csv")) == outfile_digest(summary_path);
+        if (!same_results) {
+            clear_outdated(&folder);
+        }
     }
+
     text_clear(&folder.moved);
     set_aside_edited(&folder);
     if (ownership_holds(path_of(&folder, "interrupted/manifest.json"), OWNERSHIP_MANIFEST)) {

@@ -18,6 +18,7 @@
 #include <string.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -40,6 +41,7 @@ static uint64_t digest_of(const char *bytes, size_t count) {
     return digest;
 }
 
+/* Adds the message for errno, and returns false. */
 static bool explain(const char *path, struct text *error) {
     text_add(error, "%s: %s", path, strerror(errno));
     return false;
@@ -51,18 +53,29 @@ static bool map_descriptor(struct journal *journal, int descriptor, struct text 
         return explain(journal->path, error);
     }
     journal->length = (size_t)facts.st_size;
-    void *content = journal->length > 0 ? mmap(NULL, journal->length, PROT_READ, MAP_PRIVATE, descriptor, 0) : NULL;
-    journal->content = content != MAP_FAILED ? content : NULL;
-    return content != MAP_FAILED || explain(journal->path, error);
+    if (journal->length == 0) {
+        return true;
+    }
+
+    void *content = mmap(NULL, journal->length, PROT_READ, MAP_PRIVATE, descriptor, 0);
+    if (content == MAP_FAILED) {
+        return explain(journal->path, error);
+    }
+    journal->content = content;
+    return true;
 }
 
 /* Maps the file into memory. A missing file counts as empty. */
 static bool map_file(struct journal *journal, const char *path, struct text *error) {
     *journal = (struct journal){.path = mem_string(path), .descriptor = -1};
     int descriptor = open(path, O_RDONLY | O_CLOEXEC);
-    if (descriptor < 0) {
-        return errno == ENOENT || explain(path, error);
+    if (descriptor < 0 && errno == ENOENT) {
+        return true;
     }
+    if (descriptor < 0) {
+        return explain(path, error);
+    }
+
     bool good = map_descriptor(journal, descriptor, error);
     close(descriptor);
     return good;
@@ -83,52 +96,80 @@ static uint64_t digest_of_program(const struct journal *program) {
     size_t loaded = 0;
     for (size_t i = 0; i < getauxval(AT_PHNUM); i++) {
         size_t end = segments[i].p_offset + segments[i].p_filesz;
-        loaded = end > loaded ? end : loaded;
+        loaded = MAX(loaded, end);
     }
-    loaded = loaded < program->length ? loaded : program->length;
+    loaded = MIN(loaded, program->length);
     return digest_add(digest_of(program->content, loaded), program->length);
 }
 
 uint64_t journal_build(void) {
     static uint64_t build; /* the program does not change while it runs */
-    struct journal program;
-    SCOPED_TEXT(error);
-    if (build == 0) {
-        build = map_file(&program, "/proc/self/exe", &error) ? digest_of_program(&program) | 1 : 1;
-        journal_close(&program);
+    if (build != 0) {
+        return build;
     }
+
+    struct journal program;
+    SCOPED_TEXT(ignored_error);
+    if (map_file(&program, "/proc/self/exe", &ignored_error)) {
+        build = digest_of_program(&program);
+    }
+    journal_close(&program);
+    build |= 1; /* 0 stands for a journal without a header */
     return build;
 }
 
 /* --- lines --- */
 
-static void add_escaped(struct text *line, const char *bytes, size_t count) {
-    size_t plain = 0;
-    for (size_t i = 0; i <= count; i++) {
-        const char *code = i == count         ? ""
-                           : bytes[i] == '\n' ? "\\n"
-                           : bytes[i] == ' '  ? "\\_"
-                           : bytes[i] == '\\' ? "\\\\"
-                                              : NULL;
-        if (code != NULL) {
-            text_add_bytes(line, bytes + plain, i - plain);
-            text_add_bytes(line, code, strlen(code));
-            plain = i + 1;
-        }
+/* Returns NULL for a byte that stands for itself. */
+static inline const char *escape_of(char byte) {
+    switch (byte) {
+    case '\n': return "\\n";
+    case ' ': return "\\_";
+    case '\\': return "\\\\";
+    default: return NULL;
     }
 }
 
-static void add_unescaped(struct text *out, const char *bytes, size_t count) {
-    size_t plain = 0;
-    for (size_t i = 0; i + 1 < count; i++) {
-        if (bytes[i] == '\\') {
-            const char *meant = bytes[i + 1] == 'n' ? "\n" : bytes[i + 1] == '_' ? " " : "\\";
-            text_add_bytes(out, bytes + plain, i - plain);
-            text_add_bytes(out, meant, 1);
-            plain = ++i + 1;
+static inline char unescaped(char after_backslash) {
+    switch (after_backslash) {
+    case 'n': return '\n';
+    case '_': return ' ';
+    default: return '\\';
+    }
+}
+
+static void add_escaped(struct text *line, const char *bytes, size_t count) {
+    size_t done = 0;
+    for (size_t i = 0; i < count; i++) {
+        const char *escape = escape_of(bytes[i]);
+        if (escape != NULL) {
+            text_add_bytes(line, bytes + done, i - done);
+            text_add_bytes(line, escape, strlen(escape));
+            done = i + 1;
         }
     }
-    text_add_bytes(out, bytes + plain, count - plain);
+    text_add_bytes(line, bytes + done, count - done);
+}
+
+static void add_unescaped(struct text *out, const char *bytes, size_t count) {
+    size_t done = 0;
+    for (size_t i = 0; i + 1 < count; i++) {
+        if (bytes[i] == '\\') {
+            text_add_bytes(out, bytes + done, i - done);
+            i++;
+            char byte = unescaped(bytes[i]);
+            text_add_bytes(out, &byte, 1);
+            done = i + 1;
+        }
+    }
+    text_add_bytes(out, bytes + done, count - done);
+}
+
+/* In older C libraries, free may change errno. */
+static void free_keeping_errno(struct text *text) {
+    int failure = errno;
+    text_free(text);
+    errno = failure;
 }
 
 /* Writes the checksum, the fields and the newline together, normally in one system call. */
@@ -137,18 +178,20 @@ static bool write_line(int descriptor, const struct text *fields) {
     text_add(&line, "%016" PRIx64 " ", digest_of(fields->bytes, fields->length));
     text_add_bytes(&line, fields->bytes, fields->length);
     text_add(&line, "\n");
+
     size_t done = 0;
     while (done < line.length) {
         ssize_t count = write(descriptor, line.bytes + done, line.length - done);
         if (count < 0 && errno != EINTR) {
             break;
         }
-        done += count > 0 ? (size_t)count : 0;
+        if (count > 0) {
+            done += (size_t)count;
+        }
     }
+
     bool good = done == line.length;
-    int failure = errno;
-    text_free(&line);
-    errno = failure;
+    free_keeping_errno(&line);
     return good;
 }
 
@@ -173,8 +216,12 @@ static bool is_word(struct rest found, const char *word) {
 static bool hexadecimal(struct rest digits, uint64_t *value) {
     *value = 0;
     for (const char *at = digits.at; at < digits.end; at++) {
-        int digit = *at >= '0' && *at <= '9' ? *at - '0' : *at >= 'a' && *at <= 'f' ? *at - 'a' + 10 : -1;
-        if (digit < 0) {
+        int digit;
+        if (*at >= '0' && *at <= '9') {
+            digit = *at - '0';
+        } else if (*at >= 'a' && *at <= 'f') {
+            digit = *at - 'a' + 10;
+        } else {
             return false;
         }
         *value = *value << 4 | (uint64_t)digit;
@@ -185,7 +232,7 @@ static bool hexadecimal(struct rest digits, uint64_t *value) {
 static bool shard_read(struct rest found, struct shard *shard) {
     char words[32] = {0};
     size_t length = (size_t)(found.end - found.at);
-    memcpy(words, found.at, length < sizeof words ? length : sizeof words - 1);
+    memcpy(words, found.at, MIN(length, sizeof words - 1));
     return sscanf(words, "%" SCNu32 "/%" SCNu32, &shard->number, &shard->count) == 2;
 }
 
@@ -196,24 +243,25 @@ static void take_words(struct rest found, struct text *out) {
 
 static void take_header(struct journal *journal, struct rest rest) {
     struct journal_header header = {0};
-    bool good = hexadecimal(field(&rest), &header.build) && hexadecimal(field(&rest), &header.sweep) &&
-                shard_read(field(&rest), &header.shard);
-    struct rest name = field(&rest), command = field(&rest), config = field(&rest);
-    if (!good) {
+    if (!hexadecimal(field(&rest), &header.build) || !hexadecimal(field(&rest), &header.sweep) ||
+        !shard_read(field(&rest), &header.shard)) {
         return;
     }
-    take_words(name, &journal->name);
-    take_words(command, &journal->command);
-    take_words(config, &journal->config);
+
+    struct text columns = {0}; /* the writer takes over its bytes */
+    take_words(field(&rest), &journal->name);
+    take_words(field(&rest), &journal->command);
+    take_words(field(&rest), &journal->config);
+    take_words(field(&rest), &columns);
+    take_words(field(&rest), &journal->description);
+
+    struct journal_writer writer = {.build = header.build, .columns = columns.bytes};
+    vector_push(&journal->writers, writer);
+
     header.name = text_string(&journal->name);
     header.command = text_string(&journal->command);
     header.config = text_string(&journal->config);
-    struct text columns = {0};
-    take_words(field(&rest), &columns);
-    struct journal_writer writer = {header.build, columns.bytes};
-    vector_push(&journal->writers, writer);
     header.columns = writer.columns;
-    take_words(field(&rest), &journal->description);
     header.description = text_string(&journal->description);
     journal->header = header;
 }
@@ -224,29 +272,42 @@ static void take_line(struct journal *journal, const char *line, const char *end
     if (!hexadecimal(field(&rest), &checksum) || checksum != digest_of(rest.at, (size_t)(rest.end - rest.at))) {
         return;
     }
+
     struct rest kind = field(&rest);
     if (is_word(kind, "header")) {
         take_header(journal, rest);
     } else if (is_word(kind, "run") && journal->writers.count > 0 && hexadecimal(field(&rest), &key)) {
-        struct journal_run run = {key, (size_t)(rest.at - journal->content), (size_t)(rest.end - rest.at),
-                                  journal->writers.count - 1};
+        struct journal_run run = {.key = key,
+                                  .offset = (size_t)(rest.at - journal->content),
+                                  .length = (size_t)(rest.end - rest.at),
+                                  .writer = journal->writers.count - 1};
         vector_push(&journal->runs, run);
     }
 }
 
 static int by_key(const void *left, const void *right) {
     const struct journal_run *a = left, *b = right;
-    return a->key != b->key ? (a->key < b->key ? -1 : 1) : (a->offset > b->offset) - (a->offset < b->offset);
+    if (a->key != b->key) {
+        return a->key < b->key ? -1 : 1;
+    }
+    if (a->offset != b->offset) {
+        return a->offset < b->offset ? -1 : 1;
+    }
+    return 0;
 }
 
 /* Returns the length up to the end of the last whole line. */
 static size_t take_lines(struct journal *journal) {
     size_t whole = 0;
-    const char *end;
-    while (whole < journal->length && (end = memchr(journal->content + whole, '\n', journal->length - whole)) != NULL) {
+    while (whole < journal->length) {
+        const char *end = memchr(journal->content + whole, '\n', journal->length - whole);
+        if (end == NULL) {
+            break;
+        }
         take_line(journal, journal->content + whole, end);
         whole = (size_t)(end + 1 - journal->content);
     }
+
     if (journal->runs.count > 0) {
         qsort(journal->runs.items, journal->runs.count, sizeof *journal->runs.items, by_key);
     }
@@ -264,7 +325,7 @@ bool journal_read(struct journal *journal, const char *path, struct text *error)
 static bool is_part(const char *name) {
     static const char ending[] = ".part";
     size_t length = strlen(name);
-    return length >= sizeof ending && strcmp(name + length - (sizeof ending - 1), ending) == 0;
+    return length > strlen(ending) && strcmp(name + length - strlen(ending), ending) == 0;
 }
 
 static bool add_journal(const char *folder, const char *name, struct journals *journals, struct text *error) {
@@ -290,12 +351,15 @@ static bool list_parts(const char *folder, const char *except, struct journal_na
     if (directory == NULL) {
         return explain(folder, error);
     }
-    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;) {
-        if (is_part(entry->d_name) && (except == NULL || strcmp(entry->d_name, except) != 0)) {
+
+    for (const struct dirent *entry = readdir(directory); entry != NULL; entry = readdir(directory)) {
+        bool is_excepted = except != NULL && strcmp(entry->d_name, except) == 0;
+        if (is_part(entry->d_name) && !is_excepted) {
             vector_push(names, mem_string(entry->d_name));
         }
     }
     closedir(directory);
+
     if (names->count > 0) {
         qsort(names->items, names->count, sizeof *names->items, by_name);
     }
@@ -306,7 +370,9 @@ bool journal_read_folder(const char *folder, const char *except, struct journals
     struct journal_names names = {0};
     bool good = list_parts(folder, except, &names, error);
     for (size_t i = 0; i < names.count; i++) {
-        good = good && add_journal(folder, names.items[i], journals, error);
+        if (good) {
+            good = add_journal(folder, names.items[i], journals, error);
+        }
         mem_free(names.items[i]);
     }
     vector_free(&names);
@@ -324,11 +390,12 @@ static bool write_header(struct journal *journal, const struct journal_header *h
     const char *const words[] = {header->name, header->command, header->config, header->columns,
                                  description_of(header)};
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        text_add(&line, "%s", i > 0 ? " " : "");
+        if (i > 0) {
+            text_add(&line, " ");
+        }
         add_escaped(&line, words[i], strlen(words[i]));
     }
-    bool good = write_line(journal->descriptor, &line);
-    return good;
+    return write_line(journal->descriptor, &line);
 }
 
 static bool open_locked(struct journal *journal, const char *path, struct text *error) {
@@ -341,6 +408,7 @@ static bool open_locked(struct journal *journal, const char *path, struct text *
         text_add(error, "%s: another ccsim is writing there", path);
         return false;
     }
+
     bool good = map_descriptor(journal, journal->descriptor, error);
     journal->is_new = good && journal->length == 0;
     return good;
@@ -349,11 +417,29 @@ static bool open_locked(struct journal *journal, const char *path, struct text *
 /* Sets the open file aside and opens an empty one. */
 static bool start_again(struct journal *journal, const char *path, struct text *error) {
     struct text place = {0};
-    bool good = outfile_set_aside(path, &place) || explain(path, error);
+    bool good = outfile_set_aside(path, &place);
+    if (!good) {
+        explain(path, error);
+    }
+
     journal_close(journal);
-    good = good && open_locked(journal, path, error);
+    if (good) {
+        good = open_locked(journal, path, error);
+    }
     journal->set_aside = place;
     return good;
+}
+
+static bool repeats_last_header(const struct journal *journal, const struct journal_header *header) {
+    const struct journal_header *last = &journal->header;
+    if (last->command == NULL) {
+        return false;
+    }
+    bool same_program = last->build == header->build && strcmp(last->columns, header->columns) == 0;
+    bool same_shard = last->shard.number == header->shard.number && last->shard.count == header->shard.count;
+    bool same_experiment = last->sweep == header->sweep && strcmp(last->command, header->command) == 0 &&
+                           strcmp(last->description, description_of(header)) == 0;
+    return same_program && same_shard && same_experiment;
 }
 
 bool journal_open(struct journal *journal, const char *path, const struct journal_header *header, bool fresh,
@@ -361,26 +447,33 @@ bool journal_open(struct journal *journal, const char *path, const struct journa
     if (!open_locked(journal, path, error)) {
         return false;
     }
-    size_t whole = take_lines(journal);
-    if ((journal->length > 0 && journal->writers.count == 0) || (fresh && journal->runs.count > 0)) {
+
+    size_t whole_lines_length = take_lines(journal);
+    bool has_unknown_format = journal->length > 0 && journal->writers.count == 0;
+    bool has_unwanted_runs = fresh && journal->runs.count > 0;
+    if (has_unknown_format || has_unwanted_runs) {
         if (!start_again(journal, path, error)) {
             return false;
         }
-        whole = take_lines(journal);
+        whole_lines_length = take_lines(journal);
     }
-    const struct journal_header *last = &journal->header;
-    bool same = last->command != NULL && last->build == header->build && last->sweep == header->sweep &&
-                last->shard.number == header->shard.number && last->shard.count == header->shard.count &&
-                strcmp(last->command, header->command) == 0 && strcmp(last->columns, header->columns) == 0 &&
-                strcmp(last->description, description_of(header)) == 0;
-    if (ftruncate(journal->descriptor, (off_t)whole) != 0 || (!same && !write_header(journal, header))) {
+
+    if (ftruncate(journal->descriptor, (off_t)whole_lines_length) != 0) {
+        return explain(path, error);
+    }
+    if (repeats_last_header(journal, header)) {
+        return true;
+    }
+    if (!write_header(journal, header)) {
         return explain(path, error);
     }
     return true;
 }
 
 bool journal_find(const struct journal *journal, uint64_t key, size_t skip, struct journal_entry *entry) {
-    size_t low = 0, high = journal->runs.count;
+    /* A binary search finds the first run with the key. */
+    size_t low = 0;
+    size_t high = journal->runs.count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
         if (journal->runs.items[middle].key < key) {
@@ -392,6 +485,7 @@ bool journal_find(const struct journal *journal, uint64_t key, size_t skip, stru
     if (low + skip >= journal->runs.count || journal->runs.items[low + skip].key != key) {
         return false;
     }
+
     const struct journal_run *run = &journal->runs.items[low + skip];
     struct rest rest = {journal->content + run->offset, journal->content + run->offset + run->length};
     take_words(field(&rest), &entry->outcome);
@@ -407,14 +501,14 @@ void journal_entry_free(struct journal_entry *entry) {
 
 bool journal_add(struct journal *journal, uint64_t key, const char *revision, const char *outcome, size_t length) {
     CHECK(journal->descriptor >= 0);
-    SCOPED_TEXT(line);
+    struct text line = {0};
     text_add(&line, "run %016" PRIx64 " ", key);
     add_escaped(&line, outcome, length);
     text_add(&line, " ");
     add_escaped(&line, revision, strlen(revision));
+
     bool good = write_line(journal->descriptor, &line);
-    int failure = errno;
-    errno = failure;
+    free_keeping_errno(&line);
     return good;
 }
 
@@ -431,6 +525,7 @@ void journal_close(struct journal *journal) {
     if (journal->content != NULL) {
         munmap((void *)(uintptr_t)journal->content, journal->length);
     }
+
     text_free(&journal->name);
     text_free(&journal->command);
     text_free(&journal->config);

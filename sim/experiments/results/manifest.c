@@ -42,8 +42,7 @@ static json_t *labelled(const char *column, const char *given, const char *workl
     } else {
         label_add(column, workload, &label);
     }
-    json_t *value = jsonout_string(text_string(&label));
-    return value;
+    return jsonout_string(text_string(&label));
 }
 
 static json_t *axes_of(const struct manifest *manifest) {
@@ -92,6 +91,20 @@ static json_t *figures_of(const struct manifest *manifest) {
     return figures;
 }
 
+static void append_figure_files(json_t *files, const struct figure *figure, unsigned formats) {
+    SCOPED_TEXT(name);
+    text_add(&name, "%s.gp", figure->name);
+    json_array_append_new(files, jsonout_string(text_string(&name)));
+
+    for (unsigned format = 0; format < PICTURE_FORMATS; format++) {
+        if ((formats & (1U << format)) != 0) {
+            text_clear(&name);
+            text_add(&name, "%s.%s", figure->name, picture_formats[format]);
+            json_array_append_new(files, jsonout_string(text_string(&name)));
+        }
+    }
+}
+
 static json_t *files_of(const struct manifest *manifest) {
     const struct experiment_facts *facts = experiment_facts(manifest->experiment);
     json_t *files = json_pack("[ss]", "summary.csv", "manifest.json");
@@ -106,19 +119,11 @@ static json_t *files_of(const struct manifest *manifest) {
     if (manifest->compared) {
         json_array_append_new(files, json_string("compare.csv"));
     }
-    for (size_t i = 0; manifest->figure_formats != 0 && i < facts->figure_count; i++) {
-        if (facts->figures[i].is_crowded) {
-            continue;
-        }
-        SCOPED_TEXT(name);
-        text_add(&name, "%s.gp", facts->figures[i].name);
-        json_array_append_new(files, jsonout_string(text_string(&name)));
-        for (unsigned format = 0; format < PICTURE_FORMATS; format++) {
-            if ((manifest->figure_formats >> format & 1) != 0) {
-                text_clear(&name);
-                text_add(&name, "%s.%s", facts->figures[i].name, picture_formats[format]);
-                json_array_append_new(files, jsonout_string(text_string(&name)));
-            }
+
+    for (size_t i = 0; i < facts->figure_count; i++) {
+        bool is_drawn = manifest->figure_formats != 0 && !facts->figures[i].is_crowded;
+        if (is_drawn) {
+            append_figure_files(files, &facts->figures[i], manifest->figure_formats);
         }
     }
     return files;
@@ -176,6 +181,7 @@ static json_t *measured_settings(const char *lines) {
     for (char *rest = copy; rest != NULL && *rest != '\0';) {
         char *value = strsep(&rest, "\n");
         const char *name = strsep(&value, "=");
+
         const char *earlier = json_string_value(json_object_get(settings, name));
         SCOPED_TEXT(values);
         if (earlier != NULL) {
@@ -214,18 +220,15 @@ static const char *sql_digest(const struct experiment *experiment, char digits[3
 }
 
 bool manifest_sql_has_changed(const struct manifest_figures *manifest, const struct experiment *experiment) {
+    if (manifest->sql_digest == NULL || experiment == NULL || !sweep_sql_needs_files(experiment)) {
+        return false;
+    }
     char digits[32];
-    return manifest->sql_digest != NULL && experiment != NULL && sweep_sql_needs_files(experiment) &&
-           strcmp(manifest->sql_digest, sql_digest(experiment, digits)) != 0;
+    return strcmp(manifest->sql_digest, sql_digest(experiment, digits)) != 0;
 }
 
 void manifest_add(const struct manifest *manifest, struct text *out) {
     const struct experiment_facts *facts = experiment_facts(manifest->experiment);
-    SCOPED_TEXT(config);
-    experiment_echo(manifest->experiment, &config);
-    char started[64];
-    struct tm utc;
-    strftime(started, sizeof started, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&manifest->started, &utc));
     json_t *root = json_object();
     put_words(root, "program", "ccsim");
     put_words(root, "version", release_version);
@@ -233,6 +236,7 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     put_words(root, "title", facts->title);
     put_words(root, "description", facts->description);
     put_words(root, "command", manifest->command);
+
     put_count(root, "seed", facts->seed);
     put_count(root, "points", facts->points);
     put_count(root, "replications", (uint64_t)facts->replications);
@@ -241,16 +245,24 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     put_count(root, "runs_refused", manifest->runs_refused);
     put(root, "complete", json_boolean(manifest->runs == manifest->runs_finished + manifest->runs_refused));
     put(root, "certified", json_boolean(facts->certify));
+
     put_words(root, "workload", manifest->workload);
     put(root, "axes", axes_of(manifest));
     put(root, "figures", figures_of(manifest));
     put(root, "files", files_of(manifest));
     put(root, "digests", digests_of(manifest->results));
+
+    SCOPED_TEXT(config);
+    experiment_echo(manifest->experiment, &config);
     put_words(root, "config", text_string(&config));
     if (sweep_sql_needs_files(manifest->experiment)) {
         char digits[32];
         put_words(root, "sql_digest", sql_digest(manifest->experiment, digits));
     }
+
+    char started[64];
+    struct tm utc;
+    strftime(started, sizeof started, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&manifest->started, &utc));
     put_words(root, "started", started);
     put(root, "wall_seconds", rounded(manifest->wall_seconds));
     put(root, "host", host_facts(manifest->workers));
@@ -260,6 +272,7 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     if (manifest->verdict != NULL) {
         put(root, "verdict", json_incref(manifest->verdict));
     }
+
     CHECK(jsonout_add(root, JSON_INDENT(2) | JSON_REAL_PRECISION(9), out));
     text_add(out, "\n");
     json_decref(root);
@@ -269,15 +282,15 @@ static json_t *manifest_load(const char *folder, struct text *error) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/manifest.json", folder);
     char *content = outfile_load(text_string(&path));
-    json_error_t where;
-    json_t *root = NULL;
     if (content == NULL) {
         text_add(error, "%s: %s; `ccsim run` writes it", text_string(&path), strerror(errno));
-    } else {
-        root = json_loads(content, JSON_REJECT_DUPLICATES, &where);
-        if (root == NULL) {
-            text_add(error, "%s:%d: %s", text_string(&path), where.line, where.text);
-        }
+        return NULL;
+    }
+
+    json_error_t where;
+    json_t *root = json_loads(content, JSON_REJECT_DUPLICATES, &where);
+    if (root == NULL) {
+        text_add(error, "%s:%d: %s", text_string(&path), where.line, where.text);
     }
     mem_free(content);
     return root;
@@ -314,17 +327,24 @@ static char *words_of(const json_t *object, const char *key) {
 /* Returns the figure's source. The default is the summary, because older manifests have no such field. */
 static enum figure_source source_of(const json_t *object) {
     const char *name = json_string_value(json_object_get(object, "source"));
-    int source = FIGURE_SOURCES - 1;
-    while (source > FIGURE_SUMMARY && (name == NULL || strcmp(name, figure_sources[source]) != 0)) {
-        source--;
+    if (name == NULL) {
+        return FIGURE_SUMMARY;
     }
-    return (enum figure_source)source;
+    for (int source = 0; source < FIGURE_SOURCES; source++) {
+        if (strcmp(name, figure_sources[source]) == 0) {
+            return (enum figure_source)source;
+        }
+    }
+    return FIGURE_SUMMARY;
 }
 
 /* Returns the kind of a figure that is not a map. Older manifests have no such field. */
 static enum figure_kind kind_of(const json_t *object) {
     const char *name = json_string_value(json_object_get(object, "kind"));
-    for (int kind = FIGURE_BARS; name != NULL && figure_kinds[kind] != NULL; kind++) {
+    if (name == NULL) {
+        return FIGURE_CURVES;
+    }
+    for (int kind = FIGURE_BARS; figure_kinds[kind] != NULL; kind++) {
         if (strcmp(name, figure_kinds[kind]) == 0) {
             return (enum figure_kind)kind;
         }
@@ -349,24 +369,16 @@ static bool figure_read(const json_t *object, struct figure *figure) {
                               .x_label = words_of(object, "x_label"),
                               .y_label = words_of(object, "y_label")};
     figure->kind = figure->value != NULL ? FIGURE_MAP : kind_of(object);
-    return figure->name != NULL && strchr(figure->name, '/') == NULL && figure->title != NULL && figure->x != NULL &&
-           figure->y != NULL && figure->x_label != NULL && figure->y_label != NULL;
+
+    bool has_file_name = figure->name != NULL && strchr(figure->name, '/') == NULL;
+    bool has_axes = figure->x != NULL && figure->y != NULL;
+    bool has_texts = figure->title != NULL && figure->x_label != NULL && figure->y_label != NULL;
+    return has_file_name && has_axes && has_texts;
 }
 
-/* The folder may have been moved or copied. The runs of FOLDER/interrupted are stored in FOLDER. */
-static char *restore_command(const char *command, const char *folder) {
+/* Adds the folder that holds the journal. The runs of FOLDER/interrupted are stored in FOLDER. */
+static void add_journal_folder(const char *folder, struct text *out) {
     static const char inner[] = "/interrupted";
-    struct text out = {0};
-    SCOPED_TEXT(word);
-    for (const char *at = command != NULL ? command : "ccsim run"; *at != '\0';) {
-        at = manifest_read_word(at, &word);
-        if (strcmp(text_string(&word), "-o") == 0) {
-            at = manifest_read_word(at, &word);
-        } else {
-            text_add_shell_word(&out, text_string(&word));
-            text_add(&out, " ");
-        }
-    }
     size_t length = strlen(folder);
     while (length > 1 && folder[length - 1] == '/') {
         length--;
@@ -374,8 +386,26 @@ static char *restore_command(const char *command, const char *folder) {
     if (length > strlen(inner) && strncmp(folder + length - strlen(inner), inner, strlen(inner)) == 0) {
         length -= strlen(inner);
     }
+    text_add_bytes(out, folder, length);
+}
+
+/* Returns the command with a new -o, because the folder may have been moved or copied. */
+static char *restore_command(const char *command, const char *folder) {
+    struct text out = {0};
+    SCOPED_TEXT(word);
+    const char *at = command != NULL ? command : "ccsim run";
+    while (*at != '\0') {
+        at = manifest_read_word(at, &word);
+        if (strcmp(text_string(&word), "-o") == 0) {
+            at = manifest_read_word(at, &word); /* skips the old folder */
+        } else {
+            text_add_shell_word(&out, text_string(&word));
+            text_add(&out, " ");
+        }
+    }
+
     text_clear(&word);
-    text_add_bytes(&word, folder, length);
+    add_journal_folder(folder, &word);
     text_add(&out, "-o ");
     text_add_shell_word(&out, text_string(&word));
     return out.bytes;
@@ -387,21 +417,29 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
     if (root == NULL) {
         return false;
     }
+
     const json_t *figures = json_object_get(root, "figures");
     bool is_good = json_is_array(figures);
     out->figures = mem_new(json_array_size(figures), sizeof *out->figures);
     out->count = json_array_size(figures);
     for (size_t i = 0; i < out->count; i++) {
-        is_good = figure_read(json_array_get(figures, i), &out->figures[i]) && is_good;
+        if (!figure_read(json_array_get(figures, i), &out->figures[i])) {
+            is_good = false;
+        }
     }
+
     out->runs = (size_t)json_integer_value(json_object_get(root, "runs"));
     out->runs_finished = (size_t)json_integer_value(json_object_get(root, "runs_finished"));
     out->runs_refused = (size_t)json_integer_value(json_object_get(root, "runs_refused"));
+
     out->command = words_of(root, "command");
     measured_read(root, &out->measured);
-    out->restore = manifest_is_measured(out)
-                       ? mem_string("copy it from a backup, because ccsim cannot compute a measurement again")
-                       : restore_command(out->command, folder);
+    if (manifest_is_measured(out)) {
+        out->restore = mem_string("copy it from a backup, because ccsim cannot compute a measurement again");
+    } else {
+        out->restore = restore_command(out->command, folder);
+    }
+
     const json_t *axes = json_object_get(root, "axes");
     for (size_t i = 0; i < json_array_size(axes); i++) {
         char *column = words_of(json_array_get(axes, i), "column");
@@ -409,6 +447,7 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
             vector_push(&out->axes, column);
         }
     }
+
     out->has_types = manifest_lists(root, "types.csv");
     out->has_watches = manifest_lists(root, "watches.csv");
     out->verdict = json_incref(json_object_get(root, "verdict"));
@@ -419,6 +458,7 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
     out->version = words_of(root, "version");
     out->source = words_of(json_object_get(root, "source"), "sha256");
     json_decref(root);
+
     if (!is_good) {
         text_add(error, "%s/manifest.json: its `figures` are not what `ccsim run` writes", folder);
     }
@@ -427,13 +467,21 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
 
 const char *manifest_read_word(const char *at, struct text *word) {
     text_clear(word);
-    for (bool quoted = false; *at != '\0' && (quoted || *at != ' '); at++) {
-        if (*at == '\'') {
-            quoted = !quoted;
-        } else {
-            at += !quoted && at[0] == '\\' && at[1] != '\0';
-            text_add_bytes(word, at, 1);
+    bool is_quoted = false;
+    for (; *at != '\0'; at++) {
+        if (*at == ' ' && !is_quoted) {
+            break;
         }
+        if (*at == '\'') {
+            is_quoted = !is_quoted;
+            continue;
+        }
+
+        bool escapes_next = !is_quoted && at[0] == '\\' && at[1] != '\0';
+        if (escapes_next) {
+            at++;
+        }
+        text_add_bytes(word, at, 1);
     }
     return at + strspn(at, " ");
 }
@@ -448,10 +496,12 @@ void manifest_figures_free(struct manifest_figures *figures) {
         }
     }
     mem_free(figures->figures);
+
     for (size_t i = 0; i < figures->axes.count; i++) {
         mem_free(figures->axes.items[i]);
     }
     vector_free(&figures->axes);
+
     json_decref(figures->verdict);
     mem_free(figures->restore);
     mem_free(figures->command);

@@ -13,16 +13,18 @@ static struct starvation_type *types_average(const struct cells *types, size_t *
     struct starvation_type *means = mem_new(types->rows, sizeof *means);
     double *runs = mem_new(types->rows, sizeof *runs);
     size_t *numbers = cells_number_values(types, &column, 1);
-    for (struct cells_row row = {types, 1}; row.row < types->rows; row.row++) {
-        struct starvation_type *sum = &means[numbers[row.row]];
+    for (size_t row = 1; row < types->rows; row++) {
+        struct starvation_type *sum = &means[numbers[row]];
         if (sum->name == NULL) {
-            sum->name = cells_at(types, row.row, column);
-            ++*count;
+            sum->name = cells_at(types, row, column);
+            (*count)++;
         }
-        sum->ended += cells_read_value(&row, "commits") + cells_read_value(&row, "rollbacks");
-        sum->aborts += cells_read_value(&row, "aborts");
-        sum->waits += cells_read_value(&row, "waits");
-        runs[numbers[row.row]]++;
+
+        struct cells_row run = {types, row};
+        sum->ended += cells_read_value(&run, "commits") + cells_read_value(&run, "rollbacks");
+        sum->aborts += cells_read_value(&run, "aborts");
+        sum->waits += cells_read_value(&run, "waits");
+        runs[numbers[row]]++;
     }
 
     for (size_t i = 0; i < *count; i++) {

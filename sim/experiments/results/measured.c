@@ -14,30 +14,37 @@ static void add_words(const json_t *value, size_t most, struct text *out) {
 }
 
 void measured_read(const json_t *manifest, struct measured *measured) {
-    json_t *object = json_object_get(manifest, "measured"), *value;
+    json_t *object = json_object_get(manifest, "measured");
     if (!json_is_object(object)) {
         return;
     }
     measured->object = json_incref(object);
+
     add_words(json_object_get(object, "server"), SERVER_BYTES, &measured->server);
     text_add(&measured->place, "%s", text_string(&measured->server));
     json_int_t cpus = json_integer_value(json_object_get(json_object_get(manifest, "host"), "processors"));
     if (json_is_true(json_object_get(object, "temporary")) && cpus > 0) {
-        text_add(&measured->place, " with %lld CPU%s", (long long)cpus, cpus == 1 ? "" : "s");
+        text_add(&measured->place, " with %lld CPU%s", (long long)cpus, text_plural((uint64_t)cpus));
     }
-    if (json_is_string(value = json_object_get(object, "no_prediction"))) {
+
+    const json_t *reason = json_object_get(object, "no_prediction");
+    if (json_is_string(reason)) {
         text_add(&measured->no_prediction, "No prediction: ");
-        add_words(value, REASON_BYTES, &measured->no_prediction);
+        add_words(reason, REASON_BYTES, &measured->no_prediction);
     }
+
     const char *name;
+    json_t *value;
     json_object_foreach(json_object_get(object, "settings"), name, value) {
         encoding_add_plain(name, &measured->settings);
         text_add(&measured->settings, " = ");
         add_words(value, LINE_BYTES, &measured->settings);
         text_add(&measured->settings, "\n");
     }
-    for (size_t i = 0; (value = json_array_get(json_object_get(object, "notes"), i)) != NULL; i++) {
-        add_words(value, LINE_BYTES, &measured->notes);
+
+    const json_t *notes = json_object_get(object, "notes");
+    for (size_t i = 0; i < json_array_size(notes); i++) {
+        add_words(json_array_get(notes, i), LINE_BYTES, &measured->notes);
         text_add(&measured->notes, "\n");
     }
 }
@@ -57,9 +64,14 @@ struct measured_folders measured_folders(const char *folder) {
     if (!has_inner || outfile_exists(folder, "manifest.json") || outfile_exists(folder, "trace.csv")) {
         folders.items[folders.count++] = folder;
     }
+
     if (has_inner) {
-        text_add(&folders.inner, "%s%s" MANIFEST_MEASURED_FOLDER, folder,
-                 folder[0] != '\0' && folder[strlen(folder) - 1] == '/' ? "" : "/");
+        bool ends_with_slash = folder[0] != '\0' && folder[strlen(folder) - 1] == '/';
+        text_add(&folders.inner, "%s", folder);
+        if (!ends_with_slash) {
+            text_add(&folders.inner, "/");
+        }
+        text_add(&folders.inner, MANIFEST_MEASURED_FOLDER);
         folders.items[folders.count++] = folders.inner.bytes;
     }
     return folders;

@@ -40,7 +40,8 @@ void outcome_columns(struct text *out) {
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         text_clear(&header);
         results_table_headers[i](NULL, 0, &header);
-        text_add(out, "%s", text_string(&header) + place.length + 1);
+        const char *after_place = text_string(&header) + place.length + strlen(",");
+        text_add(out, "%s", after_place);
     }
 }
 
@@ -72,7 +73,7 @@ static size_t line_find(const struct line *names, const char *name, size_t guess
 
 static bool is_listed(const struct text *lacking, const char *column) {
     size_t length = strlen(column);
-    for (const char *at = text_string(lacking); (at = strchr(at, ' ')) != NULL; at++) {
+    for (const char *at = strchr(text_string(lacking), ' '); at != NULL; at = strchr(at + 1, ' ')) {
         if (strcspn(at + 1, " ") == length && strncmp(at + 1, column, length) == 0) {
             return true;
         }
@@ -90,8 +91,10 @@ static const char *missing_cell(const char *column, struct text *lacking) {
     if (strcmp(column, ROWS_SERIES_P99) == 0) { /* only a series can lack it, and a simulation leaves it empty there */
         return "";
     }
+
     const struct metric *metric = metric_find(column);
-    if ((metric == NULL || !metric_needs_setting(metric)) && !is_listed(lacking, column)) {
+    bool is_empty_anyway = metric != NULL && metric_needs_setting(metric);
+    if (!is_empty_anyway && !is_listed(lacking, column)) {
         text_add(lacking, " %s", column);
     }
     return "";
@@ -112,49 +115,72 @@ static void add_wait_per_commit(const struct line *names, const struct line *row
     rows_quoted(out, text_number(buffer, wait_ms));
 }
 
+static void convert_row(const struct line *row, const struct line *from, const struct line *to, struct text *out,
+                        struct text *lacking) {
+    size_t guess = 0;
+    for (size_t i = 0; i < to->count; i++) {
+        size_t source = line_find(from, to->cells[i], guess);
+        guess = source + 1;
+
+        if (source < row->count) {
+            rows_quoted(out, row->cells[source]);
+        } else if (strcmp(to->cells[i], METRIC_WAIT_PER_COMMIT) == 0) {
+            add_wait_per_commit(from, row, out, lacking);
+        } else {
+            rows_quoted(out, missing_cell(to->cells[i], lacking));
+        }
+        text_add_bytes(out, i + 1 < to->count ? "," : "\n", 1);
+    }
+}
+
 static bool convert_table(struct outcome_section table, const struct line *from, const struct line *to,
                           struct text *out, struct text *lacking) {
     if (table.length == 0) {
         return true;
     }
+
     SCOPED_TEXT(copy);
-    struct line row;
-    bool good = true;
     text_add_bytes(&copy, table.bytes, table.length);
-    for (char *rest = copy.bytes; good && rest != NULL;) {
-        good = line_take(&row, &rest) && row.count == from->count;
-        for (size_t i = 0, next = 0; good && i < to->count; i++) {
-            size_t source = line_find(from, to->cells[i], next);
-            if (source < row.count) {
-                rows_quoted(out, row.cells[source]);
-            } else if (strcmp(to->cells[i], METRIC_WAIT_PER_COMMIT) == 0) {
-                add_wait_per_commit(from, &row, out, lacking);
-            } else {
-                rows_quoted(out, missing_cell(to->cells[i], lacking));
-            }
-            text_add_bytes(out, i + 1 < to->count ? "," : "\n", 1);
-            next = source + 1;
+    for (char *rest = copy.bytes; rest != NULL;) {
+        struct line row;
+        if (!line_take(&row, &rest) || row.count != from->count) {
+            return false;
+        }
+        convert_row(&row, from, to, out, lacking);
+    }
+    return true;
+}
+
+/* `from` and `to` have a line of column names for each table. They are split in place. */
+static bool convert_tables(const struct outcome *outcome, char *from, char *to, struct text tables[OUTCOME_TABLES],
+                           struct text *lacking) {
+    for (int i = 0; i < OUTCOME_TABLES; i++) {
+        struct line from_names, to_names;
+        if (!line_take(&from_names, &from) || !line_take(&to_names, &to)) {
+            return false;
+        }
+        if (!convert_table(outcome->tables[i], &from_names, &to_names, &tables[i], lacking)) {
+            return false;
         }
     }
-    return good;
+    return true;
 }
 
 bool outcome_convert(const struct outcome *outcome, const char *from, const char *to, struct text *out,
                      struct text *lacking) {
-    char *from_copy = mem_string(from[0] != '\0' ? from : first_columns), *to_copy = mem_string(to);
-    char *from_rest = from_copy, *to_rest = to_copy;
+    char *from_copy = mem_string(from[0] != '\0' ? from : first_columns);
+    char *to_copy = mem_string(to);
     struct text tables[OUTCOME_TABLES] = {{0}};
-    struct outcome converted = *outcome;
-    bool good = true;
-    for (int i = 0; i < OUTCOME_TABLES && good; i++) {
-        struct line from_names, to_names;
-        good = line_take(&from_names, &from_rest) && line_take(&to_names, &to_rest) &&
-               convert_table(outcome->tables[i], &from_names, &to_names, &tables[i], lacking);
-        converted.tables[i] = (struct outcome_section){text_string(&tables[i]), tables[i].length};
-    }
+    bool good = convert_tables(outcome, from_copy, to_copy, tables, lacking);
+
     if (good) {
+        struct outcome converted = *outcome;
+        for (int i = 0; i < OUTCOME_TABLES; i++) {
+            converted.tables[i] = (struct outcome_section){text_string(&tables[i]), tables[i].length};
+        }
         outcome_add(&converted, out);
     }
+
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         text_free(&tables[i]);
     }

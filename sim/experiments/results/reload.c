@@ -56,10 +56,13 @@ static void key_make(const struct cells *cells, size_t row, size_t width, struct
         const char *cell = cells_at(cells, row, column);
         char buffer[32];
         double number = rows_value(cell);
-        cell = isfinite(number)                 ? text_number(buffer, number)
-               : strcasecmp(cell, "true") == 0  ? "yes"
-               : strcasecmp(cell, "false") == 0 ? "no"
-                                                : cell;
+        if (isfinite(number)) {
+            cell = text_number(buffer, number);
+        } else if (strcasecmp(cell, "true") == 0) {
+            cell = "yes";
+        } else if (strcasecmp(cell, "false") == 0) {
+            cell = "no";
+        }
         text_add(key, "%s\n", cell);
     }
 }
@@ -75,21 +78,28 @@ static void points_make(struct reload_points *points, const struct experiment *e
         struct point point;
         experiment_point(experiment, i, &point);
         rows_quoted(&rows, point.algorithm);
-        text_add(&rows, ",%s%s%s\n", point.spec.workload->name, experiment_facts(experiment)->axes > 0 ? "," : "",
-                 text_string(&point.columns));
+        text_add(&rows, ",%s", point.spec.workload->name);
+        if (experiment_facts(experiment)->axes > 0) {
+            text_add(&rows, ",");
+        }
+        text_add(&rows, "%s\n", text_string(&point.columns));
         point_free(&point);
     }
     bool is_valid = csv_parse(&points->table, text_string(&rows), "the points");
     CHECK(is_valid && points->table.cells.rows == count);
+
     points->keys = mem_new(count, sizeof *points->keys);
     for (size_t i = 0; i < count; i++) {
         struct text key = {0};
         key_make(&points->table.cells, i, points->table.cells.width, &key);
-        points->keys[i] = (struct reload_key){key.bytes, i};
+        points->keys[i] = (struct reload_key){.text = key.bytes, .point = i};
     }
+
     qsort(points->keys, count, sizeof *points->keys, by_text);
     for (size_t i = 1; i < count; i++) {
-        points->has_twins |= by_text(&points->keys[i - 1], &points->keys[i]) == 0;
+        if (strcmp(points->keys[i - 1].text, points->keys[i].text) == 0) {
+            points->has_twins = true;
+        }
     }
 }
 
@@ -105,23 +115,33 @@ static void points_free(struct reload_points *points) {
 static size_t point_of(const struct reload_points *points, const struct cells *cells, size_t row) {
     SCOPED_TEXT(key);
     key_make(cells, row, points->table.cells.width, &key);
-    const struct reload_key *found = bsearch(&(struct reload_key){key.bytes, 0}, points->keys, points->table.cells.rows,
-                                             sizeof *points->keys, by_text);
+    struct reload_key wanted = {.text = key.bytes};
+    const struct reload_key *found =
+        bsearch(&wanted, points->keys, points->table.cells.rows, sizeof *points->keys, by_text);
     return found != NULL ? found->point : points->table.cells.rows;
 }
 
 /* A user may rename an algorithm for the legend. Such a row differs from a point only in its first cell. */
 static bool is_renamed(const struct reload_points *points, const struct cells *cells, size_t row) {
+    const char *algorithm = cells_at(cells, row, 0);
+    if (algorithm[0] == '\0') {
+        return false;
+    }
+
     SCOPED_TEXT(key);
     key_make(cells, row, points->table.cells.width, &key);
-    bool found = false;
-    for (size_t i = 0; !found && cells_at(cells, row, 0)[0] != '\0' && i < points->table.cells.rows; i++) {
-        found = strcmp(strchr(points->keys[i].text, '\n'), strchr(text_string(&key), '\n')) == 0;
+    const char *other_cells = strchr(text_string(&key), '\n');
+    for (size_t i = 0; i < points->table.cells.rows; i++) {
+        if (strcmp(strchr(points->keys[i].text, '\n'), other_cells) == 0) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 /* ---- The order of the rows ---- */
+
+/* In a row's csv_rank, `first` is its replication and `second` is its point. The header has no rank. */
 
 /* Replaces an axis cell that a spreadsheet has spelled differently, such as TRUE. */
 static void spelling_restore(struct csv *csv, const struct reload_points *points, const struct csv_rank *ranks) {
@@ -131,9 +151,11 @@ static void spelling_restore(struct csv *csv, const struct reload_points *points
     for (size_t row = 0; row < cells->rows; row++) {
         size_t point = row > 0 ? (size_t)ranks[row - 1].second : known->rows;
         for (size_t column = 0; column < cells->width; column++) {
-            const char *cell = point < known->rows && column < known->width ? cells_at(known, point, column)
-                                                                            : cells_at(cells, row, column);
-            csv_push(&content, cell);
+            if (point < known->rows && column < known->width) {
+                csv_push(&content, cells_at(known, point, column));
+            } else {
+                csv_push(&content, cells_at(cells, row, column));
+            }
         }
     }
     csv_take(csv, &content, cells->rows);
@@ -145,7 +167,8 @@ static bool ranks_find(const struct csv *csv, const struct reload_points *points
     size_t replication = cells_column(cells, "replication");
     for (size_t row = 1; row < cells->rows; row++) {
         size_t point = point_of(points, cells, row);
-        if (point == points->table.cells.rows && !is_renamed(points, cells, row)) {
+        bool is_unknown = point == points->table.cells.rows;
+        if (is_unknown && !is_renamed(points, cells, row)) {
             fprintf(stderr, "ccsim: %s:%zu: the experiment has no point with", path, csv->lines[row]);
             for (size_t column = 0; column < points->table.cells.width; column++) {
                 fprintf(stderr, " %s=%s", cells_at(cells, 0, column), cells_at(cells, row, column));
@@ -153,8 +176,9 @@ static bool ranks_find(const struct csv *csv, const struct reload_points *points
             fprintf(stderr, ". Remove the row, or restore the file: %s\n", restore);
             return false;
         }
+
         double number = replication < cells->width ? rows_value(cells_at(cells, row, replication)) : 0;
-        ranks[row - 1] = (struct csv_rank){isnan(number) ? 0 : number, (double)point, row};
+        ranks[row - 1] = (struct csv_rank){.first = isnan(number) ? 0 : number, .second = (double)point, .row = row};
     }
     return true;
 }
@@ -162,8 +186,9 @@ static bool ranks_find(const struct csv *csv, const struct reload_points *points
 /* Returns false after a message if two rows have the same point and replication. `ranks` must be sorted. */
 static bool is_each_once(const struct csv *csv, const struct csv_rank *ranks, size_t points, const char *path) {
     for (size_t i = 1; i + 1 < csv->cells.rows; i++) {
-        if (ranks[i].first == ranks[i - 1].first && ranks[i].second == ranks[i - 1].second &&
-            ranks[i].second < (double)points) {
+        bool is_repeated = ranks[i].first == ranks[i - 1].first && ranks[i].second == ranks[i - 1].second;
+        bool has_known_point = ranks[i].second < (double)points;
+        if (is_repeated && has_known_point) {
             fprintf(stderr, "ccsim: %s:%zu: the row repeats the point of line %zu. Remove one of them\n", path,
                     csv->lines[ranks[i].row], csv->lines[ranks[i - 1].row]);
             return false;
@@ -177,27 +202,38 @@ static bool rows_order(struct csv *csv, const struct reload_source *source, cons
                        const char *path) {
     struct reload_points points = {0};
     points_make(&points, source->experiment);
+    if (points.has_twins) { /* a row's cells do not tell its point, so the rows keep their order */
+        points_free(&points);
+        return true;
+    }
+
     struct csv_rank *ranks = mem_new(csv->cells.rows, sizeof *ranks);
-    bool good = points.has_twins || ranks_find(csv, &points, path, source->manifest->restore, ranks);
-    if (good && !points.has_twins) {
+    bool good = ranks_find(csv, &points, path, source->manifest->restore, ranks);
+    if (good) {
         spelling_restore(csv, &points, ranks);
         char **sorted = csv_sorted(&csv->cells, ranks);
         mem_free(csv->cells.cells);
         csv->cells.cells = sorted;
-        good = kind->has_many_rows || is_each_once(csv, ranks, points.table.cells.rows, path);
+        if (!kind->has_many_rows) {
+            good = is_each_once(csv, ranks, points.table.cells.rows, path);
+        }
     }
+
     mem_free(ranks);
     points_free(&points);
     return good;
 }
 
 static bool has_same_axes(const struct reload_source *source) {
-    bool same =
-        source->experiment != NULL && experiment_facts(source->experiment)->axes == source->manifest->axes.count;
-    for (size_t i = 0; same && i < source->manifest->axes.count; i++) {
-        same = strcmp(experiment_axis(source->experiment, i), source->manifest->axes.items[i]) == 0;
+    if (source->experiment == NULL || experiment_facts(source->experiment)->axes != source->manifest->axes.count) {
+        return false;
     }
-    return same;
+    for (size_t i = 0; i < source->manifest->axes.count; i++) {
+        if (strcmp(experiment_axis(source->experiment, i), source->manifest->axes.items[i]) != 0) {
+            return false;
+        }
+    }
+    return true;
 }
 
 static enum exit_code wait_derive(struct csv *csv, const struct reload_source *source, const char *name) {
@@ -217,55 +253,72 @@ enum exit_code reload_table(struct csv *csv, const struct reload_source *source,
     if (csv->content != NULL) {
         return EXIT_CODE_DONE;
     }
+
     const struct reload_kind *kind = kinds;
     while (strcmp(kind->name, name) != 0) {
         kind++;
         CHECK(kind < kinds + sizeof kinds / sizeof kinds[0]);
     }
+
     const struct manifest_figures *manifest = source->manifest;
     SCOPED_TEXT(path);
     SCOPED_TEXT(header);
     text_add(&path, "%s/%s.csv", source->folder, name);
     kind->header((const char *const *)manifest->axes.items, manifest->axes.count, &header);
     struct csv_layout layout = {.header = text_string(&header),
-                                .required = CELLS_FIRST_AXIS + manifest->axes.count + 1,
+                                .required = CELLS_FIRST_AXIS + manifest->axes.count + 1, /* the point and one more */
                                 .type_of = type_of,
                                 .context = manifest,
                                 .restore = manifest->restore};
     enum exit_code end = csv_read(csv, text_string(&path), &layout);
-    if (end == EXIT_CODE_DONE && has_same_axes(source) && !rows_order(csv, source, kind, text_string(&path))) {
-        end = EXIT_CODE_USAGE;
+    if (end != EXIT_CODE_DONE) {
+        return end;
     }
-    if (end == EXIT_CODE_DONE && stored_wait_is_derivable(&csv->cells)) {
-        end = wait_derive(csv, source, name);
+
+    if (has_same_axes(source) && !rows_order(csv, source, kind, text_string(&path))) {
+        return EXIT_CODE_USAGE;
     }
-    return end;
+    if (stored_wait_is_derivable(&csv->cells)) {
+        return wait_derive(csv, source, name);
+    }
+    return EXIT_CODE_DONE;
 }
 
 enum exit_code reload_optional(struct csv *csv, const struct reload_source *source, const char *name) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s.csv", source->folder, name);
-    bool exists = access(text_string(&path), F_OK) == 0;
-    return exists ? reload_table(csv, source, name) : EXIT_CODE_DONE;
+    if (access(text_string(&path), F_OK) != 0) {
+        return EXIT_CODE_DONE;
+    }
+    return reload_table(csv, source, name);
 }
 
 static bool is_point(const struct cells *summary, size_t row, const struct point *point) {
+    if (cells_keys(summary) < CELLS_FIRST_AXIS) {
+        return false;
+    }
+
     SCOPED_TEXT(axes);
     for (size_t column = CELLS_FIRST_AXIS; column < cells_keys(summary); column++) {
-        text_add(&axes, "%s", column > CELLS_FIRST_AXIS ? "," : "");
+        if (column > CELLS_FIRST_AXIS) {
+            text_add(&axes, ",");
+        }
         rows_quoted(&axes, cells_at(summary, row, column));
     }
-    bool is_same = cells_keys(summary) >= CELLS_FIRST_AXIS &&
-                   strcmp(cells_at(summary, row, 0), point->algorithm) == 0 &&
-                   strcmp(cells_at(summary, row, 1), point->spec.workload->name) == 0 &&
-                   strcmp(text_string(&axes), text_string(&point->columns)) == 0;
-    return is_same;
+    return strcmp(cells_at(summary, row, 0), point->algorithm) == 0 &&
+           strcmp(cells_at(summary, row, 1), point->spec.workload->name) == 0 &&
+           strcmp(text_string(&axes), text_string(&point->columns)) == 0;
 }
 
 bool reload_find_point(const struct cells *summary, size_t row, const struct experiment *experiment, size_t *next,
                        struct point *point) {
-    while (experiment != NULL && *next < experiment_facts(experiment)->points) {
-        experiment_point(experiment, (*next)++, point);
+    if (experiment == NULL) {
+        return false;
+    }
+
+    while (*next < experiment_facts(experiment)->points) {
+        experiment_point(experiment, *next, point);
+        (*next)++;
         if (is_point(summary, row, point)) {
             return true;
         }

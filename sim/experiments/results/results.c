@@ -37,19 +37,25 @@ static bool explain(const char *path, int failure, struct text *error) {
 
 /* The files are numbered in the order in which they are committed. The manifest is last. */
 enum { FILE_SUMMARY = OUTCOME_TABLES, FILE_COMPARE, FILE_PREDICTION, FILE_MANIFEST, FILES };
+
 static struct outfile *file_of(struct results *results, int number) {
-    return number < OUTCOME_TABLES     ? &results->tables[number]
-           : number == FILE_SUMMARY    ? &results->summary
-           : number == FILE_COMPARE    ? &results->compare
-           : number == FILE_PREDICTION ? &results->prediction
-                                       : &results->manifest;
+    switch (number) {
+    case FILE_SUMMARY: return &results->summary;
+    case FILE_COMPARE: return &results->compare;
+    case FILE_PREDICTION: return &results->prediction;
+    case FILE_MANIFEST: return &results->manifest;
+    default: return &results->tables[number];
+    }
 }
+
 static const char *file_name(int number) {
-    return number < OUTCOME_TABLES     ? results_table_names[number]
-           : number == FILE_SUMMARY    ? "summary.csv"
-           : number == FILE_COMPARE    ? "compare.csv"
-           : number == FILE_PREDICTION ? MANIFEST_PREDICTION
-                                       : "manifest.json";
+    switch (number) {
+    case FILE_SUMMARY: return "summary.csv";
+    case FILE_COMPARE: return "compare.csv";
+    case FILE_PREDICTION: return MANIFEST_PREDICTION;
+    case FILE_MANIFEST: return "manifest.json";
+    default: return results_table_names[number];
+    }
 }
 
 bool results_all_well(struct results *results, struct text *error) {
@@ -94,9 +100,7 @@ static bool table_open(struct results *results, int number, results_header *writ
     struct outfile *file = file_of(results, number);
     SCOPED_TEXT(header);
     results_add_header(results->experiment, writer, &header);
-    bool good =
-        outfile_open(file, results->folder, file_name(number)) && outfile_write(file, header.bytes, header.length);
-    return good;
+    return outfile_open(file, results->folder, file_name(number)) && outfile_write(file, header.bytes, header.length);
 }
 
 size_t results_jobs(const struct experiment *experiment, int64_t only_replication) {
@@ -108,18 +112,33 @@ uint64_t results_replication(const struct results *results, size_t job) {
     return results->only_replication > 0 ? (uint64_t)results->only_replication : job / results->points + 1;
 }
 
+static bool files_open(struct results *results) {
+    if (!table_open(results, OUTCOME_RUNS, rows_runs_header) ||
+        !table_open(results, FILE_SUMMARY, rows_summary_header)) {
+        return false;
+    }
+    bool compares = experiment_facts(results->experiment)->compare != NULL;
+    if (compares && !table_open(results, FILE_COMPARE, rows_compare_header)) {
+        return false;
+    }
+    return outfile_open(&results->manifest, results->folder, "manifest.json");
+}
+
 bool results_open(struct results *results, const struct experiment *experiment, const char *folder,
                   int64_t only_replication, struct text *error) {
-    size_t points = experiment_facts(experiment)->points, jobs = results_jobs(experiment, only_replication);
-    *results = (struct results){
-        .experiment = experiment,
-        .folder = mem_string(folder),
-        .folder_lock = -1,
-        .only_replication = only_replication,
-        .points = points,
-        .jobs = jobs,
-        .batches = experiment_facts(experiment)->batches > 0 ? mem_new(points, sizeof(struct rows_batches)) : NULL,
-        .slots = mem_new(jobs, sizeof(struct results_slot))};
+    size_t points = experiment_facts(experiment)->points;
+    size_t jobs = results_jobs(experiment, only_replication);
+    *results = (struct results){.experiment = experiment,
+                                .folder = mem_string(folder),
+                                .folder_lock = -1,
+                                .only_replication = only_replication,
+                                .points = points,
+                                .jobs = jobs,
+                                .slots = mem_new(jobs, sizeof(struct results_slot))};
+    if (experiment_facts(experiment)->batches > 0) {
+        results->batches = mem_new(points, sizeof *results->batches);
+    }
+
     if (!outfile_make_folder(folder, &results->folder_is_new)) {
         return explain(folder, errno, error);
     }
@@ -128,41 +147,51 @@ bool results_open(struct results *results, const struct experiment *experiment, 
         text_add(error, "%s: another ccsim is writing there", folder);
         return false;
     }
-    if (!table_open(results, OUTCOME_RUNS, rows_runs_header) ||
-        !table_open(results, FILE_SUMMARY, rows_summary_header) ||
-        (experiment_facts(experiment)->compare != NULL && !table_open(results, FILE_COMPARE, rows_compare_header)) ||
-        !outfile_open(&results->manifest, folder, "manifest.json")) {
-        return results_all_well(results, error);
+
+    if (!files_open(results)) {
+        return results_all_well(results, error); /* reports the failure */
     }
     return true;
 }
 
 static void table_write(struct results *results, enum outcome_table table, const char *rows, size_t length) {
     struct outfile *file = &results->tables[table];
-    if (length > 0 && (file->path != NULL || table_open(results, (int)table, results_table_headers[table])) &&
-        file->error == 0) {
+    if (length == 0) {
+        return;
+    }
+    if (file->path == NULL && !table_open(results, (int)table, results_table_headers[table])) {
+        return;
+    }
+    if (file->error == 0) {
         outfile_write(file, rows, length);
     }
 }
 
-/* Writes held rows up to the first unfinished job. With `past_open`, skips unfinished jobs instead. */
-static void write_rows(struct results *results, bool past_open) {
+static void slot_write(struct results *results, struct results_slot *slot) {
+    char *rows = slot->at.rows; /* the offsets will overwrite this pointer */
+    const char *next = rows;
+    slot->state = SLOT_WRITTEN;
+    for (int i = 0; i < OUTCOME_TABLES; i++) {
+        table_write(results, (enum outcome_table)i, next, slot->lengths[i]);
+        next += slot->lengths[i];
+        if (i <= OUTCOME_TYPES) {
+            slot->at.offsets[i] = results->tables[i].size - slot->lengths[i];
+        }
+    }
+    mem_free(rows);
+}
+
+enum unfinished_jobs { STOP_AT_UNFINISHED, SKIP_UNFINISHED };
+
+/* Writes the held rows in the order of their jobs. */
+static void write_rows(struct results *results, enum unfinished_jobs unfinished) {
     for (; results->first_unwritten < results->jobs; results->first_unwritten++) {
         struct results_slot *slot = &results->slots[results->first_unwritten];
-        if (slot->state == SLOT_OPEN && !past_open) {
+        if (slot->state == SLOT_OPEN && unfinished == STOP_AT_UNFINISHED) {
             return;
         }
         if (slot->state == SLOT_HELD) {
-            char *rows = slot->at.rows, *next = rows;
-            slot->state = SLOT_WRITTEN;
-            for (int i = 0; i < OUTCOME_TABLES; i++) {
-                table_write(results, (enum outcome_table)i, next, slot->lengths[i]);
-                next += slot->lengths[i];
-                if (i <= OUTCOME_TYPES) {
-                    slot->at.offsets[i] = results->tables[i].size - slot->lengths[i];
-                }
-            }
-            mem_free(rows);
+            slot_write(results, slot);
         }
     }
 }
@@ -180,49 +209,56 @@ static void place_add(const struct results *results, size_t job, struct text *pl
 
 bool results_row(struct results *results, size_t job, const struct outcome *outcome, struct text *error) {
     CHECK(results->slots[job].state == SLOT_OPEN);
-    struct results_slot slot = {.state = SLOT_HELD};
     SCOPED_TEXT(place);
-    struct text rows = {0};
-    size_t before = 0;
     place_add(results, job, &place);
-    for (int i = 0; i < OUTCOME_TABLES; i++, before = rows.length) {
+
+    struct results_slot slot = {.state = SLOT_HELD};
+    struct text rows = {0};
+    for (int i = 0; i < OUTCOME_TABLES; i++) {
+        size_t before = rows.length;
         rows_add_lines(&place, outcome->tables[i].bytes, outcome->tables[i].length, &rows);
         CHECK(rows.length - before <= UINT32_MAX);
         slot.lengths[i] = (uint32_t)(rows.length - before);
     }
+
     const struct outcome_section *batches = &outcome->tables[OUTCOME_BATCHES];
     if (results->batches != NULL && batches->length > 0) {
         rows_batches_read(batches->bytes, batches->length, &results->batches[job % results->points]);
     }
+
     slot.at.rows = rows.bytes;
     results->slots[job] = slot;
     results->finished++;
-    write_rows(results, false);
+    write_rows(results, STOP_AT_UNFINISHED);
     return results_all_well(results, error);
 }
 
 void results_missing(struct results *results, size_t job) {
     CHECK(results->slots[job].state == SLOT_OPEN);
     results->slots[job].state = SLOT_MISSING;
-    write_rows(results, false);
+    write_rows(results, STOP_AT_UNFINISHED);
 }
 
 size_t results_rows_of_point(struct results *results, enum outcome_table table, size_t point, char **rows) {
     size_t count = 0;
     for (size_t job = point; job < results->jobs; job += results->points) {
         const struct results_slot *slot = &results->slots[job];
-        if (slot->state == SLOT_WRITTEN && slot->lengths[table] > 0) {
-            char *row = mem_new(slot->lengths[table] + (size_t)1, 1);
+        size_t length = slot->lengths[table];
+        if (slot->state != SLOT_WRITTEN || length == 0) {
+            continue;
+        }
+
+        char *row = mem_new(length + 1, 1);
+        if (outfile_read(&results->tables[table], slot->at.offsets[table], row, length)) {
             rows[count++] = row;
-            if (!outfile_read(&results->tables[table], slot->at.offsets[table], row, slot->lengths[table])) {
-                mem_free(rows[--count]);
-            }
+        } else {
+            mem_free(row);
         }
     }
     return count;
 }
 
-void results_write_all(struct results *results) { write_rows(results, true); }
+void results_write_all(struct results *results) { write_rows(results, SKIP_UNFINISHED); }
 
 bool results_add_prediction(struct results *results, const char *summary, struct text *error) {
     if (outfile_open(&results->prediction, results->folder, MANIFEST_PREDICTION)) {
@@ -236,12 +272,15 @@ bool results_step_aside(struct results *results, struct text *error) {
     if (experiment_facts(results->experiment)->is_live || !manifest_folder_is_complete(results->folder)) {
         return true;
     }
+
     struct text folder = {0};
     text_add(&folder, "%s/interrupted", results->folder);
-    bool created, good = outfile_make_folder(text_string(&folder), &created);
+    bool created;
+    bool good = outfile_make_folder(text_string(&folder), &created);
     if (!good) {
         explain(text_string(&folder), errno, error);
     }
+
     for (int i = 0; i < FILES; i++) {
         if (file_of(results, i)->path != NULL) {
             outfile_redirect(file_of(results, i), text_string(&folder), file_name(i));
@@ -254,18 +293,25 @@ bool results_step_aside(struct results *results, struct text *error) {
 
 bool results_commit(struct results *results, const struct text *manifest, struct text *error) {
     outfile_write(&results->manifest, text_string(manifest), manifest->length);
-    bool good = true;
-    for (int i = 0; i < FILES && good; i++) {
-        good = file_of(results, i)->path == NULL || outfile_finish(file_of(results, i));
+    for (int i = 0; i < FILES; i++) {
+        struct outfile *file = file_of(results, i);
+        if (file->path != NULL && !outfile_finish(file)) {
+            return results_all_well(results, error); /* reports the failure */
+        }
     }
-    if (good && !folder_prepare(results->folder, text_string(manifest), results->summary.temporary, error)) {
+
+    if (!folder_prepare(results->folder, text_string(manifest), results->summary.temporary, error)) {
         return false;
     }
-    for (int i = 0; i < FILES && good; i++) {
-        good = file_of(results, i)->path == NULL || outfile_commit(file_of(results, i));
+
+    for (int i = 0; i < FILES; i++) {
+        struct outfile *file = file_of(results, i);
+        if (file->path != NULL && !outfile_commit(file)) {
+            return results_all_well(results, error);
+        }
     }
-    results->folder_is_new = results->folder_is_new && !good;
-    return good || results_all_well(results, error);
+    results->folder_is_new = false;
+    return true;
 }
 
 void results_close(struct results *results) {
@@ -277,12 +323,14 @@ void results_close(struct results *results) {
     for (int i = 0; i < FILES; i++) {
         outfile_close(file_of(results, i));
     }
+
     if (results->folder_is_new) {
         rmdir(results->folder); /* fails harmlessly if the folder is not empty */
     }
     if (results->folder_lock >= 0) {
         close(results->folder_lock);
     }
+
     csv_free(&results->report);
     mem_free(results->folder);
     mem_free(results->batches);

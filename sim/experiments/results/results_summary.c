@@ -34,10 +34,12 @@ static struct csv compare(struct results *results, size_t point, const struct po
     if (baseline == NULL || !experiment_compared_to(results->experiment, point, &base)) {
         return comparison;
     }
+
     struct point_rows base_rows = point_rows_load(results, OUTCOME_RUNS, base);
     SCOPED_TEXT(row);
-    if (rows_compare_row((const char *const *)rows->items, rows->count, baseline, (const char *const *)base_rows.items,
-                         base_rows.count, &row)) {
+    bool has_row = rows_compare_row((const char *const *)rows->items, rows->count, baseline,
+                                    (const char *const *)base_rows.items, base_rows.count, &row);
+    if (has_row) {
         outfile_write(&results->compare, row.bytes, row.length);
         comparison = results_split(results->experiment, rows_compare_header, &row.bytes, 1);
         double narrower = rows_value(cells_named(&comparison.cells, 1, "throughput_tps_narrower"));
@@ -61,8 +63,11 @@ static void point_mark(struct results *results, const struct point_rows *rows, s
 
 static void point_write(struct results *results, size_t number, const struct point_rows *rows,
                         struct summary_rows *table) {
-    const struct rows_batches *batches =
-        results->batches != NULL && results->batches[number].count > 0 ? &results->batches[number] : NULL;
+    const struct rows_batches *batches = NULL;
+    if (results->batches != NULL && results->batches[number].count > 0) {
+        batches = &results->batches[number];
+    }
+
     SCOPED_TEXT(row);
     rows_summary_row((const char *const *)rows->items, rows->count, batches, &row);
     struct csv means = results_split(results->experiment, rows_summary_header, &row.bytes, 1);
@@ -73,7 +78,8 @@ static void point_write(struct results *results, size_t number, const struct poi
 
     struct csv comparison = compare(results, number, rows);
     if (number < RESULTS_REPORT_POINTS) {
-        summary_rows_add(table, &point, comparison.cells.rows > 0 ? &(struct cells_row){&comparison.cells, 1} : NULL);
+        struct cells_row compared = {.file = &comparison.cells, .row = 1};
+        summary_rows_add(table, &point, comparison.cells.rows > 0 ? &compared : NULL);
     } else {
         advice_look(&results->advice, results->experiment, &point);
     }
@@ -86,15 +92,22 @@ bool results_summarize(struct results *results, struct text *error) {
     struct summary_rows table = {
         .experiment = experiment, .advice = &results->advice, .baseline = experiment_facts(experiment)->compare};
     results_write_all(results);
+
     results->report = results_split(experiment, rows_summary_header, NULL, 0);
-    summary_rows_add(&table, &(struct advice_point){.means = {&results->report.cells, 0}}, NULL);
-    for (size_t point = 0; point < results->points && results->tables[OUTCOME_RUNS].error == 0; point++) {
+    struct advice_point header = {.means = {.file = &results->report.cells, .row = 0}};
+    summary_rows_add(&table, &header, NULL);
+
+    for (size_t point = 0; point < results->points; point++) {
+        if (results->tables[OUTCOME_RUNS].error != 0) {
+            break;
+        }
         struct point_rows rows = point_rows_load(results, OUTCOME_RUNS, point);
         if (rows.count > 0) {
             point_write(results, point, &rows, &table);
         }
         point_rows_free(&rows);
     }
+
     csv_take(&results->report, &table.content, table.count);
     return results_all_well(results, error);
 }

@@ -33,8 +33,8 @@ static bool marks_whole_tables(const struct run_spec *spec) { return algorithm_h
 /* 2pl-conservative searches for deadlocks, but has no option for it. */
 static bool pays_for_detection(const struct run_spec *spec) {
     const struct cc_ops *algorithm = spec->algorithm;
-    bool searches = (algorithm->options != NULL && option_find(algorithm->options, "detect") != NULL) ||
-                    strcmp(algorithm->name, "2pl-conservative") == 0;
+    bool has_option = algorithm->options != NULL && option_find(algorithm->options, "detect") != NULL;
+    bool searches = has_option || strcmp(algorithm->name, "2pl-conservative") == 0;
     return searches && !distribution_is_zero(&spec->cost.cpu_detect);
 }
 
@@ -67,7 +67,11 @@ static bool pays_for_validating_absent_rows(const struct run_spec *spec) {
 /* In the other workloads no row enters or leaves a scan's predicate. In ycsb only a write over an uncommitted insert matters. */
 static bool certifies_rejected_rows(const struct run_spec *spec) {
     bool shows_dirty = (spec->algorithm->flags & (CC_SHOWS_DIRTY | CC_NO_CERTIFICATE)) != 0;
-    return spec->certify && (may_find_no_row(spec) || (shows_dirty && scans_inserts(spec)));
+    if (!spec->certify) {
+        return false;
+    }
+    bool scans_dirty_inserts = shows_dirty && scans_inserts(spec);
+    return may_find_no_row(spec) || scans_dirty_inserts;
 }
 
 /* Only a dirty read can return the same outdated version five times. */
@@ -86,11 +90,12 @@ static bool pays_late_at_sites(const struct run_spec *spec) {
     const struct distribution *const costs[] = {&cost->cpu_abort,     &cost->cpu_undo,     &cost->cpu_lock,
                                                 &cost->cpu_detect,    &cost->cpu_validate, &cost->cpu_hop,
                                                 &cost->cpu_statement, &cost->cpu_switch,   &cost->io_write};
-    bool pays = false;
     for (size_t i = 0; i < sizeof costs / sizeof costs[0]; i++) {
-        pays = pays || !distribution_is_zero(costs[i]);
+        if (!distribution_is_zero(costs[i])) {
+            return geography_count(spec) > 1;
+        }
     }
-    return pays && geography_count(spec) > 1;
+    return false;
 }
 
 static bool chooses_granules_at_sites(const struct run_spec *spec) {
@@ -139,8 +144,9 @@ static bool passes_over_keys_in_innodb(const struct run_spec *spec) {
 
 static bool uses_index_of_innodb(const struct run_spec *spec) {
     const char *name = spec->workload->name;
-    return is_innodb(spec) && ((strcmp(name, "mix") == 0 && mix_has_index(spec->workload_options)) ||
-                               (strcmp(name, "wild") == 0 && workload_has(spec, "index", "yes")));
+    bool is_indexed_mix = strcmp(name, "mix") == 0 && mix_has_index(spec->workload_options);
+    bool is_indexed_wild = strcmp(name, "wild") == 0 && workload_has(spec, "index", "yes");
+    return is_innodb(spec) && (is_indexed_mix || is_indexed_wild);
 }
 
 static bool pays_for_deadlocks_of_innodb(const struct run_spec *spec) {
@@ -200,7 +206,10 @@ static bool may_read_in_block(const char *sql, const char *opening) {
     for (const char *at = strcasestr(sql, opening); at != NULL; at = strcasestr(at + 1, opening)) {
         const char *read = strcasestr(at, "from");
         const char *next_type = strstr(at, "\n-- transaction ");
-        if (read != NULL && (next_type == NULL || read < next_type)) {
+        if (read == NULL) {
+            return false;
+        }
+        if (next_type == NULL || read < next_type) {
             return true;
         }
     }
@@ -341,16 +350,25 @@ static const struct correction corrections[] = {
 
 const struct revisions revisions_now = {.kernel = 0, .corrections = corrections};
 
+static void add_key(const char *kind, const char *name, struct text *out) {
+    if (out->length > 0) {
+        text_add(out, ",");
+    }
+    text_add(out, "%s%s=", kind, name);
+}
+
 static void add_number(const char *kind, const char *name, unsigned number, struct text *out) {
     if (number > 0) {
-        text_add(out, "%s%s%s=%u", out->length > 0 ? "," : "", kind, name, number);
+        add_key(kind, name, out);
+        text_add(out, "%u", number);
     }
 }
 
 /* The revision of an algorithm or a workload. */
 static void add_component(const char *kind, const char *name, unsigned revision, bool draft, struct text *out) {
     if (draft) {
-        text_add(out, "%s%s%s=draft-%016" PRIx64, out->length > 0 ? "," : "", kind, name, journal_build());
+        add_key(kind, name, out);
+        text_add(out, "draft-%016" PRIx64, journal_build());
     } else {
         add_number(kind, name, revision, out);
     }

@@ -19,99 +19,151 @@ enum {
     ALL = POSTGRES | STANDARD | INNODB | SQLITE | OTHERS
 };
 
-/* `words` and `others` are lists with commas. A rule matches if the files have a word from each list. `others` may be NULL. */
+enum { RULE_WORDS_MAX = 8 };
+
+/* A rule matches if the files have one of `words` and one of `others`, unless `others` is empty. A word in capitals
+ * stands for a kind of token. */
 static const struct rule {
     unsigned dialects;
-    const char *words, *others;
+    const char *words[RULE_WORDS_MAX];
+    const char *others[RULE_WORDS_MAX];
 } rules[] = {
     /* Operators and literals. */
-    {ALL, "#,&,|,<<,>>,HEX,ESCAPES,CHAIN", NULL},
-    {SQLITE | OTHERS, "||", NULL},
-    {INNODB, "/,avg,last_insert_id", NULL},
-    {POSTGRES | STANDARD, "concat", "boolean,bool,true,false"},
-    {INNODB, "coalesce,ifnull", "decimal,numeric"},
+    {ALL, {"#", "&", "|", "<<", ">>", "HEX", "ESCAPES", "CHAIN"}, {NULL}},
+    {SQLITE | OTHERS, {"||"}, {NULL}},
+    {INNODB, {"/", "avg", "last_insert_id"}, {NULL}},
+    {POSTGRES | STANDARD, {"concat"}, {"boolean", "bool", "true", "false"}},
+    {INNODB, {"coalesce", "ifnull"}, {"decimal", "numeric"}},
     /* Types and their order. */
-    {ALL, "enum,time,json,jsonb,bit,generated,quarter", NULL},
-    {POSTGRES | STANDARD, "timestamp", "PUNCTUATION"},
-    {INNODB, "char,varchar,text", "PUNCTUATION"},
+    {ALL, {"enum", "time", "json", "jsonb", "bit", "generated", "quarter"}, {NULL}},
+    {POSTGRES | STANDARD, {"timestamp"}, {"PUNCTUATION"}},
+    {INNODB, {"char", "varchar", "text"}, {"PUNCTUATION"}},
     /* Plans. */
-    {POSTGRES | INNODB, "in", "index,key,unique,references"},
-    {POSTGRES | INNODB, "or,from (,join (", NULL},
-    {POSTGRES, "is null", "index"},
-    {POSTGRES | INNODB, "limit,fetch,offset", NULL},
-    {POSTGRES | INNODB, "order by,min,max,desc", "index,key,unique,references"},
-    {INNODB, "in ( select,join,) < (,) <= (,) > (,) >= (,desc", NULL},
-    {INNODB, "and", "."}, /* a qualified column in a condition may belong to a join without the word JOIN */
-    {INNODB, "and,not", "index,key,unique,references"},
+    {POSTGRES | INNODB, {"in"}, {"index", "key", "unique", "references"}},
+    {POSTGRES | INNODB, {"or", "from (", "join ("}, {NULL}},
+    {POSTGRES, {"is null"}, {"index"}},
+    {POSTGRES | INNODB, {"limit", "fetch", "offset"}, {NULL}},
+    {POSTGRES | INNODB, {"order by", "min", "max", "desc"}, {"index", "key", "unique", "references"}},
+    {INNODB, {"in ( select", "join", ") < (", ") <= (", ") > (", ") >= (", "desc"}, {NULL}},
+    {INNODB, {"and"}, {"."}}, /* a qualified column in a condition may belong to a join without the word JOIN */
+    {INNODB, {"and", "not"}, {"index", "key", "unique", "references"}},
     /* Locks and settings. */
-    {INNODB, "= ( select,:= ( select,do,set local,fulltext,VERSIONED", NULL},
-    {ALL, "rollback", NULL},
-    {POSTGRES, "set session transaction,using gin,using gist", NULL},
+    {INNODB, {"= ( select", ":= ( select", "do", "set local", "fulltext", "VERSIONED"}, {NULL}},
+    {ALL, {"rollback"}, {NULL}},
+    {POSTGRES, {"set session transaction", "using gin", "using gist"}, {NULL}},
 };
 
-/* A word in capitals stands for a kind of token. Returns NULL for any other token. */
+static bool is_x(char letter) { return letter == 'x' || letter == 'X'; }
+
+static const char *kind_of_string(const struct sql_token *token) {
+    const char *at = token->start;
+    if (is_x(at[0])) {
+        return "HEX";
+    }
+    if (memchr(at, '\\', token->length) != NULL) {
+        return "ESCAPES";
+    }
+
+    for (size_t i = 1; i + 1 < token->length; i++) { /* without the quotes */
+        if (at[i] != '\0' && strchr("!\"#$%&()*+,-./:;<=>?@[\\]^_`{|}~", at[i]) != NULL) {
+            return "PUNCTUATION";
+        }
+    }
+    return "TEXT";
+}
+
+/* Returns the word that stands for a literal or a comment, which is "" for a plain comment. Returns NULL for any other
+ * token. */
 static const char *kind_of(const struct sql_token *token) {
     const char *at = token->start;
     switch (token->kind) {
-    case SQL_TOKEN_COMMENT: return strncmp(at, "/*!", 3) == 0 ? "VERSIONED" : *at == '#' ? "#" : "";
-    case SQL_TOKEN_NUMBER: return token->length > 1 && (at[1] | 0x20) == 'x' ? "HEX" : "0";
-    case SQL_TOKEN_STRING: break;
+    case SQL_TOKEN_COMMENT:
+        if (strncmp(at, "/*!", 3) == 0) {
+            return "VERSIONED";
+        }
+        return *at == '#' ? "#" : "";
+    case SQL_TOKEN_NUMBER: return token->length > 1 && is_x(at[1]) ? "HEX" : "0";
+    case SQL_TOKEN_STRING: return kind_of_string(token);
     default: return NULL;
     }
-    bool has_punctuation = false;
-    for (size_t i = 1; i + 1 < token->length; i++) {
-        has_punctuation |= at[i] != '\0' && strchr("!\"#$%&()*+,-./:;<=>?@[\\]^_`{|}~", at[i]) != NULL;
-    }
-    return (*at | 0x20) == 'x'                       ? "HEX"
-           : memchr(at, '\\', token->length) != NULL ? "ESCAPES"
-           : has_punctuation                         ? "PUNCTUATION"
-                                                     : "TEXT";
 }
 
 static bool is_one_of(struct sql_token token, const char *words) {
     return sql_phrase_at((struct sql_token[]){token, {.kind = SQL_TOKEN_END}}, words) > 0;
 }
 
-/* Adds the tokens in lower case, each between blanks. CHAIN follows a comparison that meets another without an AND or
- * a keyword between them, as in `a = b IS NULL`. The KEY of PRIMARY KEY and the NOT of NOT NULL are left out. */
+/* Adds the token in lower case, and a blank. The KEY of PRIMARY KEY and the NOT of NOT NULL are left out. */
+static void add_word(const struct sql_token *previous, const struct sql_token *token, const struct sql_token *next,
+                     struct text *out) {
+    const char *kind = kind_of(token);
+    if (kind != NULL) {
+        if (kind[0] != '\0') {
+            text_add(out, "%s ", kind);
+        }
+        return;
+    }
+
+    bool starts_not_null = sql_token_is(token, "not") && sql_token_is(next, "null");
+    if (sql_token_is(previous, "primary") || starts_not_null) {
+        return;
+    }
+    size_t start = out->length;
+    text_add(out, "%.*s ", (int)token->length, token->start);
+    sql_lower_case(out->bytes + start);
+}
+
+/* Adds the words of the SQL, each between blanks. CHAIN follows if a comparison and a test meet in one condition, as in
+ * `a = b IS NULL`. */
 static void add_words(const char *sql, enum sql_dialect dialect, struct text *out) {
     struct sql_lexer lexer = {.at = sql, .end = sql + strlen(sql), .dialect = dialect};
-    struct sql_token before = {0}, token = sql_token_next(&lexer), behind;
+    struct sql_token previous = {0};
+    struct sql_token token = sql_token_next(&lexer);
     bool has_comparison = false, has_test = false;
-    for (text_add(out, " "); token.kind != SQL_TOKEN_END; before = token, token = behind) {
-        behind = sql_token_next(&lexer);
-        const char *kind = kind_of(&token);
-        if (kind != NULL) {
-            text_add(out, "%s%s", kind, *kind != '\0' ? " " : "");
-        } else if (!sql_token_is(&before, "primary") &&
-                   !(sql_token_is(&token, "not") && sql_token_is(&behind, "null"))) {
-            size_t start = out->length;
-            text_add(out, "%.*s ", (int)token.length, token.start);
-            sql_lower_case(out->bytes + start);
+
+    text_add(out, " ");
+    while (token.kind != SQL_TOKEN_END) {
+        struct sql_token next = sql_token_next(&lexer);
+        add_word(&previous, &token, &next, out);
+
+        bool is_sqlite_ordering = dialect == SQL_SQLITE && is_one_of(token, "<|>|<=|>=");
+        if (is_one_of(token, "in|like|between|is") || is_sqlite_ordering) {
+            has_test = true;
+        } else if (is_one_of(token, "=|<>|!=|<|>|<=|>=")) {
+            has_comparison = true;
         }
-        bool is_test =
-            is_one_of(token, "in|like|between|is") || (dialect == SQL_SQLITE && is_one_of(token, "<|>|<=|>="));
-        has_test |= is_test;
-        has_comparison |= !is_test && is_one_of(token, "=|<>|!=|<|>|<=|>=");
-        text_add(out, "%s", has_test && has_comparison ? "CHAIN " : "");
-        if (token.kind == SQL_TOKEN_COMMAND ||
-            is_one_of(token, ";|and|or|where|select|when|then|else|on|having|check")) {
-            has_comparison = has_test = false;
+        if (has_test && has_comparison) {
+            text_add(out, "CHAIN ");
         }
+
+        bool ends_condition =
+            token.kind == SQL_TOKEN_COMMAND || is_one_of(token, ";|and|or|where|select|when|then|else|on|having|check");
+        if (ends_condition) {
+            has_comparison = false;
+            has_test = false;
+        }
+
+        previous = token;
+        token = next;
     }
 }
 
-static bool has_one(const struct text *words, const char *list) {
-    bool found = list == NULL;
-    SCOPED_TEXT(word);
-    for (const char *at = list; !found && *at != '\0'; at += *at == ',') {
-        size_t length = strcspn(at, ",");
-        text_clear(&word);
-        text_add(&word, " %.*s ", (int)length, at);
-        found = strstr(text_string(words), text_string(&word)) != NULL;
-        at += length;
+static bool has_one(const struct text *words, const char *const list[RULE_WORDS_MAX]) {
+    for (size_t i = 0; i < RULE_WORDS_MAX && list[i] != NULL; i++) {
+        SCOPED_TEXT(word);
+        text_add(&word, " %s ", list[i]);
+        if (strstr(text_string(words), text_string(&word)) != NULL) {
+            return true;
+        }
     }
-    return found;
+    return false;
+}
+
+static bool rule_matches(const struct rule *rule, enum sql_dialect dialect, const struct text *words) {
+    bool is_for_dialect = (rule->dialects & (1U << dialect)) != 0;
+    if (!is_for_dialect || !has_one(words, rule->words)) {
+        return false;
+    }
+    return rule->others[0] == NULL || has_one(words, rule->others);
 }
 
 bool revision_sql_is_corrected(const struct run_spec *spec) {
@@ -119,13 +171,17 @@ bool revision_sql_is_corrected(const struct run_spec *spec) {
     if (sql[0] == '\0') {
         return false;
     }
+    if (sql_time_is_read(sql)) {
+        return true;
+    }
+
     enum sql_dialect dialect = product_dialect(spec->algorithm, spec->algorithm_options);
     SCOPED_TEXT(words);
     add_words(sql, dialect, &words);
-    bool found = sql_time_is_read(sql);
-    for (size_t i = 0; i < sizeof rules / sizeof *rules && !found; i++) {
-        found = (rules[i].dialects >> dialect & 1) != 0 && has_one(&words, rules[i].words) &&
-                has_one(&words, rules[i].others);
+    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++) {
+        if (rule_matches(&rules[i], dialect, &words)) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }

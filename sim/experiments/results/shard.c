@@ -8,17 +8,21 @@
 #include "sim/core/base/digest.h"
 #include "sim/core/base/memory.h"
 
-bool shard_parse(const char *words, struct shard *shard, struct text *error) {
-    char *copy = mem_string(words), *slash = strchr(copy, '/');
-    int64_t number = 0, count = 0;
-    bool good = slash != NULL;
-    if (good) {
-        *slash = '\0';
-        good = text_parse_integer(copy, &number) && text_parse_integer(slash + 1, &count) && number >= 1 &&
-               number <= count && count <= SHARDS_MAX;
+static bool parse_fraction(const char *words, int64_t *number, int64_t *count) {
+    const char *slash = strchr(words, '/');
+    if (slash == NULL) {
+        return false;
     }
-    mem_free(copy);
-    if (!good) {
+    SCOPED_TEXT(before_slash);
+    text_add_bytes(&before_slash, words, (size_t)(slash - words));
+    return text_parse_integer(text_string(&before_slash), number) && text_parse_integer(slash + 1, count);
+}
+
+bool shard_parse(const char *words, struct shard *shard, struct text *error) {
+    int64_t number = 0, count = 0;
+    bool is_fraction = parse_fraction(words, &number, &count);
+    bool is_in_range = number >= 1 && number <= count && count <= SHARDS_MAX;
+    if (!is_fraction || !is_in_range) {
         text_add(error, "`%s' is neither K/N, shard K of N (from 1/1 to %d/%d), nor auto", words, SHARDS_MAX,
                  SHARDS_MAX);
         return false;
@@ -43,8 +47,12 @@ static const struct launcher launchers[] = {
 
 static bool variable(const char *name, int64_t *value, struct text *error) {
     const char *words = getenv(name);
-    if (words == NULL || !text_parse_integer(words, value)) {
-        text_add(error, words == NULL ? "%s is not set" : "%s is `%s', which is not a whole number", name, words);
+    if (words == NULL) {
+        text_add(error, "%s is not set", name);
+        return false;
+    }
+    if (!text_parse_integer(words, value)) {
+        text_add(error, "%s is `%s', which is not a whole number", name, words);
         return false;
     }
     return true;
@@ -52,18 +60,26 @@ static bool variable(const char *name, int64_t *value, struct text *error) {
 
 static bool take_launcher(const struct launcher *launcher, struct shard *shard, struct text *source,
                           struct text *error) {
-    int64_t number, count, first = 0;
-    text_add(error, "--shard auto: found %s, but ", launcher->name);
-    if (!variable(launcher->number, &number, error) || !variable(launcher->count, &count, error) ||
-        (launcher->first != NULL && !variable(launcher->first, &first, error))) {
+    text_add(error, "--shard auto: found %s, but ", launcher->name); /* each failure completes this sentence */
+    int64_t number, count;
+    if (!variable(launcher->number, &number, error) || !variable(launcher->count, &count, error)) {
         return false;
     }
-    if (count < 1 || count > SHARDS_MAX || number < first || number - first >= count) {
-        text_add(error, "%s = %" PRId64 " is not among the %" PRId64 " from %" PRId64 " on that %s names%s",
-                 launcher->number, number, count, first, launcher->count,
-                 launcher->first != NULL ? " (arrays must step by 1: --array=1-8)" : "");
+    int64_t first = 0;
+    if (launcher->first != NULL && !variable(launcher->first, &first, error)) {
         return false;
     }
+
+    bool has_valid_count = count >= 1 && count <= SHARDS_MAX;
+    if (!has_valid_count || number < first || number - first >= count) {
+        text_add(error, "%s = %" PRId64 " is not among the %" PRId64 " from %" PRId64 " on that %s names",
+                 launcher->number, number, count, first, launcher->count);
+        if (launcher->first != NULL) {
+            text_add(error, " (arrays must step by 1: --array=1-8)");
+        }
+        return false;
+    }
+
     text_clear(error);
     *shard = (struct shard){(uint32_t)(number - first) + 1, (uint32_t)count};
     text_add(source, "%s: %s = %" PRId64 ", %s = %" PRId64, launcher->name, launcher->number, number, launcher->count,
@@ -78,9 +94,10 @@ bool shard_from_environment(struct shard *shard, struct text *source, struct tex
             return take_launcher(&launchers[i], shard, source, error);
         }
     }
-    text_add(error, "--shard auto: no launcher was found: none of");
+
+    text_add(error, "--shard auto: no launcher was found: none of ");
     for (size_t i = 0; i < COUNT; i++) {
-        text_add(error, "%s %s", i == 0 ? "" : ",", launchers[i].number);
+        text_add(error, "%s%s", text_separator(i, COUNT, ", "), launchers[i].number);
     }
     text_add(error, " is set. Use --shard K/N");
     return false;
@@ -93,7 +110,13 @@ struct card {
 
 static int by_hash(const void *left, const void *right) {
     const struct card *a = left, *b = right;
-    return a->hash != b->hash ? (a->hash < b->hash ? -1 : 1) : (a->job > b->job) - (a->job < b->job);
+    if (a->hash != b->hash) {
+        return a->hash < b->hash ? -1 : 1;
+    }
+    if (a->job != b->job) {
+        return a->job < b->job ? -1 : 1;
+    }
+    return 0;
 }
 
 uint32_t *shard_deal(size_t jobs, uint32_t count) {
@@ -102,6 +125,7 @@ uint32_t *shard_deal(size_t jobs, uint32_t count) {
     for (size_t job = 0; job < jobs; job++) {
         cards[job] = (struct card){digest_add(0, job + 1), job};
     }
+
     qsort(cards, jobs, sizeof *cards, by_hash);
     for (size_t i = 0; i < jobs; i++) {
         shards[cards[i].job] = (uint32_t)(i % count) + 1;

@@ -6,6 +6,9 @@
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/table/summary_table.h"
 
+/* Ends a cell whose text has been added already. */
+static void end_cell(struct text *out) { csv_push(out, ""); }
+
 /* Adds the difference in throughput from the baseline, such as `+12.3% +-0.8%`. */
 static void add_difference(const struct cells_row *comparison, struct text *out) {
     double ratio = cells_read_value(comparison, "throughput_tps_ratio");
@@ -20,25 +23,41 @@ static void add_difference(const struct cells_row *comparison, struct text *out)
 
 /* Adds the columns SUMMARY_SIMULATED, one for each metric. */
 static void add_prediction(const struct cells_row *means, const struct cells *prediction, struct text *out) {
-    size_t count, found = cells_find_point(prediction, means->file, means->row);
+    size_t found = cells_find_point(prediction, means->file, means->row);
+    bool is_header = means->row == 0;
+
+    size_t count;
     const struct metric *metrics = metrics_all(&count);
     for (size_t i = 0; i < count; i++) {
-        text_add(out, "%s", means->row == 0 ? SUMMARY_SIMULATED : "");
-        csv_push(out, means->row == 0            ? metrics[i].name
-                      : found < prediction->rows ? cells_named(prediction, found, metrics[i].name)
-                                                 : "");
+        if (is_header) {
+            text_add(out, SUMMARY_SIMULATED "%s", metrics[i].name);
+        } else if (found < prediction->rows) {
+            text_add(out, "%s", cells_named(prediction, found, metrics[i].name));
+        }
+        end_cell(out);
     }
 }
 
 void summary_rows_add(struct summary_rows *rows, const struct advice_point *point, const struct cells_row *comparison) {
     const struct experiment_facts *facts = rows->experiment != NULL ? experiment_facts(rows->experiment) : NULL;
     struct text *out = &rows->content;
-    bool is_header = point->means.row == 0, is_known = facts != NULL && point->number < facts->points;
-    const char *range = is_header ? "range" : is_known ? advice_look(rows->advice, rows->experiment, point) : "";
+    bool is_header = point->means.row == 0;
+    const char *range = "";
+    if (is_header) {
+        range = "range";
+    } else if (facts != NULL && point->number < facts->points) {
+        range = advice_look(rows->advice, rows->experiment, point);
+    }
+
     /* A stored summary may lack the column of the marks, so the cell always comes from the judgement. */
     csv_push_cells(out, point->means.file, point->means.row, cells_column(point->means.file, SUMMARY_STARVATION));
-    starvation_add_sentence(&point->starvation, out);
-    csv_push(out, is_header ? SUMMARY_STARVATION : "");
+    if (is_header) {
+        text_add(out, SUMMARY_STARVATION);
+    } else {
+        starvation_add_sentence(&point->starvation, out);
+    }
+    end_cell(out);
+
     if (facts != NULL && advice_has_range(facts)) {
         csv_push(out, range);
     }
@@ -48,7 +67,7 @@ void summary_rows_add(struct summary_rows *rows, const struct advice_point *poin
         } else if (comparison != NULL) {
             add_difference(comparison, out);
         }
-        csv_push(out, "");
+        end_cell(out);
     }
     if (rows->prediction != NULL) {
         add_prediction(&point->means, rows->prediction, out);
