@@ -14,9 +14,12 @@
  * opened their file, and a rename would detach it. */
 static bool is_stream(const char *path) {
     struct stat facts;
-    return stat(path, &facts) == 0 &&
-           (S_ISFIFO(facts.st_mode) || S_ISCHR(facts.st_mode) || strcmp(path, "/dev/stdout") == 0 ||
-            strcmp(path, "/dev/stderr") == 0 || strncmp(path, "/dev/fd/", strlen("/dev/fd/")) == 0);
+    if (stat(path, &facts) != 0) {
+        return false;
+    }
+    bool names_descriptor = strcmp(path, "/dev/stdout") == 0 || strcmp(path, "/dev/stderr") == 0 ||
+                            strncmp(path, "/dev/fd/", strlen("/dev/fd/")) == 0;
+    return S_ISFIFO(facts.st_mode) || S_ISCHR(facts.st_mode) || names_descriptor;
 }
 
 bool runner_history_allows(const char *path, struct text *error) {
@@ -37,6 +40,7 @@ FILE *runner_history_open(struct runner_history *history, const char *path) {
     if (!is_stream(path) && !outfile_open_path(&history->file, path)) {
         fail(history, history->file.error);
     }
+
     history->stream = fopen(history->file.path != NULL ? history->file.temporary : path, "ae");
     if (history->stream == NULL) {
         fail(history, errno);
@@ -52,9 +56,11 @@ void runner_history_close(struct runner_history *history, bool is_complete) {
     if (fclose(history->stream) != 0 || !good) {
         fail(history, errno);
     }
+
     if (is_complete && history->file.path != NULL) {
-        struct text unused = {0};
-        if (!ownership_allows(history->path, OWNERSHIP_HISTORY, &unused)) { /* the file may be new */
+        /* Another file of that name may have appeared during the run. */
+        SCOPED_TEXT(unused);
+        if (!ownership_allows(history->path, OWNERSHIP_HISTORY, &unused)) {
             fail(history, EEXIST);
         }
         if (!outfile_finish(&history->file) || !outfile_commit(&history->file)) {

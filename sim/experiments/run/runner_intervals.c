@@ -59,7 +59,8 @@ static void record(const struct runner_intervals *intervals, const struct run_re
     SCOPED_TEXT(rows);
     SCOPED_TEXT(whole);
     struct outcome outcome;
-    runner_add_outcome(intervals->point, recent, false, &totals);
+    const bool with_histograms = false;
+    runner_add_outcome(intervals->point, recent, with_histograms, &totals);
     outcome_read(totals.bytes, totals.length, &outcome);
 
     rows_series_cells_from(series, intervals->samples_done, &rows);
@@ -80,14 +81,16 @@ void runner_observe_interval(void *context, const struct run_result *result) {
     /* This copy has the run's totals, as if it ended now, but only the new values of the watches. */
     struct run_result recent = *result;
     recent.commits_first_half = (uint64_t)trend_commits_until(series, latest->time_ns / 2);
-    recent.samples.count = recent.batches.count = 0;
+    recent.samples.count = 0;
+    recent.batches.count = 0;
     if (intervals->watched_done > 0) {
         recent.watched.items += intervals->watched_done;
         recent.watched.count -= intervals->watched_done;
     }
 
     bool is_first = intervals->samples_done == 0;
-    if (is_first && intervals->runner->measured.settings.length == 0) { /* the parent learns them only after the run */
+    /* The parent learns the server's settings only after the run, so the worker records them. */
+    if (is_first && intervals->runner->measured.settings.length == 0) {
         text_add(&intervals->runner->measured.settings, "%s", intervals->remarks->settings);
         runner_record_facts(intervals->runner);
     }
@@ -97,7 +100,8 @@ void runner_observe_interval(void *context, const struct run_result *result) {
         if (is_first) {
             print_heading(intervals);
         }
-        print_line(intervals, &recent, series->count > 1 ? latest - 1 : &start, latest);
+        const struct run_sample *previous = series->count > 1 ? latest - 1 : &start;
+        print_line(intervals, &recent, previous, latest);
     }
 
     intervals->done_ns = latest->time_ns;

@@ -12,13 +12,16 @@
 
 static void report_unread_journals(const struct runner *runner) {
     const struct journal *own = &runner->journal;
-    if (own->set_aside.length > 0 && runner->request->server != NULL) {
+    bool was_moved = own->set_aside.length > 0;
+    bool is_quietly_fresh = runner->request->fresh && runner->request->quiet;
+    if (was_moved && runner->request->server != NULL) {
         fprintf(stderr, "ccsim: the journal of an earlier measurement was moved to %s.\n",
                 text_string(&own->set_aside));
-    } else if (own->set_aside.length > 0 && !(runner->request->fresh && runner->request->quiet)) {
+    } else if (was_moved && !is_quietly_fresh) {
         fprintf(stderr, "ccsim: the journal %s was moved to %s, because %s.\n", own->path, text_string(&own->set_aside),
                 runner->request->fresh ? "--fresh starts a new one" : "it is damaged or has an unknown format");
     }
+
     for (size_t i = 0; i < runner->others.count; i++) {
         const struct journal *other = &runner->others.items[i];
         if (other->length > 0 && other->writers.count == 0) {
@@ -28,8 +31,6 @@ static void report_unread_journals(const struct runner *runner) {
 }
 
 bool runner_open_journals(struct runner *runner) {
-    SCOPED_TEXT(name);
-    SCOPED_TEXT(path);
     SCOPED_TEXT(config);
     SCOPED_TEXT(command);
     experiment_echo(runner->experiment, &config);
@@ -42,16 +43,21 @@ bool runner_open_journals(struct runner *runner) {
                                     .command = text_string(&command),
                                     .config = text_string(&config),
                                     .columns = text_string(&runner->columns)};
+
+    SCOPED_TEXT(name);
+    SCOPED_TEXT(path);
     journal_name(runner->request->shard, &name);
     text_add(&path, "%s/%s", runner->folder, text_string(&name));
 
     bool is_fresh = runner->request->fresh || runner->request->server != NULL;
-    bool good = journal_open(&runner->journal, text_string(&path), &header, is_fresh, &runner->error) &&
-                (is_fresh || journal_read_folder(runner->folder, text_string(&name), &runner->others, &runner->error));
-    if (good) {
-        report_unread_journals(runner);
+    if (!journal_open(&runner->journal, text_string(&path), &header, is_fresh, &runner->error)) {
+        return false;
     }
-    return good;
+    if (!is_fresh && !journal_read_folder(runner->folder, text_string(&name), &runner->others, &runner->error)) {
+        return false;
+    }
+    report_unread_journals(runner);
+    return true;
 }
 
 void runner_close_journals(struct runner *runner) {
@@ -61,12 +67,16 @@ void runner_close_journals(struct runner *runner) {
     if (kept_runs == 0 && !is_idle_shard) {
         journal_discard(&runner->journal);
     }
+
     journal_close(&runner->journal);
     for (size_t i = 0; i < runner->others.count; i++) {
         journal_close(&runner->others.items[i]);
     }
-    for (size_t i = 0; runner->points != NULL && i < runner->facts->points; i++) {
-        mem_free(runner->points[i].revision);
+
+    if (runner->points != NULL) {
+        for (size_t i = 0; i < runner->facts->points; i++) {
+            mem_free(runner->points[i].revision);
+        }
     }
     vector_free(&runner->others);
     vector_free(&runner->stored.paths);
@@ -103,8 +113,7 @@ static bool lacks_precision_metric(const struct runner *runner, const struct out
     const char *metric = metric_at(runner->facts->precision_metric)->name;
     SCOPED_TEXT(cell);
     SCOPED_TEXT(lacking);
-    bool lacks = !outcome_convert(outcome, columns, metric, &cell, &lacking) || lacking.length > 0;
-    return lacks;
+    return !outcome_convert(outcome, columns, metric, &cell, &lacking) || lacking.length > 0;
 }
 
 /* Versions up to 0.2.0 stopped the runs whose restarts stall (sim/core/exec/traffic.h). Such a run has a result now. A revision
@@ -112,13 +121,17 @@ static bool lacks_precision_metric(const struct runner *runner, const struct out
 static bool is_outdated_stop(const struct outcome *outcome) {
     static const char *const starts[] = {"run stopped: a transaction restarted 1,000",
                                          "run stopped: a terminal ran 1,000"};
-    bool matches = false;
-    for (size_t i = 0; outcome->refused && i < sizeof starts / sizeof starts[0]; i++) {
-        size_t length = strlen(starts[i]);
-        matches =
-            matches || (outcome->sentence.length >= length && memcmp(outcome->sentence.bytes, starts[i], length) == 0);
+    if (!outcome->refused) {
+        return false;
     }
-    return matches;
+
+    for (size_t i = 0; i < sizeof starts / sizeof starts[0]; i++) {
+        size_t length = strlen(starts[i]);
+        if (outcome->sentence.length >= length && memcmp(outcome->sentence.bytes, starts[i], length) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool holds_outdated_stop(const struct journal_entry *entry) {
@@ -128,7 +141,8 @@ static bool holds_outdated_stop(const struct journal_entry *entry) {
 
 /* Sets `found` to the entry's outcome in this program's columns. */
 static bool take_outcome(struct runner *runner, const struct journal_entry *entry, struct text *found) {
-    const char *from = entry->writer->columns, *to = text_string(&runner->columns);
+    const char *from = entry->writer->columns;
+    const char *to = text_string(&runner->columns);
     struct outcome outcome;
     text_clear(found);
     if (!outcome_read(entry->outcome.bytes, entry->outcome.length, &outcome)) {
@@ -138,18 +152,24 @@ static bool take_outcome(struct runner *runner, const struct journal_entry *entr
         text_add_bytes(found, entry->outcome.bytes, entry->outcome.length);
         return true;
     }
-    return !lacks_precision_metric(runner, &outcome, from) &&
-           outcome_convert(&outcome, from, to, found, &runner->stored.lacking);
+
+    if (lacks_precision_metric(runner, &outcome, from)) {
+        return false;
+    }
+    return outcome_convert(&outcome, from, to, found, &runner->stored.lacking);
 }
+
+static const char *revision_shown(const char *revision) { return revision[0] != '\0' ? revision : "0"; }
 
 static void count_unusable(struct runner_stored *stored, const char *path, const char *revision, const char *wanted) {
     if (stored->unusable == 0 && strcmp(revision, wanted) == 0) {
         text_add(&stored->reason, "the stored columns do not fit");
     } else if (stored->unusable == 0) {
-        text_add(&stored->reason, "the stored revision is %s, and this build has %s",
-                 revision[0] != '\0' ? revision : "0", wanted[0] != '\0' ? wanted : "0");
+        text_add(&stored->reason, "the stored revision is %s, and this build has %s", revision_shown(revision),
+                 revision_shown(wanted));
     }
     stored->unusable++;
+
     for (size_t i = 0; i < stored->paths.count; i++) {
         if (stored->paths.items[i] == path) {
             return;
@@ -158,31 +178,58 @@ static void count_unusable(struct runner_stored *stored, const char *path, const
     vector_push(&stored->paths, path);
 }
 
-bool runner_find(struct runner *runner, size_t point, uint64_t key, struct text *found, struct outcome *outcome) {
-    struct journal_entry entry = {0};
-    const struct journal *source = NULL; /* the journal that holds `entry` */
-    bool usable = false;
-    for (size_t i = 0; i <= runner->others.count && !usable; i++) {
-        const struct journal *journal = i == 0 ? &runner->journal : &runner->others.items[i - 1];
-        for (size_t skip = 0; !usable && journal_find(journal, key, skip, &entry); skip++) {
-            if (holds_outdated_stop(&entry)) {
-                continue;
-            }
-            source = journal;
-            usable = strcmp(text_string(&entry.revision), revision_of(runner, point)) == 0 &&
-                     take_outcome(runner, &entry, found);
+/* Searches one journal for a usable run, and sets `found` to its outcome. `*source` becomes the journal if that has a
+ * run with the key, even an unusable one. `entry` keeps the run that was read last. */
+static bool find_in(struct runner *runner, const struct journal *journal, size_t point, uint64_t key,
+                    struct journal_entry *entry, const struct journal **source, struct text *found) {
+    for (size_t skip = 0; journal_find(journal, key, skip, entry); skip++) {
+        if (holds_outdated_stop(entry)) {
+            continue;
+        }
+        *source = journal;
+
+        bool has_same_revision = strcmp(text_string(&entry->revision), revision_of(runner, point)) == 0;
+        if (has_same_revision && take_outcome(runner, entry, found)) {
+            return true;
         }
     }
-    if (usable) {
-        runner->stored.foreign += entry.writer->build != journal_build();
-    } else if (source != NULL) {
-        count_unusable(&runner->stored, source->path, text_string(&entry.revision), revision_of(runner, point));
+    return false;
+}
+
+/* Searches this process's journal and then the others, and updates runner->stored. Returns the journal with a usable
+ * run, or NULL. */
+static const struct journal *find_usable(struct runner *runner, size_t point, uint64_t key, struct journal_entry *entry,
+                                         struct text *found) {
+    const struct journal *source = NULL;
+    for (size_t i = 0; i <= runner->others.count; i++) {
+        const struct journal *journal = i == 0 ? &runner->journal : &runner->others.items[i - 1];
+        if (find_in(runner, journal, point, key, entry, &source, found)) {
+            if (entry->writer->build != journal_build()) {
+                runner->stored.foreign++;
+            }
+            return journal;
+        }
     }
+
+    if (source != NULL) {
+        count_unusable(&runner->stored, source->path, text_string(&entry->revision), revision_of(runner, point));
+    }
+    return NULL;
+}
+
+bool runner_find(struct runner *runner, size_t point, uint64_t key, struct text *found, struct outcome *outcome) {
+    struct journal_entry entry = {0};
+    const struct journal *source = find_usable(runner, point, key, &entry, found);
     journal_entry_free(&entry);
+    if (source == NULL || !outcome_read(found->bytes, found->length, outcome)) {
+        return false;
+    }
+
     /* A shard's file must hold all of its runs, because it may be merged without the other files. */
-    bool must_copy = runner->request->shard.count > 0 && source != &runner->journal;
-    return usable && outcome_read(found->bytes, found->length, outcome) &&
-           (!must_copy || runner_keep(runner, point, key, found->bytes, found->length));
+    if (runner->request->shard.count > 0 && source != &runner->journal) {
+        return runner_keep(runner, point, key, found->bytes, found->length);
+    }
+    return true;
 }
 
 void runner_report_stored(const struct runner *runner) {
@@ -191,16 +238,18 @@ void runner_report_stored(const struct runner *runner) {
         fprintf(stderr, "ccsim: runs that another build of ccsim stored are used, because their revision is the same. "
                         "If you have changed an algorithm or a workload, raise its .revision or use run --fresh.\n");
     }
+
     if (stored->lacking.length > 0) {
         fprintf(
             stderr,
             "ccsim: some stored runs lack these columns, so their cells stay empty:%s. Use run --fresh to fill them.\n",
             text_string(&stored->lacking));
     }
+
     if (stored->unusable > 0) {
         fprintf(stderr,
                 "ccsim: set aside %zu stored run%s that must be computed again: %s. The stored results remain in",
-                stored->unusable, stored->unusable == 1 ? "" : "s", text_string(&stored->reason));
+                stored->unusable, text_plural(stored->unusable), text_string(&stored->reason));
         for (size_t i = 0; i < stored->paths.count; i++) {
             fprintf(stderr, "%s %s", i > 0 ? "," : "", stored->paths.items[i]);
         }

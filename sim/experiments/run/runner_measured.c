@@ -26,7 +26,8 @@ struct runner_turn {
 };
 
 static int by_rank(const void *left, const void *right) {
-    size_t a = ((const struct runner_turn *)left)->rank, b = ((const struct runner_turn *)right)->rank;
+    size_t a = ((const struct runner_turn *)left)->rank;
+    size_t b = ((const struct runner_turn *)right)->rank;
     if (a == b) {
         return 0;
     }
@@ -45,7 +46,9 @@ void runner_alternate(struct runner *runner) {
         size_t place = replication % 2 == 0 ? point : points - 1 - point;
         size_t base;
         experiment_compared_to(runner->experiment, point, &base);
-        turns[i] = (struct runner_turn){base * runner->jobs + replication * points + place, jobs[i]};
+
+        /* The rank orders by baseline, then by replication, then by place. */
+        turns[i] = (struct runner_turn){.rank = base * runner->jobs + replication * points + place, .job = jobs[i]};
     }
 
     qsort(turns, runner->round.count, sizeof *turns, by_rank);
@@ -98,15 +101,20 @@ static void count_warning(struct runner *runner, size_t point, const char *sente
     vector_push(&runner->measured.warnings, warning);
 }
 
+static bool has_line(const struct text *lines, const char *wanted, size_t length_with_newline) {
+    for (const char *line = text_string(lines); *line != '\0'; line = strchr(line, '\n') + 1) {
+        if (strncmp(line, wanted, length_with_newline) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Keeps each different line once. */
 static void collect_settings(struct text *known, const char *lines) {
     while (*lines != '\0') {
         size_t length = strcspn(lines, "\n");
-        const char *same = text_string(known);
-        while (*same != '\0' && strncmp(same, lines, length + 1) != 0) {
-            same = strchr(same, '\n') + 1;
-        }
-        if (*same == '\0') {
+        if (!has_line(known, lines, length + 1)) {
             text_add(known, "%.*s\n", (int)length, lines);
         }
         lines += length + strspn(lines + length, "\n");
@@ -123,19 +131,25 @@ size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer
     }
     collect_settings(&runner->measured.settings, head.settings);
 
-    const char *end = answer + sizeof head + head.warnings_length;
-    for (const char *line = answer + sizeof head, *next; line < end; line = next + 1) {
-        next = memchr(line, '\n', (size_t)(end - line));
-        count_warning(runner, runner_point_of(runner, job), line, (size_t)(next - line), false);
+    size_t point = runner_point_of(runner, job);
+    const char *line = answer + sizeof head;
+    const char *end = line + head.warnings_length;
+    while (line < end) {
+        const char *newline = memchr(line, '\n', (size_t)(end - line));
+        const bool is_note = false;
+        count_warning(runner, point, line, (size_t)(newline - line), is_note);
+        line = newline + 1;
     }
 
     if (head.protocol[0] != '\0') {
-        count_warning(runner, runner_point_of(runner, job), head.protocol, strlen(head.protocol), true);
+        const bool is_note = true;
+        count_warning(runner, point, head.protocol, strlen(head.protocol), is_note);
     }
     for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
         const char *sentence = disturbance_sentence(kind);
         if (head.disturbances.has[kind]) {
-            count_warning(runner, runner_point_of(runner, job), sentence, strlen(sentence), kind == DISTURBANCE_DRIVER);
+            bool is_note = kind == DISTURBANCE_DRIVER;
+            count_warning(runner, point, sentence, strlen(sentence), is_note);
         }
     }
     return (size_t)(end - answer);
@@ -157,14 +171,18 @@ void runner_add_warnings(const struct runner *runner, bool is_labelled, struct t
     }
 
     for (const char *line = text_string(&runner->measured.stops); *line != '\0'; line = strchr(line, '\n') + 1) {
-        text_add(out, "%s%.*s\n", is_labelled ? "ccsim: warning: " : "", (int)strcspn(line, "\n"), line);
+        if (is_labelled) {
+            text_add(out, "ccsim: warning: ");
+        }
+        text_add(out, "%.*s\n", (int)strcspn(line, "\n"), line);
     }
 }
 
 struct manifest_measured runner_measured_facts(const struct runner *runner, struct text *notes) {
     struct manifest_measured facts = runner->request->server->facts;
     text_add(notes, "%s", facts.notes);
-    runner_add_warnings(runner, false, notes);
+    const bool is_labelled = false;
+    runner_add_warnings(runner, is_labelled, notes);
     facts.notes = text_string(notes);
     facts.settings = text_string(&runner->measured.settings);
     facts.driver_cpu_share = runner->measured.driver_cpu_share;
@@ -173,7 +191,8 @@ struct manifest_measured runner_measured_facts(const struct runner *runner, stru
 
 void runner_print_warnings(const struct runner *runner) {
     SCOPED_TEXT(lines);
-    runner_add_warnings(runner, true, &lines);
+    const bool is_labelled = true;
+    runner_add_warnings(runner, is_labelled, &lines);
     terminal_print_wrapped(stderr, text_string(&lines), 2);
 }
 

@@ -55,14 +55,19 @@ static bool are_of_one_plan(const struct journals *parts) {
 /* Drops empty files, which shards leave if they are killed at the start. If there are shards, it also drops the journal of
  * an unsharded run, which may belong to another experiment. */
 static void keep_shards(struct journals *parts) {
-    size_t shards = 0;
+    bool has_shards = false;
     for (size_t i = 0; i < parts->count; i++) {
-        shards += parts->items[i].header.shard.count > 0;
+        if (parts->items[i].header.shard.count > 0) {
+            has_shards = true;
+        }
     }
+
     size_t kept = 0;
     for (size_t i = 0; i < parts->count; i++) {
         const struct journal *part = &parts->items[i];
-        if (part->length == 0 || (shards > 0 && part->header.build != 0 && part->header.shard.count == 0)) {
+        bool is_unsharded = part->header.build != 0 && part->header.shard.count == 0;
+        bool is_superseded = has_shards && is_unsharded;
+        if (part->length == 0 || is_superseded) {
             journal_close(&parts->items[i]);
         } else {
             parts->items[kept++] = parts->items[i];
@@ -78,24 +83,30 @@ static void report_no_parts(const char *folder) {
 /* Reads the part files of all folders. Sets `*bare` to a folder without part files, if there is one. Its shard may
  * have had nothing to do, so such a folder is an error only if runs are missing. */
 static bool read_parts(const struct merge_request *request, struct journals *parts, const char **bare) {
-    SCOPED_TEXT(error);
-    bool good = true;
-    for (size_t i = 0; i < request->folder_count && good; i++) {
-        size_t before = parts->count;
-        good = !manifest_folder_is_measured(request->folders[i]);
-        if (!good) {
-            text_add(&error, "%s holds measurements of a real server, which cannot be merged", request->folders[i]);
+    for (size_t i = 0; i < request->folder_count; i++) {
+        const char *folder = request->folders[i];
+        if (manifest_folder_is_measured(folder)) {
+            fprintf(stderr, "ccsim: %s holds measurements of a real server, which cannot be merged\n", folder);
+            return false;
         }
-        good = good && journal_read_folder(request->folders[i], NULL, parts, &error);
-        *bare = parts->count == before ? request->folders[i] : *bare;
+
+        SCOPED_TEXT(error);
+        size_t before = parts->count;
+        if (!journal_read_folder(folder, NULL, parts, &error)) {
+            fprintf(stderr, "ccsim: %s\n", text_string(&error));
+            return false;
+        }
+        if (parts->count == before) {
+            *bare = folder;
+        }
     }
+
     keep_shards(parts);
-    if (!good) {
-        fprintf(stderr, "ccsim: %s\n", text_string(&error));
-    } else if (parts->count == 0) {
+    if (parts->count == 0) {
         report_no_parts(request->folders[0]);
+        return false;
     }
-    return good && parts->count > 0 && are_of_one_plan(parts);
+    return are_of_one_plan(parts);
 }
 
 /* The part file of that shard, or NULL. */
@@ -116,9 +127,15 @@ static void add_shard_command(const struct merge_request *request, const struct 
     if (shard.count > 0) {
         text_add(out, " --shard %" PRIu32 "/%" PRIu32, shard.number, shard.count);
     }
+
     text_add(out, " -o ");
-    char *folder = mem_string(part != NULL ? part->path : request->folders[0]);
-    char *slash = part != NULL ? strrchr(folder, '/') : NULL;
+    if (part == NULL) {
+        text_add_shell_word(out, request->folders[0]);
+        return;
+    }
+
+    char *folder = mem_string(part->path);
+    char *slash = strrchr(folder, '/');
     if (slash != NULL) {
         *slash = '\0';
     }
@@ -131,6 +148,7 @@ static void report_shard(const struct runner *runner, const struct merge_request
     const struct journal *part = part_of_shard(&runner->others, shard);
     SCOPED_TEXT(command);
     add_shard_command(request, part, shard, runner->others.items[0].header.command, &command);
+
     if (shard.count == 0) {
         fprintf(stderr, "ccsim: %zu of %zu runs are missing: %s\n", missing, size, text_string(&command));
     } else if (part == NULL) {
@@ -151,15 +169,21 @@ static void report_missing(const struct runner *runner, const struct merge_reque
         report_shard(runner, request, (struct shard){0}, runner->todo.count, runner->known + runner->todo.count);
         return;
     }
+
+    /* Count the wanted and the missing runs of each shard. Shards are numbered from 1. */
     uint32_t *shards = runner_deal(runner, count);
-    size_t *sizes = mem_new(count + (size_t)1, sizeof *sizes), *missing = mem_new(count + (size_t)1, sizeof *missing);
+    size_t *sizes = mem_new(count + (size_t)1, sizeof *sizes);
+    size_t *missing = mem_new(count + (size_t)1, sizeof *missing);
     for (size_t job = 0; job < runner->jobs; job++) {
-        bool is_wanted = job / runner->facts->points < runner->points[runner_point_of(runner, job)].wanted;
-        sizes[runner_shard_of(runner, shards, job)] += is_wanted;
+        size_t replication = job / runner->facts->points + 1;
+        if (replication <= runner->points[runner_point_of(runner, job)].wanted) {
+            sizes[runner_shard_of(runner, shards, job)]++;
+        }
     }
     for (size_t i = 0; i < runner->todo.count; i++) {
         missing[runner_shard_of(runner, shards, runner->todo.items[i])]++;
     }
+
     for (uint32_t number = 1; number <= count; number++) {
         if (missing[number] > 0) {
             report_shard(runner, request, (struct shard){number, count}, missing[number], sizes[number]);
@@ -171,11 +195,15 @@ static void report_missing(const struct runner *runner, const struct merge_reque
 }
 
 static enum exit_code join(struct runner *runner, const struct merge_request *request, const char *bare) {
+    if (!runner_may_write(runner)) {
+        return EXIT_CODE_USAGE;
+    }
     if (!results_open(&runner->results, runner->experiment, runner->folder, 0, &runner->error) ||
         !runner_look_up(runner, NULL)) {
         fprintf(stderr, "ccsim: %s; nothing was written\n", text_string(&runner->error));
         return EXIT_CODE_INCOMPLETE;
     }
+
     runner_report_stored(runner);
     if (runner->todo.count > 0) {
         if (bare != NULL) {
@@ -184,7 +212,9 @@ static enum exit_code join(struct runner *runner, const struct merge_request *re
         report_missing(runner, request);
         return bare != NULL ? EXIT_CODE_USAGE : EXIT_CODE_INCOMPLETE;
     }
-    return runner_draw(runner, runner_conclude(runner));
+
+    enum exit_code end = runner_conclude(runner);
+    return runner_draw(runner, end);
 }
 
 static void add_merge_command(const struct merge_request *request, struct text *out) {
@@ -206,6 +236,7 @@ static enum exit_code merge_parts(const struct merge_request *request, struct jo
     if (experiment == NULL) {
         return EXIT_CODE_INCOMPLETE;
     }
+
     const char *only_folder = request->folder_count == 1 ? request->folders[0] : NULL;
     struct runner_request run = {.folder = request->folder != NULL ? request->folder : only_folder,
                                  .quiet = request->quiet,
@@ -219,12 +250,14 @@ static enum exit_code merge_parts(const struct merge_request *request, struct jo
     add_merge_command(request, &again);
     run.again = text_string(&again);
     runner_folder(experiment, &run, &folder);
+
     struct runner runner;
     runner_begin(&runner, experiment, &run);
     runner.folder = text_string(&folder);
-    runner.others = *parts;
+    runner.others = *parts; /* the runner takes over the journals, and closes them */
     *parts = (struct journals){0};
-    enum exit_code end = runner_may_write(&runner) ? join(&runner, request, bare) : EXIT_CODE_USAGE;
+    enum exit_code end = join(&runner, request, bare);
+
     runner_end(&runner);
     experiment_free(experiment);
     return end;
@@ -233,7 +266,11 @@ static enum exit_code merge_parts(const struct merge_request *request, struct jo
 enum exit_code runner_merge(const struct merge_request *request) {
     struct journals parts = {0};
     const char *bare = NULL;
-    enum exit_code end = read_parts(request, &parts, &bare) ? merge_parts(request, &parts, bare) : EXIT_CODE_USAGE;
+    enum exit_code end = EXIT_CODE_USAGE;
+    if (read_parts(request, &parts, &bare)) {
+        end = merge_parts(request, &parts, bare);
+    }
+
     for (size_t i = 0; i < parts.count; i++) {
         journal_close(&parts.items[i]);
     }

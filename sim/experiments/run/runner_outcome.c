@@ -5,20 +5,27 @@
 
 /* Describes each promise that the run broke. Returns false if it broke none. */
 static bool add_broken(const struct point *point, const struct run_result *result, struct text *out) {
-    bool audit = result->audit == RUN_AUDIT_BROKEN && result->audit_promised;
-    if (audit) {
+    bool broke_audit = result->audit == RUN_AUDIT_BROKEN && result->audit_promised;
+    if (broke_audit) {
         text_add(out, "the algorithm broke its promise: %s", text_string(&result->audit_message));
     }
-    if (result->promise_broken) {
-        text_add(out, "%sthe algorithm promises %s, but the run violates it: %s", audit ? "\n  " : "",
-                 result->only_real_time ? "to respect real time"
-                                        : level_names[cc_level(point->spec.algorithm, point->spec.algorithm_options)],
-                 text_string(&result->witness));
-        if (result->may_miss_anomalies) {
-            text_add(out, "\n  The counts of anomalies may be too low.");
-        }
+    if (!result->promise_broken) {
+        return broke_audit;
     }
-    return audit || result->promise_broken;
+
+    const char *promise = "to respect real time";
+    if (!result->only_real_time) {
+        promise = level_names[cc_level(point->spec.algorithm, point->spec.algorithm_options)];
+    }
+
+    if (broke_audit) {
+        text_add(out, "\n  ");
+    }
+    text_add(out, "the algorithm promises %s, but the run violates it: %s", promise, text_string(&result->witness));
+    if (result->may_miss_anomalies) {
+        text_add(out, "\n  The counts of anomalies may be too low.");
+    }
+    return true;
 }
 
 static void begin_note(struct text *out) { text_add(out, "%s", out->length == 0 ? "note: " : " Also, "); }
@@ -43,17 +50,20 @@ static void add_notes(const struct run_result *result, struct text *out) {
                  "transactions aborted again and again at one instant, so their restarts waited for the next event. "
                  "The number of aborts depends on this rule. To model the pause of a client, set restart.delay.");
     }
+
     if (result->waivers != 0) {
         begin_note(out);
         waivers_describe(result->waivers, out);
         text_add(out, ".");
     }
+
     if (result->has_separate_columns && result->anomalies > 0) {
         begin_note(out);
         text_add(
             out,
             "anomalies are counted by row, but some statements use different columns. So the count may be too high.");
     }
+
     add_differences(result, out);
     if (result->may_miss_anomalies) {
         begin_note(out);
@@ -66,7 +76,8 @@ static struct outcome_section section_of(const struct text *text) {
 }
 
 void runner_add_outcome(const struct point *point, const struct run_result *result, bool histograms, struct text *out) {
-    struct text tables[OUTCOME_TABLES] = {{0}}, sentence = {0};
+    struct text tables[OUTCOME_TABLES] = {{0}};
+    SCOPED_TEXT(sentence);
     struct outcome outcome = {.refused = result->status != RUN_OK, .sentence = section_of(&result->message)};
     if (!outcome.refused) {
         rows_runs_cells(result, &tables[OUTCOME_RUNS]);
@@ -78,17 +89,19 @@ void runner_add_outcome(const struct point *point, const struct run_result *resu
         if (histograms) {
             rows_histograms_cells(result, &tables[OUTCOME_HISTOGRAMS]);
         }
+
         outcome.broken = add_broken(point, result, &sentence);
         if (!outcome.broken) {
             add_notes(result, &sentence);
         }
         outcome.sentence = section_of(&sentence);
     }
+
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         outcome.tables[i] = section_of(&tables[i]);
     }
     outcome_add(&outcome, out);
-    text_free(&sentence);
+
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         text_free(&tables[i]);
     }

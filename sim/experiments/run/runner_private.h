@@ -1,4 +1,4 @@
-/* runner_private.h - the state of a running experiment, shared by the lab*.c files.
+/* runner_private.h - the state of a running experiment, shared by the runner*.c files.
  *
  * A job is one run. Its number is (replication - 1) * points + point. Its outcome comes from a journal or from a
  * worker, and settle (runner_runs.c) handles both.

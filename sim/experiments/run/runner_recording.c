@@ -25,8 +25,8 @@ enum { KEY_FACTS, KEY_PREDICTION, KEY_FIRST_RUN };
 
 /* The key does not depend on --only replication, which the stored config lacks. */
 static uint64_t key_of(const struct runner *runner, size_t job) {
-    return KEY_FIRST_RUN + (results_replication(&runner->results, job) - 1) * runner->facts->points +
-           runner_point_of(runner, job);
+    uint64_t earlier_replications = results_replication(&runner->results, job) - 1;
+    return KEY_FIRST_RUN + earlier_replications * runner->facts->points + runner_point_of(runner, job);
 }
 
 static void add_path(const char *folder, struct text *path) {
@@ -106,7 +106,8 @@ static void take_fragment(struct runner *runner, size_t job, struct text tables[
     experiment_tell(runner->experiment, runner_point_of(runner, job), stops);
     text_add(stops, " stopped early, after %.*s s. ", (int)strcspn(seconds, ","), seconds);
 
-    if (job < runner->facts->points) {
+    bool is_first_replication = job < runner->facts->points;
+    if (is_first_replication) {
         text_add(stops, "The means include it, but its invariants were not tested.\n");
         return;
     }
@@ -192,7 +193,8 @@ static void write_recovered(struct runner *runner, const struct journal *journal
 
     size_t planned = runner->facts->points * (size_t)runner->facts->replications;
     for (size_t job = 0; job < runner->jobs; job++) {
-        if (restore(runner, journal, job) || job < planned) {
+        bool is_restored = restore(runner, journal, job);
+        if (is_restored || job < planned) {
             vector_push(&runner->todo, job);
         }
     }
@@ -207,7 +209,11 @@ static void write_recovered(struct runner *runner, const struct journal *journal
     if ((uint64_t)json_integer_value(json_object_get(facts, "sql")) != experiment_sql_digest(runner->experiment)) {
         text_add(&runner->measured.stops, "the SQL has changed since this measurement.\n");
     }
-    if (results_summarize(&runner->results, &runner->error) && runner_commit(runner)) {
+
+    if (!results_summarize(&runner->results, &runner->error)) {
+        return;
+    }
+    if (runner_commit(runner)) {
         fprintf(stderr, "ccsim: the results of a killed measurement are now in %s\n", runner->folder);
     }
 }
@@ -218,8 +224,10 @@ static struct experiment *load_in(const char *directory, const struct experiment
     bool has_moved = here >= 0 && chdir(directory) == 0;
     struct experiment *experiment = experiment_load(config, error);
 
-    bool is_back = !has_moved || fchdir(here) == 0;
-    CHECK(is_back);
+    if (has_moved) {
+        bool is_back = fchdir(here) == 0;
+        CHECK(is_back);
+    }
     if (here >= 0) {
         close(here);
     }
@@ -265,7 +273,10 @@ static void recover_folder(const char *folder) {
     SCOPED_TEXT(error);
     struct journal journal;
     add_path(folder, &path);
-    char *record = journal_read(&journal, path.bytes, &error) ? read_latest(&journal, KEY_FACTS) : NULL;
+    char *record = NULL;
+    if (journal_read(&journal, path.bytes, &error)) {
+        record = read_latest(&journal, KEY_FACTS);
+    }
     json_t *facts = record != NULL ? json_loads(record, 0, NULL) : NULL;
 
     if (facts != NULL) {

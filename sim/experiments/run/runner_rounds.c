@@ -44,9 +44,13 @@ static bool take_pilot(struct runner *runner, size_t point, const struct outcome
 }
 
 void runner_find_pilots(struct runner *runner) {
+    if (runner->facts->warmup_ns != OPTION_AUTO) {
+        return;
+    }
+
     SCOPED_TEXT(found);
     struct outcome outcome;
-    for (size_t point = 0; point < runner->facts->points && runner->facts->warmup_ns == OPTION_AUTO; point++) {
+    for (size_t point = 0; point < runner->facts->points; point++) {
         if (runner->points[point].is_mine && runner_find(runner, point, pilot_key(runner, point), &found, &outcome)) {
             take_pilot(runner, point, &outcome);
         }
@@ -84,6 +88,7 @@ enum workers_end runner_run_pilots(struct runner *runner) {
     if (runner->facts->warmup_ns != OPTION_AUTO) {
         return WORKERS_DONE;
     }
+
     VECTOR(size_t) points = {0};
     bool *met = mem_new(runner->facts->points, sizeof *met);
     for (size_t i = 0; i < runner->todo.count; i++) {
@@ -94,10 +99,13 @@ enum workers_end runner_run_pilots(struct runner *runner) {
         met[point] = true;
     }
     mem_free(met);
+
     runner->round.points = points.items;
     runner->round.count = points.count;
-    enum workers_end end =
-        points.count > 0 ? runner_work(runner, simulate_pilot, pilot_done, pilot_lost) : WORKERS_DONE;
+    enum workers_end end = WORKERS_DONE;
+    if (points.count > 0) {
+        end = runner_work(runner, simulate_pilot, pilot_done, pilot_lost);
+    }
     vector_free(&points);
     runner->round.points = NULL;
     return end;
@@ -114,31 +122,46 @@ uint32_t runner_replications_wanted(const struct experiment_facts *facts, const 
             known[defined++] = values[r * stride];
         }
     }
-    double mean = statistics_mean(known, defined), half_width = statistics_half_width95(known, defined);
+    double mean = statistics_mean(known, defined);
+    double half_width = statistics_half_width95(known, defined);
     mem_free(known);
-    if (defined == 0 || (defined > 1 && advice_is_precise(mean, half_width, facts->precision))) {
+
+    bool has_interval = defined > 1;
+    bool is_precise = has_interval && advice_is_precise(mean, half_width, facts->precision);
+    if (defined == 0 || is_precise) {
         return has;
     }
-    double needed = defined > 1 ? advice_replications(mean, half_width, has, facts->precision) : 2.0 * has;
-    double most = facts->replications_max < 2 * (int64_t)has ? (double)facts->replications_max : 2.0 * has;
-    needed = needed > has + 1.0 ? needed : has + 1.0;
-    return (uint32_t)(needed < most ? needed : most);
+
+    /* A round adds at least one run, and at most doubles their number. */
+    double doubled = 2.0 * has;
+    double needed = has_interval ? advice_replications(mean, half_width, has, facts->precision) : doubled;
+    double limit = fmin(doubled, (double)facts->replications_max);
+    return (uint32_t)fmin(fmax(needed, has + 1.0), limit);
 }
 
 bool runner_extend(struct runner *runner, bool *more) {
-    bool good = true;
     *more = false;
-    for (size_t point = 0; point < runner->facts->points && runner->values != NULL && good; point++) {
-        struct runner_point *it = &runner->points[point];
-        uint32_t before = it->wanted;
-        if (!it->is_mine || it->settled < it->wanted) {
+    bool has_precision = runner->values != NULL;
+    if (!has_precision) {
+        return true;
+    }
+
+    size_t points = runner->facts->points;
+    for (size_t number = 0; number < points; number++) {
+        struct runner_point *point = &runner->points[number];
+        if (!point->is_mine || point->settled < point->wanted) {
             continue;
         }
-        it->wanted = runner_replications_wanted(runner->facts, &runner->values[point], runner->facts->points, before);
-        *more = *more || it->wanted > before;
-        for (size_t r = before; r < it->wanted && good; r++) {
-            good = runner_want(runner, r * runner->facts->points + point);
+
+        uint32_t before = point->wanted;
+        point->wanted = runner_replications_wanted(runner->facts, &runner->values[number], points, before);
+        for (size_t replication = before; replication < point->wanted; replication++) {
+            *more = true;
+            size_t job = replication * points + number;
+            if (!runner_want(runner, job)) {
+                return false;
+            }
         }
     }
-    return good;
+    return true;
 }

@@ -35,8 +35,11 @@ int runner_workers(const struct runner *runner) {
 static void add_replay(const struct runner *runner, size_t job, struct text *out) {
     text_add(out, "%s", runner->request->command);
     experiment_select(runner->experiment, runner_point_of(runner, job), out);
-    text_add(out, " --only replication=%" PRIu64 "%s -o ", replication_of(runner, job),
-             runner->request->server != NULL ? "" : " --fresh");
+    text_add(out, " --only replication=%" PRIu64, replication_of(runner, job));
+    if (runner->request->server == NULL) {
+        text_add(out, " --fresh");
+    }
+    text_add(out, " -o ");
     text_add_shell_word(out, runner->folder);
     text_add(out, "/replay");
 }
@@ -67,14 +70,16 @@ static int64_t warmup_of(const struct runner *runner, const struct point *point)
 static void run_job(void *context, size_t number, struct text *out) {
     struct runner *runner = context;
     size_t job = runner->todo.items[runner->round.first + number];
-    struct point point;
-    struct run_result result = {0};
     SCOPED_TEXT(replay);
     add_replay(runner, job, &replay);
+
+    struct point point;
     experiment_point(runner->experiment, runner_point_of(runner, job), &point);
     point.spec.replication = replication_of(runner, job);
     point.spec.replay = text_string(&replay);
     point.spec.warmup_ns = warmup_of(runner, &point);
+
+    struct run_result result = {0};
     struct runner_history history;
     point.spec.history = runner_history_open(&history, runner->request->history);
     if (runner->request->server != NULL) {
@@ -83,6 +88,7 @@ static void run_job(void *context, size_t number, struct text *out) {
         preload_simulate(&point.spec, &result);
     }
     runner_history_close(&history, result.status == RUN_OK);
+
     verdict_pack_run(&runner->request->verdict, &point.spec, &result, out);
     runner_add_outcome(&point, &result, runner->facts->histograms, out);
     run_result_free(&result);
@@ -126,11 +132,12 @@ static void message_replay(const struct runner *runner, size_t job) {
 
 static bool is_open(const struct results *results) { return results->slots != NULL; }
 
-/* Records a stored or computed outcome and reports its failures. Returns false on a write error. */
-static bool settle(struct runner *runner, size_t job, const struct outcome *outcome) {
+/* Prints the outcome's failure, or its note if that is the first message about the point. */
+static void report_outcome(struct runner *runner, size_t job, const struct outcome *outcome) {
     struct runner_point *point = &runner->points[runner_point_of(runner, job)];
     bool has_note = outcome->sentence.length > 0 && !point->is_noted;
     bool has_failed = outcome->broken || outcome->refused;
+
     if (has_note && !has_failed) {
         point->is_noted = true;
         print_note(runner, job, &outcome->sentence);
@@ -141,15 +148,26 @@ static bool settle(struct runner *runner, size_t job, const struct outcome *outc
             message_replay(runner, job);
         }
     }
-    runner->broken = runner->broken || outcome->broken;
-    runner->refused += outcome->refused;
-    point->settled++;
+}
+
+/* Records a stored or computed outcome and reports its failures. Returns false on a write error. */
+static bool settle(struct runner *runner, size_t job, const struct outcome *outcome) {
+    report_outcome(runner, job, outcome);
+    if (outcome->broken) {
+        runner->broken = true;
+    }
+    if (outcome->refused) {
+        runner->refused++;
+    }
+
+    runner->points[runner_point_of(runner, job)].settled++;
     if (runner->values != NULL) {
         const struct outcome_section *cells = &outcome->tables[OUTCOME_RUNS];
         size_t metric = runner->facts->precision_metric;
         runner->values[job] = outcome->refused ? (double)NAN : rows_runs_metric(cells->bytes, cells->length, metric);
     }
-    if (!is_open(&runner->results)) {
+
+    if (!is_open(&runner->results)) { /* a shard writes only its journal */
         return true;
     }
     if (!outcome->refused) {
@@ -170,6 +188,7 @@ static bool run_done(void *context, size_t number, const char *bytes, size_t len
     if (!runner_keep(runner, runner_point_of(runner, job), runner->keys[job], bytes + head, length - head)) {
         return false;
     }
+
     runner->computed++;
     runner->progress.work_done += experiment_work(runner->experiment, runner_point_of(runner, job));
     return settle(runner, job, &outcome);
@@ -187,14 +206,17 @@ static bool measurement_done(void *context, size_t number, const char *bytes, si
     CHECK(outcome_read(bytes + head, length - head, &outcome));
 
     runner->computed++;
-    bool good = settle(runner, job, &outcome) &&
-                (outcome.refused || runner_record_run(runner, job, bytes + head, length - head));
-    if (is_lost) {
+    bool good = settle(runner, job, &outcome);
+    if (good && !outcome.refused) {
+        good = runner_record_run(runner, job, bytes + head, length - head);
+    }
+    if (is_lost) { /* settle has counted the run as refused */
         runner->refused--;
         runner->lost = true;
     }
 
-    bool is_first_refused = runner->refused > 0 && runner->results.finished == runner->measured.unfinished;
+    bool has_whole_run = runner->results.finished != runner->measured.unfinished;
+    bool is_first_refused = runner->refused > 0 && !has_whole_run;
     return good && !is_first_refused && runner->measured.outage != RUNNER_OUTAGE_LASTS;
 }
 
@@ -206,6 +228,7 @@ static void run_lost(void *context, size_t number, int wait_status) {
     if (is_open(&runner->results) && !runner_keep_unfinished(runner, job)) {
         results_missing(&runner->results, job);
     }
+
     if (message_begin(runner, job)) {
         if (WIFSIGNALED(wait_status)) {
             fprintf(stderr, "its worker crashed (signal %d, %s); the other runs go on\n", WTERMSIG(wait_status),
@@ -225,7 +248,6 @@ static void run_tick(void *context) {
 bool runner_want(struct runner *runner, size_t job) {
     SCOPED_TEXT(found);
     struct outcome outcome;
-    bool good = true;
     runner->keys[job] =
         experiment_run_key(runner->experiment, runner_point_of(runner, job), replication_of(runner, job));
 
@@ -233,36 +255,73 @@ bool runner_want(struct runner *runner, size_t job) {
     bool may_reuse = runner->request->history == NULL && runner->request->verdict.objective_count == 0;
     if (may_reuse && runner_find(runner, runner_point_of(runner, job), runner->keys[job], &found, &outcome)) {
         runner->known++;
-        good = settle(runner, job, &outcome);
-    } else {
-        vector_push(&runner->todo, job);
+        return settle(runner, job, &outcome);
     }
-    return good;
+    vector_push(&runner->todo, job);
+    return true;
+}
+
+static bool is_own_job(const struct runner *runner, const uint32_t *shards, size_t job) {
+    return shards == NULL || runner_shard_of(runner, shards, job) == runner->request->shard.number;
 }
 
 bool runner_look_up(struct runner *runner, const uint32_t *shards) {
     size_t points = runner->facts->points;
-    bool is_one = runner->request->only_replication > 0, good = true, more = true;
-    size_t jobs = is_one ? points : points * (size_t)runner->facts->replications;
+    bool has_one_replication = runner->request->only_replication > 0;
     runner->keys = mem_new(runner->jobs, sizeof *runner->keys);
     runner->points = mem_new(points, sizeof *runner->points);
-    runner->values = runner->facts->precision > 0 && !is_one ? mem_new(runner->jobs, sizeof *runner->values) : NULL;
-    for (size_t job = 0; job < jobs; job++) {
-        bool is_mine = shards == NULL || runner_shard_of(runner, shards, job) == runner->request->shard.number;
-        struct runner_point *point = &runner->points[runner_point_of(runner, job)];
-        point->is_mine = point->is_mine || is_mine;
-        point->wanted += is_mine;
+    if (runner->facts->precision > 0 && !has_one_replication) {
+        runner->values = mem_new(runner->jobs, sizeof *runner->values);
     }
-    runner_find_pilots(runner);
-    for (size_t job = 0; job < jobs && good; job++) {
-        if (shards == NULL || runner_shard_of(runner, shards, job) == runner->request->shard.number) {
-            good = runner_want(runner, job);
+
+    size_t first_jobs = has_one_replication ? points : points * (size_t)runner->facts->replications;
+    for (size_t job = 0; job < first_jobs; job++) {
+        if (is_own_job(runner, shards, job)) {
+            struct runner_point *point = &runner->points[runner_point_of(runner, job)];
+            point->is_mine = true;
+            point->wanted++;
         }
     }
-    while (good && more) {
-        good = runner_extend(runner, &more);
+
+    runner_find_pilots(runner);
+    for (size_t job = 0; job < first_jobs; job++) {
+        if (!is_own_job(runner, shards, job)) {
+            continue;
+        }
+        if (!runner_want(runner, job)) {
+            return false;
+        }
     }
-    return good;
+
+    /* The further replications that a precision needs may be stored too. */
+    bool more = true;
+    while (more) {
+        if (!runner_extend(runner, &more)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void round_start_progress(struct runner *runner) {
+    runner->round.computed_before = runner->computed;
+    bool prints_intervals = runner->request->server != NULL && runner->facts->series_ns > 0;
+    progress_start(&runner->progress, runner->round.count, runner->request->quiet || prints_intervals);
+
+    bool is_pilot_round = runner->round.points != NULL;
+    if (!is_pilot_round) {
+        for (size_t i = 0; i < runner->round.count; i++) {
+            size_t job = runner->todo.items[runner->round.first + i];
+            runner->progress.work += experiment_work(runner->experiment, runner_point_of(runner, job));
+        }
+    }
+
+    if (runner->request->server != NULL) {
+        runner->progress.verb = "measured";
+        runner->progress.run_seconds = (double)(runner->facts->warmup_ns + runner->facts->duration_ns) / 1e9;
+    } else if (runner->request->summary != NULL) {
+        runner->progress.verb = "simulated";
+    }
 }
 
 enum workers_end runner_work(struct runner *runner, void (*run)(void *context, size_t number, struct text *answer),
@@ -275,21 +334,10 @@ enum workers_end runner_work(struct runner *runner, void (*run)(void *context, s
                                   .done = done,
                                   .lost = lost,
                                   .tick = run_tick};
-    runner->round.computed_before = runner->computed;
-    bool prints_intervals = runner->request->server != NULL && runner->facts->series_ns > 0;
-    progress_start(&runner->progress, order.jobs, runner->request->quiet || prints_intervals);
-    for (size_t i = 0; i < order.jobs && runner->round.points == NULL; i++) {
-        runner->progress.work +=
-            experiment_work(runner->experiment, runner_point_of(runner, runner->todo.items[runner->round.first + i]));
-    }
-    if (runner->request->server != NULL) {
-        runner->progress.verb = "measured";
-        runner->progress.run_seconds = (double)(runner->facts->warmup_ns + runner->facts->duration_ns) / 1e9;
-    } else if (runner->request->summary != NULL) {
-        runner->progress.verb = "simulated";
-    }
+    round_start_progress(runner);
     enum workers_end end = workers_run(&order);
-    int failure = errno;
+
+    int failure = errno; /* the caller reports why no worker could be started */
     progress_clear(&runner->progress);
     if (runner->notes > MESSAGES_MAX) {
         fprintf(stderr, "ccsim: ... and %zu notes more\n", runner->notes - MESSAGES_MAX);
@@ -298,23 +346,42 @@ enum workers_end runner_work(struct runner *runner, void (*run)(void *context, s
     return end;
 }
 
+/* Requests further replications until one of them is not stored, or no point needs more. Returns false on a write
+ * error. */
+static bool plan_next_round(struct runner *runner) {
+    runner->round.first = runner->todo.count;
+    bool more = true;
+    while (more && runner->todo.count == runner->round.first) {
+        if (!runner_extend(runner, &more)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static enum workers_end compute_rounds(struct runner *runner) {
     enum workers_end end = runner_run_pilots(runner);
+    if (end != WORKERS_DONE) {
+        return end;
+    }
+
+    bool is_measured = runner->request->server != NULL;
     runner->round.first = 0;
-    while (end == WORKERS_DONE && runner->round.first < runner->todo.count) {
-        bool more = true;
+    while (runner->round.first < runner->todo.count) {
         runner->round.count = runner->todo.count - runner->round.first;
-        if (runner->request->server != NULL && runner->facts->compare != NULL) {
+        if (is_measured && runner->facts->compare != NULL) {
             runner_alternate(runner);
         }
 
-        end = runner_work(runner, run_job, runner->request->server != NULL ? measurement_done : run_done, run_lost);
-        runner->round.first = runner->todo.count;
-        while (end == WORKERS_DONE && more && runner->todo.count == runner->round.first) {
-            end = runner_extend(runner, &more) ? WORKERS_DONE : WORKERS_STOPPED;
+        end = runner_work(runner, run_job, is_measured ? measurement_done : run_done, run_lost);
+        if (end != WORKERS_DONE) {
+            return end;
+        }
+        if (!plan_next_round(runner)) {
+            return WORKERS_STOPPED;
         }
     }
-    return end;
+    return WORKERS_DONE;
 }
 
 enum workers_end runner_compute(struct runner *runner) {

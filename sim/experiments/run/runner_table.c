@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/cc/product.h"
@@ -29,11 +30,16 @@ static void add_products(const struct runner *runner, struct text *out) {
         text_add(&one, " %s: ", point.algorithm);
         product_describe(point.spec.algorithm, point.algorithm_options, &one);
         text_add(&one, ";");
-        if (product_name(point.spec.algorithm, NULL) != NULL && strstr(text_string(&all), one.bytes) == NULL) {
+
+        bool is_product = product_name(point.spec.algorithm, NULL) != NULL;
+        bool is_new = strstr(text_string(&all), one.bytes) == NULL;
+        if (is_product && is_new) {
             text_add(&all, "%s", one.bytes);
         }
         point_free(&point);
     }
+
+    /* The line has neither the first blank nor the last semicolon. */
     if (all.length > 0) {
         text_add(out, "%.*s\n", (int)all.length - 2, all.bytes + 1);
     }
@@ -44,18 +50,28 @@ static void print_method(const struct runner *runner) {
     const struct experiment_facts *facts = runner->facts;
     uint32_t least = UINT32_MAX, most = 0;
     for (size_t i = 0; i < facts->points; i++) {
-        least = runner->points[i].wanted < least ? runner->points[i].wanted : least;
-        most = runner->points[i].wanted > most ? runner->points[i].wanted : most;
+        least = MIN(least, runner->points[i].wanted);
+        most = MAX(most, runner->points[i].wanted);
     }
+
     SCOPED_TEXT(out);
     text_add(&out, "%s\n%s, ", facts->title, runner->workload);
     summary_add_method(facts, least, most, &out);
-    text_add(&out, "%s%s\n", most > 1 || facts->batches > 0 ? "; +- half the 95% confidence interval" : "",
-             most == 1 && facts->batches > 0 ? ", from batches" : "");
+    if (most > 1 || facts->batches > 0) {
+        text_add(&out, "; +- half the 95%% confidence interval");
+    }
+    if (most == 1 && facts->batches > 0) {
+        text_add(&out, ", from batches");
+    }
+    text_add(&out, "\n");
+
     if (runner->request->server != NULL) {
         const struct manifest_measured *measured = &runner->request->server->facts;
-        text_add(&out, "measured on %s%s\n", measured->server,
-                 measured->has_existing_tables ? ", in existing tables" : "");
+        text_add(&out, "measured on %s", measured->server);
+        if (measured->has_existing_tables) {
+            text_add(&out, ", in existing tables");
+        }
+        text_add(&out, "\n");
         if (measured->no_prediction != NULL) {
             text_add(&out, "no prediction: %s\n", measured->no_prediction);
         }
@@ -67,8 +83,12 @@ static void print_method(const struct runner *runner) {
 }
 
 static int by_value(const void *left, const void *right) {
-    double a = *(const double *)left, b = *(const double *)right;
-    return (a > b) - (a < b);
+    double a = *(const double *)left;
+    double b = *(const double *)right;
+    if (a < b) {
+        return -1;
+    }
+    return a > b ? 1 : 0;
 }
 
 /* Prints how much pairing the runs has narrowed the confidence intervals. */
@@ -95,7 +115,11 @@ static void print_causes(const struct runner *runner) {
     const struct cells *summary = &runner->results.report.cells;
     struct csv waits = {0};
     text_add(&path, "%s/%s", runner->folder, results_table_names[OUTCOME_WAITS]);
-    char *content = results_have(&runner->results, OUTCOME_WAITS) ? outfile_load(path.bytes) : NULL;
+    char *content = NULL;
+    if (results_have(&runner->results, OUTCOME_WAITS)) {
+        content = outfile_load(path.bytes);
+    }
+
     if (content == NULL || csv_parse(&waits, content, path.bytes)) {
         ceilings_add_wrapped(&(struct ceiling_source){runner->experiment, summary, &waits.cells}, &out);
         report_waits_add_lines(summary, &waits.cells, summary_width(), &out);
@@ -122,10 +146,15 @@ static void print_files(const struct runner *runner) {
 
 static void add_types(const struct runner *runner, struct text *out) {
     const char *path = runner->results.tables[OUTCOME_TYPES].path;
-    char *content = path != NULL && strcmp(runner->workload, "sql") == 0 ? outfile_load(path) : NULL;
+    if (path == NULL || strcmp(runner->workload, "sql") != 0) {
+        return;
+    }
+
+    char *content = outfile_load(path);
     struct csv types = {0};
     if (content != NULL && csv_parse(&types, content, path)) {
-        report_types_add_lines(&types.cells, &runner->results.report.cells, false, out);
+        const bool is_measured = false;
+        report_types_add_lines(&types.cells, &runner->results.report.cells, is_measured, out);
     }
     csv_free(&types);
     mem_free(content);
@@ -138,12 +167,15 @@ static void print_simulated(const struct runner *runner) {
         text_clear(&table);
         text_add(&table, "\n");
     }
-    summary_add(&runner->results.report.cells, false, &table);
+
+    const bool is_measured = false;
+    summary_add(&runner->results.report.cells, is_measured, &table);
     add_types(runner, &table);
     fputs(text_string(&table), stdout);
     if (runner->facts->points > RESULTS_REPORT_POINTS) {
         printf("... and %zu points more\n", runner->facts->points - RESULTS_REPORT_POINTS);
     }
+
     print_causes(runner);
     if (runner->verdict.lines.length > 0) {
         printf("\n%s", runner->verdict.lines.bytes);
@@ -167,12 +199,19 @@ static enum exit_code print_summary(struct runner *runner) {
 
 enum exit_code runner_print_table(struct runner *runner) {
     const struct export_request *table = &runner->request->table;
-    if ((table->format == EXPORT_NONE ? print_summary(runner) : report_export(runner->folder, table)) !=
-        EXIT_CODE_DONE) {
+    enum exit_code end;
+    if (table->format == EXPORT_NONE) {
+        end = print_summary(runner);
+    } else {
+        end = report_export(runner->folder, table);
+    }
+    if (end != EXIT_CODE_DONE) {
         return EXIT_CODE_INCOMPLETE;
     }
+
     /* Flush the table first, so that the warnings follow it if both streams go to one log. */
-    int error = fflush(stdout) != 0 ? errno : 0;
+    bool is_flushed = fflush(stdout) == 0;
+    int error = is_flushed ? 0 : errno;
     advice_print(&runner->results.advice, runner->experiment, stderr);
     if (error != 0 && error != EPIPE) {
         fprintf(stderr, "ccsim: standard output: %s; the files are in %s\n", strerror(error), runner->folder);

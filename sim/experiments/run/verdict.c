@@ -33,15 +33,35 @@ bool verdict_type_runs(const struct objective *objective, const struct experimen
     return false;
 }
 
-bool verdict_check(const struct verdict_request *request, const struct experiment *experiment, struct text *error) {
-    const struct experiment_facts *facts = experiment_facts(experiment);
-    bool has_comparison = false;
-    for (size_t i = 0, base; facts->compare != NULL && i < facts->points && !has_comparison; i++) {
-        has_comparison = experiment_compared_to(experiment, i, &base);
+static bool has_comparison(const struct experiment *experiment) {
+    if (experiment_facts(experiment)->compare == NULL) {
+        return false;
     }
-    if (request->limits_loss && !has_comparison) {
+    for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        size_t base;
+        if (experiment_compared_to(experiment, i, &base)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool check_metrics(const struct verdict_request *request, const struct run_spec *spec, struct text *error) {
+    for (size_t i = 0; i < request->objective_count; i++) {
+        if (!metric_name_check(&request->objectives[i].of, spec, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool verdict_check(const struct verdict_request *request, const struct experiment *experiment, struct text *error) {
+    if (request->limits_loss && !has_comparison(experiment)) {
         text_add(error, "--require: a loss needs two versions. Add --against");
         return false;
+    }
+    if (request->objective_count == 0) {
+        return true;
     }
 
     for (size_t i = 0; i < request->objective_count; i++) {
@@ -50,17 +70,19 @@ bool verdict_check(const struct verdict_request *request, const struct experimen
         }
     }
 
-    bool is_valid = true;
-    for (size_t i = 0; request->objective_count > 0 && i < facts->points && is_valid; i++) {
+    for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        if (is_old_version(request, experiment, i)) {
+            continue;
+        }
         struct point point;
         experiment_point(experiment, i, &point);
-        for (size_t k = 0; k < request->objective_count && is_valid; k++) {
-            is_valid = is_old_version(request, experiment, i) ||
-                       metric_name_check(&request->objectives[k].of, &point.spec, error);
-        }
+        bool is_valid = check_metrics(request, &point.spec, error);
         point_free(&point);
+        if (!is_valid) {
+            return false;
+        }
     }
-    return is_valid;
+    return true;
 }
 
 void verdict_note(struct runner_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
@@ -120,7 +142,8 @@ void verdict_reach(struct runner_verdict *verdict) {
     const struct experiment_facts *facts = experiment_facts(verdict->results->experiment);
     verdict->json = json_pack("{s[] s[]}", "differences", "requirements");
 
-    if (facts->compare != NULL && (request->compares_versions || request->limits_loss)) {
+    bool needs_comparison = request->compares_versions || request->limits_loss;
+    if (facts->compare != NULL && needs_comparison) {
         verdict_compare(verdict);
     }
     for (size_t point = 0; point < facts->points; point++) {

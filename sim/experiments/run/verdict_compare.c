@@ -22,8 +22,11 @@ static bool has_given_throughput(const struct run_spec *spec) {
     return demand_of(spec).clients == 0 || spec->system.think_time.takes_time;
 }
 
+enum compared_metric { COMPARE_THROUGHPUT, COMPARE_RESPONSE };
+
 static struct verdict_difference compare_runs(const struct cells *runs, const struct cells *base_runs,
-                                              bool is_of_response, size_t comparisons) {
+                                              enum compared_metric compared, size_t comparisons) {
+    bool is_of_response = compared == COMPARE_RESPONSE;
     const char *metric = is_of_response ? "response_mean_ms" : "throughput_tps";
     VECTOR(double) values = {0}, base_values = {0};
     for (size_t row = 1; row < runs->rows; row++) {
@@ -43,10 +46,13 @@ static struct verdict_difference compare_runs(const struct cells *runs, const st
                                             .change = pair.ratio - 1,
                                             .half_width = pair.ratio_ci95};
     if (values.count > 1) {
-        difference.half_width *=
-            statistics_t95_of_all(values.count - 1, comparisons) / statistics_t95(values.count - 1);
+        size_t degrees_of_freedom = values.count - 1;
+        double widening = statistics_t95_of_all(degrees_of_freedom, comparisons) / statistics_t95(degrees_of_freedom);
+        difference.half_width *= widening;
     }
-    if (!is_of_response && difference.mean == 0 && difference.base_mean > 0) {
+
+    bool loses_all_commits = !is_of_response && difference.mean == 0 && difference.base_mean > 0;
+    if (loses_all_commits) {
         difference.change = -1;
         difference.half_width = 0;
     }
@@ -63,12 +69,12 @@ static double loss_of(const struct verdict_difference *difference) {
 /* A version that fails or stalls can have short response times, so a clear loss of throughput counts under any load. */
 static struct verdict_difference choose_difference(const struct run_spec *spec, const struct cells *runs,
                                                    const struct cells *base_runs, size_t comparisons) {
-    struct verdict_difference throughput = compare_runs(runs, base_runs, false, comparisons);
+    struct verdict_difference throughput = compare_runs(runs, base_runs, COMPARE_THROUGHPUT, comparisons);
     if (!has_given_throughput(spec)) {
         return throughput;
     }
 
-    struct verdict_difference response = compare_runs(runs, base_runs, true, comparisons);
+    struct verdict_difference response = compare_runs(runs, base_runs, COMPARE_RESPONSE, comparisons);
     bool loses_commits = loss_of(&throughput) > fmax(throughput.half_width, OBJECTIVE_GIVE_UP_MAX);
     bool response_shows_more = loss_of(&response) - response.half_width > loss_of(&throughput);
     return loses_commits && !response_shows_more ? throughput : response;
@@ -104,9 +110,11 @@ static void tell(struct runner_verdict *verdict, const struct point *point,
 
     struct text *out = &verdict->lines;
     size_t metric = metric_number(difference->is_of_response ? "response_mean_ms" : "throughput_tps");
-    text_add(out, "%s against %s%s%s: %s (%s ", point->algorithm, experiment_facts(experiment)->compare,
-             place.length > 0 ? " at" : "", text_string(&place), word_of(difference),
-             difference->is_of_response ? "mean response" : "throughput");
+    text_add(out, "%s against %s", point->algorithm, experiment_facts(experiment)->compare);
+    if (place.length > 0) {
+        text_add(out, " at%s", text_string(&place));
+    }
+    text_add(out, ": %s (%s ", word_of(difference), difference->is_of_response ? "mean response" : "throughput");
     objective_add_amount(metric, difference->mean, out);
     text_add(out, " against ");
     objective_add_amount(metric, difference->base_mean, out);
@@ -116,11 +124,14 @@ static void tell(struct runner_verdict *verdict, const struct point *point,
 
     text_clear(&place);
     experiment_tell(experiment, point->number, &place);
-    json_array_append_new(json_object_get(verdict->json, "differences"),
-                          json_pack("{so ss ss sI so so}", "point", jsonout_string(text_trim(place.bytes)), "metric",
-                                    metric_at(metric)->name, "verdict", word_of(difference), "pairs",
-                                    (json_int_t)difference->pairs, "change", json_of(difference->change), "half_width",
-                                    json_of(difference->half_width)));
+    json_t *object = json_object();
+    json_object_set_new(object, "point", jsonout_string(text_trim(place.bytes)));
+    json_object_set_new(object, "metric", json_string(metric_at(metric)->name));
+    json_object_set_new(object, "verdict", json_string(word_of(difference)));
+    json_object_set_new(object, "pairs", json_integer((json_int_t)difference->pairs));
+    json_object_set_new(object, "change", json_of(difference->change));
+    json_object_set_new(object, "half_width", json_of(difference->half_width));
+    json_array_append_new(json_object_get(verdict->json, "differences"), object);
 }
 
 static void judge_loss(struct runner_verdict *verdict, size_t point, const struct verdict_difference *difference) {

@@ -41,7 +41,8 @@ void verdict_pack_run(const struct verdict_request *request, const struct run_sp
             reading.keeps_growing = objective_watch_grows(objective, result);
 
             const struct run_result *own = metric_name_result(&objective->of, spec, result);
-            reading.gives_up = gives_up(request, result) || (own != NULL && gives_up(request, own));
+            bool own_gives_up = own != NULL && gives_up(request, own);
+            reading.gives_up = gives_up(request, result) || own_gives_up;
             if (own != NULL && objective_limits_latency(objective, &limit)) {
                 latency_add_run(&sample, limit, own);
             }
@@ -92,8 +93,10 @@ size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char
 }
 
 void verdict_free_evidence(struct runner_verdict *verdict) {
-    for (size_t i = 0; verdict->evidence != NULL && i < verdict->results->points * verdict->request->objective_count;
-         i++) {
+    if (verdict->evidence == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < verdict->results->points * verdict->request->objective_count; i++) {
         vector_free(&verdict->evidence[i].values);
         latency_free(&verdict->evidence[i].latency);
     }
@@ -106,7 +109,9 @@ static double worst_value(const struct objective *objective, const struct verdic
     if (evidence->values.count == 0) {
         return (double)NAN;
     }
-    return evidence->values.items[objective->below ? evidence->values.count - 1 : 0];
+    double lowest = evidence->values.items[0];
+    double highest = evidence->values.items[evidence->values.count - 1];
+    return objective->below ? highest : lowest;
 }
 
 static void add_value(const struct objective *objective, double value, struct text *reason) {
@@ -120,7 +125,9 @@ static enum verdict_result judge_latency(const struct objective *objective, stru
     struct latency_estimate estimate = latency_judge(sample, limit);
     add_value(objective, estimate.value_ms, reason);
     if (!objective_holds(objective, estimate.value_ms)) {
-        text_add(reason, "%s", sample->overdue > 0 ? ", with the ages of unfinished transactions" : "");
+        if (sample->overdue > 0) {
+            text_add(reason, ", with the ages of unfinished transactions");
+        }
         return VERDICT_MISSED;
     }
 
@@ -166,7 +173,9 @@ static enum verdict_result judge_mean(const struct objective *objective, const s
         objective_add_amount(objective->of.metric, statistics_round(half_width, 2), reason);
     }
 
-    if (objective_holds(objective, mean - half_width) != objective_holds(objective, mean + half_width)) {
+    bool holds_at_low_end = objective_holds(objective, mean - half_width);
+    bool holds_at_high_end = objective_holds(objective, mean + half_width);
+    if (holds_at_low_end != holds_at_high_end) {
         text_add(reason, ". Use more --replications");
         return VERDICT_UNDECIDED;
     }
