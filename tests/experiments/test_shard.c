@@ -10,7 +10,7 @@
 static void shards_are_even_and_mixed(void **state) {
     (void)state;
     enum { JOBS = 1000, SHARDS = 7, ALGORITHMS = 4 };
-    uint32_t *shards = shard_deal(JOBS, SHARDS), *again = shard_deal(JOBS, SHARDS);
+    uint32_t *shards = shard_assign(JOBS, SHARDS), *again = shard_assign(JOBS, SHARDS);
     size_t sizes[SHARDS + 1] = {0}, first_quarter[SHARDS + 1] = {0};
     for (size_t job = 0; job < JOBS; job++) {
         assert_in_range(shards[job], 1, SHARDS);
@@ -30,7 +30,7 @@ static void shards_are_even_and_mixed(void **state) {
 static void no_shard_has_the_slow_ones_to_itself(void **state) {
     (void)state;
     enum { JOBS = 400, SHARDS = 4 };
-    uint32_t *shards = shard_deal(JOBS, SHARDS);
+    uint32_t *shards = shard_assign(JOBS, SHARDS);
     size_t runs[SHARDS + 1][SHARDS] = {{0}};
     for (size_t job = 0; job < JOBS; job++) {
         runs[shards[job]][job % SHARDS]++;
@@ -45,7 +45,7 @@ static void no_shard_has_the_slow_ones_to_itself(void **state) {
 
 static void more_shards_than_runs(void **state) {
     (void)state;
-    uint32_t *shards = shard_deal(3, 10);
+    uint32_t *shards = shard_assign(3, 10);
     assert_int_equal(shards[0] + shards[1] + shards[2], 1 + 2 + 3);
     mem_free(shards);
 }

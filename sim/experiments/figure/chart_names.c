@@ -80,7 +80,7 @@ static char *line_end(char *name, double font, double width) {
 }
 
 /* Adds one name, in several lines if it is too wide. */
-static void add_broken(char *name, double font, double width, struct text *out) {
+static void add_wrapped(char *name, double font, double width, struct text *out) {
     while (canvas_text_width(name, font) > width && next_blank(name) != NULL) {
         char *cut = line_end(name, font, width);
         text_add(out, "%.*s\n", (int)(cut - name), name);
@@ -109,9 +109,9 @@ static void add_name(const struct chart_curve *curve, double font, double width,
             text_add(out, fits_on_line ? " " : "\n");
         }
         if (is_last) {
-            add_broken(piece, font, width, out);
+            add_wrapped(piece, font, width, out);
         } else {
-            add_broken(piece, font, width - separator_width, out);
+            add_wrapped(piece, font, width - separator_width, out);
             text_add(out, "%s", separator);
         }
     }

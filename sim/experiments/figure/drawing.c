@@ -68,7 +68,7 @@ static bool panels_add(struct panels *panels, const struct figure *figure, const
 static void explain_error_bars(const struct overlay *overlay, struct text *out) {
     if (overlay == NULL) {
         text_add(out, "Error bars: 95%% confidence intervals of the mean. ");
-    } else if (overlay->runs_least < overlay->runs_max) {
+    } else if (overlay->runs_min < overlay->runs_max) {
         text_add(out, "Bars: lowest to highest of up to %zu runs. ", overlay->runs_max);
     } else {
         text_add(out, "Bars: lowest to highest of %zu runs. ", overlay->runs_max);

@@ -14,7 +14,7 @@
 struct map {
     const struct figure *figure;
     const struct cells *data;
-    size_t x, y, group, value, ci;         /* columns */
+    size_t x, y, group, value, interval;   /* columns */
     VECTOR(size_t) x_rows, y_rows, groups; /* rows in which a value first appears */
     size_t *group_places;                  /* for each row: its index in groups */
     size_t *first_rows, *next_rows;        /* the list of the rows of each cell; 0 ends a list */
@@ -56,7 +56,7 @@ static void values_find(struct map *map) {
 }
 
 /* Checks that only x, y and the group vary. Otherwise a cell would have several rows for one group. */
-static bool is_closed(const struct map *map, struct text *error) {
+static bool shows_all_axes(const struct map *map, struct text *error) {
     size_t axes = cells_keys(map->data);
     for (size_t i = 0; i < axes && i < map->data->width; i++) {
         bool is_shown = i == map->x || i == map->y || i == map->group;
@@ -76,7 +76,7 @@ static bool is_better(const struct map *map, size_t row, size_t than) {
 }
 
 /* The best and the second best row of a cell; 0 if there is none. */
-static void ranking(const struct map *map, size_t x, size_t y, size_t *best, size_t *second) {
+static void find_best_two(const struct map *map, size_t x, size_t y, size_t *best, size_t *second) {
     *best = *second = 0;
     for (size_t row = *first_at(map, x, y); row > 0; row = map->next_rows[row]) {
         if (!isfinite(cells_number(map->data, row, map->value)) || drawing_misleads(map->data, row)) {
@@ -93,8 +93,8 @@ static void ranking(const struct map *map, size_t x, size_t y, size_t *best, siz
 }
 
 static bool is_tie(const struct map *map, size_t best, size_t second) {
-    double ours = cells_number(map->data, best, map->ci);
-    double theirs = cells_number(map->data, second, map->ci);
+    double ours = cells_number(map->data, best, map->interval);
+    double theirs = cells_number(map->data, second, map->interval);
     double apart = fabs(cells_number(map->data, best, map->value) - cells_number(map->data, second, map->value));
     bool is_within_intervals = !isnan(ours) && !isnan(theirs) && apart < sqrt(ours * ours + theirs * theirs);
     return apart == 0 || is_within_intervals;
@@ -148,7 +148,7 @@ static void add_name(const struct map *map, size_t row, struct text *out) {
 
 static void add_cell(struct map *map, size_t x, size_t y, struct text *out) {
     size_t best, second;
-    ranking(map, x, y, &best, &second);
+    find_best_two(map, x, y, &best, &second);
     if (best == 0) {
         return;
     }
@@ -304,16 +304,16 @@ static struct drawing_room add_head(const struct map *map, struct text *out) {
 }
 
 bool drawing_map(const struct figure *figure, const struct cells *data, struct text *script, struct text *error) {
-    SCOPED_TEXT(ci);
-    text_add(&ci, "%s_ci95", figure->value);
+    SCOPED_TEXT(interval);
+    text_add(&interval, "%s_ci95", figure->value);
     struct map map = {.figure = figure,
                       .data = data,
                       .x = cells_column(data, figure->x),
                       .y = cells_column(data, figure->y),
                       .group = cells_column(data, figure->group),
                       .value = cells_column(data, figure->value),
-                      .ci = cells_column(data, text_string(&ci))};
-    if (!is_closed(&map, error)) {
+                      .interval = cells_column(data, text_string(&interval))};
+    if (!shows_all_axes(&map, error)) {
         return false;
     }
 

@@ -61,7 +61,7 @@ int drawing_add_lines(const char *words, double font, double width, struct text 
 static double text_room(const struct canvas *canvas) { return (1 - 1.5 * DRAWING_MARGIN) * canvas->width; }
 
 /* The smallest font for notes: 6 points, or less on a picture so small that its axes have less than 8 points. */
-static double note_font_least(const struct canvas *canvas) {
+static double note_font_min(const struct canvas *canvas) {
     return ceil(fmin(6 / (72 * canvas->pdf_inches), 0.75 * canvas->font) - 1e-6);
 }
 
@@ -71,8 +71,8 @@ static double wrapped_height(const char *words, double font, double width) {
     return lines * CANVAS_LINE * font;
 }
 
-static double note_height_least(const struct canvas *canvas, const char *words) {
-    return wrapped_height(words, note_font_least(canvas), text_room(canvas));
+static double note_height_min(const struct canvas *canvas, const char *words) {
+    return wrapped_height(words, note_font_min(canvas), text_room(canvas));
 }
 
 /* Text across the picture. `font` and `share` are relative to the canvas's font and height. */
@@ -86,7 +86,7 @@ struct block {
 /* Shrinks the block's font a little if that avoids a second line, and then as far as `height` demands. */
 static double block_font(const struct canvas *canvas, const struct block *block, double width, double height) {
     enum { FONT_MIN = 6 };
-    double readable_font = note_font_least(canvas);
+    double readable_font = note_font_min(canvas);
     double font = fmax(round(block->font * canvas->font), readable_font);
 
     double width_in_fonts = fmax(canvas_text_width(block->words, 1), 1);
@@ -109,9 +109,9 @@ static double add_block(const struct canvas *canvas, struct block block, double 
         width /= CANVAS_BOLD;
     }
 
-    /* The text takes up to twice its share before it shrinks below note_font_least. */
+    /* The text takes up to twice its share before it shrinks below note_font_min. */
     double share = block.share * canvas->height;
-    double height_max = fmin(fmax(share, note_height_least(canvas, block.words)), 2 * share);
+    double height_max = fmin(fmax(share, note_height_min(canvas, block.words)), 2 * share);
     double font = block_font(canvas, &block, width, height_max);
 
     text_add(out, "set label ");
@@ -185,12 +185,12 @@ static void reasons_remove(char *caption) {
 /* A caption that would cover a quarter of the picture loses its reasons. Beyond a third, it loses its last lines. */
 static void add_shortened(const struct canvas *canvas, const char *whole, struct text *out) {
     char *caption = mem_string(whole);
-    if (note_height_least(canvas, caption) > canvas->height / 4) {
+    if (note_height_min(canvas, caption) > canvas->height / 4) {
         reasons_remove(caption);
     }
     text_add(out, "%s", caption);
 
-    while (note_height_least(canvas, text_string(out)) > canvas->height / 3) {
+    while (note_height_min(canvas, text_string(out)) > canvas->height / 3) {
         char *end = strrchr(text_trim(caption), '\n');
         if (end == NULL) {
             break;

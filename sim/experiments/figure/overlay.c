@@ -62,8 +62,8 @@ static void add_range(struct overlay *overlay, const struct cells *data, size_t 
     rows_cell_number(out, highest);
 
     bool is_first_point = row == 1;
-    if (is_first_point || count < overlay->runs_least) {
-        overlay->runs_least = count;
+    if (is_first_point || count < overlay->runs_min) {
+        overlay->runs_min = count;
     }
     overlay->runs_max = MAX(overlay->runs_max, count);
 }

@@ -18,7 +18,7 @@ struct overlay {
     const struct measured *measured;
     struct overlay_table prediction; /* the columns of prediction.csv */
     struct overlay_table ranges;     /* METRIC, METRIC_lowest and METRIC_highest for each metric of the figure */
-    size_t runs_least, runs_max;     /* the smallest and the largest number of runs of a point */
+    size_t runs_min, runs_max;       /* the smallest and the largest number of runs of a point */
 };
 
 /* Fills the tables and writes the files that the script needs. Only curves and bars of the summary get tables.

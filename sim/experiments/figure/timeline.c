@@ -317,7 +317,7 @@ struct timeline_change {
 };
 
 /* Orders by time. Within one instant, the ends of waits come first. */
-static int compare(const void *left, const void *right) {
+static int by_time(const void *left, const void *right) {
     const struct timeline_change *a = left, *b = right;
     if (a->at_ns != b->at_ns) {
         return a->at_ns < b->at_ns ? -1 : 1;
@@ -335,15 +335,15 @@ int64_t timeline_busiest_ns(const struct trace *trace) {
         }
     }
     if (changes.count > 0) {
-        qsort(changes.items, changes.count, sizeof *changes.items, compare);
+        qsort(changes.items, changes.count, sizeof *changes.items, by_time);
     }
 
     int64_t best_ns = trace->from_ns + (trace->to_ns - trace->from_ns) / 2;
-    int waiting = 0, most = 0;
+    int waiting = 0, waiting_max = 0;
     for (size_t i = 0; i + 1 < changes.count; i++) {
         waiting += changes.items[i].by;
-        if (waiting > most) {
-            most = waiting;
+        if (waiting > waiting_max) {
+            waiting_max = waiting;
             best_ns = changes.items[i].at_ns + (changes.items[i + 1].at_ns - changes.items[i].at_ns) / 2;
         }
     }

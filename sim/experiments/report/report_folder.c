@@ -61,12 +61,12 @@ static void table_make(struct report_folder *folder, const struct cells *runs) {
 
 static void method_make(struct report_folder *folder) {
     const struct cells *summary = &folder->summary.cells;
-    double least = (double)INFINITY;
-    double most = 0;
+    double replications_min = (double)INFINITY;
+    double replications_max = 0;
     for (size_t row = 1; row < summary->rows; row++) {
         double replications = rows_value(cells_named(summary, row, "replications"));
-        least = fmin(least, replications);
-        most = fmax(most, replications);
+        replications_min = fmin(replications_min, replications);
+        replications_max = fmax(replications_max, replications);
     }
 
     struct text *out = &folder->method;
@@ -74,7 +74,8 @@ static void method_make(struct report_folder *folder) {
         text_add(out, "Measured on %s. ", text_string(&folder->manifest.measured.place));
     }
     text_add(out, "Each point has ");
-    summary_add_method(folder->experiment != NULL ? experiment_facts(folder->experiment) : NULL, least, most, out);
+    summary_add_method(folder->experiment != NULL ? experiment_facts(folder->experiment) : NULL, replications_min,
+                       replications_max, out);
     text_add(out, ".");
     if (folder->manifest.runs_finished < folder->manifest.runs) {
         text_add(out, " Only %zu of %zu runs finished.", folder->manifest.runs_finished, folder->manifest.runs);

@@ -189,7 +189,7 @@ static void add_entry(const struct blame_entry *blame, double share, size_t widt
 
 /* Whether the entry is worth showing. A table is left out if there is a hot row. The victim of a deadlock is left out,
  * because the pair of statements says more. */
-static bool is_telling(const struct blames *blames, const struct blame_entry *blame) {
+static bool is_worth_showing(const struct blames *blames, const struct blame_entry *blame) {
     if (blame->kind == BLAME_TABLE) {
         const struct blame_entry *row = blames_next_of(blames, NULL, BLAME_ROW);
         bool has_hot_row = row != NULL && blames_share(blames, row) >= HOT_FROM;
@@ -210,7 +210,7 @@ static void add_kind(const struct blames *blames, enum blame_kind kind, size_t w
         double share = blames_share(blames, blame);
         bool may_be_small = shown == 0 && kind != BLAME_ROW;
         bool is_large_enough = may_be_small || share >= SHOWN_FROM;
-        if (!is_large_enough || !is_telling(blames, blame)) {
+        if (!is_large_enough || !is_worth_showing(blames, blame)) {
             continue;
         }
 

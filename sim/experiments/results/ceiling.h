@@ -35,8 +35,8 @@ void ceilings_free(struct ceilings *ceilings);
 void ceilings_add(const struct ceilings *ceilings, struct text *out);
 /* Finds the verdicts, and adds them after a blank line, wrapped for the terminal. */
 void ceilings_add_wrapped(const struct ceiling_source *source, struct text *out);
-/* Adds `the hot row (row 0 of hot). Waits for it take 99% of the time.` The share is a range if `most` is larger. */
-void ceiling_add_sentence(const struct limit_verdict *verdict, double most, struct text *out);
+/* Adds `the hot row (row 0 of hot). Waits for it take 99% of the time.` The share is a range if `share_max` is larger. */
+void ceiling_add_sentence(const struct limit_verdict *verdict, double share_max, struct text *out);
 /* Returns one or two lines for a figure, or NULL if the verdict is unclear. The caller frees them. */
 char *ceiling_label(const struct limit_verdict *verdict);
 

@@ -42,7 +42,7 @@ static uint64_t digest_of(const char *bytes, size_t count) {
 }
 
 /* Adds the message for errno, and returns false. */
-static bool explain(const char *path, struct text *error) {
+static bool fail_with_errno(const char *path, struct text *error) {
     text_add(error, "%s: %s", path, strerror(errno));
     return false;
 }
@@ -50,7 +50,7 @@ static bool explain(const char *path, struct text *error) {
 static bool map_descriptor(struct journal *journal, int descriptor, struct text *error) {
     struct stat facts;
     if (fstat(descriptor, &facts) != 0) {
-        return explain(journal->path, error);
+        return fail_with_errno(journal->path, error);
     }
     journal->length = (size_t)facts.st_size;
     if (journal->length == 0) {
@@ -59,7 +59,7 @@ static bool map_descriptor(struct journal *journal, int descriptor, struct text 
 
     void *content = mmap(NULL, journal->length, PROT_READ, MAP_PRIVATE, descriptor, 0);
     if (content == MAP_FAILED) {
-        return explain(journal->path, error);
+        return fail_with_errno(journal->path, error);
     }
     journal->content = content;
     return true;
@@ -73,7 +73,7 @@ static bool map_file(struct journal *journal, const char *path, struct text *err
         return true;
     }
     if (descriptor < 0) {
-        return explain(path, error);
+        return fail_with_errno(path, error);
     }
 
     bool good = map_descriptor(journal, descriptor, error);
@@ -201,7 +201,7 @@ struct rest {
 };
 
 /* The next field, up to a blank or the end. */
-static struct rest field(struct rest *rest) {
+static struct rest next_field(struct rest *rest) {
     const char *blank = memchr(rest->at, ' ', (size_t)(rest->end - rest->at));
     struct rest found = {rest->at, blank != NULL ? blank : rest->end};
     rest->at = blank != NULL ? blank + 1 : rest->end;
@@ -213,7 +213,7 @@ static bool is_word(struct rest found, const char *word) {
     return length == strlen(word) && memcmp(found.at, word, length) == 0;
 }
 
-static bool hexadecimal(struct rest digits, uint64_t *value) {
+static bool parse_hexadecimal(struct rest digits, uint64_t *value) {
     *value = 0;
     for (const char *at = digits.at; at < digits.end; at++) {
         int digit;
@@ -243,17 +243,17 @@ static void take_words(struct rest found, struct text *out) {
 
 static void take_header(struct journal *journal, struct rest rest) {
     struct journal_header header = {0};
-    if (!hexadecimal(field(&rest), &header.build) || !hexadecimal(field(&rest), &header.sweep) ||
-        !shard_read(field(&rest), &header.shard)) {
+    if (!parse_hexadecimal(next_field(&rest), &header.build) || !parse_hexadecimal(next_field(&rest), &header.sweep) ||
+        !shard_read(next_field(&rest), &header.shard)) {
         return;
     }
 
     struct text columns = {0}; /* the writer takes over its bytes */
-    take_words(field(&rest), &journal->name);
-    take_words(field(&rest), &journal->command);
-    take_words(field(&rest), &journal->config);
-    take_words(field(&rest), &columns);
-    take_words(field(&rest), &journal->description);
+    take_words(next_field(&rest), &journal->name);
+    take_words(next_field(&rest), &journal->command);
+    take_words(next_field(&rest), &journal->config);
+    take_words(next_field(&rest), &columns);
+    take_words(next_field(&rest), &journal->description);
 
     struct journal_writer writer = {.build = header.build, .columns = columns.bytes};
     vector_push(&journal->writers, writer);
@@ -269,14 +269,15 @@ static void take_header(struct journal *journal, struct rest rest) {
 static void take_line(struct journal *journal, const char *line, const char *end) {
     struct rest rest = {line, end};
     uint64_t checksum, key;
-    if (!hexadecimal(field(&rest), &checksum) || checksum != digest_of(rest.at, (size_t)(rest.end - rest.at))) {
+    if (!parse_hexadecimal(next_field(&rest), &checksum) ||
+        checksum != digest_of(rest.at, (size_t)(rest.end - rest.at))) {
         return;
     }
 
-    struct rest kind = field(&rest);
+    struct rest kind = next_field(&rest);
     if (is_word(kind, "header")) {
         take_header(journal, rest);
-    } else if (is_word(kind, "run") && journal->writers.count > 0 && hexadecimal(field(&rest), &key)) {
+    } else if (is_word(kind, "run") && journal->writers.count > 0 && parse_hexadecimal(next_field(&rest), &key)) {
         struct journal_run run = {.key = key,
                                   .offset = (size_t)(rest.at - journal->content),
                                   .length = (size_t)(rest.end - rest.at),
@@ -349,7 +350,7 @@ struct journal_names {
 static bool list_parts(const char *folder, const char *except, struct journal_names *names, struct text *error) {
     DIR *directory = opendir(folder);
     if (directory == NULL) {
-        return explain(folder, error);
+        return fail_with_errno(folder, error);
     }
 
     for (const struct dirent *entry = readdir(directory); entry != NULL; entry = readdir(directory)) {
@@ -402,7 +403,7 @@ static bool open_locked(struct journal *journal, const char *path, struct text *
     *journal = (struct journal){.path = mem_string(path), .descriptor = -1};
     journal->descriptor = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, FILE_MODE);
     if (journal->descriptor < 0) {
-        return explain(path, error);
+        return fail_with_errno(path, error);
     }
     if (!outfile_lock(journal->descriptor)) {
         text_add(error, "%s: another ccsim is writing there", path);
@@ -419,7 +420,7 @@ static bool start_again(struct journal *journal, const char *path, struct text *
     struct text place = {0};
     bool good = outfile_set_aside(path, &place);
     if (!good) {
-        explain(path, error);
+        fail_with_errno(path, error);
     }
 
     journal_close(journal);
@@ -459,13 +460,13 @@ bool journal_open(struct journal *journal, const char *path, const struct journa
     }
 
     if (ftruncate(journal->descriptor, (off_t)whole_lines_length) != 0) {
-        return explain(path, error);
+        return fail_with_errno(path, error);
     }
     if (repeats_last_header(journal, header)) {
         return true;
     }
     if (!write_header(journal, header)) {
-        return explain(path, error);
+        return fail_with_errno(path, error);
     }
     return true;
 }
@@ -488,8 +489,8 @@ bool journal_find(const struct journal *journal, uint64_t key, size_t skip, stru
 
     const struct journal_run *run = &journal->runs.items[low + skip];
     struct rest rest = {journal->content + run->offset, journal->content + run->offset + run->length};
-    take_words(field(&rest), &entry->outcome);
-    take_words(field(&rest), &entry->revision);
+    take_words(next_field(&rest), &entry->outcome);
+    take_words(next_field(&rest), &entry->revision);
     entry->writer = &journal->writers.items[run->writer];
     return true;
 }

@@ -9,8 +9,8 @@
 /* Limits of text lengths; the server's name and the reason must fit in a figure. */
 enum { SERVER_BYTES = 60, REASON_BYTES = 240, LINE_BYTES = 2000 };
 
-static void add_words(const json_t *value, size_t most, struct text *out) {
-    encoding_add_short(json_is_string(value) ? json_string_value(value) : "", most, out);
+static void add_words(const json_t *value, size_t bytes_max, struct text *out) {
+    encoding_add_short(json_is_string(value) ? json_string_value(value) : "", bytes_max, out);
 }
 
 void measured_read(const json_t *manifest, struct measured *measured) {

@@ -30,7 +30,7 @@ const char *const results_table_names[OUTCOME_TABLES] = {
     [OUTCOME_BATCHES] = "batches.csv", [OUTCOME_WAITS] = "waits.csv",
     [OUTCOME_WATCHES] = "watches.csv"};
 
-static bool explain(const char *path, int failure, struct text *error) {
+static bool fail_with_errno(const char *path, int failure, struct text *error) {
     text_add(error, "%s: %s", path, strerror(failure));
     return false;
 }
@@ -58,11 +58,11 @@ static const char *file_name(int number) {
     }
 }
 
-bool results_all_well(struct results *results, struct text *error) {
+bool results_check_files(struct results *results, struct text *error) {
     for (int i = 0; i < FILES; i++) {
         const struct outfile *file = file_of(results, i);
         if (file->error != 0) {
-            return explain(file->path, file->error, error);
+            return fail_with_errno(file->path, file->error, error);
         }
     }
     return true;
@@ -140,7 +140,7 @@ bool results_open(struct results *results, const struct experiment *experiment, 
     }
 
     if (!outfile_make_folder(folder, &results->folder_is_new)) {
-        return explain(folder, errno, error);
+        return fail_with_errno(folder, errno, error);
     }
     results->folder_lock = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (results->folder_lock >= 0 && !outfile_lock(results->folder_lock)) {
@@ -149,7 +149,7 @@ bool results_open(struct results *results, const struct experiment *experiment, 
     }
 
     if (!files_open(results)) {
-        return results_all_well(results, error); /* reports the failure */
+        return results_check_files(results, error); /* reports the failure */
     }
     return true;
 }
@@ -230,7 +230,7 @@ bool results_row(struct results *results, size_t job, const struct outcome *outc
     results->slots[job] = slot;
     results->finished++;
     write_rows(results, STOP_AT_UNFINISHED);
-    return results_all_well(results, error);
+    return results_check_files(results, error);
 }
 
 void results_missing(struct results *results, size_t job) {
@@ -264,11 +264,11 @@ bool results_add_prediction(struct results *results, const char *summary, struct
     if (outfile_open(&results->prediction, results->folder, MANIFEST_PREDICTION)) {
         outfile_write(&results->prediction, summary, strlen(summary));
     }
-    return results_all_well(results, error);
+    return results_check_files(results, error);
 }
 
 /* Measurements need no subfolder, because the previous ones are set aside in any case. */
-bool results_step_aside(struct results *results, struct text *error) {
+bool results_redirect_interrupted(struct results *results, struct text *error) {
     if (experiment_facts(results->experiment)->is_live || !manifest_folder_is_complete(results->folder)) {
         return true;
     }
@@ -278,7 +278,7 @@ bool results_step_aside(struct results *results, struct text *error) {
     bool created;
     bool good = outfile_make_folder(text_string(&folder), &created);
     if (!good) {
-        explain(text_string(&folder), errno, error);
+        fail_with_errno(text_string(&folder), errno, error);
     }
 
     for (int i = 0; i < FILES; i++) {
@@ -296,7 +296,7 @@ bool results_commit(struct results *results, const struct text *manifest, struct
     for (int i = 0; i < FILES; i++) {
         struct outfile *file = file_of(results, i);
         if (file->path != NULL && !outfile_finish(file)) {
-            return results_all_well(results, error); /* reports the failure */
+            return results_check_files(results, error); /* reports the failure */
         }
     }
 
@@ -307,7 +307,7 @@ bool results_commit(struct results *results, const struct text *manifest, struct
     for (int i = 0; i < FILES; i++) {
         struct outfile *file = file_of(results, i);
         if (file->path != NULL && !outfile_commit(file)) {
-            return results_all_well(results, error);
+            return results_check_files(results, error);
         }
     }
     results->folder_is_new = false;

@@ -73,7 +73,7 @@ void results_add_header(const struct experiment *experiment, results_header *wri
 /* Splits rows of such a table into cells, below their header. Free the result with csv_free. */
 struct csv results_split(const struct experiment *experiment, results_header *writer, char *const *rows, size_t count);
 /* Returns true if no file has had an error. Otherwise adds the first error to `error`. */
-bool results_all_well(struct results *results, struct text *error);
+bool results_check_files(struct results *results, struct text *error);
 
 /* Writes the summary and fills `report` and `advice`. Call it after the last row. Returns false on a file error. */
 bool results_summarize(struct results *results, struct text *error);
@@ -87,7 +87,7 @@ bool results_commit(struct results *results, const struct text *manifest, struct
 
 /* For an interrupted experiment: redirects the files to the subfolder `interrupted` if the folder holds complete
  * results. */
-bool results_step_aside(struct results *results, struct text *error);
+bool results_redirect_interrupted(struct results *results, struct text *error);
 
 /* Frees the results. Deletes uncommitted files, and the folder if it is new and empty. */
 void results_close(struct results *results);

@@ -109,5 +109,5 @@ bool results_summarize(struct results *results, struct text *error) {
     }
 
     csv_take(&results->report, &table.content, table.count);
-    return results_all_well(results, error);
+    return results_check_files(results, error);
 }

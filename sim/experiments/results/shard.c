@@ -45,7 +45,7 @@ static const struct launcher launchers[] = {
     {"a Kubernetes indexed job", "JOB_COMPLETION_INDEX", "JOB_COMPLETIONS", NULL},
 };
 
-static bool variable(const char *name, int64_t *value, struct text *error) {
+static bool read_variable(const char *name, int64_t *value, struct text *error) {
     const char *words = getenv(name);
     if (words == NULL) {
         text_add(error, "%s is not set", name);
@@ -62,11 +62,11 @@ static bool take_launcher(const struct launcher *launcher, struct shard *shard, 
                           struct text *error) {
     text_add(error, "--shard auto: found %s, but ", launcher->name); /* each failure completes this sentence */
     int64_t number, count;
-    if (!variable(launcher->number, &number, error) || !variable(launcher->count, &count, error)) {
+    if (!read_variable(launcher->number, &number, error) || !read_variable(launcher->count, &count, error)) {
         return false;
     }
     int64_t first = 0;
-    if (launcher->first != NULL && !variable(launcher->first, &first, error)) {
+    if (launcher->first != NULL && !read_variable(launcher->first, &first, error)) {
         return false;
     }
 
@@ -103,13 +103,13 @@ bool shard_from_environment(struct shard *shard, struct text *source, struct tex
     return false;
 }
 
-struct card {
+struct hashed_job {
     uint64_t hash;
     size_t job;
 };
 
 static int by_hash(const void *left, const void *right) {
-    const struct card *a = left, *b = right;
+    const struct hashed_job *a = left, *b = right;
     if (a->hash != b->hash) {
         return a->hash < b->hash ? -1 : 1;
     }
@@ -119,17 +119,17 @@ static int by_hash(const void *left, const void *right) {
     return 0;
 }
 
-uint32_t *shard_deal(size_t jobs, uint32_t count) {
-    struct card *cards = mem_new(jobs, sizeof *cards);
+uint32_t *shard_assign(size_t jobs, uint32_t count) {
+    struct hashed_job *order = mem_new(jobs, sizeof *order);
     uint32_t *shards = mem_new(jobs, sizeof *shards);
     for (size_t job = 0; job < jobs; job++) {
-        cards[job] = (struct card){digest_add(0, job + 1), job};
+        order[job] = (struct hashed_job){digest_add(0, job + 1), job};
     }
 
-    qsort(cards, jobs, sizeof *cards, by_hash);
+    qsort(order, jobs, sizeof *order, by_hash);
     for (size_t i = 0; i < jobs; i++) {
-        shards[cards[i].job] = (uint32_t)(i % count) + 1;
+        shards[order[i].job] = (uint32_t)(i % count) + 1;
     }
-    mem_free(cards);
+    mem_free(order);
     return shards;
 }

@@ -25,6 +25,6 @@ bool shard_parse(const char *words, struct shard *shard, struct text *error);
 bool shard_from_environment(struct shard *shard, struct text *source, struct text *error);
 
 /* Returns an array with the shard number (1 to `count`) of each job. Free it with mem_free. */
-uint32_t *shard_deal(size_t jobs, uint32_t count);
+uint32_t *shard_assign(size_t jobs, uint32_t count);
 
 #endif

@@ -21,13 +21,13 @@ struct runner_answer_head {
 
 /* ---- The order of a comparison ---- */
 
-struct runner_turn {
+struct ranked_job {
     size_t rank, job;
 };
 
 static int by_rank(const void *left, const void *right) {
-    size_t a = ((const struct runner_turn *)left)->rank;
-    size_t b = ((const struct runner_turn *)right)->rank;
+    size_t a = ((const struct ranked_job *)left)->rank;
+    size_t b = ((const struct ranked_job *)right)->rank;
     if (a == b) {
         return 0;
     }
@@ -37,7 +37,7 @@ static int by_rank(const void *left, const void *right) {
 void runner_alternate(struct runner *runner) {
     size_t points = runner->facts->points;
     size_t *jobs = runner->todo.items + runner->round.first;
-    struct runner_turn *turns = mem_new(runner->round.count, sizeof *turns);
+    struct ranked_job *order = mem_new(runner->round.count, sizeof *order);
 
     /* The runs with the same baseline stay together. Every second replication has its points in reverse. */
     for (size_t i = 0; i < runner->round.count; i++) {
@@ -48,14 +48,14 @@ void runner_alternate(struct runner *runner) {
         experiment_compared_to(runner->experiment, point, &base);
 
         /* The rank orders by baseline, then by replication, then by place. */
-        turns[i] = (struct runner_turn){.rank = base * runner->jobs + replication * points + place, .job = jobs[i]};
+        order[i] = (struct ranked_job){.rank = base * runner->jobs + replication * points + place, .job = jobs[i]};
     }
 
-    qsort(turns, runner->round.count, sizeof *turns, by_rank);
+    qsort(order, runner->round.count, sizeof *order, by_rank);
     for (size_t i = 0; i < runner->round.count; i++) {
-        jobs[i] = turns[i].job;
+        jobs[i] = order[i].job;
     }
-    mem_free(turns);
+    mem_free(order);
 }
 
 /* ---- A run and its remarks ---- */

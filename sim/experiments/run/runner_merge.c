@@ -34,7 +34,7 @@ static uint64_t sweep_of(const struct journal_header *header) {
 }
 
 /* Checks that all part files belong to the same experiment. Prints a message if they do not. */
-static bool are_of_one_plan(const struct journals *parts) {
+static bool are_of_one_experiment(const struct journals *parts) {
     CHECK(parts->count > 0 && parts->items != NULL);
     const struct journal *first = &parts->items[0];
     for (size_t i = 0; i < parts->count; i++) {
@@ -80,9 +80,9 @@ static void report_no_parts(const char *folder) {
     fprintf(stderr, "ccsim: %s: there is no part file in it; `ccsim run --shard K/N` writes them\n", folder);
 }
 
-/* Reads the part files of all folders. Sets `*bare` to a folder without part files, if there is one. Its shard may
+/* Reads the part files of all folders. Sets `*empty_folder` to a folder without part files, if there is one. Its shard may
  * have had nothing to do, so such a folder is an error only if runs are missing. */
-static bool read_parts(const struct merge_request *request, struct journals *parts, const char **bare) {
+static bool read_parts(const struct merge_request *request, struct journals *parts, const char **empty_folder) {
     for (size_t i = 0; i < request->folder_count; i++) {
         const char *folder = request->folders[i];
         if (manifest_folder_is_measured(folder)) {
@@ -97,7 +97,7 @@ static bool read_parts(const struct merge_request *request, struct journals *par
             return false;
         }
         if (parts->count == before) {
-            *bare = folder;
+            *empty_folder = folder;
         }
     }
 
@@ -106,7 +106,7 @@ static bool read_parts(const struct merge_request *request, struct journals *par
         report_no_parts(request->folders[0]);
         return false;
     }
-    return are_of_one_plan(parts);
+    return are_of_one_experiment(parts);
 }
 
 /* The part file of that shard, or NULL. */
@@ -171,7 +171,7 @@ static void report_missing(const struct runner *runner, const struct merge_reque
     }
 
     /* Count the wanted and the missing runs of each shard. Shards are numbered from 1. */
-    uint32_t *shards = runner_deal(runner, count);
+    uint32_t *shards = runner_assign_shards(runner, count);
     size_t *sizes = mem_new(count + (size_t)1, sizeof *sizes);
     size_t *missing = mem_new(count + (size_t)1, sizeof *missing);
     for (size_t job = 0; job < runner->jobs; job++) {
@@ -194,7 +194,7 @@ static void report_missing(const struct runner *runner, const struct merge_reque
     mem_free(missing);
 }
 
-static enum exit_code join(struct runner *runner, const struct merge_request *request, const char *bare) {
+static enum exit_code join(struct runner *runner, const struct merge_request *request, const char *empty_folder) {
     if (!runner_may_write(runner)) {
         return EXIT_CODE_USAGE;
     }
@@ -206,11 +206,11 @@ static enum exit_code join(struct runner *runner, const struct merge_request *re
 
     runner_report_stored(runner);
     if (runner->todo.count > 0) {
-        if (bare != NULL) {
-            report_no_parts(bare);
+        if (empty_folder != NULL) {
+            report_no_parts(empty_folder);
         }
         report_missing(runner, request);
-        return bare != NULL ? EXIT_CODE_USAGE : EXIT_CODE_INCOMPLETE;
+        return empty_folder != NULL ? EXIT_CODE_USAGE : EXIT_CODE_INCOMPLETE;
     }
 
     enum exit_code end = runner_conclude(runner);
@@ -230,7 +230,8 @@ static void add_merge_command(const struct merge_request *request, struct text *
     }
 }
 
-static enum exit_code merge_parts(const struct merge_request *request, struct journals *parts, const char *bare) {
+static enum exit_code merge_parts(const struct merge_request *request, struct journals *parts,
+                                  const char *empty_folder) {
     const struct journal_header *header = &parts->items[0].header;
     struct experiment *experiment = load(header);
     if (experiment == NULL) {
@@ -256,7 +257,7 @@ static enum exit_code merge_parts(const struct merge_request *request, struct jo
     runner.folder = text_string(&folder);
     runner.others = *parts; /* the runner takes over the journals, and closes them */
     *parts = (struct journals){0};
-    enum exit_code end = join(&runner, request, bare);
+    enum exit_code end = join(&runner, request, empty_folder);
 
     runner_end(&runner);
     experiment_free(experiment);
@@ -265,10 +266,10 @@ static enum exit_code merge_parts(const struct merge_request *request, struct jo
 
 enum exit_code runner_merge(const struct merge_request *request) {
     struct journals parts = {0};
-    const char *bare = NULL;
+    const char *empty_folder = NULL;
     enum exit_code end = EXIT_CODE_USAGE;
-    if (read_parts(request, &parts, &bare)) {
-        end = merge_parts(request, &parts, bare);
+    if (read_parts(request, &parts, &empty_folder)) {
+        end = merge_parts(request, &parts, empty_folder);
     }
 
     for (size_t i = 0; i < parts.count; i++) {

@@ -101,7 +101,7 @@ enum exit_code runner_print_table(struct runner *runner);
 
 /* --- runner_runs.c --- */
 
-/* Loads stored pilots and runs, and adds the missing jobs to `todo`. `shards` comes from runner_deal and limits the
+/* Loads stored pilots and runs, and adds the missing jobs to `todo`. `shards` comes from runner_assign_shards and limits the
  * jobs to request->shard; NULL selects all. Returns false on a write error. */
 bool runner_look_up(struct runner *runner, const uint32_t *shards);
 
@@ -181,8 +181,8 @@ void runner_report_stored(const struct runner *runner);
 /* --- runner_rounds.c: warmup = auto, precision --- */
 
 /* Returns true if shards are assigned whole points instead of single jobs. */
-bool runner_deals_points(const struct runner *runner);
-uint32_t *runner_deal(const struct runner *runner, uint32_t count);
+bool runner_assigns_points(const struct runner *runner);
+uint32_t *runner_assign_shards(const struct runner *runner, uint32_t count);
 uint32_t runner_shard_of(const struct runner *runner, const uint32_t *shards, size_t job);
 
 /* runner_find_pilots loads the stored pilots of this shard. runner_run_pilots computes the missing ones. */
@@ -190,9 +190,9 @@ void runner_find_pilots(struct runner *runner);
 enum workers_end runner_run_pilots(struct runner *runner);
 
 /* Returns the number of replications that a point should have after the next round. `values` holds the metric
- * precision_of for the `has` replications so far, `stride` elements apart. */
+ * precision_of for the `count` replications so far, `stride` elements apart. */
 uint32_t runner_replications_wanted(const struct experiment_facts *facts, const double *values, size_t stride,
-                                    uint32_t has);
+                                    uint32_t count);
 
 /* Requests more replications for each point that has finished its runs and is not precise enough. Sets *more if it
  * requested any. Returns false on a write error. */

@@ -16,16 +16,16 @@
 
 /* --- shards --- */
 
-bool runner_deals_points(const struct runner *runner) {
+bool runner_assigns_points(const struct runner *runner) {
     return runner->facts->precision > 0 || runner->facts->warmup_ns == OPTION_AUTO;
 }
 
-uint32_t *runner_deal(const struct runner *runner, uint32_t count) {
-    return shard_deal(runner_deals_points(runner) ? runner->facts->points : runner->jobs, count);
+uint32_t *runner_assign_shards(const struct runner *runner, uint32_t count) {
+    return shard_assign(runner_assigns_points(runner) ? runner->facts->points : runner->jobs, count);
 }
 
 uint32_t runner_shard_of(const struct runner *runner, const uint32_t *shards, size_t job) {
-    return shards[runner_deals_points(runner) ? runner_point_of(runner, job) : job];
+    return shards[runner_assigns_points(runner) ? runner_point_of(runner, job) : job];
 }
 
 /* --- pilots --- */
@@ -35,12 +35,12 @@ static uint64_t pilot_key(const struct runner *runner, size_t point) {
 }
 
 static bool take_pilot(struct runner *runner, size_t point, const struct outcome *outcome) {
-    struct runner_point *it = &runner->points[point];
-    it->has_pilot = pilot_read(outcome->sentence.bytes, outcome->sentence.length, &it->pilot);
-    if (it->has_pilot && !it->pilot.settled) {
-        advice_unsettled(&runner->results.advice, point, (double)it->pilot.length_ns / 1e9);
+    struct runner_point *state = &runner->points[point];
+    state->has_pilot = pilot_read(outcome->sentence.bytes, outcome->sentence.length, &state->pilot);
+    if (state->has_pilot && !state->pilot.settled) {
+        advice_unsettled(&runner->results.advice, point, (double)state->pilot.length_ns / 1e9);
     }
-    return it->has_pilot;
+    return state->has_pilot;
 }
 
 void runner_find_pilots(struct runner *runner) {
@@ -90,15 +90,15 @@ enum workers_end runner_run_pilots(struct runner *runner) {
     }
 
     VECTOR(size_t) points = {0};
-    bool *met = mem_new(runner->facts->points, sizeof *met);
+    bool *is_seen = mem_new(runner->facts->points, sizeof *is_seen);
     for (size_t i = 0; i < runner->todo.count; i++) {
         size_t point = runner_point_of(runner, runner->todo.items[i]);
-        if (!met[point] && !runner->points[point].has_pilot) {
+        if (!is_seen[point] && !runner->points[point].has_pilot) {
             vector_push(&points, point);
         }
-        met[point] = true;
+        is_seen[point] = true;
     }
-    mem_free(met);
+    mem_free(is_seen);
 
     runner->round.points = points.items;
     runner->round.count = points.count;
@@ -114,10 +114,10 @@ enum workers_end runner_run_pilots(struct runner *runner) {
 /* --- precision --- */
 
 uint32_t runner_replications_wanted(const struct experiment_facts *facts, const double *values, size_t stride,
-                                    uint32_t has) {
-    double *known = mem_new(has, sizeof *known);
+                                    uint32_t count) {
+    double *known = mem_new(count, sizeof *known);
     size_t defined = 0;
-    for (size_t r = 0; r < has; r++) {
+    for (size_t r = 0; r < count; r++) {
         if (!isnan(values[r * stride])) {
             known[defined++] = values[r * stride];
         }
@@ -129,14 +129,14 @@ uint32_t runner_replications_wanted(const struct experiment_facts *facts, const 
     bool has_interval = defined > 1;
     bool is_precise = has_interval && advice_is_precise(mean, half_width, facts->precision);
     if (defined == 0 || is_precise) {
-        return has;
+        return count;
     }
 
     /* A round adds at least one run, and at most doubles their number. */
-    double doubled = 2.0 * has;
-    double needed = has_interval ? advice_replications(mean, half_width, has, facts->precision) : doubled;
+    double doubled = 2.0 * count;
+    double needed = has_interval ? advice_replications(mean, half_width, count, facts->precision) : doubled;
     double limit = fmin(doubled, (double)facts->replications_max);
-    return (uint32_t)fmin(fmax(needed, has + 1.0), limit);
+    return (uint32_t)fmin(fmax(needed, count + 1.0), limit);
 }
 
 bool runner_extend(struct runner *runner, bool *more) {

@@ -48,19 +48,19 @@ static void add_products(const struct runner *runner, struct text *out) {
 /* Prints the title and a line such as `5 replications of 100 s after 20 s of warm-up, seed 1`. */
 static void print_method(const struct runner *runner) {
     const struct experiment_facts *facts = runner->facts;
-    uint32_t least = UINT32_MAX, most = 0;
+    uint32_t replications_min = UINT32_MAX, replications_max = 0;
     for (size_t i = 0; i < facts->points; i++) {
-        least = MIN(least, runner->points[i].wanted);
-        most = MAX(most, runner->points[i].wanted);
+        replications_min = MIN(replications_min, runner->points[i].wanted);
+        replications_max = MAX(replications_max, runner->points[i].wanted);
     }
 
     SCOPED_TEXT(out);
     text_add(&out, "%s\n%s, ", facts->title, runner->workload);
-    summary_add_method(facts, least, most, &out);
-    if (most > 1 || facts->batches > 0) {
+    summary_add_method(facts, replications_min, replications_max, &out);
+    if (replications_max > 1 || facts->batches > 0) {
         text_add(&out, "; +- half the 95%% confidence interval");
     }
-    if (most == 1 && facts->batches > 0) {
+    if (replications_max == 1 && facts->batches > 0) {
         text_add(&out, ", from batches");
     }
     text_add(&out, "\n");

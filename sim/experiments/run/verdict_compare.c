@@ -102,8 +102,8 @@ static void add_change(const struct verdict_difference *difference, struct text 
 
 static json_t *json_of(double value) { return isfinite(value) ? json_real(statistics_round(value, 6)) : json_null(); }
 
-static void tell(struct runner_verdict *verdict, const struct point *point,
-                 const struct verdict_difference *difference) {
+static void report_difference(struct runner_verdict *verdict, const struct point *point,
+                              const struct verdict_difference *difference) {
     const struct experiment *experiment = verdict->results->experiment;
     SCOPED_TEXT(place);
     experiment_tell_settings(experiment, point->number, &place);
@@ -160,7 +160,7 @@ static void compare_point(struct runner_verdict *verdict, size_t number, size_t 
     struct csv base_runs = verdict_runs_of(verdict, base);
 
     struct verdict_difference difference = choose_difference(&point.spec, &runs.cells, &base_runs.cells, comparisons);
-    tell(verdict, &point, &difference);
+    report_difference(verdict, &point, &difference);
     if (demand_of(&point.spec).has_own) {
         text_add(
             &verdict->lines,
