@@ -94,7 +94,7 @@ enum exit_code calibrate_on(struct calibration *calibration, struct server_order
                                          .file_count = calibration->arguments.count,
                                          .sets = sets.items,
                                          .set_count = sets.count,
-                                         .is_live = true};
+                                         .is_on_server = true};
     struct experiment *experiment = experiment_load(&request, &calibration->errors);
     if (experiment == NULL) {
         vector_free(&sets);

@@ -112,7 +112,7 @@ static void resolve_variable(struct plan_arguments *arguments) {
         struct experiment_request request = cli_request(&arguments->config);
         SCOPED_TEXT(key);
         struct text error = {0};
-        request.is_live = arguments->config.uses_server;
+        request.is_on_server = arguments->config.uses_server;
         if (!experiment_full_key(&request, word, &key, &error)) {
             cli_bad_usage(arguments->command, "--vary %s: %s", word, error.bytes);
         }
@@ -378,7 +378,7 @@ static int plan(const struct plan_arguments *arguments) {
         request.budget_s = (double)arguments->search_ns / 1e9;
     }
 
-    experiment.is_live = arguments->order.word != NULL;
+    experiment.is_on_server = arguments->order.word != NULL;
     experiment.default_server_seed = server_measure_default_seed(&arguments->order);
     if (arguments->order.word != NULL) {
         return (int)plan_on(&request, &arguments->order, arguments->recalibrates);

@@ -92,7 +92,7 @@ static bool overrules(struct explore_server *server, struct server_explorer *exp
     }
     effort.rounds *= server->round_factor;
 
-    struct probe_survey survey;
+    struct server_survey survey;
     server_explore_orders(explorer, input, effort, &survey);
     vector_push(&server->samples, explore_server_describe(&survey, cure));
 
@@ -110,7 +110,7 @@ static bool overrules(struct explore_server *server, struct server_explorer *exp
 static void play_file(struct explore_server *server, struct server_explorer *explorer, struct explore_result *result) {
     if (explore_is_unsafe(&result->answer)) {
         /* Play one order first, so that errors are reported with the lines of the user's file. */
-        struct probe_survey survey;
+        struct server_survey survey;
         server_explore_orders(explorer, &result->input, (struct server_effort){.orders = 1}, &survey);
         explore_answer_free(&survey.answer);
         text_free(&survey.bounds);

@@ -45,7 +45,7 @@ void explore_server_free(struct explore_server *server);
 
 /* ---- explore_server_show.c ---- */
 
-struct explore_sample explore_server_describe(const struct probe_survey *survey, const char *cure);
+struct explore_sample explore_server_describe(const struct server_survey *survey, const char *cure);
 /* Prints the whole answer, if the server gives it. Returns an exit code. */
 int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments,
                                 const struct explore_result *result);

@@ -25,7 +25,7 @@ static void add_rounds(uint64_t rounds, struct text *out) {
     text_add(out, "%" PRIu64 " round%s with the sessions at the same time", rounds, text_plural(rounds));
 }
 
-static void add_sentence(const struct probe_survey *survey, struct text *out) {
+static void add_sentence(const struct server_survey *survey, struct text *out) {
     const struct explore_answer *answer = &survey->answer;
     if (answer->orders == 0) {
         text_add(out, "no order was played");
@@ -59,7 +59,7 @@ static void add_sentence(const struct probe_survey *survey, struct text *out) {
     }
 }
 
-struct explore_sample explore_server_describe(const struct probe_survey *survey, const char *cure) {
+struct explore_sample explore_server_describe(const struct server_survey *survey, const char *cure) {
     struct explore_sample sample = {.orders = survey->answer.orders,
                                     .rounds = survey->rounds,
                                     .differences = survey->differences,

@@ -132,7 +132,7 @@ static bool config_load(struct plot *plot, struct text *errors) {
                                          .file_count = 1,
                                          .text = plot->manifest.config != NULL ? plot->manifest.config : "\n",
                                          .set_count = plot->changes.sets.count - plot->first_own_set,
-                                         .is_live = manifest_is_measured(&plot->manifest)};
+                                         .is_on_server = manifest_is_measured(&plot->manifest)};
     if (request.set_count > 0) {
         request.sets = (const char *const *)&plot->changes.sets.items[plot->first_own_set];
     }

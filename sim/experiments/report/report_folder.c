@@ -124,8 +124,10 @@ static bool manifest_open(struct report_folder *folder) {
         return false;
     }
 
-    struct experiment_request request = {
-        .files = &folder->path, .file_count = 1, .text = manifest->config, .is_live = manifest_is_measured(manifest)};
+    struct experiment_request request = {.files = &folder->path,
+                                         .file_count = 1,
+                                         .text = manifest->config,
+                                         .is_on_server = manifest_is_measured(manifest)};
     folder->experiment = experiment_load(&request, &folder->config_error);
     return true;
 }

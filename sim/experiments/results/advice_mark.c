@@ -84,7 +84,7 @@ void advice_add_mark(const struct advice_finding *finding, const struct experime
         } else {
             text_add(out, ". A longer --duration may let them finish.");
         }
-        if (!experiment_facts(experiment)->is_live) {
+        if (!experiment_facts(experiment)->is_on_server) {
             text_add(out, " The metric in_system_ms includes them.");
         }
         break;

@@ -269,7 +269,7 @@ bool results_add_prediction(struct results *results, const char *summary, struct
 
 /* Measurements need no subfolder, because the previous ones are set aside in any case. */
 bool results_redirect_interrupted(struct results *results, struct text *error) {
-    if (experiment_facts(results->experiment)->is_live || !manifest_folder_is_complete(results->folder)) {
+    if (experiment_facts(results->experiment)->is_on_server || !manifest_folder_is_complete(results->folder)) {
         return true;
     }
 

@@ -240,7 +240,7 @@ static void recover_with(const char *folder, const struct journal *journal, cons
                                         .file_count = 1,
                                         .text = header->config,
                                         .description = header->description,
-                                        .is_live = true};
+                                        .is_on_server = true};
     struct experiment *experiment = load_in(string_at(facts, "directory"), &config, error);
     if (experiment == NULL) {
         return;

@@ -186,7 +186,7 @@ static void print_simulated(const struct runner *runner) {
 static enum exit_code print_summary(struct runner *runner) {
     enum exit_code end = EXIT_CODE_DONE;
     print_method(runner);
-    if (runner->facts->is_live) {
+    if (runner->facts->is_on_server) {
         end = report_export(runner->folder, &(struct export_request){.format = EXPORT_TEXT});
     } else {
         print_simulated(runner);

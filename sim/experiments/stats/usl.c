@@ -100,13 +100,13 @@ static void read_fit(gsl_multifit_nlinear_workspace *work, const struct sample *
     fit->c_error = sqrt(variance * gsl_matrix_get(covariance, PARAMETER_C, PARAMETER_C));
     gsl_matrix_free(covariance);
 
-    fit->n_least = sample->points[0].n;
+    fit->n_min = sample->points[0].n;
     fit->n_max = sample->points[0].n;
     for (size_t i = 0; i < sample->count; i++) {
         const struct usl_point *point = &sample->points[i];
         double miss = fabs(usl_at(fit, point->n) / point->throughput - 1);
         fit->miss_max = fmax(fit->miss_max, miss);
-        fit->n_least = fmin(fit->n_least, point->n);
+        fit->n_min = fmin(fit->n_min, point->n);
         fit->n_max = fmax(fit->n_max, point->n);
     }
 }

@@ -21,7 +21,7 @@ struct usl_point {
 struct usl {
     double a, b, c;
     double a_error, b_error, c_error; /* standard errors */
-    double n_least, n_max;            /* the range of n that was measured */
+    double n_min, n_max;              /* the range of n that was measured */
     double miss_max;                  /* the largest |measured - fitted| / measured */
 };
 

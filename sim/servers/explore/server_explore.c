@@ -132,7 +132,7 @@ struct server_search {
     const struct explore_input *input;
     bool compares;
     int64_t reserved_ns; /* the end of the time limit that is kept for the rounds */
-    struct probe_survey *survey;
+    struct server_survey *survey;
     struct server_script instance;
     struct server_orders orders;
     struct server_values values;
@@ -301,7 +301,7 @@ static bool count_round(const struct server_rounds *rounds, struct sql_play *pla
 }
 
 static void play_rounds(struct server_search *search, uint64_t rounds_max, struct progress *progress) {
-    struct probe_survey *survey = search->survey;
+    struct server_survey *survey = search->survey;
     bool has_rivals = search->instance.script.sessions.count > 1 || search->orders.types.count > 0;
     if (!has_rivals || survey->answer.orders == 0 || explore_is_unsafe(&survey->answer)) {
         return;
@@ -346,14 +346,14 @@ static void describe_bounds(const struct server_search *search, struct text *out
 }
 
 void server_explore_orders(struct server_explorer *explorer, const struct explore_input *input,
-                           struct server_effort effort, struct probe_survey *survey) {
+                           struct server_effort effort, struct server_survey *survey) {
     struct server_search search = {.input = input, .compares = effort.compares, .survey = survey};
     if (effort.rounds > 0) {
         search.reserved_ns = explorer->limit_ns / 4;
     }
     search.values.count = input->values > 0 ? input->values : EXPLORE_VALUES_DEFAULT;
 
-    *survey = (struct probe_survey){.is_stopped = true};
+    *survey = (struct server_survey){.is_stopped = true};
     if (open_script(explorer, input, input->bytes, input->length, &search.instance)) {
         if (explorer->level == NULL) {
             explorer->level = level_sql_names[search.instance.level];

@@ -18,7 +18,7 @@ struct server_explorer {
     const char *level;          /* the level of the clients in the first search of orders, or NULL before it */
 };
 
-struct probe_survey {
+struct server_survey {
     struct explore_answer answer;
     uint64_t differences; /* the orders whose results the model does not predict */
     uint64_t rounds;      /* the rounds with all sessions at the same time (server_rounds.h) */
@@ -42,7 +42,7 @@ struct server_replay {
 };
 
 void server_explore_orders(struct server_explorer *explorer, const struct explore_input *input,
-                           struct server_effort effort, struct probe_survey *survey);
+                           struct server_effort effort, struct server_survey *survey);
 /* Plays the example of a finding in `input`. If the finding depends on timing, up to `rounds_max` rounds follow. */
 struct server_replay server_explore_example(struct server_explorer *explorer, const struct explore_input *input,
                                             const struct explore_finding *finding, uint64_t rounds_max);

@@ -34,14 +34,14 @@ struct probe_fitting {
 /* ---- The SQL ---- */
 
 /* If no algorithm of the config models the server, the default algorithm for that server is used instead. */
-static bool load_curves(struct probe_fitting *fitting, bool is_live, struct text *errors) {
-    struct rate_curve *curves = is_live ? fitting->live : fitting->model;
+static bool load_curves(struct probe_fitting *fitting, bool is_on_server, struct text *errors) {
+    struct rate_curve *curves = is_on_server ? fitting->live : fitting->model;
     struct experiment_request request = fitting->order.experiment;
-    request.is_live = is_live;
+    request.is_on_server = is_on_server;
     request.may_shorten = false;
     request.note = NULL;
 
-    rate_curve_load_probes(curves, fitting->server, fitting->clients, request.is_live);
+    rate_curve_load_probes(curves, fitting->server, fitting->clients, request.is_on_server);
     rate_curve_plan(&curves[RATE_OWN], RATE_OWN, fitting->clients);
     if (!sweep_sql_is_alone(&request) && rate_curve_load(&curves[RATE_OWN], &request, curves, errors)) {
         return true;

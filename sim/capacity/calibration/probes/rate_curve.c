@@ -58,12 +58,13 @@ static void add_probe_config(enum rate_kind kind, const char *server, struct tex
     text_add(out, ";\n-- transaction probe\n\\set id random(1, %d)\n%s", kinds[kind].rows, kinds[kind].sql);
 }
 
-static struct experiment *load_probe(enum rate_kind kind, const char *server, bool is_live) {
+static struct experiment *load_probe(enum rate_kind kind, const char *server, bool is_on_server) {
     SCOPED_TEXT(config);
     add_probe_config(kind, server, &config);
     const char *name = "the calibration's probe";
     const char *level = "level=serializable";
-    struct experiment_request request = {.files = &name, .file_count = 1, .text = config.bytes, .is_live = is_live};
+    struct experiment_request request = {
+        .files = &name, .file_count = 1, .text = config.bytes, .is_on_server = is_on_server};
     if (kind == RATE_CLASH) {
         request.sets = &level;
         request.set_count = 1;
@@ -75,10 +76,10 @@ static struct experiment *load_probe(enum rate_kind kind, const char *server, bo
     return experiment;
 }
 
-void rate_curve_load_probes(struct rate_curve *curves, const char *server, int64_t clients_max, bool is_live) {
+void rate_curve_load_probes(struct rate_curve *curves, const char *server, int64_t clients_max, bool is_on_server) {
     for (enum rate_kind kind = 0; kind < RATE_OWN; kind++) {
         struct rate_curve *curve = &curves[kind];
-        *curve = (struct rate_curve){.experiment = load_probe(kind, server, is_live)};
+        *curve = (struct rate_curve){.experiment = load_probe(kind, server, is_on_server)};
         experiment_point(curve->experiment, 0, &curve->setting);
 
         /* PostgreSQL's reads take no locks, so the probe for deadlocks would not deadlock there. */

@@ -31,7 +31,7 @@ struct rate_curve {
 /* Adds the points of this kind of curve, with at most `clients_max` clients. */
 void rate_curve_plan(struct rate_curve *curve, enum rate_kind kind, int64_t clients_max);
 /* Loads and plans curves[0 .. RATE_OWN - 1]. `server` is postgres, mysql or mariadb. */
-void rate_curve_load_probes(struct rate_curve *curves, const char *server, int64_t clients_max, bool is_live);
+void rate_curve_load_probes(struct rate_curve *curves, const char *server, int64_t clients_max, bool is_on_server);
 /* Takes the request's first point whose algorithm models the same product as `probe`. Returns false with a message. */
 bool rate_curve_load(struct rate_curve *curve, const struct experiment_request *request, const struct rate_curve *probe,
                      struct text *errors);

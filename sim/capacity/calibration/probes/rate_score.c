@@ -295,8 +295,8 @@ static enum exit_code fit_and_score(struct rate_score *score, struct rate_curve 
 static enum exit_code score_server(struct rate_score *score) {
     struct rate_curve probes[RATE_OWN];
     int64_t planned_clients = 0; /* the points come from the file */
-    bool is_live = false;
-    rate_curve_load_probes(probes, score->server, planned_clients, is_live);
+    bool is_on_server = false;
+    rate_curve_load_probes(probes, score->server, planned_clients, is_on_server);
 
     size_t points = 0;
     for (int kind = 0; kind < RATE_OWN; kind++) {

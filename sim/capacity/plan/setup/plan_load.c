@@ -93,8 +93,8 @@ static void print_mistakes(const struct plan *plan, const char *set, const char 
 }
 
 /* Loads the configs. `set` is NULL or a KEY=VALUE of the varied key, which then replaces any --only of that key.
- * With `is_live`, the configs are loaded for a server, so the model need not accept them. */
-static struct experiment *load(const struct plan *plan, const char *set, bool is_live, struct text *errors) {
+ * With `is_on_server`, the configs are loaded for a server, so the model need not accept them. */
+static struct experiment *load(const struct plan *plan, const char *set, bool is_on_server, struct text *errors) {
     struct experiment_request request = *plan->request->experiment;
     VECTOR(const char *) sets = {0};
     for (size_t i = 0; i < request.set_count; i++) {
@@ -118,8 +118,8 @@ static struct experiment *load(const struct plan *plan, const char *set, bool is
     request.set_count = sets.count;
     request.onlys = onlys.items;
     request.only_count = onlys.count;
-    request.is_live = is_live;
-    request.has_server = plan->request->experiment->is_live;
+    request.is_on_server = is_on_server;
+    request.has_server = plan->request->experiment->is_on_server;
     struct experiment *experiment = experiment_load(&request, errors);
 
     vector_free(&sets);
@@ -129,7 +129,7 @@ static struct experiment *load(const struct plan *plan, const char *set, bool is
 
 static struct experiment *load_and_report(const struct plan *plan, const char *set) {
     SCOPED_TEXT(errors);
-    struct experiment *experiment = load(plan, set, plan->request->experiment->is_live, &errors);
+    struct experiment *experiment = load(plan, set, plan->request->experiment->is_on_server, &errors);
     print_mistakes(plan, set, text_string(&errors));
     return experiment;
 }
@@ -179,8 +179,8 @@ static struct experiment *load_for_model(struct plan *plan, const char *set) {
     }
 
     SCOPED_TEXT(errors);
-    bool is_live = false;
-    struct experiment *experiment = load(plan, set, is_live, &errors);
+    bool is_on_server = false;
+    struct experiment *experiment = load(plan, set, is_on_server, &errors);
     if (experiment == NULL) {
         int first_line_length = (int)strcspn(text_string(&errors), "\n");
         text_add(&plan->no_prediction, "the model refuses the SQL (%.*s)", first_line_length, text_string(&errors));
@@ -198,7 +198,7 @@ static struct experiment *load_unvaried(const struct plan *plan, bool *has_place
     }
 
     SCOPED_TEXT(ignored);
-    struct experiment *experiment = load(plan, no_set, plan->request->experiment->is_live, &ignored);
+    struct experiment *experiment = load(plan, no_set, plan->request->experiment->is_on_server, &ignored);
     if (experiment != NULL) {
         return experiment;
     }
