@@ -27,7 +27,8 @@ struct probe_fitting {
     struct probe_calibration *result;
     const char *server;
     int64_t clients;
-    struct rate_curve model[RATE_KINDS], live[RATE_KINDS]; /* the same SQL, loaded for the simulator and the server */
+    struct rate_curve model[RATE_KINDS],
+        on_server[RATE_KINDS]; /* the same SQL, loaded for the simulator and the server */
     struct text folder, head;
 };
 
@@ -35,7 +36,7 @@ struct probe_fitting {
 
 /* If no algorithm of the config models the server, the default algorithm for that server is used instead. */
 static bool load_curves(struct probe_fitting *fitting, bool is_on_server, struct text *errors) {
-    struct rate_curve *curves = is_on_server ? fitting->live : fitting->model;
+    struct rate_curve *curves = is_on_server ? fitting->on_server : fitting->model;
     struct experiment_request request = fitting->order.experiment;
     request.is_on_server = is_on_server;
     request.may_shorten = false;
@@ -302,7 +303,7 @@ static enum exit_code measure(struct probe_fitting *fitting) {
     SCOPED_TEXT(settings);
     const char *folder = fitting->folder.bytes;
     enum exit_code end =
-        probe_survey(fitting->order.target, fitting->live, fitting->order.seconds, &probes, &own, &settings);
+        probe_survey(fitting->order.target, fitting->on_server, fitting->order.seconds, &probes, &own, &settings);
 
     /* The finished runs are saved even after a failure. */
     if (!picture_write(folder, "probes.csv", &probes) || !picture_write(folder, "curves.csv", &own) ||
@@ -430,13 +431,13 @@ enum exit_code probe_calibrate(const struct probe_calibration_order *order, stru
         /* All curves run with the system of the first probe. */
         int64_t drivers = fitting.model[RATE_OWN].setting.spec.system.drivers;
         fitting.model[0].setting.spec.system.drivers = drivers;
-        fitting.live[0].setting.spec.system.drivers = drivers;
+        fitting.on_server[0].setting.spec.system.drivers = drivers;
         end = find_config(&fitting);
     }
 
     for (int kind = 0; kind < RATE_KINDS; kind++) {
         rate_curve_free(&fitting.model[kind]);
-        rate_curve_free(&fitting.live[kind]);
+        rate_curve_free(&fitting.on_server[kind]);
     }
     text_free(&fitting.folder);
     text_free(&fitting.head);
