@@ -119,3 +119,24 @@ mix() {
     says 'same value' "$ccsim" trace in.ini --for 500ms -o out
     says 'same value' "$ccsim" plan in.ini --p99 1s --set experiment.duration=2s -o planned
 }
+
+@test "retries shorten a random pause in the user's own transaction" {
+    mix occ 1 'r(t 1) think(exp(5ms)) w(t 1, +=1)'
+    says 'short attempts commit' simulate in.ini
+    mix occ 1 'r(t 1) think(5ms) w(t 1, +=1)'
+    omits 'short attempts commit' simulate in.ini
+}
+
+@test "MariaDB: a queue with SKIP LOCKED" {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY);' 'INSERT INTO t VALUES (1), (2);' '-- transaction a' 'BEGIN;' \
+        'SELECT id FROM t ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED;' 'COMMIT;' >in.sql
+    says 'more slowly' simulate in.sql -a mariadb
+    omits 'more slowly' simulate in.sql -a mysql
+}
+
+@test "waits for very many rows" {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, v int);' 'INSERT INTO t SELECT i, 0 FROM generate_series(1, 2000) i;' \
+        '-- transaction a' '\set k random(1, 2000)' 'BEGIN;' 'UPDATE t SET v = v + 1 WHERE id = :k;' '\sleep 50 ms' 'COMMIT;' >in.sql
+    says 'lower bounds' "$ccsim" run in.sql -c 1000 --duration 1s --replications 1 --no-plot -o many
+    omits 'lower bounds' simulate in.sql
+}

@@ -17,6 +17,9 @@ static const struct {
     {DIFFERENCE_EARLY_ENTRY, "a row changed after its index entry was read, which can give a false anomaly"},
     {DIFFERENCE_DOUBLE_READ, "a sort or a join counted as reading a changed row twice, which can give a false anomaly"},
     {DIFFERENCE_DISTANT_COLUMNS, "lost updates may be too many, because columns 32 places apart count as one"},
+    {DIFFERENCE_SLOW_SKIPS,
+     "above READ COMMITTED, a real MariaDB can run a queue with SKIP LOCKED ten times more slowly"},
+    {DIFFERENCE_MANY_ROWS, "transactions waited for over 1,024 rows, so the waits for single rows are lower bounds"},
 };
 
 void differences_describe(unsigned differences, struct text *out) {

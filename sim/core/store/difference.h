@@ -16,12 +16,15 @@ enum difference {
     DIFFERENCE_SIREAD_MEMORY = 1 << 5,
     DIFFERENCE_TWO_ROWS = 1 << 6,
     DIFFERENCE_SAME_VALUE = 1 << 7,
-    DIFFERENCES_OF_SERVERS = (1 << 8) - 1,
+    DIFFERENCE_SLOW_SKIPS = 1 << 8,
+    DIFFERENCES_OF_SERVERS = (1 << 9) - 1,
 
     /* The certifier may count too many anomalies. */
-    DIFFERENCE_EARLY_ENTRY = 1 << 8,
-    DIFFERENCE_DOUBLE_READ = 1 << 9,
-    DIFFERENCE_DISTANT_COLUMNS = 1 << 10
+    DIFFERENCE_EARLY_ENTRY = 1 << 9,
+    DIFFERENCE_DOUBLE_READ = 1 << 10,
+    DIFFERENCE_DISTANT_COLUMNS = 1 << 11,
+
+    DIFFERENCE_MANY_ROWS = 1 << 12 /* see blames.has_lower_bounds */
 };
 
 /* Describes each case in the bit set, without a final full stop. */

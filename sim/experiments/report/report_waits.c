@@ -97,7 +97,7 @@ static void add_heading(const struct cells *summary, size_t point, struct text *
     text_add(out, ": for each commit, ");
     if (has_value(summary, point, wait_metric(summary, point))) {
         add_ms(waited_ms(summary, point), out);
-        text_add(out, " in waits and ");
+        text_add(out, " in %s and ", has_causes(summary, point) ? "lock waits" : "waits");
     }
 
     if (has_causes(summary, point)) {

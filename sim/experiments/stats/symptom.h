@@ -22,7 +22,7 @@ bool symptom_free_polls(starvation_reader *read, const void *row, const struct r
 
 /* The workload's option for a pause inside a transaction, if that pause is random. Otherwise NULL. */
 const struct option *symptom_random_pause(const struct run_spec *spec);
-/* Whether mainly the attempts that drew a short pause committed, so that retries shortened the work. */
+/* Whether mainly the attempts that drew a short pause or cost committed, so that retries shortened the work. */
 bool symptom_shortened_work(starvation_reader *read, const void *row, const struct run_spec *spec);
 
 /* Whether SQL on MySQL or MariaDB waits for locks so often that the work of InnoDB's lock manager matters. The model

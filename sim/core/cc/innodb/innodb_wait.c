@@ -137,6 +137,9 @@ enum cc_status innodb_wait(struct cc *cc, struct txn *txn, const struct innodb_p
         return txn_fail(txn, REASON_NOWAIT);
     }
     if (patience == SKIP_LOCKED) {
+        if (!cc->timeless && !innodb_is_mysql(cc) && innodb_owner(txn)->level > INNODB_RC) {
+            cc->differences |= DIFFERENCE_SLOW_SKIPS;
+        }
         return CC_SKIP;
     }
     innodb_lock_enqueue(cc, txn, place, type);
