@@ -15,74 +15,121 @@ static const char idle[] = "grant|revoke|comment|raise|null|end|create role|crea
 
 /* Whether the condition searches the catalog for the name that the DDL behind it creates. */
 static bool tests_existence(struct sql_reader *reader, const struct sql_token *condition, const struct sql_token *ddl) {
-    const struct sql_token *name = sql_phrase_find(ddl, "type|constraint|column|index|trigger|policy|;");
-    if (!sql_phrase_at(condition, "if not exists (") || sql_behind_brackets(condition + 3) + 1 != ddl ||
-        name->kind != SQL_TOKEN_WORD) {
+    size_t opening = sql_phrase_at(condition, "if not exists (");
+    if (opening == 0) {
         return false;
     }
-    name += name[1].kind != SQL_TOKEN_END && sql_token_is(name + 2, ".") ? 3 : 1;
+    const struct sql_token *then = sql_behind_brackets(condition + opening - 1);
+    const struct sql_token *kind = sql_phrase_find(ddl, "type|constraint|column|index|trigger|policy|;");
+    if (then + 1 != ddl || kind->kind != SQL_TOKEN_WORD) {
+        return false;
+    }
+
+    const struct sql_token *name = kind + 1;
+    if (name->kind != SQL_TOKEN_END && sql_token_is(name + 1, ".")) {
+        name += 2; /* behind its schema */
+    }
+
     const char *text = sql_arena_string(reader->arena, condition->start, (size_t)(ddl->start - condition->start));
-    const char *word = sql_token_text(reader->arena, name, SQL_POSTGRES), *found = strcasestr(text, word);
-    return found != NULL && found > text && found[-1] == '\'' && found[strlen(word)] == '\'' &&
-           (strcasestr(text, "pg_") != NULL || strcasestr(text, "information_schema") != NULL);
+    const char *word = sql_token_text(reader->arena, name, SQL_POSTGRES);
+    const char *found = strcasestr(text, word);
+    if (found == NULL || found == text) {
+        return false;
+    }
+
+    bool is_quoted = found[-1] == '\'' && found[strlen(word)] == '\'';
+    bool reads_catalog = strcasestr(text, "pg_") != NULL || strcasestr(text, "information_schema") != NULL;
+    return is_quoted && reads_catalog;
+}
+
+static bool executes_grant_or_revoke(const struct sql_token *execute) {
+    const struct sql_token *command = execute + sql_phrase_at(execute, "execute format (|execute");
+    return strncasecmp(command->start, "'grant ", strlen("'grant ")) == 0 ||
+           strncasecmp(command->start, "'revoke ", strlen("'revoke ")) == 0;
+}
+
+static void add_ddl(struct sql_reader *reader, const struct sql_token *first, const struct sql_token *end,
+                    struct sql_statements *out) {
+    struct sql_lexer text = {.at = first->start, .place = first->place, .dialect = reader->lexer.dialect};
+    struct sql_statement *ddl = sql_reader_parse(reader, text, end->start);
+    if (ddl != NULL) {
+        sql_push(reader->arena, out, ddl);
+    }
 }
 
 /* Returns whether the block is plain. With `out`, it also parses the DDL. */
 static bool read_body(struct sql_reader *reader, const struct sql_token *token, struct sql_statements *out) {
-    bool is_first = false,
-         is_conditional = false; /* only the first DDL behind a BEGIN or an IF NOT EXISTS is sure to be tried */
+    /* Only the first DDL behind a BEGIN or an IF NOT EXISTS is sure to be tried. */
+    bool allows_ddl = false;
+    bool has_unknown_branch = false;
+
     while (token->kind != SQL_TOKEN_END) {
-        const struct sql_token *next = sql_phrase_find(token, ";");
-        if (sql_phrase_at(token, "begin|declare|else")) {
-            is_first = true;
-            is_conditional |= sql_token_is(token, "else");
-            next = sql_token_is(token, "declare") ? sql_phrase_find(token, "begin") : token;
+        const struct sql_token *last = sql_phrase_find(token, ";"); /* the last token that this round handles */
+        if (sql_token_is(token, "declare")) {
+            allows_ddl = true;
+            last = sql_phrase_find(token, "begin");
+        } else if (sql_phrase_at(token, "begin|else")) {
+            allows_ddl = true;
+            has_unknown_branch |= sql_token_is(token, "else");
+            last = token;
         } else if (sql_phrase_at(token, "if|elsif|for|foreach|exception|when")) {
-            next = sql_phrase_find(token, "then|loop");
-            is_first = next->kind != SQL_TOKEN_END && tests_existence(reader, token, next + 1);
-            is_conditional |= !is_first && !sql_phrase_at(token, "exception|when");
+            last = sql_phrase_find(token, "then|loop");
+            allows_ddl = last->kind != SQL_TOKEN_END && tests_existence(reader, token, last + 1);
+            if (!allows_ddl && !sql_phrase_at(token, "exception|when")) {
+                has_unknown_branch = true;
+            }
         } else if (sql_phrase_at(token, "execute")) {
-            const char *command = token[sql_phrase_at(token, "execute format (|execute")].start;
-            if (strncasecmp(command, "'grant ", 7) != 0 && strncasecmp(command, "'revoke ", 8) != 0) {
+            if (!executes_grant_or_revoke(token)) {
                 return false;
             }
         } else if (!sql_phrase_at(token, idle)) {
-            if (!sql_phrase_at(token, "create|alter") || !is_first || is_conditional) {
+            if (!sql_phrase_at(token, "create|alter") || !allows_ddl || has_unknown_branch) {
                 return false;
             }
-            is_first = false;
-            struct sql_lexer text = {token->start, NULL, token->place, reader->lexer.dialect};
-            struct sql_statement *ddl = out != NULL ? sql_reader_parse(reader, text, next->start) : NULL;
-            if (ddl != NULL) {
-                sql_push(reader->arena, out, ddl);
+            allows_ddl = false;
+            if (out != NULL) {
+                add_ddl(reader, token, last, out);
             }
         }
-        token = next + (next->kind != SQL_TOKEN_END);
+
+        if (last->kind == SQL_TOKEN_END) {
+            break;
+        }
+        token = last + 1;
     }
     return true;
 }
 
 bool sql_block_read(struct sql_reader *reader, struct sql_lexer text, struct sql_statements *out) {
     struct sql_lexer ahead = text;
-    struct sql_token first = sql_token_next(&ahead), body = sql_token_next(&ahead);
+    struct sql_token first = sql_token_next(&ahead);
+    struct sql_token body = sql_token_next(&ahead);
     if (!sql_token_is(&first, "do") || body.kind != SQL_TOKEN_STRING || *body.start != '$') {
         return false;
     }
-    size_t tag = 2 + strcspn(body.start + 1, "$");
-    sql_lexer_skip(&text, body.start + tag);
-    text.end = body.start + body.length - tag;
+
+    size_t quote_length = strlen("$$") + strcspn(body.start + 1, "$"); /* of $tag$ */
+    sql_lexer_skip(&text, body.start + quote_length);
+    text.end = body.start + body.length - quote_length;
+
     VECTOR(struct sql_token) tokens = {0};
-    vector_push(&tokens, first);
-    while (first.kind != SQL_TOKEN_END) {
-        first = sql_token_next(&text);
-        sql_token_find_hash(&first, &text);
-        if (first.kind != SQL_TOKEN_COMMENT) {
-            vector_push(&tokens, first);
+    vector_push(&tokens, first); /* sql_phrase_find needs a token before the body */
+    struct sql_token token;
+    do {
+        token = sql_token_next(&text);
+        sql_token_find_hash(&token, &text);
+        if (token.kind != SQL_TOKEN_COMMENT) {
+            vector_push(&tokens, token);
         }
+    } while (token.kind != SQL_TOKEN_END);
+
+    /* The first pass only tests the block, so that no DDL of another kind of block is parsed. */
+    bool is_plain = read_body(reader, tokens.items + 1, NULL);
+    if (is_plain) {
+        reader->parse.is_conditional_ddl = true;
+        read_body(reader, tokens.items + 1, out);
+        reader->parse.is_conditional_ddl = false;
     }
-    reader->parse.is_conditional_ddl = true;
-    bool is_plain = read_body(reader, tokens.items + 1, NULL) && read_body(reader, tokens.items + 1, out);
-    reader->parse.is_conditional_ddl = false;
     vector_free(&tokens);
     return is_plain;
 }

@@ -18,12 +18,16 @@ static bool begins_with(const char *at, const char *end, const char *text) {
 }
 
 static bool contains(const char *at, const char *end, const char *text) {
-    while ((at = memchr(at, *text, (size_t)(end - at))) != NULL) {
-        if (begins_with(at++, end, text)) {
+    for (;;) {
+        const char *candidate = memchr(at, *text, (size_t)(end - at));
+        if (candidate == NULL) {
+            return false;
+        }
+        if (begins_with(candidate, end, text)) {
             return true;
         }
+        at = candidate + 1;
     }
-    return false;
 }
 
 /* ---- Logs ---- */
@@ -40,20 +44,33 @@ static const char *log_of_line(const char *at, const char *end) {
 
 /* A log may be quoted in comments. In a file with tables, the lines of an error below a prompt are no log either. */
 const char *sql_detect_log(const char *bytes, size_t length, const char **at) {
-    const char *end = bytes + length, *format = NULL;
-    bool in_comment = false, has_table = false;
-    for (const char *line = bytes; line < end;) {
+    const char *end = bytes + length;
+    const char *format = NULL;
+    bool in_comment = false;
+    bool has_table = false;
+    for (const char *line = bytes; line < end; line = sql_next_line(line, end)) {
         const char *stop = sql_line_end(line, end);
-        in_comment |= contains(line, stop, "/*");
-        in_comment &= !contains(line, stop, "*/");
-        has_table |= contains(line, stop, "CREATE TABLE") || contains(line, stop, "create table");
-        if (format == NULL && !in_comment && *line != '#' && !contains(line, stop, "-- ")) {
+        if (contains(line, stop, "*/")) {
+            in_comment = false;
+        } else if (contains(line, stop, "/*")) {
+            in_comment = true;
+        }
+        if (contains(line, stop, "CREATE TABLE") || contains(line, stop, "create table")) {
+            has_table = true;
+        }
+
+        bool is_comment = in_comment || *line == '#' || contains(line, stop, "-- ");
+        if (format == NULL && !is_comment) {
             format = log_of_line(line, stop);
             *at = line;
         }
-        line = stop + (stop < end);
     }
-    bool is_transcript = has_table && (contains(bytes, end, "=# ") || contains(bytes, end, "=> "));
+    if (format == NULL) {
+        return NULL;
+    }
+
+    bool has_prompt = contains(bytes, end, "=# ") || contains(bytes, end, "=> ");
+    bool is_transcript = has_table && has_prompt;
     return is_transcript ? NULL : format;
 }
 
@@ -66,10 +83,12 @@ static bool has_suffix(const char *name, const char *suffix) {
 
 /* Whether a statement begins at the start of the line, or behind a mark, a prompt or another statement. */
 static bool line_has_statement(struct sql_lexer line) {
-    static const char *const pairs[][2] = {
-        {"create", "table"}, {"select", "from"}, {"insert", "into"}, {"delete", "from"}, {"update", "set"}};
+    static const struct {
+        const char *first, *later;
+    } keywords[] = {{"create", "table"}, {"select", "from"}, {"insert", "into"}, {"delete", "from"}, {"update", "set"}};
     const char *awaited = NULL;
-    for (bool may_begin = true;;) {
+    bool may_begin = true;
+    for (;;) {
         struct sql_token token = sql_token_next(&line);
         if (token.kind == SQL_TOKEN_END || *token.start == '#' || begins_with(token.start, line.end, "//")) {
             return false;
@@ -77,8 +96,13 @@ static bool line_has_statement(struct sql_lexer line) {
         if (awaited != NULL && sql_token_is(&token, awaited)) {
             return true;
         }
-        for (size_t i = 0; may_begin && i < COUNT(pairs); i++) {
-            awaited = sql_token_is(&token, pairs[i][0]) ? pairs[i][1] : awaited;
+
+        if (may_begin) {
+            for (size_t i = 0; i < COUNT(keywords); i++) {
+                if (sql_token_is(&token, keywords[i].first)) {
+                    awaited = keywords[i].later;
+                }
+            }
         }
         may_begin = token.kind == SQL_TOKEN_SYMBOL && strchr(";:>{", token.start[token.length - 1]) != NULL;
     }
@@ -89,17 +113,22 @@ bool sql_script_is_sql(const char *name, const char *bytes, size_t length) {
     if (has_suffix(name, ".sql") || has_suffix(name, ".spec") || sql_detect_log(bytes, length, &at) != NULL) {
         return true;
     }
+
     SCOPED_TEXT(plain);
     sql_plain_add(bytes, length, &plain);
-    bool found = false;
     const char *end = text_string(&plain) + plain.length;
-    for (at = text_string(&plain); at < end && !found;) {
-        const char *stop = sql_line_end(at, end);
-        found = line_has_statement((struct sql_lexer){.at = at, .end = stop}) ||
-                (*at != '#' && (contains(at, stop, "=# CREATE TABLE") || contains(at, stop, "=# create table")));
-        at = stop + (stop < end);
+    for (const char *line = text_string(&plain); line < end; line = sql_next_line(line, end)) {
+        const char *stop = sql_line_end(line, end);
+        if (line_has_statement((struct sql_lexer){.at = line, .end = stop})) {
+            return true;
+        }
+
+        bool creates_at_prompt = contains(line, stop, "=# CREATE TABLE") || contains(line, stop, "=# create table");
+        if (creates_at_prompt && *line != '#') {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 /* ---- Dialects ---- */
@@ -201,37 +230,59 @@ static const struct sign {
     {"sql", ">", SQL_ORACLE, WEAK},
 };
 
-/* `last` has the latest token first. */
-static void count_signs(const struct sql_token *last, int *weights) {
-    bool may_end_sign =
-        last->kind != SQL_TOKEN_NUMBER && last->kind != SQL_TOKEN_STRING && strchr(",();", *last->start) == NULL;
-    for (size_t i = 0; may_end_sign && i < COUNT(signs); i++) {
-        const struct sign *sign = &signs[i];
-        const char *latest = sign->second != NULL ? sign->second : sign->first;
-        if ((*last->start | 0x20) == (*latest | 0x20) && last->length == strlen(latest) &&
-            strncasecmp(last->start, latest, last->length) == 0 &&
-            (sign->second == NULL || sql_token_is(&last[1], sign->first))) {
-            weights[sign->dialect] |= sign->weight;
-        }
+/* The functions below get the last five tokens in `last`, with the latest first. */
+
+static inline bool ends_sign(const struct sql_token *last, const struct sign *sign) {
+    enum { CASE_BIT = 'a' - 'A' };
+    const char *word = sign->second != NULL ? sign->second : sign->first;
+    if ((*last->start | CASE_BIT) != (*word | CASE_BIT)) { /* a quick test, which most signs fail */
+        return false;
     }
-    const char *end = last->start + last->length;
-    if (*last->start == '`' && last->kind == SQL_TOKEN_NAME) {
-        weights[SQL_MYSQL] |= WEAK;
-    } else if (begins_with(last->start, end, "/*!") ||
-               (sql_token_is(&last[1], "delimiter") && strchr("$/;|", *last->start) != NULL &&
-                last[1].place.column <= 1)) {
-        weights[SQL_MYSQL] |= STRONG;
-    } else if (begins_with(last->start, end, "-- MariaDB dump") ||
-               (*last->start == '[' && sql_token_is(&last[1], "mariadb"))) {
-        weights[SQL_MARIADB] = 2 * STRONG;
-    } else if (sql_token_is(last, "number") && last[1].kind == SQL_TOKEN_WORD && !sql_parse_begins(&last[1]) &&
-               !sql_token_is(&last[1], "distinct") && (sql_token_is(&last[2], "(") || sql_token_is(&last[2], ","))) {
-        weights[SQL_ORACLE] |= WEAK; /* the type of a column */
+    if (last->length != strlen(word) || strncasecmp(last->start, word, last->length) != 0) {
+        return false;
+    }
+    return sign->second == NULL || sql_token_is(&last[1], sign->first);
+}
+
+static void count_listed_signs(const struct sql_token *last, int *weights) {
+    if (last->kind == SQL_TOKEN_NUMBER || last->kind == SQL_TOKEN_STRING || strchr(",();", *last->start) != NULL) {
+        return;
+    }
+    for (size_t i = 0; i < COUNT(signs); i++) {
+        if (ends_sign(last, &signs[i])) {
+            weights[signs[i].dialect] |= signs[i].weight;
+        }
     }
 }
 
-static bool begins_element(const struct sql_token *before) {
-    return sql_token_is(before, "(") || sql_token_is(before, ",");
+/* Whether the latest token stands where a column has its type. */
+static bool is_column_type(const struct sql_token *last) {
+    bool follows_name =
+        last[1].kind == SQL_TOKEN_WORD && !sql_parse_begins(&last[1]) && !sql_token_is(&last[1], "distinct");
+    bool name_begins_element = sql_token_is(&last[2], "(") || sql_token_is(&last[2], ",");
+    return follows_name && name_begins_element;
+}
+
+static void count_other_signs(const struct sql_token *last, int *weights) {
+    const char *end = last->start + last->length;
+    bool sets_delimiter =
+        sql_token_is(&last[1], "delimiter") && last[1].place.column <= 1 && strchr("$/;|", *last->start) != NULL;
+    bool is_mariadb_prompt = *last->start == '[' && sql_token_is(&last[1], "mariadb");
+
+    if (*last->start == '`' && last->kind == SQL_TOKEN_NAME) {
+        weights[SQL_MYSQL] |= WEAK;
+    } else if (begins_with(last->start, end, "/*!") || sets_delimiter) {
+        weights[SQL_MYSQL] |= STRONG;
+    } else if (begins_with(last->start, end, "-- MariaDB dump") || is_mariadb_prompt) {
+        weights[SQL_MARIADB] = 2 * STRONG;
+    } else if (sql_token_is(last, "number") && is_column_type(last)) {
+        weights[SQL_ORACLE] |= WEAK;
+    }
+}
+
+/* Whether the latest token is a KEY or an INDEX that begins a clause of a table. */
+static bool begins_index(const struct sql_token *last) {
+    return sql_phrase_at(last, "key|index") && sql_phrase_at(&last[1], ",|add|unique");
 }
 
 /* KEY name (column, or KEY (column. A column named `key` has a number in the brackets of its type. */
@@ -243,15 +294,10 @@ static bool ends_inline_index(const struct sql_token *last) {
     if (sql_phrase_at(&last[2], "in|like|ilike|between|and|or|from|where|having") > 0) {
         return false; /* `key` is a column in a query */
     }
-    for (size_t i = 2; i <= 3; i++) {
-        bool is_index = sql_token_is(&last[i], "key") || sql_token_is(&last[i], "index");
-        bool is_declared = sql_token_is(&last[i + 1], ",") || sql_token_is(&last[i + 1], "add") ||
-                           sql_token_is(&last[i + 1], "unique");
-        if (is_index && is_declared && last[2].kind != SQL_TOKEN_SYMBOL) {
-            return true;
-        }
+    if (last[2].kind == SQL_TOKEN_SYMBOL) {
+        return false;
     }
-    return false;
+    return begins_index(&last[2]) || begins_index(&last[3]);
 }
 
 /* Whether the latest tokens are a form that MySQL has and PostgreSQL lacks. */
@@ -263,9 +309,7 @@ static bool ends_mysql_form(const struct sql_token *last) {
         return sql_token_is(&last[1], "interval");
     }
     if (sql_token_is(last, "datetime") || sql_token_is(last, "tinyint") || sql_token_is(last, "enum")) {
-        bool follows_name =
-            last[1].kind == SQL_TOKEN_WORD && !sql_parse_begins(&last[1]) && !sql_token_is(&last[1], "distinct");
-        return follows_name && begins_element(&last[2]);
+        return is_column_type(last);
     }
     return ends_inline_index(last);
 }
@@ -275,16 +319,19 @@ static enum sql_dialect find_dialect(const char *bytes, size_t length, bool coun
     if (sql_spec_begins(lexer)) {
         return SQL_POSTGRES;
     }
-    int weights[SQL_DIALECTS] = {0};
+
+    int weights[SQL_DIALECTS] = {0}; /* each has the bits FAINT, WEAK and STRONG of the signs that occur */
     struct sql_token last[] = {{.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}};
-    while ((last[0] = sql_token_next(&lexer)).kind != SQL_TOKEN_END) {
-        count_signs(last, weights);
+    while (sql_token_read(&lexer, &last[0])) {
+        count_listed_signs(last, weights);
+        count_other_signs(last, weights);
         if (counts_faint && ends_mysql_form(last)) {
             weights[SQL_MYSQL] |= FAINT;
         }
         memmove(last + 1, last, sizeof last - sizeof *last);
         lexer.dialect = weights[SQL_MYSQL] >= STRONG ? SQL_MYSQL : SQL_STANDARD; /* for the escapes in its strings */
     }
+
     enum sql_dialect best = SQL_STANDARD;
     for (enum sql_dialect dialect = 0; dialect < SQL_DIALECTS; dialect++) {
         if ((weights[dialect] & ~FAINT) > (weights[best] & ~FAINT)) {
@@ -297,6 +344,10 @@ static enum sql_dialect find_dialect(const char *bytes, size_t length, bool coun
     return best;
 }
 
-enum sql_dialect sql_script_dialect(const char *bytes, size_t length) { return find_dialect(bytes, length, true); }
+enum sql_dialect sql_script_dialect(const char *bytes, size_t length) {
+    return find_dialect(bytes, length, /*counts_faint=*/true);
+}
 
-enum sql_dialect sql_detect_written(const char *bytes, size_t length) { return find_dialect(bytes, length, false); }
+enum sql_dialect sql_detect_written(const char *bytes, size_t length) {
+    return find_dialect(bytes, length, /*counts_faint=*/false);
+}

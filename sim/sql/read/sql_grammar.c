@@ -58,13 +58,25 @@ static size_t alternative_at(const struct sql_token *token, const char *phrase) 
 
 /* Only the alternatives that begin with the token's first character are read. */
 size_t sql_phrase_at(const struct sql_token *token, const char *phrase) {
-    int first = token->length > 0 ? (unsigned char)*token->start : '\0';
-    first += first >= 'A' && first <= 'Z' ? 'a' - 'A' : 0;
-    size_t count = 0;
-    for (const char *at = phrase; count == 0 && first != '\0' && at != NULL && (at = strchr(at, first)) != NULL; at++) {
-        count = at == phrase || at[-1] == '|' ? alternative_at(token, at) : 0;
+    if (phrase == NULL || token->length == 0 || *token->start == '\0') {
+        return 0;
     }
-    return count;
+    int first = (unsigned char)*token->start;
+    if (first >= 'A' && first <= 'Z') {
+        first += 'a' - 'A';
+    }
+
+    for (const char *at = strchr(phrase, first); at != NULL; at = strchr(at + 1, first)) {
+        bool begins_alternative = at == phrase || at[-1] == '|';
+        if (!begins_alternative) {
+            continue;
+        }
+        size_t count = alternative_at(token, at);
+        if (count > 0) {
+            return count;
+        }
+    }
+    return 0;
 }
 
 bool sql_sees(const struct sql_parser *parser, const char *phrase) { return sql_phrase_at(parser->at, phrase) > 0; }
@@ -79,14 +91,17 @@ void sql_expect(struct sql_parser *parser, const char *phrase) {
     if (sql_accept(parser, phrase)) {
         return;
     }
+
     SCOPED_TEXT(what);
     for (const char *c = phrase; *c != '\0'; c++) {
         if (*c == '|') {
             text_add(&what, " or ");
         } else if (*c >= 'a' && *c <= 'z') {
             text_add(&what, "%c", *c - 'a' + 'A');
+        } else if (*c == ' ' || *c == '_') {
+            text_add(&what, "%c", *c);
         } else {
-            text_add(&what, *c == ' ' || *c == '_' ? "%c" : "'%c'", *c);
+            text_add(&what, "'%c'", *c);
         }
     }
     sql_expected(parser, text_string(&what));
@@ -94,9 +109,13 @@ void sql_expect(struct sql_parser *parser, const char *phrase) {
 
 const struct sql_token *sql_behind_brackets(const struct sql_token *token) {
     for (size_t depth = 0; token->kind != SQL_TOKEN_END; token++) {
-        depth += sql_token_is(token, "(");
-        if (sql_token_is(token, ")") && --depth == 0) {
-            return token + 1;
+        if (sql_token_is(token, "(")) {
+            depth++;
+        } else if (sql_token_is(token, ")")) {
+            depth--;
+            if (depth == 0) {
+                return token + 1;
+            }
         }
     }
     return token;
@@ -142,43 +161,60 @@ static const char *meant_keyword(struct sql_parser *parser, const struct sql_tok
     if (token == NULL || token->kind != SQL_TOKEN_WORD || token->length > SHOWN_BYTES) {
         return NULL;
     }
+
     char *word = sql_token_text(parser->arena, token, parser->written);
-    /* Two swapped letters are too much for text_nearest in a short word. */
     const char *nearest = text_nearest(word, keywords, COUNT);
+
+    /* Two swapped letters are too much for text_nearest in a short word. */
     for (size_t i = 1; i < token->length && !sql_same_name(nearest, word); i++) {
         char swapped[SHOWN_BYTES + 1];
         memcpy(swapped, word, token->length + 1);
         swapped[i - 1] = word[i];
         swapped[i] = word[i - 1];
         const char *other = text_nearest(swapped, keywords, COUNT);
-        nearest = sql_same_name(other, swapped) ? other : nearest;
+        if (sql_same_name(other, swapped)) {
+            nearest = other;
+        }
     }
-    return sql_same_name(nearest, word) || sql_phrase_at(token, reserved) ? NULL : nearest;
+
+    bool is_spelt_right = sql_same_name(nearest, word) || sql_phrase_at(token, reserved);
+    return is_spelt_right ? NULL : nearest;
 }
 
+/* The bytes of the token that a message shows: up to a control character, or about SHOWN_BYTES. */
 static int shown_length(const struct sql_token *token) {
     size_t length = 0;
-    while (length < token->length && (unsigned char)token->start[length] >= ' ' &&
-           (length < SHOWN_BYTES || ((unsigned char)token->start[length] & 0xc0) == 0x80)) {
-        length++;
+    for (; length < token->length; length++) {
+        unsigned char byte = (unsigned char)token->start[length];
+        bool continues_character = (byte & 0xc0) == 0x80;
+        bool is_long_enough = length >= SHOWN_BYTES && !continues_character;
+        if (byte < ' ' || is_long_enough) {
+            break;
+        }
     }
     return (int)length;
 }
 
 void sql_expected(struct sql_parser *parser, const char *what) {
     const struct sql_token *token = parser->at;
-    const char *meant =
-        parser->alias != NULL && parser->alias + 1 == token ? meant_keyword(parser, parser->alias) : NULL;
-    if (meant != NULL) {
-        token = parser->alias;
-        sql_stop(parser, token->place, "unexpected '%.*s'; did you mean %s?", shown_length(token), token->start, meant);
-    } else if (token->kind == SQL_TOKEN_END) {
+    const struct sql_token *alias = parser->alias;
+    if (alias != NULL && alias + 1 == token) { /* a misspelt keyword may have been read as an alias */
+        const char *keyword = meant_keyword(parser, alias);
+        if (keyword != NULL) {
+            sql_stop(parser, alias->place, "unexpected '%.*s'; did you mean %s?", shown_length(alias), alias->start,
+                     keyword);
+            return;
+        }
+    }
+
+    const char *meant = meant_keyword(parser, token);
+    if (token->kind == SQL_TOKEN_END) {
         sql_stop(parser, token->place, "expected %s, but the statement ends", what);
     } else if (*token->start == '#') {
         sql_stop(parser, token->place, "expected %s, but found '#'; inside a statement, begin a comment with --", what);
     } else if (shown_length(token) == 0) {
         sql_stop(parser, token->place, "expected %s, but found the control character %d", what, *token->start);
-    } else if ((meant = meant_keyword(parser, token)) != NULL) {
+    } else if (meant != NULL) {
         sql_stop(parser, token->place, "expected %s, but found '%.*s'; did you mean %s?", what, shown_length(token),
                  token->start, meant);
     } else {
@@ -188,11 +224,13 @@ void sql_expected(struct sql_parser *parser, const char *what) {
 }
 
 void sql_expected_statement(struct sql_parser *parser) {
-    const struct sql_token *token = parser->at, *start = token;
+    const struct sql_token *token = parser->at;
+    const struct sql_token *start = token;
     while (start != parser->last &&
            !sql_phrase_at(start, "select|insert|update|delete|begin|start|commit|rollback|create table")) {
         start++;
     }
+
     if (start == parser->last || shown_length(token) == 0 || meant_keyword(parser, token) != NULL) {
         sql_expected(parser, "a statement");
     } else {
@@ -242,7 +280,10 @@ const char *sql_read_label(struct sql_parser *parser) {
         sql_expected(parser, "a name");
     }
     char *name = sql_token_text(parser->arena, sql_take(parser), parser->written);
-    return kind == SQL_TOKEN_WORD && parser->running == SQL_POSTGRES ? sql_lower_case(name) : name;
+    if (kind == SQL_TOKEN_WORD && parser->running == SQL_POSTGRES) {
+        sql_lower_case(name);
+    }
+    return name;
 }
 
 const char *sql_read_name(struct sql_parser *parser) {
@@ -255,10 +296,17 @@ const char *sql_read_name(struct sql_parser *parser) {
 const char *sql_read_path(struct sql_parser *parser, const char **schema) {
     SCOPED_TEXT(path);
     const char *name = sql_read_name(parser);
-    for (int depth = 1; depth < PATH_NAMES_MAX && !sql_sees(parser, ". *") && sql_accept(parser, "."); depth++) {
-        text_add(&path, "%s%s", depth > 1 ? "." : "", name);
+    for (int depth = 1; depth < PATH_NAMES_MAX; depth++) {
+        if (sql_sees(parser, ". *") || !sql_accept(parser, ".")) {
+            break;
+        }
+        if (depth > 1) {
+            text_add(&path, ".");
+        }
+        text_add(&path, "%s", name);
         name = sql_read_label(parser);
     }
+
     if (schema != NULL) {
         *schema = path.length == 0 ? NULL : sql_arena_string(parser->arena, path.bytes, path.length);
     }
@@ -279,7 +327,7 @@ const char *sql_read_alias(struct sql_parser *parser) {
 void sql_read_names(struct sql_parser *parser, struct sql_names *names) {
     sql_expect(parser, "(");
     do {
-        const char *name = sql_read_path(parser, NULL);
+        const char *name = sql_read_path(parser, /*schema=*/NULL);
         sql_push(parser->arena, names, name);
     } while (sql_accept(parser, ","));
     sql_expect(parser, ")");
@@ -343,27 +391,43 @@ size_t sql_read_variable(struct sql_parser *parser) {
 
 /* ---- Opening ---- */
 
+/* Reads the table and the index of a hint, and its closing bracket. Returns the number of names. */
+static size_t read_hint_names(struct sql_parser *parser, struct sql_lexer *lexer, struct sql_plan_hint *hint) {
+    size_t count = 0;
+    struct sql_token token;
+    while (sql_token_read(lexer, &token) && !sql_token_is(&token, ")")) {
+        if (sql_token_is(&token, ",")) {
+            continue;
+        }
+        if (count == 0) {
+            hint->table = sql_token_text(parser->arena, &token, parser->written);
+        } else if (count == 1) {
+            hint->index = sql_token_text(parser->arena, &token, parser->written);
+        }
+        count++;
+    }
+    return count;
+}
+
 /* Reads the hints of pg_hint_plan, Oracle and MySQL that choose an index or a scan of the table. */
 static void read_hints(struct sql_parser *parser, struct sql_lexer lexer) {
-    for (struct sql_token method; (method = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
-        const char *names[2] = {"", ""};
-        size_t count = 0;
-        struct sql_token token = sql_token_next(&lexer);
-        bool opens = sql_token_is(&token, "(");
-        while ((token = sql_token_next(&lexer)).kind != SQL_TOKEN_END && !sql_token_is(&token, ")")) {
-            if (!sql_token_is(&token, ",") && count++ < 2) {
-                names[count - 1] = sql_token_text(parser->arena, &token, parser->written);
-            }
-        }
-        bool scans = sql_phrase_at(&method, "seqscan|full|no_index") > 0;
-        if (!opens || count != (scans ? 1 : 2) || !(scans || sql_phrase_at(&method, "indexscan|indexonlyscan|index"))) {
+    struct sql_token method;
+    while (sql_token_read(&lexer, &method)) {
+        struct sql_plan_hint hint = {.place = method.place, .table = "", .index = ""};
+        struct sql_token bracket = sql_token_next(&lexer);
+        size_t names = read_hint_names(parser, &lexer, &hint);
+
+        bool chooses_scan = names == 1 && sql_phrase_at(&method, "seqscan|full|no_index");
+        bool chooses_index = names == 2 && sql_phrase_at(&method, "indexscan|indexonlyscan|index");
+        bool is_known = chooses_scan || chooses_index;
+        if (!is_known || !sql_token_is(&bracket, "(")) {
             sql_refuse_unmodelled(
                 parser->file->mistake, method.place,
                 "ccsim does not model the hint %.*s in this form; write IndexScan(table index) or SeqScan(table)",
                 shown_length(&method), method.start);
             return;
         }
-        sql_push(parser->arena, &parser->hints, ((struct sql_plan_hint){method.place, names[0], names[1], false}));
+        sql_push(parser->arena, &parser->hints, hint);
     }
 }
 
@@ -382,31 +446,45 @@ static void read_tokens(struct sql_parser *parser, struct sql_lexer lexer, struc
 
 /* MySQL executes what a versioned comment holds. A dump's statements that save and restore settings are left out. */
 static void read_comment(struct sql_parser *parser, const struct sql_token *comment, struct tokens *tokens) {
-    if (comment->length < 5 || comment->start[0] != '/') {
+    if (comment->length < strlen("/*!*/") || comment->start[0] != '/') {
         return;
     }
-    struct sql_lexer inside = {comment->start, comment->start + comment->length - 2, comment->place, parser->written};
-    char mark = comment->start[2];
-    sql_lexer_skip(&inside, comment->start + 3);
+
+    struct sql_lexer inside = {.at = comment->start,
+                               .end = comment->start + comment->length - strlen("*/"),
+                               .place = comment->place,
+                               .dialect = parser->written};
+    char mark = comment->start[strlen("/*")];
+    sql_lexer_skip(&inside, comment->start + strlen("/*!"));
+
     if (mark == '+') {
         read_hints(parser, inside);
     } else if (mark == '!') {
-        while (inside.at < inside.end && *inside.at >= '0' && *inside.at <= '9') {
+        while (inside.at < inside.end && *inside.at >= '0' && *inside.at <= '9') { /* the version */
             sql_lexer_skip(&inside, inside.at + 1);
         }
         struct sql_lexer ahead = inside;
         struct sql_token first = sql_token_next(&ahead);
         if (tokens->count > 0 || sql_token_is(&first, "create")) {
-            read_tokens(parser, inside, tokens, true);
+            read_tokens(parser, inside, tokens, /*in_comment=*/true);
         }
     }
 }
 
 /* pgbench replaces a variable in the text of a statement, so sbtest:n names a table. */
 static void refuse_splice(struct sql_parse *file, const struct sql_token *token) {
-    bool may_splice = file->splices && (token->kind == SQL_TOKEN_NAME || sql_token_is(token, ":"));
-    const char *colon = may_splice ? memchr(token->start, ':', token->length) : NULL;
-    size_t length = colon != NULL ? sql_parse_known_variable(file, colon + 1) : 0;
+    if (!file->splices) {
+        return;
+    }
+    if (token->kind != SQL_TOKEN_NAME && !sql_token_is(token, ":")) {
+        return;
+    }
+    const char *colon = memchr(token->start, ':', token->length);
+    if (colon == NULL) {
+        return;
+    }
+
+    size_t length = sql_parse_known_variable(file, colon + 1);
     if (length > 0) {
         sql_refuse_unmodelled(file->mistake, token->place,
                               "ccsim does not model the variable %.*s as a part of a name or a number", (int)length + 1,
@@ -416,7 +494,8 @@ static void refuse_splice(struct sql_parse *file, const struct sql_token *token)
 
 static void read_tokens(struct sql_parser *parser, struct sql_lexer lexer, struct tokens *tokens, bool in_comment) {
     struct sql_mistake *mistake = parser->file->mistake;
-    for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
+    struct sql_token token;
+    while (sql_token_read(&lexer, &token)) {
         sql_token_find_hash(&token, &lexer);
         if (token.kind == SQL_TOKEN_UNCLOSED) {
             sql_refuse(mistake, token.place, "this %s is never closed", *token.start == '/' ? "comment" : "quote");
@@ -438,14 +517,17 @@ void sql_parser_open(struct sql_parser *parser, struct sql_parse *file, struct s
     *parser = (struct sql_parser){
         .file = file, .arena = file->arena, .written = range.dialect, .running = file->values->dialect};
     struct tokens tokens = {0};
-    read_tokens(parser, range, &tokens, false);
+    read_tokens(parser, range, &tokens, /*in_comment=*/false);
+
+    /* The end has its place right behind the last token. */
     if (tokens.count > 0) {
         const struct sql_token *last = &tokens.items[tokens.count - 1];
         range.at = last->start;
         range.place = last->place;
         sql_lexer_skip(&range, last->start + last->length);
     }
-    add_token(&tokens, (struct sql_token){SQL_TOKEN_END, "", 0, range.place});
+    add_token(&tokens, (struct sql_token){.kind = SQL_TOKEN_END, .start = "", .place = range.place});
+
     parser->tokens = tokens.items;
     parser->last = parser->tokens + tokens.count - 1;
     parser->at = file->mistake->found ? parser->last : tokens.items;
@@ -461,7 +543,7 @@ void sql_parser_open(struct sql_parser *parser, struct sql_parse *file, struct s
  * It also fills the statement's `contains`. */
 struct audit {
     struct sql_parser *parser;
-    size_t budget;
+    size_t budget; /* the number of nodes that may still be visited */
 };
 
 static void audit_query(struct audit *audit, const struct sql_query *query, int depth);
@@ -472,31 +554,48 @@ static bool audit_admits(struct audit *audit, struct sql_place place, int depth)
     }
     if (depth > SQL_DEPTH_MAX) {
         refuse_depth(audit->parser, place);
-    } else if (audit->budget-- == 0) {
+        return false;
+    }
+    if (audit->budget == 0) {
         sql_stop_unmodelled(audit->parser, place,
                             "the expression is too large: BETWEEN, CASE or a row repeats this part too often");
+        return false;
     }
-    return !audit->parser->file->mistake->found;
+
+    audit->budget--;
+    return true;
+}
+
+static bool takes_session_lock(const struct sql_expr *expr) {
+    return sql_is_call(expr, "get_lock") || sql_is_call(expr, "pg_advisory_lock") ||
+           sql_is_call(expr, "pg_advisory_lock_shared") || sql_is_call(expr, "pg_try_advisory_lock") ||
+           sql_is_call(expr, "pg_try_advisory_lock_shared");
+}
+
+static void note_contents(struct sql_parser *parser, const struct sql_expr *expr) {
+    struct sql_statement *statement = parser->statement;
+    statement->contains.subquery |= expr->query != NULL;
+    statement->contains.sleep |= sql_is_call(expr, "sleep") || sql_is_call(expr, "pg_sleep");
+    statement->contains.session_lock |= takes_session_lock(expr);
+
+    /* A skipped clause of DDL may leave a variable without a name behind, so only queries are tested. */
+    if (statement->query != NULL && expr->op == SQL_VARIABLE) {
+        const char *name = parser->file->variables->items[expr->value];
+        statement->contains.row_count |= strcmp(name, "ROW_COUNT") == 0;
+    }
 }
 
 static void audit_expr(struct audit *audit, const struct sql_expr *expr, int depth) {
     if (expr == NULL || !audit_admits(audit, expr->place, depth)) {
         return;
     }
-    struct sql_statement *statement = audit->parser->statement;
-    statement->contains.subquery |= expr->query != NULL;
-    statement->contains.sleep |= sql_is_call(expr, "sleep") || sql_is_call(expr, "pg_sleep");
-    statement->contains.session_lock |= sql_is_call(expr, "get_lock") || sql_is_call(expr, "pg_advisory_lock") ||
-                                        sql_is_call(expr, "pg_advisory_lock_shared") ||
-                                        sql_is_call(expr, "pg_try_advisory_lock") ||
-                                        sql_is_call(expr, "pg_try_advisory_lock_shared");
-    /* A skipped clause of DDL may leave a variable without a name behind, so only queries are tested. */
-    statement->contains.row_count |= statement->query != NULL && expr->op == SQL_VARIABLE &&
-                                     strcmp(audit->parser->file->variables->items[expr->value], "ROW_COUNT") == 0;
+
+    note_contents(audit->parser, expr);
     if (sql_is_call(expr, "row") || sql_is_call(expr, "array")) {
         sql_stop_unmodelled(audit->parser, expr->place, "ccsim does not model %ss, except in comparisons with lists",
                             expr->name);
     }
+
     for (size_t i = 0; i < expr->args.count; i++) {
         audit_expr(audit, expr->args.items[i], depth + 1);
     }
@@ -514,12 +613,17 @@ static void audit_query(struct audit *audit, const struct sql_query *query, int 
     if (query == NULL || !audit_admits(audit, query->place, depth)) {
         return;
     }
-    struct sql_expr *single[] = {query->where, query->having, query->limit, query->offset, query->arbiter_where};
-    audit_exprs(audit, &(struct sql_exprs){single, sizeof single / sizeof(struct sql_expr *), 0}, depth);
+
+    audit_expr(audit, query->where, depth);
+    audit_expr(audit, query->having, depth);
+    audit_expr(audit, query->limit, depth);
+    audit_expr(audit, query->offset, depth);
+    audit_expr(audit, query->arbiter_where, depth);
     audit_exprs(audit, &query->group, depth);
     audit_exprs(audit, &query->distinct_on, depth);
     audit_exprs(audit, &query->arbiter, depth);
     audit_query(audit, query->input, depth);
+
     for (size_t i = 0; i < query->with.count; i++) {
         audit_query(audit, query->with.items[i].query, depth);
     }
@@ -530,6 +634,7 @@ static void audit_query(struct audit *audit, const struct sql_query *query, int 
     for (size_t i = 0; i < query->arms.count; i++) {
         audit_query(audit, query->arms.items[i], depth);
     }
+
     for (size_t i = 0; i < query->items.count; i++) {
         audit_expr(audit, query->items.items[i].expr, depth);
     }
@@ -545,10 +650,16 @@ static void audit_query(struct audit *audit, const struct sql_query *query, int 
 }
 
 static void audit_statement(struct sql_parser *parser) {
-    struct audit audit = {parser, 10000 + 16 * (size_t)(parser->last - parser->tokens)};
+    enum { BASE_NODES = 10000, NODES_PER_TOKEN = 16 };
+    size_t tokens = (size_t)(parser->last - parser->tokens);
+    struct audit audit = {.parser = parser, .budget = BASE_NODES + NODES_PER_TOKEN * tokens};
     audit_query(&audit, parser->statement->query, 0);
+
     const struct sql_definition *definition = parser->statement->definition;
-    for (size_t i = 0; definition != NULL && i < definition->alterations.count; i++) {
+    if (definition == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < definition->alterations.count; i++) {
         const struct sql_alteration *alteration = &definition->alterations.items[i];
         audit_expr(&audit, alteration->column.fallback, 0);
         audit_expr(&audit, alteration->column.generated, 0);
@@ -566,6 +677,7 @@ bool sql_parser_close(struct sql_parser *parser) {
     } else if (parser->at != parser->last) {
         sql_expected(parser, "the end of the statement");
     }
+
     for (size_t i = 0; i < parser->hints.count; i++) {
         const struct sql_plan_hint *hint = &parser->hints.items[i];
         if (!hint->is_used) {
@@ -573,6 +685,7 @@ bool sql_parser_close(struct sql_parser *parser) {
                      hint->table);
         }
     }
+
     audit_statement(parser);
     mem_free(parser->tokens);
     return !parser->file->mistake->found;

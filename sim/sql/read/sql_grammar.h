@@ -82,7 +82,9 @@ char *sql_lower_case(char *text);
 
 /* sql_parse_expression.c. Rows and arrays are calls of `row` and `array` until a comparison dissolves them. */
 struct sql_expr *sql_read_expression(struct sql_parser *parser);
-struct sql_expr *sql_read_operand(struct sql_parser *parser); /* stops before comparisons, NOT, AND and OR */
+struct sql_expr *sql_read_expression_behind(struct sql_parser *parser,
+                                            const char *phrase); /* NULL without the phrase */
+struct sql_expr *sql_read_operand(struct sql_parser *parser);    /* stops before comparisons, NOT, AND and OR */
 void sql_read_expressions(struct sql_parser *parser, struct sql_exprs *list);
 struct sql_expr *sql_node_value(struct sql_parser *parser, struct sql_place place, int64_t value, enum sql_kind kind);
 struct sql_expr *sql_node_text(struct sql_parser *parser, struct sql_place place, const char *text);

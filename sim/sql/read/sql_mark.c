@@ -1,5 +1,6 @@
 /* sql_mark.c - recognizes the marks of sessions and the prompts of clients. It looks at characters, because neither is
  * SQL. The reader's text is terminated, and no pattern crosses the end of a line. */
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
@@ -9,90 +10,137 @@
 
 enum { WEIGHT_DIGITS_MAX = 9 };
 
-static const char *behind_blanks(const char *at) { return at + strspn(at, " \t"); }
+static bool is_name_byte(unsigned char byte) {
+    if (byte < 0x80) {
+        return isalnum(byte) || byte == '_';
+    }
+    return byte != 0xC2 && byte != 0xE2; /* in UTF-8, these begin signs, dashes and curly quotes */
+}
 
 static size_t name_length(const char *at) {
     size_t length = 0;
-    for (;; length++) {
-        unsigned char c = (unsigned char)at[length];
-        bool is_letter = ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') || c == '_';
-        /* C2 and E2 begin signs, dashes and curly quotes. */
-        if (!is_letter && (c < '0' || c > '9') && (c < 0x80 || c == 0xC2 || c == 0xE2)) {
-            return length;
-        }
+    while (is_name_byte((unsigned char)at[length])) {
+        length++;
     }
+    return length;
 }
 
-bool sql_mark_is_among(const char *word, size_t length, const char *list) {
-    for (const char *at = list; *at != '\0'; at = strchr(at, ' ') + 1) {
-        if (strcspn(at, " ") == length && strncasecmp(at, word, length) == 0) {
+/* For a name such as new-order. */
+static size_t hyphenated_length(const char *name) {
+    size_t length = name_length(name);
+    while (length > 0 && name[length] == '-' && name_length(name + length + 1) > 0) {
+        length += 1 + name_length(name + length + 1);
+    }
+    return length;
+}
+
+bool sql_mark_is_among(const char *word, size_t length, const char *const *list) {
+    for (size_t i = 0; list[i] != NULL; i++) {
+        if (strlen(list[i]) == length && strncasecmp(list[i], word, length) == 0) {
             return true;
         }
     }
     return false;
 }
 
+static bool is_number(const char *word, size_t length) { return length > 0 && strspn(word, DIGITS) == length; }
+
 /* T1, s2, session3 and the like. */
 static bool is_numbered(const char *word, size_t length) {
     size_t stem = strcspn(word, DIGITS "_ \n");
-    size_t number = stem + (word[stem] == '_');
-    return number < length && number + strspn(word + number, DIGITS) == length &&
-           sql_mark_is_among(word, stem, "t s tx trx txn session transaction conn connection terminal client ");
+    size_t number_at = word[stem] == '_' ? stem + 1 : stem;
+    bool ends_with_number = number_at < length && is_number(word + number_at, length - number_at);
+    return ends_with_number && sql_mark_is_among(word, stem,
+                                                 SQL_WORDS("t", "s", "tx", "trx", "txn", "session", "transaction",
+                                                           "conn", "connection", "terminal", "client"));
+}
+
+/* Whether the word behind a title continues a sentence, as in `transaction begins`. */
+static bool continues_prose(const char *word, size_t length) {
+    if (sql_begins_with(word + length, ", weight ")) {
+        return false;
+    }
+    return sql_mark_is_among(word, length,
+                             SQL_WORDS("begins", "starts", "ends", "commits", "committed", "aborts", "isolation",
+                                       "variables", "settings", "table"));
+}
+
+/* Whether the word at `title` is a title that may stand before this name. */
+static bool fits_title(const char *title, const char *name, size_t length) {
+    if (sql_mark_is_among(title, name_length(title), SQL_WORDS("session", "transaction"))) {
+        return true;
+    }
+    bool is_short = length == 1 || is_number(name, length);
+    return is_short && sql_mark_is_among(title, name_length(title),
+                                         SQL_WORDS("connection", "terminal", "client", "tx", "trx", "txn"));
 }
 
 /* Reads `session NAME` or `transaction NAME`, and returns its end or NULL. Session 1 gets the name S1. */
-static const char *read_title(struct sql_reader *reader, const char *at, struct sql_mark *mark) {
-    size_t title = name_length(at);
-    const char *name = behind_blanks(at + title);
-    name += *name == '#';
-    size_t length = name_length(name);
-    while (length > 0 && name[length] == '-' && name_length(name + length + 1) > 0) {
-        length += 1 + name_length(name + length + 1);
+static const char *read_title(struct sql_reader *reader, const char *title, struct sql_mark *mark) {
+    size_t title_length = name_length(title);
+    const char *name = sql_behind_blanks(title + title_length);
+    if (*name == '#') {
+        name++;
     }
-    bool is_number = length > 0 && strspn(name, DIGITS) == length;
-    if (length == 0 ||
-        !(sql_mark_is_among(at, title, "session transaction ") ||
-          ((is_number || length == 1) && sql_mark_is_among(at, title, "connection terminal client tx trx txn "))) ||
-        (sql_mark_is_among(name, length,
-                           "begins starts ends commits committed aborts isolation variables settings table ") &&
-         strncmp(name + length, ", weight ", strlen(", weight ")) != 0)) {
+    size_t length = hyphenated_length(name);
+    if (length == 0 || !fits_title(title, name, length) || continues_prose(name, length)) {
         return NULL;
     }
-    char *copy = sql_arena_new(reader->arena, length + 2, 1);
-    copy[0] = (char)(*at & ~0x20);
-    memcpy(copy + is_number, name, length);
-    mark->name = copy;
-    mark->is_type = !is_number && sql_mark_is_among(at, title, "transaction ");
+
+    if (is_number(name, length)) {
+        SCOPED_TEXT(numbered);
+        text_add(&numbered, "%c%.*s", toupper((unsigned char)*title), (int)length, name);
+        mark->name = sql_arena_string(reader->arena, numbered.bytes, numbered.length);
+        mark->is_type = false;
+    } else {
+        mark->name = sql_arena_string(reader->arena, name, length);
+        mark->is_type = sql_mark_is_among(title, title_length, SQL_WORDS("transaction"));
+    }
     return name + length;
 }
 
+/* Reads `, weight 9`, and returns its end. Returns `at` if no weight follows. */
 static const char *read_weight(struct sql_reader *reader, const char *at, struct sql_mark *mark) {
-    const char *word = behind_blanks(at);
-    word = behind_blanks(word + (*word == ','));
-    if (!sql_mark_is_among(word, name_length(word), "weight ")) {
+    const char *word = sql_behind_blanks(at);
+    if (*word == ',') {
+        word = sql_behind_blanks(word + 1);
+    }
+    if (!sql_mark_is_among(word, name_length(word), SQL_WORDS("weight"))) {
         return at;
     }
-    at = behind_blanks(word + strlen("weight"));
-    at = behind_blanks(at + (*at == '=' || *at == ':'));
-    size_t digits = strspn(at, DIGITS);
-    for (size_t i = 0; i < digits && digits <= WEIGHT_DIGITS_MAX; i++) {
-        mark->weight = mark->weight * 10 + (at[i] - '0');
+
+    const char *number = sql_behind_blanks(word + strlen("weight"));
+    if (*number == '=' || *number == ':') {
+        number = sql_behind_blanks(number + 1);
     }
-    if (digits == 0 || digits > WEIGHT_DIGITS_MAX || name_length(at) != digits ||
-        (at[digits] == '.' && strspn(at + digits + 1, DIGITS) > 0)) {
+    size_t digits = strspn(number, DIGITS);
+    const char *end = number + digits;
+
+    bool fits = digits > 0 && digits <= WEIGHT_DIGITS_MAX;
+    bool has_letters = name_length(end) > 0;
+    bool has_fraction = *end == '.' && isdigit((unsigned char)end[1]);
+    if (!fits || has_letters || has_fraction) {
         sql_refuse(reader->mistake, mark->place, "a weight is a whole number from 0 to 999999999");
     }
-    mark->is_type = mark->has_weight = true;
-    return at + digits;
+
+    if (fits) {
+        for (size_t i = 0; i < digits; i++) {
+            mark->weight = mark->weight * 10 + (number[i] - '0');
+        }
+    }
+    mark->is_type = true;
+    mark->has_weight = true;
+    return end;
 }
 
 static const char *read_known_name(struct sql_reader *reader, const char *at, struct sql_mark *mark) {
     size_t length = name_length(at);
-    if (sql_mark_is_among(at, length, "either ")) {
+    if (sql_mark_is_among(at, length, SQL_WORDS("either"))) {
         mark->name = "either";
     } else if (is_numbered(at, length)) {
         mark->name = sql_arena_string(reader->arena, at, length);
     }
+
     for (size_t i = 0; i < reader->script->sessions.count; i++) {
         const char *name = reader->script->sessions.items[i].name;
         if (strlen(name) == length && strncasecmp(name, at, length) == 0) {
@@ -104,10 +152,13 @@ static const char *read_known_name(struct sql_reader *reader, const char *at, st
 
 /* What the rest of a comment makes of the name before it. */
 static enum sql_mark_form form_of(const char *rest, const char *end) {
-    if (*rest == '\'' || strncmp(rest, "\xE2\x80\x99", 3) == 0 || (*rest == '.' && name_length(rest + 1) > 0)) {
-        return SQL_MARK_NONE; /* T2's, t1.id */
+    bool has_apostrophe = *rest == '\'' || sql_begins_with(rest, "’"); /* T2's */
+    bool has_column = *rest == '.' && name_length(rest + 1) > 0;       /* t1.id */
+    if (has_apostrophe || has_column) {
+        return SQL_MARK_NONE;
     }
-    rest = behind_blanks(rest);
+
+    rest = sql_behind_blanks(rest);
     if (rest + strspn(rest, " \t-=*#:./]") >= end) {
         return SQL_MARK_ALONE;
     }
@@ -117,19 +168,25 @@ static enum sql_mark_form form_of(const char *rest, const char *end) {
 struct sql_mark sql_mark_in_comment(struct sql_reader *reader, const struct sql_token *comment) {
     struct sql_mark mark = {.place = comment->place};
     const char *end = comment->start + comment->length;
-    const char *at = behind_blanks(comment->start + strspn(comment->start, " \t-=*#/["));
+    const char *at = sql_behind_blanks(comment->start + strspn(comment->start, " \t-=*#/["));
     if (at >= end || sql_parse_is_pgbench(&reader->parse, comment->place)) {
         return mark;
     }
+
     const char *rest = read_title(reader, at, &mark);
-    rest = rest != NULL ? read_weight(reader, rest, &mark) : read_known_name(reader, at, &mark);
+    if (rest != NULL) {
+        rest = read_weight(reader, rest, &mark);
+    } else {
+        rest = read_known_name(reader, at, &mark);
+    }
     if (rest == NULL) {
         return mark;
     }
+
     mark.form = form_of(rest, end);
     /* Prose also begins with "either way", "session state" or the name of the table t1. */
-    if (mark.form == SQL_MARK_IN_PROSE &&
-        !(mark.name[0] >= 'A' && mark.name[0] <= 'Z' && is_numbered(mark.name, strlen(mark.name)))) {
+    bool is_clear_name = isupper((unsigned char)mark.name[0]) && is_numbered(mark.name, strlen(mark.name));
+    if (mark.form == SQL_MARK_IN_PROSE && !is_clear_name) {
         mark.form = SQL_MARK_NONE;
     }
     return mark;
@@ -141,30 +198,48 @@ static size_t psql_prompt(const char *at, const char *states) {
     if (length == 0 || at[length] == '\0' || strchr(states, at[length]) == NULL) {
         return 0;
     }
-    length += at[length + 1] == '*' || at[length + 1] == '!' ? 2 : 1;
+    length++;
+
+    if (at[length] == '*' || at[length] == '!') {
+        length++;
+    }
     return at[length] == '#' || at[length] == '>' ? length + 1 : 0;
 }
 
 size_t sql_mark_prompt(struct sql_lexer lexer) {
     const char *at = lexer.at;
     size_t length = name_length(at);
-    if (sql_mark_is_among(at, length, "mariadb mysql ") && strncmp(at + length, " [", 2) == 0) {
+    if (sql_mark_is_among(at, length, SQL_WORDS("mariadb", "mysql")) && sql_begins_with(at + length, " [")) {
         length += strcspn(at + length, "]\n");
-        return strncmp(at + length, "]>", 2) == 0 ? length + 2 : 0;
+        return sql_begins_with(at + length, "]>") ? length + 2 : 0;
     }
+
     bool is_client =
-        sql_mark_is_among(at, length, "mysql mariadb sqlite sql psql ") || (length > 0 && strspn(at, DIGITS) == length);
-    return is_client && at[length] == '>' ? length + 1 : psql_prompt(at, "=");
+        sql_mark_is_among(at, length, SQL_WORDS("mysql", "mariadb", "sqlite", "sql", "psql")) || is_number(at, length);
+    if (is_client && at[length] == '>') {
+        return length + 1;
+    }
+    return psql_prompt(at, "=");
 }
 
 size_t sql_mark_continuation(struct sql_lexer lexer) {
-    size_t length = strncmp(lexer.at, "...", 3) == 0 ? 3 : *lexer.at == '-' ? 1 : strspn(lexer.at, DIGITS);
-    return length > 0 && lexer.at[length] == '>' ? length + 1 : psql_prompt(lexer.at, "-(");
+    if (sql_begins_with(lexer.at, "...>")) {
+        return strlen("...>");
+    }
+    if (sql_begins_with(lexer.at, "->")) {
+        return strlen("->");
+    }
+
+    size_t digits = strspn(lexer.at, DIGITS);
+    if (digits > 0 && lexer.at[digits] == '>') {
+        return digits + 1;
+    }
+    return psql_prompt(lexer.at, "-(");
 }
 
 /* Whether the rest of the line is empty, or begins a statement. */
 static bool leads_to_statement(struct sql_lexer lexer, const char *rest) {
-    lexer.at = behind_blanks(rest);
+    lexer.at = sql_behind_blanks(rest);
     if (*lexer.at == '\n' || sql_mark_prompt(lexer) > 0) {
         return true;
     }
@@ -173,29 +248,51 @@ static bool leads_to_statement(struct sql_lexer lexer, const char *rest) {
            sql_token_is(&token, "(") || sql_parse_begins(&token);
 }
 
+/* Reads T1: or T1>, and returns its length or 0. Only a title, as in `session A:`, sets the mark's name. */
+static size_t read_label(struct sql_reader *reader, struct sql_lexer lexer, struct sql_mark *mark) {
+    const char *word = lexer.at;
+    size_t length = name_length(word);
+    if (length == 0 ||
+        sql_mark_is_among(word, length,
+                          SQL_WORDS("error", "detail", "hint", "context", "statement", "notice", "warning"))) {
+        return 0;
+    }
+
+    const char *title_end = read_title(reader, word, mark);
+    const char *sign = title_end != NULL ? title_end : word + length;
+    bool is_colon = *sign == ':' && sign[1] != ':' && sign[1] != '=';
+    if (!is_colon && *sign != '>') {
+        return 0;
+    }
+
+    bool is_certain = title_end != NULL || is_numbered(word, length);
+    if (!is_certain && !leads_to_statement(lexer, sign + 1)) {
+        return 0;
+    }
+    return (size_t)(sign + 1 - word);
+}
+
 size_t sql_mark_prefix(struct sql_reader *reader, struct sql_lexer lexer, struct sql_mark *mark) {
     if (sql_parse_is_pgbench(&reader->parse, lexer.place)) {
         return 0;
     }
-    const char *at = lexer.at;
-    size_t length = name_length(at);
-    size_t prompt = sql_mark_prompt(lexer);
+
     struct sql_mark found = {.form = SQL_MARK_ALONE, .place = lexer.place};
-    const char *rest = prompt > 0 ? NULL : read_title(reader, at, &found);
-    bool is_certain = rest != NULL || is_numbered(at, length);
-    if (prompt > 0) {
-        rest = is_certain ? at + prompt : NULL;
-    } else {
-        rest = rest != NULL ? rest : at + length;
-        bool has_sign = length > 0 && (*rest == '>' || (*rest == ':' && rest[1] != ':' && rest[1] != '='));
-        bool is_message = sql_mark_is_among(at, length, "error detail hint context statement notice warning ");
-        rest = has_sign && !is_message && (is_certain || leads_to_statement(lexer, rest + 1)) ? rest + 1 : NULL;
+    size_t word_length = name_length(lexer.at);
+    size_t length = sql_mark_prompt(lexer);
+    if (length == 0) {
+        length = read_label(reader, lexer, &found);
+    } else if (!is_numbered(lexer.at, word_length)) {
+        return 0; /* the prompt names no session */
     }
-    if (rest == NULL) {
+    if (length == 0) {
         return 0;
     }
-    found.name = found.name != NULL ? found.name : sql_arena_string(reader->arena, at, length);
+
+    if (found.name == NULL) {
+        found.name = sql_arena_string(reader->arena, lexer.at, word_length);
+    }
     found.is_type = false;
     *mark = found;
-    return (size_t)(rest - at);
+    return length;
 }

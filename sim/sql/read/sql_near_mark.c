@@ -6,6 +6,7 @@
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/text/spelling.h"
 #include "sim/sql/read/sql_plain.h"
@@ -20,8 +21,10 @@ enum { LINE_BYTES = 400, WORD_BYTES = 16 };
 /* ---- Words. All text is in lower case ---- */
 
 static const char *behind_signs(const char *at) {
-    for (at += strspn(at, SIGNS); strncmp(at, "\xE2\x80", 2) == 0 && at[2] != '\0';) { /* dashes and curly quotes */
-        at += 3 + strspn(at + 3, SIGNS);
+    at += strspn(at, SIGNS);
+    while (sql_begins_with(at, "\xE2\x80") && at[2] != '\0') { /* dashes and curly quotes */
+        at += strlen("—");
+        at += strspn(at, SIGNS);
     }
     return at;
 }
@@ -29,7 +32,10 @@ static const char *behind_signs(const char *at) {
 static const char *behind_word(const char *at) { return behind_signs(at + strspn(at, LETTERS)); }
 static const char *behind_name(const char *at) { return at + strcspn(at, " \t\n=*:;,/()[]{}<>@\"'`"); }
 static const char *next_word(const char *at) { return behind_signs(at + strcspn(at, SIGNS)); }
-static bool is_word(const char *at, const char *list) { return sql_mark_is_among(at, strspn(at, LETTERS), list); }
+
+static bool is_any(const char *at, const char *const *list) { return sql_mark_is_among(at, strspn(at, LETTERS), list); }
+
+static bool is_word(const char *at, const char *word) { return is_any(at, SQL_WORDS(word)); }
 
 /* Whether the word at `at` is `mark`, or a misspelling of it. */
 static bool resembles(const char *at, const char *mark) {
@@ -52,16 +58,19 @@ static char sign_before(const char *line, const char *at) {
 static bool is_last_number(const char *at) {
     const char *rest = at + strspn(at, DIGITS ".");
     rest += strspn(rest, LETTERS "%");
-    return isdigit((unsigned char)*at) && strchr(",;)]*", rest[strspn(rest, " \t")]) != NULL;
+    return isdigit((unsigned char)*at) && strchr(",;)]*", *sql_behind_blanks(rest)) != NULL;
 }
 
 /* ---- The shapes ---- */
 
 static bool has_query(const char *line, const char *at) {
     for (; *at != '\0'; at = next_word(at)) {
-        bool follows_sign = strchr(":=->(,;\n", sign_before(line, at)) != NULL;
-        if ((is_word(at, "select ") && (follows_sign || strstr(at, " from ") != NULL || strpbrk(at, "(=<>") != NULL)) ||
-            (is_word(at, "with ") && strstr(at, "(select ") != NULL)) {
+        if (is_word(at, "select")) {
+            bool follows_sign = strchr(":=->(,;\n", sign_before(line, at)) != NULL;
+            if (follows_sign || strstr(at, " from ") != NULL || strpbrk(at, "(=<>") != NULL) {
+                return true;
+            }
+        } else if (is_word(at, "with") && strstr(at, "(select ") != NULL) {
             return true;
         }
     }
@@ -70,15 +79,22 @@ static bool has_query(const char *line, const char *at) {
 
 /* `below` is the comment's next line, or empty. */
 static bool is_near_invariant(const char *line, const char *below) {
-    for (const char *at = line; *at != '\0'; at = next_word(at)) {
-        if (resembles(at, "invariant") &&
-            (at == line ? has_query(line, at) || is_word(below, "select ") : strstr(at, ": select ") != NULL)) {
+    for (const char *at = next_word(line); *at != '\0'; at = next_word(at)) {
+        if (resembles(at, "invariant") && strstr(at, ": select ") != NULL) {
             return true;
         }
     }
+
+    if (!resembles(line, "invariant")) {
+        return false;
+    }
+    if (has_query(line, line) || is_word(below, "select")) {
+        return true;
+    }
+
     /* With a name and a condition, only the SELECT is missing. */
     const char *colon = strchr(line, ':');
-    return resembles(line, "invariant") && colon != NULL && colon > behind_word(line) && strpbrk(colon, "=<>") != NULL;
+    return colon != NULL && colon > behind_word(line) && strpbrk(colon, "=<>") != NULL;
 }
 
 static bool is_time(const char *at) {
@@ -87,21 +103,30 @@ static bool is_time(const char *at) {
         return at[strspn(at, LETTERS)] == '(' && strpbrk(at, DIGITS) == behind_word(at);
     }
     unit += strspn(unit, " ");
-    return is_word(unit, "ns us ms s min sec secs msec second seconds millis milliseconds microseconds ") ||
+    return is_any(unit, SQL_WORDS("ns", "us", "ms", "s", "min", "sec", "secs", "msec", "second", "seconds", "millis",
+                                  "milliseconds", "microseconds")) ||
            strncmp(unit, "µs", strlen("µs")) == 0;
+}
+
+/* `word` lies in the line, and resembles "cost". */
+static bool states_cost(const char *line, const char *word) {
+    const char *value = behind_word(word);
+    bool is_spelt_right = is_word(word, "cost");
+    if (!is_time(value)) {
+        return word == line && is_spelt_right && is_last_number(value);
+    }
+    if (strchr(":=", sign_before(line, value)) != NULL) {
+        return true;
+    }
+
+    bool begins_clause = strchr(",;(-\n", sign_before(line, word)) != NULL;
+    bool is_short = *next_word(value) == '\0' || *next_word(next_word(value)) == '\0';
+    return begins_clause && (is_short || is_spelt_right);
 }
 
 static bool is_near_cost(const char *line) {
     for (const char *at = line; *at != '\0'; at = next_word(at)) {
-        const char *value = behind_word(at);
-        if (!resembles(at, "cost")) {
-            continue;
-        }
-        bool has_sign = strchr(":=", sign_before(line, value)) != NULL;
-        bool begins_clause = strchr(",;(-\n", sign_before(line, at)) != NULL;
-        bool is_short = *next_word(value) == '\0' || *next_word(next_word(value)) == '\0';
-        if (is_time(value) ? has_sign || (begins_clause && (is_short || is_word(at, "cost ")))
-                           : at == line && is_word(at, "cost ") && is_last_number(value)) {
+        if (resembles(at, "cost") && states_cost(line, at)) {
             return true;
         }
     }
@@ -109,8 +134,9 @@ static bool is_near_cost(const char *line) {
 }
 
 static bool is_near_pace(const char *line) {
-    const char *first = behind_word(line), *second = next_word(first);
-    return resembles(line, "pace") && (is_word(first, "purge ") || is_word(second, "pauses pause goes "));
+    const char *first = behind_word(line);
+    const char *second = next_word(first);
+    return resembles(line, "pace") && (is_word(first, "purge") || is_any(second, SQL_WORDS("pauses", "pause", "goes")));
 }
 
 static bool is_title(const char *line) { return resembles(line, "transaction") || resembles(line, "session"); }
@@ -120,9 +146,15 @@ static int count_weights(const char *line, bool has_title) {
     int count = 0;
     for (const char *at = line; *at != '\0'; at = next_word(at)) {
         const char *value = behind_word(at);
+        bool is_comparison = strchr("<>", sign_before(line, value)) != NULL;
+        if (!resembles(at, "weight") || !isdigit((unsigned char)*value) || is_comparison) {
+            continue;
+        }
+
         bool is_clause = strchr(",;(\n", sign_before(line, at)) != NULL && is_last_number(value);
-        count += resembles(at, "weight") && isdigit((unsigned char)*value) &&
-                 strchr("<>", sign_before(line, value)) == NULL && (has_title || is_clause);
+        if (has_title || is_clause) {
+            count++;
+        }
     }
     return count;
 }
@@ -131,7 +163,7 @@ static int count_weights(const char *line, bool has_title) {
 static bool has_unknown_setting(const char *line, bool has_weight) {
     for (const char *at = behind_name(behind_word(line)); *at != '\0'; at += strcspn(at, ",;(")) {
         at = behind_signs(at);
-        bool is_weight = has_weight && is_word(at, "weight ");
+        bool is_weight = has_weight && is_word(at, "weight");
         if (!is_weight && is_last_number(behind_signs(at + strspn(at, LETTERS "_")))) {
             return true;
         }
@@ -141,20 +173,32 @@ static bool has_unknown_setting(const char *line, bool has_weight) {
 
 /* A title and a name of up to three words, none of which is common in prose about transactions. Or T2 in brackets. */
 static bool is_near_heading(const char *line) {
-    static const char prose[] =
-        "is are was has have can may must will should does not no the an of in on for to with and or here now "
-        "begin begins start starts started end ends ended commit commits committed abort aborts aborted rolls rollback "
-        "waits blocks fails done complete finished isolation level variable variables setting settings state timeout "
-        "table tables log logs data rows history id ids lock locks block boundary handling management ";
+    static const char *const prose[] = {
+        "is",       "are",      "was",       "has",   "have",     "can",       "may",        "must",     "will",
+        "should",   "does",     "not",       "no",    "the",      "an",        "of",         "in",       "on",
+        "for",      "to",       "with",      "and",   "or",       "here",      "now",        "begin",    "begins",
+        "start",    "starts",   "started",   "end",   "ends",     "ended",     "commit",     "commits",  "committed",
+        "abort",    "aborts",   "aborted",   "rolls", "rollback", "waits",     "blocks",     "fails",    "done",
+        "complete", "finished", "isolation", "level", "variable", "variables", "setting",    "settings", "state",
+        "timeout",  "table",    "tables",    "log",   "logs",     "data",      "rows",       "history",  "id",
+        "ids",      "lock",     "locks",     "block", "boundary", "handling",  "management", NULL};
+
     const char *at = behind_word(line);
-    if (is_word(line, "t ") && isdigit((unsigned char)*at)) {
+    if (is_word(line, "t") && isdigit((unsigned char)*at)) {
         return *behind_signs(at + strspn(at, DIGITS)) == '\0';
     }
+
     int words = 0;
-    for (; *at != '\0' && !is_word(at, prose); words++) {
+    for (; *at != '\0' && !is_any(at, prose); words++) {
         at = behind_signs(behind_name(at));
     }
-    return is_title(line) && *at == '\0' && words >= 1 && words <= (*line == 't' ? 3 : 2);
+    if (*at != '\0' || !is_title(line)) {
+        return false;
+    }
+
+    bool is_transaction = *line == 't';
+    int words_max = is_transaction ? 3 : 2;
+    return words >= 1 && words <= words_max;
 }
 
 /* ---- Comments ---- */
@@ -165,18 +209,37 @@ static const char *copy_line(const char *at, const char *end, char *line) {
     while (at < stop && strchr(SIGNS, *at) != NULL) {
         at++;
     }
-    size_t length = stop - at < LINE_BYTES ? (size_t)(stop - at) : LINE_BYTES - 1;
-    spelling_lower(memcpy(line, at, length), length);
+
+    size_t length = MIN((size_t)(stop - at), LINE_BYTES - 1);
+    memcpy(line, at, length);
+    spelling_lower(line, length);
     line[length] = '\0';
     return stop;
+}
+
+/* Whether the line has a weight or another setting of a transaction type that the comment's mark has not taken. */
+static bool is_near_type(const char *line, const struct sql_comment *comment) {
+    bool has_title = is_title(line) || is_any(line, SQL_WORDS("transactions", "txn", "trx", "tx"));
+    bool may_have_weight = has_title || (comment->is_in_type && !comment->is_pgbench);
+    if (comment->is_nested || !may_have_weight) {
+        return false;
+    }
+
+    const struct sql_mark *mark = &comment->mark;
+    bool names_session = mark->form == SQL_MARK_ALONE || mark->form == SQL_MARK_BEFORE_PROSE;
+    bool is_heading = comment->begins_line && names_session;
+    int weights_taken = is_heading && mark->has_weight ? 1 : 0;
+    if (count_weights(line, has_title) > weights_taken) {
+        return true;
+    }
+
+    bool begins_type = is_heading && has_title && mark->is_type;
+    return begins_type && has_unknown_setting(line, mark->has_weight);
 }
 
 /* Returns the accepted form of the mark that the line nearly is, or NULL. */
 static const char *advice_for(const char *line, const char *below, const struct sql_comment *comment) {
     bool has_cost = !comment->begins_line && sql_plain_after_key(comment->token->start, "cost:") != NULL;
-    bool is_heading =
-        comment->begins_line && (comment->mark.form == SQL_MARK_ALONE || comment->mark.form == SQL_MARK_BEFORE_PROSE);
-    bool has_title = is_title(line) || is_word(line, "transactions txn trx tx ");
     if (is_near_invariant(line, below)) {
         return "an invariant as `-- invariant NAME: SELECT ...`, on a line of its own";
     }
@@ -186,12 +249,7 @@ static const char *advice_for(const char *line, const char *below, const struct 
     if (comment->is_in_session && !has_cost && is_near_cost(line)) {
         return "a cost as `-- cost: 20ms`, as the only comment behind its statement";
     }
-    if (comment->is_nested || (comment->is_pgbench && !has_title)) {
-        return NULL;
-    }
-    if (((has_title || comment->is_in_type) &&
-         count_weights(line, has_title) > (is_heading && comment->mark.has_weight)) ||
-        (is_heading && has_title && comment->mark.is_type && has_unknown_setting(line, comment->mark.has_weight))) {
+    if (is_near_type(line, comment)) {
         return "a type as `-- transaction NAME, weight 9`, on a line of its own. The name is one word, and the weight is "
                "the only setting";
     }
@@ -201,24 +259,32 @@ static const char *advice_for(const char *line, const char *below, const struct 
 bool sql_near_mark_check(struct sql_reader *reader, const struct sql_comment *comment) {
     const struct sql_token *token = comment->token;
     const char *end = token->start + token->length;
-    if (*token->start == '`' || strncmp(token->start, "/*!", 3) == 0 || strncmp(token->start, "/*+", 3) == 0) {
+    if (*token->start == '`' || sql_begins_with(token->start, "/*!") || sql_begins_with(token->start, "/*+")) {
         return false;
     }
+
     int lines = 0;
     bool is_heading = false;
     for (const char *at = token->start; at < end; at++) {
-        char line[LINE_BYTES], below[LINE_BYTES] = "";
+        char line[LINE_BYTES];
+        char below[LINE_BYTES] = "";
         at = copy_line(at, end, line);
-        if (at < end || (*at == '\n' && strncmp(at + 1 + strspn(at + 1, " \t"), "--", 2) == 0)) {
+        bool has_comment_below = *at == '\n' && sql_begins_with(sql_behind_blanks(at + 1), "--");
+        if (at < end || has_comment_below) {
             copy_line(at + 1, reader->lexer.end, below);
         }
+
         const char *advice = advice_for(line, below, comment);
         if (advice != NULL) {
             sql_refuse(reader->mistake, token->place,
                        "this comment is nearly a mark. Write %s. If it is prose, reword it", advice);
         }
-        lines += *line != '\0';
+        if (*line != '\0') {
+            lines++;
+        }
         is_heading |= is_near_heading(line);
     }
-    return is_heading && lines == 1 && !comment->is_nested && !comment->is_pgbench;
+
+    bool may_have_heading = !comment->is_nested && !comment->is_pgbench;
+    return may_have_heading && is_heading && lines == 1;
 }

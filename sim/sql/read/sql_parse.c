@@ -60,9 +60,13 @@ static void read_begin(struct sql_parser *parser) {
     struct sql_traits *traits = &parser->statement->traits;
     sql_forbid(parser, "try|not atomic|declare", "blocks of procedural code");
     sql_forbid(parser, "concurrent", "BEGIN CONCURRENT");
+
     traits->immediate = sql_accept(parser, "immediate");
-    traits->exclusive = !traits->immediate && sql_accept(parser, "exclusive");
+    if (!traits->immediate) {
+        traits->exclusive = sql_accept(parser, "exclusive");
+    }
     traits->deferred = sql_accept(parser, "deferred");
+
     if (sql_accept(parser, "transaction|tran") && sees_last_name(parser)) {
         const char *name = sql_read_name(parser);
         sql_push(parser->arena, &parser->file->transactions, name);
@@ -98,9 +102,15 @@ static void read_rollback(struct sql_parser *parser) {
         read_ending(parser);
         return;
     }
+
     statement->command = SQL_ROLLBACK_TO;
     read_savepoint(parser);
-    for (size_t i = 0; is_named && i < parser->file->transactions.count; i++) {
+    if (!is_named) {
+        return;
+    }
+
+    /* ROLLBACK TRAN with the name of a transaction undoes all of it. */
+    for (size_t i = 0; i < parser->file->transactions.count; i++) {
         if (sql_same_name(parser->file->transactions.items[i], statement->name)) {
             statement->command = SQL_ROLLBACK;
         }
@@ -110,13 +120,15 @@ static void read_rollback(struct sql_parser *parser) {
 /* ---- Settings ---- */
 
 static bool is_among(const char *name, const char *phrase) {
-    return sql_phrase_at(&(struct sql_token){SQL_TOKEN_WORD, name, strlen(name), {0, 0}}, phrase) > 0;
+    struct sql_token word = {.kind = SQL_TOKEN_WORD, .start = name, .length = strlen(name)};
+    return sql_phrase_at(&word, phrase) > 0;
 }
 
-/* A dump restores the zone from a variable. */
 static bool is_utc(const char *zone) {
-    return zone[strspn(zone, "+-0:")] == '\0' || strstr(zone, "old_") != NULL || strcmp(zone, "etc/utc") == 0 ||
-           is_among(zone, "utc|gmt|default|local|system");
+    bool is_zero_offset = zone[strspn(zone, "+-0:")] == '\0';
+    bool is_restored = strstr(zone, "old_") != NULL; /* a dump restores the zone from a variable */
+    bool has_utc_name = strcmp(zone, "etc/utc") == 0 || is_among(zone, "utc|gmt|default|local|system");
+    return is_zero_offset || is_restored || has_utc_name;
 }
 
 /* Adds a note if ccsim ignores a value of the setting that can change a result. */
@@ -153,14 +165,16 @@ static void note_ignored_value(struct sql_parser *parser) {
 
 /* Whether ccsim ignores the setting. */
 static bool is_idle(const char *name, const char *setting) {
+    if (is_among(name, "idle_in_transaction_session_timeout|transaction_timeout")) {
+        return strcmp(setting, "0") == 0;
+    }
     return is_among(name, "client_encoding|standard_conforming_strings|check_function_bodies|xmloption|search_path|"
                           "client_min_messages|row_security|default_tablespace|default_table_access_method|names|"
                           "default_with_oids|escape_string_warning|application_name|datestyle|intervalstyle|timezone|"
                           "time_zone|extra_float_digits|role|authorization|character_set_client|character_set_results|"
                           "collation_connection|sql_notes|sql_log_bin|gtid_purged|nocount|ansi_nulls|ansi_padding|"
                           "quoted_identifier|serveroutput|sql_mode|sql_auto_is_null|wait_timeout|"
-                          "innodb_strict_mode|identity_insert|cte_max_recursion_depth|max_recursive_iterations") ||
-           (strcmp(setting, "0") == 0 && is_among(name, "idle_in_transaction_session_timeout|transaction_timeout"));
+                          "innodb_strict_mode|identity_insert|cte_max_recursion_depth|max_recursive_iterations");
 }
 
 /* Turns a setting of the isolation level or of READ ONLY into traits. */
@@ -179,38 +193,58 @@ static void set_traits(struct sql_parser *parser, struct sql_place place, bool i
     } else {
         return;
     }
-    is_for_one |= parser->written == SQL_POSTGRES && strncmp(name, "transaction", strlen("transaction")) == 0;
+
+    if (parser->written == SQL_POSTGRES && strncmp(name, "transaction", strlen("transaction")) == 0) {
+        is_for_one = true;
+    }
     statement->command = is_for_one ? SQL_SET_TRANSACTION : SQL_SET_SESSION;
 }
 
 /* Whether a comma begins another setting, and does not continue a list such as the search path. */
 static bool sees_next_setting(const struct sql_parser *parser) {
-    return sql_sees(parser, ",") && (sql_sees(parser, ", session") || sql_token_is(sql_peek(parser, 2), "=") ||
-                                     sql_token_is(sql_peek(parser, 2), "."));
+    if (!sql_sees(parser, ",")) {
+        return false;
+    }
+    const struct sql_token *behind_name = sql_peek(parser, 2);
+    return sql_sees(parser, ", session") || sql_phrase_at(behind_name, "=|.");
+}
+
+/* Reads a word, a negative number, or READ COMMITTED. */
+static const char *read_setting_value(struct sql_parser *parser) {
+    SCOPED_TEXT(value);
+    if (sql_accept(parser, "-")) {
+        text_add(&value, "-");
+    }
+    text_add(&value, "%s", sql_read_word(parser));
+    if (sql_sees(parser, "committed")) {
+        text_add(&value, " %s", sql_read_word(parser));
+    }
+    return sql_arena_string(parser->arena, text_string(&value), value.length);
 }
 
 void sql_read_setting(struct sql_parser *parser) {
     struct sql_statement *statement = parser->statement;
     /* In MySQL, @@name without a scope sets the traits of the next transaction only. */
     bool is_for_one = parser->at->kind == SQL_TOKEN_VARIABLE;
-    statement->name = sql_accept(parser, "time zone") ? "timezone" : sql_read_word(parser);
+    if (sql_accept(parser, "time zone")) {
+        statement->name = "timezone";
+    } else {
+        statement->name = sql_read_word(parser);
+    }
     if (sql_accept(parser, ".")) {
         statement->name = sql_read_word(parser);
         is_for_one = false;
     }
     statement->command = SQL_SETTING;
-    bool bracket = !sql_accept(parser, "=|:=|to") && sql_accept(parser, "(");
+
+    bool has_bracket = sql_sees(parser, "(");
+    sql_accept(parser, "=|:=|to|(");
     struct sql_place place = parser->at->place;
-    SCOPED_TEXT(setting);
-    text_add(&setting, "%s", sql_accept(parser, "-") ? "-" : "");
-    text_add(&setting, "%s", sql_read_word(parser));
-    if (sql_sees(parser, "committed")) {
-        text_add(&setting, " %s", sql_read_word(parser));
-    }
-    statement->setting = sql_arena_string(parser->arena, text_string(&setting), setting.length);
-    if (bracket) {
+    statement->setting = read_setting_value(parser);
+    if (has_bracket) {
         sql_expect(parser, ")");
     }
+
     set_traits(parser, place, is_for_one);
     if (is_among(statement->name, "timezone|time_zone") && !is_utc(statement->setting)) {
         sql_values_guess(parser->file->values, SQL_GUESSES_ZONE);
@@ -228,19 +262,24 @@ void sql_read_setting(struct sql_parser *parser) {
 /* Reads SET a = 1, b = 2. A statement stores only one setting, so all others in the list must have no effect in
  * ccsim. */
 static void read_settings(struct sql_parser *parser) {
-    struct sql_statement *statement = parser->statement, blank = *statement, kept = blank;
+    struct sql_statement *statement = parser->statement;
+    const struct sql_statement blank = *statement;
+    struct sql_statement kept = blank;
     kept.command = SQL_NOTHING;
+
     do {
         struct sql_place place = parser->at->place;
         *statement = blank;
         statement->is_local = sql_sees(parser, "local") && !sql_is_innodb(parser->written);
         sql_accept(parser, "session|local|global");
         sql_read_setting(parser);
-        if (statement->command != SQL_NOTHING && kept.command != SQL_NOTHING) {
+
+        if (kept.command == SQL_NOTHING) {
+            kept = *statement;
+        } else if (statement->command != SQL_NOTHING) {
             sql_stop_unmodelled(parser, place,
                                 "ccsim does not model several settings in one SET; write a SET for each");
         }
-        kept = kept.command == SQL_NOTHING ? *statement : kept;
     } while (sql_accept(parser, ","));
     *statement = kept;
 }
@@ -256,6 +295,7 @@ static void read_assign(struct sql_parser *parser) {
         parser->at = parser->last;
         return;
     }
+
     statement->command = SQL_ASSIGN;
     statement->query = sql_query_begin(parser, SQL_SELECT);
     statement->query->is_of_command = true;
@@ -263,9 +303,24 @@ static void read_assign(struct sql_parser *parser) {
         size_t variable = sql_read_variable(parser);
         sql_push(parser->arena, &statement->stores, variable);
         sql_expect(parser, "=|:=");
-        struct sql_item item = {sql_read_expression(parser), NULL};
+        struct sql_item item = {.expr = sql_read_expression(parser)};
         sql_push(parser->arena, &statement->query->items, item);
     } while (sql_accept(parser, ","));
+}
+
+/* Accepts the words before traits that hold for the whole session.
+ * PostgreSQL ignores the word SESSION before TRANSACTION. MySQL takes LOCAL for SESSION. */
+static bool accept_session_scope(struct sql_parser *parser) {
+    if (sql_accept(parser, "session characteristics as transaction")) {
+        return true;
+    }
+    if (sql_is_innodb(parser->written)) {
+        return sql_accept(parser, "session transaction|local transaction");
+    }
+    if (parser->running == SQL_POSTGRES) {
+        return false;
+    }
+    return sql_accept(parser, "session transaction");
 }
 
 static void read_set(struct sql_parser *parser) {
@@ -278,11 +333,8 @@ static void read_set(struct sql_parser *parser) {
         read_assign(parser);
         return;
     }
-    /* PostgreSQL ignores the word SESSION before TRANSACTION. MySQL takes LOCAL for SESSION. */
-    bool is_postgres = parser->running == SQL_POSTGRES && !sql_is_innodb(parser->written);
-    if (sql_accept(parser, "session characteristics as transaction") ||
-        (!is_postgres && sql_accept(parser, "session transaction")) ||
-        (sql_is_innodb(parser->written) && sql_accept(parser, "local transaction"))) {
+
+    if (accept_session_scope(parser)) {
         statement->command = SQL_SET_SESSION;
     } else if (sql_accept(parser, "transaction|local transaction|session transaction")) {
         statement->command = SQL_SET_TRANSACTION;
@@ -290,26 +342,33 @@ static void read_set(struct sql_parser *parser) {
         read_settings(parser);
         return;
     }
+
     if (!sql_sees(parser, "isolation|read|deferrable|not deferrable|name")) {
         sql_expect(parser, "isolation level|read only|read write");
     }
     read_traits(parser);
 }
 
+static void read_user_version(struct sql_parser *parser) {
+    struct sql_statement *statement = parser->statement;
+    struct sql_place place = sql_take(parser)->place;
+    statement->name = "user_version";
+    if (sql_accept(parser, "=")) { /* only the set-up may do this */
+        parser->file->user_version = sql_read_integer(parser);
+        return;
+    }
+
+    struct sql_item item = {.expr = sql_node_value(parser, place, parser->file->user_version, SQL_INTEGER),
+                            .name = statement->name};
+    statement->command = SQL_QUERY;
+    statement->reads_header = parser->running == SQL_SQLITE;
+    statement->query = sql_query_begin(parser, SQL_SELECT);
+    sql_push(parser->arena, &statement->query->items, item);
+}
+
 static void read_pragma(struct sql_parser *parser) {
     if (sql_sees(parser, "user_version")) {
-        struct sql_statement *statement = parser->statement;
-        struct sql_item item = {
-            sql_node_value(parser, sql_take(parser)->place, parser->file->user_version, SQL_INTEGER), "user_version"};
-        statement->name = item.name;
-        if (sql_accept(parser, "=")) { /* only the set-up may do this */
-            parser->file->user_version = sql_read_integer(parser);
-            return;
-        }
-        statement->command = SQL_QUERY;
-        statement->reads_header = parser->running == SQL_SQLITE;
-        statement->query = sql_query_begin(parser, SQL_SELECT);
-        sql_push(parser->arena, &statement->query->items, item);
+        read_user_version(parser);
         return;
     }
     if (parser->at + 1 == parser->last) {
@@ -342,16 +401,22 @@ static void read_lock(struct sql_parser *parser) {
     sql_accept(parser, "table|tables");
     do {
         sql_read_tables(parser);
-        bool has_alias = sql_accept(parser, "as") || !sql_sees(parser, "read|write|low_priority|in|nowait|wait");
-        if (has_alias && sql_sees_name(parser) && sql_phrase_at(sql_peek(parser, 1), "read|write|low_priority") > 0) {
-            statement->tables.items[statement->tables.count - 1].alias = sql_read_name(parser);
+        struct sql_table_lock *table = &statement->tables.items[statement->tables.count - 1];
+
+        bool may_have_alias = sql_accept(parser, "as") || !sql_sees(parser, "read|write|low_priority|in|nowait|wait");
+        bool sees_name_and_mode =
+            sql_sees_name(parser) && sql_phrase_at(sql_peek(parser, 1), "read|write|low_priority");
+        if (may_have_alias && sees_name_and_mode) {
+            table->alias = sql_read_name(parser);
         }
+
         if (sql_accept(parser, "read local|read")) {
-            statement->tables.items[statement->tables.count - 1].mode = TABLE_S;
+            table->mode = TABLE_S;
         } else if (!sql_accept(parser, "write|low_priority write")) {
             break;
         }
     } while (sql_accept(parser, ","));
+
     if (sql_accept(parser, "in")) {
         enum table_mode mode = read_mode(parser);
         for (size_t i = 0; i < statement->tables.count; i++) {
@@ -375,20 +440,23 @@ static void read_truncate(struct sql_parser *parser) {
 static void recognize_dump_call(struct sql_parser *parser) {
     struct sql_statement *statement = parser->statement;
     const struct sql_query *query = statement->query;
-    if (query->verb != SQL_SELECT || query->items.count != 1 || query->sources.count > 0 || query->where != NULL) {
+    bool selects_one_value = query->verb == SQL_SELECT && query->items.count == 1;
+    if (!selects_one_value || query->sources.count > 0 || query->where != NULL) {
         return;
     }
+
     const struct sql_expr *call = query->items.items[0].expr;
     struct sql_expr **args = call->args.items;
     if (call->args.count < 2 || call->args.count > 3 || sql_text_in(parser, args[0]) == NULL) {
         return;
     }
+
     const struct sql_expr *last = args[call->args.count - 1];
+    bool has_constants = args[1]->op == SQL_VALUE && sql_is_integer(args[1]->value) && last->op == SQL_VALUE;
     if (sql_is_call(call, "set_config") && is_idle(sql_text_in(parser, args[0]), "")) {
         statement->command = SQL_NOTHING;
         statement->query = NULL;
-    } else if (sql_is_call(call, "setval") && args[1]->op == SQL_VALUE && sql_is_integer(args[1]->value) &&
-               last->op == SQL_VALUE) {
+    } else if (sql_is_call(call, "setval") && has_constants) {
         struct sql_definition *sequence = sql_definition_begin(parser, SQL_RESTART_SEQUENCE);
         sequence->name = sql_sequence_in(parser, args[0]);
         sequence->start = args[1]->value;
@@ -485,27 +553,39 @@ static const struct {
                {"attach|detach", "ATTACH and DETACH"}};
 
 bool sql_parse_begins(const struct sql_token *token) {
-    const struct sql_token alone[] = {*token, {SQL_TOKEN_END, "", 0, token->place}};
-    bool begins = sql_phrase_at(alone, "save|unlock|comment") > 0;
+    if (token->kind != SQL_TOKEN_WORD) {
+        return false;
+    }
+
+    const struct sql_token alone[] = {*token, {.kind = SQL_TOKEN_END, .start = ""}};
     for (size_t i = 0; i < sizeof statements / sizeof *statements; i++) {
-        begins |= sql_phrase_at(alone, statements[i].phrase) > 0;
+        if (sql_phrase_at(alone, statements[i].phrase)) {
+            return true;
+        }
     }
     for (size_t i = 0; i < sizeof refused / sizeof *refused; i++) {
-        begins |= sql_phrase_at(alone, refused[i].phrase) > 0;
+        if (sql_phrase_at(alone, refused[i].phrase)) {
+            return true;
+        }
     }
-    return begins && token->kind == SQL_TOKEN_WORD;
+    return sql_phrase_at(alone, "save|unlock|comment") > 0; /* the table has these only with a second word */
+}
+
+static bool is_unknown_word(const struct sql_token *token) {
+    return token->kind == SQL_TOKEN_WORD && !sql_parse_begins(token);
 }
 
 static void read_statement(struct sql_parser *parser) {
-    /* A session's name is not recognized before a misspelt keyword. The mistake is the keyword. */
+    /* In `alice: SELCT`, the reader has not recognized the mark. Skip it, so that the message names the misspelt word. */
     const struct sql_token *at = parser->at;
-    if (at->kind == SQL_TOKEN_WORD && !sql_parse_begins(at) && !sql_token_is(at, "error") &&
-        sql_token_is(&at[1], ":") && at[2].kind == SQL_TOKEN_WORD && !sql_parse_begins(&at[2])) {
+    bool has_mark = is_unknown_word(at) && !sql_token_is(at, "error") && sql_token_is(&at[1], ":");
+    if (has_mark && is_unknown_word(&at[2])) {
         parser->at += 2;
     }
     if (sql_sees(parser, "(") && sql_peek(parser, 1)->kind == SQL_TOKEN_NUMBER) { /* Django logs the duration first */
         sql_expected_statement(parser);
     }
+
     for (size_t i = 0; i < sizeof statements / sizeof *statements; i++) {
         if (sql_accept(parser, statements[i].phrase)) {
             parser->statement->command = statements[i].command;
@@ -515,6 +595,7 @@ static void read_statement(struct sql_parser *parser) {
             return;
         }
     }
+
     for (size_t i = 0; i < sizeof refused / sizeof *refused; i++) {
         sql_forbid(parser, refused[i].phrase, refused[i].what);
     }
@@ -531,7 +612,8 @@ struct sql_statement *sql_parse_statement(struct sql_parse *parse, struct sql_le
     sql_skip_statement(&parser);
     parser.statement->rejected = sql_reject_find(&parser);
     sql_reject_note_forms(&parser);
-    return sql_parser_close(&parser) ? parser.statement : NULL;
+    bool is_valid = sql_parser_close(&parser);
+    return is_valid ? parser.statement : NULL;
 }
 
 bool sql_parse_value(struct sql_parse *parse, struct sql_lexer range, struct sql_statement *command) {
@@ -539,7 +621,7 @@ bool sql_parse_value(struct sql_parse *parse, struct sql_lexer range, struct sql
     sql_parser_open(&parser, parse, range);
     parser.is_client = true;
     struct sql_query *query = sql_query_begin(&parser, SQL_SELECT);
-    struct sql_item item = {sql_read_expression(&parser), NULL};
+    struct sql_item item = {.expr = sql_read_expression(&parser)};
     sql_push(parser.arena, &query->items, item);
     command->query = query;
     parser.statement = command;

@@ -12,6 +12,7 @@ static void read_row_assignment(struct sql_parser *parser, struct sql_query *que
     sql_read_names(parser, &names);
     sql_expect(parser, "=");
     struct sql_expr *row = sql_read_expression(parser);
+
     if (row->op == SQL_SCALAR) {
         sql_stop_unmodelled(parser, place, "ccsim does not model the assignment of several columns from one subquery");
     } else if (!sql_is_call(row, "row") || row->args.count != names.count) {
@@ -30,6 +31,7 @@ static void read_assignments(struct sql_parser *parser, struct sql_query *query)
             read_row_assignment(parser, query);
             continue;
         }
+
         struct sql_assignment assignment = {.place = parser->at->place, .name = sql_read_name(parser)};
         while (sql_accept(parser, ".")) {
             assignment.table = assignment.name;
@@ -41,7 +43,8 @@ static void read_assignments(struct sql_parser *parser, struct sql_query *query)
         }
 
         if (sql_sees(parser, "+=|-=")) {
-            enum sql_operator op = sql_token_is(sql_take(parser), "+=") ? SQL_ADD : SQL_SUBTRACT;
+            enum sql_operator op = sql_sees(parser, "+=") ? SQL_ADD : SQL_SUBTRACT;
+            sql_take(parser);
             struct sql_expr *column = sql_expr_new(parser->arena, SQL_COLUMN, assignment.place);
             column->table = assignment.table;
             column->name = assignment.name;
@@ -84,12 +87,15 @@ static void read_set_row(struct sql_parser *parser, struct sql_query *query) {
 }
 
 static void read_input(struct sql_parser *parser, struct sql_query *query) {
-    if (!sql_accept(parser, "( )") && sql_sees(parser, "(") && !sql_sees(parser, "( select|( with|( values|( (")) {
+    bool has_empty_list = sql_accept(parser, "( )");
+    bool sees_query = sql_sees(parser, "( select|( with|( values|( (");
+    if (!has_empty_list && !sees_query && sql_sees(parser, "(")) {
         sql_read_names(parser, &query->columns);
     }
     query->overrides = sql_accept(parser, "overriding system value");
     sql_forbid(parser, "overriding user", "OVERRIDING USER VALUE; leave the column out");
     forbid_output(parser);
+
     if (sql_accept(parser, "default values")) {
         query->input = sql_query_begin(parser, SQL_ROWS);
         sql_push(parser->arena, &query->input->rows, (struct sql_exprs){0});
@@ -110,14 +116,15 @@ static void read_conflict(struct sql_parser *parser, struct sql_query *query) {
     } else if (sql_accept(parser, "(")) {
         sql_read_expressions(parser, &query->arbiter);
         sql_expect(parser, ")");
-        query->arbiter_where = sql_accept(parser, "where") ? sql_read_expression(parser) : NULL;
+        query->arbiter_where = sql_read_expression_behind(parser, "where");
     }
+
     sql_expect(parser, "do");
     if (sql_accept(parser, "update")) {
         query->conflict = SQL_CONFLICT_UPDATES;
         sql_expect(parser, "set");
         read_assignments(parser, query);
-        query->where = sql_accept(parser, "where") ? sql_read_expression(parser) : NULL;
+        query->where = sql_read_expression_behind(parser, "where");
     } else {
         query->conflict = SQL_CONFLICT_IGNORES;
         sql_expect(parser, "nothing|update");
@@ -136,8 +143,10 @@ static void read_insert(struct sql_parser *parser, struct sql_query *query) {
         query->is_lenient = true;
         query->conflict = SQL_CONFLICT_IGNORES;
     }
-    bool into = sql_accept(parser, "into");
-    parser->alias = into ? parser->alias : parser->at;
+
+    if (!sql_accept(parser, "into")) {
+        parser->alias = parser->at; /* the next word may be a misspelt INTO */
+    }
     query->target = sql_read_table(parser);
     sql_push(parser->arena, &query->sources, query->target);
     if (sql_accept(parser, "as")) {
@@ -146,11 +155,13 @@ static void read_insert(struct sql_parser *parser, struct sql_query *query) {
     if (sql_sees(parser, "with (|partition (")) {
         sql_read_table_hints(parser, query->target);
     }
+
     read_input(parser, query);
     if (sql_accept(parser, "as")) {
         parser->new_row = sql_read_name(parser);
         sql_forbid(parser, "(", "aliases for the columns of the new row; write alias.column");
     }
+
     if (sql_accept(parser, "on")) {
         if (sql_accept(parser, "duplicate")) {
             sql_expect(parser, "key update");
@@ -171,14 +182,18 @@ static void read_insert(struct sql_parser *parser, struct sql_query *query) {
 static void read_joined(struct sql_parser *parser, struct sql_query *query) {
     struct sql_sources joined = {0};
     sql_read_sources(parser, &joined);
+
     const struct sql_source *named = query->target;
-    bool is_bare = named != NULL && named->alias == named->name;
-    for (size_t i = 0; is_bare && i < joined.count; i++) {
-        if (sql_same_name(joined.items[i]->alias, named->name)) {
-            query->target = joined.items[i];
-            query->sources.count = 0;
+    bool lacks_alias = named != NULL && named->alias == named->name;
+    if (lacks_alias) {
+        for (size_t i = 0; i < joined.count; i++) {
+            if (sql_same_name(joined.items[i]->alias, named->name)) {
+                query->target = joined.items[i];
+                query->sources.count = 0;
+            }
         }
     }
+
     for (size_t i = 0; i < joined.count; i++) {
         sql_push(parser->arena, &query->sources, joined.items[i]);
     }
@@ -190,7 +205,7 @@ static void read_filter(struct sql_parser *parser, struct sql_query *query) {
                             "ccsim does not model a change of a subquery; name the table");
     }
     sql_forbid(parser, "where current of", "cursors");
-    query->where = sql_accept(parser, "where") ? sql_read_expression(parser) : NULL;
+    query->where = sql_read_expression_behind(parser, "where");
     sql_read_order_and_limit(parser, query);
     read_returning(parser, query);
     sql_read_order_and_limit(parser, query); /* SQLite has them last */
@@ -198,7 +213,9 @@ static void read_filter(struct sql_parser *parser, struct sql_query *query) {
 
 static void read_modifiers(struct sql_parser *parser, struct sql_query *query) {
     sql_take(parser);
-    while (sql_accept(parser, "low_priority|quick|or abort")) {}
+    while (sql_accept(parser, "low_priority|quick|or abort")) {
+        /* ccsim ignores these words. */
+    }
     sql_forbid(parser, "ignore|or", "IGNORE or OR in an UPDATE or a DELETE");
     sql_read_top(parser, query);
 }
@@ -210,6 +227,7 @@ static void read_update(struct sql_parser *parser, struct sql_query *query) {
     if (query->target == NULL) {
         note_mysql_form(parser, "a join before SET");
     }
+
     sql_expect(parser, "set");
     read_assignments(parser, query);
     forbid_output(parser);
@@ -224,15 +242,21 @@ static void read_delete(struct sql_parser *parser, struct sql_query *query) {
     bool from = sql_accept(parser, "from");
     if (!from) {
         note_mysql_form(parser, "a table right behind DELETE");
+        parser->alias = parser->at; /* the next word may be a misspelt FROM */
     }
-    parser->alias = from ? parser->alias : parser->at;
+
     struct sql_source *target = sql_read_table(parser);
     sql_accept(parser, ". *");
-    const char *alias = from ? sql_read_alias(parser) : NULL;
-    target->alias = alias != NULL ? alias : target->alias;
+    if (from) {
+        const char *alias = sql_read_alias(parser);
+        if (alias != NULL) {
+            target->alias = alias;
+        }
+    }
     sql_read_table_hints(parser, target);
     query->target = target;
     sql_push(parser->arena, &query->sources, target);
+
     sql_forbid(parser, ",", "a DELETE from several tables at once");
     forbid_output(parser);
     if (sql_accept(parser, "using|from")) {

@@ -3,6 +3,7 @@
  * A constraint inside a column, such as `id int PRIMARY KEY`, is stored like one that follows the column. So
  * sim/sql/define handles both spellings with the same code. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/sql/read/sql_grammar.h"
 
@@ -30,13 +31,15 @@ static struct sql_expr *column_named(struct sql_parser *parser, struct sql_place
 
 static struct sql_expr *read_key(struct sql_parser *parser) {
     struct sql_place place = parser->at->place;
-    bool is_call = sql_token_is(sql_peek(parser, 1), "(");
-    if (!sql_sees_name(parser) || (is_call && sql_peek(parser, 2)->kind != SQL_TOKEN_NUMBER) ||
-        sql_token_is(sql_peek(parser, 1), ".")) {
+    bool has_bracket = sql_token_is(sql_peek(parser, 1), "(");
+    bool is_call = has_bracket && sql_peek(parser, 2)->kind != SQL_TOKEN_NUMBER;
+    bool is_qualified = sql_token_is(sql_peek(parser, 1), ".");
+    if (!sql_sees_name(parser) || is_call || is_qualified) {
         return read_uncollated(parser);
     }
+
     struct sql_expr *key = column_named(parser, place, sql_read_name(parser));
-    if (is_call) {
+    if (has_bracket) { /* name(10) is a prefix of the column */
         key = sql_expr_of(parser->arena, SQL_FUNCTION, key, read_bracketed(parser));
         key->name = "left";
     }
@@ -45,7 +48,10 @@ static struct sql_expr *read_key(struct sql_parser *parser) {
 
 /* Returns whether the method is a B-tree or a hash. */
 static bool read_method(struct sql_parser *parser) {
-    if (sql_sees(parser, "using index") || !sql_accept(parser, "using") || sql_accept(parser, "btree|hash")) {
+    if (sql_sees(parser, "using index") || !sql_accept(parser, "using")) {
+        return true;
+    }
+    if (sql_accept(parser, "btree|hash")) {
         return true;
     }
     sql_read_word(parser);
@@ -58,14 +64,17 @@ static void read_index_options(struct sql_parser *parser) {
         sql_forbid(parser, "invisible|ignored", "invisible indexes");
         sql_forbid(parser, "deferrable|initially deferred", "deferrable unique constraints");
         sql_forbid(parser, "on conflict", "ON CONFLICT in a constraint");
+
+        if (sql_sees(parser, "on update|on delete")) {
+            return;
+        }
         if (sql_accept(parser, "include|with")) {
             if (sql_accept(parser, "parser")) {
                 sql_read_word(parser);
             } else {
                 sql_skip_brackets(parser);
             }
-        } else if (sql_accept(parser, "using index tablespace|tablespace|comment|key_block_size|algorithm|lock") ||
-                   (!sql_sees(parser, "on update|on delete") && sql_accept(parser, "on"))) {
+        } else if (sql_accept(parser, "using index tablespace|tablespace|comment|key_block_size|algorithm|lock|on")) {
             sql_accept(parser, "=");
             sql_read_word(parser);
         } else if (!sql_accept(parser, "using btree|using hash|visible|nulls distinct|not deferrable|"
@@ -75,29 +84,43 @@ static void read_index_options(struct sql_parser *parser) {
     }
 }
 
+/* Reads what may follow the latest key of the index. */
+static void read_key_options(struct sql_parser *parser, struct sql_constraint *index) {
+    if (sql_accept(parser, "collate")) {
+        struct sql_type ignored = {0};
+        sql_read_collation(parser, &ignored);
+    }
+    sql_forbid(parser, "without overlaps", "WITHOUT OVERLAPS");
+    if (sql_sees_name(parser) && !sql_sees(parser, "nulls|autoincrement")) {
+        sql_read_path(parser, /*schema=*/NULL); /* an operator class */
+    }
+
+    bool descends = sql_sees(parser, "desc");
+    sql_accept(parser, "asc|desc");
+    if (descends) {
+        size_t bit = (index->keys.count - 1) % 64; /* an index with too many keys is refused later */
+        index->descending |= UINT64_C(1) << bit;
+    }
+
+    const char *unusual_nulls = descends ? "nulls last" : "nulls first";
+    index->moves_nulls |= sql_sees(parser, unusual_nulls);
+    sql_accept(parser, "nulls first|nulls last");
+}
+
 bool sql_read_index(struct sql_parser *parser, struct sql_constraint *index) {
     if (!read_method(parser)) {
         sql_skip_brackets(parser);
         read_index_options(parser);
         return false;
     }
+
     sql_forbid(parser, "using index", "a constraint that takes over an index");
     sql_forbid(parser, "nulls not distinct", "NULLS NOT DISTINCT");
     sql_expect(parser, "(");
     do {
         struct sql_expr *key = read_key(parser);
         sql_push(parser->arena, &index->keys, key);
-        if (sql_accept(parser, "collate")) {
-            sql_read_collation(parser, &(struct sql_type){0});
-        }
-        sql_forbid(parser, "without overlaps", "WITHOUT OVERLAPS");
-        if (sql_sees_name(parser) && !sql_sees(parser, "nulls|autoincrement")) {
-            sql_read_path(parser, NULL); /* an operator class */
-        }
-        bool descends = !sql_accept(parser, "asc") && sql_accept(parser, "desc");
-        index->descending |= (uint64_t)descends << (index->keys.count - 1) % 64;
-        index->moves_nulls |= sql_sees(parser, descends ? "nulls last" : "nulls first");
-        sql_accept(parser, "nulls first|nulls last");
+        read_key_options(parser, index);
     } while (sql_accept(parser, ","));
     sql_expect(parser, ")");
     read_index_options(parser);
@@ -126,6 +149,7 @@ static void read_reference(struct sql_parser *parser, struct sql_constraint *key
     if (sql_sees(parser, "(")) {
         sql_read_names(parser, &key->parent_columns);
     }
+
     for (;;) {
         if (key->keys.count > 1) {
             sql_forbid(parser, "match full", "MATCH FULL");
@@ -161,14 +185,58 @@ bool sql_sees_constraint(const struct sql_parser *parser) {
     if (!sql_sees(parser, "key|index")) {
         return false;
     }
+
     /* KEY by_name (name) is an index, and key varchar(10) is a column. */
     const struct sql_token *next = parser->at + 1;
     if (sql_phrase_at(next, "(|using|if not exists") || sql_token_is(sql_peek(parser, 2), "using")) {
         return true;
     }
-    enum sql_token_kind inside = sql_peek(parser, 3)->kind;
-    return sql_token_is(sql_peek(parser, 2), "(") && inside != SQL_TOKEN_NUMBER && inside != SQL_TOKEN_STRING &&
-           !sql_token_is(sql_peek(parser, 3), "max");
+    const struct sql_token *inside = sql_peek(parser, 3);
+    bool is_type_argument =
+        inside->kind == SQL_TOKEN_NUMBER || inside->kind == SQL_TOKEN_STRING || sql_token_is(inside, "max");
+    return sql_token_is(sql_peek(parser, 2), "(") && !is_type_argument;
+}
+
+/* Starts behind FOREIGN KEY. */
+static void read_foreign_key(struct sql_parser *parser, struct sql_alteration *alteration) {
+    struct sql_constraint *key = &alteration->constraint;
+    if (sql_sees_name(parser)) {
+        key->index_name = sql_read_name(parser);
+    }
+
+    struct sql_names names = {0};
+    sql_read_names(parser, &names);
+    for (size_t i = 0; i < names.count; i++) {
+        sql_push(parser->arena, &key->keys, column_named(parser, alteration->place, names.items[i]));
+    }
+    read_reference(parser, key);
+}
+
+/* Reads a primary key or another index of a table. Returns false for a kind of index that no plan of ccsim uses. */
+static bool read_table_index(struct sql_parser *parser, struct sql_alteration *alteration) {
+    struct sql_constraint *index = &alteration->constraint;
+    bool is_tree = !sql_accept(parser, "fulltext|spatial");
+    if (sql_accept(parser, "primary key")) {
+        index->kind = SQL_PRIMARY_KEY;
+    } else if (sql_accept(parser, "unique")) {
+        index->kind = SQL_UNIQUE_KEY;
+    } else {
+        index->kind = SQL_PLAIN_INDEX;
+    }
+
+    bool has_keyword = sql_accept(parser, "key|index");
+    if (!has_keyword && is_tree && index->kind == SQL_PLAIN_INDEX) {
+        sql_expect(parser, "primary key|unique|foreign key|check");
+    }
+
+    sql_accept(parser, "clustered|nonclustered");
+    alteration->is_optional = sql_accept(parser, "if not exists");
+    if (sql_sees_name(parser) && !sql_sees(parser, "nulls not")) {
+        index->name = sql_read_name(parser);
+    }
+
+    bool has_known_method = sql_read_index(parser, index);
+    return is_tree && has_known_method;
 }
 
 void sql_read_constraint(struct sql_parser *parser, struct sql_definition *table) {
@@ -177,34 +245,15 @@ void sql_read_constraint(struct sql_parser *parser, struct sql_definition *table
     if (sql_accept(parser, "constraint") && sql_sees_name(parser)) {
         constraint->name = sql_read_name(parser);
     }
+
     sql_forbid(parser, "exclude", "exclusion constraints");
     if (sql_accept(parser, "check")) {
         constraint->kind = SQL_CHECK;
         constraint->expr = read_bracketed(parser);
     } else if (sql_accept(parser, "foreign key")) {
-        constraint->index_name = sql_sees_name(parser) ? sql_read_name(parser) : NULL;
-        struct sql_names names = {0};
-        sql_read_names(parser, &names);
-        for (size_t i = 0; i < names.count; i++) {
-            sql_push(parser->arena, &constraint->keys, column_named(parser, alteration.place, names.items[i]));
-        }
-        read_reference(parser, constraint);
-    } else {
-        bool is_tree = !sql_accept(parser, "fulltext|spatial");
-        constraint->kind = sql_accept(parser, "primary key") ? SQL_PRIMARY_KEY
-                           : sql_accept(parser, "unique")    ? SQL_UNIQUE_KEY
-                                                             : SQL_PLAIN_INDEX;
-        if (!sql_accept(parser, "key|index") && is_tree && constraint->kind == SQL_PLAIN_INDEX) {
-            sql_expect(parser, "primary key|unique|foreign key|check");
-        }
-        sql_accept(parser, "clustered|nonclustered");
-        alteration.is_optional = sql_accept(parser, "if not exists");
-        if (sql_sees_name(parser) && !sql_sees(parser, "nulls not")) {
-            constraint->name = sql_read_name(parser);
-        }
-        if (!sql_read_index(parser, constraint) || !is_tree) {
-            return;
-        }
+        read_foreign_key(parser, &alteration);
+    } else if (!read_table_index(parser, &alteration)) {
+        return;
     }
     add_constraint(parser, table, alteration);
 }
@@ -219,10 +268,23 @@ void sql_read_default(struct sql_parser *parser, struct sql_column_definition *c
     column->fallback = column->sequence == NULL ? value : NULL;
 }
 
+/* The model ignores MAXVALUE, and keeps only the file's lowest one for a note. */
+static void read_maxvalue(struct sql_parser *parser) {
+    struct sql_values *values = parser->file->values;
+    int64_t max = 0;
+    if (!text_parse_integer(sql_read_word(parser), &max)) {
+        return;
+    }
+    if (values->lowest_maxvalue == 0 || max < values->lowest_maxvalue) {
+        values->lowest_maxvalue = max;
+    }
+}
+
 void sql_read_sequence_options(struct sql_parser *parser, struct sql_column_definition *column) {
     for (;;) {
         struct sql_place place = parser->at->place;
         sql_forbid(parser, "cycle", "sequences with CYCLE");
+
         if (sql_accept(parser, "start with|start =|start")) {
             column->start = sql_read_integer(parser);
         } else if (sql_accept(parser, "increment by|increment =|increment")) {
@@ -231,21 +293,19 @@ void sql_read_sequence_options(struct sql_parser *parser, struct sql_column_defi
                 sql_stop_unmodelled(parser, place, "ccsim does not model sequences that do not ascend");
             }
         } else if (sql_accept(parser, "minvalue")) {
-            int64_t least = sql_read_integer(parser);
-            column->start = column->start < least ? least : column->start;
+            int64_t min = sql_read_integer(parser);
+            column->start = MAX(column->start, min);
         } else if (sql_accept(parser, "sequence name")) {
-            column->sequence = sql_read_path(parser, NULL);
+            column->sequence = sql_read_path(parser, /*schema=*/NULL);
         } else if (sql_accept(parser, "owned by")) {
-            sql_read_path(parser, NULL);
+            sql_read_path(parser, /*schema=*/NULL);
         } else if (sql_accept(parser, "cache")) {
-            bool is_private = sql_read_integer(parser) > 1 && parser->running == SQL_POSTGRES;
-            sql_values_guess(parser->file->values, is_private ? SQL_GUESSES_CACHE : 0);
-        } else if (sql_accept(parser, "maxvalue")) {
-            int64_t most = 0;
-            int64_t *lowest = &parser->file->values->lowest_maxvalue;
-            if (text_parse_integer(sql_read_word(parser), &most) && (*lowest == 0 || most < *lowest)) {
-                *lowest = most;
+            int64_t cached = sql_read_integer(parser);
+            if (cached > 1 && parser->running == SQL_POSTGRES) {
+                sql_values_guess(parser->file->values, SQL_GUESSES_CACHE);
             }
+        } else if (sql_accept(parser, "maxvalue")) {
+            read_maxvalue(parser);
         } else if (sql_accept(parser, "as|engine =")) {
             sql_read_word(parser);
         } else if (!sql_accept(parser,
@@ -274,7 +334,8 @@ static bool read_property(struct sql_parser *parser, struct sql_column_definitio
     } else if (sql_accept(parser, "default")) {
         sql_read_default(parser, column);
     } else if (sql_accept(parser, "auto_increment|autoincrement")) {
-        if (parser->running == SQL_SQLITE && column->is_rowid && sql_token_is(parser->at - 1, "auto_increment")) {
+        bool has_mysql_spelling = sql_token_is(parser->at - 1, "auto_increment");
+        if (has_mysql_spelling && parser->running == SQL_SQLITE && column->is_rowid) {
             sql_values_note(parser->file->values, "SQLite has no AUTO_INCREMENT, and ccsim reads it as AUTOINCREMENT");
         }
         column->is_serial = true;
@@ -305,6 +366,8 @@ static bool read_property(struct sql_parser *parser, struct sql_column_definitio
         column->after = sql_read_name(parser);
     } else {
         sql_forbid(parser, "invisible", "invisible columns");
+
+        /* ccsim ignores these properties. */
         return sql_accept(parser, "null|stored|virtual|persistent|persisted|visible|enable");
     }
     return true;
@@ -328,30 +391,53 @@ static bool read_inline_constraint(struct sql_parser *parser, struct sql_definit
     } else {
         return false;
     }
+
     /* A CHECK has its column too, because PostgreSQL names the constraint after it. */
     sql_push(parser->arena, &constraint->keys, column_named(parser, alteration.place, column));
     add_constraint(parser, table, alteration);
     return true;
 }
 
+static void read_column_type(struct sql_parser *parser, struct sql_definition *table,
+                             struct sql_column_definition *column) {
+    bool may_lack_type = parser->running == SQL_SQLITE || parser->written == SQL_SQLITE || sql_sees(parser, "as (");
+    bool sees_type = sql_sees_name(parser) && !sql_sees(parser, "collate|generated");
+    if (may_lack_type && !sees_type) {
+        return;
+    }
+
+    bool is_bpchar = sql_sees(parser, "bpchar");
+    struct sql_clause clause = {.start = parser->at, .alterations = table->alterations.count};
+    sql_read_type(parser, column);
+    sql_skip_property(parser, table, clause, column, /*is_type=*/true);
+
+    column->not_null = column->is_serial && parser->running != SQL_SQLITE;
+    if (column->type.is_fixed && column->type.length == 0 && !is_bpchar) {
+        column->type.length = 1; /* without a length, `char` holds one character */
+    }
+}
+
 void sql_read_column(struct sql_parser *parser, struct sql_definition *table, struct sql_alteration alteration) {
     struct sql_column_definition column = {.name = sql_read_name(parser), .start = 1, .step = 1};
     size_t position = table->alterations.count;
-    sql_push(parser->arena, &table->alterations, alteration);
-    bool is_bpchar = sql_sees(parser, "bpchar"); /* without a length, `char` holds one character */
-    bool may_lack_type = parser->running == SQL_SQLITE || parser->written == SQL_SQLITE || sql_sees(parser, "as (");
-    if (!may_lack_type || (sql_sees_name(parser) && !sql_sees(parser, "collate|generated"))) {
-        struct sql_clause clause = {parser->at, table->alterations.count};
-        sql_read_type(parser, &column);
-        sql_skip_property(parser, table, clause, &column, true);
-    }
-    column.not_null = column.is_serial && parser->running != SQL_SQLITE;
-    column.type.length += column.type.is_fixed && column.type.length == 0 && !is_bpchar;
-    for (bool more = true; more;) {
-        struct sql_clause clause = {parser->at, table->alterations.count};
-        const char *name = sql_accept(parser, "constraint") ? sql_read_name(parser) : NULL;
-        more = read_property(parser, &column) || read_inline_constraint(parser, table, column.name, name);
-        more |= sql_skip_property(parser, table, clause, &column, false);
+    sql_push(parser->arena, &table->alterations, alteration); /* the column must precede its constraints */
+    read_column_type(parser, table, &column);
+
+    for (;;) {
+        struct sql_clause clause = {.start = parser->at, .alterations = table->alterations.count};
+        const char *constraint_name = NULL;
+        if (sql_accept(parser, "constraint")) {
+            constraint_name = sql_read_name(parser);
+        }
+
+        bool was_read = read_property(parser, &column);
+        if (!was_read) {
+            was_read = read_inline_constraint(parser, table, column.name, constraint_name);
+        }
+        bool was_skipped = sql_skip_property(parser, table, clause, &column, /*is_type=*/false);
+        if (!was_read && !was_skipped) {
+            break;
+        }
     }
     table->alterations.items[position].column = column;
 }

@@ -31,9 +31,14 @@ const char *sql_sequence_in(struct sql_parser *parser, const struct sql_expr *ex
     if (text == NULL) {
         return NULL;
     }
+
     const char *dot = strrchr(text, '.');
-    text = dot == NULL ? text : dot + 1;
-    text += *text == '"';
+    if (dot != NULL) {
+        text = dot + 1;
+    }
+    if (*text == '"') {
+        text++;
+    }
     return sql_arena_string(parser->arena, text, strcspn(text, "\""));
 }
 
@@ -66,7 +71,10 @@ static void refuse_object(struct sql_parser *parser, const char *expected) {
                    {"foreign table|virtual table|server", "foreign and virtual tables", NULL},
                    {"attach partition", partitions, NULL},
                    {"index", "ALTER INDEX", NULL}};
-    for (size_t ahead = 0; ahead < 16; ahead++) {
+    enum { LOOKAHEAD_TOKENS = 16 };
+
+    /* Only the first mistake is reported, so the first match wins. */
+    for (size_t ahead = 0; ahead < LOOKAHEAD_TOKENS; ahead++) {
         for (size_t i = 0; i < sizeof objects / sizeof *objects; i++) {
             if (sql_phrase_at(sql_peek(parser, ahead), objects[i].phrase)) {
                 refuse_with_advice(parser, objects[i].what, objects[i].instead);
@@ -108,15 +116,17 @@ void sql_enum_use(struct sql_parser *parser, const char *name, struct sql_column
 }
 
 static void read_create_type(struct sql_parser *parser) {
-    struct sql_enum type = {.name = sql_read_path(parser, NULL)};
+    struct sql_enum type = {.name = sql_read_path(parser, /*schema=*/NULL)};
     if (!sql_accept(parser, "as enum (")) {
         sql_unmodelled(parser, "types other than CREATE TYPE ... AS ENUM");
     }
+
     do {
         const char *label = sql_read_label(parser);
         sql_push(parser->arena, &type.labels, label);
     } while (sql_accept(parser, ","));
     sql_expect(parser, ")");
+
     if (!parser->file->is_conditional_ddl || sql_enum_named(parser->file, type.name) == NULL) {
         sql_push(parser->arena, &parser->file->enums, type);
     }
@@ -125,46 +135,75 @@ static void read_create_type(struct sql_parser *parser) {
 static void add_label(struct sql_parser *parser, struct sql_names *labels) {
     const char *label = sql_read_label(parser);
     bool is_after = sql_sees(parser, "after");
-    const char *neighbour = sql_accept(parser, "before|after") ? sql_read_label(parser) : NULL;
+    const char *neighbour = NULL;
+    if (sql_accept(parser, "before|after")) {
+        neighbour = sql_read_label(parser);
+    }
+
     size_t at = labels->count;
     for (size_t i = 0; i < labels->count; i++) {
         if (strcmp(labels->items[i], label) == 0) {
             return;
         }
-        at = neighbour != NULL && strcmp(labels->items[i], neighbour) == 0 ? i + is_after : at;
+        if (neighbour != NULL && strcmp(labels->items[i], neighbour) == 0) {
+            at = is_after ? i + 1 : i;
+        }
     }
+
     sql_push(parser->arena, labels, label);
     memmove(&labels->items[at + 1], &labels->items[at], (labels->count - 1 - at) * sizeof *labels->items);
     labels->items[at] = label;
 }
 
-static void read_alter_type(struct sql_parser *parser) {
-    struct sql_enum *type = sql_enum_named(parser->file, sql_read_path(parser, NULL));
-    struct sql_skipped change = {"type", .action = SQL_SKIP_ALTERS, .place = parser->statement->place,
-                                 .reason = "ccsim does not model this change of a type",
-                                 .mistake_kind = SQL_MISTAKE_UNMODELLED};
-    sql_push(parser->arena, &parser->statement->skips, change); /* it refuses the statement in a session */
-    if (type != NULL && sql_accept(parser, "rename to")) {
+/* Gives the column of `use` the current labels of its type. */
+static void update_labels(struct sql_parser *parser, const struct sql_enum *type, const struct sql_enum_use *use) {
+    for (size_t i = 0; i < use->table->alterations.count; i++) {
+        struct sql_column_definition *column = &use->table->alterations.items[i].column;
+        if (column->type.labels != 0 && sql_same_name(column->name, use->column)) {
+            column->type = sql_enum_type(parser, &type->labels);
+        }
+    }
+}
+
+static void skip_for_changed_type(struct sql_parser *parser, struct sql_skipped object) {
+    object.place = parser->statement->place;
+    object.reason = "ccsim does not model this change of a type";
+    object.mistake_kind = SQL_MISTAKE_UNMODELLED;
+    sql_push(parser->arena, &parser->statement->skips, object);
+}
+
+static void read_enum_change(struct sql_parser *parser, struct sql_enum *type) {
+    if (sql_accept(parser, "rename to")) {
         type->name = sql_read_name(parser);
-    } else if (type != NULL && sql_accept(parser, "add value if not exists|add value")) {
+    } else if (sql_accept(parser, "add value if not exists|add value")) {
         add_label(parser, &type->labels);
-    } else if (type != NULL && sql_sees(parser, "rename value")) {
+    } else if (sql_sees(parser, "rename value")) {
         type->name = ""; /* a later column has an unknown type */
     }
-    for (size_t i = 0; type != NULL && i < type->uses.count; i++) {
-        struct sql_definition *table = type->uses.items[i].table;
-        for (size_t k = 0; table != NULL && k < table->alterations.count; k++) {
-            struct sql_column_definition *column = &table->alterations.items[k].column;
-            if (column->type.labels != 0 && sql_same_name(column->name, type->uses.items[i].column)) {
-                column->type = sql_enum_type(parser, &type->labels);
-            }
+
+    for (size_t i = 0; i < type->uses.count; i++) {
+        const struct sql_definition *table = type->uses.items[i].table;
+        if (table == NULL) {
+            continue;
         }
-        if (table != NULL && sql_sees(parser, "rename value")) { /* its rows, defaults and checks have the old label */
-            sql_push(parser->arena, &parser->statement->skips,
-                     ((struct sql_skipped){"table", table->name, table->schema, table->name, SQL_USE_TABLE,
-                                           .place = change.place, .reason = change.reason,
-                                           .mistake_kind = change.mistake_kind}));
+        update_labels(parser, type, &type->uses.items[i]);
+        if (sql_sees(parser, "rename value")) { /* its rows, defaults and checks have the old label */
+            skip_for_changed_type(parser, (struct sql_skipped){.kind = "table",
+                                                               .name = table->name,
+                                                               .schema = table->schema,
+                                                               .table = table->name,
+                                                               .uses = SQL_USE_TABLE});
         }
+    }
+}
+
+static void read_alter_type(struct sql_parser *parser) {
+    struct sql_enum *type = sql_enum_named(parser->file, sql_read_path(parser, /*schema=*/NULL));
+
+    /* In a session, a statement with a skipped object is refused. */
+    skip_for_changed_type(parser, (struct sql_skipped){.kind = "type", .action = SQL_SKIP_ALTERS});
+    if (type != NULL) {
+        read_enum_change(parser, type);
     }
     parser->at = parser->last;
 }
@@ -178,6 +217,7 @@ static bool read_table_option(struct sql_parser *parser, struct sql_definition *
     sql_forbid(parser, "inherits|inherit", "inheritance");
     sql_forbid(parser, "with system versioning", "system versioning");
     sql_forbid(parser, "as|select|like", "CREATE TABLE with AS or LIKE; list the columns, then INSERT the rows");
+
     if (sql_accept(parser, "engine =|engine")) {
         const struct sql_token *engine = parser->at;
         if (strcmp(sql_read_word(parser), "innodb") != 0) {
@@ -225,11 +265,12 @@ static void find_table_collation(struct sql_parser *parser) {
 static void read_element(struct sql_parser *parser, struct sql_definition *table) {
     struct sql_alteration column = {.kind = SQL_ADD_COLUMN, .place = parser->at->place};
     if (sql_sees_constraint(parser)) {
-        struct sql_clause clause = {parser->at, table->alterations.count};
+        struct sql_clause clause = {.start = parser->at, .alterations = table->alterations.count};
         sql_read_constraint(parser, table);
         sql_skip_element(parser, table, clause);
         return;
     }
+
     sql_forbid(parser, "like", "CREATE TABLE with LIKE; list the columns");
     if (table->kind == SQL_ALTER_TABLE) {
         sql_accept(parser, "column");
@@ -255,6 +296,7 @@ static void read_create_table(struct sql_parser *parser) {
     if (sql_sees(parser, "partition|as|select|like")) {
         read_table_option(parser, table);
     }
+
     find_table_collation(parser);
     read_elements(parser, table);
     while (read_table_option(parser, table)) {
@@ -271,19 +313,25 @@ static void read_create_index(struct sql_parser *parser) {
     sql_forbid(parser, "clustered", "a clustered index other than the primary key");
     sql_accept(parser, "nonclustered");
     sql_expect(parser, "index");
+
     table->concurrently = sql_accept(parser, "concurrently");
-    alteration.is_optional = table->is_optional = sql_accept(parser, "if not exists");
-    index->name = sql_sees(parser, "on") ? NULL : sql_read_path(parser, NULL);
+    table->is_optional = sql_accept(parser, "if not exists");
+    alteration.is_optional = table->is_optional;
+    if (!sql_sees(parser, "on")) {
+        index->name = sql_read_path(parser, /*schema=*/NULL);
+    }
     sql_accept(parser, "using btree|using hash");
+
     sql_expect(parser, "on");
     sql_accept(parser, "only");
     table->name = sql_read_path(parser, &table->schema);
-    is_tree &= sql_read_index(parser, index);
-    index->expr = is_tree && sql_accept(parser, "where") ? sql_read_expression(parser) : NULL;
-    sql_push(parser->arena, &table->alterations, alteration);
-    if (!is_tree) {
+    bool has_known_method = sql_read_index(parser, index);
+
+    if (is_tree && has_known_method) {
+        index->expr = sql_read_expression_behind(parser, "where");
+        sql_push(parser->arena, &table->alterations, alteration);
+    } else {
         ignore_statement(parser);
-        table->alterations.count = 0;
         parser->statement->unused_index = table;
     }
 }
@@ -318,11 +366,25 @@ void sql_read_create(struct sql_parser *parser) {
 
 /* ---- ALTER ---- */
 
+/* Starts behind the USING of a change of the column's type. */
+static void read_conversion(struct sql_parser *parser, const char *column) {
+    const struct sql_expr *value = sql_read_expression(parser);
+    if (value->op == SQL_CAST) {
+        value = value->args.items[0];
+    }
+    if (value->op != SQL_COLUMN || !sql_same_name(value->name, column)) {
+        sql_stop_unmodelled(parser, value->place, "ccsim does not model USING with more than a cast of the column");
+    }
+}
+
 static void read_alter_column(struct sql_parser *parser, struct sql_definition *table,
                               struct sql_alteration alteration) {
     struct sql_column_definition *column = &alteration.column;
-    alteration.name = column->name = sql_read_name(parser);
-    column->start = column->step = 1;
+    column->name = sql_read_name(parser);
+    column->start = 1;
+    column->step = 1;
+    alteration.name = column->name;
+
     if (sql_accept(parser, "set default")) {
         alteration.kind = SQL_SET_DEFAULT;
         sql_read_default(parser, column);
@@ -331,7 +393,7 @@ static void read_alter_column(struct sql_parser *parser, struct sql_definition *
     } else if (sql_sees(parser, "set not null|drop not null")) {
         alteration.kind = SQL_SET_NOT_NULL;
         column->not_null = sql_sees(parser, "set");
-        parser->at += 3;
+        sql_accept(parser, "set not null|drop not null");
     } else if (sql_accept(parser, "add generated")) {
         alteration.kind = SQL_SET_IDENTITY;
         sql_read_identity(parser, column);
@@ -343,12 +405,7 @@ static void read_alter_column(struct sql_parser *parser, struct sql_definition *
         sql_expect(parser, "type|set data type|set default|set not null");
         sql_read_type(parser, column);
         if (sql_accept(parser, "using")) {
-            const struct sql_expr *value = sql_read_expression(parser);
-            value = value->op == SQL_CAST ? value->args.items[0] : value;
-            if (value->op != SQL_COLUMN || !sql_same_name(value->name, column->name)) {
-                sql_stop_unmodelled(parser, value->place,
-                                    "ccsim does not model USING with more than a cast of the column");
-            }
+            read_conversion(parser, column->name);
         }
     }
     sql_push(parser->arena, &table->alterations, alteration);
@@ -377,8 +434,10 @@ static void read_alteration(struct sql_parser *parser, struct sql_definition *ta
     sql_forbid(parser, "enable row level|force row level", "row security");
     sql_forbid(parser, "enable trigger|disable trigger|enable always|enable replica", "triggers");
     sql_forbid(parser, "convert to", "CONVERT TO CHARACTER SET");
+
     if (sql_accept(parser, "add|with check add")) {
-        if (sql_sees(parser, "(") || (sql_sees(parser, "column (") && sql_accept(parser, "column"))) {
+        if (sql_sees(parser, "(|column (")) {
+            sql_accept(parser, "column");
             read_elements(parser, table);
         } else {
             read_element(parser, table);
@@ -408,7 +467,10 @@ static void read_alteration(struct sql_parser *parser, struct sql_definition *ta
     } else if (!read_table_option(parser, table)) {
         sql_expect(parser, "add|drop|alter|modify|rename");
     }
-    while (read_table_option(parser, table)) {}
+
+    while (read_table_option(parser, table)) {
+        /* Further options need no comma. */
+    }
 }
 
 static void read_alter_table(struct sql_parser *parser) {
@@ -420,9 +482,10 @@ static void read_alter_table(struct sql_parser *parser) {
         ignore_statement(parser);
         return;
     }
+
     parser->statement->nowait = sql_accept(parser, "nowait");
     do {
-        struct sql_clause clause = {parser->at, table->alterations.count};
+        struct sql_clause clause = {.start = parser->at, .alterations = table->alterations.count};
         read_alteration(parser, table);
         sql_skip_element(parser, table, clause);
     } while (sql_accept(parser, ","));
@@ -435,17 +498,30 @@ static void read_alter_sequence(struct sql_parser *parser) {
     if (sql_sees(parser, "owned by")) {
         ignore_statement(parser);
     } else if (sql_accept(parser, "restart with|restart")) {
-        sequence->start = parser->at == parser->last ? 1 : sql_read_integer(parser);
+        sequence->start = 1;
+        if (parser->at != parser->last) {
+            sequence->start = sql_read_integer(parser);
+        }
     } else {
         sql_unmodelled(parser, "ALTER SEQUENCE, except with RESTART or OWNED BY");
     }
 }
 
+/* Whether the statement ends with OWNER TO name, and that is neither a further clause nor a renaming. */
+static bool only_sets_owner(const struct sql_parser *parser) {
+    enum { CLAUSE_TOKENS = 3 };
+    if (parser->last - parser->at <= CLAUSE_TOKENS) {
+        return false;
+    }
+    const struct sql_token *clause = parser->last - CLAUSE_TOKENS;
+    return sql_phrase_at(clause, "owner to") && !sql_phrase_at(clause - 1, ",|rename|column");
+}
+
 void sql_read_alter(struct sql_parser *parser) {
-    bool sets_owner = parser->last - parser->at > 3 && sql_phrase_at(parser->last - 3, "owner to") &&
-                      !sql_token_is(parser->last - 4, ",") && !sql_phrase_at(parser->last - 4, "rename|column");
     bool tunes_index = sql_sees(parser, "index") && sql_phrase_find(parser->at, "set|reset") != parser->last;
-    if (sets_owner || tunes_index || sql_sees(parser, "default privileges|role|user|schema|extension|publication")) {
+    bool is_idle_object = sql_sees(parser, "default privileges|role|user|schema|extension|publication");
+
+    if (only_sets_owner(parser) || tunes_index || is_idle_object) {
         ignore_statement(parser);
     } else if (sql_accept(parser, "table")) {
         read_alter_table(parser);
@@ -470,7 +546,8 @@ void sql_read_alter(struct sql_parser *parser) {
 void sql_read_tables(struct sql_parser *parser) {
     do {
         const struct sql_source *table = sql_read_table(parser);
-        struct sql_table_lock lock = {table->place, table->schema, table->name, NULL, TABLE_AX};
+        struct sql_table_lock lock = {
+            .place = table->place, .schema = table->schema, .name = table->name, .mode = TABLE_AX};
         sql_push(parser->arena, &parser->statement->tables, lock);
     } while (sql_accept(parser, ","));
 }
@@ -482,10 +559,21 @@ static void read_drop_index(struct sql_parser *parser) {
     do {
         struct sql_alteration alteration = {
             .kind = SQL_DROP_CONSTRAINT, .place = parser->at->place, .is_optional = table->is_optional};
-        alteration.name = sql_read_path(parser, NULL);
+        alteration.name = sql_read_path(parser, /*schema=*/NULL);
         sql_push(parser->arena, &table->alterations, alteration);
     } while (sql_accept(parser, ","));
-    table->name = sql_accept(parser, "on") ? sql_read_path(parser, &table->schema) : NULL;
+
+    if (sql_accept(parser, "on")) {
+        table->name = sql_read_path(parser, &table->schema);
+    }
+}
+
+static bool sees_ignored_drop(const struct sql_parser *parser) {
+    if (sql_sees(parser, idle_objects) || sql_sees(parser, "sequence|type")) {
+        return true;
+    }
+    bool may_end_skipped_object = parser->may_skip && sql_sees(parser, "trigger|view|rule|policy");
+    return !may_end_skipped_object && sql_phrase_at(sql_peek(parser, 1), "if exists");
 }
 
 void sql_read_drop(struct sql_parser *parser) {
@@ -495,9 +583,7 @@ void sql_read_drop(struct sql_parser *parser) {
         sql_read_tables(parser);
     } else if (sql_accept(parser, "index")) {
         read_drop_index(parser);
-    } else if (sql_sees(parser, idle_objects) || sql_sees(parser, "sequence|type") ||
-               (sql_phrase_at(sql_peek(parser, 1), "if exists") &&
-                !(parser->may_skip && sql_sees(parser, "trigger|view|rule|policy")))) {
+    } else if (sees_ignored_drop(parser)) {
         ignore_statement(parser); /* these lock no table */
     } else {
         refuse_object(parser, "TABLE or INDEX");

@@ -107,7 +107,10 @@ static void refuse_operator(struct sql_parser *parser, size_t count) {
 
 /* In a phrase, the bar separates alternatives, so the operators that consist of bars need their own test. */
 static size_t tokens_of(const struct sql_token *token, const struct precedence_row *row) {
-    return *row->phrase == '|' ? sql_token_is(token, row->phrase) : sql_phrase_at(token, row->phrase);
+    if (*row->phrase == '|') {
+        return sql_token_is(token, row->phrase) ? 1 : 0;
+    }
+    return sql_phrase_at(token, row->phrase);
 }
 
 /* The operator at the cursor. It refuses an operator that only other products have. */
@@ -115,24 +118,39 @@ static struct sql_infix find_operator(struct sql_parser *parser) {
     enum sql_dialect dialect = operator_dialect(parser);
     const struct sql_token *token = parser->at;
     if (dialect == SQL_SQLITE && sql_sees(parser, "not null")) {
-        return (struct sql_infix){SQL_INFIX_NULL_TEST, SQL_IS_NULL, NULL, 6, 2, true};
+        enum { LEVEL_OF_NOTNULL = 6 };
+        return (struct sql_infix){
+            .form = SQL_INFIX_NULL_TEST, .op = SQL_IS_NULL, .level = LEVEL_OF_NOTNULL, .tokens = 2, .is_negated = true};
     }
     if (parser->is_client && sql_is_innodb(parser->written) && sql_token_is(token, "||")) {
         sql_stop(parser, token->place, "pgbench has no operator ||; write OR or concat()");
     }
-    size_t foreign = 0;
-    for (size_t i = 0; i < sizeof operators / sizeof *operators && parser->at != parser->last; i++) {
+    if (parser->at == parser->last) {
+        return (struct sql_infix){0};
+    }
+
+    size_t foreign_tokens = 0; /* of an operator that only other products have */
+    for (size_t i = 0; i < sizeof operators / sizeof *operators; i++) {
         const struct precedence_row *row = &operators[i];
         size_t count = tokens_of(token, row);
-        int level = row->levels[level_columns[dialect]];
-        if (count > 0 && level > 0) {
-            bool is_negated = sql_sees(parser, "not|notnull|!~|!~*|!~~|!~~*");
-            return (struct sql_infix){row->form, row->op, row->function, level, count, is_negated};
+        if (count == 0) {
+            continue;
         }
-        foreign = count > 0 ? count : foreign;
+
+        int level = row->levels[level_columns[dialect]];
+        if (level > 0) {
+            return (struct sql_infix){.form = row->form,
+                                      .op = row->op,
+                                      .function = row->function,
+                                      .level = level,
+                                      .tokens = count,
+                                      .is_negated = sql_sees(parser, "not|notnull|!~|!~*|!~~|!~~*")};
+        }
+        foreign_tokens = count;
     }
-    if (foreign > 0 && !sql_phrase_at(token + 1, ",|from")) { /* otherwise the word is an alias */
-        refuse_operator(parser, foreign);
+
+    if (foreign_tokens > 0 && !sql_phrase_at(token + 1, ",|from")) { /* otherwise the word is an alias */
+        refuse_operator(parser, foreign_tokens);
     }
     if (token->kind == SQL_TOKEN_PLACEHOLDER && *token->start == '?' && sql_has_postgres_values(dialect)) {
         sql_unmodelled(parser, "the operator ? of JSON");
@@ -172,9 +190,10 @@ struct sql_expr *sql_node_cast(struct sql_parser *parser, struct sql_expr *value
         }
         value = sql_node_text(parser, value->place, "{}");
     }
+
     struct sql_expr *cast = sql_expr_of(parser->arena, SQL_CAST, value, NULL);
     cast->type = type;
-    cast->value = 1;
+    cast->value = 1; /* marks the cast as explicit */
     return cast;
 }
 
@@ -190,8 +209,12 @@ const char *sql_text_in(const struct sql_parser *parser, const struct sql_expr *
     return is_text ? sql_text_of(parser->file->values, expr->value) : NULL;
 }
 
+static struct sql_expr *negate(struct sql_parser *parser, struct sql_expr *expr) {
+    return sql_expr_of(parser->arena, SQL_NOT, expr, NULL);
+}
+
 static struct sql_expr *negate_if(struct sql_parser *parser, bool negated, struct sql_expr *expr) {
-    return negated ? sql_expr_of(parser->arena, SQL_NOT, expr, NULL) : expr;
+    return negated ? negate(parser, expr) : expr;
 }
 
 /* Joins with AND or OR, and keeps a chain in one node. `chain` may be NULL. */
@@ -203,8 +226,13 @@ static struct sql_expr *join(struct sql_parser *parser, enum sql_operator op, st
     if (chain->op != op) {
         chain = sql_expr_of(parser->arena, op, chain, NULL);
     }
-    for (size_t i = 0; i < (next->op == op ? next->args.count : 1); i++) {
-        sql_expr_add(parser->arena, chain, next->op == op ? next->args.items[i] : next);
+
+    if (next->op != op) {
+        sql_expr_add(parser->arena, chain, next);
+        return chain;
+    }
+    for (size_t i = 0; i < next->args.count; i++) {
+        sql_expr_add(parser->arena, chain, next->args.items[i]);
     }
     return chain;
 }
@@ -214,15 +242,25 @@ static bool lists_choices(const struct sql_expr *test, const struct sql_expr *co
     if (test->op != SQL_EQ && test->op != SQL_IN) {
         return false;
     }
+
     const struct sql_expr *left = test->args.items[0];
-    bool lists = left->op == SQL_COLUMN && sql_same_name(left->name, column->name) &&
-                 (left->table == column->table || sql_same_name(left->table, column->table));
-    for (size_t i = 1; lists && i < test->args.count; i++) {
-        const struct sql_expr *choice = test->args.items[i];
-        choice = choice->op == SQL_CAST ? choice->args.items[0] : choice;
-        lists = choice->op == SQL_VALUE || choice->op == SQL_VARIABLE;
+    if (left->op != SQL_COLUMN || !sql_same_name(left->name, column->name)) {
+        return false;
     }
-    return lists;
+    if (left->table != column->table && !sql_same_name(left->table, column->table)) {
+        return false;
+    }
+
+    for (size_t i = 1; i < test->args.count; i++) {
+        const struct sql_expr *choice = test->args.items[i];
+        if (choice->op == SQL_CAST) {
+            choice = choice->args.items[0];
+        }
+        if (choice->op != SQL_VALUE && choice->op != SQL_VARIABLE) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* a = 1 OR a = 2 becomes a IN (1, 2), for which a plan can use an index. */
@@ -230,12 +268,14 @@ static struct sql_expr *merge_choices(struct sql_parser *parser, struct sql_expr
     if (expr->op != SQL_OR || expr->args.items[0]->args.count == 0) {
         return expr;
     }
+
     struct sql_expr *column = expr->args.items[0]->args.items[0];
     for (size_t i = 0; i < expr->args.count; i++) {
         if (!lists_choices(expr->args.items[i], column)) {
             return expr;
         }
     }
+
     struct sql_expr *in = sql_expr_of(parser->arena, SQL_IN, column, NULL);
     for (size_t i = 0; i < expr->args.count; i++) {
         for (size_t j = 1; j < expr->args.items[i]->args.count; j++) {
@@ -247,35 +287,48 @@ static struct sql_expr *merge_choices(struct sql_parser *parser, struct sql_expr
 
 /* ---- Comparisons ---- */
 
+/* (a, b) < (x, y) is a <= x AND (a < x OR b < y). The first part bounds the scan of an index.
+ * MySQL and MariaDB use no index for it, so there it is a < x OR (a <= x AND b < y). */
+static struct sql_expr *order_rows(struct sql_parser *parser, enum sql_operator op, const struct sql_exprs *left,
+                                   const struct sql_exprs *right) {
+    struct sql_arena *arena = parser->arena;
+    bool is_less = op == SQL_LT || op == SQL_LE;
+    size_t last = left->count - 1;
+
+    struct sql_expr *result = sql_expr_of(arena, op, left->items[last], right->items[last]);
+    for (size_t i = last; i-- > 0;) {
+        struct sql_expr *strict = sql_expr_of(arena, is_less ? SQL_LT : SQL_GT, left->items[i], right->items[i]);
+        struct sql_expr *weak = sql_expr_of(arena, is_less ? SQL_LE : SQL_GE, left->items[i], right->items[i]);
+        if (sql_is_innodb(parser->running)) {
+            result = sql_expr_of(arena, SQL_OR, strict, sql_expr_of(arena, SQL_AND, weak, result));
+        } else {
+            result = sql_expr_of(arena, SQL_AND, weak, sql_expr_of(arena, SQL_OR, strict, result));
+        }
+    }
+    return result;
+}
+
 /* Compares two values or two rows. */
 static struct sql_expr *compare(struct sql_parser *parser, enum sql_operator op, struct sql_expr *a,
                                 struct sql_expr *b) {
     if (!sql_is_call(a, "row") || !sql_is_call(b, "row") || !sql_operator_compares(op)) {
         return sql_expr_of(parser->arena, op, a, b);
     }
+
     size_t count = a->args.count;
     if (count != b->args.count || count == 0) {
         sql_stop(parser, b->place, "a row of %zu values is compared with a row of %zu", count, b->args.count);
         return a;
     }
-    struct sql_expr **left = a->args.items, **right = b->args.items, *result = NULL;
-    if (op == SQL_EQ || op == SQL_NE || op == SQL_SAME) {
-        for (size_t i = 0; i < count; i++) {
-            result = join(parser, op == SQL_NE ? SQL_OR : SQL_AND, result,
-                          sql_expr_of(parser->arena, op, left[i], right[i]));
-        }
-        return result;
+    if (op != SQL_EQ && op != SQL_NE && op != SQL_SAME) {
+        return order_rows(parser, op, &a->args, &b->args);
     }
-    /* (a, b) < (x, y) is a <= x AND (a < x OR b < y). The first part bounds the scan of an index.
-     * MySQL and MariaDB use no index for it, so there it is a < x OR (a <= x AND b < y). */
-    bool less = op == SQL_LT || op == SQL_LE;
-    result = sql_expr_of(parser->arena, op, left[count - 1], right[count - 1]);
-    for (size_t i = count - 1; i-- > 0;) {
-        struct sql_expr *strict = sql_expr_of(parser->arena, less ? SQL_LT : SQL_GT, left[i], right[i]);
-        struct sql_expr *weak = sql_expr_of(parser->arena, less ? SQL_LE : SQL_GE, left[i], right[i]);
-        result = sql_is_innodb(parser->running)
-                     ? sql_expr_of(parser->arena, SQL_OR, strict, sql_expr_of(parser->arena, SQL_AND, weak, result))
-                     : sql_expr_of(parser->arena, SQL_AND, weak, sql_expr_of(parser->arena, SQL_OR, strict, result));
+
+    enum sql_operator joint = op == SQL_NE ? SQL_OR : SQL_AND;
+    struct sql_expr *result = NULL;
+    for (size_t i = 0; i < count; i++) {
+        struct sql_expr *pair = sql_expr_of(parser->arena, op, a->args.items[i], b->args.items[i]);
+        result = join(parser, joint, result, pair);
     }
     return result;
 }
@@ -293,20 +346,25 @@ static struct sql_expr *in_query(struct sql_parser *parser, struct sql_expr *val
 static struct sql_expr *compare_each(struct sql_parser *parser, enum sql_operator op, enum sql_operator joint,
                                      struct sql_expr *value, const struct sql_exprs *choices) {
     if (choices->count == 0) {
-        return sql_node_value(parser, value->place, joint == SQL_AND, SQL_BOOLEAN);
+        bool is_true = joint == SQL_AND; /* ALL of nothing is true, and ANY of nothing is false */
+        return sql_node_value(parser, value->place, is_true, SQL_BOOLEAN);
     }
-    bool is_in = op == SQL_EQ && joint == SQL_OR && !sql_is_call(value, "row");
     if (sql_is_call(value, "row") && value->args.count > SQL_KEY_COLUMNS_MAX) {
         sql_stop_unmodelled(parser, value->place, "the row has more than %d values", SQL_KEY_COLUMNS_MAX);
         return value;
     }
-    struct sql_expr *result = is_in ? sql_expr_of(parser->arena, SQL_IN, value, NULL) : NULL;
-    for (size_t i = 0; i < choices->count; i++) {
-        if (is_in) {
-            sql_expr_add(parser->arena, result, choices->items[i]);
-        } else {
-            result = join(parser, joint, result, compare(parser, op, value, choices->items[i]));
+
+    if (op == SQL_EQ && joint == SQL_OR && !sql_is_call(value, "row")) {
+        struct sql_expr *in = sql_expr_of(parser->arena, SQL_IN, value, NULL);
+        for (size_t i = 0; i < choices->count; i++) {
+            sql_expr_add(parser->arena, in, choices->items[i]);
         }
+        return in;
+    }
+
+    struct sql_expr *result = NULL;
+    for (size_t i = 0; i < choices->count; i++) {
+        result = join(parser, joint, result, compare(parser, op, value, choices->items[i]));
     }
     return result;
 }
@@ -316,12 +374,14 @@ static struct sql_expr *read_in(struct sql_parser *parser, struct sql_expr *valu
         struct sql_query *query = sql_read_subquery(parser);
         return in_query(parser, value, query);
     }
+
     struct sql_exprs choices = {0};
     sql_expect(parser, "(");
     if (!sql_sees(parser, ")")) {
         sql_read_expressions(parser, &choices);
     }
     sql_expect(parser, ")");
+
     if (choices.count == 1 && choices.items[0]->op == SQL_SCALAR) {
         return in_query(parser, value, choices.items[0]->query);
     }
@@ -333,17 +393,23 @@ static struct sql_exprs elements_of(struct sql_parser *parser, const struct sql_
     if (sql_is_call(array, "array")) {
         return array->args;
     }
+
     struct sql_exprs elements = {0};
     const char *text = sql_text_in(parser, array);
-    if (text == NULL || text[0] != '{' || text[strlen(text) - 1] != '}' || strpbrk(text + 1, "\"\\{") != NULL) {
+    bool has_braces = text != NULL && text[0] == '{' && text[strlen(text) - 1] == '}';
+    if (!has_braces || strpbrk(text + 1, "\"\\{") != NULL) {
         sql_stop_unmodelled(parser, array->place, "ccsim does not model this array; write ARRAY[a, b] or IN (a, b)");
         return elements;
     }
-    for (text++; *text != '\0' && *text != '}';) {
+
+    text++;
+    while (*text != '\0' && *text != '}') {
         size_t length = strcspn(text, ",}");
         const char *word = text_trim(sql_arena_string(parser->arena, text, length));
         struct sql_expr *element = sql_node_text(parser, array->place, word);
-        element->value = sql_same_name(word, "null") ? SQL_NULL : element->value;
+        if (sql_same_name(word, "null")) {
+            element->value = SQL_NULL;
+        }
         sql_push(parser->arena, &elements, element);
         text += length + 1;
     }
@@ -352,50 +418,66 @@ static struct sql_exprs elements_of(struct sql_parser *parser, const struct sql_
 
 static struct sql_expr *read_quantified(struct sql_parser *parser, enum sql_operator op, struct sql_expr *value) {
     bool all = sql_token_is(sql_take(parser), "all");
-    bool negated = all && op == SQL_NE;
+    bool is_in = !all && op == SQL_EQ;
+    bool is_not_in = all && op == SQL_NE;
     if (sql_begins_query(sql_peek(parser, 1))) {
-        if (!negated && (all || op != SQL_EQ)) {
+        if (!is_in && !is_not_in) {
             sql_unmodelled(parser, "ANY or ALL of a subquery, except = ANY and <> ALL");
         }
         struct sql_query *query = sql_read_subquery(parser);
-        return negate_if(parser, negated, in_query(parser, value, query));
+        return negate_if(parser, is_not_in, in_query(parser, value, query));
     }
+
     struct sql_exprs choices = elements_of(parser, sql_read_term(parser));
-    if (negated) {
-        return negate_if(parser, true, compare_each(parser, SQL_EQ, SQL_OR, value, &choices));
+    if (is_not_in) {
+        return negate(parser, compare_each(parser, SQL_EQ, SQL_OR, value, &choices));
     }
     return compare_each(parser, op, all ? SQL_AND : SQL_OR, value, &choices);
+}
+
+/* Rewrites a pattern of LIKE so that its escape is the backslash. */
+static const char *with_backslashes(struct sql_arena *arena, const char *pattern, char escape) {
+    char *rewritten = sql_arena_new(arena, 2, strlen(pattern) + 1);
+    char *out = rewritten;
+    for (const char *at = pattern; *at != '\0'; at++) {
+        if (*at == escape || *at == '\\') {
+            *out++ = '\\';
+        }
+        if (*at == escape && at[1] != '\0') {
+            at++;
+        }
+        *out++ = *at;
+    }
+    return rewritten;
 }
 
 /* Starts behind ESCAPE. Returns the pattern with the backslash as its escape. */
 static struct sql_expr *read_escape(struct sql_parser *parser, struct sql_expr *written) {
     struct sql_place place = parser->at->place;
-    const char *escape = sql_text_in(parser, sql_read_operand(parser)), *pattern = sql_text_in(parser, written);
-    bool has_escapes = sql_has_postgres_values(parser->running) || sql_is_innodb(parser->running);
+    const char *escape = sql_text_in(parser, sql_read_operand(parser));
+    const char *pattern = sql_text_in(parser, written);
     bool is_known = escape != NULL && pattern != NULL && strlen(escape) <= 1;
-    if (has_escapes ? sql_same_name(escape, "\\") : is_known && strpbrk(pattern, escape) == NULL) {
+
+    bool backslash_escapes = sql_has_postgres_values(parser->running) || sql_is_innodb(parser->running);
+    if (backslash_escapes && sql_same_name(escape, "\\")) {
         return written;
     }
-    if (!is_known || !has_escapes) {
+    if (backslash_escapes && is_known) {
+        return sql_node_text(parser, written->place, with_backslashes(parser->arena, pattern, *escape));
+    }
+
+    bool is_unused = is_known && strpbrk(pattern, escape) == NULL;
+    if (!is_unused) {
         sql_stop_unmodelled(parser, place, "ccsim does not model ESCAPE with this pattern");
-        return written;
     }
-    char *plain = sql_arena_new(parser->arena, 2, strlen(pattern) + 1), *out = plain;
-    for (const char *at = pattern; *at != '\0'; at++) {
-        if (*at == *escape || *at == '\\') {
-            *out++ = '\\';
-        }
-        at += *at == *escape && at[1] != '\0';
-        *out++ = *at;
-    }
-    return sql_node_text(parser, written->place, plain);
+    return written;
 }
 
 /* Reads the last operand of a comparison. PostgreSQL rejects a chain such as a < b < c. */
 static struct sql_expr *read_right(struct sql_parser *parser, int level) {
     struct sql_expr *right = read_from(parser, level + 1);
-    if (operator_dialect(parser) == SQL_POSTGRES && level < SQL_AT_OPERAND && !sql_sees(parser, ",|)") &&
-        find_operator(parser).level == level) {
+    bool forbids_chain = operator_dialect(parser) == SQL_POSTGRES && level < SQL_AT_OPERAND;
+    if (forbids_chain && !sql_sees(parser, ",|)") && find_operator(parser).level == level) {
         sql_stop(parser, parser->at->place, "PostgreSQL needs brackets in a chain of comparisons (error 42601)");
     }
     return right;
@@ -406,7 +488,8 @@ static struct sql_expr *read_compared(struct sql_parser *parser, struct sql_infi
         return read_quantified(parser, infix.op, left);
     }
     struct sql_expr *right = read_right(parser, infix.level);
-    if ((infix.op == SQL_LIKE || infix.op == SQL_ILIKE) && sql_accept(parser, "escape")) {
+    bool is_like = infix.op == SQL_LIKE || infix.op == SQL_ILIKE;
+    if (is_like && sql_accept(parser, "escape")) {
         right = read_escape(parser, right);
     }
     return compare(parser, infix.op, left, right);
@@ -414,27 +497,43 @@ static struct sql_expr *read_compared(struct sql_parser *parser, struct sql_infi
 
 /* In SQLite, any operand may follow IS, so x IS NULL + 1 compares x with a sum. */
 static struct sql_expr *read_is(struct sql_parser *parser, int level, struct sql_expr *left) {
-    bool negated = sql_accept(parser, "not"), is_sqlite = operator_dialect(parser) == SQL_SQLITE;
+    bool negated = sql_accept(parser, "not");
     if (sql_accept(parser, "unknown")) {
         return negate_if(parser, negated, sql_expr_of(parser->arena, SQL_IS_NULL, left, NULL));
     }
+
     if (sql_sees(parser, "distinct from") && sql_is_innodb(operator_dialect(parser))) {
         sql_stop(parser, parser->at->place, "MySQL and MariaDB have no IS DISTINCT FROM (error 1064); write <=>");
     }
     bool is_distinct = sql_accept(parser, "distinct from");
-    if (!is_distinct && !is_sqlite && !sql_sees(parser, "null|true|false")) {
-        sql_expected(parser, "NULL, TRUE, FALSE or DISTINCT FROM");
+    if (is_distinct) {
+        negated = !negated;
     }
-    struct sql_expr *right = is_distinct || is_sqlite ? read_right(parser, level) : sql_read_term(parser), *test;
+
+    bool is_sqlite = operator_dialect(parser) == SQL_SQLITE;
+    struct sql_expr *right;
+    if (is_distinct || is_sqlite) {
+        right = read_right(parser, level);
+    } else {
+        if (!sql_sees(parser, "null|true|false")) {
+            sql_expected(parser, "NULL, TRUE, FALSE or DISTINCT FROM");
+        }
+        right = sql_read_term(parser);
+    }
+
+    bool is_true_or_false = right->op == SQL_VALUE && right->type.kind == SQL_BOOLEAN;
+    bool may_test_truth = is_sqlite || !is_distinct;
+    struct sql_expr *test;
     if (right->op == SQL_VALUE && right->value == SQL_NULL) {
         test = sql_expr_of(parser->arena, SQL_IS_NULL, left, NULL);
-    } else if (right->op == SQL_VALUE && right->type.kind == SQL_BOOLEAN && (is_sqlite || !is_distinct)) {
-        right->value = !right->value; /* NOT turns MySQL's numbers into truth values */
-        test = sql_expr_of(parser->arena, SQL_SAME, negate_if(parser, true, left), right);
+    } else if (is_true_or_false && may_test_truth) {
+        /* Both sides are negated, because NOT turns MySQL's numbers into truth values. */
+        right->value = !right->value;
+        test = sql_expr_of(parser->arena, SQL_SAME, negate(parser, left), right);
     } else {
         test = compare(parser, SQL_SAME, left, right);
     }
-    return negate_if(parser, negated != is_distinct, test);
+    return negate_if(parser, negated, test);
 }
 
 /* In MySQL, a second BETWEEN belongs to the upper bound. */
@@ -442,7 +541,8 @@ static struct sql_expr *read_between(struct sql_parser *parser, int level, struc
     sql_forbid(parser, "symmetric", "BETWEEN SYMMETRIC");
     struct sql_expr *low = compare(parser, SQL_GE, value, read_from(parser, SQL_AT_NOT));
     sql_expect(parser, "and");
-    struct sql_expr *high = read_right(parser, level - sql_is_innodb(operator_dialect(parser)));
+    int high_level = sql_is_innodb(operator_dialect(parser)) ? level - 1 : level;
+    struct sql_expr *high = read_right(parser, high_level);
     return join(parser, SQL_AND, low, compare(parser, SQL_LE, value, high));
 }
 
@@ -490,22 +590,28 @@ static struct sql_expr *read_postfix(struct sql_parser *parser) {
     return expr;
 }
 
+static bool sees_negative_number(const struct sql_parser *parser) {
+    return sql_sees(parser, "-") && parser->at[1].kind == SQL_TOKEN_NUMBER;
+}
+
 static struct sql_expr *read_prefix(struct sql_parser *parser) {
     struct sql_place place = parser->at->place;
     enum sql_dialect dialect = operator_dialect(parser);
-    if (parser->at->kind == SQL_TOKEN_NUMBER || parser->at->kind == SQL_TOKEN_STRING ||
-        (sql_sees(parser, "-") && parser->at[1].kind == SQL_TOKEN_NUMBER)) {
+    bool is_literal = parser->at->kind == SQL_TOKEN_NUMBER || parser->at->kind == SQL_TOKEN_STRING;
+    if (is_literal || sees_negative_number(parser)) {
         return read_postfix(parser);
     }
+
     if (sql_accept(parser, "not")) {
-        return negate_if(parser, true, read_from(parser, SQL_AT_NOT));
+        return negate(parser, read_from(parser, SQL_AT_NOT));
     }
     if (sql_sees(parser, "!") && dialect != SQL_STANDARD && !sql_is_innodb(dialect)) {
         refuse_operator(parser, 1);
     }
     if (sql_accept(parser, "!")) {
-        return negate_if(parser, true, read_from(parser, SQL_AT_SIGN));
+        return negate(parser, read_from(parser, SQL_AT_SIGN));
     }
+
     if (sql_accept(parser, "~")) { /* in PostgreSQL and pgbench, ~1 + 2 is ~3 */
         struct sql_expr *call = sql_node_call(parser, place, "bitnot");
         int least = sql_has_postgres_values(dialect) ? SQL_AT_OPERAND + 1 : SQL_AT_SIGN;
@@ -515,7 +621,7 @@ static struct sql_expr *read_prefix(struct sql_parser *parser) {
     if (sql_accept(parser, "-")) {
         struct sql_expr *zero = sql_node_value(parser, place, 0, SQL_INTEGER);
         struct sql_expr *negation = sql_expr_of(parser->arena, SQL_SUBTRACT, zero, read_from(parser, SQL_AT_SIGN));
-        negation->value = 1;
+        negation->value = 1; /* tells -x from 0 - x */
         return negation;
     }
     if (sql_is_innodb(parser->written) && sql_accept(parser, "binary")) {
@@ -523,7 +629,10 @@ static struct sql_expr *read_prefix(struct sql_parser *parser) {
             .kind = SQL_TEXT, .keeps_case = true, .collation = parser->running == SQL_MARIADB ? SQL_OTHER_PADDING : 0};
         return sql_node_cast(parser, read_from(parser, SQL_AT_SIGN), binary);
     }
-    return sql_accept(parser, "+") ? read_from(parser, SQL_AT_SIGN) : read_postfix(parser);
+    if (sql_accept(parser, "+")) {
+        return read_from(parser, SQL_AT_SIGN);
+    }
+    return read_postfix(parser);
 }
 
 /* Starts behind the operator. */
@@ -536,19 +645,23 @@ static struct sql_expr *read_infix(struct sql_parser *parser, struct sql_infix i
     case SQL_INFIX_BETWEEN: return read_between(parser, infix.level, left);
     default: break;
     }
+
     const struct sql_token *symbol = parser->at - infix.tokens;
     struct sql_expr *right = read_from(parser, infix.level + 1);
     if (infix.form == SQL_INFIX_XOR) {
-        struct sql_expr *first = negate_if(parser, true, left);
-        return sql_expr_of(parser->arena, SQL_NE, first, negate_if(parser, true, right));
+        struct sql_expr *first = negate(parser, left);
+        return sql_expr_of(parser->arena, SQL_NE, first, negate(parser, right));
     }
     if (infix.op == SQL_AND || infix.op == SQL_OR) {
         return join(parser, infix.op, left, right);
     }
+
     struct sql_expr *expr = sql_expr_of(parser->arena, infix.op, left, right);
     if (infix.op == SQL_FUNCTION) {
-        expr->name = infix.function != NULL ? infix.function
-                                            : sql_lower_case(sql_token_text(parser->arena, symbol, parser->written));
+        expr->name = infix.function;
+        if (expr->name == NULL) {
+            expr->name = sql_lower_case(sql_token_text(parser->arena, symbol, parser->written));
+        }
         expr->place = symbol->place;
     }
     return expr;
@@ -556,17 +669,35 @@ static struct sql_expr *read_infix(struct sql_parser *parser, struct sql_infix i
 
 /* Reads an operand, and the operators behind it that have at least this level. */
 static struct sql_expr *read_from(struct sql_parser *parser, int least) {
-    struct sql_expr *expr = sql_descend(parser, 1) ? read_prefix(parser) : sql_read_term(parser);
-    for (struct sql_infix infix; !sql_sees(parser, ",|)") && (infix = find_operator(parser)).level >= least;) {
+    struct sql_expr *expr;
+    if (sql_descend(parser, 1)) {
+        expr = read_prefix(parser);
+    } else {
+        expr = sql_read_term(parser); /* a rule returns a tree even after a mistake */
+    }
+
+    while (!sql_sees(parser, ",|)")) {
+        struct sql_infix infix = find_operator(parser);
+        if (infix.level < least) {
+            break;
+        }
         parser->at += infix.tokens;
         expr = negate_if(parser, infix.is_negated, read_infix(parser, infix, expr));
     }
+
     parser->depth--;
     return merge_choices(parser, expr);
 }
 
 struct sql_expr *sql_read_expression(struct sql_parser *parser) {
     return read_from(parser, SQL_AT_OR);
+}
+
+struct sql_expr *sql_read_expression_behind(struct sql_parser *parser, const char *phrase) {
+    if (!sql_accept(parser, phrase)) {
+        return NULL;
+    }
+    return sql_read_expression(parser);
 }
 
 struct sql_expr *sql_read_operand(struct sql_parser *parser) {

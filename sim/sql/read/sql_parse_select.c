@@ -12,9 +12,11 @@ struct sql_query *sql_query_begin(struct sql_parser *parser, enum sql_verb verb)
 bool sql_begins_query(const struct sql_token *token) {
     if (sql_phrase_at(token, "values (") > 0) {
         /* MySQL's VALUES(c) is a column. */
-        bool names = token[2].kind == SQL_TOKEN_NAME ||
-                     (token[2].kind == SQL_TOKEN_WORD && !sql_phrase_at(token + 2, "null|true|false|default"));
-        return !names || !sql_token_is(token + 3, ")");
+        const struct sql_token *inside = token + 2;
+        bool is_plain_word = inside->kind == SQL_TOKEN_WORD && !sql_phrase_at(inside, "null|true|false|default");
+        bool is_name = is_plain_word || inside->kind == SQL_TOKEN_NAME;
+        bool is_column = is_name && sql_token_is(inside + 1, ")");
+        return !is_column;
     }
     return sql_phrase_at(token, "select|with|values row") > 0;
 }
@@ -38,6 +40,17 @@ struct sql_source *sql_series_source(struct sql_parser *parser, const struct sql
     return source;
 }
 
+/* Starts behind the INDEX of INDEX(name) or INDEX = name. */
+static const char *read_hinted_index(struct sql_parser *parser) {
+    sql_accept(parser, "=");
+    bool has_bracket = sql_accept(parser, "(");
+    const char *name = sql_read_name(parser);
+    if (has_bracket) {
+        sql_expect(parser, ")");
+    }
+    return name;
+}
+
 /* SQL Server's WITH (UPDLOCK, ..), behind its bracket. */
 static void read_lock_hints(struct sql_parser *parser, struct sql_source *source) {
     do {
@@ -45,17 +58,17 @@ static void read_lock_hints(struct sql_parser *parser, struct sql_source *source
         if (sql_accept(parser, "updlock")) {
             source->strength = SQL_FOR_UPDATE;
         } else if (sql_sees(parser, "holdlock|serializable|repeatableread")) {
-            source->holds_range |= !sql_token_is(sql_take(parser), "repeatableread");
-            source->strength = source->strength == SQL_UNLOCKED ? SQL_FOR_SHARE : source->strength;
-        } else if (sql_sees(parser, "readpast|nowait")) {
-            source->patience = sql_token_is(sql_take(parser), "nowait") ? SQL_NOWAIT : SQL_SKIP_LOCKED;
-        } else if (sql_accept(parser, "index")) {
-            sql_accept(parser, "=");
-            bool bracket = sql_accept(parser, "(");
-            source->index_hint = sql_read_name(parser);
-            if (bracket) {
-                sql_expect(parser, ")");
+            source->holds_range |= sql_sees(parser, "holdlock|serializable");
+            sql_take(parser);
+            if (source->strength == SQL_UNLOCKED) {
+                source->strength = SQL_FOR_SHARE;
             }
+        } else if (sql_accept(parser, "readpast")) {
+            source->patience = SQL_SKIP_LOCKED;
+        } else if (sql_accept(parser, "nowait")) {
+            source->patience = SQL_NOWAIT;
+        } else if (sql_accept(parser, "index")) {
+            source->index_hint = read_hinted_index(parser);
         } else if (!sql_accept(parser, "rowlock")) {
             const struct sql_token *hint = parser->at;
             sql_read_word(parser);
@@ -74,21 +87,26 @@ void sql_read_table_hints(struct sql_parser *parser, struct sql_source *source) 
             hint->is_used = true;
         }
     }
+
     sql_forbid(parser, "partition (", "partitions");
     sql_forbid(parser, "tablesample", "TABLESAMPLE");
     sql_forbid(parser, "ignore index|ignore key", "IGNORE INDEX; name the index to use with FORCE INDEX");
+
     if (sql_accept(parser, "force index|force key|use index|use key")) {
         sql_accept(parser, "for join|for order by|for group by");
         sql_expect(parser, "(");
-        source->index_hint = sql_sees(parser, ")") ? "" : sql_read_label(parser);
+        source->index_hint = "";
+        if (!sql_sees(parser, ")")) {
+            source->index_hint = sql_read_label(parser);
+        }
         sql_forbid(parser, ",", "a choice between several indexes; name one");
         sql_expect(parser, ")");
     } else if (sql_accept(parser, "indexed by")) {
         source->index_hint = sql_read_name(parser);
     } else if (sql_accept(parser, "not indexed")) {
         source->index_hint = "";
-    } else if (sql_accept(parser, "with (") ||
-               (sql_sees(parser, "( nolock|( updlock|( holdlock") && sql_accept(parser, "("))) {
+    } else if (sql_sees(parser, "with (|( nolock|( updlock|( holdlock")) {
+        sql_accept(parser, "with (|(");
         read_lock_hints(parser, source);
     }
 }
@@ -97,7 +115,8 @@ void sql_read_table_hints(struct sql_parser *parser, struct sql_source *source) 
 struct sql_source *sql_read_table(struct sql_parser *parser) {
     sql_accept(parser, "only");
     struct sql_source *source = source_new(parser, parser->at->place, NULL);
-    source->alias = source->name = sql_read_path(parser, &source->schema);
+    source->name = sql_read_path(parser, &source->schema);
+    source->alias = source->name;
     return source;
 }
 
@@ -129,12 +148,14 @@ static struct sql_source *read_source(struct sql_parser *parser) {
                                 source->name);
         }
     }
+
     const char *alias = sql_read_alias(parser);
-    if (alias == NULL && source->query != NULL && sql_is_innodb(parser->running)) {
+    if (alias != NULL) {
+        source->alias = alias;
+    } else if (source->query != NULL && sql_is_innodb(parser->running)) {
         parser->statement->foreign_form = "a subquery in FROM without an alias";
     }
 
-    source->alias = alias != NULL ? alias : source->alias;
     if (source->query == NULL) {
         sql_read_table_hints(parser, source);
     } else if (alias != NULL && sql_sees(parser, "(")) {
@@ -157,16 +178,19 @@ static void read_joins(struct sql_parser *parser, struct sql_sources *sources) {
         struct sql_source *first = read_source(parser);
         sql_push(parser->arena, sources, first);
     }
+
     for (;;) {
         sql_forbid(parser, "right", "RIGHT JOIN; swap the tables and write LEFT JOIN");
         sql_forbid(parser, "full", "FULL JOIN");
         sql_forbid(parser, "natural", "NATURAL JOIN; write USING");
         sql_forbid(parser, "cross apply|outer apply", "APPLY");
+
         bool is_cross = sql_sees(parser, "cross");
         bool left = sql_accept(parser, "left join|left outer join");
         if (!left && !sql_accept(parser, "join|inner join|cross join|straight_join")) {
             return;
         }
+
         struct sql_source *source = read_source(parser);
         source->left = left;
         if (sql_accept(parser, "using")) {
@@ -196,7 +220,9 @@ void sql_read_items(struct sql_parser *parser, struct sql_query *query) {
         struct sql_place place = parser->at->place;
         if (sql_accept(parser, "*")) {
             item.expr = sql_expr_new(parser->arena, SQL_STAR, place);
-            parser->alias = parser->at->kind == SQL_TOKEN_WORD ? parser->at : parser->alias;
+            if (parser->at->kind == SQL_TOKEN_WORD) {
+                parser->alias = parser->at; /* the word may be a misspelt FROM */
+            }
         } else {
             item.expr = sql_read_expression(parser);
             item.name = sql_read_alias(parser);
@@ -206,7 +232,8 @@ void sql_read_items(struct sql_parser *parser, struct sql_query *query) {
 }
 
 void sql_read_top(struct sql_parser *parser, struct sql_query *query) {
-    if (sql_sees(parser, "top") && (parser->at[1].kind == SQL_TOKEN_NUMBER || sql_sees(parser, "top ("))) {
+    bool has_plain_number = sql_sees(parser, "top") && parser->at[1].kind == SQL_TOKEN_NUMBER;
+    if (has_plain_number || sql_sees(parser, "top (")) {
         sql_take(parser);
         query->limit = sql_read_term(parser);
         if (parser->running != SQL_SQLSERVER && parser->running != SQL_STANDARD) {
@@ -232,54 +259,99 @@ static void read_into(struct sql_parser *parser) {
 static void read_order(struct sql_parser *parser, struct sql_query *query) {
     do {
         struct sql_order order = {.expr = sql_read_expression(parser)};
-        order.descending = !sql_accept(parser, "asc") && sql_accept(parser, "desc");
-        order.nulls_first = sql_accept(parser, "nulls first");
-        order.nulls_last = !order.nulls_first && sql_accept(parser, "nulls last");
+        order.descending = sql_sees(parser, "desc");
+        sql_accept(parser, "asc|desc");
+        if (sql_accept(parser, "nulls first")) {
+            order.nulls_first = true;
+        } else if (sql_accept(parser, "nulls last")) {
+            order.nulls_last = true;
+        }
         sql_push(parser->arena, &query->order, order);
     } while (sql_accept(parser, ","));
+}
+
+/* Starts behind LIMIT. */
+static void read_limit(struct sql_parser *parser, struct sql_query *query) {
+    if (!sql_accept(parser, "all")) {
+        query->limit = sql_read_operand(parser);
+    }
+    bool is_plain = query->limit != NULL && sql_operator_is_leaf(query->limit->op);
+    if (!is_plain && sql_is_innodb(parser->running)) {
+        parser->statement->foreign_form = "a LIMIT that is no plain number";
+    }
+
+    if (query->limit != NULL && sql_accept(parser, ",")) { /* LIMIT offset, count */
+        if (parser->running == SQL_POSTGRES) {
+            parser->statement->foreign_form = "LIMIT with a comma";
+        }
+        query->offset = query->limit;
+        query->limit = sql_read_operand(parser);
+    }
+}
+
+/* Starts behind OFFSET. */
+static void read_offset(struct sql_parser *parser, struct sql_query *query) {
+    query->offset = sql_read_operand(parser);
+    bool has_unit = sql_accept(parser, "row|rows");
+
+    bool needs_limit = parser->running == SQL_MYSQL || parser->running == SQL_SQLITE;
+    if (parser->running == SQL_MARIADB) {
+        needs_limit = !has_unit;
+    }
+    if (needs_limit && query->limit == NULL) {
+        parser->statement->foreign_form = "OFFSET without LIMIT";
+    }
+}
+
+/* Starts behind FETCH FIRST. */
+static void read_fetch(struct sql_parser *parser, struct sql_query *query) {
+    if (sql_sees(parser, "row|rows")) {
+        query->limit = sql_node_value(parser, parser->at->place, 1, SQL_INTEGER);
+    } else {
+        query->limit = sql_read_operand(parser);
+    }
+    sql_expect(parser, "row|rows");
+    sql_forbid(parser, "with ties", "FETCH WITH TIES");
+    sql_expect(parser, "only");
 }
 
 void sql_read_order_and_limit(struct sql_parser *parser, struct sql_query *query) {
     if (query->order.count == 0 && sql_accept(parser, "order by")) {
         read_order(parser, query);
     }
+
     for (;;) {
         if (query->limit == NULL && sql_accept(parser, "limit")) {
-            query->limit = sql_accept(parser, "all") ? NULL : sql_read_operand(parser);
-            if (sql_is_innodb(parser->running) && (query->limit == NULL || !sql_operator_is_leaf(query->limit->op))) {
-                parser->statement->foreign_form = "a LIMIT that is no plain number";
-            }
-            if (query->limit != NULL && sql_accept(parser, ",")) {
-                if (parser->running == SQL_POSTGRES) {
-                    parser->statement->foreign_form = "LIMIT with a comma";
-                }
-                query->offset = query->limit;
-                query->limit = sql_read_operand(parser);
-            }
+            read_limit(parser, query);
         } else if (query->offset == NULL && sql_accept(parser, "offset")) {
-            query->offset = sql_read_operand(parser);
-            bool needs_limit = parser->running == SQL_MYSQL || parser->running == SQL_SQLITE ||
-                               (parser->running == SQL_MARIADB && !sql_sees(parser, "row|rows"));
-            if (needs_limit && query->limit == NULL) {
-                parser->statement->foreign_form = "OFFSET without LIMIT";
-            }
-            sql_accept(parser, "row|rows");
+            read_offset(parser, query);
         } else if (query->limit == NULL && sql_accept(parser, "fetch first|fetch next")) {
-            query->limit = sql_sees(parser, "row|rows") ? sql_node_value(parser, parser->at->place, 1, SQL_INTEGER)
-                                                        : sql_read_operand(parser);
-            sql_expect(parser, "row|rows");
-            sql_forbid(parser, "with ties", "FETCH WITH TIES");
-            sql_expect(parser, "only");
+            read_fetch(parser, query);
         } else {
             return;
         }
     }
 }
 
+/* Starts behind the OF of a locking clause. */
+static void read_locked_tables(struct sql_parser *parser, struct sql_locking *locking) {
+    do {
+        const char *qualifier = NULL;
+        const char *name = sql_read_path(parser, &qualifier);
+
+        /* Oracle names a column. Without a table before it, all tables are locked. */
+        const char *table = parser->written == SQL_ORACLE ? qualifier : name;
+        if (table != NULL) {
+            sql_push(parser->arena, &locking->of, table);
+        }
+    } while (sql_accept(parser, ","));
+}
+
 static void read_locking(struct sql_parser *parser, struct sql_locking *locking) {
     if (locking->strength != SQL_UNLOCKED) {
         sql_unmodelled(parser, "several locking clauses in one query");
     }
+
     if (sql_accept(parser, "lock")) {
         sql_expect(parser, "in share mode");
         locking->strength = SQL_FOR_SHARE;
@@ -294,14 +366,10 @@ static void read_locking(struct sql_parser *parser, struct sql_locking *locking)
         sql_expect(parser, "update|share");
         locking->strength = SQL_FOR_UPDATE;
     }
-    for (bool more = sql_accept(parser, "of"); more; more = sql_accept(parser, ",")) {
-        const char *table = NULL, *name = sql_read_path(parser, &table);
-        /* Oracle names a column. Without a table before it, all tables are locked. */
-        name = parser->written == SQL_ORACLE ? table : name;
-        if (name != NULL) {
-            sql_push(parser->arena, &locking->of, name);
-        }
+    if (sql_accept(parser, "of")) {
+        read_locked_tables(parser, locking);
     }
+
     sql_forbid(parser, "wait", "WAIT with a time limit");
     if (sql_accept(parser, "nowait")) {
         locking->patience = SQL_NOWAIT;
@@ -321,31 +389,37 @@ static struct sql_query *read_select(struct sql_parser *parser) {
         sql_read_expressions(parser, &query->distinct_on);
         sql_expect(parser, ")");
     }
-    while (sql_accept(parser, "all|sql_no_cache|sql_cache|sql_calc_found_rows|high_priority|straight_join")) {}
+    while (sql_accept(parser, "all|sql_no_cache|sql_cache|sql_calc_found_rows|high_priority|straight_join")) {
+        /* ccsim ignores these words. */
+    }
     sql_read_top(parser, query);
+
     struct sql_sources series = {0};
     parser->series = &series;
     if (sql_sees(parser, "from") && !sql_is_innodb(parser->written) && parser->queries > 1) {
-        struct sql_item one = {sql_node_value(parser, query->place, 1, SQL_INTEGER), NULL};
+        struct sql_item one = {.expr = sql_node_value(parser, query->place, 1, SQL_INTEGER)};
         sql_push(parser->arena, &query->items, one); /* EXISTS (SELECT FROM t) */
     } else {
         sql_read_items(parser, query);
     }
     parser->series = NULL;
+
     read_into(parser);
-    if (!sql_accept(parser, "from dual") && sql_accept(parser, "from")) {
+    bool is_from_dual = sql_accept(parser, "from dual");
+    if (!is_from_dual && sql_accept(parser, "from")) {
         sql_read_sources(parser, &query->sources);
     }
     if (series.count > 0) {
         sql_push(parser->arena, &query->sources, series.items[0]);
     }
-    query->where = sql_accept(parser, "where") ? sql_read_expression(parser) : NULL;
+
+    query->where = sql_read_expression_behind(parser, "where");
     if (sql_accept(parser, "group by")) {
         sql_forbid(parser, "rollup (|cube (|grouping sets", "ROLLUP, CUBE and GROUPING SETS");
         sql_read_expressions(parser, &query->group);
         sql_forbid(parser, "with rollup", "ROLLUP");
     }
-    query->having = sql_accept(parser, "having") ? sql_read_expression(parser) : NULL;
+    query->having = sql_read_expression_behind(parser, "having");
     sql_forbid(parser, "window", "window functions");
     sql_forbid(parser, "connect by|start with", "CONNECT BY");
     return query;
@@ -363,6 +437,7 @@ static struct sql_query *read_rows(struct sql_parser *parser) {
             sql_read_expressions(parser, &row);
         }
         sql_expect(parser, ")");
+
         if (query->rows.count > 0 && row.count != query->rows.items[0].count) {
             sql_stop(parser, place, "the rows of VALUES differ in length: this one has %zu, and the first has %zu",
                      row.count, query->rows.items[0].count);
@@ -376,52 +451,74 @@ static struct sql_query *read_arm(struct sql_parser *parser) {
     if (sql_sees(parser, "(")) {
         return sql_read_subquery(parser);
     }
-    return sql_sees(parser, "values|value") ? read_rows(parser) : read_select(parser);
+    if (sql_sees(parser, "values|value")) {
+        return read_rows(parser);
+    }
+    return read_select(parser);
 }
 
 /* SELECT * FROM (inner) */
-static struct sql_query *wrap(struct sql_parser *parser, struct sql_query *inner, bool distinct) {
+static struct sql_query *wrap(struct sql_parser *parser, struct sql_query *inner) {
     struct sql_query *query = sql_query_begin(parser, SQL_SELECT);
-    struct sql_item star = {sql_expr_new(parser->arena, SQL_STAR, inner->place), NULL};
+    struct sql_item star = {.expr = sql_expr_new(parser->arena, SQL_STAR, inner->place)};
     struct sql_source *source = source_new(parser, inner->place, inner);
     query->place = inner->place;
-    query->distinct = distinct;
     sql_push(parser->arena, &query->items, star);
     sql_push(parser->arena, &query->sources, source);
     return query;
 }
 
+/* SELECT DISTINCT * FROM (inner) */
+static struct sql_query *wrap_distinct(struct sql_parser *parser, struct sql_query *inner) {
+    struct sql_query *query = wrap(parser, inner);
+    query->distinct = true;
+    return query;
+}
+
+static struct sql_query *begin_union(struct sql_parser *parser, struct sql_query *first) {
+    struct sql_query *query = sql_query_begin(parser, SQL_UNION);
+    query->place = first->place;
+    sql_push(parser->arena, &query->arms, first);
+    return query;
+}
+
+/* Starts at the UNION behind the first arm. A UNION without ALL removes the duplicates of all arms so far. */
 static struct sql_query *read_union(struct sql_parser *parser, struct sql_query *first) {
-    struct sql_query *all = NULL;
-    bool distinct = false;
+    struct sql_query *query = begin_union(parser, first);
+    bool is_distinct = false;
     while (sql_accept(parser, "union")) {
-        bool keeps = sql_accept(parser, "all");
+        bool keeps_duplicates = sql_accept(parser, "all");
         sql_accept(parser, "distinct");
-        if (all == NULL || (distinct && keeps)) {
-            first = all == NULL ? first : wrap(parser, all, true);
-            all = sql_query_begin(parser, SQL_UNION);
-            all->place = first->place;
-            sql_push(parser->arena, &all->arms, first);
+        if (is_distinct && keeps_duplicates) {
+            query = begin_union(parser, wrap_distinct(parser, query));
         }
-        distinct = !keeps;
+        is_distinct = !keeps_duplicates;
+
         struct sql_query *arm = read_arm(parser);
-        sql_push(parser->arena, &all->arms, arm);
+        sql_push(parser->arena, &query->arms, arm);
     }
-    sql_forbid(parser, "intersect|except|minus", "INTERSECT and EXCEPT");
-    return all == NULL ? first : distinct ? wrap(parser, all, true) : all;
+    return is_distinct ? wrap_distinct(parser, query) : query;
 }
 
 static struct sql_query *read_selection(struct sql_parser *parser) {
-    bool bracketed = sql_sees(parser, "(");
-    struct sql_query *first = read_arm(parser), *query = read_union(parser, first);
-    bool is_union = query != first;
-    bool is_closed =
-        bracketed && !is_union && (query->order.count > 0 || query->limit != NULL || query->offset != NULL);
-    if ((query->verb != SQL_SELECT || is_closed) && sql_sees(parser, "order by|limit|offset|fetch")) {
-        query = wrap(parser, query, false);
+    bool is_bracketed = sql_sees(parser, "(");
+    struct sql_query *query = read_arm(parser);
+    bool is_union = sql_sees(parser, "union");
+    if (is_union) {
+        query = read_union(parser, query);
+    }
+    sql_forbid(parser, "intersect|except|minus", "INTERSECT and EXCEPT");
+
+    /* In (SELECT .. LIMIT 5) ORDER BY a, the outer clause needs a query of its own. */
+    bool has_order_or_limit = query->order.count > 0 || query->limit != NULL || query->offset != NULL;
+    bool is_closed = is_bracketed && !is_union && has_order_or_limit;
+    bool takes_clauses = query->verb == SQL_SELECT && !is_closed;
+    if (!takes_clauses && sql_sees(parser, "order by|limit|offset|fetch")) {
+        query = wrap(parser, query);
     }
     sql_read_order_and_limit(parser, query);
     read_into(parser);
+
     while (sql_sees(parser, "for|lock")) {
         if (is_union || query->verb != SQL_SELECT) {
             sql_unmodelled(parser, "a locking clause behind UNION or VALUES; put it into brackets with its SELECT");
@@ -430,6 +527,7 @@ static struct sql_query *read_selection(struct sql_parser *parser) {
         sql_read_order_and_limit(parser, query);
         read_into(parser);
     }
+
     sql_forbid(parser, "union", "UNION behind ORDER BY, LIMIT or a locking clause; put the first SELECT into brackets");
     sql_forbid(parser, "option (", "OPTION");
     return query;
@@ -444,10 +542,12 @@ static void read_with(struct sql_parser *parser, struct sql_query *head) {
         if (sql_sees(parser, "(")) {
             sql_read_names(parser, &with.columns);
         }
+
         sql_expect(parser, "as");
         sql_accept(parser, "materialized|not materialized");
         sql_expect(parser, "(");
-        with.query = read_query(parser, parser->queries == 1);
+        bool may_change = parser->queries == 1; /* only in the WITH of the statement itself */
+        with.query = read_query(parser, may_change);
         sql_expect(parser, ")");
         if (is_recursive) {
             sql_rewrite_recursion(parser, &with);
@@ -458,21 +558,31 @@ static void read_with(struct sql_parser *parser, struct sql_query *head) {
 
 static struct sql_query *read_query(struct sql_parser *parser, bool may_change) {
     struct sql_sources *series = parser->series;
-    struct sql_query head = {0}, *outer_head = parser->head;
+    struct sql_query *outer_head = parser->head;
+    struct sql_query head = {0}; /* collects the queries of WITH */
     parser->head = &head;
     parser->series = NULL;
     parser->queries++;
     sql_descend(parser, SQL_QUERY_LEVELS);
+
     if (sql_accept(parser, "with")) {
         read_with(parser, &head);
     }
     sql_forbid(parser, "merge", "MERGE");
-    bool changes = may_change && sql_sees(parser, "insert|replace|update|delete");
-    struct sql_query *query = changes ? sql_read_change(parser) : read_selection(parser);
+
+    struct sql_query *query;
+    if (may_change && sql_sees(parser, "insert|replace|update|delete")) {
+        query = sql_read_change(parser);
+    } else {
+        query = read_selection(parser);
+    }
     if (head.with.count > 0) {
-        query = query->with.count > 0 ? wrap(parser, query, false) : query;
+        if (query->with.count > 0) {
+            query = wrap(parser, query);
+        }
         query->with = head.with;
     }
+
     parser->depth -= SQL_QUERY_LEVELS;
     parser->queries--;
     parser->series = series;
@@ -487,7 +597,7 @@ struct sql_query *sql_read_query(struct sql_parser *parser) {
 struct sql_query *sql_read_subquery(struct sql_parser *parser) {
     sql_expect(parser, "(");
     parser->queries++; /* also outside a query, as in SET @a = (SELECT ..), it is not the outermost one */
-    struct sql_query *query = read_query(parser, false);
+    struct sql_query *query = read_query(parser, /*may_change=*/false);
     parser->queries--;
     sql_expect(parser, ")");
     return query;

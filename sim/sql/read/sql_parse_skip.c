@@ -21,10 +21,14 @@ static void keep(struct sql_parser *parser, struct sql_skipped object) {
 
 const struct sql_token *sql_phrase_find(const struct sql_token *token, const char *phrase) {
     for (int depth = 0; token->kind != SQL_TOKEN_END; token++) {
-        if (depth == 0 && sql_phrase_at(token, phrase) && !sql_phrase_at(token - 1, "set|by")) {
+        if (depth == 0 && sql_phrase_at(token, phrase) && !sql_phrase_at(token - 1, "set|by")) { /* as in SET DEFAULT */
             break;
         }
-        depth += (int)sql_phrase_at(token, "(|[") - (int)sql_phrase_at(token, ")|]");
+        if (sql_phrase_at(token, "(|[")) {
+            depth++;
+        } else if (sql_phrase_at(token, ")|]")) {
+            depth--;
+        }
     }
     return token;
 }
@@ -37,8 +41,11 @@ static bool is_name(const struct sql_token *token) {
 static const char *path_at(struct sql_parser *parser, const struct sql_token *token, const char **schema) {
     token += sql_phrase_at(token, "if not exists|if exists");
     token += sql_phrase_at(token, "only");
-    for (*schema = NULL; is_name(token) && sql_token_is(token + 1, "."); token += 2) {
+
+    *schema = NULL;
+    while (is_name(token) && sql_token_is(token + 1, ".")) {
         *schema = sql_token_text(parser->arena, token, parser->written);
+        token += 2;
     }
     return is_name(token) ? sql_token_text(parser->arena, token, parser->written) : NULL;
 }
@@ -61,37 +68,57 @@ static struct sql_names names_in(struct sql_parser *parser, const struct sql_tok
 
 /* ---- Clauses of a table ---- */
 
+static bool is_unknown_call(const struct sql_expr *expr) {
+    if (expr->op != SQL_FUNCTION) {
+        return false;
+    }
+    bool reads_clock = strcmp(expr->name, "now") == 0 || strncmp(expr->name, "current_", strlen("current_")) == 0;
+    return !reads_clock && sql_function_find(expr->name, expr->args.count) < 0;
+}
+
 /* Each write computes the checks and the keys of its table, so an unknown function must be found here. */
 static void check_expr(struct sql_parser *parser, const struct sql_expr *expr, bool is_default, int depth) {
-    if (expr == NULL || depth > SQL_DEPTH_MAX || parser->file->mistake->found || parser->checked_nodes++ > 100000) {
+    enum { NODES_MAX = 100000 };
+    if (expr == NULL || parser->file->mistake->found) {
+        return;
+    }
+    if (depth > SQL_DEPTH_MAX || parser->checked_nodes > NODES_MAX) {
         return; /* sql_parser_close refuses a tree that is too large */
     }
+    parser->checked_nodes++;
+
     if (sql_is_call(expr, "row") || sql_is_call(expr, "array")) {
         sql_stop_unmodelled(parser, expr->place, "ccsim does not model %ss, except in comparisons with lists",
                             expr->name);
-    } else if (expr->op == SQL_FUNCTION && !is_default && sql_function_find(expr->name, expr->args.count) < 0 &&
-               strcmp(expr->name, "now") != 0 && strncmp(expr->name, "current_", strlen("current_")) != 0) {
-        sql_stop_unmodelled(parser, expr->place, "the %s %s is not modelled",
-                            strspn(expr->name, "&<>-#@~!*^|?") > 0 ? "operator" : "function", expr->name);
+    } else if (!is_default && is_unknown_call(expr)) {
+        bool is_operator = strspn(expr->name, "&<>-#@~!*^|?") > 0;
+        sql_stop_unmodelled(parser, expr->place, "the %s %s is not modelled", is_operator ? "operator" : "function",
+                            expr->name);
     }
+
     for (size_t i = 0; i < expr->args.count; i++) {
         check_expr(parser, expr->args.items[i], is_default, depth + 1);
     }
 }
 
 static void check_clause(struct sql_parser *parser, const struct sql_definition *table, size_t first) {
-    for (size_t i = first; parser->may_skip && i < table->alterations.count; i++) {
+    if (!parser->may_skip) {
+        return;
+    }
+
+    for (size_t i = first; i < table->alterations.count; i++) {
         const struct sql_constraint *constraint = &table->alterations.items[i].constraint;
-        check_expr(parser, table->alterations.items[i].column.fallback, true, 0);
-        check_expr(parser, constraint->expr, false, 0);
+        check_expr(parser, table->alterations.items[i].column.fallback, /*is_default=*/true, 0);
+        check_expr(parser, constraint->expr, /*is_default=*/false, 0);
         for (size_t k = 0; k < constraint->keys.count; k++) {
-            check_expr(parser, constraint->keys.items[k], false, 0);
+            check_expr(parser, constraint->keys.items[k], /*is_default=*/false, 0);
         }
     }
 }
 
 static struct sql_skipped whole(const struct sql_definition *table) {
-    return (struct sql_skipped){"table", table->name, table->schema, table->name, .uses = SQL_USE_TABLE};
+    return (struct sql_skipped){
+        .kind = "table", .name = table->name, .schema = table->schema, .table = table->name, .uses = SQL_USE_TABLE};
 }
 
 /* A partition or an inheriting table shares its rows with its parent. So the table at `name` is skipped too, for the
@@ -99,17 +126,60 @@ static struct sql_skipped whole(const struct sql_definition *table) {
 static void keep_other_table(struct sql_parser *parser, const struct sql_token *name) {
     CHECK(parser->statement->skips.count > 0); /* the statement's own table has just been skipped */
     struct sql_skipped other = parser->statement->skips.items[parser->statement->skips.count - 1];
-    other.name = other.table = path_at(parser, name, &other.schema);
+    other.table = path_at(parser, name, &other.schema);
+    other.name = other.table;
     if (other.name != NULL) {
         keep(parser, other);
     }
 }
 
+/* Completes the object for the index between `start` and the cursor. */
+static void describe_index(struct sql_parser *parser, const struct sql_definition *table, const struct sql_token *start,
+                           const char *column, struct sql_skipped *object) {
+    bool is_plain = sql_phrase_at(start, "key|index") > 0;
+    object->kind = "index";
+    if (table->kind == SQL_CREATE_INDEX || is_plain) {
+        const struct sql_token *name = behind(start, "index concurrently|index|key");
+        const char *schema;
+        object->name = NULL;
+        if (!sql_token_is(name, "on")) {
+            object->name = path_at(parser, name, &schema);
+        }
+    }
+
+    struct sql_names keys = names_in(parser, sql_phrase_find(start, "("), parser->at);
+    object->column = column;
+    if (column == NULL && keys.count > 0) {
+        object->column = keys.items[0];
+    }
+
+    /* Any index may be in a plan. Only a unique index makes a writer wait. */
+    object->uses = SQL_USE_NAME;
+    if (!is_plain) {
+        object->uses |= SQL_USE_INSERT | SQL_USE_UPDATE | SQL_USE_DELETE;
+    }
+}
+
+/* Keeps the foreign key that has just been skipped once more, for the changes of its parent. */
+static void keep_parent_side(struct sql_parser *parser, const struct sql_token *start) {
+    struct sql_skipped object = parser->statement->skips.items[parser->statement->skips.count - 1];
+    const struct sql_token *parent = behind(start, "references");
+    object.table = path_at(parser, parent, &object.schema);
+    object.uses = SQL_USE_UPDATE | SQL_USE_DELETE | SQL_USE_TRUNCATE;
+
+    const struct sql_token *keys = sql_phrase_find(parent, "(|on|match|,|)");
+    object.columns = (struct sql_names){0};
+    if (sql_token_is(keys, "(")) {
+        object.columns = names_in(parser, keys, sql_behind_brackets(keys));
+    }
+    keep(parser, object);
+}
+
 /* Keeps the constraint or the index between `start` and the cursor. `column` is the column that it stands in. */
 static void keep_constraint(struct sql_parser *parser, const struct sql_definition *table,
                             const struct sql_token *start, const char *column) {
-    struct sql_skipped object = {"constraint", .schema = table->schema, .table = table->name,
-                                 .uses = SQL_USE_INSERT | SQL_USE_UPDATE};
+    struct sql_skipped object = {
+        .kind = "constraint", .schema = table->schema, .table = table->name, .uses = SQL_USE_INSERT | SQL_USE_UPDATE};
     const char *schema;
     if (sql_token_is(start, "constraint") && is_name(start + 1)) {
         object.name = path_at(parser, start + 1, &schema);
@@ -119,33 +189,20 @@ static void keep_constraint(struct sql_parser *parser, const struct sql_definiti
     if (column != NULL) {
         sql_push(parser->arena, &object.columns, column);
     }
+
     if (sql_phrase_at(start, "check")) {
         object.kind = "check";
+        keep(parser, object);
     } else if (sql_phrase_at(start, "key|index|unique|exclude")) {
-        const struct sql_token *keys = sql_phrase_find(start, "(");
-        struct sql_names first = names_in(parser, keys, parser->at);
-        object.kind = "index";
-        if (table->kind == SQL_CREATE_INDEX || sql_phrase_at(start, "key|index")) {
-            const struct sql_token *name = behind(start, "index concurrently|index|key");
-            object.name = sql_token_is(name, "on") ? NULL : path_at(parser, name, &schema);
-        }
-        object.column = column != NULL || first.count == 0 ? column : first.items[0];
-        /* Any index may be in a plan. Only a unique index makes a writer wait. */
-        object.uses = SQL_USE_NAME | (sql_phrase_at(start, "key|index") ? 0 : object.uses | SQL_USE_DELETE);
+        describe_index(parser, table, start, column, &object);
+        keep(parser, object);
     } else if (sql_phrase_at(start, "foreign key|references")) {
         object.kind = "foreign key";
         object.uses |= SQL_USE_DELETE;
-    } else {
-        object = whole(table);
-    }
-    keep(parser, object);
-    if (strcmp(object.kind, "foreign key") == 0) { /* the parent's side */
-        object = parser->statement->skips.items[parser->statement->skips.count - 1];
-        const struct sql_token *parent = behind(start, "references"), *keys = sql_phrase_find(parent, "(|on|match|,|)");
-        object.table = path_at(parser, parent, &object.schema);
-        object.columns = names_in(parser, keys, sql_token_is(keys, "(") ? sql_behind_brackets(keys) : keys);
-        object.uses = SQL_USE_UPDATE | SQL_USE_DELETE | SQL_USE_TRUNCATE;
         keep(parser, object);
+        keep_parent_side(parser, start);
+    } else {
+        keep(parser, whole(table));
     }
 }
 
@@ -153,19 +210,25 @@ bool sql_skip_property(struct sql_parser *parser, struct sql_definition *table, 
                        struct sql_column_definition *column, bool is_type) {
     check_clause(parser, table, clause.alterations);
     if (parser->may_skip) {
-        check_expr(parser, column->fallback, true, 0);
-        check_expr(parser, column->generated, false, 0);
+        check_expr(parser, column->fallback, /*is_default=*/true, 0);
+        check_expr(parser, column->generated, /*is_default=*/false, 0);
     }
     if (!must_skip(parser) || clause.start == parser->last) {
         return false;
     }
-    const struct sql_token *word =
-        clause.start + (sql_token_is(clause.start, "constraint") && is_name(clause.start + 1) ? 2 : 0);
-    struct sql_skipped object = {"column", column->name, table->schema, table->name, .column = column->name};
-    table->alterations.count = clause.alterations;
+
+    /* Take the clause back, and move on to the next one. */
+    const struct sql_token *word = clause.start;
+    if (sql_token_is(word, "constraint") && is_name(word + 1)) {
+        word += 2;
+    }
+    const struct sql_token *rest = word == parser->last ? word : word + 1;
     parser->at =
-        sql_phrase_find(word + (word != parser->last), ",|)|not null|default|constraint|check|references|primary key|"
-                                                       "unique|comment|generated");
+        sql_phrase_find(rest, ",|)|not null|default|constraint|check|references|primary key|unique|comment|generated");
+    table->alterations.count = clause.alterations;
+
+    struct sql_skipped object = {
+        .kind = "column", .name = column->name, .schema = table->schema, .table = table->name, .column = column->name};
     if (is_type || sql_phrase_at(word, "collate")) {
         column->type = (struct sql_type){.kind = SQL_OPAQUE};
         object.uses = SQL_USE_NAME;
@@ -192,14 +255,24 @@ bool sql_skip_property(struct sql_parser *parser, struct sql_definition *table, 
 /* DISABLE TRIGGER ALL also disables the foreign keys, so the table is skipped until ENABLE TRIGGER ALL. */
 static void keep_switch(struct sql_parser *parser, const struct sql_definition *table, const struct sql_token *start) {
     const struct sql_token *name = behind(start, "trigger");
-    const char *schema;
     bool enables = sql_token_is(start, "enable");
-    struct sql_skipped object = {"trigger", sql_phrase_at(name, "all|user") ? NULL : path_at(parser, name, &schema),
-                                 table->schema, table->name, .action = enables ? SQL_SKIP_RESUMES : SQL_SKIP_ENDS};
+    struct sql_skipped object = {.kind = "trigger",
+                                 .schema = table->schema,
+                                 .table = table->name,
+                                 .action = enables ? SQL_SKIP_RESUMES : SQL_SKIP_ENDS};
+    if (!sql_phrase_at(name, "all|user")) {
+        const char *schema;
+        object.name = path_at(parser, name, &schema);
+    }
     keep(parser, object);
+
     if (sql_token_is(name, "all")) {
-        keep(parser, (struct sql_skipped){"disabled foreign keys", NULL, table->schema, table->name, SQL_USE_TABLE,
-                                          .action = enables ? SQL_SKIP_ENDS : SQL_SKIP_CREATES, .place = start->place,
+        keep(parser, (struct sql_skipped){.kind = "disabled foreign keys",
+                                          .schema = table->schema,
+                                          .table = table->name,
+                                          .uses = SQL_USE_TABLE,
+                                          .action = enables ? SQL_SKIP_ENDS : SQL_SKIP_CREATES,
+                                          .place = start->place,
                                           .reason = "ccsim does not model DISABLE TRIGGER ALL",
                                           .mistake_kind = SQL_MISTAKE_UNMODELLED});
     }
@@ -210,18 +283,25 @@ void sql_skip_element(struct sql_parser *parser, struct sql_definition *table, s
     if (!must_skip(parser) || clause.start == parser->last) {
         return;
     }
+
     table->alterations.count = clause.alterations;
     parser->at = sql_phrase_find(clause.start, ",|)");
+
     const struct sql_token *name = clause.start + sql_phrase_at(clause.start, "alter column|alter");
     if (name != clause.start && is_name(name) && sql_phrase_at(name + 1, "set default")) {
         const char *column = sql_token_text(parser->arena, name, parser->written);
-        keep(parser,
-             (struct sql_skipped){"default", column, table->schema, table->name, SQL_USE_DEFAULT, .column = column});
+        keep(parser, (struct sql_skipped){.kind = "default",
+                                          .name = column,
+                                          .schema = table->schema,
+                                          .table = table->name,
+                                          .uses = SQL_USE_DEFAULT,
+                                          .column = column});
     } else if (sql_phrase_at(clause.start, "enable trigger|disable trigger|enable always trigger")) {
         keep_switch(parser, table, clause.start);
     } else {
-        keep_constraint(parser, table, clause.start, NULL);
+        keep_constraint(parser, table, clause.start, /*column=*/NULL);
     }
+
     if (sql_phrase_at(clause.start, "attach partition|inherit|rename to")) {
         keep_other_table(parser, behind(clause.start, "attach partition|inherit|rename to"));
     }
@@ -234,17 +314,25 @@ static void read_events(struct sql_parser *parser, const struct sql_token *token
                         struct sql_skipped *object) {
     const struct sql_token *table = behind(token, before_table);
     for (; token < table; token++) {
-        object->uses |= sql_token_is(token, "insert")     ? SQL_USE_INSERT
-                        : sql_token_is(token, "update")   ? SQL_USE_UPDATE
-                        : sql_token_is(token, "delete")   ? SQL_USE_DELETE
-                        : sql_token_is(token, "truncate") ? SQL_USE_TRUNCATE
-                        : sql_token_is(token, "select")   ? SQL_USE_TABLE
-                                                          : 0;
+        if (sql_token_is(token, "insert")) {
+            object->uses |= SQL_USE_INSERT;
+        } else if (sql_token_is(token, "update")) {
+            object->uses |= SQL_USE_UPDATE;
+        } else if (sql_token_is(token, "delete")) {
+            object->uses |= SQL_USE_DELETE;
+        } else if (sql_token_is(token, "truncate")) {
+            object->uses |= SQL_USE_TRUNCATE;
+        } else if (sql_token_is(token, "select")) {
+            object->uses |= SQL_USE_TABLE;
+        }
         if (sql_phrase_at(token, "update of")) {
             object->columns = names_in(parser, token + 2, table);
         }
     }
-    object->uses = object->uses != 0 ? object->uses : SQL_USE_INSERT | SQL_USE_UPDATE | SQL_USE_DELETE;
+
+    if (object->uses == 0) {
+        object->uses = SQL_USE_INSERT | SQL_USE_UPDATE | SQL_USE_DELETE;
+    }
     object->table = path_at(parser, table, &object->schema);
     object->changes_rows = true;
 }
@@ -255,16 +343,19 @@ static const char kinds[] =
     "attach partition|language|subscription|foreign data wrapper|access method|conversion|transform";
 
 static void skip_object(struct sql_parser *parser) {
-    const struct sql_token *kind = sql_phrase_find(parser->tokens + 1, kinds),
-                           *name = kind + sql_phrase_at(kind, kinds);
-    bool creates = sql_token_is(parser->tokens, "create");
-    if (name == kind || kind > parser->tokens + 20) {
+    enum { TOKENS_BEFORE_KIND_MAX = 20 };
+    const struct sql_token *kind = sql_phrase_find(parser->tokens + 1, kinds);
+    size_t kind_tokens = sql_phrase_at(kind, kinds);
+    if (kind_tokens == 0 || kind - parser->tokens > TOKENS_BEFORE_KIND_MAX) {
         return;
     }
-    struct sql_skipped object = {
-        .kind = sql_lower_case(
-            sql_arena_string(parser->arena, kind->start, (size_t)(name[-1].start + name[-1].length - kind->start)))};
+
+    const struct sql_token *name = kind + kind_tokens;
+    const char *kind_end = name[-1].start + name[-1].length;
+    char *kind_text = sql_arena_string(parser->arena, kind->start, (size_t)(kind_end - kind->start));
+    struct sql_skipped object = {.kind = sql_lower_case(kind_text)};
     object.name = path_at(parser, name, &object.schema);
+
     if (sql_phrase_at(kind, "trigger|rule")) {
         read_events(parser, name, sql_token_is(kind, "rule") ? "to" : "on", &object);
     } else if (sql_token_is(kind, "policy")) {
@@ -276,48 +367,75 @@ static void skip_object(struct sql_parser *parser) {
     } else if (sql_phrase_at(kind, "function|aggregate|procedure|proc")) {
         object.uses = SQL_USE_CALL;
     }
+
     if (parser->file->mistake->kind != SQL_MISTAKE_UNMODELLED) {
         parser->file->mistake->kind = SQL_MISTAKE_UNMODELLED;
         text_clear(&parser->file->mistake->message);
         text_add(&parser->file->mistake->message, "ccsim does not model this %s", object.kind);
     }
-    bool ends = sql_token_is(parser->tokens, "drop") && object.uses != SQL_USE_CALL; /* a function may have namesakes */
-    object.action = creates ? SQL_SKIP_CREATES : ends ? SQL_SKIP_ENDS : SQL_SKIP_ALTERS;
+
+    bool may_have_namesakes = object.uses == SQL_USE_CALL; /* they remain after DROP FUNCTION */
+    if (sql_token_is(parser->tokens, "create")) {
+        object.action = SQL_SKIP_CREATES;
+    } else if (sql_token_is(parser->tokens, "drop") && !may_have_namesakes) {
+        object.action = SQL_SKIP_ENDS;
+    } else {
+        object.action = SQL_SKIP_ALTERS;
+    }
     keep(parser, object);
 }
 
-void sql_skip_statement(struct sql_parser *parser) {
-    struct sql_statement *statement = parser->statement;
-    struct sql_definition *table = statement->definition;
-    bool is_index = table != NULL && table->kind == SQL_CREATE_INDEX;
-    if (is_index) {
-        check_clause(parser, table, 0);
-    }
-    if (parser->may_skip && table != NULL && parser->at != parser->last && !sql_parse_begins(parser->at)) {
-        sql_expected(parser, "the end of the statement");
-    }
-    if (must_skip(parser) && sql_phrase_at(parser->tokens, sql_is_innodb(parser->written) ? "call" : "call|do")) {
-        keep(parser, (struct sql_skipped){"statement", .action = SQL_SKIP_RUNS});
-        statement->command = SQL_NOTHING;
-        statement->query = NULL;
-    }
-    if (!must_skip(parser) || !sql_phrase_at(parser->tokens, "create|alter|drop|refresh")) {
+/* Skips an index, a table or a sequence, if the parser has got as far as its name. */
+static void skip_definition(struct sql_parser *parser, struct sql_definition *definition) {
+    if (definition->name == NULL) {
         return;
     }
-    if (is_index && table->name != NULL) {
-        keep_constraint(parser, table, sql_phrase_find(parser->tokens + 1, "unique|clustered|index"), NULL);
-        table->alterations.count = 0;
-    } else if (table != NULL && table->name != NULL &&
-               (table->kind == SQL_CREATE_TABLE || table->kind == SQL_ALTER_TABLE) && *table->name != '\0') {
-        keep(parser, whole(table));
-        keep_other_table(parser, behind(parser->tokens + 1, "partition of|inherits (")); /* its foreign keys stay */
-    } else if (table != NULL && (table->kind == SQL_CREATE_SEQUENCE || table->kind == SQL_RESTART_SEQUENCE) &&
-               *table->name != '\0') {
-        keep(parser, (struct sql_skipped){"sequence", table->name, .uses = SQL_USE_SEQUENCE});
-        table->kind = SQL_CREATE_SEQUENCE;
-        table->is_optional = true;
-        table->step = 1;
-    } else if (table == NULL) {
-        skip_object(parser);
+    bool has_name = *definition->name != '\0';
+    bool is_table = definition->kind == SQL_CREATE_TABLE || definition->kind == SQL_ALTER_TABLE;
+    bool is_sequence = definition->kind == SQL_CREATE_SEQUENCE || definition->kind == SQL_RESTART_SEQUENCE;
+
+    if (definition->kind == SQL_CREATE_INDEX) {
+        keep_constraint(parser, definition, sql_phrase_find(parser->tokens + 1, "unique|clustered|index"),
+                        /*column=*/NULL);
+        definition->alterations.count = 0;
+    } else if (is_table && has_name) {
+        keep(parser, whole(definition)); /* its foreign keys stay */
+        keep_other_table(parser, behind(parser->tokens + 1, "partition of|inherits ("));
+    } else if (is_sequence && has_name) {
+        keep(parser, (struct sql_skipped){.kind = "sequence", .name = definition->name, .uses = SQL_USE_SEQUENCE});
+        definition->kind = SQL_CREATE_SEQUENCE;
+        definition->is_optional = true;
+        definition->step = 1;
+    }
+}
+
+void sql_skip_statement(struct sql_parser *parser) {
+    if (!parser->may_skip) {
+        return;
+    }
+
+    struct sql_statement *statement = parser->statement;
+    struct sql_definition *definition = statement->definition;
+    if (definition != NULL && definition->kind == SQL_CREATE_INDEX) {
+        check_clause(parser, definition, 0);
+    }
+    if (definition != NULL && parser->at != parser->last && !sql_parse_begins(parser->at)) {
+        sql_expected(parser, "the end of the statement");
+    }
+    if (!must_skip(parser)) {
+        return;
+    }
+
+    const char *program_calls = sql_is_innodb(parser->written) ? "call" : "call|do";
+    if (sql_phrase_at(parser->tokens, program_calls)) {
+        keep(parser, (struct sql_skipped){.kind = "statement", .action = SQL_SKIP_RUNS});
+        statement->command = SQL_NOTHING;
+        statement->query = NULL;
+    } else if (sql_phrase_at(parser->tokens, "create|alter|drop|refresh")) {
+        if (definition != NULL) {
+            skip_definition(parser, definition);
+        } else {
+            skip_object(parser);
+        }
     }
 }

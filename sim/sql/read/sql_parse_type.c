@@ -1,5 +1,6 @@
 /* sql_parse_type.c - parses types and collations. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/sql/read/sql_grammar.h"
 
@@ -44,12 +45,18 @@ static struct sql_type read_affinity(struct sql_parser *parser, const char *name
     if (sql_sees(parser, "(")) {
         sql_skip_brackets(parser);
     }
+
     const char *all = sql_lower_case(sql_arena_string(parser->arena, text_string(&words), words.length));
-    bool is_text = strstr(all, "char") != NULL || strstr(all, "clob") != NULL || strstr(all, "text") != NULL;
-    return (struct sql_type){.kind = strstr(all, "int") != NULL                               ? SQL_INTEGER
-                                     : is_text                                                ? SQL_TEXT
-                                     : strstr(all, "blob") != NULL || strcmp(all, "any") == 0 ? SQL_OPAQUE
-                                                                                              : SQL_DECIMAL};
+    if (strstr(all, "int") != NULL) {
+        return (struct sql_type){.kind = SQL_INTEGER};
+    }
+    if (strstr(all, "char") != NULL || strstr(all, "clob") != NULL || strstr(all, "text") != NULL) {
+        return (struct sql_type){.kind = SQL_TEXT};
+    }
+    if (strstr(all, "blob") != NULL || strcmp(all, "any") == 0) {
+        return (struct sql_type){.kind = SQL_OPAQUE};
+    }
+    return (struct sql_type){.kind = SQL_DECIMAL};
 }
 
 static void read_user_type(struct sql_parser *parser, struct sql_column_definition *column) {
@@ -60,15 +67,23 @@ static void read_user_type(struct sql_parser *parser, struct sql_column_definiti
         sql_expected(parser, "a type");
     }
     const char *name = sql_read_label(parser);
+
     sql_enum_use(parser, name, column);
-    if (column->type.kind == SQL_UNKNOWN && (parser->running == SQL_SQLITE || parser->written == SQL_SQLITE)) {
+    if (column->type.kind != SQL_UNKNOWN) {
+        return;
+    }
+    if (parser->running == SQL_SQLITE || parser->written == SQL_SQLITE) {
         column->type = read_affinity(parser, name);
-    } else if (column->type.kind == SQL_UNKNOWN) {
-        char hint[64];
-        const char *meant = text_suggestion(hint, sizeof hint, name, common, sizeof common / sizeof *common);
-        enum sql_mistake_kind kind = *meant != '\0' ? SQL_MISTAKE_UNREAD : SQL_MISTAKE_UNMODELLED;
-        sql_stop_as(parser, kind, place, "ccsim does not model the type %.40s%s", name,
-                    *meant != '\0' ? meant : "; write a common type, such as text");
+        return;
+    }
+
+    char buffer[64];
+    const char *suggestion = text_suggestion(buffer, sizeof buffer, name, common, sizeof common / sizeof *common);
+    if (*suggestion != '\0') {
+        sql_stop_as(parser, SQL_MISTAKE_UNREAD, place, "ccsim does not model the type %.40s%s", name, suggestion);
+    } else {
+        sql_stop_unmodelled(parser, place, "ccsim does not model the type %.40s; write a common type, such as text",
+                            name);
     }
 }
 
@@ -82,60 +97,92 @@ int64_t sql_read_size(struct sql_parser *parser, int64_t most) {
     return size;
 }
 
+enum { PRECISION_MAX = 1000, SECOND_DIGITS_MAX = 9, FIXED_LENGTH_MAX = 10485760 };
+
+/* Returns the labels of an ENUM or a SET as a tuple. */
+static int64_t read_labels(struct sql_parser *parser) {
+    struct sql_names labels = {0};
+    do {
+        const char *label = sql_read_label(parser);
+        sql_push(parser->arena, &labels, label);
+    } while (sql_accept(parser, ","));
+    return sql_enum_type(parser, &labels).labels;
+}
+
+static void read_precision_and_scale(struct sql_parser *parser, struct sql_type *type) {
+    if (!sql_accept(parser, "*")) {
+        type->length = (uint32_t)sql_read_size(parser, PRECISION_MAX);
+    }
+    type->has_scale = true;
+    if (sql_accept(parser, ",")) {
+        type->scale = (uint8_t)sql_read_size(parser, UINT8_MAX);
+    }
+}
+
 /* What follows the name of a type in brackets. */
 static void read_type_arguments(struct sql_parser *parser, const struct sql_token *name,
                                 struct sql_column_definition *column) {
     struct sql_type *type = &column->type;
-    if (sql_phrase_at(name, "enum|set")) {
-        struct sql_names labels = {0};
-        do {
-            const char *label = sql_read_label(parser);
-            sql_push(parser->arena, &labels, label);
-        } while (sql_accept(parser, ","));
-        *(sql_token_is(name, "set") ? &type->members : &type->labels) = sql_enum_type(parser, &labels).labels;
+    bool is_float_with_scale = type->is_float && sql_token_is(sql_peek(parser, 1), ",");
+
+    if (sql_token_is(name, "enum")) {
+        type->labels = read_labels(parser);
+    } else if (sql_token_is(name, "set")) {
+        type->members = read_labels(parser);
     } else if (type->form == SQL_FORM_BIT) {
         int64_t bits = sql_read_size(parser, INT32_MAX);
-        type->bits = (uint8_t)(bits < 64 ? bits : 64);
+        type->bits = (uint8_t)MIN(bits, 64);
     } else if (sql_is_innodb(parser->running) && sql_phrase_at(name, "binary|varbinary") && !sql_sees(parser, "max")) {
         type->storage = sql_token_is(name, "binary") ? SQL_STORES_FIXED_BYTES : SQL_STORES_BYTES;
         type->bytes = (uint16_t)sql_read_size(parser, UINT16_MAX);
-    } else if (sql_phrase_at(name, "decimal|numeric|number|dec") ||
-               (type->is_float && sql_token_is(sql_peek(parser, 1), ","))) {
-        type->length = sql_accept(parser, "*") ? 0 : (uint32_t)sql_read_size(parser, 1000);
-        type->has_scale = true;
-        type->scale = (uint8_t)(sql_accept(parser, ",") ? sql_read_size(parser, UINT8_MAX) : 0);
+    } else if (sql_phrase_at(name, "decimal|numeric|number|dec") || is_float_with_scale) {
+        read_precision_and_scale(parser, type);
     } else if (type->kind == SQL_TIMESTAMP || type->form == SQL_FORM_TIME) {
         type->has_scale = true;
-        type->scale = (uint8_t)sql_read_size(parser, 9);
+        type->scale = (uint8_t)sql_read_size(parser, SECOND_DIGITS_MAX);
     } else if (type->kind == SQL_TEXT && !type->keeps_case) {
-        type->length =
-            sql_accept(parser, "max") ? 0 : (uint32_t)sql_read_size(parser, type->is_fixed ? 10485760 : UINT32_MAX);
+        if (!sql_accept(parser, "max")) {
+            type->length = (uint32_t)sql_read_size(parser, type->is_fixed ? FIXED_LENGTH_MAX : UINT32_MAX);
+        }
         sql_accept(parser, "char|byte");
     } else {
         if (type->kind == SQL_INTERVAL && !sql_sees(parser, "6")) {
             sql_values_note(parser->file->values, "ccsim does not round an interval to the precision of its type");
         }
-        parser->at--;
+        parser->at--; /* back to the opening bracket */
         sql_skip_brackets(parser);
         return;
     }
     sql_expect(parser, ")");
 }
 
-/* MySQL's collations ignore blanks at the end, except for `binary` and those with 0900 or nopad in their names. */
+/* The bits of type->collation say how a collation of MySQL or MariaDB differs from the product's default. */
 void sql_set_collation(const struct sql_parser *parser, const char *name, struct sql_type *type) {
     bool is_binary = strcmp(name, "binary") == 0;
     type->keeps_case = is_binary || strstr(name, "_bin") != NULL || strstr(name, "_cs") != NULL;
-    if (sql_is_innodb(parser->running) && type->kind == SQL_TEXT) {
-        bool pads = !is_binary && strstr(name, "_0900_") == NULL && strstr(name, "_nopad_") == NULL;
-        bool is_known = strstr(name, "utf8") == name &&
-                        strstr(name, parser->running == SQL_MYSQL && !pads ? "mb4_0900_ai_ci" : "_general_") != NULL;
-        bool follows_unicode =
-            strstr(name, "_0900_") != NULL || strstr(name, "_unicode_") != NULL || strstr(name, "_uca") != NULL;
-        type->collation =
-            (!type->keeps_case && follows_unicode != (parser->running == SQL_MYSQL) ? SQL_OTHER_PUNCTUATION : 0) |
-            (pads != sql_pads_texts(parser->running) ? SQL_OTHER_PADDING : 0) |
-            (is_known || type->keeps_case ? 0 : SQL_OTHER_LETTERS);
+    if (!sql_is_innodb(parser->running) || type->kind != SQL_TEXT) {
+        return;
+    }
+
+    /* A collation ignores blanks at the end, except for `binary` and those with 0900 or nopad in their names. */
+    bool pads = !is_binary && strstr(name, "_0900_") == NULL && strstr(name, "_nopad_") == NULL;
+    bool default_pads = sql_pads_texts(parser->running);
+    type->collation = pads == default_pads ? 0 : SQL_OTHER_PADDING;
+    if (type->keeps_case) {
+        return;
+    }
+
+    bool follows_unicode =
+        strstr(name, "_0900_") != NULL || strstr(name, "_unicode_") != NULL || strstr(name, "_uca") != NULL;
+    bool default_follows_unicode = parser->running == SQL_MYSQL;
+    if (follows_unicode != default_follows_unicode) {
+        type->collation |= SQL_OTHER_PUNCTUATION;
+    }
+
+    const char *known_family = parser->running == SQL_MYSQL && !pads ? "mb4_0900_ai_ci" : "_general_";
+    bool is_utf8 = strstr(name, "utf8") == name;
+    if (!is_utf8 || strstr(name, known_family) == NULL) {
+        type->collation |= SQL_OTHER_LETTERS;
     }
 }
 
@@ -168,6 +215,21 @@ static void set_mysql_range(const struct sql_parser *parser, const struct sql_to
     }
 }
 
+static void adapt_to_innodb(const struct sql_parser *parser, const struct sql_token *name, struct sql_type *type) {
+    if (type->kind == SQL_BOOLEAN) {
+        *type = (struct sql_type){.kind = SQL_INTEGER, .bits = 8};
+    }
+    if (type->kind == SQL_TIMESTAMP || type->form == SQL_FORM_TIME || sql_phrase_at(name, "decimal|numeric|dec")) {
+        type->has_scale = true; /* the default scale is 0 */
+    }
+    if (sql_token_is(name, "serial")) {
+        type->bits = 64;
+    }
+    if (sql_is_innodb(parser->written)) {
+        set_mysql_range(parser, name, type);
+    }
+}
+
 /* The same name means different things in different products. */
 static void adapt_type(const struct sql_parser *parser, const struct sql_token *name, struct sql_type *type) {
     if (type->keeps_case) {
@@ -175,47 +237,60 @@ static void adapt_type(const struct sql_parser *parser, const struct sql_token *
     } else if (type->is_fixed && !sql_ignores_case(parser->running)) {
         type->collation = SQL_OTHER_PADDING;
     }
+
     if (type->form == SQL_FORM_BIT && !sql_is_innodb(parser->running) && parser->written != SQL_POSTGRES) {
         *type = (struct sql_type){.kind = SQL_INTEGER};
     }
     if (type->form == SQL_FORM_JSON) {
         type->form = sql_document_form(parser->running, sql_token_is(name, "jsonb"));
     }
+
+    bool is_single_character = type->is_fixed && type->length == 0 && !sql_token_is(name, "bpchar");
     if (parser->running == SQL_SQLITE) {
         *type = (struct sql_type){.kind = type->kind == SQL_BOOLEAN ? SQL_INTEGER : type->kind,
                                   .labels = type->labels,
                                   .is_float = type->kind == SQL_DECIMAL};
     } else if (sql_is_innodb(parser->running)) {
-        if (type->kind == SQL_BOOLEAN) {
-            *type = (struct sql_type){.kind = SQL_INTEGER, .bits = 8};
-        }
-        type->has_scale |=
-            type->kind == SQL_TIMESTAMP || type->form == SQL_FORM_TIME || sql_phrase_at(name, "decimal|numeric|dec");
-        type->bits = sql_token_is(name, "serial") ? 64 : type->bits;
-        if (sql_is_innodb(parser->written)) {
-            set_mysql_range(parser, name, type);
-        }
+        adapt_to_innodb(parser, name, type);
     } else if (parser->running == SQL_POSTGRES && sql_phrase_at(name, "real|float4")) {
         type->storage = SQL_STORES_SHORT_FLOAT;
-    } else if (parser->written == SQL_POSTGRES && type->is_fixed && type->length == 0 &&
-               !sql_token_is(name, "bpchar")) {
+    } else if (parser->written == SQL_POSTGRES && is_single_character) {
         type->length = 1;
     } else if (parser->written == SQL_SQLSERVER) {
         type->is_unsigned |= sql_token_is(name, "tinyint");
     } else if (parser->written == SQL_ORACLE) {
         type->bits = 0;
-        type->kind = type->kind == SQL_DATE ? SQL_TIMESTAMP : type->kind;
+        if (type->kind == SQL_DATE) {
+            type->kind = SQL_TIMESTAMP;
+        }
     }
 }
 
 /* SQL Server's scripts quote types, and so does pg_dump with --quote-all-identifiers. */
 static bool is_quoted_type(const struct sql_parser *parser, const struct sql_token *name) {
-    if (name->kind != SQL_TOKEN_NAME || *name->start == '[') {
-        return name->kind == SQL_TOKEN_NAME;
+    if (name->kind != SQL_TOKEN_NAME) {
+        return false;
     }
+    if (*name->start == '[') {
+        return true;
+    }
+
     const char *text = sql_token_text(parser->arena, name, parser->written);
     bool is_plain = *text != '\0' && text[strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789")] == '\0';
     return is_plain && sql_enum_named(parser->file, text) == NULL;
+}
+
+/* Reads the name of a type of `types`. The result has the kind SQL_UNKNOWN for any other name. */
+static struct sql_type accept_known_type(struct sql_parser *parser) {
+    if (parser->running == SQL_SQLITE && sql_sees(parser, "unsigned big|unsigned int")) {
+        return (struct sql_type){0}; /* read_affinity takes all of its words */
+    }
+    for (size_t i = 0; i < sizeof types / sizeof *types; i++) {
+        if (sql_accept(parser, types[i].phrase)) {
+            return types[i].type;
+        }
+    }
+    return (struct sql_type){0};
 }
 
 void sql_read_type(struct sql_parser *parser, struct sql_column_definition *column) {
@@ -224,29 +299,28 @@ void sql_read_type(struct sql_parser *parser, struct sql_column_definition *colu
     }
     const struct sql_token *name = parser->at;
     if (is_quoted_type(parser, name)) {
-        parser->tokens[name - parser->tokens] =
-            (struct sql_token){SQL_TOKEN_WORD, name->start + 1, name->length - 2, name->place};
+        size_t position = (size_t)(name - parser->tokens);
+        parser->tokens[position] = sql_token_unquoted(name);
     }
-    column->type = (struct sql_type){0};
+
     column->is_serial = sql_sees(parser, "serial|bigserial|smallserial|serial2|serial4|serial8");
     column->is_rowid = sql_sees(parser, "integer");
-    bool is_free = sql_sees(parser, "unsigned big|unsigned int") && parser->running == SQL_SQLITE;
-    for (size_t i = 0; !is_free && column->type.kind == SQL_UNKNOWN && i < sizeof types / sizeof *types; i++) {
-        column->type = sql_accept(parser, types[i].phrase) ? types[i].type : column->type;
-    }
+    column->type = accept_known_type(parser);
     if (column->type.kind == SQL_UNKNOWN) {
         read_user_type(parser, column);
     } else if (sql_accept(parser, "(")) {
         read_type_arguments(parser, name, column);
     }
+
     sql_accept(parser, "day to second|hour to second|year to month");
-    bool has_zone = sql_accept(parser, "with time zone|with local time zone");
+    bool has_zone = sql_accept(parser, "with time zone|with local time zone") || sql_token_is(name, "timetz");
     sql_accept(parser, "without time zone|signed");
-    if ((has_zone || sql_token_is(name, "timetz")) && column->type.form == SQL_FORM_TIME) {
+    if (has_zone && column->type.form == SQL_FORM_TIME) {
         column->type = (struct sql_type){.kind = SQL_OPAQUE, .form = SQL_FORM_ZONED_TIME};
     } else if (!has_zone && sql_token_is(name, "timestamp") && sql_has_postgres_values(parser->running)) {
         column->type.form = SQL_FORM_ZONELESS;
     }
+
     while (sql_accept(parser, "unsigned|zerofill")) {
         column->type.is_unsigned = true;
         if (sql_token_is(parser->at - 1, "zerofill")) {
@@ -254,11 +328,13 @@ void sql_read_type(struct sql_parser *parser, struct sql_column_definition *colu
                             "ccsim ignores ZEROFILL, so a number gets no leading zeros as a text");
         }
     }
+
     adapt_type(parser, name, &column->type);
     if (column->type.kind == SQL_TEXT && !column->type.keeps_case) {
         column->type.keeps_case = parser->table_text.keeps_case;
         column->type.collation |= parser->table_text.collation;
     }
+
     while (sql_accept(parser, "[ ]|array")) {
         column->type = (struct sql_type){.kind = SQL_OPAQUE};
     }
@@ -273,6 +349,7 @@ void sql_read_collation(struct sql_parser *parser, struct sql_type *type) {
     if (sql_accept(parser, ".")) {
         name = sql_read_word(parser);
     }
+
     bool ignores_case = strstr(name, "_ci") != NULL || strcmp(name, "nocase") == 0;
     if (ignores_case && parser->running == parser->written && !sql_ignores_case(parser->running)) {
         sql_stop_unmodelled(parser, place, "ccsim does not model the collation %.40s", name);

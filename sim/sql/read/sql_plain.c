@@ -5,6 +5,7 @@
  * lexer, because the contents of strings must not change. */
 #include "sim/sql/read/sql_plain.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
@@ -12,10 +13,18 @@
 #include "sim/sql/read/sql_reader.h"
 
 static void add_lines(const char *at, const char *end, struct text *out) {
-    for (const char *stop; (stop = memchr(at, '\r', (size_t)(end - at))) != NULL;) {
+    for (;;) {
+        const char *stop = memchr(at, '\r', (size_t)(end - at));
+        if (stop == NULL) {
+            break;
+        }
+
         text_add_bytes(out, at, (size_t)(stop - at));
         text_add_bytes(out, "\n", 1);
-        at = stop + 1 + (stop + 1 < end && stop[1] == '\n');
+        at = stop + 1;
+        if (at < end && *at == '\n') {
+            at++;
+        }
     }
     text_add_bytes(out, at, (size_t)(end - at));
 }
@@ -24,25 +33,37 @@ static void add_unquoted(const char *at, const char *end, struct text *out) {
     while (at < end) {
         size_t blank = encoding_blank_length(at, (size_t)(end - at));
         size_t invisible = encoding_invisible_length(at, (size_t)(end - at));
-        text_add_bytes(out, blank > 0 ? " " : at, invisible == 0);
-        at += blank + invisible > 0 ? blank + invisible : 1;
+        if (invisible > 0) {
+            at += invisible;
+        } else if (blank > 0) {
+            text_add_bytes(out, " ", 1);
+            at += blank;
+        } else {
+            text_add_bytes(out, at, 1);
+            at++;
+        }
     }
 }
 
+/* Adds the token with straight quotes. */
 static void add_quoted(const struct sql_token *token, struct text *out) {
-    const char *at = token->start, *end = at + token->length, *opener = at;
-    while (*opener == '_' || (*opener >= '0' && *opener <= '9') ||
-           ((*opener | 0x20) >= 'a' && (*opener | 0x20) <= 'z')) {
+    const char *end = token->start + token->length;
+    const char *opener = token->start;
+    while (*opener == '_' || isalnum((unsigned char)*opener)) {
         opener++; /* a prefix such as E */
     }
     char straight = sql_token_curly(opener, end);
-    if (straight != '\0') {
-        text_add(out, "%.*s%c", (int)(opener - at), at, straight);
-        at = opener + strlen("“");
+    if (straight == '\0') {
+        text_add_bytes(out, token->start, token->length);
+        return;
     }
-    size_t closer = straight != '\0' && end[-1] != straight ? strlen("”") : 0;
-    text_add_bytes(out, at, (size_t)(end - at) - closer);
-    text_add_bytes(out, &straight, closer > 0);
+
+    const char *body = opener + strlen("“");
+    const char *closer = end[-1] == straight ? end - 1 : end - strlen("”");
+    text_add_bytes(out, token->start, (size_t)(opener - token->start));
+    text_add_bytes(out, &straight, 1);
+    text_add_bytes(out, body, (size_t)(closer - body));
+    text_add_bytes(out, &straight, 1);
 }
 
 /* The output of a client may have an apostrophe, as in `| it's |`. It opens no string. */
@@ -51,40 +72,58 @@ static bool is_apostrophe(const struct sql_token *before, const struct sql_token
            memchr(token->start, '\n', token->length) != NULL;
 }
 
+static bool is_versioned_comment(const struct sql_token *token) {
+    if (token->kind != SQL_TOKEN_COMMENT) {
+        return false;
+    }
+    return sql_begins_with(token->start, "/*!") || sql_begins_with(token->start, "/*M!");
+}
+
 /* The dollar quotes after AS or DO hold code, which is cleaned like the rest of the file. */
 static void add_tokens(struct sql_lexer lexer, bool is_body, struct text *out) {
-    const char *done = lexer.at;
+    const char *done = lexer.at; /* the text up to here is in `out` */
+    bool has_data = false;       /* the statement is a COPY FROM stdin */
     struct sql_token before = {0};
-    bool has_data = false;
-    for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END; before = token) {
+    struct sql_token token;
+    while (sql_token_read(&lexer, &token)) {
+        if (!is_body && sql_token_is(&before, "from") && sql_token_is(&token, "stdin")) {
+            has_data = true;
+        }
         bool is_quoted = token.kind == SQL_TOKEN_STRING || token.kind == SQL_TOKEN_NAME;
-        has_data |= !is_body && sql_token_is(&before, "from") && sql_token_is(&token, "stdin");
+        bool follows_as_or_do = sql_token_is(&before, "as") || sql_token_is(&before, "do");
+        bool holds_code = is_quoted && *token.start == '$' && follows_as_or_do;
+
         if (is_quoted && is_apostrophe(&before, &token)) {
             lexer.at = token.start + 1;
-        } else if (is_quoted && !is_body && *token.start == '$' &&
-                   (sql_token_is(&before, "as") || sql_token_is(&before, "do"))) {
-            const char *body = strchr(token.start + 1, '$') + 1;
-            add_unquoted(done, body, out);
-            done = lexer.at - (body - token.start);
-            add_tokens((struct sql_lexer){body, done, {1, 1}, lexer.dialect}, true, out);
+        } else if (holds_code && !is_body) {
+            size_t quote_length = strlen("$$") + strcspn(token.start + 1, "$"); /* of $tag$ */
+            struct sql_lexer body = {.at = token.start + quote_length,
+                                     .end = lexer.at - quote_length,
+                                     .place = {1, 1},
+                                     .dialect = lexer.dialect};
+            add_unquoted(done, body.at, out);
+            add_tokens(body, /*is_body=*/true, out);
+            done = body.end;
         } else if (is_quoted) {
             add_unquoted(done, token.start, out);
             add_quoted(&token, out);
             done = lexer.at;
-        } else if (token.kind == SQL_TOKEN_COMMENT &&
-                   (strncmp(token.start, "/*!", 3) == 0 || strncmp(token.start, "/*M!", 4) == 0)) {
+        } else if (is_versioned_comment(&token)) {
             add_unquoted(done, token.start, out); /* MySQL executes the comment, and it may have strings */
             text_add_bytes(out, token.start, token.length);
             done = lexer.at;
         } else if (has_data && sql_token_is(&token, ";")) {
             has_data = false;
-            const char *data = strchr(lexer.at, '\n'), *stop = data != NULL ? strstr(data, "\n\\.") : NULL;
+            const char *stop = strstr(lexer.at, "\n\\.");
             if (stop != NULL) {
+                const char *data = strchr(lexer.at, '\n');
                 add_unquoted(done, data, out);
                 text_add_bytes(out, data, (size_t)(stop - data));
-                done = lexer.at = stop;
+                lexer.at = stop;
+                done = stop;
             }
         }
+        before = token;
     }
     add_unquoted(done, lexer.end, out);
 }
@@ -94,39 +133,67 @@ static void add_tokens(struct sql_lexer lexer, bool is_body, struct text *out) {
 /* Whether a line has a command, ends a statement, or begins one in capitals or behind a mark. */
 static bool has_sql(const char *at, const char *end) {
     struct sql_lexer lexer = {.at = at, .end = end};
-    struct sql_token first = sql_token_next(&lexer), last = first;
-    bool found = first.kind == SQL_TOKEN_COMMAND || (sql_parse_begins(&first) && first.start[1] < 'a');
-    for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
-        found |=
-            last.start == first.start + first.length && strchr(":>", *last.start) != NULL && sql_parse_begins(&token);
-        last = token.kind == SQL_TOKEN_COMMENT ? last : token;
+    struct sql_token first = sql_token_next(&lexer);
+    bool is_keyword_in_capitals = sql_parse_begins(&first) && isupper((unsigned char)first.start[1]);
+    if (first.kind == SQL_TOKEN_COMMAND || is_keyword_in_capitals) {
+        return true;
     }
-    return found || sql_token_is(&last, ";");
+
+    struct sql_token last = first;
+    struct sql_token token;
+    while (sql_token_read(&lexer, &token)) {
+        bool follows_mark = last.start == first.start + first.length && strchr(":>", *last.start) != NULL;
+        if (follows_mark && sql_parse_begins(&token)) {
+            return true;
+        }
+        if (token.kind != SQL_TOKEN_COMMENT) {
+            last = token;
+        }
+    }
+    return sql_token_is(&last, ";");
 }
 
 /* Makes comments of the lines outside the fences. A text that has SQL there is no Markdown, and stays as it is. */
 static void comment_prose(struct text *text) {
-    const char *at = text_string(text), *end = at + text->length;
-    SCOPED_TEXT(out);
-    bool is_markdown = strstr(at, "```") != NULL, is_inside = false, has_fence = false;
-    for (const char *stop; is_markdown && at < end; at = stop + (stop < end)) {
-        stop = sql_line_end(at, end);
-        const char *word = at + strspn(at, " \t");
-        bool is_fence = strncmp(word, "```", 3) == 0;
-        bool is_prose = !is_fence && !is_inside && word < stop && strncmp(word, "--", 2) != 0;
-        is_markdown = !is_prose || !has_sql(word, stop);
-        is_inside ^= is_fence;
-        has_fence |= is_fence;
-        text_add(&out, "%s", is_prose ? "-- " : "");
-        text_add_bytes(&out, at, (size_t)(stop - at) + (stop < end));
+    if (strstr(text_string(text), "```") == NULL) {
+        return;
     }
-    if (is_markdown && has_fence && !is_inside) {
+
+    SCOPED_TEXT(out);
+    bool is_inside = false;
+    bool has_fence = false;
+    const char *end = text->bytes + text->length;
+    for (const char *line = text->bytes; line < end; line = sql_next_line(line, end)) {
+        const char *word = sql_behind_blanks(line);
+        const char *stop = sql_line_end(line, end);
+        if (sql_begins_with(word, "```")) {
+            is_inside = !is_inside;
+            has_fence = true;
+        } else if (!is_inside && word < stop && !sql_begins_with(word, "--")) {
+            if (has_sql(word, stop)) {
+                return;
+            }
+            text_add(&out, "-- ");
+        }
+        text_add_bytes(&out, line, (size_t)(sql_next_line(line, end) - line));
+    }
+
+    if (has_fence && !is_inside) {
         text_clear(text);
         text_add_bytes(text, out.bytes, out.length);
     }
 }
 
 /* ---- The whole text ---- */
+
+static bool is_ascii(const struct text *text) {
+    for (size_t i = 0; i < text->length; i++) {
+        if ((unsigned char)text->bytes[i] >= 0x80) {
+            return false;
+        }
+    }
+    return true;
+}
 
 void sql_plain_add(const char *bytes, size_t length, struct text *out) {
     SCOPED_TEXT(narrow);
@@ -137,30 +204,39 @@ void sql_plain_add(const char *bytes, size_t length, struct text *out) {
     }
     add_lines(bytes + encoding_mark_length(bytes, length), bytes + length, &lines);
     comment_prose(&lines);
-    size_t ascii = 0;
-    while (ascii < lines.length && (unsigned char)lines.bytes[ascii] < 0x80) {
-        ascii++;
-    }
-    if (ascii == lines.length) {
+
+    if (is_ascii(&lines)) {
         text_add_bytes(out, text_string(&lines), lines.length);
     } else {
         enum sql_dialect dialect = sql_script_dialect(lines.bytes, lines.length);
-        add_tokens((struct sql_lexer){lines.bytes, lines.bytes + lines.length, {1, 1}, dialect}, false, out);
+        struct sql_lexer lexer = {
+            .at = lines.bytes, .end = lines.bytes + lines.length, .place = {1, 1}, .dialect = dialect};
+        text_add_bytes(out, "", 0); /* `out` is terminated even if all characters are invisible */
+        add_tokens(lexer, /*is_body=*/false, out);
     }
 }
 
 const char *sql_plain_problem(const struct sql_token *token) {
-    static const char *const kinds[][2] = {
-        {"‐‑‒–—―−", "this is a typographic dash; write - for a minus, and -- before a comment"},
-        {"´‚„«»′″", "this is a typographic quote; write ' around a text, and \" around a name"},
-        {"；，（）＝：", "this is a full-width sign; write its ASCII form"},
-        {"\u2028\u2029", "this is a word processor's line separator; write a plain line break"}};
-    for (size_t i = 0; token->kind == SQL_TOKEN_WORD && i < token->length; i++) {
+    static const struct {
+        const char *characters, *message;
+    } kinds[] = {{"‐‑‒–—―−", "this is a typographic dash; write - for a minus, and -- before a comment"},
+                 {"´‚„«»′″", "this is a typographic quote; write ' around a text, and \" around a name"},
+                 {"；，（）＝：", "this is a full-width sign; write its ASCII form"},
+                 {"\u2028\u2029", "this is a word processor's line separator; write a plain line break"}};
+    enum { FIRST_LEAD_OF_2_BYTES = 0xC2, FIRST_LEAD_OF_3_BYTES = 0xE0 };
+    if (token->kind != SQL_TOKEN_WORD) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < token->length; i++) {
         unsigned char lead = (unsigned char)token->start[i];
-        size_t size = lead < 0xE0 ? 2 : 3;
-        for (size_t k = 0; lead >= 0xC2 && i + size <= token->length && k < sizeof kinds / sizeof *kinds; k++) {
-            if (memmem(kinds[k][0], strlen(kinds[k][0]), token->start + i, size) != NULL) {
-                return kinds[k][1];
+        size_t size = lead < FIRST_LEAD_OF_3_BYTES ? 2 : 3;
+        if (lead < FIRST_LEAD_OF_2_BYTES || i + size > token->length) {
+            continue;
+        }
+        for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
+            if (memmem(kinds[k].characters, strlen(kinds[k].characters), token->start + i, size) != NULL) {
+                return kinds[k].message;
             }
         }
     }
@@ -168,18 +244,19 @@ const char *sql_plain_problem(const struct sql_token *token) {
 }
 
 const char *sql_plain_after_key(const char *text, const char *key) {
-    size_t length = strlen(key) - 1;
-    const char *word = text + strspn(text, " \t");
-    if (strncmp(word, "--", 2) != 0 && *word != '#') {
+    size_t length = strlen(key) - 1; /* without its colon or blank */
+    const char *word = sql_behind_blanks(text);
+    if (!sql_begins_with(word, "--") && *word != '#') {
         return NULL;
     }
     word += strspn(word, "-# \t");
     if (strncasecmp(word, key, length) != 0) {
         return NULL;
     }
-    const char *rest = word + length + strspn(word + length, " \t");
+
+    const char *rest = sql_behind_blanks(word + length);
     if (key[length] == ':') {
-        return *rest == ':' ? rest + 1 + strspn(rest + 1, " \t") : NULL;
+        return *rest == ':' ? sql_behind_blanks(rest + 1) : NULL;
     }
     return rest > word + length ? rest : NULL;
 }

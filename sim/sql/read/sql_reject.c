@@ -34,6 +34,10 @@ static const struct rejection {
     {SQLITE, false, "insert", "on duplicate key"},
 };
 
+static bool runs_on(const struct sql_parser *parser, unsigned products) {
+    return (products & (1u << parser->running)) != 0;
+}
+
 static bool is_in_own_dialect(const struct sql_parser *parser) {
     return parser->written == parser->running || (sql_is_innodb(parser->written) && sql_is_innodb(parser->running));
 }
@@ -43,11 +47,20 @@ static const struct sql_token *find(const struct sql_parser *parser, const struc
     if (rejection->start != NULL && sql_phrase_at(token, rejection->start) == 0) {
         return NULL;
     }
-    while (rejection->phrase != NULL && token < parser->last && sql_phrase_at(token, rejection->phrase) == 0) {
-        bool skips = rejection->start != NULL && sql_token_is(token, "(");
-        token = skips ? sql_behind_brackets(token) : token + 1 + (sql_token_is(token, ".") && token + 1 < parser->last);
+
+    while (token < parser->last) {
+        if (rejection->phrase == NULL || sql_phrase_at(token, rejection->phrase)) {
+            return token;
+        }
+        if (rejection->start != NULL && sql_token_is(token, "(")) {
+            token = sql_behind_brackets(token);
+        } else if (sql_token_is(token, ".")) {
+            token += 2; /* the word behind a dot is a name */
+        } else {
+            token++;
+        }
     }
-    return token < parser->last ? token : NULL;
+    return NULL;
 }
 
 /* The functions of ccsim that a product lacks. The user may have defined them, so they get only a note. */
@@ -78,8 +91,7 @@ void sql_reject_note_call(const struct sql_parser *parser, const struct sql_toke
         return;
     }
     for (size_t i = 0; i < sizeof missing_functions / sizeof *missing_functions; i++) {
-        bool applies = (missing_functions[i].products >> parser->running & 1) != 0;
-        if (applies && sql_phrase_at(name, missing_functions[i].names) > 0) {
+        if (runs_on(parser, missing_functions[i].products) && sql_phrase_at(name, missing_functions[i].names) > 0) {
             SCOPED_TEXT(note);
             text_add(&note, "ccsim computes %s(), but this database has no such function",
                      sql_lower_case(sql_token_text(parser->arena, name, parser->written)));
@@ -89,7 +101,8 @@ void sql_reject_note_call(const struct sql_parser *parser, const struct sql_toke
 }
 
 static bool is_dumped_insert(const struct sql_parser *parser) {
-    return sql_phrase_at(parser->tokens, "insert") > 0 && parser->last - parser->tokens > 1000;
+    enum { MANY_TOKENS = 1000 };
+    return sql_phrase_at(parser->tokens, "insert") > 0 && parser->last - parser->tokens > MANY_TOKENS;
 }
 
 /* These words may also be names, or depend on the server's version, so they get only a note. */
@@ -117,7 +130,7 @@ void sql_reject_note_forms(const struct sql_parser *parser) {
     }
     for (size_t i = 0; i < sizeof foreign_forms / sizeof *foreign_forms; i++) {
         const struct rejection *where = &foreign_forms[i].where;
-        if ((where->products >> parser->running & 1) != 0 && find(parser, where) != NULL) {
+        if (runs_on(parser, where->products) && find(parser, where) != NULL) {
             parser->statement->foreign_form = foreign_forms[i].name;
         }
     }
@@ -151,10 +164,12 @@ const char *sql_reject_find(const struct sql_parser *parser) {
         if (has_rows && rejection->start == NULL) {
             continue; /* this search would read every value */
         }
+        bool counts_as_translated = !rejection->is_lock && !is_in_own_dialect(parser);
+        if (counts_as_translated || !runs_on(parser, rejection->products)) {
+            continue;
+        }
 
-        bool applies =
-            (rejection->products >> parser->running & 1) != 0 && (rejection->is_lock || is_in_own_dialect(parser));
-        const struct sql_token *token = applies ? find(parser, rejection) : NULL;
+        const struct sql_token *token = find(parser, rejection);
         if (token != NULL) {
             return sql_arena_string(parser->arena, token->start, token->length);
         }

@@ -11,7 +11,7 @@
 static struct sql_query *select_from(struct sql_parser *parser, struct sql_expr *item, struct sql_source *source) {
     struct sql_query *query = sql_query_begin(parser, SQL_SELECT);
     query->place = source->place;
-    sql_push(parser->arena, &query->items, ((struct sql_item){item, NULL}));
+    sql_push(parser->arena, &query->items, (struct sql_item){.expr = item});
     sql_push(parser->arena, &query->sources, source);
     return query;
 }
@@ -40,6 +40,7 @@ static struct sql_expr *in_with(struct sql_parser *parser, struct sql_expr *valu
 struct sql_expr *sql_rewrite_row_in(struct sql_parser *parser, const struct sql_expr *row, struct sql_query *query) {
     struct sql_expr *all = sql_expr_new(parser->arena, SQL_AND, row->place);
     struct sql_expr *equal = sql_expr_new(parser->arena, SQL_AND, row->place);
+
     bool has_columns = query->items.count == row->args.count && row->args.count > 1;
     for (size_t i = 0; i < query->items.count; i++) {
         has_columns &= query->items.items[i].expr->op != SQL_STAR;
@@ -49,6 +50,7 @@ struct sql_expr *sql_rewrite_row_in(struct sql_parser *parser, const struct sql_
                             "ccsim does not model a row IN a subquery of this form; write EXISTS or a join");
         return all;
     }
+
     struct sql_with with = {
         .name = name_for(parser, "subquery", parser->head->with.count + 1), .query = query, .is_of_in = true};
     for (size_t i = 0; i < row->args.count; i++) {
@@ -58,7 +60,9 @@ struct sql_expr *sql_rewrite_row_in(struct sql_parser *parser, const struct sql_
         sql_expr_add(parser->arena, all, in_with(parser, row->args.items[i], column, &with));
         sql_expr_add(parser->arena, equal, sql_expr_of(parser->arena, SQL_EQ, row->args.items[i], column));
     }
-    sql_expr_add(parser->arena, all, in_with(parser, sql_node_value(parser, row->place, 1, SQL_BOOLEAN), equal, &with));
+
+    struct sql_expr *true_value = sql_node_value(parser, row->place, 1, SQL_BOOLEAN);
+    sql_expr_add(parser->arena, all, in_with(parser, true_value, equal, &with));
     sql_push(parser->arena, &parser->head->with, with);
     return all;
 }
@@ -68,8 +72,10 @@ struct sql_expr *sql_rewrite_row_in(struct sql_parser *parser, const struct sql_
 static bool is_whole(const struct sql_expr *expr) { return expr->op == SQL_VALUE && sql_is_integer(expr->value); }
 
 static bool is_plain(const struct sql_query *query, size_t sources) {
-    return query->verb == SQL_SELECT && query->items.count == 1 && query->sources.count == sources &&
-           query->group.count == 0 && query->having == NULL && query->limit == NULL && query->offset == NULL;
+    bool groups = query->group.count > 0 || query->having != NULL;
+    bool limits = query->limit != NULL || query->offset != NULL;
+    bool selects_one_value = query->verb == SQL_SELECT && query->items.count == 1;
+    return selects_one_value && query->sources.count == sources && !groups && !limits;
 }
 
 static bool has_counter(const struct sql_expr *expr, const char *name) {
@@ -79,20 +85,36 @@ static bool has_counter(const struct sql_expr *expr, const char *name) {
 
 /* The last number of SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 9. NULL if the query has another form. */
 static struct sql_expr *last_of(struct sql_parser *parser, const struct sql_with *with, const char *name) {
-    const struct sql_query *first = with->query->arms.items[0], *rest = with->query->arms.items[1];
-    if (!is_plain(first, 0) || first->where != NULL || !is_whole(first->items.items[0].expr) || !is_plain(rest, 1) ||
-        !sql_same_name(rest->sources.items[0]->name, with->name)) {
+    const struct sql_query *first = with->query->arms.items[0];
+    const struct sql_query *rest = with->query->arms.items[1];
+    bool starts_with_number =
+        is_plain(first, /*sources=*/0) && first->where == NULL && is_whole(first->items.items[0].expr);
+    bool reads_itself = is_plain(rest, /*sources=*/1) && sql_same_name(rest->sources.items[0]->name, with->name);
+    if (!starts_with_number || !reads_itself) {
         return NULL;
     }
-    struct sql_expr *next = rest->items.items[0].expr, *test = rest->where;
-    if (!has_counter(next, name) || next->op != SQL_ADD || !is_whole(next->args.items[1]) ||
-        next->args.items[1]->value != 1 || !has_counter(test, name) || (test->op != SQL_LT && test->op != SQL_LE)) {
+
+    const struct sql_expr *next = rest->items.items[0].expr;
+    const struct sql_expr *test = rest->where;
+    if (!has_counter(next, name) || !has_counter(test, name)) {
         return NULL;
     }
-    struct sql_expr *bound = test->args.items[1], *last = sql_node_call(parser, test->place, "greatest");
+    struct sql_expr *step = next->args.items[1];
+    bool adds_one = next->op == SQL_ADD && is_whole(step) && step->value == 1;
+    bool has_upper_bound = test->op == SQL_LT || test->op == SQL_LE;
+    if (!adds_one || !has_upper_bound) {
+        return NULL;
+    }
+
+    struct sql_expr *bound = test->args.items[1];
+    if (test->op == SQL_LE) {
+        bound = sql_expr_of(parser->arena, SQL_ADD, bound, step);
+    }
+
+    /* The query returns its first number even if that is above the bound. */
+    struct sql_expr *last = sql_node_call(parser, test->place, "greatest");
     sql_expr_add(parser->arena, last, first->items.items[0].expr);
-    sql_expr_add(parser->arena, last,
-                 test->op == SQL_LT ? bound : sql_expr_of(parser->arena, SQL_ADD, bound, next->args.items[1]));
+    sql_expr_add(parser->arena, last, bound);
     return last;
 }
 
@@ -105,12 +127,19 @@ void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with) {
     if (query->verb != SQL_UNION || parser->file->mistake->found) {
         return;
     }
+
     const struct sql_query *first = query->arms.items[0];
-    const char *name = with->columns.count == 1  ? with->columns.items[0]
-                       : first->items.count == 1 ? first->items.items[0].name
-                                                 : NULL;
-    struct sql_expr *last =
-        query == with->query && query->arms.count == 2 && name != NULL ? last_of(parser, with, name) : NULL;
+    const char *name = NULL;
+    if (with->columns.count == 1) {
+        name = with->columns.items[0];
+    } else if (first->items.count == 1) {
+        name = first->items.items[0].name;
+    }
+
+    struct sql_expr *last = NULL;
+    if (query == with->query && query->arms.count == 2 && name != NULL) {
+        last = last_of(parser, with, name);
+    }
     if (last == NULL) {
         sql_stop_unmodelled(
             parser, query->place,
@@ -118,6 +147,7 @@ void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with) {
             "It accepts generate_series in each dialect");
         return;
     }
+
     struct sql_expr *call = sql_node_call(parser, query->place, "generate_series");
     sql_expr_add(parser->arena, call, first->items.items[0].expr);
     sql_expr_add(parser->arena, call, last);

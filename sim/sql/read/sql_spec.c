@@ -9,6 +9,7 @@
 
 #include "sim/sql/read/sql_reader.h"
 
+/* The next token that is neither a fence of Markdown nor in a comment with #. */
 static struct sql_token next(struct sql_lexer *lexer) {
     for (;;) {
         struct sql_lexer before = *lexer;
@@ -57,20 +58,29 @@ static const char *take_name(struct sql_reader *reader, const char *of) {
 
 static void split_block(struct sql_reader *reader, struct sql_lexer block, int session, struct sql_statements *out) {
     struct sql_lexer start = block;
-    const char *end = NULL;
+    const char *end = NULL; /* of the statement's last token so far. NULL between statements */
     while (!reader->mistake->found) {
         struct sql_token token = sql_token_next(&block);
         if (end != NULL) {
             sql_token_find_hash(&token, &block);
         }
-        if (token.kind != SQL_TOKEN_END && !sql_token_is(&token, ";")) {
-            if (token.kind != SQL_TOKEN_COMMENT && end == NULL) {
-                sql_lexer_skip(&start, token.start);
-            }
-            end = token.kind != SQL_TOKEN_COMMENT ? block.at : end;
+        if (token.kind == SQL_TOKEN_COMMENT) {
             continue;
         }
-        struct sql_statement *statement = end != NULL ? sql_reader_parse(reader, start, end) : NULL;
+
+        bool ends_statement = token.kind == SQL_TOKEN_END || sql_token_is(&token, ";");
+        if (!ends_statement) {
+            if (end == NULL) {
+                sql_lexer_skip(&start, token.start);
+            }
+            end = block.at;
+            continue;
+        }
+
+        struct sql_statement *statement = NULL;
+        if (end != NULL) {
+            statement = sql_reader_parse(reader, start, end);
+        }
         if (statement != NULL) {
             statement->session = session;
             sql_push(reader->arena, out, statement);
@@ -86,16 +96,21 @@ static void split_block(struct sql_reader *reader, struct sql_lexer block, int s
 static const char *read_block(struct sql_reader *reader, int session, struct sql_statements *out) {
     struct sql_lexer *lexer = &reader->lexer;
     struct sql_place place = peek(*lexer).place;
-    const char *end = take(lexer, "{") ? strchr(lexer->at, '}') : NULL;
+    const char *end = NULL;
+    if (take(lexer, "{")) {
+        end = strchr(lexer->at, '}');
+    }
     if (end == NULL) {
         sql_refuse(reader->mistake, place, "the spec needs SQL between { and } here");
         return "";
     }
+
     struct sql_lexer block = *lexer;
     block.end = end;
     sql_lexer_skip(lexer, end + 1);
     split_block(reader, block, session, out);
-    const char *start = block.at + strspn(block.at, " \t");
+
+    const char *start = sql_behind_blanks(block.at);
     while (end > start && (end[-1] == ' ' || end[-1] == '\t')) {
         end--;
     }
@@ -118,10 +133,12 @@ static void read_step(struct sql_reader *reader, int session) {
     if (find_step(script, step.name) < script->spec_steps.count) {
         sql_refuse(reader->mistake, place, "two steps have the name %s", step.name);
     }
+
     step.text = read_block(reader, session, &step.statements);
     if (step.statements.count == 0) {
         sql_refuse(reader->mistake, place, "the step %s has no statement", step.name);
     }
+
     for (size_t i = 0; i < step.statements.count; i++) {
         sql_reader_add_step(reader, step.statements.items[i], session);
     }
@@ -138,9 +155,11 @@ static void read_session(struct sql_reader *reader) {
     if (script->sessions.count == known) {
         sql_refuse(reader->mistake, place, "two sessions have the name %s", name);
     }
+
     if (take(lexer, "setup")) {
         read_block(reader, number, &script->sessions.items[number].setup);
     }
+
     size_t steps = script->spec_steps.count;
     while (!reader->mistake->found && take(lexer, "step")) {
         read_step(reader, number);
@@ -148,6 +167,7 @@ static void read_session(struct sql_reader *reader) {
     if (script->spec_steps.count == steps) {
         sql_refuse(reader->mistake, place, "the session %s has no step", name);
     }
+
     if (take(lexer, "teardown")) {
         read_block(reader, number, &script->sessions.items[number].teardown);
     }
@@ -168,12 +188,15 @@ static void read_markers(struct sql_reader *reader, struct sql_permutation *perm
     do {
         struct sql_marker marker = {.position = permutation->count - 1, .place = peek(*lexer).place};
         marker.is_star = take(lexer, "*");
-        marker.step = marker.is_star ? 0 : take_step(reader);
+        if (!marker.is_star) {
+            marker.step = take_step(reader);
+        }
         if (take(lexer, "notices")) {
             sql_refuse(reader->mistake, marker.place, "the marker `notices` is not supported: ccsim sends no notices");
         }
         sql_push(reader->arena, &permutation->markers, marker);
     } while (!reader->mistake->found && take(lexer, ","));
+
     if (!take(lexer, ")")) {
         sql_refuse(reader->mistake, peek(*lexer).place, "the markers of a step must end with )");
     }
@@ -187,6 +210,7 @@ static void read_permutation(struct sql_reader *reader) {
             sql_refuse(reader->mistake, peek(reader->lexer).place, "a permutation may have at most %d steps",
                        SQL_STEPS_MAX);
         }
+
         size_t step = take_step(reader);
         sql_push(reader->arena, &permutation, step);
         if (take(&reader->lexer, "(")) {
@@ -201,17 +225,19 @@ void sql_spec_read(struct sql_reader *reader) {
     struct sql_script *script = reader->script;
     struct sql_lexer *lexer = &reader->lexer;
     while (!reader->mistake->found && take(lexer, "setup")) {
-        read_block(reader, -1, &script->setup);
+        read_block(reader, /*session=*/-1, &script->setup);
     }
     if (take(lexer, "teardown")) {
-        read_block(reader, -1, &script->teardown);
+        read_block(reader, /*session=*/-1, &script->teardown);
     }
+
     while (!reader->mistake->found && take(lexer, "session")) {
         read_session(reader);
     }
     while (!reader->mistake->found && take(lexer, "permutation")) {
         read_permutation(reader);
     }
+
     struct sql_token token = peek(*lexer);
     if (token.kind != SQL_TOKEN_END || script->sessions.count == 0) {
         sql_refuse(reader->mistake, token.place,

@@ -11,6 +11,8 @@
 
 /* ---- Characters ---- */
 
+enum { CURLY_QUOTE_BYTES = 3 };
+
 static bool is_digit(char c) { return c >= '0' && c <= '9'; }
 static char lower(char c) { return (char)(c >= 'A' && c <= 'Z' ? c + 'a' - 'A' : c); }
 static bool is_letter(char c) { return (lower(c) >= 'a' && lower(c) <= 'z') || c == '_'; }
@@ -31,22 +33,33 @@ static size_t space_length(const char *at, const char *end) {
         return 0;
     }
     if ((unsigned char)*at < 0x80) {
-        return *at == ' ' || (*at >= '\t' && *at <= '\r');
+        bool is_space = *at == ' ' || (*at >= '\t' && *at <= '\r');
+        return is_space ? 1 : 0;
     }
     return encoding_blank_length(at, (size_t)(end - at)) + encoding_invisible_length(at, (size_t)(end - at));
 }
 
 char sql_token_curly(const char *at, const char *end) {
-    if (prefix(at, end, "\xe2\x80\x98") || prefix(at, end, "\xe2\x80\x99")) {
+    if (prefix(at, end, "‘") || prefix(at, end, "’")) {
         return '\'';
     }
-    return prefix(at, end, "\xe2\x80\x9c") || prefix(at, end, "\xe2\x80\x9d") ? '"' : '\0';
+    if (prefix(at, end, "“") || prefix(at, end, "”")) {
+        return '"';
+    }
+    return '\0';
 }
 
 static bool begins_word(const char *at, const char *end) {
-    return at < end &&
-           (is_letter(*at) || ((unsigned char)*at >= 0x80 && !space_length(at, end) && !sql_token_curly(at, end)));
+    if (at >= end) {
+        return false;
+    }
+    if ((unsigned char)*at < 0x80) {
+        return is_letter(*at);
+    }
+    return space_length(at, end) == 0 && sql_token_curly(at, end) == '\0';
 }
+
+static inline bool has_digit(const char *at, const char *end) { return at < end && is_digit(*at); }
 
 static const char *word_end(const char *at, const char *end) {
     while (at < end && (begins_word(at, end) || is_digit(*at) || *at == '$')) {
@@ -56,7 +69,7 @@ static const char *word_end(const char *at, const char *end) {
 }
 
 static const char *digits_end(const char *at, const char *end) {
-    while (at < end && is_digit(*at)) {
+    while (has_digit(at, end)) {
         at++;
     }
     return at;
@@ -82,63 +95,125 @@ static struct quote quote_open(const char *at, const char *end, enum sql_dialect
     if (mark == end) {
         return quote;
     }
-    quote.is_curly = sql_token_curly(mark, end) != '\0';
-    quote.closer = (char)(quote.is_curly ? sql_token_curly(mark, end) : *mark == '[' ? ']' : *mark);
-    if (quote.closer == '\'' || (mark == at && (quote.closer == '"' || *at == '`' || *at == '['))) {
-        quote.body = mark + (quote.is_curly ? 3 : 1);
-        quote.has_codes = lower(*at) == 'e';
-        quote.escapes = quote.has_codes || (sql_is_innodb(dialect) && *at != '`' && *at != '[');
+
+    char straight = sql_token_curly(mark, end);
+    quote.is_curly = straight != '\0';
+    char opener = (char)(quote.is_curly ? straight : *mark);
+    bool is_only_for_names = opener == '`' || opener == '[';
+    bool has_prefix = mark != at;
+    bool opens_name = !has_prefix && (opener == '"' || is_only_for_names);
+    if (opener != '\'' && !opens_name) {
+        return quote;
     }
+
+    quote.closer = (char)(opener == '[' ? ']' : opener);
+    quote.body = quote.is_curly ? mark + CURLY_QUOTE_BYTES : mark + 1;
+    quote.has_codes = lower(*at) == 'e';
+    bool has_mysql_escapes = sql_is_innodb(dialect) && !is_only_for_names;
+    quote.escapes = quote.has_codes || has_mysql_escapes;
     return quote;
 }
 
+/* The meaning at the position of `c` among the letters, or else `c` itself. */
+static char translate(char c, const char *letters, const char *meanings) {
+    for (size_t i = 0; letters[i] != '\0'; i++) {
+        if (letters[i] == c) {
+            return meanings[i];
+        }
+    }
+    return c;
+}
+
+/* Writes what `c` means behind a backslash in MySQL, and returns the end of the output. */
 static char *unescape(char c, char *out) {
-    static const char letters[] = "ntrbZ", meanings[] = "\n\t\r\b\x1a";
-    const char *letter = c == '\0' ? NULL : strchr(letters, c);
     /* \% and \_ keep their backslash, because LIKE needs it. So does \0, because a text cannot hold a zero byte. */
     if (c == '%' || c == '_' || c == '0') {
         *out++ = '\\';
     }
-    *out++ = (char)(letter != NULL ? meanings[letter - letters] : c);
+    *out++ = translate(c, "ntrbZ", "\n\t\r\b\x1a");
     return out;
 }
 
-/* Decodes what follows a backslash in E'..', and moves *at to its last character. A code that is no whole character
- * becomes the byte 0xff, which UTF-8 lacks. */
+/* How E'..' spells the code of a character: \101, \x41, or Unicode with 4 or 8 digits. */
+struct code_form {
+    uint32_t base;
+    size_t digits_max;
+    bool has_letter, is_unicode;
+};
+
+static struct code_form code_form_of(char first) {
+    switch (first) {
+    case 'x': return (struct code_form){.base = 16, .digits_max = 2, .has_letter = true};
+    case 'u': return (struct code_form){.base = 16, .digits_max = 4, .has_letter = true, .is_unicode = true};
+    case 'U': return (struct code_form){.base = 16, .digits_max = 8, .has_letter = true, .is_unicode = true};
+    default: return (struct code_form){.base = 8, .digits_max = 3};
+    }
+}
+
+static bool is_whole_character(struct code_form form, uint32_t code, size_t digits) {
+    enum { ASCII_MAX = 0x7f, SURROGATE_MIN = 0xd800, SURROGATE_MAX = 0xdfff, UNICODE_MAX = 0x10ffff };
+    if (code == 0) {
+        return false;
+    }
+    if (!form.is_unicode) {
+        return code <= ASCII_MAX;
+    }
+    bool is_surrogate = code >= SURROGATE_MIN && code <= SURROGATE_MAX;
+    return digits == form.digits_max && code <= UNICODE_MAX && !is_surrogate;
+}
+
+/* Decodes what follows a backslash in E'..', and moves *at to its last character. Returns the end of the output. */
 static char *decode(const char **at, const char *end, char *out) {
-    static const char letters[] = "ntrbfv", meanings[] = "\n\t\r\b\f\v", digits[] = "0123456789abcdef";
-    char kind = **at;
-    size_t most = kind == 'x' ? 2 : kind == 'u' ? 4 : kind == 'U' ? 8 : 3, count = 0;
-    uint32_t code = 0, base = most == 3 ? 8 : 16;
-    const char *next = *at + (base == 16), *digit;
-    for (; count < most && next < end && (digit = memchr(digits, lower(*next), base)) != NULL; count++, next++) {
-        code = code * base + (uint32_t)(digit - digits);
+    static const char digits[] = "0123456789abcdef";
+    struct code_form form = code_form_of(**at);
+    const char *number = form.has_letter ? *at + 1 : *at;
+
+    uint32_t code = 0;
+    size_t count = 0;
+    for (; count < form.digits_max && number + count < end; count++) {
+        const char *digit = memchr(digits, lower(number[count]), form.base);
+        if (digit == NULL) {
+            break;
+        }
+        code = code * form.base + (uint32_t)(digit - digits);
     }
-    if (count == 0 && most <= 3) {
-        const char *letter = memchr(letters, kind, sizeof letters - 1);
-        *out++ = (char)(letter != NULL ? meanings[letter - letters] : kind);
-        return out;
+
+    if (count == 0 && !form.is_unicode) { /* no code, but a letter such as \n */
+        *out = translate(**at, "ntrbfv", "\n\t\r\b\f\v");
+        return out + 1;
     }
-    *at = next - 1;
-    bool is_wrong =
-        code == 0 || code > (most > 3 ? 0x10ffff : 0x7f) || (most > 3 && count < most) || code >> 11 == 0x1b;
-    *out = (char)0xff;
-    return out + (is_wrong ? 1 : encoding_write_character(code, out));
+
+    *at = number + count - 1;
+    if (!is_whole_character(form, code, count)) {
+        *out = (char)SQL_TOKEN_BAD_ESCAPE;
+        return out + 1;
+    }
+    return out + encoding_write_character(code, out);
 }
 
 /* Returns the end of the closing quote, or NULL. Writes the content to `out` unless that is NULL. */
 static const char *quote_close(const struct quote *quote, const char *end, char *out) {
     for (const char *at = quote->body; at < end; at++) {
         if (quote->is_curly && sql_token_curly(at, end) == quote->closer) {
-            return at + 3;
+            return at + CURLY_QUOTE_BYTES;
         }
+
         if (*at == '\\' && quote->escapes && at + 1 < end) {
             at++;
-            out = out == NULL ? NULL : quote->has_codes ? decode(&at, end, out) : unescape(*at, out);
+            if (out != NULL && quote->has_codes) {
+                out = decode(&at, end, out);
+            } else if (out != NULL) {
+                out = unescape(*at, out);
+            }
             continue;
         }
-        if (*at == quote->closer && (++at == end || *at != quote->closer)) {
-            return at;
+
+        if (*at == quote->closer) {
+            at++;
+            bool is_doubled = at < end && *at == quote->closer;
+            if (!is_doubled) {
+                return at;
+            }
         }
         if (out != NULL) {
             *out++ = *at;
@@ -149,11 +224,15 @@ static const char *quote_close(const struct quote *quote, const char *end, char 
 
 /* The length of $tag$, or 0. */
 static size_t dollar_length(const char *at, const char *end) {
+    if (*at != '$' || has_digit(at + 1, end)) {
+        return 0;
+    }
+
     const char *last = at + 1;
-    while (last < end && (begins_word(last, end) || (last > at + 1 && is_digit(*last)))) {
+    while (begins_word(last, end) || has_digit(last, end)) {
         last++;
     }
-    return *at == '$' && last < end && *last == '$' ? (size_t)(last + 1 - at) : 0;
+    return prefix(last, end, "$") ? (size_t)(last + 1 - at) : 0;
 }
 
 static const char *dollar_close(const char *at, const char *end) {
@@ -172,7 +251,8 @@ static const char *comment_close(const char *at, const char *end, bool nests) {
     size_t depth = 1;
     for (at += 2; at < end; at++) {
         if (prefix(at, end, "*/")) {
-            if (--depth == 0) {
+            depth--;
+            if (depth == 0) {
                 return at + 2;
             }
             at++;
@@ -194,8 +274,11 @@ static const char *line_end(const char *at, const char *end) {
 
 /* Whether the rest of the line is a fence of Markdown, such as ```sql. */
 static bool is_fence(const char *at, const char *end) {
-    const char *rest = prefix(at, end, "```") ? word_end(at + 3, end) : NULL;
-    return rest != NULL && (rest == end || space_length(rest, end) > 0);
+    if (!prefix(at, end, "```")) {
+        return false;
+    }
+    const char *rest = word_end(at + strlen("```"), end);
+    return rest == end || space_length(rest, end) > 0;
 }
 
 static const char *number_end(const char *at, const char *end) {
@@ -206,18 +289,31 @@ static const char *number_end(const char *at, const char *end) {
     if (prefix(at, end, ".")) {
         at = digits_end(at + 1, end);
     }
-    size_t mark = prefix(at, end, "e-") || prefix(at, end, "e+") ? 2 : prefix(at, end, "e");
-    return mark > 0 && at + mark < end && is_digit(at[mark]) ? digits_end(at + mark, end) : at;
+    if (!prefix(at, end, "e")) {
+        return at;
+    }
+
+    const char *exponent = at + 1;
+    if (prefix(exponent, end, "-") || prefix(exponent, end, "+")) {
+        exponent++;
+    }
+    return has_digit(exponent, end) ? digits_end(exponent, end) : at;
 }
 
 /* The end of a variable, or NULL. */
 static const char *variable_end(const char *at, const char *end) {
-    const char *name = at + (prefix(at, end, "@@") || prefix(at, end, ":'") ? 2 : 1);
-    if ((*at != ':' && *at != '@') || !begins_word(name, end)) {
+    if (*at != ':' && *at != '@') {
         return NULL;
     }
+    bool is_quoted = prefix(at, end, ":'") > 0;
+    bool has_two_signs = is_quoted || prefix(at, end, "@@");
+    const char *name = has_two_signs ? at + 2 : at + 1;
+    if (!begins_word(name, end)) {
+        return NULL;
+    }
+
     const char *last = word_end(name, end);
-    if (name[-1] == '\'') {
+    if (is_quoted) {
         return prefix(last, end, "'") ? last + 1 : NULL;
     }
     return last;
@@ -225,14 +321,16 @@ static const char *variable_end(const char *at, const char *end) {
 
 /* The end of a placeholder, or NULL. */
 static const char *placeholder_end(const char *at, const char *end) {
-    if (*at == '?' || ((*at == '$' || *at == ':') && at + 1 < end && is_digit(at[1]))) {
+    bool is_numbered = (*at == '$' || *at == ':') && has_digit(at + 1, end);
+    if (*at == '?' || is_numbered) {
         return digits_end(at + 1, end);
     }
     if (prefix(at, end, "%(")) {
         const char *last = word_end(at + 2, end);
         return prefix(last, end, ")s") ? last + 2 : NULL;
     }
-    return prefix(at, end, "%s") && word_end(at + 1, end) == at + 2 ? at + 2 : NULL;
+    bool is_percent_s = prefix(at, end, "%s") && word_end(at + 1, end) == at + 2;
+    return is_percent_s ? at + 2 : NULL;
 }
 
 static const char *symbol_end(const char *at, const char *end) {
@@ -247,60 +345,100 @@ static const char *symbol_end(const char *at, const char *end) {
     return at + 1;
 }
 
+/* Whether the character at `last` is part of a word or a number, or closes a bracket. */
+static inline bool ends_operand(const char *last, const char *end) {
+    return word_end(last, end) != last || *last == ')' || *last == ']';
+}
+
+static inline bool begins_line_comment(const char *at, const char *end, bool is_mysql, bool follows_operand) {
+    if (prefix(at, end, "--")) {
+        bool subtracts = is_mysql && follows_operand && has_digit(at + 2, end); /* a--1 */
+        return !subtracts;
+    }
+    if (*at == '#') {
+        bool stands_alone = at + 1 == end || at[1] == '#' || space_length(at + 1, end) > 0;
+        return is_mysql || stands_alone;
+    }
+    return is_fence(at, end);
+}
+
+/* Like `scan`, for a variable, a placeholder or a symbol. */
+static inline const char *scan_sign(const char *at, const char *end, enum sql_token_kind *kind) {
+    const char *variable = variable_end(at, end);
+    if (variable != NULL) {
+        *kind = SQL_TOKEN_VARIABLE;
+        return variable;
+    }
+
+    const char *placeholder = placeholder_end(at, end);
+    if (placeholder != NULL) {
+        *kind = SQL_TOKEN_PLACEHOLDER;
+        return placeholder;
+    }
+
+    *kind = SQL_TOKEN_SYMBOL;
+    return symbol_end(at, end);
+}
+
 /* Sets the kind, and returns the end of the token, or NULL if it has none. `joined`: no space precedes it. */
 static const char *scan(const struct sql_lexer *lexer, bool joined, enum sql_token_kind *kind) {
-    const char *at = lexer->at, *end = lexer->end;
+    const char *at = lexer->at;
+    const char *end = lexer->end;
     if (*at == ',' || *at == '(' || *at == ')' || *at == ';') { /* half of the tokens of a dump */
         *kind = SQL_TOKEN_SYMBOL;
         return at + 1;
     }
-    bool mysql = sql_is_innodb(lexer->dialect);
-    bool follows_word = joined && (word_end(at - 1, end) != at - 1 || at[-1] == ')' || at[-1] == ']');
-    bool subtracts = mysql && follows_word && at + 2 < end && is_digit(at[2]); /* a--1 */
-    *kind = SQL_TOKEN_COMMENT;
-    if ((prefix(at, end, "--") && !subtracts) || is_fence(at, end) ||
-        (*at == '#' && (mysql || at + 1 == end || at[1] == '#' || space_length(at + 1, end)))) {
+
+    bool is_mysql = sql_is_innodb(lexer->dialect);
+    bool follows_operand = joined && ends_operand(at - 1, end);
+    if (begins_line_comment(at, end, is_mysql, follows_operand)) {
+        *kind = SQL_TOKEN_COMMENT;
         return line_end(at, end);
     }
     if (prefix(at, end, "/*")) {
-        return comment_close(at, end, !mysql);
+        *kind = SQL_TOKEN_COMMENT;
+        return comment_close(at, end, /*nests=*/!is_mysql);
     }
+
     struct quote quote = quote_open(at, end, lexer->dialect);
-    if (quote.body != NULL && (*at != '[' || (!follows_word && begins_word(at + 1, end)))) {
+    bool is_array_bracket = *at == '[' && (follows_operand || !begins_word(at + 1, end));
+    if (quote.body != NULL && !is_array_bracket) {
         *kind = quote.closer == '\'' ? SQL_TOKEN_STRING : SQL_TOKEN_NAME;
-        return quote_close(&quote, end, NULL);
+        return quote_close(&quote, end, /*out=*/NULL);
     }
-    if (*at == '$' && !mysql && dollar_length(at, end) > 0) {
+    if (!is_mysql && dollar_length(at, end) > 0) {
         *kind = SQL_TOKEN_STRING;
         return dollar_close(at, end);
     }
+
     if (begins_word(at, end) || *at == '\\') {
         *kind = *at == '\\' ? SQL_TOKEN_COMMAND : SQL_TOKEN_WORD;
         return word_end(at + 1, end);
     }
-    if (is_digit(*at) || (*at == '.' && !follows_word && at + 1 < end && is_digit(at[1]))) {
+    bool begins_fraction = *at == '.' && !follows_operand && has_digit(at + 1, end);
+    if (is_digit(*at) || begins_fraction) {
         *kind = SQL_TOKEN_NUMBER;
         return number_end(at, end);
     }
-    const char *last = NULL;
-    if (*at != ':' || !follows_word) {
-        last = variable_end(at, end);
-        *kind = last != NULL ? SQL_TOKEN_VARIABLE : SQL_TOKEN_PLACEHOLDER;
-        last = last != NULL ? last : placeholder_end(at, end);
-    }
-    if (last == NULL) {
+
+    if (*at == ':' && follows_operand) { /* T1:begin has no variable */
         *kind = SQL_TOKEN_SYMBOL;
-        last = symbol_end(at, end);
+        return symbol_end(at, end);
     }
-    return last;
+    return scan_sign(at, end, kind);
 }
 
 void sql_lexer_skip(struct sql_lexer *lexer, const char *to) {
     struct sql_place place = lexer->place;
     const char *at = lexer->at;
     for (; at < to; at++) {
-        place.line += *at == '\n';
-        place.column = *at == '\n' ? 1 : place.column + (((unsigned char)*at & 0xc0) != 0x80);
+        bool continues_character = ((unsigned char)*at & 0xc0) == 0x80;
+        if (*at == '\n') {
+            place.line++;
+            place.column = 1;
+        } else if (!continues_character) {
+            place.column++;
+        }
     }
     lexer->at = at;
     lexer->place = place;
@@ -308,19 +446,27 @@ void sql_lexer_skip(struct sql_lexer *lexer, const char *to) {
 
 struct sql_token sql_token_next(struct sql_lexer *lexer) {
     const char *before = lexer->at;
-    for (size_t length; (length = space_length(lexer->at, lexer->end)) > 0;) {
+    for (;;) {
+        size_t length = space_length(lexer->at, lexer->end);
+        if (length == 0) {
+            break;
+        }
         sql_lexer_skip(lexer, lexer->at + length);
     }
-    struct sql_token token = {SQL_TOKEN_END, lexer->at, 0, lexer->place};
-    if (lexer->at < lexer->end) {
-        const char *end = scan(lexer, lexer->at == before && lexer->place.column > 1, &token.kind);
-        if (end == NULL) {
-            token.kind = SQL_TOKEN_UNCLOSED;
-            end = lexer->end;
-        }
-        token.length = (size_t)(end - token.start);
-        sql_lexer_skip(lexer, end);
+
+    struct sql_token token = {.kind = SQL_TOKEN_END, .start = lexer->at, .place = lexer->place};
+    if (lexer->at >= lexer->end) {
+        return token;
     }
+
+    bool joined = lexer->at == before && lexer->place.column > 1;
+    const char *end = scan(lexer, joined, &token.kind);
+    if (end == NULL) {
+        token.kind = SQL_TOKEN_UNCLOSED;
+        end = lexer->end;
+    }
+    token.length = (size_t)(end - token.start);
+    sql_lexer_skip(lexer, end);
     return token;
 }
 
@@ -335,23 +481,40 @@ void sql_token_find_hash(struct sql_token *token, struct sql_lexer *lexer) {
 }
 
 bool sql_token_spells(const struct sql_token *token, const char *text, size_t length) {
-    bool same = token->length == length &&
-                (token->kind == SQL_TOKEN_WORD || token->kind == SQL_TOKEN_SYMBOL || token->kind == SQL_TOKEN_COMMAND);
-    for (size_t i = 0; same && i < length; i++) {
-        same = lower(token->start[i]) == lower(text[i]);
+    if (token->length != length) {
+        return false;
     }
-    return same;
+    if (token->kind != SQL_TOKEN_WORD && token->kind != SQL_TOKEN_SYMBOL && token->kind != SQL_TOKEN_COMMAND) {
+        return false;
+    }
+
+    for (size_t i = 0; i < length; i++) {
+        if (lower(token->start[i]) != lower(text[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 bool sql_token_is(const struct sql_token *token, const char *text) {
     return token->length > 0 && lower(*token->start) == lower(*text) && sql_token_spells(token, text, strlen(text));
 }
 
+struct sql_token sql_token_unquoted(const struct sql_token *name) {
+    return (struct sql_token){
+        .kind = SQL_TOKEN_WORD, .start = name->start + 1, .length = name->length - 2, .place = name->place};
+}
+
 char *sql_token_text(struct sql_arena *arena, const struct sql_token *token, enum sql_dialect dialect) {
-    const char *at = token->start, *end = at + token->length;
+    const char *at = token->start;
+    const char *end = at + token->length;
+
     if (token->kind == SQL_TOKEN_VARIABLE) {
-        at += at[1] == '@' || at[1] == '\'' ? 2 : 1;
-        end -= end[-1] == '\'';
+        bool has_two_signs = at[1] == '@' || at[1] == '\''; /* @@a or :'a' */
+        at += has_two_signs ? 2 : 1;
+        if (end[-1] == '\'') {
+            end--;
+        }
     } else if (token->kind == SQL_TOKEN_STRING && *at == '$') {
         size_t tag = dollar_length(at, end);
         at += tag;

@@ -26,6 +26,9 @@ enum sql_token_kind {
     SQL_TOKEN_UNCLOSED     /* a quote or a comment without an end. It reaches to the end of the range */
 };
 
+/* In the text of E'..', this byte stands for an escape that is no whole character. UTF-8 lacks it. */
+enum { SQL_TOKEN_BAD_ESCAPE = 0xff };
+
 struct sql_token {
     enum sql_token_kind kind;
     const char *start;
@@ -42,6 +45,11 @@ struct sql_lexer {
 
 /* Skips spaces and returns the next token. It accepts any bytes, and advances unless it returns SQL_TOKEN_END. */
 struct sql_token sql_token_next(struct sql_lexer *lexer);
+/* The same for loops: stores the token, and returns false if it is SQL_TOKEN_END. */
+static inline bool sql_token_read(struct sql_lexer *lexer, struct sql_token *token) {
+    *token = sql_token_next(lexer);
+    return token->kind != SQL_TOKEN_END;
+}
 /* For the latest token of `lexer` inside a statement: outside MySQL, turns a comment that begins with # into a symbol. */
 void sql_token_find_hash(struct sql_token *token, struct sql_lexer *lexer);
 /* Moves forward to `to`, and keeps `place` right. */
@@ -51,6 +59,8 @@ bool sql_token_is(const struct sql_token *token, const char *text);
 bool sql_token_spells(const struct sql_token *token, const char *text, size_t length); /* `text` is not terminated */
 /* The straight form of the curly quote at `at`, which has three bytes; or 0. */
 char sql_token_curly(const char *at, const char *end);
+/* The word inside the straight quotes of an SQL_TOKEN_NAME. */
+struct sql_token sql_token_unquoted(const struct sql_token *name);
 /* A terminated copy of the token. Names, strings and variables lose their quotes, escapes and prefixes. */
 char *sql_token_text(struct sql_arena *arena, const struct sql_token *token, enum sql_dialect dialect);
 

@@ -26,9 +26,9 @@ static bool looks_like_query(const char *query) {
         return false;
     }
 
-    bool is_with = strncasecmp(query, "with", 4) == 0;
-    if (strcasestr(query, " from the ") != NULL || strcasestr(query, " from an ") != NULL ||
-        (is_with && strcasestr(query, " as") == NULL)) {
+    bool is_with_in_prose = strncasecmp(query, "with", 4) == 0 && strcasestr(query, " as") == NULL;
+    bool has_article = strcasestr(query, " from the ") != NULL || strcasestr(query, " from an ") != NULL;
+    if (is_with_in_prose || has_article) {
         return false;
     }
 
