@@ -27,7 +27,8 @@ struct sql_sequence *sql_alter_add_sequence(struct sql_draft *draft, const char 
     *sequence = (struct sql_sequence){.name = name, .next = start, .step = step};
     for (size_t i = 0; i < schema->sequences.count; i++) {
         if (sql_same_name(schema->sequences.items[i]->name, name)) {
-            return schema->sequences.items[i] = sequence;
+            schema->sequences.items[i] = sequence;
+            return sequence;
         }
     }
     sql_push(draft->arena, &schema->sequences, sequence);
@@ -37,18 +38,27 @@ struct sql_sequence *sql_alter_add_sequence(struct sql_draft *draft, const char 
 static struct sql_sequence *own_sequence(struct sql_draft *draft, struct sql_relation *relation, const char *column,
                                          const struct sql_column_definition *definition) {
     const char *name = definition->sequence;
+    if (name == NULL) {
+        name = sql_naming_join(draft, relation->name, column, "seq");
+    }
     int64_t counter = sql_draft_of(relation)->counter;
-    struct sql_sequence *sequence =
-        sql_alter_add_sequence(draft, name != NULL ? name : sql_naming_join(draft, relation->name, column, "seq"),
-                               counter > 0 ? counter : definition->start, definition->step);
+    int64_t start = counter > 0 ? counter : definition->start;
+
+    struct sql_sequence *sequence = sql_alter_add_sequence(draft, name, start, definition->step);
     sequence->is_always = definition->is_always;
     return sequence;
 }
 
 /* Finds the sequence that a default names, or creates it, because people paste a table without its CREATE SEQUENCE. */
 static struct sql_sequence *named_sequence(struct sql_draft *draft, const char *name) {
-    struct sql_sequence *sequence = name != NULL ? sql_sequence_find(draft->schema, name) : NULL;
-    return name != NULL && sequence == NULL ? sql_alter_add_sequence(draft, name, 1, 1) : sequence;
+    if (name == NULL) {
+        return NULL;
+    }
+    struct sql_sequence *sequence = sql_sequence_find(draft->schema, name);
+    if (sequence == NULL) {
+        sequence = sql_alter_add_sequence(draft, name, /*start=*/1, /*step=*/1);
+    }
+    return sequence;
 }
 
 static struct sql_column column_of(struct sql_draft *draft, struct sql_relation *relation,
@@ -59,6 +69,13 @@ static struct sql_column column_of(struct sql_draft *draft, struct sql_relation 
             draft->schema->values,
             "SQLite numbers only an INTEGER PRIMARY KEY, so a serial or auto-increment column is NULL by default");
         is_serial = false;
+    }
+
+    struct sql_sequence *sequence;
+    if (is_serial) {
+        sequence = own_sequence(draft, relation, definition->name, definition);
+    } else {
+        sequence = named_sequence(draft, definition->sequence);
     }
 
     struct sql_type type = definition->type;
@@ -72,8 +89,7 @@ static struct sql_column column_of(struct sql_draft *draft, struct sql_relation 
         .fallback = definition->fallback,
         .generated = definition->generated,
         .on_update = definition->on_update,
-        .sequence = is_serial ? own_sequence(draft, relation, definition->name, definition)
-                              : named_sequence(draft, definition->sequence),
+        .sequence = sequence,
     };
 }
 
@@ -89,8 +105,8 @@ static void show(struct sql_draft *draft, struct sql_relation *relation, int col
                  const struct sql_alteration *alteration) {
     size_t position = alteration->column.first ? 0 : SIZE_MAX;
     if (alteration->column.after != NULL) {
-        position =
-            1 + position_of(relation, sql_alter_column(draft, relation, alteration->column.after, alteration->place));
+        int neighbour = sql_alter_column(draft, relation, alteration->column.after, alteration->place);
+        position = position_of(relation, neighbour) + 1;
     }
     sql_reveal_add(draft,
                    (struct sql_revelation){
@@ -119,12 +135,14 @@ static void add_column(struct sql_draft *draft, struct sql_relation *relation,
                               SQL_COLUMNS_MAX);
         return;
     }
+
     struct sql_column column = column_of(draft, relation, definition);
-    if (column.not_null && column.fallback == NULL && column.sequence == NULL && column.generated == NULL &&
-        sql_reveal_is_late(draft, relation)) {
+    bool has_value = column.fallback != NULL || column.sequence != NULL || column.generated != NULL;
+    if (column.not_null && !has_value && sql_reveal_is_late(draft, relation)) {
         sql_refuse_unmodelled(draft->mistake, alteration->place,
                               "adding a NOT NULL column without a DEFAULT is modelled only before the table has rows");
     }
+
     int number = (int)relation->columns.count;
     sql_push(draft->arena, &relation->columns, column);
     if (definition->is_rowid) {
@@ -135,12 +153,21 @@ static void add_column(struct sql_draft *draft, struct sql_relation *relation,
 
 static void drop_column(struct sql_draft *draft, struct sql_relation *relation, int column, struct sql_place place) {
     sql_alter_refuse_in_step(draft, place, "DROP COLUMN");
-    for (const char *name; (name = sql_constraint_using(relation, column, false)) != NULL;) {
-        if (sql_is_innodb(draft->dialect) || !sql_constraint_drop(draft, relation, name)) {
+    for (;;) {
+        const char *name = sql_constraint_using(relation, column, /*by_name=*/false);
+        if (name == NULL) {
+            break;
+        }
+        bool is_dropped = false;
+        if (!sql_is_innodb(draft->dialect)) {
+            is_dropped = sql_constraint_drop(draft, relation, name);
+        }
+        if (!is_dropped) {
             sql_refuse_unmodelled(draft->mistake, place, "dropping a column that %s uses is not modelled", name);
             return;
         }
     }
+
     relation->columns.items[column].not_null = false;
     hide(draft, relation, column);
 }
@@ -149,33 +176,41 @@ static void set_defaults(struct sql_draft *draft, struct sql_relation *relation,
                          struct sql_place place) {
     if (!sql_same_name(other.name, relation->columns.items[column].name)) {
         sql_alter_refuse_in_step(draft, place, "renaming a column");
-        const char *user = sql_constraint_using(relation, column, true);
+        const char *user = sql_constraint_using(relation, column, /*by_name=*/true);
         if (user != NULL) {
             sql_refuse_unmodelled(draft->mistake, place, "renaming a column that %s uses is not modelled", user);
         } else if (sql_column_find(relation, other.name) >= 0) {
             sql_refuse(draft->mistake, place, "the table %s has a column %s already", relation->name, other.name);
         }
     }
+
     sql_reveal_add(draft, (struct sql_revelation){
                               .kind = SQL_REVEALS_DEFAULTS, .relation = relation, .column = column, .other = other});
+}
+
+static bool is_same_type(struct sql_type a, struct sql_type b) {
+    bool same_numbers =
+        a.bits == b.bits && a.is_unsigned == b.is_unsigned && a.has_scale == b.has_scale && a.scale == b.scale;
+    bool same_texts =
+        a.keeps_case == b.keeps_case && a.collation == b.collation && a.is_fixed == b.is_fixed && a.labels == b.labels;
+    return a.kind == b.kind && a.form == b.form && a.length == b.length && same_numbers && same_texts;
 }
 
 static void set_type(struct sql_draft *draft, struct sql_relation *relation, int number,
                      const struct sql_alteration *alteration) {
     struct sql_column *column = &relation->columns.items[number];
-    struct sql_type a = column->type, b = alteration->column.type;
-    if (a.kind != b.kind || a.bits != b.bits || a.is_unsigned != b.is_unsigned || a.keeps_case != b.keeps_case ||
-        a.collation != b.collation || a.is_fixed != b.is_fixed || a.has_scale != b.has_scale || a.scale != b.scale ||
-        a.length != b.length || a.form != b.form || a.labels != b.labels) {
+    if (!is_same_type(column->type, alteration->column.type)) {
         sql_alter_refuse_in_step(draft, alteration->place, "changing the type of a column");
     }
-    column->type = b;
+    column->type = alteration->column.type;
 }
 
 static void set_not_null(struct sql_draft *draft, struct sql_relation *relation, int column, bool not_null,
                          struct sql_place place) {
     const struct sql_index *primary = sql_constraint_primary(relation);
-    not_null |= primary != NULL && sql_numbers_have(&primary->columns, primary->columns.count, column);
+    if (primary != NULL && sql_numbers_have(&primary->columns, primary->columns.count, column)) {
+        not_null = true;
+    }
     if (relation->columns.items[column].not_null != not_null) {
         sql_alter_refuse_in_step(draft, place, "changing NOT NULL");
     }
@@ -185,16 +220,23 @@ static void set_not_null(struct sql_draft *draft, struct sql_relation *relation,
 static void modify_column(struct sql_draft *draft, struct sql_relation *relation, int number,
                           const struct sql_alteration *alteration) {
     struct sql_column_definition definition = alteration->column;
-    struct sql_sequence *kept = definition.is_serial ? relation->columns.items[number].sequence : NULL;
-    definition.is_serial &= kept == NULL;
+    struct sql_sequence *old_sequence = relation->columns.items[number].sequence;
+    bool keeps_sequence = definition.is_serial && old_sequence != NULL;
+    if (keeps_sequence) {
+        definition.is_serial = false; /* column_of would start a new sequence */
+    }
     struct sql_column column = column_of(draft, relation, &definition);
-    column.sequence = kept != NULL ? kept : column.sequence;
+    if (keeps_sequence) {
+        column.sequence = old_sequence;
+    }
+
     if (column.generated != NULL || relation->columns.items[number].generated != NULL) {
         sql_refuse_unmodelled(draft->mistake, alteration->place, "changing a generated column is not modelled");
     }
+
     set_defaults(draft, relation, number, column, alteration->place);
     set_type(draft, relation, number, alteration);
-    set_not_null(draft, relation, number, column.not_null || kept != NULL, alteration->place);
+    set_not_null(draft, relation, number, column.not_null || keeps_sequence, alteration->place);
     if (definition.first || definition.after != NULL) {
         hide(draft, relation, number);
         show(draft, relation, number, alteration);
@@ -203,12 +245,19 @@ static void modify_column(struct sql_draft *draft, struct sql_relation *relation
 
 static void set_counter(struct sql_draft *draft, struct sql_relation *relation, int64_t start) {
     sql_draft_of(relation)->counter = start;
-    for (size_t i = 0; i < relation->columns.count && start > 0; i++) {
+    if (start <= 0) {
+        return;
+    }
+
+    for (size_t i = 0; i < relation->columns.count; i++) {
         struct sql_sequence *sequence = relation->columns.items[i].sequence;
-        if (sequence != NULL && sql_reveal_is_late(draft, relation)) {
+        if (sequence == NULL) {
+            continue;
+        }
+        if (sql_reveal_is_late(draft, relation)) {
             sql_reveal_add(draft,
                            (struct sql_revelation){.kind = SQL_REVEALS_RESTART, .sequence = sequence, .next = start});
-        } else if (sequence != NULL) {
+        } else {
             sequence->next = start;
         }
     }
@@ -223,6 +272,7 @@ static void change_column(struct sql_draft *draft, struct sql_relation *relation
     if (number < 0) {
         return;
     }
+
     struct sql_column column = relation->columns.items[number];
     switch (alteration->kind) {
     case SQL_DROP_COLUMN: drop_column(draft, relation, number, alteration->place); return;

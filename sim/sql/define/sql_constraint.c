@@ -34,14 +34,18 @@ static void check_columns(struct sql_draft *draft, const struct sql_relation *re
 static int column_of_key(struct sql_draft *draft, const struct sql_relation *relation, const struct sql_expr *key,
                          enum sql_constraint_kind kind) {
     check_columns(draft, relation, key);
-    if (key->op == SQL_FUNCTION && sql_same_name(key->name, "left") && key->args.count == 2 &&
-        kind == SQL_PLAIN_INDEX && sql_is_innodb(draft->dialect)) {
+    bool is_prefix = key->op == SQL_FUNCTION && sql_same_name(key->name, "left") && key->args.count == 2;
+    if (is_prefix && kind == SQL_PLAIN_INDEX && sql_is_innodb(draft->dialect)) {
         key = key->args.items[0];
     }
-    if (key->op != SQL_COLUMN && (kind == SQL_PRIMARY_KEY || kind == SQL_FOREIGN_KEY)) {
+    if (key->op == SQL_COLUMN) {
+        return sql_column_find(relation, key->name);
+    }
+
+    if (kind == SQL_PRIMARY_KEY || kind == SQL_FOREIGN_KEY) {
         sql_refuse_unmodelled(draft->mistake, key->place, "a primary or foreign key must consist of whole columns");
     }
-    return key->op == SQL_COLUMN ? sql_column_find(relation, key->name) : -1;
+    return -1;
 }
 
 static struct sql_numbers columns_of(struct sql_draft *draft, const struct sql_relation *relation,
@@ -52,6 +56,7 @@ static struct sql_numbers columns_of(struct sql_draft *draft, const struct sql_r
         sql_refuse_unmodelled(draft->mistake, alteration->place, "a key may have at most %d columns",
                               SQL_KEY_COLUMNS_MAX);
     }
+
     for (size_t i = 0; i < constraint->keys.count; i++) {
         int column = column_of_key(draft, relation, constraint->keys.items[i], constraint->kind);
         sql_push(draft->arena, &columns, column);
@@ -83,24 +88,33 @@ static void add_index(struct sql_draft *draft, struct sql_relation *relation, co
     if (constraint->expr != NULL && sql_is_innodb(draft->dialect)) {
         sql_refuse(draft->mistake, alteration->place, "InnoDB has no partial indexes");
     }
+
     struct sql_index *index = new_index(draft, relation, alteration, name);
     index->unique = constraint->kind != SQL_PLAIN_INDEX;
     index->primary = constraint->kind == SQL_PRIMARY_KEY;
-    index->descending = sql_is_innodb(draft->dialect) || draft->dialect == SQL_POSTGRES ? constraint->descending : 0;
+    if (sql_is_innodb(draft->dialect) || draft->dialect == SQL_POSTGRES) {
+        index->descending = constraint->descending;
+    }
     for (size_t i = 0; i < index->declared && !draft->mistake->found; i++) {
         const struct sql_expr *key = constraint->keys.items[i];
-        if (key->op == SQL_FUNCTION && index->columns.items[i] >= 0) {
+        bool is_prefix = key->op == SQL_FUNCTION && index->columns.items[i] >= 0; /* left(column, length) */
+        if (is_prefix) {
             index->prefix = key->args.items[1]->value;
         }
     }
+
     index->where = constraint->expr;
     if (index->where != NULL) {
         check_columns(draft, relation, index->where);
     }
+
     bool forbids_null = index->primary && draft->dialect != SQL_SQLITE; /* sql_shape.c decides for SQLite */
-    for (size_t i = 0; forbids_null && !draft->mistake->found && i < index->declared; i++) {
-        relation->columns.items[index->columns.items[i]].not_null = true;
+    if (forbids_null && !draft->mistake->found) {
+        for (size_t i = 0; i < index->declared; i++) {
+            relation->columns.items[index->columns.items[i]].not_null = true;
+        }
     }
+
     if (draft->is_step) {
         sql_reveal_add(draft, (struct sql_revelation){.kind = SQL_REVEALS_INDEX, .relation = relation, .index = index});
     }
@@ -112,14 +126,17 @@ static void add_reference(struct sql_draft *draft, struct sql_relation *relation
     if (draft->dialect != SQL_POSTGRES) {
         sql_alter_refuse_in_step(draft, alteration->place, "adding a foreign key");
     }
+
     if (sql_is_innodb(draft->dialect)) {
-        const char *index = constraint->name != NULL ? constraint->name : constraint->index_name;
-        if (index == NULL) {
-            index = sql_naming_default(draft, relation,
-                                       &(struct sql_constraint){.kind = SQL_PLAIN_INDEX, .keys = constraint->keys});
+        const char *index_name = constraint->name != NULL ? constraint->name : constraint->index_name;
+        if (index_name == NULL) {
+            struct sql_constraint plain_index = {.kind = SQL_PLAIN_INDEX, .keys = constraint->keys};
+            index_name = sql_naming_default(draft, relation, &plain_index);
         }
-        sql_draft_index_of(new_index(draft, relation, alteration, index))->is_implicit = true;
+        struct sql_index *index = new_index(draft, relation, alteration, index_name);
+        sql_draft_index_of(index)->is_implicit = true;
     }
+
     struct sql_draft_reference made = {
         .reference = {.name = name,
                       .child = relation,
@@ -147,29 +164,42 @@ static bool has_index(const struct sql_relation *relation, const char *name) {
     return false;
 }
 
+static bool has_constraint(const struct sql_relation *relation, const char *name) {
+    for (size_t i = 0; i < relation->parents.count; i++) {
+        if (sql_same_name(relation->parents.items[i]->name, name)) {
+            return true;
+        }
+    }
+    for (size_t i = 0; i < relation->checks.count; i++) {
+        if (sql_same_name(relation->checks.items[i].name, name)) {
+            return true;
+        }
+    }
+    return has_index(relation, name);
+}
+
 void sql_constraint_add(struct sql_draft *draft, struct sql_relation *relation,
                         const struct sql_alteration *alteration) {
     const struct sql_constraint *constraint = &alteration->constraint;
-    bool is_known = has_index(relation, constraint->name);
-    for (size_t i = 0; i < relation->parents.count; i++) {
-        is_known |= sql_same_name(relation->parents.items[i]->name, constraint->name);
-    }
-    for (size_t i = 0; i < relation->checks.count; i++) {
-        is_known |= sql_same_name(relation->checks.items[i].name, constraint->name);
-    }
-    if ((is_known && draft->statement->definition->is_conditional_ddl) ||
-        (constraint->kind == SQL_FOREIGN_KEY && constraint->is_inline && draft->dialect == SQL_MYSQL)) {
+    if (draft->statement->definition->is_conditional_ddl && has_constraint(relation, constraint->name)) {
         return;
+    }
+    if (constraint->kind == SQL_FOREIGN_KEY && constraint->is_inline && draft->dialect == SQL_MYSQL) {
+        return; /* MySQL ignores a REFERENCES inside a column */
     }
     if (relation->indexes.count + relation->checks.count + relation->parents.count >= CONSTRAINTS_MAX) {
         sql_refuse_unmodelled(draft->mistake, alteration->place, "a table may have at most %d indexes and constraints",
                               CONSTRAINTS_MAX);
         return;
     }
+
     bool is_primary = constraint->kind == SQL_PRIMARY_KEY;
-    const char *name = constraint->name == NULL || (is_primary && sql_is_innodb(draft->dialect))
-                           ? sql_naming_default(draft, relation, constraint)
-                           : constraint->name;
+    bool has_fixed_name = is_primary && sql_is_innodb(draft->dialect);
+    const char *name = constraint->name;
+    if (name == NULL || has_fixed_name) {
+        name = sql_naming_default(draft, relation, constraint);
+    }
+
     if (constraint->kind == SQL_FOREIGN_KEY) {
         add_reference(draft, relation, alteration, name);
     } else if (constraint->kind == SQL_CHECK) {
@@ -204,6 +234,7 @@ bool sql_constraint_drop(struct sql_draft *draft, struct sql_relation *relation,
             return true;
         }
     }
+
     for (size_t i = 0; i < relation->checks.count; i++) {
         if (sql_same_name(relation->checks.items[i].name, name)) {
             forget_check(draft->schema, relation->checks.items[i].expr);
@@ -211,9 +242,11 @@ bool sql_constraint_drop(struct sql_draft *draft, struct sql_relation *relation,
             return true;
         }
     }
+
     for (size_t i = 0; i < relation->indexes.count; i++) {
-        if (name == NULL ? relation->indexes.items[i]->primary
-                         : sql_same_name(relation->indexes.items[i]->name, name)) {
+        const struct sql_index *index = relation->indexes.items[i];
+        bool is_meant = name == NULL ? index->primary : sql_same_name(index->name, name);
+        if (is_meant) {
             sql_remove(&relation->indexes, i);
             return true;
         }
@@ -222,11 +255,15 @@ bool sql_constraint_drop(struct sql_draft *draft, struct sql_relation *relation,
 }
 
 static bool mentions(const struct sql_expr *expr, const char *name) {
-    bool found = expr != NULL && expr->op == SQL_COLUMN && sql_same_name(expr->name, name);
-    for (size_t i = 0; expr != NULL && !found && i < expr->args.count; i++) {
-        found = mentions(expr->args.items[i], name);
+    if (expr == NULL) {
+        return false;
     }
-    return found;
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (mentions(expr->args.items[i], name)) {
+            return true;
+        }
+    }
+    return expr->op == SQL_COLUMN && sql_same_name(expr->name, name);
 }
 
 const char *sql_constraint_using(const struct sql_relation *relation, int column, bool by_name) {
@@ -235,23 +272,27 @@ const char *sql_constraint_using(const struct sql_relation *relation, int column
         struct sql_index *index = relation->indexes.items[i];
         for (size_t k = 0; k < index->declared; k++) {
             int key = index->columns.items[k];
-            if ((key == column && !by_name) || mentions(index->where, name) ||
-                (key < 0 && mentions(sql_draft_index_of(index)->keys.items[k], name))) {
+            bool is_key = !by_name && key == column;
+            bool is_in_expression = key < 0 && mentions(sql_draft_index_of(index)->keys.items[k], name);
+            if (is_key || is_in_expression || mentions(index->where, name)) {
                 return index->name;
             }
         }
     }
+
     for (size_t i = 0; i < relation->checks.count; i++) {
         if (mentions(relation->checks.items[i].expr, name)) {
             return relation->checks.items[i].name;
         }
     }
-    for (size_t i = 0; !by_name && i < relation->parents.count; i++) {
+
+    for (size_t i = 0; i < relation->parents.count; i++) {
         const struct sql_reference *reference = relation->parents.items[i];
-        if (sql_numbers_have(&reference->columns, reference->columns.count, column)) {
+        if (!by_name && sql_numbers_have(&reference->columns, reference->columns.count, column)) {
             return reference->name;
         }
     }
+
     for (size_t i = 0; i < relation->columns.count; i++) {
         if (mentions(relation->columns.items[i].generated, name)) {
             return relation->columns.items[i].name;

@@ -9,6 +9,7 @@
 #include "sim/sql/define/sql_define.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/sql/define/sql_draft.h"
 #include "sim/sql/key/sql_key.h"
@@ -20,25 +21,46 @@ static bool is_default_schema(const char *name) {
 /* CREATE and DROP mean exactly the table that they name, so that a.t and b.t can coexist. */
 static struct sql_relation *find_exactly(const struct sql_schema *schema, const char *qualifier, const char *name) {
     struct sql_relation *relation = sql_relation_find(schema, qualifier, name);
-    bool fits = relation != NULL && (sql_same_name(relation->schema, qualifier) ||
-                                     (is_default_schema(relation->schema) && is_default_schema(qualifier)));
+    if (relation == NULL) {
+        return NULL;
+    }
+    bool both_are_default = is_default_schema(relation->schema) && is_default_schema(qualifier);
+    bool fits = both_are_default || sql_same_name(relation->schema, qualifier);
     return fits ? relation : NULL;
 }
 
-static void alter_all(struct sql_draft *draft, struct sql_relation *relation, const struct sql_definition *definition) {
-    /* A constraint of CREATE TABLE may precede its columns, so the columns come first. */
-    bool creates = definition->kind == SQL_CREATE_TABLE;
-    for (int pass = 0; pass < 1 + creates; pass++) {
-        for (size_t i = 0; i < definition->alterations.count && !draft->mistake->found; i++) {
-            const struct sql_alteration *alteration = &definition->alterations.items[i];
-            if (!creates || (alteration->kind == SQL_ADD_COLUMN) == (pass == 0)) {
-                size_t indexes = relation->indexes.count, parents = relation->parents.count;
-                sql_alter(draft, relation, alteration);
-                if (!draft->is_step && sql_obstacle_excuse_table(draft, relation)) {
-                    relation->indexes.count = relation->indexes.count < indexes ? relation->indexes.count : indexes;
-                    relation->parents.count = relation->parents.count < parents ? relation->parents.count : parents;
-                }
-            }
+/* In the set-up, a mistake skips the table. An index or a foreign key that has the mistake is then removed. */
+static void alter_or_skip(struct sql_draft *draft, struct sql_relation *relation,
+                          const struct sql_alteration *alteration) {
+    if (draft->mistake->found) {
+        return;
+    }
+
+    size_t indexes = relation->indexes.count;
+    size_t parents = relation->parents.count;
+    sql_alter(draft, relation, alteration);
+    if (draft->is_step) {
+        return;
+    }
+
+    if (sql_obstacle_excuse_table(draft, relation)) {
+        relation->indexes.count = MIN(relation->indexes.count, indexes);
+        relation->parents.count = MIN(relation->parents.count, parents);
+    }
+}
+
+/* A constraint of CREATE TABLE may precede its columns, so the columns come first. */
+static void add_elements(struct sql_draft *draft, struct sql_relation *relation,
+                         const struct sql_definition *definition) {
+    const struct sql_alteration *elements = definition->alterations.items;
+    for (size_t i = 0; i < definition->alterations.count; i++) {
+        if (elements[i].kind == SQL_ADD_COLUMN) {
+            alter_or_skip(draft, relation, &elements[i]);
+        }
+    }
+    for (size_t i = 0; i < definition->alterations.count; i++) {
+        if (elements[i].kind != SQL_ADD_COLUMN) {
+            alter_or_skip(draft, relation, &elements[i]);
         }
     }
 }
@@ -55,6 +77,7 @@ static void create_table(struct sql_draft *draft, const struct sql_definition *d
                               SQL_RELATIONS_MAX);
         return;
     }
+
     struct sql_draft_relation *made = sql_arena_new(draft->arena, 1, sizeof *made);
     *made = (struct sql_draft_relation){
         .relation = {.schema = definition->schema, .name = definition->name, .row_id = -1},
@@ -65,15 +88,21 @@ static void create_table(struct sql_draft *draft, const struct sql_definition *d
         .is_strict = definition->is_strict && draft->dialect == SQL_SQLITE,
     };
     sql_push(draft->arena, &draft->schema->relations, &made->relation);
-    alter_all(draft, &made->relation, definition);
+    add_elements(draft, &made->relation, definition);
 }
 
 static void alter_table(struct sql_draft *draft, const struct sql_definition *definition) {
     struct sql_relation *relation = sql_relation_find(draft->schema, definition->schema, definition->name);
     if (relation != NULL) {
-        alter_all(draft, relation, definition);
-    } else if ((!definition->is_optional || definition->kind == SQL_CREATE_INDEX) &&
-               !sql_define_skips(draft->schema, draft->statement)) {
+        for (size_t i = 0; i < definition->alterations.count; i++) {
+            alter_or_skip(draft, relation, &definition->alterations.items[i]);
+        }
+        return;
+    }
+
+    /* The IF NOT EXISTS of CREATE INDEX concerns the index, not its table. */
+    bool may_be_missing = definition->is_optional && definition->kind != SQL_CREATE_INDEX;
+    if (!may_be_missing && !sql_define_skips(draft->schema, draft->statement)) {
         sql_refuse(draft->mistake, definition->place, "there is no table %s", definition->name);
     }
 }
@@ -87,6 +116,7 @@ static void drop_table(struct sql_draft *draft, const struct sql_table_lock *tab
                               "DROP TABLE is not modelled for %s, which has rows; leave the table out of the set-up",
                               table->name);
     }
+
     for (size_t i = schema->relations.count; i-- > 0;) {
         if (schema->relations.items[i] == relation) {
             sql_remove(&schema->relations, i);
@@ -110,8 +140,11 @@ static void restart_sequence(struct sql_draft *draft, const struct sql_definitio
                                      .sequence = sql_sequence_find(draft->schema, definition->name)};
     if (restart.sequence == NULL) {
         sql_refuse(draft->mistake, definition->place, "there is no sequence %s", definition->name);
-    } else if (__builtin_add_overflow(definition->start, definition->is_called ? restart.sequence->step : 0,
-                                      &restart.next)) {
+        return;
+    }
+
+    int64_t step = definition->is_called ? restart.sequence->step : 0;
+    if (__builtin_add_overflow(definition->start, step, &restart.next)) {
         sql_refuse(draft->mistake, definition->place, "the sequence %s has no value left", definition->name);
     } else {
         sql_reveal_add(draft, restart);
@@ -132,10 +165,11 @@ static void apply(struct sql_draft *draft, const struct sql_statement *statement
         break;
     case SQL_DROP_INDEX:
         sql_alter_refuse_in_step(draft, statement->place, "DROP INDEX");
-        if (definition->name != NULL) {
+        if (definition->name != NULL) { /* DROP INDEX .. ON table */
             alter_table(draft, definition);
+            break;
         }
-        for (size_t i = 0; definition->name == NULL && i < definition->alterations.count; i++) {
+        for (size_t i = 0; i < definition->alterations.count; i++) {
             drop_index(draft, &definition->alterations.items[i], definition->is_optional);
         }
         break;
@@ -153,8 +187,11 @@ static void apply(struct sql_draft *draft, const struct sql_statement *statement
 }
 
 static void note_rows(void *context, const struct sql_query *query) {
-    struct sql_relation *relation =
-        query->target != NULL ? sql_relation_find(context, query->target->schema, query->target->name) : NULL;
+    if (query->target == NULL) {
+        return;
+    }
+    const struct sql_schema *schema = context;
+    struct sql_relation *relation = sql_relation_find(schema, query->target->schema, query->target->name);
     if (relation != NULL) {
         sql_draft_of(relation)->has_rows = true;
     }
@@ -180,20 +217,23 @@ bool sql_define(struct sql_schema *schema, struct sql_script *script, struct sql
     struct sql_draft draft = {
         .schema = schema, .arena = &schema->arena, .dialect = script->values.dialect, .mistake = mistake};
     draft.may_skip = script->steps.count > 0 && !script->is_spec;
+
     apply_all(&draft, &script->setup);
     draft.is_step = true;
     for (size_t i = 0; i < script->sessions.count; i++) {
         apply_all(&draft, &script->sessions.items[i].setup);
     }
     apply_all(&draft, &script->steps);
+
     if (!mistake->found) {
         sql_shape(&draft);
     }
     if (!mistake->found) {
         sql_obstacle_check(&draft, script);
     }
+
     for (size_t i = schema->revelations.count; i-- > 0;) {
-        sql_reveal_set(schema, &schema->revelations.items[i], false);
+        sql_reveal_set(schema, &schema->revelations.items[i], /*is_revealed=*/false);
     }
     return !mistake->found;
 }

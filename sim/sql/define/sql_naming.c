@@ -7,14 +7,12 @@
 
 enum { POSTGRES_NAME_MAX = 63 };
 
-static const char *keep(struct sql_draft *draft, struct text *text) {
-    const char *name = sql_arena_string(draft->arena, text_string(text), text->length);
-    text_free(text);
-    return name;
+static const char *keep(struct sql_draft *draft, const struct text *text) {
+    return sql_arena_string(draft->arena, text_string(text), text->length);
 }
 
 static const char *numbered(struct sql_draft *draft, const char *before, const char *middle, int number) {
-    struct text name = {0};
+    SCOPED_TEXT(name);
     text_add(&name, "%s%s%d", before, middle, number);
     return keep(draft, &name);
 }
@@ -34,21 +32,33 @@ static bool is_taken(const struct sql_relation *relation, const char *name) {
 }
 
 const char *sql_naming_join(struct sql_draft *draft, const char *table, const char *middle, const char *label) {
-    size_t first = strlen(table), second = strlen(middle);
-    size_t room = POSTGRES_NAME_MAX - strlen(label) - 1 - (second > 0);
-    while (first + second > room) {
-        *(first > second ? &first : &second) -= 1;
+    size_t table_length = strlen(table);
+    size_t middle_length = strlen(middle);
+    size_t underscores = middle_length > 0 ? 2 : 1;
+    size_t room = POSTGRES_NAME_MAX - strlen(label) - underscores;
+    while (table_length + middle_length > room) {
+        if (table_length > middle_length) {
+            table_length--;
+        } else {
+            middle_length--;
+        }
     }
-    struct text name = {0};
-    text_add(&name, "%.*s%s%.*s_%s", (int)encoding_prefix_length(table, strlen(table), first), table,
-             second > 0 ? "_" : "", (int)encoding_prefix_length(middle, strlen(middle), second), middle, label);
+
+    SCOPED_TEXT(name);
+    text_add_bytes(&name, table, encoding_prefix_length(table, strlen(table), table_length));
+    if (middle_length > 0) {
+        text_add(&name, "_");
+        text_add_bytes(&name, middle, encoding_prefix_length(middle, strlen(middle), middle_length));
+    }
+    text_add(&name, "_%s", label);
     return keep(draft, &name);
 }
 
 /* Sets *name to the only column of an expression, or to "" if it has several. */
 static void find_only_column(const struct sql_expr *expr, const char **name) {
     if (expr->op == SQL_COLUMN) {
-        *name = *name == NULL || sql_same_name(*name, expr->name) ? expr->name : "";
+        bool is_only = *name == NULL || sql_same_name(*name, expr->name);
+        *name = is_only ? expr->name : "";
     }
     for (size_t i = 0; i < expr->args.count; i++) {
         find_only_column(expr->args.items[i], name);
@@ -62,9 +72,10 @@ static const char *only_column(const struct sql_expr *expr) {
 }
 
 const char *sql_naming_expression(struct sql_draft *draft, const struct sql_expr *expr) {
+    const char *function = expr->op == SQL_FUNCTION ? expr->name : "expression";
     const char *column = only_column(expr);
-    struct text name = {0};
-    text_add(&name, "%s(%s)", expr->op == SQL_FUNCTION ? expr->name : "expression", *column != '\0' ? column : "...");
+    SCOPED_TEXT(name);
+    text_add(&name, "%s(%s)", function, *column != '\0' ? column : "...");
     return keep(draft, &name);
 }
 
@@ -75,16 +86,21 @@ static const char *postgres_name(struct sql_draft *draft, const struct sql_relat
                                          [SQL_PLAIN_INDEX] = "idx",
                                          [SQL_FOREIGN_KEY] = "fkey",
                                          [SQL_CHECK] = "check"};
+
     SCOPED_TEXT(middle);
     if (constraint->kind == SQL_CHECK) {
         text_add(&middle, "%s", only_column(constraint->expr));
+    } else if (constraint->kind != SQL_PRIMARY_KEY) {
+        for (size_t i = 0; i < constraint->keys.count; i++) {
+            const struct sql_expr *key = constraint->keys.items[i];
+            bool has_name = key->op == SQL_COLUMN || key->op == SQL_FUNCTION;
+            if (i > 0) {
+                text_add(&middle, "_");
+            }
+            text_add(&middle, "%s", has_name ? key->name : "expr");
+        }
     }
-    for (size_t i = 0;
-         constraint->kind != SQL_PRIMARY_KEY && constraint->kind != SQL_CHECK && i < constraint->keys.count; i++) {
-        const struct sql_expr *key = constraint->keys.items[i];
-        text_add(&middle, "%s%s", i > 0 ? "_" : "",
-                 key->op == SQL_COLUMN || key->op == SQL_FUNCTION ? key->name : "expr");
-    }
+
     const char *label = draft->statement->definition->kind == SQL_CREATE_INDEX ? "idx" : labels[constraint->kind];
     const char *name = sql_naming_join(draft, relation->name, text_string(&middle), label);
     for (int number = 1; is_taken(relation, name); number++) {
@@ -120,21 +136,27 @@ static const char *innodb_name(struct sql_draft *draft, struct sql_relation *rel
         if (own->creation != draft->statement) {
             own->unnamed_references = highest_reference_number(relation);
         }
-        return numbered(draft, relation->name, "_ibfk_", ++own->unnamed_references);
+        own->unnamed_references++;
+        return numbered(draft, relation->name, "_ibfk_", own->unnamed_references);
     }
+
     if (constraint->kind == SQL_CHECK && draft->dialect == SQL_MYSQL) {
-        return numbered(draft, relation->name, "_chk_", ++own->unnamed_checks);
+        own->unnamed_checks++;
+        return numbered(draft, relation->name, "_chk_", own->unnamed_checks);
     }
     if (constraint->kind == SQL_CHECK && constraint->is_inline && *only_column(constraint->expr) != '\0') {
-        struct text name = {0};
+        SCOPED_TEXT(name);
         text_add(&name, "%s.%s", relation->name, only_column(constraint->expr));
         return keep(draft, &name);
     }
     if (constraint->kind == SQL_CHECK) {
-        return numbered(draft, "CONSTRAINT", "_", ++own->unnamed_checks);
+        own->unnamed_checks++;
+        return numbered(draft, "CONSTRAINT", "_", own->unnamed_checks);
     }
+
     const struct sql_expr *key = constraint->keys.items[0];
-    bool is_column = key->op == SQL_COLUMN || (key->op == SQL_FUNCTION && sql_same_name(key->name, "left"));
+    bool is_prefix = key->op == SQL_FUNCTION && sql_same_name(key->name, "left");
+    bool is_column = key->op == SQL_COLUMN || is_prefix;
     const char *stem = is_column ? only_column(key) : "functional_index";
     const char *name = stem;
     for (int number = 2; is_taken(relation, name); number++) {
@@ -149,8 +171,10 @@ const char *sql_naming_default(struct sql_draft *draft, struct sql_relation *rel
         return innodb_name(draft, relation, constraint);
     }
     if (draft->dialect == SQL_SQLITE && constraint->kind == SQL_UNIQUE_KEY) {
-        struct text name = {0};
-        text_add(&name, "sqlite_autoindex_%s_%d", relation->name, ++sql_draft_of(relation)->unnamed_keys);
+        struct sql_draft_relation *own = sql_draft_of(relation);
+        own->unnamed_keys++;
+        SCOPED_TEXT(name);
+        text_add(&name, "sqlite_autoindex_%s_%d", relation->name, own->unnamed_keys);
         return keep(draft, &name);
     }
     return postgres_name(draft, relation, constraint);

@@ -8,6 +8,7 @@
  * tables. */
 #include <ctype.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/sql/define/sql_draft.h"
@@ -17,15 +18,32 @@ enum { OBSTACLES_SHOWN = 5, REASON_BYTES_SHOWN = 120, CALLS_FOLLOWED = 4 };
 
 /* ---- The list ---- */
 
+/* Whether the set-up has dropped or disabled the object. */
+static bool has_ended(const struct sql_skipped *object) { return object->end.line > 0; }
+
+static bool hides_table(const struct sql_skipped *object, const char *name) {
+    return (object->uses & SQL_USE_READ) != 0 && sql_same_name(object->table, name);
+}
+
 /* The skipped object that hides the whole table or view, or NULL. */
 static const struct sql_skipped *hiding(const struct sql_schema *schema, const char *qualifier, const char *name) {
-    const struct sql_relation *relation = schema->skips.count > 0 ? sql_relation_find(schema, qualifier, name) : NULL;
+    if (schema->skips.count == 0) {
+        return NULL;
+    }
+
+    const struct sql_relation *relation = sql_relation_find(schema, qualifier, name);
     for (size_t i = 0; i < schema->skips.count; i++) {
         const struct sql_skipped *object = &schema->skips.items[i];
-        if ((object->uses & SQL_USE_READ) != 0 && object->end.line == 0 && sql_same_name(object->table, name) &&
-            (relation == NULL || object->relation == relation ||
-             (object->relation == NULL &&
-              (object->schema == relation->schema || sql_same_name(object->schema, qualifier))))) {
+        if (has_ended(object) || !hides_table(object, name)) {
+            continue;
+        }
+        if (relation == NULL || object->relation == relation) {
+            return object;
+        }
+
+        /* An object without a relation, such as a view, hides only a table of its own schema. */
+        bool is_in_same_schema = object->schema == relation->schema || sql_same_name(object->schema, qualifier);
+        if (object->relation == NULL && is_in_same_schema) {
             return object;
         }
     }
@@ -36,11 +54,17 @@ const struct sql_skipped *sql_obstacle_hiding(const struct sql_schema *schema, c
     return hiding(schema, relation->schema, relation->name);
 }
 
+static bool is_word_character(char c) { return isalnum((unsigned char)c) || c == '_'; }
+
 /* Whether the text has the word, also in a string or a comment. */
 static bool mentions(const char *text, const char *word) {
-    for (const char *at = text; word != NULL && *word != '\0' && (at = strcasestr(at, word)) != NULL; at++) {
-        int before = at > text ? (unsigned char)at[-1] : ' ', behind = (unsigned char)at[strlen(word)];
-        if (!isalnum(before) && before != '_' && !isalnum(behind) && behind != '_') {
+    if (word == NULL || *word == '\0') {
+        return false;
+    }
+
+    for (const char *at = strcasestr(text, word); at != NULL; at = strcasestr(at + 1, word)) {
+        bool begins_word = at == text || !is_word_character(at[-1]);
+        if (begins_word && !is_word_character(at[strlen(word)])) {
             return true;
         }
     }
@@ -56,19 +80,29 @@ static void spoil(struct sql_draft *draft, const struct sql_skipped *cause, cons
             sql_refuse_unmodelled(draft->mistake, cause->place, "%s, and this one may change any table", cause->reason);
         }
     }
+
+    bool may_cascade = mentions(text, "delete") || mentions(text, "update");
     for (size_t i = 0; i < draft->schema->relations.count; i++) {
         struct sql_relation *table = draft->schema->relations.items[i];
-        bool is_child = table->parents.count > 0 && sql_draft_of(table)->has_rows;
-        if (mentions(text, table->name) || (is_child && (mentions(text, "delete") || mentions(text, "update")))) {
-            sql_obstacle_add(draft, (struct sql_skipped){"table", table->name, table->schema, table->name,
-                                                         SQL_USE_TABLE, .place = cause->place, .reason = cause->reason,
+        bool is_reached_by_cascade = may_cascade && table->parents.count > 0 && sql_draft_of(table)->has_rows;
+        if (is_reached_by_cascade || mentions(text, table->name)) {
+            sql_obstacle_add(draft, (struct sql_skipped){.kind = "table",
+                                                         .name = table->name,
+                                                         .schema = table->schema,
+                                                         .table = table->name,
+                                                         .uses = SQL_USE_TABLE,
+                                                         .place = cause->place,
+                                                         .reason = cause->reason,
                                                          .mistake_kind = cause->mistake_kind});
         }
     }
+
+    /* The program may also fire triggers, call functions and change views. */
     for (size_t i = 0; i < draft->schema->skips.count && !draft->mistake->found; i++) {
         const struct sql_skipped *other = &draft->schema->skips.items[i];
         bool is_program = other->changes_rows || other->uses == SQL_USE_CALL || strcmp(other->kind, "view") == 0;
-        if (is_program && other->program != text && mentions(text, other->table != NULL ? other->table : other->name)) {
+        const char *name = other->table != NULL ? other->table : other->name;
+        if (is_program && other->program != text && mentions(text, name)) {
             spoil(draft, cause, other->program, depth + 1);
         }
     }
@@ -78,17 +112,21 @@ static void spoil(struct sql_draft *draft, const struct sql_skipped *cause, cons
 static void switch_objects(struct sql_draft *draft, const struct sql_skipped *change) {
     struct sql_skips *skips = &draft->schema->skips;
     for (size_t i = skips->count; i-- > 0;) {
-        struct sql_skipped *known = &skips->items[i], again = *known;
-        bool is_meant = strcmp(known->kind, change->kind) == 0 &&
-                        (change->name == NULL || sql_same_name(known->name, change->name)) &&
-                        (change->table == NULL || known->relation == change->relation);
-        if (is_meant && change->action == SQL_SKIP_ENDS && known->end.line == 0) {
+        struct sql_skipped *known = &skips->items[i];
+        bool fits_name = change->name == NULL || sql_same_name(known->name, change->name);
+        bool fits_table = change->table == NULL || known->relation == change->relation;
+        if (strcmp(known->kind, change->kind) != 0 || !fits_name || !fits_table) {
+            continue;
+        }
+
+        if (change->action == SQL_SKIP_ENDS && !has_ended(known)) {
             known->end = change->place;
-        } else if (is_meant && change->action == SQL_SKIP_RESUMES && known->end.line > 0) {
-            known->kind = "disabled trigger";
-            again.place = change->place;
-            again.end.line = 0;
-            sql_push(draft->arena, skips, again);
+        } else if (change->action == SQL_SKIP_RESUMES && has_ended(known)) {
+            struct sql_skipped resumed = *known;
+            resumed.place = change->place;
+            resumed.end.line = 0;
+            known->kind = "disabled trigger"; /* so that no later ENABLE matches the old entry */
+            sql_push(draft->arena, skips, resumed);
         }
     }
 }
@@ -98,6 +136,7 @@ void sql_obstacle_add(struct sql_draft *draft, struct sql_skipped object) {
     if (object.table != NULL && strcmp(object.kind, "view") != 0) {
         object.relation = sql_relation_find(draft->schema, object.schema, object.table);
     }
+
     if (object.action == SQL_SKIP_ENDS || object.action == SQL_SKIP_RESUMES) {
         switch_objects(draft, &object);
     } else if (object.action != SQL_SKIP_ALTERS) {
@@ -122,7 +161,11 @@ bool sql_obstacle_excuse_table(struct sql_draft *draft, const struct sql_relatio
         return false;
     }
 
-    struct sql_skipped table = {"table", relation->name, relation->schema, relation->name, .uses = SQL_USE_TABLE};
+    struct sql_skipped table = {.kind = "table",
+                                .name = relation->name,
+                                .schema = relation->schema,
+                                .table = relation->name,
+                                .uses = SQL_USE_TABLE};
     sql_skipped_take(&table, draft->arena, draft->mistake);
     const struct sql_skipped *known = sql_obstacle_hiding(draft->schema, relation);
     if (known == NULL || strcmp(known->kind, table.kind) != 0) {
@@ -134,22 +177,33 @@ bool sql_obstacle_excuse_table(struct sql_draft *draft, const struct sql_relatio
 bool sql_define_skips(const struct sql_schema *schema, const struct sql_statement *statement) {
     const struct sql_definition *definition = statement->definition;
     const struct sql_source *target = statement->query != NULL ? statement->query->target : NULL;
-    if (definition != NULL && (definition->kind == SQL_ALTER_TABLE || definition->kind == SQL_CREATE_INDEX)) {
+    bool alters = definition != NULL && (definition->kind == SQL_ALTER_TABLE || definition->kind == SQL_CREATE_INDEX);
+    if (alters) {
         return hiding(schema, definition->schema, definition->name) != NULL;
     }
-    const struct sql_skipped *object = target != NULL ? hiding(schema, target->schema, target->name) : NULL;
+    if (target == NULL) {
+        return false;
+    }
+
+    const struct sql_skipped *object = hiding(schema, target->schema, target->name);
     return object != NULL && strcmp(object->kind, "view") != 0; /* a change of a view reaches its tables */
 }
 
 /* ---- Uses ---- */
+
+/* A foreign key that a deletion or an update of the parent has followed. */
+struct followed_key {
+    const struct sql_reference *reference;
+    enum sql_use cause;
+};
 
 struct obstacle_search {
     const struct sql_schema *schema;
     const struct sql_statement *statement;
     bool is_setup;
     VECTOR(const struct sql_skipped *) found;
-    VECTOR(const struct sql_reference *) followed[2]; /* the keys that a deletion followed, and those of an update */
-    struct sql_place place;                           /* of the first statement with an obstacle */
+    VECTOR(struct followed_key) followed; /* by the current statement */
+    struct sql_place place;               /* of the first statement with an obstacle */
     struct text message;
 };
 
@@ -162,32 +216,38 @@ struct access {
 };
 
 static void add_name(const struct sql_skipped *object, struct text *out) {
-    bool is_own = object->table == NULL || sql_same_name(object->table, object->name);
-    text_add(out, "the %s%s%s%s%s", object->kind, object->name != NULL ? " " : "",
-             object->name != NULL ? object->name : "", is_own ? "" : " of ", is_own ? "" : object->table);
+    text_add(out, "the %s", object->kind);
+    if (object->name != NULL) {
+        text_add(out, " %s", object->name);
+    }
+    if (object->table != NULL && !sql_same_name(object->table, object->name)) {
+        text_add(out, " of %s", object->table);
+    }
 }
 
 static void report(struct obstacle_search *search, const struct sql_skipped *object) {
     for (size_t i = 0; i < search->found.count; i++) {
         const struct sql_skipped *known = search->found.items[i];
-        if (known == object || ((known->uses & SQL_USE_READ) != 0 && sql_same_name(known->table, object->table))) {
+        if (known == object || hides_table(known, object->table)) {
             return;
         }
     }
+
     vector_push(&search->found, object);
-    search->place = search->found.count == 1 ? search->statement->place : search->place;
     if (search->found.count > OBSTACLES_SHOWN) {
         return;
     }
+
     if (search->found.count == 1) {
+        search->place = search->statement->place;
         text_add(&search->message, "this statement uses ");
     } else {
         text_add(&search->message, ". Line %u uses ", (unsigned)search->statement->place.line);
     }
     add_name(object, &search->message);
     int length = (int)(strlen(object->reason) - object->advice_length);
-    text_add(&search->message, " (line %u: %.*s)", (unsigned)object->place.line,
-             length < REASON_BYTES_SHOWN ? length : REASON_BYTES_SHOWN, object->reason);
+    text_add(&search->message, " (line %u: %.*s)", (unsigned)object->place.line, MIN(length, REASON_BYTES_SHOWN),
+             object->reason);
 }
 
 /* Whether the statement has the word, or with `is_call`, calls it. */
@@ -196,14 +256,16 @@ static bool has_word(const struct obstacle_search *search, const char *word, boo
     if (word == NULL || text == NULL || strcasestr(text, word) == NULL) {
         return false;
     }
-    struct sql_lexer lexer = {text, text + strlen(text), .dialect = search->schema->values->dialect};
-    struct sql_token before = {0}, token = sql_token_next(&lexer);
+
+    struct sql_lexer lexer = {.at = text, .end = text + strlen(text), .dialect = search->schema->values->dialect};
+    struct sql_token before = {0};
+    struct sql_token token = sql_token_next(&lexer);
     while (token.kind != SQL_TOKEN_END) {
-        struct sql_token next = sql_token_next(&lexer), bare = token;
-        if (token.kind == SQL_TOKEN_NAME) {
-            bare = (struct sql_token){SQL_TOKEN_WORD, token.start + 1, token.length - 2, token.place};
-        }
-        if (sql_token_is(&bare, word) && (!is_call || (sql_token_is(&next, "(") && !sql_token_is(&before, "into")))) {
+        struct sql_token next = sql_token_next(&lexer);
+        struct sql_token bare = token.kind == SQL_TOKEN_NAME ? sql_token_unquoted(&token) : token;
+        bool looks_like_call = sql_token_is(&next, "(") && !sql_token_is(&before, "into");
+        bool has_wanted_form = looks_like_call || !is_call;
+        if (has_wanted_form && sql_token_is(&bare, word)) {
             return true;
         }
         before = token;
@@ -214,69 +276,138 @@ static bool has_word(const struct obstacle_search *search, const char *word, boo
 
 static bool sets(const struct access *access, const char *name) {
     int number = sql_column_find(access->relation, name);
-    const struct sql_column *column = number >= 0 ? &access->relation->columns.items[number] : NULL;
-    bool found = column != NULL && (column->generated != NULL || column->on_update != NULL);
-    for (size_t i = 0; access->query != NULL && i < access->query->assignments.count; i++) {
-        found |= sql_same_name(access->query->assignments.items[i].name, name);
+    if (number >= 0) {
+        const struct sql_column *column = &access->relation->columns.items[number];
+        if (column->generated != NULL || column->on_update != NULL) {
+            return true; /* any update may change it */
+        }
     }
-    return found || (access->columns != NULL && sql_numbers_have(access->columns, access->columns->count, number));
+
+    if (access->query != NULL) {
+        for (size_t i = 0; i < access->query->assignments.count; i++) {
+            if (sql_same_name(access->query->assignments.items[i].name, name)) {
+                return true;
+            }
+        }
+    }
+    return access->columns != NULL && sql_numbers_have(access->columns, access->columns->count, number);
 }
 
 static bool sets_key(const struct access *access, const struct sql_numbers *columns) {
-    bool found = false;
-    for (size_t i = 0; (access->uses & SQL_USE_UPDATE) != 0 && i < columns->count; i++) {
-        found |= sets(access, access->relation->columns.items[columns->items[i]].name);
+    if ((access->uses & SQL_USE_UPDATE) == 0) {
+        return false;
     }
-    return found;
+    for (size_t i = 0; i < columns->count; i++) {
+        if (sets(access, access->relation->columns.items[columns->items[i]].name)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool needs_default(const struct obstacle_search *search, const struct sql_query *query, const char *column) {
     if (query == NULL || !sql_query_changes(query)) {
         return false;
     }
-    const struct sql_query *input = query->verb == SQL_INSERT ? query->input : NULL;
-    bool is_empty = input != NULL && input->rows.count > 0 && input->rows.items[0].count == 0;
-    return is_empty || (input != NULL && query->columns.count > 0 && !sql_names_have(&query->columns, column)) ||
-           has_word(search, "default", false);
+
+    if (query->verb == SQL_INSERT && query->input != NULL) {
+        const struct sql_query *input = query->input;
+        bool has_no_values = input->rows.count > 0 && input->rows.items[0].count == 0;
+        bool omits_column = query->columns.count > 0 && !sql_names_have(&query->columns, column);
+        if (has_no_values || omits_column) {
+            return true;
+        }
+    }
+    return has_word(search, "default", /*is_call=*/false);
+}
+
+/* The uses of the object that the access makes. If the object lists columns, an update must set one of them. */
+static unsigned common_uses(const struct sql_skipped *object, const struct access *access) {
+    unsigned uses = object->uses & access->uses;
+    if ((uses & SQL_USE_UPDATE) == 0 || object->columns.count == 0) {
+        return uses;
+    }
+
+    for (size_t i = 0; i < object->columns.count; i++) {
+        if (sets(access, object->columns.items[i])) {
+            return uses;
+        }
+    }
+    return uses & ~(unsigned)SQL_USE_UPDATE;
+}
+
+/* For a trigger or a rule. InnoDB's cascades fire no triggers. */
+static bool is_fired(const struct obstacle_search *search, const struct sql_skipped *object,
+                     const struct access *access) {
+    uint32_t line = search->statement->place.line;
+    bool is_created_later = object->place.line > line;
+    bool has_ended_earlier = has_ended(object) && object->end.line < line;
+    bool is_innodb_cascade = access->query == NULL && sql_is_innodb(search->schema->values->dialect);
+    if (is_created_later || has_ended_earlier || is_innodb_cascade) {
+        return false;
+    }
+    return common_uses(object, access) != 0;
 }
 
 static bool is_used(const struct obstacle_search *search, const struct sql_skipped *object,
                     const struct access *access) {
-    const struct sql_query *query = access->query;
-    unsigned uses = object->uses & access->uses;
-    bool is_set = object->columns.count == 0;
-    for (size_t i = 0; (uses & SQL_USE_UPDATE) != 0 && i < object->columns.count; i++) {
-        is_set |= sets(access, object->columns.items[i]);
-    }
-    uses &= is_set ? ~0u : ~(unsigned)SQL_USE_UPDATE;
     if ((object->uses & SQL_USE_DEFAULT) != 0) {
-        return (access->uses & (SQL_USE_INSERT | SQL_USE_UPDATE)) != 0 && needs_default(search, query, object->column);
+        bool writes = (access->uses & (SQL_USE_INSERT | SQL_USE_UPDATE)) != 0;
+        return writes && needs_default(search, access->query, object->column);
     }
-    uint32_t line = search->statement->place.line;
-    if (object->end.line > 0 && (object->end.line < line || !object->changes_rows)) {
+    if (object->changes_rows) {
+        return is_fired(search, object, access);
+    }
+    if (has_ended(object)) {
         return false;
     }
-    if (object->changes_rows) { /* InnoDB's cascades fire no triggers */
-        return uses != 0 && (query != NULL || !sql_is_innodb(search->schema->values->dialect)) &&
-               object->place.line <= line;
-    }
+
+    unsigned uses = common_uses(object, access);
     if (search->is_setup) {
         return (uses & SQL_USE_READ) != 0;
     }
+
     /* A type may have a default and checks of its own, so each INSERT uses the column. */
     bool is_filled = (access->uses & SQL_USE_INSERT) != 0 && strcmp(object->kind, "column") == 0;
-    return uses != 0 || is_filled ||
-           ((object->uses & SQL_USE_NAME) != 0 && query != NULL && has_word(search, object->column, false));
+    if (uses != 0 || is_filled) {
+        return true;
+    }
+
+    bool may_be_named = (object->uses & SQL_USE_NAME) != 0 && access->query != NULL;
+    return may_be_named && has_word(search, object->column, /*is_call=*/false);
 }
 
-static bool follow(struct obstacle_search *search, const struct sql_reference *reference, bool updates) {
-    for (size_t i = 0; i < search->followed[updates].count; i++) {
-        if (search->followed[updates].items[i] == reference) {
-            return false;
+static bool draws_from(const struct obstacle_search *search, const struct access *access, const char *sequence) {
+    for (size_t i = 0; i < access->relation->columns.count; i++) {
+        const struct sql_column *column = &access->relation->columns.items[i];
+        bool has_sequence = column->sequence != NULL && sql_same_name(column->sequence->name, sequence);
+        if (has_sequence && needs_default(search, access->query, column->name)) {
+            return true;
         }
     }
-    vector_push(&search->followed[updates], reference);
-    return true;
+    return false;
+}
+
+static void visit(struct obstacle_search *search, struct access access);
+
+/* Visits the child of the foreign key, once for each cause: SQL_USE_DELETE or SQL_USE_UPDATE of the parent. */
+static void follow(struct obstacle_search *search, const struct sql_reference *key, enum sql_use cause) {
+    for (size_t i = 0; i < search->followed.count; i++) {
+        if (search->followed.items[i].reference == key && search->followed.items[i].cause == cause) {
+            return;
+        }
+    }
+    struct followed_key followed = {.reference = key, .cause = cause};
+    vector_push(&search->followed, followed);
+
+    struct access access = {.relation = key->child, .uses = SQL_USE_READ, .columns = &key->columns};
+    enum sql_action action = cause == SQL_USE_DELETE ? key->on_delete : key->on_update;
+    if (cause == SQL_USE_DELETE && action == SQL_CASCADE) {
+        access.uses |= SQL_USE_DELETE;
+    } else if (sql_action_cascades(action)) {
+        access.uses |= SQL_USE_UPDATE;
+    }
+    visit(search, access);
 }
 
 static void visit(struct obstacle_search *search, struct access access) {
@@ -285,33 +416,30 @@ static void visit(struct obstacle_search *search, struct access access) {
         if (object->relation == access.relation && is_used(search, object, &access)) {
             report(search, object);
         }
-        for (size_t k = 0; object->uses == SQL_USE_SEQUENCE && k < access.relation->columns.count; k++) {
-            const struct sql_column *column = &access.relation->columns.items[k];
-            if (column->sequence != NULL && sql_same_name(column->sequence->name, object->name) &&
-                needs_default(search, access.query, column->name)) {
-                report(search, object);
-            }
+        if (object->uses == SQL_USE_SEQUENCE && draws_from(search, &access, object->name)) {
+            report(search, object);
         }
     }
+
+    bool deletes = (access.uses & (SQL_USE_DELETE | SQL_USE_TRUNCATE)) != 0;
     for (size_t i = 0; i < access.relation->children.count; i++) {
         const struct sql_reference *key = access.relation->children.items[i];
-        for (int updates = 0; updates < 2; updates++) {
-            bool is_reached = updates ? sets_key(&access, &key->parent_columns)
-                                      : (access.uses & (SQL_USE_DELETE | SQL_USE_TRUNCATE)) != 0;
-            enum sql_action action = updates ? key->on_update : key->on_delete;
-            unsigned change = !sql_action_cascades(action)       ? 0
-                              : updates || action != SQL_CASCADE ? SQL_USE_UPDATE
-                                                                 : SQL_USE_DELETE;
-            if (is_reached && follow(search, key, updates)) {
-                visit(search, (struct access){key->child, SQL_USE_READ | change, NULL, &key->columns});
-            }
+        if (deletes) {
+            follow(search, key, SQL_USE_DELETE);
+        }
+        if (sets_key(&access, &key->parent_columns)) {
+            follow(search, key, SQL_USE_UPDATE);
         }
     }
 }
 
 static void visit_named(struct obstacle_search *search, const char *qualifier, const char *name, struct access access) {
-    const struct sql_skipped *object = name != NULL ? hiding(search->schema, qualifier, name) : NULL;
-    access.relation = name != NULL ? sql_relation_find(search->schema, qualifier, name) : NULL;
+    if (name == NULL) {
+        return;
+    }
+
+    const struct sql_skipped *object = hiding(search->schema, qualifier, name);
+    access.relation = sql_relation_find(search->schema, qualifier, name);
     if (object != NULL) {
         report(search, object);
     } else if (access.relation != NULL) {
@@ -320,37 +448,48 @@ static void visit_named(struct obstacle_search *search, const char *qualifier, c
 }
 
 static void visit_query(void *context, const struct sql_query *query) {
-    unsigned change = query->verb == SQL_INSERT ? SQL_USE_INSERT : query->verb == SQL_DELETE ? SQL_USE_DELETE : 0;
-    change |= query->assignments.count > 0 ? SQL_USE_UPDATE : 0;
-    change |= query->conflict == SQL_CONFLICT_REPLACES ? SQL_USE_DELETE : 0;
+    unsigned target_uses = SQL_USE_READ;
+    if (query->verb == SQL_INSERT) {
+        target_uses |= SQL_USE_INSERT;
+    }
+    if (query->assignments.count > 0) {
+        target_uses |= SQL_USE_UPDATE;
+    }
+    if (query->verb == SQL_DELETE || query->conflict == SQL_CONFLICT_REPLACES) {
+        target_uses |= SQL_USE_DELETE;
+    }
+
     for (size_t i = 0; i < query->sources.count; i++) {
         const struct sql_source *source = query->sources.items[i];
         bool is_target = query->target == NULL || query->target == source;
-        visit_named(context, source->schema, source->name,
-                    (struct access){.uses = SQL_USE_READ | (is_target ? change : 0), .query = query});
+        struct access access = {.uses = is_target ? target_uses : SQL_USE_READ, .query = query};
+        visit_named(context, source->schema, source->name, access);
     }
 }
 
 static void visit_statement(struct obstacle_search *search, const struct sql_statement *statement) {
     const struct sql_definition *definition = statement->definition;
     search->statement = statement;
-    search->followed[0].count = search->followed[1].count = 0;
-    if (search->is_setup && (statement->query == NULL || sql_define_skips(search->schema, statement))) {
-        return;
-    }
+    search->followed.count = 0;
+
     sql_reach_queries(statement->query, visit_query, search);
-    struct access access = {.uses = SQL_USE_READ | (statement->command == SQL_TRUNCATE ? SQL_USE_TRUNCATE : 0)};
+    struct access access = {.uses = SQL_USE_READ};
+    if (statement->command == SQL_TRUNCATE) {
+        access.uses |= SQL_USE_TRUNCATE;
+    }
     for (size_t i = 0; i < statement->tables.count; i++) {
         visit_named(search, statement->tables.items[i].schema, statement->tables.items[i].name, access);
     }
     if (definition != NULL) {
         visit_named(search, definition->schema, definition->name, access);
     }
+
     for (size_t i = 0; i < search->schema->skips.count; i++) {
         const struct sql_skipped *object = &search->schema->skips.items[i];
-        if (object->uses == SQL_USE_CALL
-                ? !search->is_setup && has_word(search, object->name, true)
-                : object->uses == SQL_USE_SEQUENCE && mentions(statement->text, object->name)) {
+        bool calls_function =
+            object->uses == SQL_USE_CALL && !search->is_setup && has_word(search, object->name, /*is_call=*/true);
+        bool names_sequence = object->uses == SQL_USE_SEQUENCE && mentions(statement->text, object->name);
+        if (calls_function || names_sequence) {
             report(search, object);
         }
     }
@@ -363,9 +502,11 @@ static void refuse(struct obstacle_search *search, struct sql_mistake *mistake) 
         sql_refuse_as(mistake, first->mistake_kind, first->place, "%s", first->reason);
         return;
     }
+
     if (search->found.count > OBSTACLES_SHOWN) {
         text_add(&search->message, ". The statements use %zu more such objects", search->found.count - OBSTACLES_SHOWN);
     }
+    /* The text is appended, because sql_refuse_as cuts a long message. */
     sql_refuse_unmodelled(mistake, search->place, "%s", "");
     text_add(&mistake->message, "%s", text_string(&search->message));
 }
@@ -375,6 +516,7 @@ void sql_obstacle_check(struct sql_draft *draft, const struct sql_script *script
     if (draft->schema->skips.count == 0 || script->steps.count == 0) {
         return;
     }
+
     for (size_t i = 0; i < script->steps.count; i++) {
         visit_statement(&search, script->steps.items[i]);
     }
@@ -383,33 +525,46 @@ void sql_obstacle_check(struct sql_draft *draft, const struct sql_script *script
     }
     search.is_setup = true;
     for (size_t i = 0; i < script->setup.count; i++) {
-        visit_statement(&search, script->setup.items[i]);
+        const struct sql_statement *statement = script->setup.items[i];
+        if (statement->query != NULL && !sql_define_skips(draft->schema, statement)) {
+            visit_statement(&search, statement);
+        }
     }
+
     if (search.found.count > 0) {
         refuse(&search, draft->mistake);
     }
+
     vector_free(&search.found);
-    vector_free(&search.followed[0]);
-    vector_free(&search.followed[1]);
+    vector_free(&search.followed);
     text_free(&search.message);
 }
 
 void sql_define_add_note(const struct sql_schema *schema, const char *separator, struct text *out) {
+    enum { NAMES_SHOWN = 3 };
     size_t count = 0;
     SCOPED_TEXT(names);
     for (size_t i = 0; i < schema->skips.count; i++) {
         const struct sql_skipped *object = &schema->skips.items[i];
-        if (object->end.line == 0 && (i == 0 || object->reason != object[-1].reason) &&
-            ++count <= 3) { /* a foreign key has two entries */
-            text_add(&names, "%s", count > 1 ? ", " : "");
+        bool is_second_entry = i > 0 && object->reason == object[-1].reason; /* a foreign key has two */
+        if (has_ended(object) || is_second_entry) {
+            continue;
+        }
+
+        if (count < NAMES_SHOWN) {
+            if (count > 0) {
+                text_add(&names, ", ");
+            }
             add_name(object, &names);
         }
+        count++;
     }
+
     if (count > 0) {
         text_add(out, "%sccsim skipped %zu object%s that it does not model and no statement uses: %s", separator, count,
-                 count == 1 ? "" : "s", text_string(&names));
+                 text_plural(count), text_string(&names));
     }
-    if (count > 3) {
-        text_add(out, " and %zu more", count - 3);
+    if (count > NAMES_SHOWN) {
+        text_add(out, " and %zu more", count - NAMES_SHOWN);
     }
 }

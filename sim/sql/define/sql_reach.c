@@ -14,10 +14,13 @@
 typedef void visitor(void *context, const struct sql_query *query);
 
 static void visit_expr(const struct sql_expr *expr, visitor *visit, void *context) {
-    for (size_t i = 0; expr != NULL && i < expr->args.count; i++) {
+    if (expr == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < expr->args.count; i++) {
         visit_expr(expr->args.items[i], visit, context);
     }
-    sql_reach_queries(expr != NULL ? expr->query : NULL, visit, context);
+    sql_reach_queries(expr->query, visit, context);
 }
 
 static void visit_exprs(const struct sql_exprs *exprs, visitor *visit, void *context) {
@@ -31,6 +34,7 @@ void sql_reach_queries(const struct sql_query *query, visitor *visit, void *cont
         return;
     }
     visit(context, query);
+
     sql_reach_queries(query->input, visit, context);
     for (size_t i = 0; i < query->with.count; i++) {
         sql_reach_queries(query->with.items[i].query, visit, context);
@@ -42,6 +46,7 @@ void sql_reach_queries(const struct sql_query *query, visitor *visit, void *cont
         sql_reach_queries(query->sources.items[i]->query, visit, context);
         visit_expr(query->sources.items[i]->on, visit, context);
     }
+
     for (size_t i = 0; i < query->items.count; i++) {
         visit_expr(query->items.items[i].expr, visit, context);
     }
@@ -54,6 +59,7 @@ void sql_reach_queries(const struct sql_query *query, visitor *visit, void *cont
     for (size_t i = 0; i < query->rows.count; i++) {
         visit_exprs(&query->rows.items[i], visit, context);
     }
+
     visit_exprs(&query->group, visit, context);
     visit_expr(query->where, visit, context);
     visit_expr(query->having, visit, context);
@@ -76,6 +82,7 @@ struct reach {
 
 enum way { TO_PARENTS = 1, TO_CHILDREN = 2 };
 
+/* Gives the relation its tables of the store, unless it has them. Returns false if the store is full. */
 static bool need(struct reach *reach, struct sql_relation *relation) {
     if (relation->indexes.items[0]->table != NULL) {
         return true;
@@ -88,10 +95,14 @@ static bool need(struct reach *reach, struct sql_relation *relation) {
             relation->name, STORE_TABLES_MAX);
         return false;
     }
+
     for (size_t i = 0; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
-        index->table = store_add_table(reach->store, i == 0 ? relation->name : index->name, 0, 0, 0, true);
-        index->table->owner = i == 0 ? NULL : relation->indexes.items[0]->table;
+        bool holds_rows = i == 0;
+        const char *name = holds_rows ? relation->name : index->name;
+        index->table =
+            store_add_table(reach->store, name, /*first_key=*/0, /*rows=*/0, /*initial_value=*/0, /*absent=*/true);
+        index->table->owner = holds_rows ? NULL : relation->indexes.items[0]->table;
         index->table->has_labels = !sql_key_is_integer(reach->schema->values, index);
     }
     return true;
@@ -108,15 +119,20 @@ static void change(struct reach *reach, struct sql_relation *relation, unsigned 
     if (!need(reach, relation)) {
         return;
     }
+
     unsigned *followed = &reach->followed[relation->indexes.items[0]->table->index];
-    ways &= ~*followed;
-    *followed |= ways;
-    for (size_t i = 0; ways != 0 && i < reach->references.count; i++) {
+    unsigned new_ways = ways & ~*followed;
+    if (new_ways == 0) {
+        return;
+    }
+    *followed |= new_ways;
+
+    for (size_t i = 0; i < reach->references.count; i++) {
         const struct sql_reference *reference = reach->references.items[i];
-        if ((ways & TO_PARENTS) != 0 && reference->child == relation) {
+        if ((new_ways & TO_PARENTS) != 0 && reference->child == relation) {
             need(reach, reference->parent);
         }
-        if ((ways & TO_CHILDREN) != 0 && reference->parent == relation) {
+        if ((new_ways & TO_CHILDREN) != 0 && reference->parent == relation) {
             reach_child(reach, reference);
         }
     }
@@ -126,9 +142,9 @@ static bool sets_any(const struct sql_query *query, const struct sql_relation *r
                      const struct sql_numbers *columns) {
     for (size_t i = 0; i < columns->count; i++) {
         const struct sql_column *column = &relation->columns.items[columns->items[i]];
+        bool is_automatic = column->generated != NULL || column->on_update != NULL;
         for (size_t k = 0; k < query->assignments.count; k++) {
-            if (sql_same_name(query->assignments.items[k].name, column->name) || column->generated != NULL ||
-                column->on_update != NULL) {
+            if (is_automatic || sql_same_name(query->assignments.items[k].name, column->name)) {
                 return true;
             }
         }
@@ -140,7 +156,15 @@ static void reach_target(struct reach *reach, const struct sql_query *query, str
     bool deletes = query->verb == SQL_DELETE || query->conflict == SQL_CONFLICT_REPLACES;
     /* InnoDB checks a foreign key whenever its index changes, and a new primary key changes all indexes. */
     bool moves = sets_any(query, relation, &relation->indexes.items[0]->columns);
-    change(reach, relation, (query->verb != SQL_DELETE ? TO_PARENTS : 0) | (deletes || moves ? TO_CHILDREN : 0));
+    unsigned ways = 0;
+    if (query->verb != SQL_DELETE) {
+        ways |= TO_PARENTS;
+    }
+    if (deletes || moves) {
+        ways |= TO_CHILDREN;
+    }
+    change(reach, relation, ways);
+
     for (size_t i = 0; i < reach->references.count; i++) {
         const struct sql_reference *reference = reach->references.items[i];
         if (reference->parent == relation && sets_any(query, relation, &reference->parent_columns)) {
@@ -152,22 +176,46 @@ static void reach_target(struct reach *reach, const struct sql_query *query, str
 /* USE may make a name without a qualifier mean any relation of that name. */
 static bool is_meant(const struct reach *reach, const struct sql_relation *relation, const char *qualifier,
                      const char *name) {
-    return sql_same_name(relation->name, name) && (qualifier == NULL || sql_same_name(qualifier, "dbo") ||
-                                                   sql_relation_find(reach->schema, qualifier, name) == relation);
+    if (!sql_same_name(relation->name, name)) {
+        return false;
+    }
+    bool is_unqualified = qualifier == NULL || sql_same_name(qualifier, "dbo");
+    return is_unqualified || sql_relation_find(reach->schema, qualifier, name) == relation;
 }
 
 static void reach_query(void *context, const struct sql_query *query) {
     struct reach *reach = context;
     for (size_t i = 0; i < query->sources.count; i++) {
         const struct sql_source *source = query->sources.items[i];
+        bool may_be_target = query->target == NULL || query->target == source;
+
         for (size_t k = 0; k < reach->schema->relations.count; k++) {
             struct sql_relation *relation = reach->schema->relations.items[k];
-            if (is_meant(reach, relation, source->schema, source->name) && need(reach, relation) &&
-                sql_query_changes(query) && (query->target == NULL || query->target == source)) {
+            if (!is_meant(reach, relation, source->schema, source->name)) {
+                continue;
+            }
+            bool has_tables = need(reach, relation);
+            if (has_tables && may_be_target && sql_query_changes(query)) {
                 reach_target(reach, query, relation);
             }
         }
     }
+}
+
+/* The relation that DDL changes, or a new table with a foreign key. Otherwise NULL. */
+static const struct sql_relation *target_of_ddl(const struct sql_schema *schema,
+                                                const struct sql_statement *statement) {
+    if (statement->command != SQL_DEFINE) {
+        return NULL;
+    }
+    const struct sql_definition *definition = statement->definition;
+    if (definition->kind != SQL_CREATE_TABLE) {
+        return sql_define_target(schema, statement);
+    }
+
+    const struct sql_relation *created = sql_relation_find(schema, definition->schema, definition->name);
+    bool has_parent = created != NULL && created->parents.count > 0;
+    return has_parent ? created : NULL;
 }
 
 /* DDL and locks on whole tables also lock the parents and the children. */
@@ -175,16 +223,15 @@ static void reach_statement(struct reach *reach, const struct sql_statement *sta
     if (sql_define_skips(reach->schema, statement)) {
         return;
     }
+
     reach->place = statement->place;
     sql_reach_queries(statement->query, reach_query, reach);
-    if (statement->session < 0 && statement->command != SQL_TRUNCATE) {
+    bool is_setup = statement->session < 0;
+    if (is_setup && statement->command != SQL_TRUNCATE) {
         return;
     }
-    struct sql_relation *target = statement->command == SQL_DEFINE ? sql_define_target(reach->schema, statement) : NULL;
-    if (statement->command == SQL_DEFINE && statement->definition->kind == SQL_CREATE_TABLE) {
-        target = sql_relation_find(reach->schema, statement->definition->schema, statement->definition->name);
-        target = target != NULL && target->parents.count > 0 ? target : NULL;
-    }
+
+    const struct sql_relation *target = target_of_ddl(reach->schema, statement);
     for (size_t k = 0; k < reach->schema->relations.count; k++) {
         struct sql_relation *relation = reach->schema->relations.items[k];
         bool is_named = relation == target;
@@ -222,6 +269,7 @@ bool sql_define_tables(struct sql_schema *schema, const struct sql_script *scrip
                        struct sql_mistake *mistake) {
     struct reach reach = {.schema = schema, .store = store, .mistake = mistake};
     collect_references(&reach);
+
     reach_statements(&reach, &script->setup);
     reach_statements(&reach, &script->steps);
     reach_statements(&reach, &script->teardown);
@@ -232,6 +280,7 @@ bool sql_define_tables(struct sql_schema *schema, const struct sql_script *scrip
     for (size_t i = 0; i < script->invariants.count; i++) {
         reach_statement(&reach, script->invariants.items[i].statement);
     }
+
     vector_free(&reach.references);
     return !mistake->found;
 }

@@ -40,9 +40,11 @@ static void pass_relation(struct sql_pass *pass, struct sql_relation *relation) 
     pass_list(pass, relation->checks, struct sql_check);
     pass_list(pass, relation->parents, struct sql_reference *);
     pass_list(pass, relation->children, struct sql_reference *);
+
     for (size_t i = 0; i < relation->columns.count; i++) {
         pass_sequence(pass, relation->columns.items[i].sequence);
     }
+
     for (size_t i = 0; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
         pass_member(pass, index->is_pending);
