@@ -8,7 +8,10 @@
 #include "sim/sql/session/sql_stage.h"
 
 void sql_caveat_add_sentence(const char *words, struct text *out) {
-    text_add(out, "%s%s", out->length > 0 ? "; " : "", words);
+    if (out->length > 0) {
+        text_add(out, "; ");
+    }
+    text_add(out, "%s", words);
 }
 
 /* ---- Notes on statements ---- */
@@ -26,6 +29,7 @@ static void file_note(struct sql_caveat *notes, const struct sql_sample *sample,
     if (words->length == 0) {
         return;
     }
+
     size_t at = 0;
     while (at < NOTES_MAX && notes[at].count > 0 && strcmp(notes[at].words.bytes, words->bytes) != 0) {
         at++;
@@ -39,7 +43,10 @@ static void file_note(struct sql_caveat *notes, const struct sql_sample *sample,
     }
 
     if (note->count < PLACES_MAX) {
-        text_add(&note->places, "%s%zu", note->count > 0 ? ", " : "", sample->number);
+        if (note->count > 0) {
+            text_add(&note->places, ", ");
+        }
+        text_add(&note->places, "%zu", sample->number);
         if (sample->file != NULL) {
             text_add(&note->places, " of %s", sample->file);
         }
@@ -57,9 +64,11 @@ static void add_statements(const struct sql_evidence *evidence, struct text *out
         SCOPED_TEXT(words);
         sql_doubt_add(evidence, sample, &words);
         file_note(notes, sample, &words);
+
         text_clear(&words);
         sql_ignored_add(evidence, sample, &words);
         file_note(notes, sample, &words);
+
         text_clear(&words);
         sql_invalid_add(evidence, sample, &words);
         file_note(notes, sample, &words);
@@ -67,7 +76,7 @@ static void add_statements(const struct sql_evidence *evidence, struct text *out
 
     for (size_t i = 0; i <= NOTES_MAX && notes[i].count > 0; i++) {
         sql_caveat_add_sentence(evidence->coverage == SQL_COVERS_ONE_ORDER ? "in step" : "in line", out);
-        text_add(out, "%s %s, %s", notes[i].count > 1 ? "s" : "", notes[i].places.bytes, notes[i].words.bytes);
+        text_add(out, "%s %s, %s", text_plural(notes[i].count), notes[i].places.bytes, notes[i].words.bytes);
         text_free(&notes[i].words);
         text_free(&notes[i].places);
     }
@@ -172,7 +181,8 @@ static void add_settings(const struct sql_evidence *evidence, struct text *out) 
     }
 
     bool has_path = has_setting(&script->setup, "search_path") || has_setting(&script->steps, "search_path");
-    if ((has_path || sql_is_innodb(script->values.dialect)) && has_namesakes(evidence->server->schema)) {
+    bool may_choose_schema = has_path || sql_is_innodb(script->values.dialect);
+    if (may_choose_schema && has_namesakes(evidence->server->schema)) {
         sql_caveat_add_sentence(
             "two tables have the same name, and ccsim ignores search_path and USE. Write their schemas", out);
     }

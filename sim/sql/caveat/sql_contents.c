@@ -14,33 +14,47 @@ static bool source_uses_bytea(const struct sql_source *source) {
     }
 
     const struct sql_relation *relation = source->relation;
-    bool found = false;
     for (size_t i = 0; i < relation->columns.count; i++) {
-        found |= is_bytea(relation->columns.items[i].type) && (source->is_read[i] || relation->checks.count > 0);
+        if (!is_bytea(relation->columns.items[i].type)) {
+            continue;
+        }
+        if (source->is_read[i] || relation->checks.count > 0) {
+            return true;
+        }
     }
+
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
         for (size_t k = 0; k < index->declared; k++) {
-            found |= is_bytea(relation->columns.items[index->columns.items[k]].type);
+            if (is_bytea(relation->columns.items[index->columns.items[k]].type)) {
+                return true;
+            }
         }
     }
-    return found;
+    return false;
 }
 
 static bool may_use_bytea(const struct sql_evidence *evidence) {
-    bool found = evidence->server->script->invariants.count > 0;
-    for (size_t i = 0; i < evidence->samples.count && !found; i++) {
+    if (evidence->server->script->invariants.count > 0) {
+        return true;
+    }
+
+    for (size_t i = 0; i < evidence->samples.count; i++) {
         const struct sql_sample *sample = &evidence->samples.items[i];
         const struct sql_program *program = sample->program;
         if (program == NULL) {
             continue;
         }
-        found = strcasestr(sample->statement->text, "bytea") != NULL || source_uses_bytea(program->query->target);
+        if (strcasestr(sample->statement->text, "bytea") != NULL || source_uses_bytea(program->query->target)) {
+            return true;
+        }
         for (size_t k = 0; k < program->loops.count; k++) {
-            found |= source_uses_bytea(program->loops.items[k]->source);
+            if (source_uses_bytea(program->loops.items[k]->source)) {
+                return true;
+            }
         }
     }
-    return found;
+    return false;
 }
 
 /* ---- Sequences ---- */
@@ -49,8 +63,12 @@ static bool may_use_bytea(const struct sql_evidence *evidence) {
 static bool may_reach_maxvalue(const struct sql_evidence *evidence) {
     const struct sql_schema *schema = evidence->server->schema;
     int64_t limit = evidence->server->script->values.lowest_maxvalue;
+    if (limit == 0) {
+        return false;
+    }
+
     double reserve = evidence->coverage == SQL_COVERS_LOAD ? 1e8 : 1e3;
-    for (size_t i = 0; limit != 0 && i < schema->sequences.count; i++) {
+    for (size_t i = 0; i < schema->sequences.count; i++) {
         const struct sql_sequence *sequence = schema->sequences.items[i];
         if ((double)sequence->next + reserve * (double)sequence->step > (double)limit) {
             return true;
@@ -70,11 +88,12 @@ static bool may_have_other_zeros(const struct sql_query *query, size_t column, e
     if (query->verb == SQL_UNION && sql_is_innodb(dialect)) {
         return true;
     }
+
     if (expr->source != NULL && expr->source->query != NULL) {
         return may_have_other_zeros(expr->source->query, (size_t)expr->column, dialect);
     }
-    if (dialect == SQL_MYSQL && expr->op == SQL_FUNCTION && sql_same_name(expr->name, "round") &&
-        expr->args.count == 2) {
+    bool rounds_to_digits = expr->op == SQL_FUNCTION && sql_same_name(expr->name, "round") && expr->args.count == 2;
+    if (dialect == SQL_MYSQL && rounds_to_digits) {
         struct sql_type rounded = expr->args.items[0]->type;
         return rounded.has_scale && expr->args.items[1]->value > rounded.scale;
     }

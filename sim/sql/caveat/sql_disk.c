@@ -84,8 +84,9 @@ static void add_flush(const struct sql_evidence *evidence, struct text *out) {
 /* ---- SQLite's page cache ---- */
 
 static double number_of(const struct sql_script *script, const char *name, int64_t usual) {
+    const char *after_setup = last_value(&script->setup, name, "");
     int64_t number = 0;
-    if (!text_parse_integer(last_value(&script->steps, name, last_value(&script->setup, name, "")), &number)) {
+    if (!text_parse_integer(last_value(&script->steps, name, after_setup), &number)) {
         return (double)usual;
     }
     return (double)number;
@@ -110,15 +111,19 @@ static double dirty_pages(const struct sql_evidence *evidence, const struct sql_
         }
     }
 
-    double pages = fmin((double)sample->rows, 1 + rows * row_bytes / page_bytes);
-    return pages * (double)relation->indexes.count + (double)strlen(sample->statement->text) / page_bytes;
+    double table_pages = 1 + rows * row_bytes / page_bytes;
+    double pages_per_index = fmin((double)sample->rows, table_pages);
+    double literal_pages = (double)strlen(sample->statement->text) / page_bytes;
+    return pages_per_index * (double)relation->indexes.count + literal_pages;
 }
 
 static bool may_spill(const struct sql_evidence *evidence) {
     const struct sql_script *script = evidence->server->script;
-    double page_bytes = fmax(512, number_of(script, "page_size", 4096));
-    double cache_pages = number_of(script, "cache_size", -2000);
-    if (cache_pages < 0) { /* the size is in KiB */
+    enum { DEFAULT_PAGE_SIZE = 4096, DEFAULT_CACHE_SIZE = -2000 };
+    const double page_bytes_min = 512;
+    double page_bytes = fmax(page_bytes_min, number_of(script, "page_size", DEFAULT_PAGE_SIZE));
+    double cache_pages = number_of(script, "cache_size", DEFAULT_CACHE_SIZE);
+    if (cache_pages < 0) { /* a negative size is in KiB */
         cache_pages *= -1024 / page_bytes;
     }
 

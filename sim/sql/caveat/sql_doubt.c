@@ -10,8 +10,8 @@ bool sql_doubt_locks_path(const struct sql_doubt *doubt) {
         return true;
     }
     const struct sql_query *top = doubt->sample->program->query;
-    return sql_is_innodb(doubt->dialect) &&
-           (sql_doubt_locks_rows(doubt) || sql_query_changes(top) || top->is_of_command);
+    bool is_locking_read = sql_doubt_locks_rows(doubt) || sql_query_changes(top) || top->is_of_command;
+    return sql_is_innodb(doubt->dialect) && is_locking_read;
 }
 
 size_t sql_doubt_table_rows(const struct sql_doubt *doubt) {
@@ -24,8 +24,12 @@ size_t sql_doubt_table_rows(const struct sql_doubt *doubt) {
 }
 
 const struct sql_loop *sql_doubt_loop_of(const struct sql_doubt *doubt, const struct sql_query *query, size_t number) {
+    if (number >= query->sources.count) {
+        return NULL;
+    }
+
     const struct sql_program *program = doubt->sample->program;
-    for (size_t i = 0; i < program->loops.count && number < query->sources.count; i++) {
+    for (size_t i = 0; i < program->loops.count; i++) {
         const struct sql_loop *loop = program->loops.items[i];
         if (loop->source == query->sources.items[number] && loop->source->relation != NULL) {
             return loop;
@@ -46,7 +50,8 @@ bool sql_doubt_uses_key(const struct sql_loop *loop, const struct sql_expr *expr
 static bool has_equality(const struct sql_loop *loop, int column) {
     for (size_t i = 0; i < loop->conditions.count; i++) {
         const struct sql_expr *test = loop->conditions.items[i];
-        if ((test->op == SQL_EQ || test->op == SQL_IS_NULL) && sql_expr_uses_column(test, loop->source, column)) {
+        bool fixes_value = test->op == SQL_EQ || test->op == SQL_IS_NULL;
+        if (fixes_value && sql_expr_uses_column(test, loop->source, column)) {
             return true;
         }
     }
@@ -108,7 +113,8 @@ static bool takes_locks(const struct sql_sample *sample) {
     const struct sql_program *program = sample->program;
     for (size_t i = 0; i < program->loops.count; i++) {
         const struct sql_source *source = program->loops.items[i]->source;
-        if (source->strength != SQL_UNLOCKED || (source->home != NULL && source->home->target == source)) {
+        bool is_target = source->home != NULL && source->home->target == source;
+        if (source->strength != SQL_UNLOCKED || is_target) {
             return true;
         }
     }
@@ -145,7 +151,8 @@ static void apply(sql_doubt_rule *const *rules, bool (*matters)(const struct sql
 
 void sql_doubt_add(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out) {
     enum sql_dialect dialect = evidence->server->script->values.dialect;
-    if (!evidence->has_product || dialect == SQL_SQLITE || sample->program == NULL || !takes_locks(sample)) {
+    bool has_row_locks = evidence->has_product && dialect != SQL_SQLITE;
+    if (!has_row_locks || sample->program == NULL || !takes_locks(sample)) {
         return;
     }
 

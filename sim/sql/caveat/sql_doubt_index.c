@@ -6,6 +6,19 @@
 
 static bool is_list(const struct sql_loop *loop) { return loop->range.count > 0 && loop->range.items[0].op == SQL_IN; }
 
+static bool innodb_locks_path(const struct sql_doubt *doubt) {
+    return sql_is_innodb(doubt->dialect) && sql_doubt_locks_path(doubt);
+}
+
+/* Whether the search reads a range of an index that neither a hint nor ORDER BY asks for. */
+static bool is_free_range(const struct sql_doubt *doubt) {
+    return doubt->loop->way == SQL_BY_RANGE && doubt->source->index_hint == NULL && doubt->query->order.count == 0;
+}
+
+static bool has_needed_columns(const struct sql_index *index, const struct sql_source *source) {
+    return sql_holds_rows(index) || sql_plan_covers(index, source);
+}
+
 static void add_unused_index(const struct sql_doubt *doubt, struct text *out) {
     if (sql_loop_is_doubtful(doubt->loop, doubt->dialect)) {
         text_add(out,
@@ -17,31 +30,36 @@ static void add_unused_index(const struct sql_doubt *doubt, struct text *out) {
  * first column if that index has all needed columns. */
 static const struct sql_index *rival_of(const struct sql_doubt *doubt) {
     const struct sql_loop *loop = doubt->loop;
+    if (loop->rival != NULL) {
+        return loop->rival;
+    }
+    bool is_innodb_select = sql_is_innodb(doubt->dialect) && doubt->query->verb == SQL_SELECT;
+    if (!is_innodb_select || !is_free_range(doubt) || has_needed_columns(loop->index, doubt->source)) {
+        return NULL;
+    }
+
     const struct sql_relation *relation = doubt->source->relation;
-    bool fetches = sql_is_innodb(doubt->dialect) && doubt->query->verb == SQL_SELECT && loop->way == SQL_BY_RANGE &&
-                   doubt->source->index_hint == NULL && doubt->query->order.count == 0 &&
-                   !sql_holds_rows(loop->index) && !sql_plan_covers(loop->index, doubt->source);
-    for (size_t i = 0; fetches && loop->rival == NULL && i < relation->indexes.count; i++) {
+    for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        if (!index->is_pending && index->columns.items[0] == loop->index->columns.items[0] &&
-            (sql_holds_rows(index) || sql_plan_covers(index, doubt->source))) {
+        bool begins_alike = index->columns.items[0] == loop->index->columns.items[0];
+        if (!index->is_pending && begins_alike && has_needed_columns(index, doubt->source)) {
             return index;
         }
     }
-    return loop->rival;
+    return NULL;
 }
 
 /* InnoDB can intersect two indexes whose columns are all fixed, because their entries then have the same order.
  * A merge locks entries and rows in turns, so even statements that match different rows can deadlock. */
 static void add_index_merge(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_index *own = doubt->loop->index;
-    if (!sql_is_innodb(doubt->dialect) || !sql_doubt_locks_path(doubt) || doubt->loop->way != SQL_BY_RANGE ||
-        doubt->source->index_hint != NULL || !sql_doubt_fixes_index(doubt->loop, own)) {
+    bool is_unhinted_range = doubt->loop->way == SQL_BY_RANGE && doubt->source->index_hint == NULL;
+    if (!innodb_locks_path(doubt) || !is_unhinted_range || !sql_doubt_fixes_index(doubt->loop, own)) {
         return;
     }
 
     const struct sql_relation *relation = own->relation;
-    for (size_t i = 0; i < relation->indexes.count && out->length == 0; i++) {
+    for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *other = relation->indexes.items[i];
         SCOPED_TEXT(further);
         for (size_t k = 0; k < other->declared; k++) {
@@ -56,9 +74,11 @@ static void add_index_merge(const struct sql_doubt *doubt, struct text *out) {
                      "indexes, which can deadlock. To avoid that, add an index on (",
                      own->name, other->name, other->name);
             for (size_t k = 0; k < own->declared; k++) {
-                text_add(out, "%s%s", k > 0 ? ", " : "", relation->columns.items[own->columns.items[k]].name);
+                text_add(out, "%s%s", text_separator(k, own->declared, ", "),
+                         relation->columns.items[own->columns.items[k]].name);
             }
             text_add(out, "%s)", further.bytes);
+            return;
         }
     }
 }
@@ -73,20 +93,35 @@ static void add_rival(const struct sql_doubt *doubt, struct text *out) {
 /* Whether `rows` is at least a quarter of the table's size. */
 static bool is_much(const struct sql_doubt *doubt, size_t rows) { return 4 * rows >= sql_doubt_table_rows(doubt); }
 
-static void add_wide_range(const struct sql_doubt *doubt, struct text *out) {
+/* Whether the search reads so much of its secondary index that the server may prefer a scan. */
+static bool is_wide(const struct sql_doubt *doubt) {
+    enum { MANY_ROWS = 8 };
     const struct sql_loop *loop = doubt->loop;
-    if (!sql_is_innodb(doubt->dialect) || !sql_doubt_locks_path(doubt) || loop->index == NULL ||
-        sql_holds_rows(loop->index) || doubt->source->index_hint != NULL) {
+    bool has_limit = doubt->query->limit != NULL;
+    size_t rows = doubt->sample->rows;
+
+    if (loop->way == SQL_BY_ORDER) {
+        if (loop->extreme || sql_plan_covers(loop->index, doubt->source)) {
+            return false;
+        }
+        bool finds_much = rows > 1 && is_much(doubt, rows);
+        return !has_limit || finds_much;
+    }
+
+    if (loop->way != SQL_BY_RANGE || has_limit) {
+        return false;
+    }
+    bool is_open = loop->equal.count == 0 && loop->range.count == 1 && sql_operator_is_range(loop->range.items[0].op);
+    bool finds_many = rows >= MANY_ROWS && is_much(doubt, rows);
+    return is_open || finds_many;
+}
+
+static void add_wide_range(const struct sql_doubt *doubt, struct text *out) {
+    const struct sql_index *index = doubt->loop->index;
+    if (index == NULL || sql_holds_rows(index) || doubt->source->index_hint != NULL) {
         return;
     }
-    bool has_limit = doubt->query->limit != NULL;
-    bool is_open = loop->equal.count == 0 && loop->range.count == 1 && sql_operator_is_range(loop->range.items[0].op);
-    enum { MANY_ROWS = 8 };
-    size_t rows = doubt->sample->rows;
-    bool may_sort = loop->way == SQL_BY_ORDER && !loop->extreme && !sql_plan_covers(loop->index, doubt->source) &&
-                    (!has_limit || (rows > 1 && is_much(doubt, rows)));
-    if (may_sort ||
-        (loop->way == SQL_BY_RANGE && !has_limit && (is_open || (rows >= MANY_ROWS && is_much(doubt, rows))))) {
+    if (innodb_locks_path(doubt) && is_wide(doubt)) {
         sql_doubt_add_scan(doubt, out);
     }
 }
@@ -94,10 +129,11 @@ static void add_wide_range(const struct sql_doubt *doubt, struct text *out) {
 /* InnoDB prefers all of a small index that covers the query to a large part of the primary key. */
 static void add_covering_scan(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_loop *loop = doubt->loop;
-    if (!sql_is_innodb(doubt->dialect) || !sql_doubt_locks_path(doubt) || loop->way != SQL_BY_RANGE ||
-        loop->range.count == 0 || !sql_holds_rows(loop->index) || doubt->query->order.count > 0) {
+    bool is_primary_range = loop->way == SQL_BY_RANGE && loop->range.count > 0 && sql_holds_rows(loop->index);
+    if (!innodb_locks_path(doubt) || !is_primary_range || doubt->query->order.count > 0) {
         return;
     }
+
     const struct sql_index *index = sql_plan_covering(doubt->source);
     size_t rows = is_list(loop) ? loop->range.items[0].args.count : doubt->sample->rows;
     if (index != NULL && rows > 1 && is_much(doubt, rows)) {
@@ -125,20 +161,37 @@ static bool follows_move(const struct sql_doubt *doubt) {
 }
 
 /* Rows are usually stored in the order of an integer primary key. Entries with equal values are in the stored order. */
+static bool follows_stored_order(const struct sql_loop *loop) {
+    const struct sql_index *index = loop->index;
+    if (loop->equal.count == index->declared) {
+        return true;
+    }
+    if (!index->primary) {
+        return false;
+    }
+    int first_free_column = index->columns.items[loop->equal.count];
+    return loop->source->relation->columns.items[first_free_column].type.kind == SQL_INTEGER;
+}
+
+static bool may_differ_from_heap_order(const struct sql_doubt *doubt) {
+    const struct sql_loop *loop = doubt->loop;
+    bool has_limit = doubt->query->limit != NULL;
+    if (follows_stored_order(loop)) {
+        return has_limit && follows_move(doubt);
+    }
+    if (is_list(loop)) {
+        return loop->range.items[0].args.count > 1;
+    }
+    return has_limit || doubt->sample->rows > 1;
+}
+
 static void add_heap_order(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_loop *loop = doubt->loop;
-    if (doubt->dialect != SQL_POSTGRES || !sql_doubt_locks_rows(doubt) || loop->way != SQL_BY_RANGE ||
-        sql_loop_has_keys(loop) || doubt->source->index_hint != NULL || doubt->query->order.count > 0) {
+    if (doubt->dialect != SQL_POSTGRES || !sql_doubt_locks_rows(doubt)) {
         return;
     }
-    bool has_limit = doubt->query->limit != NULL;
-    bool has_several = is_list(loop) ? loop->range.items[0].args.count > 1 : has_limit || doubt->sample->rows > 1;
-    bool is_stored_order =
-        loop->equal.count == loop->index->declared ||
-        (loop->index->primary &&
-         doubt->source->relation->columns.items[loop->index->columns.items[loop->equal.count]].type.kind ==
-             SQL_INTEGER);
-    if (is_stored_order ? has_limit && follows_move(doubt) : has_several) {
+
+    if (is_free_range(doubt) && !sql_loop_has_keys(loop) && may_differ_from_heap_order(doubt)) {
         text_add(out, "ccsim locks the rows in the order of ");
         sql_doubt_add_index(loop->index, out);
         text_add(
@@ -163,13 +216,21 @@ static bool sorts_by(const struct sql_doubt *doubt, const struct sql_index *inde
  * With ORDER BY, it changes whether the search can stop early, which only SIREAD locks show. */
 static void add_moved_nulls(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_loop *loop = doubt->loop;
+    if (loop->way == SQL_BY_KEY) {
+        return;
+    }
+
     const struct sql_relation *relation = doubt->source->relation;
-    for (size_t i = 0; i < relation->indexes.count && loop->way != SQL_BY_KEY; i++) {
+    for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
+        if (!index->moves_nulls) {
+            continue;
+        }
+
         bool follows_index =
             index == loop->index && loop->equal.count < index->declared && doubt->query->order.count == 0;
         bool may_stop = doubt->query->limit != NULL && sorts_by(doubt, index) && sql_doubt_locks_path(doubt);
-        if (index->moves_nulls && (follows_index || may_stop)) {
+        if (follows_index || may_stop) {
             text_add(out,
                      "ccsim ignores NULLS FIRST and NULLS LAST in the index %s. The server may read other rows, "
                      "and have other conflicts",
@@ -185,12 +246,13 @@ static bool has_long_text(const struct sql_values *values, const struct sql_expr
         return true;
     }
 
-    bool found = expr->op == SQL_VALUE && sql_kind_of(values, expr->value) == SQL_TEXT &&
-                 (int64_t)strlen(sql_text_of(values, expr->value)) >= length;
-    for (size_t i = 0; i < expr->args.count && !found; i++) {
-        found = has_long_text(values, expr->args.items[i], length);
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (has_long_text(values, expr->args.items[i], length)) {
+            return true;
+        }
     }
-    return found;
+    bool is_text = expr->op == SQL_VALUE && sql_kind_of(values, expr->value) == SQL_TEXT;
+    return is_text && (int64_t)strlen(sql_text_of(values, expr->value)) >= length;
 }
 
 static void add_prefix(const struct sql_doubt *doubt, struct text *out) {
@@ -198,6 +260,7 @@ static void add_prefix(const struct sql_doubt *doubt, struct text *out) {
     if (index == NULL || index->prefix == 0 || !sql_doubt_locks_path(doubt)) {
         return;
     }
+
     if (doubt->loop->way == SQL_BY_ORDER) {
         text_add(out,
                  "ccsim takes the order from the index %s, which has only a prefix of its column. The server "
@@ -207,10 +270,10 @@ static void add_prefix(const struct sql_doubt *doubt, struct text *out) {
     }
 
     for (size_t i = 0; i < doubt->loop->conditions.count; i++) {
-        if (out->length == 0 &&
-            has_long_text(&doubt->evidence->server->script->values, doubt->loop->conditions.items[i], index->prefix)) {
+        if (has_long_text(&doubt->evidence->server->script->values, doubt->loop->conditions.items[i], index->prefix)) {
             text_add(out, "ccsim ignores that the index %s has only a prefix of its column. ", index->name);
             text_add(out, "The server locks all rows that share the prefix");
+            return;
         }
     }
 }

@@ -3,17 +3,26 @@
 
 /* Whether InnoDB locks all of a table, and joins each row with several rows of `inner`. The reverse is often cheaper. */
 static bool scans_parent(const struct sql_doubt *doubt, const struct sql_loop *inner) {
-    return sql_is_innodb(doubt->dialect) && sql_doubt_locks_path(doubt) && doubt->loop->way == SQL_BY_ALL &&
-           inner != NULL && inner->way != SQL_BY_KEY && !inner->source->left;
+    bool locks_all = sql_is_innodb(doubt->dialect) && sql_doubt_locks_path(doubt) && doubt->loop->way == SQL_BY_ALL;
+    bool joins_several = inner != NULL && inner->way != SQL_BY_KEY && !inner->source->left;
+    return locks_all && joins_several;
 }
 
 /* Whether the source has a condition that an index answers without another table. */
 static bool has_own_start(const struct sql_source *source, const struct sql_exprs *conditions) {
-    for (size_t i = 0; source->relation != NULL && i < conditions->count; i++) {
+    if (source->relation == NULL) {
+        return false;
+    }
+
+    for (size_t i = 0; i < conditions->count; i++) {
         const struct sql_expr *test = conditions->items[i];
-        bool is_own = test->uses == source->bit && test->args.count > 0 && !(source->left && test->op == SQL_IS_NULL);
-        for (size_t k = 0; is_own && k < source->relation->indexes.count; k++) {
-            const struct sql_expr *column = test->args.items[0];
+        bool tests_missing_row = source->left && test->op == SQL_IS_NULL;
+        if (test->uses != source->bit || test->args.count == 0 || tests_missing_row) {
+            continue;
+        }
+
+        const struct sql_expr *column = test->args.items[0];
+        for (size_t k = 0; k < source->relation->indexes.count; k++) {
             if (column->source == source && column->column == source->relation->indexes.items[k]->columns.items[0]) {
                 return true;
             }
@@ -24,27 +33,34 @@ static bool has_own_start(const struct sql_source *source, const struct sql_expr
 
 /* Whether the search takes its key from a table that comes before it. */
 static bool is_inner(const struct sql_loop *loop) {
-    bool found = false;
     for (size_t i = 0; i < loop->equal.count; i++) {
-        found |= loop->equal.items[i].op == SQL_EQ && loop->equal.items[i].args.items[0]->uses != 0;
+        const struct sql_bound *bound = &loop->equal.items[i];
+        if (bound->op == SQL_EQ && bound->args.items[0]->uses != 0) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 static void add_join_order(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_query *query = doubt->query;
     const struct sql_loop *loop = doubt->loop;
-    if (query->sources.count < 2 || query->sources.items[0] != doubt->source || loop->way == SQL_BY_KEY ||
-        (query->outer == 0 && is_inner(loop))) {
+    bool is_first_of_join = query->sources.count > 1 && query->sources.items[0] == doubt->source;
+    bool is_searched_later = query->outer == 0 && is_inner(loop);
+    if (!is_first_of_join || is_searched_later || loop->way == SQL_BY_KEY) {
         return;
     }
-    bool is_blind = loop->way == SQL_BY_ALL && loop->conditions.count == 0 && query->where != NULL &&
-                    !query->sources.items[1]->left;
+
+    bool keeps_all_rows = loop->way == SQL_BY_ALL && loop->conditions.count == 0;
+    bool filters_only_others = keeps_all_rows && query->where != NULL && !query->sources.items[1]->left;
     bool has_choice = scans_parent(doubt, sql_doubt_loop_of(doubt, query, 1));
-    for (size_t i = 1; i < query->sources.count && sql_doubt_locks_path(doubt); i++) {
-        has_choice |= has_own_start(query->sources.items[i], &query->conditions);
+    if (sql_doubt_locks_path(doubt)) {
+        for (size_t i = 1; i < query->sources.count; i++) {
+            has_choice |= has_own_start(query->sources.items[i], &query->conditions);
+        }
     }
-    if (is_blind || has_choice) {
+
+    if (filters_only_others || has_choice) {
         text_add(
             out,
             "ccsim joins in the written order, so it %s %s. If EXPLAIN begins with another table, write that table first",
@@ -53,28 +69,42 @@ static void add_join_order(const struct sql_doubt *doubt, struct text *out) {
 }
 
 static void add_subquery_order(const struct sql_doubt *doubt, struct text *out) {
-    for (size_t i = 0;
-         doubt->loop->way == SQL_BY_ALL && sql_doubt_locks_path(doubt) && i < doubt->query->conditions.count; i++) {
+    if (doubt->loop->way != SQL_BY_ALL || !sql_doubt_locks_path(doubt)) {
+        return;
+    }
+
+    for (size_t i = 0; i < doubt->query->conditions.count; i++) {
         const struct sql_expr *test = doubt->query->conditions.items[i];
-        const struct sql_query *inner = test->op == SQL_EXISTS || test->op == SQL_IN_QUERY ? test->query : NULL;
-        if (inner != NULL && (inner->outer & doubt->source->bit) != 0 && inner->sources.count > 0 &&
-            (inner->conditions.count > 1 || scans_parent(doubt, sql_doubt_loop_of(doubt, inner, 0))) &&
-            inner->aggregates.count == 0 && out->length == 0) {
+        const struct sql_query *inner = test->query;
+        bool may_become_join = test->op == SQL_EXISTS || test->op == SQL_IN_QUERY;
+        if (!may_become_join || inner == NULL) {
+            continue;
+        }
+        bool is_correlated = (inner->outer & doubt->source->bit) != 0;
+        if (!is_correlated || inner->sources.count == 0 || inner->aggregates.count > 0) {
+            continue;
+        }
+
+        if (inner->conditions.count > 1 || scans_parent(doubt, sql_doubt_loop_of(doubt, inner, 0))) {
             text_add(
                 out,
                 "ccsim scans all of %s. The server may begin with the subquery, and lock less. To see that plan, write a join that begins with %s",
                 doubt->source->relation->name, inner->sources.items[0]->alias);
+            return;
         }
     }
 }
 
 /* MySQL turns an IN subquery into a join. If the subquery has no index, the join may begin with either table. */
 static void add_outer_scan(const struct sql_doubt *doubt, struct text *out) {
-    const struct sql_bound *bound = doubt->loop->equal.items;
-    if (doubt->dialect != SQL_MYSQL || !sql_doubt_locks_path(doubt) || doubt->loop->equal.count == 0 ||
-        bound->op != SQL_IN_QUERY || doubt->source->index_hint != NULL) {
+    if (doubt->dialect != SQL_MYSQL || !sql_doubt_locks_path(doubt) || doubt->source->index_hint != NULL) {
         return;
     }
+    const struct sql_bound *bound = doubt->loop->equal.items;
+    if (doubt->loop->equal.count == 0 || bound->op != SQL_IN_QUERY) {
+        return;
+    }
+
     const struct sql_loop *inner = sql_doubt_loop_of(doubt, bound->condition->query, 0);
     if (inner != NULL && inner->way == SQL_BY_ALL) {
         text_add(out, "ccsim begins with the subquery. The server may scan all of %s instead. To see that plan, write ",
@@ -85,9 +115,13 @@ static void add_outer_scan(const struct sql_doubt *doubt, struct text *out) {
 
 /* A hash join or a merge join of PostgreSQL meets the rows in another order than nested loops. */
 static void add_join_method(const struct sql_doubt *doubt, struct text *out) {
+    if (doubt->dialect != SQL_POSTGRES || !sql_doubt_locks_rows(doubt)) {
+        return;
+    }
+
     bool has_several = doubt->sample->rows > 1 || doubt->sample->is_victim;
-    if (doubt->dialect == SQL_POSTGRES && sql_doubt_locks_rows(doubt) && is_inner(doubt->loop) &&
-        doubt->query->outer == 0 && doubt->query->order.count == 0 && has_several) {
+    bool is_joined = is_inner(doubt->loop) && doubt->query->outer == 0;
+    if (is_joined && has_several && doubt->query->order.count == 0) {
         text_add(
             out,
             "ccsim locks the rows of %s in the order in which the join finds them. The server may lock them in their stored order",
@@ -97,10 +131,13 @@ static void add_join_method(const struct sql_doubt *doubt, struct text *out) {
 
 /* Only a subquery can stop early here, because sql_each_derived refuses a LIMIT on such a query. */
 static void add_shared_with(const struct sql_doubt *doubt, struct text *out) {
+    if (doubt->dialect != SQL_POSTGRES || !sql_doubt_locks_rows(doubt)) {
+        return;
+    }
+
     bool is_shared = doubt->query->verb == SQL_SELECT && doubt->query->emitted->readers > 1;
     bool has_several = doubt->loop->way != SQL_BY_KEY && doubt->query->limit == NULL;
-    if (doubt->dialect == SQL_POSTGRES && is_shared && has_several && sql_doubt_locks_rows(doubt) &&
-        doubt->sample->statement->contains.subquery) {
+    if (is_shared && has_several && doubt->sample->statement->contains.subquery) {
         text_add(out,
                  "ccsim locks all rows of the query in WITH. The server locks only the rows that the statement needs");
     }

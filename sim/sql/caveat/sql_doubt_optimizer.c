@@ -6,8 +6,12 @@
 #include "sim/sql/caveat/sql_doubt.h"
 
 static bool is_indexed(const struct sql_doubt *doubt, const struct sql_expr *expr) {
+    if (expr->source != doubt->source) {
+        return false;
+    }
+
     const struct sql_relation *relation = doubt->source->relation;
-    for (size_t i = 0; i < relation->indexes.count && expr->source == doubt->source; i++) {
+    for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
         if (!index->is_pending && sql_numbers_have(&index->columns, index->declared, expr->column)) {
             return true;
@@ -38,6 +42,10 @@ static void add_extremes(const struct sql_doubt *doubt, struct text *out) {
 }
 
 static void add_groups(const struct sql_doubt *doubt, struct text *out) {
+    if (doubt->loop->way == SQL_BY_KEY) {
+        return;
+    }
+
     const struct sql_query *query = doubt->query;
     bool groups = query->group.count > 0 && is_indexed(doubt, query->group.items[0]);
     bool is_distinct = query->distinct && is_indexed(doubt, query->items.items[0].expr);
@@ -46,7 +54,7 @@ static void add_groups(const struct sql_doubt *doubt, struct text *out) {
         is_distinct |= call->distinct && is_indexed(doubt, call->args.items[0]);
     }
 
-    if ((groups || is_distinct) && doubt->loop->way != SQL_BY_KEY) {
+    if (groups || is_distinct) {
         text_add(out,
                  "ccsim's plan uses no index for GROUP BY or DISTINCT. The server may use one, and lock fewer rows");
     }
@@ -81,18 +89,23 @@ static bool may_read_much(const struct sql_doubt *doubt) {
     }
 
     /* MySQL keeps to an index for equalities. MariaDB does so in a tiny table. */
-    if (loop->range.count == 0 && (doubt->dialect == SQL_MYSQL || table_rows <= TINY_TABLE_ROWS)) {
+    bool keeps_to_index = doubt->dialect == SQL_MYSQL || table_rows <= TINY_TABLE_ROWS;
+    if (loop->range.count == 0 && keeps_to_index) {
         return false;
     }
 
     bool sorts = sql_doubt_plan(doubt) != NULL && sql_doubt_plan(doubt)->sorts;
-    bool hides_count = (query->limit != NULL && sorts) || query->aggregates.count > 0;
-    return hides_count || (rows >= FEW_ROWS && rows * RANGE_SHARE > table_rows);
+    bool limits_after_sort = query->limit != NULL && sorts;
+    if (limits_after_sort || query->aggregates.count > 0) {
+        return true; /* the result does not show how many rows the search has read */
+    }
+    return rows >= FEW_ROWS && rows * RANGE_SHARE > table_rows;
 }
 
 static void add_table_scan(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_index *index = doubt->loop->index;
-    if (index == NULL || sql_holds_rows(index) || doubt->source->index_hint != NULL || doubt->loop->extreme) {
+    bool is_secondary = index != NULL && !sql_holds_rows(index);
+    if (!is_secondary || doubt->source->index_hint != NULL || doubt->loop->extreme) {
         return;
     }
 
@@ -105,7 +118,8 @@ static void add_table_scan(const struct sql_doubt *doubt, struct text *out) {
 static void add_missing_minimum(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_loop *loop = doubt->loop;
     bool is_lenient = doubt->sample->level < LEVEL_RR && sql_doubt_locks_rows(doubt);
-    if (is_lenient && loop->extreme && loop->way == SQL_BY_RANGE && !loop->backwards) {
+    bool seeks_minimum = loop->extreme && loop->way == SQL_BY_RANGE && !loop->backwards;
+    if (is_lenient && seeks_minimum) {
         text_add(out, "if MIN finds no row, the server's plan keeps a lock on the next row");
     }
 }
@@ -114,12 +128,13 @@ static void add_missing_minimum(const struct sql_doubt *doubt, struct text *out)
 static void add_extended_key(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_loop *loop = doubt->loop;
     bool changes_by_key = doubt->query->target == doubt->source && loop->index != NULL && sql_holds_rows(loop->index);
-    if (doubt->dialect != SQL_MARIADB || !changes_by_key || doubt->source->index_hint != NULL) {
+    bool has_choice = doubt->source->index_hint == NULL && loop->filters.count > 0;
+    if (doubt->dialect != SQL_MARIADB || !changes_by_key || !has_choice) {
         return;
     }
 
     const struct sql_relation *relation = doubt->source->relation;
-    for (size_t i = 1; i < relation->indexes.count && loop->filters.count > 0; i++) {
+    for (size_t i = 1; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
         if (!index->unique && sql_doubt_fixes_index(loop, index)) {
             sql_doubt_add_rival(doubt, index, out);

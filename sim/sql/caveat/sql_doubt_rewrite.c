@@ -21,14 +21,21 @@ static bool has_part(const struct sql_query *outer, const struct sql_query *inne
     if (outer == NULL) {
         return false;
     }
+    if (has_part(outer->input, inner, op)) {
+        return true;
+    }
 
     struct sql_arena arena = {0};
     struct sql_exprs subqueries = {0};
     sql_query_subqueries(&arena, outer, &subqueries);
-    bool found = has_part(outer->input, inner, op);
-    for (size_t i = 0; i < subqueries.count && !found; i++) {
+    bool found = false;
+    for (size_t i = 0; i < subqueries.count; i++) {
         const struct sql_expr *subquery = subqueries.items[i];
-        found = (subquery->query == inner && subquery->op == op) || has_part(subquery->query, inner, op);
+        bool is_wanted = subquery->query == inner && subquery->op == op;
+        if (is_wanted || has_part(subquery->query, inner, op)) {
+            found = true;
+            break;
+        }
     }
     sql_arena_free(&arena);
     return found;
@@ -45,8 +52,9 @@ static void add_exists_columns(const struct sql_doubt *doubt, struct text *out) 
     if (index == NULL || sql_holds_rows(index) || sql_plan_covers(index, doubt->source)) {
         return;
     }
-    if (doubt->query->items.items != NULL && doubt->query->items.items[0].expr->uses != 0 &&
-        is_inside(doubt, SQL_EXISTS)) {
+
+    bool selects_column = doubt->query->items.items != NULL && doubt->query->items.items[0].expr->uses != 0;
+    if (selects_column && is_inside(doubt, SQL_EXISTS)) {
         text_add(out, "for EXISTS, the server may lock only the index %s, and no row. To see that plan, write SELECT 1",
                  index->name);
     }
@@ -102,32 +110,48 @@ static bool may_turn(const struct sql_doubt *doubt, const struct sql_expr *subqu
     bool has_one_row = inner != NULL && is_constant(inner);
     if (is_constant(doubt->loop)) {
         bool reads_many = subquery->op == SQL_IN_QUERY && !has_one_row;
-        return locks_inner && (reads_many || (inner != NULL && retests_key(inner)));
+        bool may_read_less = reads_many || (inner != NULL && retests_key(inner));
+        return locks_inner && may_read_less;
     }
 
     if (subquery->op == SQL_EXISTS) {
+        bool is_correlated = subquery->query->outer != 0;
+        if (!is_correlated) {
+            return false;
+        }
         bool has_choice = inner == NULL || inner->way == SQL_BY_ALL || subquery->query->conditions.count > 1;
         bool scans_outer = doubt->loop->equal.count == 0 && locks_inner;
-        return subquery->query->outer != 0 && (has_choice || scans_outer || doubt->query->limit != NULL);
+        return has_choice || scans_outer || doubt->query->limit != NULL;
     }
+
+    /* The subquery is that of an IN. */
     if (doubt->dialect == SQL_MARIADB || doubt->query->limit != NULL || doubt->query->order.count > 0) {
         return true;
     }
+    if (has_one_row) {
+        return false;
+    }
     bool gives_only_key = doubt->query->conditions.count == 1 && doubt->loop->way == SQL_BY_KEY;
-    bool has_other_search =
-        locks_inner && inner != NULL &&
-        (inner->equal.count == 0 || sql_doubt_uses_key(inner, subquery->query->items.items[0].expr));
-    return !has_one_row && (!gives_only_key || has_other_search);
+    if (!gives_only_key) {
+        return true;
+    }
+
+    /* The order is clear, but the subquery may use another index. */
+    if (!locks_inner || inner == NULL) {
+        return false;
+    }
+    return inner->equal.count == 0 || sql_doubt_uses_key(inner, subquery->query->items.items[0].expr);
 }
 
 static void add_semijoin(const struct sql_doubt *doubt, struct text *out) {
     const char *table = doubt->source->relation->name;
-    for (size_t i = 0; i < doubt->query->conditions.count && out->length == 0; i++) {
+    for (size_t i = 0; i < doubt->query->conditions.count; i++) {
         const struct sql_expr *test = doubt->query->conditions.items[i];
         if (test->op == SQL_NOT) {
             test = test->args.items[0];
         }
-        if ((test->op != SQL_IN_QUERY && test->op != SQL_EXISTS) || !may_turn(doubt, test)) {
+        bool may_become_join = test->op == SQL_IN_QUERY || test->op == SQL_EXISTS;
+        if (!may_become_join || !may_turn(doubt, test)) {
             continue;
         }
 
@@ -143,6 +167,7 @@ static void add_semijoin(const struct sql_doubt *doubt, struct text *out) {
                      "the plan with EXPLAIN",
                      table);
         }
+        return;
     }
 }
 
@@ -156,23 +181,26 @@ static bool has_subquery(const struct sql_expr *expr) {
 }
 
 /* The optimizer itself tests a condition that needs no row. It knows the columns that an equality fixes. */
+static bool has_early_subquery(const struct sql_loop *loop, const struct sql_exprs *tests) {
+    for (size_t i = 0; i < tests->count; i++) {
+        const struct sql_expr *test = tests->items[i];
+        if (!has_subquery(test)) {
+            continue;
+        }
+        if (test->uses == 0 || sql_doubt_uses_key(loop, test)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void add_early_subquery(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_loop *loop = doubt->loop;
-    for (size_t i = 0; i < loop->filters.count + loop->after.count; i++) {
-        const struct sql_expr *test = NULL;
-        if (i < loop->filters.count) {
-            test = loop->filters.items[i];
-        } else {
-            test = loop->after.items[i - loop->filters.count];
-        }
-
-        if (has_subquery(test) && (test->uses == 0 || sql_doubt_uses_key(loop, test))) {
-            text_add(out,
-                     "ccsim's plan locks rows of %s before it tests the subquery. The server may test it first, and "
-                     "then lock no row",
-                     doubt->source->relation->name);
-            return;
-        }
+    if (has_early_subquery(loop, &loop->filters) || has_early_subquery(loop, &loop->after)) {
+        text_add(out,
+                 "ccsim's plan locks rows of %s before it tests the subquery. The server may test it first, and "
+                 "then lock no row",
+                 doubt->source->relation->name);
     }
 }
 
@@ -188,6 +216,7 @@ static void add_late_key(const struct sql_doubt *doubt, struct text *out) {
         if (bound->op != SQL_EQ || bound->args.items[0]->query == NULL) {
             continue;
         }
+
         const struct sql_loop *inner = sql_doubt_loop_of(doubt, bound->args.items[0]->query, 0);
         bool is_cheap = inner != NULL && (inner->way == SQL_BY_KEY || inner->extreme);
         if (!is_cheap || loop->filters.count > 0) {
@@ -203,7 +232,8 @@ static void add_late_key(const struct sql_doubt *doubt, struct text *out) {
 static void add_sorted_subquery(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_query *query = doubt->query;
     bool stops_early = query->limit != NULL && query->order.count > 0 && !sql_doubt_plan(doubt)->sorts;
-    if (doubt->dialect == SQL_MYSQL && query->outer != 0 && stops_early && doubt->loop->way != SQL_BY_KEY) {
+    bool is_correlated_scan = query->outer != 0 && doubt->loop->way != SQL_BY_KEY;
+    if (doubt->dialect == SQL_MYSQL && is_correlated_scan && stops_early) {
         text_add(out,
                  "ccsim's plan stops at the LIMIT of the subquery. The server may lock and sort all matching rows");
     }
@@ -213,8 +243,9 @@ static void add_sorted_subquery(const struct sql_doubt *doubt, struct text *out)
 
 /* The server merges such a query in FROM into the join, but the model reads it first. */
 static bool can_merge(const struct sql_query *query) {
-    return query->verb == SQL_SELECT && query->sources.count > 0 && query->limit == NULL && !query->distinct &&
-           query->group.count == 0 && query->aggregates.count == 0;
+    bool reads_tables = query->verb == SQL_SELECT && query->sources.count > 0;
+    bool combines_rows = query->distinct || query->group.count > 0 || query->aggregates.count > 0;
+    return reads_tables && !combines_rows && query->limit == NULL;
 }
 
 /* Whether a condition tests only the loop's own table, so that a join could begin there. */
@@ -236,10 +267,11 @@ static bool has_other_join(const struct sql_doubt *doubt) {
         return can_merge(derived) || !has_few_rows || doubt->loop->way != SQL_BY_KEY;
     }
 
-    bool has_fixed_order = is_constant(first) && plan->loops.count == 2;
-    if (first->equal.count == 0 || (doubt->query->limit != NULL && plan->sorts)) {
+    bool limits_after_sort = doubt->query->limit != NULL && plan->sorts;
+    if (first->equal.count == 0 || limits_after_sort) {
         return true;
     }
+    bool has_fixed_order = is_constant(first) && plan->loops.count == 2;
     if (has_fixed_order) {
         return false;
     }
@@ -261,10 +293,14 @@ static void add_other_join(const struct sql_doubt *doubt, struct text *out) {
 }
 
 static void add_outer_limit(const struct sql_doubt *doubt, struct text *out) {
+    if (doubt->loop->way == SQL_BY_KEY || !can_merge(doubt->query)) {
+        return;
+    }
+
     const struct sql_program *program = doubt->sample->program;
-    for (size_t i = 0; i < program->loops.count && doubt->loop->way != SQL_BY_KEY; i++) {
+    for (size_t i = 0; i < program->loops.count; i++) {
         const struct sql_source *reader = program->loops.items[i]->source;
-        if (reader->query != doubt->query || !can_merge(doubt->query)) {
+        if (reader->query != doubt->query) {
             continue;
         }
         if (reader->home->limit != NULL || reader->home->aggregates.count > 0) {
@@ -288,7 +324,8 @@ static void add_unused_table(const struct sql_doubt *doubt, struct text *out) {
     }
 
     bool is_unused = (used & doubt->source->bit) == 0 && query->target != doubt->source;
-    if (doubt->dialect == SQL_MARIADB && doubt->source->left && doubt->loop->way == SQL_BY_KEY && is_unused) {
+    bool keeps_row_count = doubt->source->left && doubt->loop->way == SQL_BY_KEY;
+    if (doubt->dialect == SQL_MARIADB && keeps_row_count && is_unused) {
         text_add(out, "the server's plan may leave out the LEFT JOIN, and lock nothing in %s",
                  doubt->source->relation->name);
     }

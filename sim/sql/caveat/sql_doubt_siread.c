@@ -26,7 +26,8 @@ static bool has_writer(const struct sql_doubt *doubt) {
     bool meets_itself = evidence->coverage != SQL_COVERS_ONE_ORDER;
     for (size_t i = 0; i < evidence->samples.count; i++) {
         const struct sql_sample *other = &evidence->samples.items[i];
-        bool competes = other->level == LEVEL_SER && (meets_itself || other->statement->session != session);
+        bool is_concurrent = meets_itself || other->statement->session != session;
+        bool competes = is_concurrent && other->level == LEVEL_SER;
         if (competes && other->program != NULL && changes(other->program->query, doubt->source->relation)) {
             return true;
         }

@@ -70,13 +70,14 @@ static size_t count_clauses(struct sql_lexer lexer) {
 /* ---- Whole statements ---- */
 
 static void add_idle_command(struct sql_lexer lexer, struct text *out) {
-    static const char *const commands[][2] = {
-        {"analyze", "ANALYZE"},    {"comment", "COMMENT"},  {"grant", "GRANT"},   {"revoke", "REVOKE"},
-        {"create", "this CREATE"}, {"alter", "this ALTER"}, {"drop", "this DROP"}};
+    static const struct {
+        const char *word, *name;
+    } commands[] = {{"analyze", "ANALYZE"},    {"comment", "COMMENT"},  {"grant", "GRANT"},   {"revoke", "REVOKE"},
+                    {"create", "this CREATE"}, {"alter", "this ALTER"}, {"drop", "this DROP"}};
     struct sql_token first = next_word(&lexer);
     for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
-        if (sql_token_is(&first, commands[i][0])) {
-            text_add(out, "ccsim ignores %s. On the server, it may wait, block others or commit", commands[i][1]);
+        if (sql_token_is(&first, commands[i].word)) {
+            text_add(out, "ccsim ignores %s. On the server, it may wait, block others or commit", commands[i].name);
         }
     }
 }
@@ -127,8 +128,10 @@ static bool has_known_method(const struct sql_definition *definition, struct sql
     for (size_t i = 0; i < definition->alterations.count; i++) {
         const struct sql_alteration *alteration = &definition->alterations.items[i];
         const struct sql_column_definition *column = &alteration->column;
-        bool moves = alteration->kind == SQL_MODIFY_COLUMN && (column->first || column->after != NULL);
-        if (moves || alteration->kind == SQL_SET_COUNTER || column->generated != NULL || column->is_serial) {
+        bool has_position = column->first || column->after != NULL;
+        bool moves = alteration->kind == SQL_MODIFY_COLUMN && has_position;
+        bool fills_column = column->generated != NULL || column->is_serial;
+        if (moves || fills_column || alteration->kind == SQL_SET_COUNTER) {
             return false;
         }
         adds_index |= alteration->kind == SQL_ADD_CONSTRAINT;
@@ -138,13 +141,19 @@ static bool has_known_method(const struct sql_definition *definition, struct sql
     bool blocks = has_words(lexer, "algorithm", "copy") || has_words(lexer, "lock", "shared") ||
                   has_words(lexer, "lock", "exclusive");
     bool computes = adds_column && (has_words(lexer, "default", "(") || has_words(lexer, "default", "uuid"));
-    if (blocks || computes || count_clauses(lexer) > definition->alterations.count) {
+    bool has_ignored_clause = count_clauses(lexer) > definition->alterations.count;
+    if (blocks || computes || has_ignored_clause) {
         return false;
     }
+
     if (adds_index) {
-        return !has_words(lexer, "algorithm", "instant") && (is_mysql || !adds_column);
+        bool is_mixed_in_mariadb = adds_column && !is_mysql;
+        return !is_mixed_in_mariadb && !has_words(lexer, "algorithm", "instant");
     }
-    return !is_mysql || (!has_words(lexer, "algorithm", "inplace") && !has_words(lexer, "lock", "none"));
+    if (is_mysql) {
+        return !has_words(lexer, "algorithm", "inplace") && !has_words(lexer, "lock", "none");
+    }
+    return true;
 }
 
 static void add_innodb_change(const struct sql_definition *definition, struct sql_lexer lexer, struct text *out) {
@@ -192,6 +201,7 @@ static void add_postgres_change(const struct sql_evidence *evidence, const struc
     const struct sql_definition *definition = statement->definition;
     const struct sql_relation *relation = sql_define_target(evidence->server->schema, statement);
     struct sql_lexer lexer = lexer_of(statement, SQL_POSTGRES);
+
     bool locks_more = has_words(lexer, "owned", "by") || has_words(lexer, "replica", "identity");
     for (size_t i = 0; i < definition->alterations.count; i++) {
         const struct sql_alteration *alteration = &definition->alterations.items[i];
@@ -238,6 +248,7 @@ static void add_ungrouped(const struct sql_query *query, const struct sql_expr *
     if (out->length > 0 || is_group_key(query, expr)) {
         return;
     }
+
     if (expr->source != NULL && expr->source->home == query && !groups_by_row(query, expr->source)) {
         text_add(
             out,
@@ -270,6 +281,7 @@ static bool scans_with_own_subquery(const struct sql_program *program) {
     if (program == NULL || program->query->verb != SQL_UPDATE) {
         return false;
     }
+
     const struct sql_source *target = program->query->target;
     bool scans = false;
     bool reads_again = false;
@@ -323,7 +335,8 @@ static bool may_race(const struct sql_evidence *evidence, const struct sql_sampl
     if (evidence->coverage != SQL_COVERS_ONE_ORDER) {
         return has_rival;
     }
-    return has_rival && has_waiter && (sample->waited || sample->statement->command == SQL_DEFINE);
+    bool is_involved = sample->waited || sample->statement->command == SQL_DEFINE;
+    return has_rival && has_waiter && is_involved;
 }
 
 void sql_ignored_add(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out) {
@@ -331,6 +344,7 @@ void sql_ignored_add(const struct sql_evidence *evidence, const struct sql_sampl
     enum sql_dialect dialect = dialect_of(evidence);
     bool defines = statement->command == SQL_DEFINE && statement->rejected == NULL;
     bool is_timed = evidence->coverage == SQL_COVERS_LOAD;
+
     if (is_timed && statement->rejected != NULL) {
         text_add(out, "the server reports a syntax error at `%s', but a timed run accepts the statement",
                  statement->rejected);

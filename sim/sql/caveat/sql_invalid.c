@@ -64,9 +64,11 @@ static bool is_word(const struct sql_values *values, const struct sql_expr *expr
 static bool is_mistyped_choice(const struct sql_values *values, const struct sql_expr *choice) {
     for (size_t i = 0; i < choice->args.count; i++) {
         const struct sql_expr *argument = choice->args.items[i];
-        bool is_test = choice->op == SQL_CASE && i % 2 == 0 && i + 1 < choice->args.count;
+        bool is_last = i + 1 == choice->args.count;
+        bool is_test = choice->op == SQL_CASE && i % 2 == 0 && !is_last; /* WHEN, THEN, .., ELSE */
         enum family wanted = is_test ? FAMILY_BOOLEAN : family_of(choice);
-        if (clash(family_of(argument), wanted) || (wanted == FAMILY_NUMBER && is_word(values, argument))) {
+        bool is_word_for_number = wanted == FAMILY_NUMBER && is_word(values, argument);
+        if (is_word_for_number || clash(family_of(argument), wanted)) {
             return true;
         }
     }
@@ -85,16 +87,19 @@ static bool is_mistyped_call(const struct sql_values *values, const struct sql_e
         sql_same_name(call->name, "every")) {
         return clash(first, FAMILY_BOOLEAN);
     }
+
     if (sql_same_name(call->name, "least") || sql_same_name(call->name, "greatest") ||
         sql_same_name(call->name, "nullif")) {
         return is_mistyped_choice(values, call);
     }
+
     if (sql_function_takes_numbers(call)) {
         bool rounds_float =
             sql_same_name(call->name, "round") && call->args.count == 2 && call->args.items[0]->type.is_float;
         return rounds_float || needs_cast_to(call, FAMILY_NUMBER);
     }
-    return (sql_function_takes_text(call) || *call->name == '~') && clash(first, FAMILY_TEXT);
+    bool takes_text = sql_function_takes_text(call) || *call->name == '~';
+    return takes_text && clash(first, FAMILY_TEXT);
 }
 
 static bool is_mistyped(const struct sql_values *values, const struct sql_expr *expr) {
@@ -134,16 +139,23 @@ static bool misfits(const struct sql_expr *value, const struct sql_column *colum
 
 static bool stores_mistyped(const struct sql_query *change) {
     const struct sql_relation *relation = change->target->relation;
-    bool found = false;
     for (size_t i = 0; i < change->assignments.count; i++) {
         const struct sql_assignment *assignment = &change->assignments.items[i];
-        found |= misfits(assignment->expr, &relation->columns.items[assignment->column]);
+        if (misfits(assignment->expr, &relation->columns.items[assignment->column])) {
+            return true;
+        }
     }
-    for (size_t i = 0; change->verb == SQL_INSERT && i < relation->columns.count; i++) {
+    if (change->verb != SQL_INSERT) {
+        return false;
+    }
+
+    for (size_t i = 0; i < relation->columns.count; i++) {
         int place = change->inserted[i];
-        found |= place >= 0 && misfits(change->input->items.items[place].expr, &relation->columns.items[i]);
+        if (place >= 0 && misfits(change->input->items.items[place].expr, &relation->columns.items[i])) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 static bool unites_mistyped(const struct sql_query *query) {
@@ -162,7 +174,10 @@ static bool unites_mistyped(const struct sql_query *query) {
 static bool repeats_table(const struct sql_query *query) {
     for (size_t i = 0; i < query->sources.count; i++) {
         const struct sql_source *source = query->sources.items[i];
-        for (size_t k = 0; k < i && source->relation != NULL && source->schema == NULL; k++) {
+        if (source->relation == NULL || source->schema != NULL) {
+            continue;
+        }
+        for (size_t k = 0; k < i; k++) {
             if (sql_same_name(source->alias, query->sources.items[k]->alias)) {
                 return true;
             }
@@ -193,6 +208,7 @@ static bool has_hidden_column(const struct sql_query *query, const struct sql_ex
             return false;
         }
     }
+
     for (size_t i = 0; i < expr->args.count; i++) {
         if (has_hidden_column(query, expr->args.items[i])) {
             return true;
@@ -232,7 +248,8 @@ static void review_expr(void *context, struct sql_expr *expr) {
 
 static const char *fault_of_clauses(const struct sql_query *query, enum sql_dialect dialect) {
     if (dialect == SQL_POSTGRES) {
-        if (unites_mistyped(query) || (sql_query_changes(query) && stores_mistyped(query))) {
+        bool is_mistyped_change = sql_query_changes(query) && stores_mistyped(query);
+        if (is_mistyped_change || unites_mistyped(query)) {
             return mistyped;
         }
         if (query->conflict == SQL_CONFLICT_UPDATES && query->arbiter.count == 0 && query->arbiter_constraint == NULL) {
@@ -284,9 +301,10 @@ void sql_invalid_add(const struct sql_evidence *evidence, const struct sql_sampl
     const struct sql_statement *statement = sample->statement;
     enum sql_dialect dialect = script->values.dialect;
     /* A file for another product counts as translated (sql_reject.c). */
-    bool is_own = script->shown == SQL_STANDARD || script->shown == dialect ||
-                  (sql_is_innodb(script->shown) && sql_is_innodb(dialect));
-    if (!is_own || sample->program == NULL || statement->is_meta || statement->rejected != NULL) {
+    bool both_are_innodb = sql_is_innodb(script->shown) && sql_is_innodb(dialect);
+    bool is_own = script->shown == SQL_STANDARD || script->shown == dialect || both_are_innodb;
+    bool is_accepted_query = sample->program != NULL && !statement->is_meta && statement->rejected == NULL;
+    if (!is_own || !is_accepted_query) {
         return;
     }
 
