@@ -25,7 +25,7 @@ struct sql_caveat {
 };
 
 /* `notes` has one more item than NOTES_MAX, for all statements whose own note finds no room. */
-static void file_note(struct sql_caveat *notes, const struct sql_sample *sample, const struct text *words) {
+static void record_note(struct sql_caveat *notes, const struct sql_sample *sample, const struct text *words) {
     if (words->length == 0) {
         return;
     }
@@ -63,15 +63,15 @@ static void add_statements(const struct sql_evidence *evidence, struct text *out
         const struct sql_sample *sample = &evidence->samples.items[i];
         SCOPED_TEXT(words);
         sql_doubt_add(evidence, sample, &words);
-        file_note(notes, sample, &words);
+        record_note(notes, sample, &words);
 
         text_clear(&words);
         sql_ignored_add(evidence, sample, &words);
-        file_note(notes, sample, &words);
+        record_note(notes, sample, &words);
 
         text_clear(&words);
         sql_invalid_add(evidence, sample, &words);
-        file_note(notes, sample, &words);
+        record_note(notes, sample, &words);
     }
 
     for (size_t i = 0; i <= NOTES_MAX && notes[i].count > 0; i++) {

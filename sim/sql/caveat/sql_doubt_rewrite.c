@@ -17,11 +17,11 @@ static bool is_constant(const struct sql_loop *loop) {
 
 /* ---- Subqueries ---- */
 
-static bool has_part(const struct sql_query *outer, const struct sql_query *inner, enum sql_operator op) {
+static bool contains_subquery(const struct sql_query *outer, const struct sql_query *inner, enum sql_operator op) {
     if (outer == NULL) {
         return false;
     }
-    if (has_part(outer->input, inner, op)) {
+    if (contains_subquery(outer->input, inner, op)) {
         return true;
     }
 
@@ -32,7 +32,7 @@ static bool has_part(const struct sql_query *outer, const struct sql_query *inne
     for (size_t i = 0; i < subqueries.count; i++) {
         const struct sql_expr *subquery = subqueries.items[i];
         bool is_wanted = subquery->query == inner && subquery->op == op;
-        if (is_wanted || has_part(subquery->query, inner, op)) {
+        if (is_wanted || contains_subquery(subquery->query, inner, op)) {
             found = true;
             break;
         }
@@ -43,7 +43,7 @@ static bool has_part(const struct sql_query *outer, const struct sql_query *inne
 
 /* Whether the search belongs to a subquery of this kind. */
 static bool is_inside(const struct sql_doubt *doubt, enum sql_operator op) {
-    return has_part(doubt->sample->program->query, doubt->query, op);
+    return contains_subquery(doubt->sample->program->query, doubt->query, op);
 }
 
 /* The server drops the result columns of EXISTS, so an index may cover the rest. */
@@ -103,7 +103,7 @@ static bool retests_key(const struct sql_loop *loop) {
 }
 
 /* Whether the server may search another table first than the model does, or the subquery through another index. */
-static bool may_turn(const struct sql_doubt *doubt, const struct sql_expr *subquery) {
+static bool may_plan_otherwise(const struct sql_doubt *doubt, const struct sql_expr *subquery) {
     const struct sql_loop *inner = sql_doubt_loop_of(doubt, subquery->query, 0);
     bool locks_inner = sql_query_changes(doubt->sample->program->query) || doubt->sample->level == LEVEL_SER ||
                        subquery->query->locking.strength != SQL_UNLOCKED;
@@ -151,7 +151,7 @@ static void add_semijoin(const struct sql_doubt *doubt, struct text *out) {
             test = test->args.items[0];
         }
         bool may_become_join = test->op == SQL_IN_QUERY || test->op == SQL_EXISTS;
-        if (!may_become_join || !may_turn(doubt, test)) {
+        if (!may_become_join || !may_plan_otherwise(doubt, test)) {
             continue;
         }
 

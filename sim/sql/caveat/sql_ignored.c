@@ -69,7 +69,7 @@ static size_t count_clauses(struct sql_lexer lexer) {
 
 /* ---- Whole statements ---- */
 
-static void add_idle_command(struct sql_lexer lexer, struct text *out) {
+static void add_ignored_command(struct sql_lexer lexer, struct text *out) {
     static const struct {
         const char *word, *name;
     } commands[] = {{"analyze", "ANALYZE"},    {"comment", "COMMENT"},  {"grant", "GRANT"},   {"revoke", "REVOKE"},
@@ -351,7 +351,7 @@ void sql_ignored_add(const struct sql_evidence *evidence, const struct sql_sampl
     } else if (is_timed && statement->command == SQL_ROLLBACK_TO) {
         text_add(out, "a timed run does not reach ROLLBACK TO after an error, but gives up the whole attempt");
     } else if (statement->command == SQL_NOTHING) {
-        add_idle_command(lexer_of(statement, dialect), out);
+        add_ignored_command(lexer_of(statement, dialect), out);
     } else if (defines && statement->definition->kind == SQL_CREATE_TABLE) {
         add_new_table(evidence, sample, out);
     } else if (defines && sql_is_innodb(dialect)) {

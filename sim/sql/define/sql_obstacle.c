@@ -73,10 +73,10 @@ static bool mentions(const char *text, const char *word) {
 
 /* A program may change each table that it names, and by a cascade each child with rows. */
 static void spoil(struct sql_draft *draft, const struct sql_skipped *cause, const char *text, int depth) {
-    static const char *const boundless[] = {"execute",     "alter type", "alter database", "alter sequence",
-                                            "alter index", "drop index", "setval"};
-    for (size_t i = 0; i < sizeof boundless / sizeof *boundless; i++) {
-        if (depth > CALLS_FOLLOWED || mentions(text, boundless[i])) {
+    static const char *const unbounded_commands[] = {"execute",     "alter type", "alter database", "alter sequence",
+                                                     "alter index", "drop index", "setval"};
+    for (size_t i = 0; i < sizeof unbounded_commands / sizeof *unbounded_commands; i++) {
+        if (depth > CALLS_FOLLOWED || mentions(text, unbounded_commands[i])) {
             sql_refuse_unmodelled(draft->mistake, cause->place, "%s, and this one may change any table", cause->reason);
         }
     }

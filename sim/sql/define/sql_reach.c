@@ -83,7 +83,7 @@ struct reach {
 enum way { TO_PARENTS = 1, TO_CHILDREN = 2 };
 
 /* Gives the relation its tables of the store, unless it has them. Returns false if the store is full. */
-static bool need(struct reach *reach, struct sql_relation *relation) {
+static bool ensure_tables(struct reach *reach, struct sql_relation *relation) {
     if (relation->indexes.items[0]->table != NULL) {
         return true;
     }
@@ -116,7 +116,7 @@ static void reach_child(struct reach *reach, const struct sql_reference *referen
 }
 
 static void change(struct reach *reach, struct sql_relation *relation, unsigned ways) {
-    if (!need(reach, relation)) {
+    if (!ensure_tables(reach, relation)) {
         return;
     }
 
@@ -130,7 +130,7 @@ static void change(struct reach *reach, struct sql_relation *relation, unsigned 
     for (size_t i = 0; i < reach->references.count; i++) {
         const struct sql_reference *reference = reach->references.items[i];
         if ((new_ways & TO_PARENTS) != 0 && reference->child == relation) {
-            need(reach, reference->parent);
+            ensure_tables(reach, reference->parent);
         }
         if ((new_ways & TO_CHILDREN) != 0 && reference->parent == relation) {
             reach_child(reach, reference);
@@ -194,7 +194,7 @@ static void reach_query(void *context, const struct sql_query *query) {
             if (!is_meant(reach, relation, source->schema, source->name)) {
                 continue;
             }
-            bool has_tables = need(reach, relation);
+            bool has_tables = ensure_tables(reach, relation);
             if (has_tables && may_be_target && sql_query_changes(query)) {
                 reach_target(reach, query, relation);
             }

@@ -10,8 +10,9 @@
 #include "sim/sql/read/sql_grammar.h"
 #include "sim/sql/read/sql_reader.h"
 
-static const char idle[] = "grant|revoke|comment|raise|null|end|create role|create user|alter role|alter user|"
-                           "create extension|create schema|alter default privileges";
+static const char ignored_statements[] =
+    "grant|revoke|comment|raise|null|end|create role|create user|alter role|alter user|"
+    "create extension|create schema|alter default privileges";
 
 /* Whether the condition searches the catalog for the name that the DDL behind it creates. */
 static bool tests_existence(struct sql_reader *reader, const struct sql_token *condition, const struct sql_token *ddl) {
@@ -82,7 +83,7 @@ static bool read_body(struct sql_reader *reader, const struct sql_token *token, 
             if (!executes_grant_or_revoke(token)) {
                 return false;
             }
-        } else if (!sql_phrase_at(token, idle)) {
+        } else if (!sql_phrase_at(token, ignored_statements)) {
             if (!sql_phrase_at(token, "create|alter") || !allows_ddl || has_unknown_branch) {
                 return false;
             }

@@ -113,7 +113,7 @@ void sql_read_order_and_limit(struct sql_parser *parser, struct sql_query *query
 struct sql_query *sql_read_change(struct sql_parser *parser);
 
 /* sql_parse_type.c and sql_parse_column.c */
-int64_t sql_read_size(struct sql_parser *parser, int64_t most);
+int64_t sql_read_size(struct sql_parser *parser, int64_t max);
 void sql_set_collation(const struct sql_parser *parser, const char *name, struct sql_type *type);
 void sql_read_type(struct sql_parser *parser, struct sql_column_definition *column);
 /* Both read a name, and give the type its collation. */

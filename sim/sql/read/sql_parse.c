@@ -164,7 +164,7 @@ static void note_ignored_value(struct sql_parser *parser) {
 }
 
 /* Whether ccsim ignores the setting. */
-static bool is_idle(const char *name, const char *setting) {
+static bool is_ignored_setting(const char *name, const char *setting) {
     if (is_among(name, "idle_in_transaction_session_timeout|transaction_timeout")) {
         return strcmp(setting, "0") == 0;
     }
@@ -178,7 +178,7 @@ static bool is_idle(const char *name, const char *setting) {
 }
 
 /* Turns a setting of the isolation level or of READ ONLY into traits. */
-static void set_traits(struct sql_parser *parser, struct sql_place place, bool is_for_one) {
+static void set_traits(struct sql_parser *parser, struct sql_place place, bool is_for_one_txn) {
     struct sql_statement *statement = parser->statement;
     const char *name = statement->name;
     if (is_among(name, "transaction_isolation|tx_isolation|default_transaction_isolation|isolation_level")) {
@@ -195,9 +195,9 @@ static void set_traits(struct sql_parser *parser, struct sql_place place, bool i
     }
 
     if (parser->written == SQL_POSTGRES && strncmp(name, "transaction", strlen("transaction")) == 0) {
-        is_for_one = true;
+        is_for_one_txn = true;
     }
-    statement->command = is_for_one ? SQL_SET_TRANSACTION : SQL_SET_SESSION;
+    statement->command = is_for_one_txn ? SQL_SET_TRANSACTION : SQL_SET_SESSION;
 }
 
 /* Whether a comma begins another setting, and does not continue a list such as the search path. */
@@ -225,7 +225,7 @@ static const char *read_setting_value(struct sql_parser *parser) {
 void sql_read_setting(struct sql_parser *parser) {
     struct sql_statement *statement = parser->statement;
     /* In MySQL, @@name without a scope sets the traits of the next transaction only. */
-    bool is_for_one = parser->at->kind == SQL_TOKEN_VARIABLE;
+    bool is_for_one_txn = parser->at->kind == SQL_TOKEN_VARIABLE;
     if (sql_accept(parser, "time zone")) {
         statement->name = "timezone";
     } else {
@@ -233,7 +233,7 @@ void sql_read_setting(struct sql_parser *parser) {
     }
     if (sql_accept(parser, ".")) {
         statement->name = sql_read_word(parser);
-        is_for_one = false;
+        is_for_one_txn = false;
     }
     statement->command = SQL_SETTING;
 
@@ -245,13 +245,13 @@ void sql_read_setting(struct sql_parser *parser) {
         sql_expect(parser, ")");
     }
 
-    set_traits(parser, place, is_for_one);
+    set_traits(parser, place, is_for_one_txn);
     if (is_among(statement->name, "timezone|time_zone") && !is_utc(statement->setting)) {
         sql_values_guess(parser->file->values, SQL_GUESSES_ZONE);
     }
     note_ignored_value(parser);
 
-    if (is_idle(statement->name, statement->setting)) {
+    if (is_ignored_setting(statement->name, statement->setting)) {
         statement->command = SQL_NOTHING;
         while (parser->at != parser->last && !sees_next_setting(parser)) {
             sql_take(parser);
@@ -453,7 +453,7 @@ static void recognize_dump_call(struct sql_parser *parser) {
 
     const struct sql_expr *last = args[call->args.count - 1];
     bool has_constants = args[1]->op == SQL_VALUE && sql_is_integer(args[1]->value) && last->op == SQL_VALUE;
-    if (sql_is_call(call, "set_config") && is_idle(sql_text_in(parser, args[0]), "")) {
+    if (sql_is_call(call, "set_config") && is_ignored_setting(sql_text_in(parser, args[0]), "")) {
         statement->command = SQL_NOTHING;
         statement->query = NULL;
     } else if (sql_is_call(call, "setval") && has_constants) {

@@ -7,7 +7,7 @@
 #include "sim/sql/read/sql_grammar.h"
 
 /* Objects that change no lock and no result. */
-static const char idle_objects[] = "database|schema|extension|role|user|statistics|publication|tablespace";
+static const char ignored_objects[] = "database|schema|extension|role|user|statistics|publication|tablespace";
 static const char partitions[] = "partitions; write one table without them";
 
 struct sql_definition *sql_definition_begin(struct sql_parser *parser, enum sql_definition_kind kind) {
@@ -357,7 +357,7 @@ void sql_read_create(struct sql_parser *parser) {
         read_create_sequence(parser);
     } else if (sql_accept(parser, "type")) {
         read_create_type(parser);
-    } else if (sql_sees(parser, idle_objects)) {
+    } else if (sql_sees(parser, ignored_objects)) {
         ignore_statement(parser);
     } else {
         refuse_object(parser, "TABLE, INDEX or SEQUENCE");
@@ -519,9 +519,9 @@ static bool only_sets_owner(const struct sql_parser *parser) {
 
 void sql_read_alter(struct sql_parser *parser) {
     bool tunes_index = sql_sees(parser, "index") && sql_phrase_find(parser->at, "set|reset") != parser->last;
-    bool is_idle_object = sql_sees(parser, "default privileges|role|user|schema|extension|publication");
+    bool is_ignored_object = sql_sees(parser, "default privileges|role|user|schema|extension|publication");
 
-    if (only_sets_owner(parser) || tunes_index || is_idle_object) {
+    if (only_sets_owner(parser) || tunes_index || is_ignored_object) {
         ignore_statement(parser);
     } else if (sql_accept(parser, "table")) {
         read_alter_table(parser);
@@ -569,7 +569,7 @@ static void read_drop_index(struct sql_parser *parser) {
 }
 
 static bool sees_ignored_drop(const struct sql_parser *parser) {
-    if (sql_sees(parser, idle_objects) || sql_sees(parser, "sequence|type")) {
+    if (sql_sees(parser, ignored_objects) || sql_sees(parser, "sequence|type")) {
         return true;
     }
     bool may_end_skipped_object = parser->may_skip && sql_sees(parser, "trigger|view|rule|policy");

@@ -162,7 +162,7 @@ static struct sql_infix find_operator(struct sql_parser *parser) {
     return (struct sql_infix){0};
 }
 
-static struct sql_expr *read_from(struct sql_parser *parser, int least);
+static struct sql_expr *read_from(struct sql_parser *parser, int min_level);
 
 /* ---- Nodes ---- */
 
@@ -614,8 +614,8 @@ static struct sql_expr *read_prefix(struct sql_parser *parser) {
 
     if (sql_accept(parser, "~")) { /* in PostgreSQL and pgbench, ~1 + 2 is ~3 */
         struct sql_expr *call = sql_node_call(parser, place, "bitnot");
-        int least = sql_has_postgres_values(dialect) ? SQL_AT_OPERAND + 1 : SQL_AT_SIGN;
-        sql_expr_add(parser->arena, call, read_from(parser, least));
+        int min_level = sql_has_postgres_values(dialect) ? SQL_AT_OPERAND + 1 : SQL_AT_SIGN;
+        sql_expr_add(parser->arena, call, read_from(parser, min_level));
         return call;
     }
     if (sql_accept(parser, "-")) {
@@ -668,7 +668,7 @@ static struct sql_expr *read_infix(struct sql_parser *parser, struct sql_infix i
 }
 
 /* Reads an operand, and the operators behind it that have at least this level. */
-static struct sql_expr *read_from(struct sql_parser *parser, int least) {
+static struct sql_expr *read_from(struct sql_parser *parser, int min_level) {
     struct sql_expr *expr;
     if (sql_descend(parser, 1)) {
         expr = read_prefix(parser);
@@ -678,7 +678,7 @@ static struct sql_expr *read_from(struct sql_parser *parser, int least) {
 
     while (!sql_sees(parser, ",|)")) {
         struct sql_infix infix = find_operator(parser);
-        if (infix.level < least) {
+        if (infix.level < min_level) {
             break;
         }
         parser->at += infix.tokens;

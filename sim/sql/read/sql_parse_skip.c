@@ -10,7 +10,7 @@
 
 static bool must_skip(const struct sql_parser *parser) { return parser->may_skip && parser->file->mistake->found; }
 
-static void keep(struct sql_parser *parser, struct sql_skipped object) {
+static void add_skipped(struct sql_parser *parser, struct sql_skipped object) {
     if (parser->file->mistake->found) {
         sql_skipped_take(&object, parser->arena, parser->file->mistake);
     }
@@ -116,20 +116,20 @@ static void check_clause(struct sql_parser *parser, const struct sql_definition 
     }
 }
 
-static struct sql_skipped whole(const struct sql_definition *table) {
+static struct sql_skipped whole_table(const struct sql_definition *table) {
     return (struct sql_skipped){
         .kind = "table", .name = table->name, .schema = table->schema, .table = table->name, .uses = SQL_USE_TABLE};
 }
 
 /* A partition or an inheriting table shares its rows with its parent. So the table at `name` is skipped too, for the
  * same reason as the statement's own table. */
-static void keep_other_table(struct sql_parser *parser, const struct sql_token *name) {
+static void skip_other_table(struct sql_parser *parser, const struct sql_token *name) {
     CHECK(parser->statement->skips.count > 0); /* the statement's own table has just been skipped */
     struct sql_skipped other = parser->statement->skips.items[parser->statement->skips.count - 1];
     other.table = path_at(parser, name, &other.schema);
     other.name = other.table;
     if (other.name != NULL) {
-        keep(parser, other);
+        add_skipped(parser, other);
     }
 }
 
@@ -160,8 +160,8 @@ static void describe_index(struct sql_parser *parser, const struct sql_definitio
     }
 }
 
-/* Keeps the foreign key that has just been skipped once more, for the changes of its parent. */
-static void keep_parent_side(struct sql_parser *parser, const struct sql_token *start) {
+/* Adds the foreign key that has just been skipped once more, for the changes of its parent. */
+static void skip_parent_side(struct sql_parser *parser, const struct sql_token *start) {
     struct sql_skipped object = parser->statement->skips.items[parser->statement->skips.count - 1];
     const struct sql_token *parent = behind(start, "references");
     object.table = path_at(parser, parent, &object.schema);
@@ -172,11 +172,11 @@ static void keep_parent_side(struct sql_parser *parser, const struct sql_token *
     if (sql_token_is(keys, "(")) {
         object.columns = names_in(parser, keys, sql_behind_brackets(keys));
     }
-    keep(parser, object);
+    add_skipped(parser, object);
 }
 
-/* Keeps the constraint or the index between `start` and the cursor. `column` is the column that it stands in. */
-static void keep_constraint(struct sql_parser *parser, const struct sql_definition *table,
+/* Skips the constraint or the index between `start` and the cursor. `column` is the column that it stands in. */
+static void skip_constraint(struct sql_parser *parser, const struct sql_definition *table,
                             const struct sql_token *start, const char *column) {
     struct sql_skipped object = {
         .kind = "constraint", .schema = table->schema, .table = table->name, .uses = SQL_USE_INSERT | SQL_USE_UPDATE};
@@ -192,17 +192,17 @@ static void keep_constraint(struct sql_parser *parser, const struct sql_definiti
 
     if (sql_phrase_at(start, "check")) {
         object.kind = "check";
-        keep(parser, object);
+        add_skipped(parser, object);
     } else if (sql_phrase_at(start, "key|index|unique|exclude")) {
         describe_index(parser, table, start, column, &object);
-        keep(parser, object);
+        add_skipped(parser, object);
     } else if (sql_phrase_at(start, "foreign key|references")) {
         object.kind = "foreign key";
         object.uses |= SQL_USE_DELETE;
-        keep(parser, object);
-        keep_parent_side(parser, start);
+        add_skipped(parser, object);
+        skip_parent_side(parser, start);
     } else {
-        keep(parser, whole(table));
+        add_skipped(parser, whole_table(table));
     }
 }
 
@@ -245,15 +245,16 @@ bool sql_skip_property(struct sql_parser *parser, struct sql_definition *table, 
         object.uses = SQL_USE_NAME | SQL_USE_INSERT | SQL_USE_UPDATE;
         object.columns = names_in(parser, word, parser->at);
     } else {
-        keep_constraint(parser, table, clause.start, column->name);
+        skip_constraint(parser, table, clause.start, column->name);
         return true;
     }
-    keep(parser, object);
+    add_skipped(parser, object);
     return true;
 }
 
 /* DISABLE TRIGGER ALL also disables the foreign keys, so the table is skipped until ENABLE TRIGGER ALL. */
-static void keep_switch(struct sql_parser *parser, const struct sql_definition *table, const struct sql_token *start) {
+static void skip_trigger_switch(struct sql_parser *parser, const struct sql_definition *table,
+                                const struct sql_token *start) {
     const struct sql_token *name = behind(start, "trigger");
     bool enables = sql_token_is(start, "enable");
     struct sql_skipped object = {.kind = "trigger",
@@ -264,17 +265,17 @@ static void keep_switch(struct sql_parser *parser, const struct sql_definition *
         const char *schema;
         object.name = path_at(parser, name, &schema);
     }
-    keep(parser, object);
+    add_skipped(parser, object);
 
     if (sql_token_is(name, "all")) {
-        keep(parser, (struct sql_skipped){.kind = "disabled foreign keys",
-                                          .schema = table->schema,
-                                          .table = table->name,
-                                          .uses = SQL_USE_TABLE,
-                                          .action = enables ? SQL_SKIP_ENDS : SQL_SKIP_CREATES,
-                                          .place = start->place,
-                                          .reason = "ccsim does not model DISABLE TRIGGER ALL",
-                                          .mistake_kind = SQL_MISTAKE_UNMODELLED});
+        add_skipped(parser, (struct sql_skipped){.kind = "disabled foreign keys",
+                                                 .schema = table->schema,
+                                                 .table = table->name,
+                                                 .uses = SQL_USE_TABLE,
+                                                 .action = enables ? SQL_SKIP_ENDS : SQL_SKIP_CREATES,
+                                                 .place = start->place,
+                                                 .reason = "ccsim does not model DISABLE TRIGGER ALL",
+                                                 .mistake_kind = SQL_MISTAKE_UNMODELLED});
     }
 }
 
@@ -290,20 +291,20 @@ void sql_skip_element(struct sql_parser *parser, struct sql_definition *table, s
     const struct sql_token *name = clause.start + sql_phrase_at(clause.start, "alter column|alter");
     if (name != clause.start && is_name(name) && sql_phrase_at(name + 1, "set default")) {
         const char *column = sql_token_text(parser->arena, name, parser->written);
-        keep(parser, (struct sql_skipped){.kind = "default",
-                                          .name = column,
-                                          .schema = table->schema,
-                                          .table = table->name,
-                                          .uses = SQL_USE_DEFAULT,
-                                          .column = column});
+        add_skipped(parser, (struct sql_skipped){.kind = "default",
+                                                 .name = column,
+                                                 .schema = table->schema,
+                                                 .table = table->name,
+                                                 .uses = SQL_USE_DEFAULT,
+                                                 .column = column});
     } else if (sql_phrase_at(clause.start, "enable trigger|disable trigger|enable always trigger")) {
-        keep_switch(parser, table, clause.start);
+        skip_trigger_switch(parser, table, clause.start);
     } else {
-        keep_constraint(parser, table, clause.start, /*column=*/NULL);
+        skip_constraint(parser, table, clause.start, /*column=*/NULL);
     }
 
     if (sql_phrase_at(clause.start, "attach partition|inherit|rename to")) {
-        keep_other_table(parser, behind(clause.start, "attach partition|inherit|rename to"));
+        skip_other_table(parser, behind(clause.start, "attach partition|inherit|rename to"));
     }
 }
 
@@ -382,7 +383,7 @@ static void skip_object(struct sql_parser *parser) {
     } else {
         object.action = SQL_SKIP_ALTERS;
     }
-    keep(parser, object);
+    add_skipped(parser, object);
 }
 
 /* Skips an index, a table or a sequence, if the parser has got as far as its name. */
@@ -395,14 +396,15 @@ static void skip_definition(struct sql_parser *parser, struct sql_definition *de
     bool is_sequence = definition->kind == SQL_CREATE_SEQUENCE || definition->kind == SQL_RESTART_SEQUENCE;
 
     if (definition->kind == SQL_CREATE_INDEX) {
-        keep_constraint(parser, definition, sql_phrase_find(parser->tokens + 1, "unique|clustered|index"),
+        skip_constraint(parser, definition, sql_phrase_find(parser->tokens + 1, "unique|clustered|index"),
                         /*column=*/NULL);
         definition->alterations.count = 0;
     } else if (is_table && has_name) {
-        keep(parser, whole(definition)); /* its foreign keys stay */
-        keep_other_table(parser, behind(parser->tokens + 1, "partition of|inherits ("));
+        add_skipped(parser, whole_table(definition)); /* its foreign keys stay */
+        skip_other_table(parser, behind(parser->tokens + 1, "partition of|inherits ("));
     } else if (is_sequence && has_name) {
-        keep(parser, (struct sql_skipped){.kind = "sequence", .name = definition->name, .uses = SQL_USE_SEQUENCE});
+        add_skipped(parser,
+                    (struct sql_skipped){.kind = "sequence", .name = definition->name, .uses = SQL_USE_SEQUENCE});
         definition->kind = SQL_CREATE_SEQUENCE;
         definition->is_optional = true;
         definition->step = 1;
@@ -428,7 +430,7 @@ void sql_skip_statement(struct sql_parser *parser) {
 
     const char *program_calls = sql_is_innodb(parser->written) ? "call" : "call|do";
     if (sql_phrase_at(parser->tokens, program_calls)) {
-        keep(parser, (struct sql_skipped){.kind = "statement", .action = SQL_SKIP_RUNS});
+        add_skipped(parser, (struct sql_skipped){.kind = "statement", .action = SQL_SKIP_RUNS});
         statement->command = SQL_NOTHING;
         statement->query = NULL;
     } else if (sql_phrase_at(parser->tokens, "create|alter|drop|refresh")) {

@@ -87,11 +87,11 @@ static void read_user_type(struct sql_parser *parser, struct sql_column_definiti
     }
 }
 
-int64_t sql_read_size(struct sql_parser *parser, int64_t most) {
+int64_t sql_read_size(struct sql_parser *parser, int64_t max) {
     struct sql_place place = parser->at->place;
     int64_t size = sql_read_integer(parser);
-    if (size < 0 || size > most) {
-        sql_stop_unmodelled(parser, place, "this size is out of range: ccsim models 0 to %lld", (long long)most);
+    if (size < 0 || size > max) {
+        sql_stop_unmodelled(parser, place, "this size is out of range: ccsim models 0 to %lld", (long long)max);
         return 0;
     }
     return size;
