@@ -164,3 +164,10 @@ END
     answer play case.spec
     [[ $output == *"note: in line 3, ccsim ignores ANALYZE"* ]]
 }
+
+@test "only an interval that is coarser than microseconds gets the note on rounding" {
+    note_of postgres "CREATE TABLE spans (d interval(3));" "T1: SELECT * FROM spans;"
+    [[ $output == *"does not round an interval"* ]]
+    note_of postgres "CREATE TABLE spans (d interval(6));" "T1: SELECT * FROM spans;"
+    [ -z "$output" ]
+}

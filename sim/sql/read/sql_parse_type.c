@@ -146,7 +146,8 @@ static void read_type_arguments(struct sql_parser *parser, const struct sql_toke
         }
         sql_accept(parser, "char|byte");
     } else {
-        if (type->kind == SQL_INTERVAL && !sql_sees(parser, "6")) {
+        bool keeps_microseconds = parser->at->length == 1 && *parser->at->start == '6';
+        if (type->kind == SQL_INTERVAL && !keeps_microseconds) {
             sql_values_note(parser->file->values, "ccsim does not round an interval to the precision of its type");
         }
         parser->at--; /* back to the opening bracket */
