@@ -17,6 +17,8 @@
  * Differs from the product: docs/reference/engines/cockroachdb.md lists what is left out. */
 #include "sim/core/cc/distributed/cockroachdb.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/inline.h"
 #include "sim/core/kit/lock/deadlock.h"
 #include "sim/core/kit/txn/current_statement.h"
@@ -109,13 +111,15 @@ static void raise_target(struct cc *cc, struct txn *txn, int64_t ts) {
 
 /* A branch has already received its timestamps from its coordinator. */
 static enum cc_status cockroachdb_begin(struct cc *cc, struct txn *txn) {
-    if (!txn_is_branch(txn)) {
-        struct cockroachdb_txn *tail = txn->tail;
-        timestamped_open(cc, &cockroachdb_state(cc)->history, txn);
-        tail->floor_ts = floor_now(cc);
-        tail->snapshot_ts = cockroachdb_tick(cc, txn->site) - txn->declared.staleness_ns;
-        tail->read_ts = tail->target_ts = tail->write_ts = tail->snapshot_ts;
+    if (txn_is_branch(txn)) {
+        return CC_OK;
     }
+
+    struct cockroachdb_txn *tail = txn->tail;
+    timestamped_open(cc, &cockroachdb_state(cc)->history, txn);
+    tail->floor_ts = floor_now(cc);
+    tail->snapshot_ts = cockroachdb_tick(cc, txn->site) - txn->declared.staleness_ns;
+    tail->read_ts = tail->target_ts = tail->write_ts = tail->snapshot_ts;
     return CC_OK;
 }
 
@@ -133,13 +137,19 @@ static enum cc_status cockroachdb_statement(struct cc *cc, struct txn *txn, enum
     struct cockroachdb_txn *tail = txn->tail;
     if (!tail->is_repeating) {
         tail->first_try = txn->statement;
-        tail->repeats = txn->current.continues ? tail->repeats : 0;
+        if (!txn->current.continues) {
+            tail->repeats = 0;
+        }
     }
     tail->is_repeating = false;
+
     if (txn->level == LEVEL_RC && txn->family == NULL && !txn->current.continues) {
         cockroachdb_renew_snapshot(cc, txn);
     }
-    return tail->read_ts == tail->target_ts ? CC_OK : cockroachdb_refresh(cc, txn);
+    if (tail->read_ts == tail->target_ts) {
+        return CC_OK;
+    }
+    return cockroachdb_refresh(cc, txn);
 }
 
 /* Whether the statement is a DELETE of a range at SERIALIZABLE. It finds its rows with a scan that takes no locks.
@@ -149,24 +159,36 @@ static bool has_scanned_before_lock(struct cc *cc, const struct txn *txn) {
     return txn->level == LEVEL_SER && statement.kind == STATEMENT_DELETE && statement.scan;
 }
 
+enum repeat_cause { REPEAT_UNCERTAIN, REPEAT_TOO_OLD };
+
 /* Repeats the statement at a timestamp at which it sees `newer`. A second repeat moves to the site's clock, so that a
  * scan does not need one repeat for each changed row. */
 static __attribute__((noinline)) enum cc_status repeat_statement(struct cc *cc, struct txn *txn, const struct row *row,
-                                                                 const struct version *newer, bool is_too_old) {
+                                                                 const struct version *newer, enum repeat_cause cause) {
     const struct cockroachdb_options *limits = cc->options;
     struct cockroachdb_txn *tail = txn->tail;
     bool is_serializable = txn->level == LEVEL_SER;
-    cc->counts.uncertain_reads += !is_too_old;
-    if (tail->repeats >= (is_serializable ? limits->refresh_attempts : limits->statement_retries) ||
-        (is_too_old && has_scanned_before_lock(cc, txn))) {
+    bool is_too_old = cause == REPEAT_TOO_OLD;
+    if (cause == REPEAT_UNCERTAIN) {
+        cc->counts.uncertain_reads++;
+    }
+
+    int64_t repeats_max = is_serializable ? limits->refresh_attempts : limits->statement_retries;
+    bool refresh_would_fail = is_too_old && has_scanned_before_lock(cc, txn);
+    if (tail->repeats >= repeats_max || refresh_would_fail) {
         txn_explain(cc, txn, newer->writer, CAUSE_WROTE, row);
         return txn_refuse(txn, is_too_old ? REASON_WRITE_TOO_OLD : REASON_RETRY_SERIALIZABLE);
     }
-    cc->counts.statement_retries++;
-    raise_target(cc, txn, timestamped_of(newer) + is_too_old);
-    if (tail->repeats++ > 0 || !is_serializable) {
+
+    /* A read only has to see the newer version. A write must come after it. */
+    int64_t newer_ts = timestamped_of(newer);
+    raise_target(cc, txn, is_too_old ? newer_ts + 1 : newer_ts);
+    if (tail->repeats > 0 || !is_serializable) {
         raise_target(cc, txn, cockroachdb_clock(cc, txn->site));
     }
+
+    cc->counts.statement_retries++;
+    tail->repeats++;
     tail->is_too_old = is_too_old;
     return CC_AGAIN;
 }
@@ -175,12 +197,21 @@ static __attribute__((noinline)) enum cc_status repeat_statement(struct cc *cc, 
 static void cockroachdb_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     struct cockroachdb_txn *tail = txn->tail;
     timestamp_wake(cc, txn);
+
     tail->is_repeating = txn->in_statement && tail->target_ts > tail->read_ts;
-    if (!tail->is_repeating) {
-        lock_rollback(cc, txn, txn->in_statement && tail->first_try < mark ? tail->first_try : mark, false);
-    } else if (tail->first_read == txn->statement) {
-        tail->first_read = 0;
+    if (tail->is_repeating) {
+        if (tail->first_read == txn->statement) {
+            tail->first_read = 0;
+        }
+        return;
     }
+
+    /* A failed statement also releases the locks of its earlier tries. */
+    if (txn->in_statement) {
+        mark = MIN(mark, tail->first_try);
+    }
+    bool keeps_reads = false;
+    lock_rollback(cc, txn, mark, keeps_reads);
 }
 
 static void cockroachdb_unmatched(struct cc *cc, struct txn *txn, struct row *row) {
@@ -199,7 +230,10 @@ static void cockroachdb_unmatched(struct cc *cc, struct txn *txn, struct row *ro
 ALWAYS_INLINE void record_read(struct cc *cc, struct txn *txn, const struct row *row) {
     struct cockroachdb_txn *tail = txn->tail;
     const struct version *newest = row->record->newest;
-    tail->first_read = tail->first_read != 0 ? tail->first_read : txn->statement;
+    if (tail->first_read == 0) {
+        tail->first_read = txn->statement;
+    }
+
     cockroachdb_cache_add(row->record, SPAN_ROW, tail->read_ts, cockroachdb_reader(txn));
     if (newest->absent || newest->stamp == 0) {
         cockroachdb_cache_expire_later(cc, row);
@@ -224,10 +258,14 @@ ALWAYS_INLINE enum cc_status read_without_lock(struct cc *cc, struct txn *txn, c
             return status;
         }
     }
-    const struct version *uncertain = cockroachdb_txn(txn)->uncertain_ts != 0 ? find_uncertain(txn, row, seen) : NULL;
-    if (uncertain != NULL) {
-        return repeat_statement(cc, txn, row, uncertain, false);
+
+    if (cockroachdb_txn(txn)->uncertain_ts != 0) {
+        const struct version *uncertain = find_uncertain(txn, row, seen);
+        if (uncertain != NULL) {
+            return repeat_statement(cc, txn, row, uncertain, REPEAT_UNCERTAIN);
+        }
     }
+
     record_read(cc, txn, row);
     return CC_OK;
 }
@@ -239,7 +277,7 @@ static inline enum cc_status lock_newest(struct cc *cc, struct txn *txn, struct 
                                          enum patience patience, const struct version *seen) {
     enum cc_status status = cockroachdb_lock(cc, txn, row, mode, patience);
     if (status == CC_OK && row->record->newest != seen) {
-        return repeat_statement(cc, txn, row, row->record->newest, true);
+        return repeat_statement(cc, txn, row, row->record->newest, REPEAT_TOO_OLD);
     }
     return status;
 }
@@ -248,7 +286,13 @@ static inline enum cc_status lock_newest(struct cc *cc, struct txn *txn, struct 
  * closed_after = 0, each write gets a new timestamp, so the writes of a schedule are ordered as they ran. */
 static inline void push_writer(struct cc *cc, struct txn *txn, const struct row *row) {
     int64_t lag_ns = cockroachdb_options(cc)->closed_after_ns;
-    int64_t closed_ts = lag_ns == 0 ? cockroachdb_tick(cc, txn->site) : cockroachdb_clock(cc, txn->site) - lag_ns;
+    int64_t closed_ts;
+    if (lag_ns == 0) {
+        closed_ts = cockroachdb_tick(cc, txn->site);
+    } else {
+        closed_ts = cockroachdb_clock(cc, txn->site) - lag_ns;
+    }
+
     int64_t used_ts = cockroachdb_later(cockroachdb_cache_get(txn, row), timestamped_of(row->record->newest));
     cockroachdb_push(cc, txn, cockroachdb_later(closed_ts, used_ts) + 1);
 }
@@ -265,13 +309,17 @@ static inline bool is_wanted(struct cc *cc, const struct txn *txn, const struct 
 static enum cc_status cockroachdb_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                        enum patience patience, struct version **seen) {
     *seen = timestamped_version(cc, txn, row, cockroachdb_txn(txn)->read_ts);
-    if (intent == SEE || (txn->locks.queued == NULL && !is_wanted(cc, txn, row, *seen))) {
+    bool is_queued = txn->locks.queued != NULL;
+    bool needs_lock = intent != SEE && (is_queued || is_wanted(cc, txn, row, *seen));
+    if (!needs_lock) {
         return read_without_lock(cc, txn, row, patience, *seen);
     }
+
     enum cc_status status = lock_newest(cc, txn, row, intent == SEE_SHARE ? MODE_S : MODE_X, patience, *seen);
     if (status != CC_OK) {
         return status;
     }
+
     record_read(cc, txn, row);
     if (intent == SEE_WRITE && !(*seen)->absent) {
         push_writer(cc, txn, row);
@@ -288,9 +336,12 @@ static enum cc_status cockroachdb_claim(struct cc *cc, struct txn *txn, struct r
         cockroachdb_cache_split_gap(cc, txn, row);
     } else if ((*base)->absent && txn->locks.queued == NULL) {
         enum cc_status status = read_without_lock(cc, txn, row, patience, *base);
-        row->note |= status == CC_OK ? COCKROACHDB_MISSED : 0;
+        if (status == CC_OK) {
+            row->note |= COCKROACHDB_MISSED;
+        }
         return status;
     }
+
     enum cc_status status = lock_newest(cc, txn, row, change == LOCK_SHARE ? MODE_S : MODE_X, patience, *base);
     if (status == CC_OK && change >= PUT_UPDATE) {
         push_writer(cc, txn, row);
@@ -308,6 +359,7 @@ void cockroachdb_stage(struct cc *cc, struct txn *txn, bool writes) {
         record[COCKROACHDB_RECORD_TS] = tail->write_ts;
         record[COCKROACHDB_RECORD_STAGING] = true;
     }
+
     if (writes && tail->write_ts > tail->target_ts) {
         tail->target_ts = tail->write_ts;
         tail->is_too_old = false;
@@ -329,6 +381,7 @@ static void end_attempt(struct cc *cc, struct txn *txn) {
     timestamp_wake(cc, txn);
     lock_release_all(cc, txn);
     timestamped_close(cc, &state->history, txn, floor_ts);
+
     if (state->expiries.count > 0) {
         const struct txn *oldest = cc->snapshot_first;
         cockroachdb_cache_expire(cc, oldest != NULL ? cockroachdb_txn(oldest)->floor_ts : floor_ts);
@@ -336,7 +389,9 @@ static void end_attempt(struct cc *cc, struct txn *txn) {
 }
 
 static void cockroachdb_commit(struct cc *cc, struct txn *txn) {
-    timestamped_publish(cc, &cockroachdb_state(cc)->history, txn, cockroachdb_txn(txn)->write_ts, false);
+    bool private_writes = false;
+    timestamped_publish(cc, &cockroachdb_state(cc)->history, txn, cockroachdb_txn(txn)->write_ts, private_writes);
+
     for (size_t i = 0; i < txn->writes.count; i++) {
         const struct row *row = &txn->rows.items[txn->writes.items[i].row];
         if (row->own->absent) {

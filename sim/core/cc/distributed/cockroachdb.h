@@ -98,9 +98,12 @@ static inline int64_t cockroachdb_clock(const struct cc *cc, uint32_t site) {
 /* Issues a timestamp above all that the site has issued or received. */
 static inline int64_t cockroachdb_tick(const struct cc *cc, uint32_t site) {
     struct cockroachdb_state *state = cc->state;
-    state->ticks += cc->timeless;
+    if (cc->timeless) {
+        state->ticks++;
+    }
     state->clocks[site]++;
-    return state->clocks[site] = cockroachdb_clock(cc, site);
+    state->clocks[site] = cockroachdb_clock(cc, site);
+    return state->clocks[site];
 }
 
 /* ---- cockroachdb.c ---- */
@@ -116,9 +119,11 @@ void cockroachdb_stage(struct cc *cc, struct txn *txn, bool writes);
 static inline void cockroachdb_cache_add(struct record *record, enum cockroachdb_span span, int64_t ts,
                                          uint32_t reader) {
     struct cockroachdb_record *cache = record_tail(record);
-    if (ts >= cache->read_ts[span]) {
-        cache->reader[span] = ts > cache->read_ts[span] || cache->reader[span] == reader ? reader : 0;
+    if (ts > cache->read_ts[span]) {
         cache->read_ts[span] = ts;
+        cache->reader[span] = reader;
+    } else if (ts == cache->read_ts[span] && cache->reader[span] != reader) {
+        cache->reader[span] = 0; /* several attempts have read at this timestamp */
     }
 }
 

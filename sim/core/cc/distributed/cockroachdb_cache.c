@@ -26,6 +26,7 @@ static void expire(struct cc *cc, struct cockroachdb_expiry expiry, int64_t floo
         .table = expiry.table, .key = expiry.key, .record = store_record(cc->store, expiry.table, expiry.key)};
     struct cockroachdb_record *cache = record_tail(row.record);
     cache->expires = false;
+
     if (latest_read(cache) > floor_ts) {
         cockroachdb_cache_expire_later(cc, &row);
     } else {
@@ -40,6 +41,7 @@ void cockroachdb_cache_expire(struct cc *cc, int64_t floor_ts) {
     while (state->first_expiry < state->expiries.count && state->expiries.items[state->first_expiry].ts <= floor_ts) {
         expire(cc, state->expiries.items[state->first_expiry++], floor_ts);
     }
+
     size_t left = state->expiries.count - state->first_expiry;
     if (state->first_expiry > left) {
         memcpy(state->expiries.items, state->expiries.items + state->first_expiry,
@@ -87,11 +89,17 @@ enum cc_status cockroachdb_range(struct cc *cc, struct txn *txn, const struct ra
     (void)intent;
     (void)patience;
     struct cockroachdb_txn *tail = txn->tail;
-    tail->first_read = tail->first_read != 0 ? tail->first_read : txn->statement;
-    struct scan *scan = current_scan(txn);
-    if (scan != NULL) { /* LIMIT may end the scan at this row */
-        scan->last = range->tail || range->backwards ? range->last : range->row->key;
+    if (tail->first_read == 0) {
+        tail->first_read = txn->statement;
     }
+
+    struct scan *scan = current_scan(txn);
+    if (scan != NULL) {
+        /* LIMIT may end the scan at this row. */
+        bool covers_to_last = range->tail || range->backwards;
+        scan->last = covers_to_last ? range->last : range->row->key;
+    }
+
     if (range->row->key > range->first) {
         record_read(cc, txn, range->row, SPAN_GAP);
     }
@@ -99,7 +107,9 @@ enum cc_status cockroachdb_range(struct cc *cc, struct txn *txn, const struct ra
 }
 
 enum cc_status cockroachdb_skip(struct txn *txn) {
-    txn->scans.count -= current_scan(txn) != NULL;
+    if (current_scan(txn) != NULL) {
+        txn->scans.count--;
+    }
     return CC_SKIP;
 }
 
@@ -109,22 +119,33 @@ enum cc_status cockroachdb_skip(struct txn *txn) {
 static const struct version *find_change(const struct txn *txn, const struct row *row) {
     const struct cockroachdb_txn *tail = txn->tail;
     const struct version *version = record_newest(row->record);
-    if (version != NULL && version->stamp == 0 && version->writer != txn->id &&
-        cockroachdb_txn(lock_granted(lock_head_of(row->record))->owner)->write_ts <= tail->target_ts) {
-        return version;
+    bool is_foreign_intent = version != NULL && version->stamp == 0 && version->writer != txn->id;
+    if (is_foreign_intent) {
+        const struct txn *writer = lock_granted(lock_head_of(row->record))->owner;
+        if (cockroachdb_txn(writer)->write_ts <= tail->target_ts) {
+            return version;
+        }
     }
-    while (version != NULL && (version->stamp == 0 || timestamped_of(version) > tail->target_ts)) {
-        version = version->older;
+
+    for (; version != NULL; version = version->older) {
+        bool is_visible_at_target = version->stamp != 0 && timestamped_of(version) <= tail->target_ts;
+        if (is_visible_at_target) {
+            return timestamped_of(version) > tail->read_ts ? version : NULL;
+        }
     }
-    return version != NULL && timestamped_of(version) > tail->read_ts ? version : NULL;
+    return NULL;
 }
 
 /* A step of the refresh, for one row or the gap before it. Returns false to stop. */
 typedef bool span_visit(struct cc *cc, struct txn *txn, const struct row *row, enum cockroachdb_span span);
 
 static bool is_unchanged(struct cc *cc, struct txn *txn, const struct row *row, enum cockroachdb_span span) {
-    txn->work.validated += span == SPAN_ROW;
-    const struct version *change = span == SPAN_ROW ? find_change(txn, row) : NULL;
+    if (span != SPAN_ROW) {
+        return true;
+    }
+
+    txn->work.validated++;
+    const struct version *change = find_change(txn, row);
     if (change != NULL) {
         txn_explain(cc, txn, change->writer, CAUSE_REFRESH, row);
     }
@@ -139,6 +160,7 @@ static bool record_again(struct cc *cc, struct txn *txn, const struct row *row, 
 static bool visit_scan(struct cc *cc, struct txn *txn, const struct scan *scan, span_visit *visit) {
     for (int64_t key = scan->first; key <= scan->last;) {
         struct row row = next_bound(cc, txn, scan->table, key);
+
         if (row.key > key) {
             visit(cc, txn, &row, SPAN_GAP);
         }
@@ -161,6 +183,7 @@ static inline bool visit_reads(struct cc *cc, struct txn *txn, span_visit *visit
             return false;
         }
     }
+
     for (size_t i = 0; i < txn->scans.count; i++) {
         if (!visit_scan(cc, txn, &txn->scans.items[i], visit)) {
             return false;
@@ -178,6 +201,7 @@ enum cc_status cockroachdb_refresh(struct cc *cc, struct txn *txn) {
         }
         visit_reads(cc, txn, record_again);
     }
+
     tail->read_ts = tail->target_ts;
     return CC_OK;
 }

@@ -2,6 +2,8 @@
  *
  * The coordinator looks at its branches only between statements. It then reads only what their replies have told it:
  * whether they have read, written or locked a row, and their read timestamps. */
+#include <sys/param.h>
+
 #include "sim/core/cc/distributed/cockroachdb.h"
 
 /* ---- Messages ---- */
@@ -19,7 +21,7 @@ static void observe_clock(struct cc *cc, struct txn *branch, int64_t snapshot_ts
     if (branch->site != branch->family->gateway && branch->declared.staleness_ns == 0) {
         int64_t limit_ts = snapshot_ts + cockroachdb_options(cc)->max_offset_ns;
         int64_t observed_ts = cockroachdb_clock(cc, branch->site);
-        tail->uncertain_ts = observed_ts < limit_ts ? observed_ts : limit_ts;
+        tail->uncertain_ts = MIN(observed_ts, limit_ts);
     }
 }
 
@@ -29,11 +31,13 @@ static void hear(struct cc *cc, struct txn *receiver, const void *message, enum 
     if (route == ROUTE_LEADER) {
         cockroachdb_raise_clock(cc, receiver->site, sender->sent_ts);
     }
+
     if (sender->target_ts > tail->target_ts) {
         tail->target_ts = sender->target_ts;
         tail->is_too_old = sender->is_too_old;
     }
     cockroachdb_push(cc, receiver, sender->write_ts);
+
     if (!txn_is_branch(receiver)) {
         int64_t *record_ts = &receiver->family->record[COCKROACHDB_RECORD_TS];
         *record_ts = cockroachdb_later(*record_ts, tail->write_ts);
@@ -49,6 +53,7 @@ static enum route route(struct cc *cc, const struct txn *coordinator, const stru
     if (coordinator->declared.staleness_ns == 0 || coordinator->intent != SEE) {
         return ROUTE_LEADER;
     }
+
     const struct cockroachdb_options *options = cc->options;
     int64_t since_sent_ns = cc->harness->now(cc->harness->world) % options->closed_every_ns;
     int64_t closed_ts = cockroachdb_clock(cc, coordinator->site) - since_sent_ns - options->closed_after_ns;
@@ -60,8 +65,10 @@ static enum route route(struct cc *cc, const struct txn *coordinator, const stru
 static bool needs_refresh(struct cc *cc, const struct txn *branch) {
     (void)cc;
     const struct txn *coordinator = branch->family->coordinator;
-    return coordinator != NULL && branch->state != TXN_IDLE && cockroachdb_has_reads(branch) &&
-           cockroachdb_txn(branch)->read_ts < cockroachdb_txn(coordinator)->target_ts;
+    if (coordinator == NULL || branch->state == TXN_IDLE) {
+        return false;
+    }
+    return cockroachdb_has_reads(branch) && cockroachdb_txn(branch)->read_ts < cockroachdb_txn(coordinator)->target_ts;
 }
 
 /* A site moves the read timestamp by itself if no other site has reads to refresh. */
@@ -80,6 +87,7 @@ static int64_t refresh_branches(struct cc *cc, struct txn *coordinator) {
     if (tail->read_ts == tail->target_ts) {
         return 0;
     }
+
     tail->read_ts = tail->target_ts;
     for (const struct txn *branch = coordinator->family->branches; branch != NULL; branch = branch->sibling) {
         if (needs_refresh(cc, branch)) {
@@ -94,11 +102,16 @@ static int64_t refresh_branches(struct cc *cc, struct txn *coordinator) {
 /* Whether the attempt has one branch, which has written every row that it accessed. Its refresh cannot fail. */
 static bool has_only_intents(const struct family *family) {
     const struct txn *branch = family->branches;
-    bool only = branch != NULL && branch->sibling == NULL && branch->scans.count == 0;
-    for (size_t i = 0; only && i < branch->rows.count; i++) {
-        only = branch->rows.items[i].own != NULL;
+    if (branch == NULL || branch->sibling != NULL || branch->scans.count > 0) {
+        return false;
     }
-    return only;
+
+    for (size_t i = 0; i < branch->rows.count; i++) {
+        if (branch->rows.items[i].own == NULL) {
+            return false;
+        }
+    }
+    return true;
 }
 
 static bool has_writes(const struct family *family) {
@@ -116,7 +129,9 @@ static int64_t coordinate(struct cc *cc, struct txn *txn, enum moment moment) {
     }
     if (moment == MOMENT_COMMIT) {
         cockroachdb_stage(cc, txn, has_writes(txn->family));
-        return has_only_intents(txn->family) ? 0 : refresh_branches(cc, txn);
+        if (!has_only_intents(txn->family)) {
+            return refresh_branches(cc, txn);
+        }
     }
     return 0;
 }

@@ -12,12 +12,16 @@
 #include "sim/core/kit/lock/deadlock.h"
 
 enum { TAG_ASK, TAG_ANSWER, TAG_BREAK };
+enum { NO_CYCLE = -1 };
 
 /* ---- The transaction record ---- */
 
 static uint32_t record_site(const struct txn *txn) {
     const struct family *family = txn->family;
-    return family == NULL ? txn->site : family->recorder != NULL ? family->recorder->site : family->branches->site;
+    if (family == NULL) {
+        return txn->site;
+    }
+    return family->recorder != NULL ? family->recorder->site : family->branches->site;
 }
 
 static int64_t round_trip(struct cc *cc, uint32_t from, uint32_t to) {
@@ -38,6 +42,7 @@ static void consult_record(struct cc *cc, const struct txn *reader, struct txn *
     if (holder->state == TXN_SEALED) {
         return;
     }
+
     int64_t ts = pushes_at_once(reader, holder) ? cockroachdb_txn(reader)->read_ts + 1 : 0;
     if (holder->family != NULL) {
         int64_t *record = holder->family->record;
@@ -60,28 +65,31 @@ static void set_timer(struct cc *cc, struct txn *txn, int64_t delay_ns, int tag)
     txn_timer(cc, txn, delay_ns, tag);
 }
 
-/* Returns the time that the messages of the deadlock detection need to travel around a cycle through `txn`, or -1 if
- * there is no cycle. */
+/* Returns the time that the messages of the deadlock detection need to travel around a cycle through `txn`, or
+ * NO_CYCLE. */
 static int64_t time_around_cycle(struct cc *cc, struct txn *txn) {
     size_t begin;
     uint32_t searched = txn->work.searched;
     size_t length = deadlock_find_cycle(cc, txn, &begin);
-    if (length > 0) {
-        txn->work.searched = searched; /* the search that breaks the cycle pays for these steps */
+    if (length == 0) {
+        return NO_CYCLE;
     }
+    txn->work.searched = searched; /* the search that breaks the cycle pays for these steps */
+
+    struct txn *const *cycle = cc->search.items + begin;
     int64_t sum_ns = 0;
     for (size_t i = 0; i < length; i++) {
-        struct txn *const *cycle = cc->search.items + begin;
         sum_ns += round_trip(cc, record_site(cycle[i]), record_site(cycle[(i + 1) % length]));
     }
-    return length > 0 ? sum_ns : -1;
+    return sum_ns;
 }
 
 /* A new wait cannot close a cycle if the attempt holds no lock and waits nowhere else, because no transaction waits
  * for it. This test saves the search on a hot row. */
 static bool may_close_cycle(const struct txn *txn) {
     for (const struct txn *branch = family_first(txn); branch != NULL; branch = branch->sibling) {
-        if (txn_lock_count(branch) > 0 || (branch != txn && branch->state == TXN_WAITING)) {
+        bool waits_elsewhere = branch != txn && branch->state == TXN_WAITING;
+        if (txn_lock_count(branch) > 0 || waits_elsewhere) {
             return true;
         }
     }
@@ -92,6 +100,7 @@ void cockroachdb_timer(struct cc *cc, struct txn *txn, int tag) {
     struct cockroachdb_txn *tail = txn->tail;
     struct txn *holder = tail->waits.waits_for;
     tail->has_timer = false;
+
     if (holder != NULL && tag == TAG_ASK && record_site(holder) != txn->site) {
         set_timer(cc, txn, round_trip(cc, txn->site, record_site(holder)), TAG_ANSWER);
         return;
@@ -99,16 +108,23 @@ void cockroachdb_timer(struct cc *cc, struct txn *txn, int tag) {
     if (holder != NULL && tag != TAG_BREAK) {
         consult_record(cc, txn, holder);
     }
+
     if (!may_close_cycle(txn)) {
         return;
     }
-    int64_t delay_ns = tag == TAG_BREAK || txn->family == NULL ? 0 : time_around_cycle(cc, txn);
-    if (delay_ns > 0) {
-        set_timer(cc, txn, delay_ns, TAG_BREAK);
-    } else if (delay_ns == 0) {
-        struct deadlock_options deadlock = deadlock_of(cc);
-        deadlock_on_timer(cc, &deadlock, txn);
+    if (tag != TAG_BREAK && txn->family != NULL) {
+        int64_t delay_ns = time_around_cycle(cc, txn);
+        if (delay_ns == NO_CYCLE) {
+            return;
+        }
+        if (delay_ns > 0) {
+            set_timer(cc, txn, delay_ns, TAG_BREAK);
+            return;
+        }
     }
+
+    struct deadlock_options deadlock = deadlock_of(cc);
+    deadlock_on_timer(cc, &deadlock, txn);
 }
 
 /* An upgrade at another site passes that row's queue, so it can close a cycle after this branch's last timer. The wake-up
@@ -117,10 +133,12 @@ void cockroachdb_reconsider(struct cc *cc, struct txn *waiting) {
     if (cockroachdb_txn(waiting)->has_timer) {
         return;
     }
+
     size_t begin;
     uint32_t searched = waiting->work.searched;
     bool is_in_cycle = deadlock_find_cycle(cc, waiting, &begin) > 0;
     waiting->work.searched = searched; /* only the searches of the timers have a cost */
+
     if (is_in_cycle) {
         txn_wake(cc, waiting);
     }
@@ -133,9 +151,14 @@ static enum cc_status start_wait(struct cc *cc, struct txn *txn, uint64_t awaite
         struct deadlock_options deadlock = deadlock_of(cc);
         /* Always search in full: the shortcut would miss readers, which wait outside the lock table. */
         cc->charges_searches = true;
-        return deadlock_search_now(cc, &deadlock, txn) ? txn_refuse(txn, REASON_DEADLOCK) : CC_WAIT;
+        if (deadlock_search_now(cc, &deadlock, txn)) {
+            return txn_refuse(txn, REASON_DEADLOCK);
+        }
+        return CC_WAIT;
     }
-    if (txn->state != TXN_WAITING || !tail->has_timer || tail->awaited != awaited) {
+
+    bool keeps_timer = txn->state == TXN_WAITING && tail->has_timer && tail->awaited == awaited;
+    if (!keeps_timer) {
         tail->awaited = awaited;
         set_timer(cc, txn, ask_after_ns, TAG_ASK);
     }
@@ -144,7 +167,8 @@ static enum cc_status start_wait(struct cc *cc, struct txn *txn, uint64_t awaite
 
 void cockroachdb_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     if (waiting->locks.queued != NULL) {
-        lock_blockers(waiting, out, most, false);
+        bool line_only = false;
+        lock_blockers(waiting, out, most, line_only);
     } else {
         timestamp_blockers(cc, waiting, out, most);
     }
@@ -158,26 +182,35 @@ static bool blocks_read(const struct lock *lock, const struct txn *reader) {
     const struct txn *holder = lock->owner;
     const struct cockroachdb_txn *tail = reader->tail;
     int64_t ts = cockroachdb_txn(holder)->write_ts;
-    if (lock_row(lock)->own != NULL) {
-        return ts <= tail->read_ts || (holder->state == TXN_SEALED && ts <= tail->uncertain_ts);
+    bool has_intent = lock_row(lock)->own != NULL;
+    if (has_intent) {
+        bool is_uncertain = holder->state == TXN_SEALED && ts <= tail->uncertain_ts;
+        return ts <= tail->read_ts || is_uncertain;
     }
-    return ts <= tail->read_ts && !pushes_at_once(reader, holder) && reader->declared.staleness_ns == 0 &&
-           (lock_row(lock)->note & COCKROACHDB_LOCK_USED) != 0;
+
+    if (pushes_at_once(reader, holder) || reader->declared.staleness_ns != 0) {
+        return false;
+    }
+    return ts <= tail->read_ts && (lock_row(lock)->note & COCKROACHDB_LOCK_USED) != 0;
 }
 
 enum cc_status cockroachdb_pass_lock(struct cc *cc, struct txn *txn, const struct row *row, enum patience patience) {
     const struct lock *lock = lock_granted(lock_head_of(row->record));
-    if (lock == NULL || lock->owner == txn || lock->mode != MODE_X || !blocks_read(lock, txn)) {
+    bool is_foreign_x = lock != NULL && lock->owner != txn && lock->mode == MODE_X;
+    if (!is_foreign_x || !blocks_read(lock, txn)) {
         return CC_OK;
     }
+
     struct txn *holder = lock->owner;
     bool asks_now = pushes_at_once(txn, holder);
-    if (cc->timeless || (asks_now && record_site(holder) == txn->site)) {
+    bool is_answered_at_once = cc->timeless || (asks_now && record_site(holder) == txn->site);
+    if (is_answered_at_once) {
         consult_record(cc, txn, holder);
         if (!blocks_read(lock, txn)) {
             return CC_OK;
         }
     }
+
     if (patience == SKIP_LOCKED) {
         return cockroachdb_skip(txn);
     }
@@ -185,6 +218,7 @@ enum cc_status cockroachdb_pass_lock(struct cc *cc, struct txn *txn, const struc
         txn_explain(cc, txn, holder->id, CAUSE_LOCKED, row);
         return txn_fail(txn, REASON_NOWAIT);
     }
+
     timestamp_wait_for(txn, holder);
     return start_wait(cc, txn, holder->id, asks_now ? 0 : cockroachdb_options(cc)->push_after_ns);
 }
@@ -204,22 +238,27 @@ static __attribute__((noinline)) enum cc_status lock_slowly(struct cc *cc, struc
             txn_explain_lock(cc, txn, row, mode);
             return txn_fail(txn, REASON_NOWAIT);
         }
+
         row->note &= (uint8_t)~COCKROACHDB_LOCK_USED;
         lock_enqueue(cc, txn, row, mode);
     }
-    return start_wait(cc, txn, 0, cockroachdb_options(cc)->push_after_ns);
+
+    uint64_t no_awaited_writer = 0;
+    return start_wait(cc, txn, no_awaited_writer, cockroachdb_options(cc)->push_after_ns);
 }
 
 enum cc_status cockroachdb_lock(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode,
                                 enum patience patience) {
     if (row->lock == NULL || row->lock->mode < mode) {
         txn->work.locks++;
-        enum cc_status status =
-            lock_acquire_free(cc, txn, row, mode) ? CC_OK : lock_slowly(cc, txn, row, mode, patience);
-        if (status != CC_OK) {
-            return status;
+        if (!lock_acquire_free(cc, txn, row, mode)) {
+            enum cc_status status = lock_slowly(cc, txn, row, mode, patience);
+            if (status != CC_OK) {
+                return status;
+            }
         }
     }
+
     row->note |= COCKROACHDB_LOCK_USED;
     return CC_OK;
 }

@@ -1,12 +1,14 @@
 #include "sim/core/cc/distributed/tidb.h"
 
+#include <sys/param.h>
+
 #include "sim/core/kernel/net.h"
 #include "sim/core/kit/txn/cause.h"
 
 /* The commit timestamp as stored at the primary, which is the first row written. It can rise until the commit point. */
 static int64_t *primary_ts(const struct txn *member) { return &member->family->record[0]; }
 
-static void raise_to(int64_t *ts, int64_t least) { *ts = *ts < least ? least : *ts; }
+static void raise_to(int64_t *ts, int64_t min_ts) { *ts = MAX(*ts, min_ts); }
 
 void tidb_start(struct cc *cc) {
     const struct tidb_options *options = cc->options;
@@ -30,7 +32,10 @@ enum real_time tidb_real_time(struct cc *cc) {
 /* ---- Timestamps and messages ---- */
 
 int64_t tidb_delay(struct cc *cc, uint32_t from, uint32_t to) {
-    return from == to || cc->timeless ? 0 : net_delay(cc->net, from, to);
+    if (from == to || cc->timeless) {
+        return 0;
+    }
+    return net_delay(cc->net, from, to);
 }
 
 int64_t tidb_fetch(struct cc *cc, struct txn *txn, int64_t *ts) {
@@ -44,6 +49,7 @@ enum cc_status tidb_begin(struct cc *cc, struct txn *txn) {
     if (txn_is_branch(txn)) {
         return CC_OK;
     }
+
     timestamped_open(cc, &state->history, txn);
     if (txn->declared.staleness_ns > 0) {
         tail->start_ts = cc->harness->now(cc->harness->world) - txn->declared.staleness_ns;
@@ -63,7 +69,11 @@ void tidb_hear(struct cc *cc, struct txn *receiver, const void *tail, enum route
     if (!txn_is_branch(receiver)) {
         return;
     }
-    own->asked_about = own->read_ts == sender->read_ts ? own->asked_about : 0;
+
+    /* A primary's answer holds for one read timestamp only. */
+    if (own->read_ts != sender->read_ts) {
+        own->asked_about = 0;
+    }
     own->start_ts = sender->start_ts;
     own->read_ts = sender->read_ts;
     own->two_phases = sender->two_phases;
@@ -95,6 +105,7 @@ static void ask_primary(struct cc *cc, struct txn *txn, const struct txn *holder
     int64_t way_out_ns = tidb_delay(cc, txn->site, primary);
     tail->way_back_ns = tidb_delay(cc, primary, txn->site);
     tail->asked_about = holder->id;
+
     tail->is_asking = way_out_ns + tail->way_back_ns > 0;
     if (tail->is_asking) {
         txn_timer(cc, txn, way_out_ns, TIDB_AT_PRIMARY);
@@ -120,6 +131,7 @@ enum cc_status tidb_resolve(struct cc *cc, struct txn *txn, const struct row *ro
     if (holder == NULL || row->own != NULL || !may_precede(holder, txn, row)) {
         return CC_OK;
     }
+
     if (patience == SKIP_LOCKED) {
         return CC_SKIP;
     }
@@ -127,16 +139,21 @@ enum cc_status tidb_resolve(struct cc *cc, struct txn *txn, const struct row *ro
         txn_explain(cc, txn, holder->id, CAUSE_LOCKED, row);
         return txn_fail(txn, REASON_NOWAIT);
     }
+
     if (!tidb_txn_of(holder)->two_phases) {
         return writelock_wait_for(txn, holder);
     }
+
     if (tail->asked_about != holder->id) {
         ask_primary(cc, txn, holder);
     }
     if (tail->is_asking) {
         return CC_WAIT;
     }
-    return tail->may_ignore ? CC_OK : writelock_wait_for(txn, holder);
+    if (tail->may_ignore) {
+        return CC_OK;
+    }
+    return writelock_wait_for(txn, holder);
 }
 
 /* ---- Commit ---- */
@@ -144,7 +161,9 @@ enum cc_status tidb_resolve(struct cc *cc, struct txn *txn, const struct row *ro
 static int64_t count_keys(const struct txn *branch) {
     int64_t keys = 0;
     for (size_t i = 0; i < branch->rows.count; i++) {
-        keys += tidb_is_key(&branch->rows.items[i]);
+        if (tidb_is_key(&branch->rows.items[i])) {
+            keys++;
+        }
     }
     return keys;
 }
@@ -165,9 +184,13 @@ static int64_t start_commit(struct cc *cc, struct txn *coordinator) {
     if (keys == 0) {
         return 0;
     }
+
     bool is_async = options->async_commit && keys <= options->async_commit_keys;
     tail->two_phases = !is_async && !coordinator->family->one_phase;
-    return tail->two_phases ? 0 : tidb_fetch(cc, coordinator, &tail->min_commit_ts);
+    if (tail->two_phases) {
+        return 0;
+    }
+    return tidb_fetch(cc, coordinator, &tail->min_commit_ts);
 }
 
 int64_t tidb_coordinate(struct cc *cc, struct txn *txn, enum moment moment) {
@@ -179,7 +202,9 @@ int64_t tidb_coordinate(struct cc *cc, struct txn *txn, enum moment moment) {
     } else if (moment == MOMENT_COMMIT) {
         delay_ns = start_commit(cc, txn);
     } else if (moment == MOMENT_DECIDE) {
-        delay_ns = tail->two_phases ? tidb_fetch(cc, txn, &tail->min_commit_ts) : 0;
+        if (tail->two_phases) {
+            delay_ns = tidb_fetch(cc, txn, &tail->min_commit_ts);
+        }
         raise_to(primary_ts(txn), tail->min_commit_ts); /* readers use it only after the commit point */
     }
     return delay_ns;
@@ -200,7 +225,9 @@ void tidb_prewrite(struct cc *cc, struct txn *txn, uint32_t keys) {
     txn->work.validated += keys;
     txn->work.locks += 2 * keys;
     tail->prewritten = keys > 0;
-    raise_to(&tail->min_commit_ts, (tail->two_phases ? tail->start_ts : state->max_read_ts[txn->site]) + 1);
+
+    int64_t used_ts = tail->two_phases ? tail->start_ts : state->max_read_ts[txn->site];
+    raise_to(&tail->min_commit_ts, used_ts + 1);
 }
 
 void tidb_commit(struct cc *cc, struct txn *txn) {
@@ -211,7 +238,9 @@ void tidb_commit(struct cc *cc, struct txn *txn) {
     } else if (tail->prewritten) {
         tail->min_commit_ts = ts_oracle_issue(cc, &state->oracle);
     }
-    timestamped_publish(cc, &state->history, txn, tail->min_commit_ts, true);
+
+    bool private_writes = true;
+    timestamped_publish(cc, &state->history, txn, tail->min_commit_ts, private_writes);
     tidb_end(cc, txn);
 }
 
@@ -220,7 +249,10 @@ void tidb_end(struct cc *cc, struct txn *txn) {
     tidb_txn_of(txn)->prewritten = false;
     writelock_stop_waiting(txn);
     writelock_wake_all(cc, txn);
-    int64_t floor_ts = cc->staleness_max_ns > 0 ? cc->harness->now(cc->harness->world) - cc->staleness_max_ns
-                                                : state->oracle.last_ts + 1;
+
+    int64_t floor_ts = state->oracle.last_ts + 1;
+    if (cc->staleness_max_ns > 0) {
+        floor_ts = cc->harness->now(cc->harness->world) - cc->staleness_max_ns;
+    }
     timestamped_close(cc, &state->history, txn, floor_ts);
 }

@@ -99,6 +99,7 @@ static inline enum cc_status tidb_read(struct cc *cc, struct txn *txn, struct ro
         }
         row->note = tail->read_ts == tail->start_ts ? TIDB_CACHED : 0;
     }
+
     *seen = timestamped_version(cc, txn, row, tail->read_ts);
     return CC_OK;
 }

@@ -45,14 +45,15 @@ static struct version *newest_of(struct cc *cc, const struct row *row) {
 
 static enum cc_status optimistic_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                       enum patience patience, struct version **seen) {
-    row->claimed = intent == SEE_WRITE;
+    row->claimed = intent == SEE_WRITE ? CLAIMED : CLAIMED_NOT;
     return tidb_read(cc, txn, row, writelock_holder(row->record), patience, seen);
 }
 
 /* row->mark is the first statement that read the row with a lock, or 0. */
 static enum cc_status optimistic_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                        enum patience patience, struct version **base) {
-    if ((change == LOCK_SHARE || change == LOCK_UPDATE) && row->mark == 0) {
+    bool is_locking_read = change == LOCK_SHARE || change == LOCK_UPDATE;
+    if (is_locking_read && row->mark == 0) {
         row->mark = txn->statement;
     }
     return tidb_read(cc, txn, row, writelock_holder(row->record), patience, base);
@@ -62,7 +63,9 @@ static void optimistic_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     (void)cc;
     for (size_t i = 0; i < txn->rows.count; i++) {
         struct row *row = &txn->rows.items[i];
-        row->mark = row->mark < mark ? row->mark : 0;
+        if (row->mark >= mark) {
+            row->mark = 0;
+        }
     }
 }
 
@@ -78,18 +81,26 @@ static bool has_conflict(struct cc *cc, const struct txn *txn, const struct row 
     const struct optimistic_options *chosen = cc->options;
     int64_t start_ts = tidb_txn_of(txn)->start_ts;
     struct version *newest = newest_of(cc, row);
-    const struct optimistic_version *tail = version_tail(newest);
-    const struct txn *holder = writelock_holder(row->record);
     if (timestamped_of(newest) > start_ts) {
         txn_explain(cc, txn, 0, CAUSE_CHANGED, row);
-    } else if (tail->locker != 0 && tail->locked_ts > start_ts) {
+        return true;
+    }
+
+    const struct optimistic_version *tail = version_tail(newest);
+    if (tail->locker != 0 && tail->locked_ts > start_ts) {
         txn_explain(cc, txn, tail->locker, CAUSE_LOCKED, row);
-    } else if (holder != NULL &&
-               (chosen->prewrite_lock == PREWRITE_ABORT || tidb_txn_of(holder)->start_ts >= start_ts)) {
-        txn_explain(cc, txn, holder->id, CAUSE_LOCKED, row);
-    } else {
+        return true;
+    }
+
+    const struct txn *holder = writelock_holder(row->record);
+    if (holder == NULL) {
         return false;
     }
+    bool may_wait = chosen->prewrite_lock == PREWRITE_WAIT && tidb_txn_of(holder)->start_ts < start_ts;
+    if (may_wait) {
+        return false;
+    }
+    txn_explain(cc, txn, holder->id, CAUSE_LOCKED, row);
     return true;
 }
 
@@ -111,16 +122,20 @@ static enum cc_status optimistic_prepare(struct cc *cc, struct txn *txn) {
         if (!tidb_is_key(row)) {
             continue;
         }
+
         keys++;
         if (has_conflict(cc, txn, row)) {
             txn->work.validated += keys;
             return txn_refuse(txn, REASON_WRITE_CONFLICT);
         }
-        blocker = blocker != NULL ? blocker : writelock_holder(row->record);
+        if (blocker == NULL) {
+            blocker = writelock_holder(row->record);
+        }
     }
     if (blocker != NULL) {
         return writelock_wait_for(txn, blocker);
     }
+
     set_holder(txn, txn);
     tidb_prewrite(cc, txn, keys);
     return CC_OK;
@@ -129,6 +144,7 @@ static enum cc_status optimistic_prepare(struct cc *cc, struct txn *txn) {
 static void optimistic_commit(struct cc *cc, struct txn *txn) {
     set_holder(txn, NULL);
     tidb_commit(cc, txn);
+
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
         if (row->mark != 0 && row->own == NULL) {

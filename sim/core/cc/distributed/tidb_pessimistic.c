@@ -101,8 +101,12 @@ static enum cc_status report_wait(struct cc *cc, struct txn *txn) {
     int64_t way_out_ns = tidb_delay(cc, txn->site, detector_site(cc));
     tail_of(txn)->wait_left_ns = timeout_of(cc, txn) - way_out_ns;
     if (way_out_ns == 0) {
-        return closes_cycle(cc, txn) ? txn_refuse(txn, REASON_DEADLOCK) : CC_WAIT;
+        if (closes_cycle(cc, txn)) {
+            return txn_refuse(txn, REASON_DEADLOCK);
+        }
+        return CC_WAIT;
     }
+
     txn->search.condemned = true;
     if (way_out_ns < timeout_of(cc, txn)) {
         txn_timer(cc, txn, way_out_ns, TIDB_AT_DETECTOR);
@@ -140,6 +144,7 @@ static enum cc_status request_lock(struct cc *cc, struct txn *txn, struct row *r
     if (lock_acquire(cc, txn, row, MODE_X)) {
         return CC_OK;
     }
+
     if (patience == BLOCK) {
         lock_enqueue(cc, txn, row, MODE_X);
         tail_of(txn)->has_queued = true;
@@ -156,7 +161,10 @@ static enum cc_status request_lock(struct cc *cc, struct txn *txn, struct row *r
 
 static bool needs_timestamp(const struct cc *cc, const struct txn *txn) {
     const struct pessimistic_options *chosen = cc->options;
-    return txn->intent != SEE || (chosen->snapshot == SNAPSHOT_OF_STATEMENT && txn->declared.staleness_ns == 0);
+    if (txn->intent != SEE) {
+        return true;
+    }
+    return chosen->snapshot == SNAPSHOT_OF_STATEMENT && txn->declared.staleness_ns == 0;
 }
 
 static int64_t pessimistic_coordinate(struct cc *cc, struct txn *txn, enum moment moment) {
@@ -164,6 +172,7 @@ static int64_t pessimistic_coordinate(struct cc *cc, struct txn *txn, enum momen
     if (moment != MOMENT_STATEMENT) {
         return tidb_coordinate(cc, txn, moment);
     }
+
     if (needs_timestamp(cc, txn)) {
         return tidb_fetch(cc, txn, &tail->read_ts);
     }
@@ -176,20 +185,31 @@ static enum cc_status pessimistic_statement(struct cc *cc, struct txn *txn, enum
     if (txn->family != NULL || txn->current.continues) {
         return CC_OK;
     }
-    if (intent != SEE && (txn->current.part == NULL || !needs_timestamp(cc, txn))) {
+
+    struct tidb_state *state = cc->state;
+    bool may_read_plainly = intent == SEE || txn->current.part != NULL;
+    if (may_read_plainly && needs_timestamp(cc, txn)) {
+        tidb_txn_of(txn)->read_ts = ts_oracle_issue(cc, &state->oracle);
+    } else if (intent != SEE) {
         cc->counts.timestamps++;
-    } else if (needs_timestamp(cc, txn)) {
-        tidb_txn_of(txn)->read_ts = ts_oracle_issue(cc, &((struct tidb_state *)cc->state)->oracle);
     }
     return CC_OK;
+}
+
+static bool gateway_can_serve(const struct txn *coordinator, const struct row *known) {
+    if (known == NULL) {
+        return false;
+    }
+    if (coordinator->intent != SEE) {
+        return known->lock != NULL;
+    }
+    return known->own != NULL || known->note == TIDB_CACHED;
 }
 
 static enum route pessimistic_route(struct cc *cc, const struct txn *coordinator, const struct row *known, bool blind) {
     (void)cc;
     (void)blind;
-    bool is_cached = known != NULL && (coordinator->intent != SEE ? known->lock != NULL
-                                                                  : known->own != NULL || known->note == TIDB_CACHED);
-    return is_cached ? ROUTE_BUFFERED : tidb_remote_route(coordinator);
+    return gateway_can_serve(coordinator, known) ? ROUTE_BUFFERED : tidb_remote_route(coordinator);
 }
 
 static uint32_t first_try(const struct txn *txn) {
@@ -211,8 +231,16 @@ static enum cc_status retry_statement(struct cc *cc, struct txn *txn, const stru
         txn_explain(cc, txn, 0, CAUSE_CHANGED, row);
         return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
+
     cc->counts.statement_retries++;
     return CC_AGAIN;
+}
+
+static inline bool applies_to(const struct current_statement *statement, int64_t key, const struct version *version) {
+    if (statement->at_source) {
+        return false;
+    }
+    return statement->kind == STATEMENT_INSERT || current_statement_accepts(statement, key, version);
 }
 
 /* Locks the row if the statement applies to its newest version. An insert always locks its key. After a wait, a
@@ -220,22 +248,31 @@ static enum cc_status retry_statement(struct cc *cc, struct txn *txn, const stru
 static __attribute__((noinline)) enum cc_status read_newest(struct cc *cc, struct txn *txn, struct row *row,
                                                             enum patience patience, const struct version *newest) {
     struct current_statement statement = current_statement(cc, txn);
-    bool applies = !statement.at_source &&
-                   (statement.kind == STATEMENT_INSERT || current_statement_accepts(&statement, row->key, newest));
+    bool applies = applies_to(&statement, row->key, newest);
     if (txn->locks.queued != NULL) {
         return CC_WAIT;
     }
-    if (tail_of(txn)->has_queued) {
-        tail_of(txn)->has_queued = txn->search.condemned = false;
+
+    bool wait_has_ended = tail_of(txn)->has_queued;
+    if (wait_has_ended) {
+        tail_of(txn)->has_queued = false;
+        txn->search.condemned = false;
         if (!applies) {
             pessimistic_unmatched(cc, txn, row);
         }
-        return statement.scan || statement.source_table != NULL ? retry_statement(cc, txn, row) : CC_OK;
+        if (statement.scan || statement.source_table != NULL) {
+            return retry_statement(cc, txn, row);
+        }
+        return CC_OK;
     }
-    if (applies) {
-        return row->lock != NULL ? CC_OK : request_lock(cc, txn, row, patience);
+
+    if (applies && row->lock == NULL) {
+        return request_lock(cc, txn, row, patience);
     }
-    return txn->family != NULL ? tidb_resolve(cc, txn, row, holder_of(row), patience) : CC_OK;
+    if (!applies && txn->family != NULL) {
+        return tidb_resolve(cc, txn, row, holder_of(row), patience);
+    }
+    return CC_OK;
 }
 
 static enum cc_status pessimistic_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
@@ -244,6 +281,7 @@ static enum cc_status pessimistic_read(struct cc *cc, struct txn *txn, struct ro
     if (txn->intent == SEE) {
         return tidb_read(cc, txn, row, txn->family != NULL ? holder_of(row) : NULL, patience, seen);
     }
+
     *seen = row->own != NULL ? row->own : store_newest(cc->store, row->table, row->key, row->record);
     row->claimed = CLAIMED;
     if (txn->current.plain && !(*seen)->absent && lock_acquire_free(cc, txn, row, MODE_X)) { /* the usual case */
@@ -263,7 +301,8 @@ static enum cc_status pessimistic_claim(struct cc *cc, struct txn *txn, struct r
  * locks. ROLLBACK TO keeps them too. */
 static void pessimistic_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     if (failed && txn->reason != REASON_NONE) {
-        lock_rollback(cc, txn, first_try(txn), false);
+        bool keeps_reads = false;
+        lock_rollback(cc, txn, first_try(txn), keeps_reads);
     }
 }
 
