@@ -62,7 +62,7 @@ struct innodb_cursor {
     bool stops_early; /* MySQL: a range of the clustered index does not lock the record beyond it */
     bool at_bound; /* with stops_early: the search has locked a record on its upper bound, and needs no further gap */
     bool has_started, has_visited, has_waited, is_over;
-    bool insists;
+    bool insists;            /* the search waits for the record at `from`, without a semi-consistent read */
     bool is_skipped, is_old; /* the walker leaves the present record out, or gets its committed version */
 };
 
@@ -105,6 +105,10 @@ static inline struct version *innodb_newest(struct cc *cc, const struct innodb_p
 /* Whether a row is in the primary index when `newest` is its newest version. It may be marked as deleted. */
 static inline bool innodb_has_record(const struct innodb_head *head, const struct version *newest) {
     return !newest->absent || newest->stamp == 0 || head->deleted != 0;
+}
+
+static inline bool innodb_is_committed_delete(const struct version *version) {
+    return version->absent && version->stamp != 0;
 }
 
 /* The newest version in which the row exists, or NULL. */

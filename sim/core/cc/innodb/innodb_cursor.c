@@ -14,16 +14,20 @@ static unsigned mode_of(const struct txn *txn) { return innodb_mode((enum intent
 void innodb_cursor_open(struct cc *cc, struct txn *txn) {
     const struct current_statement *statement = &innodb_txn(txn)->statement;
     const struct part *part = txn->current.part;
-    bool is_clustered = txn->current.table->owner == NULL, backwards = statement->scan && part->backwards;
-    bool stops_early = innodb_is_mysql(cc) && is_clustered && innodb_locks_gaps(txn) && !backwards && !part->looks_up;
+    bool is_clustered = txn->current.table->owner == NULL;
+    bool backwards = statement->scan && part->backwards;
     bool equal = part->equal || !statement->scan;
+
+    bool is_forward_range = !backwards && !part->looks_up;
+    bool stops_early = innodb_is_mysql(cc) && is_clustered && innodb_locks_gaps(txn) && is_forward_range;
+    bool continues_past_bound = part->continues && part->on_last && statement->first > statement->last;
+
     *cursor_of(txn) = (struct innodb_cursor){.from = backwards ? statement->last : statement->first,
                                              .backwards = backwards,
                                              .equal = equal,
                                              .unique = part->unique || !statement->scan,
                                              .stops_early = stops_early,
-                                             .at_bound = stops_early && !equal && part->continues && part->on_last &&
-                                                         statement->first > statement->last,
+                                             .at_bound = stops_early && !equal && continues_past_bound,
                                              .has_visited = part->continues,
                                              .insists = part->insists};
 }
@@ -42,16 +46,21 @@ bool innodb_find_row(struct cc *cc, const struct innodb_place *entry, struct inn
 }
 
 static bool wrote_row_of(struct cc *cc, const struct txn *txn, const struct innodb_place *place) {
+    if (place->table->owner == NULL || txn->writes.count == 0) {
+        return false;
+    }
+
     struct innodb_place row;
-    return place->table->owner != NULL && txn->writes.count > 0 && innodb_find_row(cc, place, &row) &&
-           innodb_newest(cc, &row)->writer == txn->id;
+    return innodb_find_row(cc, place, &row) && innodb_newest(cc, &row)->writer == txn->id;
 }
 
 /* Whether MariaDB treats the index entry as locked by this transaction. It does if the transaction wrote the entry's
  * row and the index has uncommitted changes. */
 static bool owns_entry(struct cc *cc, const struct txn *txn, const struct innodb_place *place) {
-    return !innodb_is_mysql(cc) && place->table->owner != NULL &&
-           innodb_table_of(cc, place->table)->changed_entries > 0 && wrote_row_of(cc, txn, place);
+    if (innodb_is_mysql(cc) || place->table->owner == NULL) {
+        return false;
+    }
+    return innodb_table_of(cc, place->table)->changed_entries > 0 && wrote_row_of(cc, txn, place);
 }
 
 /* A transaction that wrote a row sees its newest version, so it must also see the newest entries of that row. */
@@ -60,8 +69,10 @@ struct version *innodb_cursor_see(struct cc *cc, struct txn *txn, struct row *ro
     if (txn->current.part->latest) {
         return row->own != NULL ? row->own : innodb_committed(cc, &place);
     }
-    bool sees_newest = innodb_owner(txn)->level == INNODB_RU || wrote_row_of(cc, txn, &place);
-    return sees_newest ? innodb_newest(cc, &place) : snapshot_version(cc, txn, row);
+    if (innodb_owner(txn)->level == INNODB_RU || wrote_row_of(cc, txn, &place)) {
+        return innodb_newest(cc, &place);
+    }
+    return snapshot_version(cc, txn, row);
 }
 
 /* ---- Locks on one record ---- */
@@ -79,7 +90,9 @@ static enum innodb_answer try_record(struct cc *cc, struct txn *txn, const struc
 
 static enum cc_status wait_for_record(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type) {
     enum cc_status status = innodb_wait(cc, txn, place, type, innodb_txn(txn)->statement.patience);
-    cursor_of(txn)->has_waited |= status == CC_WAIT;
+    if (status == CC_WAIT) {
+        cursor_of(txn)->has_waited = true;
+    }
     return status;
 }
 
@@ -97,8 +110,13 @@ static enum cc_status check_snapshot(struct cc *cc, struct txn *txn, const struc
 
 static enum cc_status lock_record(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type) {
     enum cc_status status = check_snapshot(cc, txn, place);
-    bool is_blocked = status == CC_OK && try_record(cc, txn, place, type) == INNODB_BLOCKED;
-    return is_blocked ? wait_for_record(cc, txn, place, type) : status;
+    if (status != CC_OK) {
+        return status;
+    }
+    if (try_record(cc, txn, place, type) == INNODB_BLOCKED) {
+        return wait_for_record(cc, txn, place, type);
+    }
+    return CC_OK;
 }
 
 /* Releases the locks that the search has just taken without a wait. MariaDB keeps them in a search of a secondary
@@ -106,15 +124,22 @@ static enum cc_status lock_record(struct cc *cc, struct txn *txn, const struct i
 static void release_fresh(struct cc *cc, struct txn *txn, const struct innodb_place *place) {
     struct innodb_cursor *cursor = cursor_of(txn);
     bool is_entry = place->table->owner != NULL;
-    if (innodb_locks_gaps(txn) || (is_entry && !innodb_is_mysql(cc))) {
+    bool is_mariadb_entry = is_entry && !innodb_is_mysql(cc);
+    if (innodb_locks_gaps(txn) || is_mariadb_entry) {
         return;
     }
-    struct innodb_place row = *place;
+
+    unsigned type = mode_of(txn) | INNODB_RECORD;
     if ((cursor->fresh & PART_FRESH_ENTRY) != 0) {
-        innodb_lock_release_type(cc, txn, place->head, mode_of(txn) | INNODB_RECORD);
+        innodb_lock_release_type(cc, txn, place->head, type);
     }
-    if ((cursor->fresh & PART_FRESH_ROW) != 0 && (!is_entry || innodb_find_row(cc, place, &row))) {
-        innodb_lock_release_type(cc, txn, row.head, mode_of(txn) | INNODB_RECORD);
+    if ((cursor->fresh & PART_FRESH_ROW) != 0) {
+        struct innodb_place row;
+        if (!is_entry) {
+            innodb_lock_release_type(cc, txn, place->head, type);
+        } else if (innodb_find_row(cc, place, &row)) {
+            innodb_lock_release_type(cc, txn, row.head, type);
+        }
     }
     cursor->fresh = 0;
 }
@@ -126,20 +151,40 @@ void innodb_cursor_release(struct cc *cc, struct txn *txn, const struct innodb_p
 
 /* ---- One record of the search ---- */
 
-static unsigned type_at(const struct cc *cc, const struct txn *txn, const struct innodb_place *place, bool is_marked) {
+/* Whether the search locks the gap before a record too. `is_live`: the record is not marked as deleted. */
+static inline bool needs_gap(const struct cc *cc, const struct txn *txn, const struct innodb_place *place,
+                             bool is_live) {
     const struct innodb_cursor *cursor = cursor_of(txn);
-    const struct current_statement *statement = &innodb_txn(txn)->statement;
     const struct part *part = txn->current.part;
-    bool is_on_bound = place->table->owner == NULL && !cursor->backwards && place->key == statement->first &&
-                       (cursor->unique || (part->on_first && !part->continues));
-    bool is_alone = part->checks ? !is_marked : is_on_bound || (cursor->unique && !is_marked && innodb_is_mysql(cc));
-    return mode_of(txn) | (is_alone || !innodb_locks_gaps(txn) ? INNODB_RECORD : INNODB_NEXT_KEY);
+    if (!innodb_locks_gaps(txn)) {
+        return false;
+    }
+    if (part->checks) {
+        return !is_live;
+    }
+    if (cursor->unique && is_live && innodb_is_mysql(cc)) {
+        return false;
+    }
+
+    bool is_first_row =
+        place->table->owner == NULL && !cursor->backwards && place->key == innodb_txn(txn)->statement.first;
+    if (!is_first_row) {
+        return true;
+    }
+    bool starts_on_bound = part->on_first && !part->continues;
+    return !cursor->unique && !starts_on_bound;
+}
+
+static inline bool matches(const struct txn *txn, const struct innodb_place *place, const struct version *version) {
+    return current_statement_accepts(&innodb_txn(txn)->statement, place->key, version);
 }
 
 static bool is_semi_consistent(const struct cc *cc, const struct txn *txn) {
     const struct innodb_cursor *cursor = cursor_of(txn);
-    return txn->current.part->tests_first && txn->current.table->owner == NULL && !cursor->unique && !cursor->insists &&
-           !innodb_locks_gaps(txn) && !innodb_of(cc)->checks_snapshot;
+    if (!txn->current.part->tests_first || innodb_locks_gaps(txn) || innodb_of(cc)->checks_snapshot) {
+        return false;
+    }
+    return txn->current.table->owner == NULL && !cursor->unique && !cursor->insists;
 }
 
 /* A semi-consistent read waits for a locked row only if its committed version matches. */
@@ -149,11 +194,49 @@ static enum cc_status lock_or_peek(struct cc *cc, struct txn *txn, const struct 
     if (try_record(cc, txn, row, type) != INNODB_BLOCKED) {
         return CC_OK;
     }
+
     const struct version *committed = innodb_committed(cc, row);
-    cursor->is_old = is_beyond || txn->current.part->takes_old ||
-                     !current_statement_accepts(&innodb_txn(txn)->statement, row->key, committed);
+    cursor->is_old = is_beyond || txn->current.part->takes_old || !matches(txn, row, committed);
     cursor->is_over = is_beyond && !committed->absent;
-    return cursor->is_old ? CC_OK : wait_for_record(cc, txn, row, type);
+    if (cursor->is_old) {
+        return CC_OK;
+    }
+    return wait_for_record(cc, txn, row, type);
+}
+
+/* Locks a record that the search visits, unless the level lets it pass the record without a lock. */
+static inline enum cc_status lock_visited(struct cc *cc, struct txn *txn, const struct innodb_place *place,
+                                          const struct version *newest, unsigned type, bool is_beyond) {
+    if (innodb_is_committed_delete(newest) && innodb_ignores_deleted(cc, txn) && !wrote_row_of(cc, txn, place)) {
+        return CC_OK;
+    }
+    if (is_semi_consistent(cc, txn)) {
+        return lock_or_peek(cc, txn, place, type, is_beyond);
+    }
+    return lock_record(cc, txn, place, type);
+}
+
+static inline enum cc_status lock_row_of(struct cc *cc, struct txn *txn, const struct innodb_place *entry) {
+    struct innodb_place row;
+    if (!innodb_find_row(cc, entry, &row)) {
+        return CC_OK;
+    }
+    return lock_record(cc, txn, &row, mode_of(txn) | INNODB_RECORD);
+}
+
+/* Notes whether the search ends at the record that it has just locked. */
+static inline void note_visit(struct txn *txn, const struct innodb_place *place, bool is_live, bool is_beyond) {
+    struct innodb_cursor *cursor = cursor_of(txn);
+    bool is_on_upper_bound = txn->current.part->on_last && place->key == innodb_txn(txn)->statement.last;
+    cursor->at_bound = cursor->stops_early && !cursor->equal && is_on_upper_bound;
+
+    if (is_live) {
+        cursor->is_over = is_beyond || cursor->unique;
+        cursor->has_visited = true;
+    } else {
+        /* In a secondary index, a live entry with the same value may follow a deleted one. */
+        cursor->is_over = cursor->unique && place->table->owner == NULL;
+    }
 }
 
 /* Takes the locks at one record, and releases them if it does not match. CC_SKIP: SKIP LOCKED leaves it out. */
@@ -161,34 +244,37 @@ static enum cc_status visit(struct cc *cc, struct txn *txn, const struct innodb_
     struct innodb_cursor *cursor = cursor_of(txn);
     const struct part *part = txn->current.part;
     const struct version *newest = innodb_newest(cc, place);
-    unsigned type = type_at(cc, txn, place, newest->absent);
+    bool is_live = !newest->absent;
+    unsigned kind = needs_gap(cc, txn, place, is_live) ? INNODB_NEXT_KEY : INNODB_RECORD;
+    unsigned type = mode_of(txn) | kind;
     if (part->checks) {
         return lock_record(cc, txn, place, type);
     }
-    enum cc_status status = CC_OK;
-    if (!newest->absent || newest->stamp == 0 || !innodb_ignores_deleted(cc, txn) || wrote_row_of(cc, txn, place)) {
-        status = is_semi_consistent(cc, txn) ? lock_or_peek(cc, txn, place, type, is_beyond)
-                                             : lock_record(cc, txn, place, type);
-    }
+
+    enum cc_status status = lock_visited(cc, txn, place, newest, type, is_beyond);
     if (status != CC_OK || cursor->is_old) {
         return status;
     }
-    struct innodb_place row;
-    bool is_live = !newest->absent,
-         spares_row = part->tests_entry &&
-                      (is_beyond || !current_statement_accepts(&innodb_txn(txn)->statement, place->key, newest));
-    if (is_live && part->needs_row && !spares_row && innodb_find_row(cc, place, &row)) {
-        status = lock_record(cc, txn, &row, mode_of(txn) | INNODB_RECORD);
+
+    bool entry_is_rejected = false;
+    if (part->tests_entry) {
+        entry_is_rejected = is_beyond || !matches(txn, place, newest);
+    }
+    if (is_live && part->needs_row && !entry_is_rejected) {
+        status = lock_row_of(cc, txn, place);
         if (status != CC_OK) {
             return status;
         }
     }
-    cursor->at_bound =
-        cursor->stops_early && !cursor->equal && part->on_last && place->key == innodb_txn(txn)->statement.last;
-    cursor->is_over = is_live ? is_beyond || cursor->unique : cursor->unique && place->table->owner == NULL;
-    cursor->has_visited |= is_live;
-    if (is_live && is_beyond ? spares_row || !cursor->backwards
-                             : !current_statement_accepts(&innodb_txn(txn)->statement, place->key, newest)) {
+    note_visit(txn, place, is_live, is_beyond);
+
+    bool keeps_locks;
+    if (is_live && is_beyond) {
+        keeps_locks = cursor->backwards && !entry_is_rejected;
+    } else {
+        keeps_locks = matches(txn, place, newest);
+    }
+    if (!keeps_locks) {
         release_fresh(cc, txn, place);
     }
     return CC_OK;
@@ -196,32 +282,57 @@ static enum cc_status visit(struct cc *cc, struct txn *txn, const struct innodb_
 
 /* ---- The search ---- */
 
+/* Sets *place to the next record in the direction of the search. Its key is INT64_MAX if there is none. */
+static inline void find_record(struct cc *cc, const struct txn *txn, struct innodb_place *place) {
+    const struct innodb_cursor *cursor = cursor_of(txn);
+    struct table *table = txn->current.table;
+    int64_t key;
+    struct record *record;
+    if (cursor->backwards) {
+        record = store_previous(table, cursor->from, innodb_awaits_purge, &key);
+    } else {
+        record = store_next(cc->store, table, cursor->from, innodb_awaits_purge, &key);
+    }
+
+    /* Field by field: a wide load right after narrow stores stalls. */
+    place->head = record_tail(record);
+    place->table = table;
+    place->key = key;
+    place->is_counter = false;
+}
+
+/* Whether the search notices that a record is beyond its bounds before it locks that record. */
+static inline bool tests_bounds_first(const struct txn *txn) {
+    const struct innodb_cursor *cursor = cursor_of(txn);
+    if (cursor->stops_early) {
+        return true;
+    }
+    if (cursor->backwards) {
+        return cursor->equal && !cursor->has_visited && txn->current.part->looks_up;
+    }
+    return cursor->equal;
+}
+
 /* Finds the next record. Returns false if there is none, after it has locked the gap at which the search ends. */
 static bool advance(struct cc *cc, struct txn *txn, struct innodb_place *place, bool *is_beyond) {
     struct innodb_cursor *cursor = cursor_of(txn);
     const struct current_statement *statement = &innodb_txn(txn)->statement;
-    struct table *table = txn->current.table;
-    int64_t key;
-    struct record *record = cursor->backwards ? store_previous(table, cursor->from, innodb_awaits_purge, &key)
-                                              : store_next(cc->store, table, cursor->from, innodb_awaits_purge, &key);
-    place->head = record_tail(record); /* field by field: a wide load right after narrow stores stalls */
-    place->table = table;
-    place->key = key;
-    place->is_counter = false;
+    find_record(cc, txn, place);
     if (place->key == INT64_MAX) {
         if (!cursor->backwards) {
             innodb_lock_row_gap(cc, txn, place, mode_of(txn));
         }
         return false;
     }
+
     *is_beyond = place->key < statement->first || place->key > statement->last;
-    bool compares_key = !cursor->backwards || (!cursor->has_visited && txn->current.part->looks_up);
-    if (*is_beyond && (cursor->stops_early || (cursor->equal && compares_key))) {
+    if (*is_beyond && tests_bounds_first(txn)) {
         if (!cursor->at_bound) {
             innodb_lock_row_gap(cc, txn, place, mode_of(txn));
         }
         return false;
     }
+
     if (place->key != cursor->from) { /* the record that the search waited for may be gone */
         cursor->fresh = 0;
         cursor->insists = false;
@@ -237,6 +348,7 @@ static bool has_missed_entry(struct cc *cc, const struct txn *txn) {
     if (!cursor->has_waited || !cursor->unique || !innodb_is_mysql(cc)) {
         return false;
     }
+
     struct innodb_place entry = innodb_row_from(cc, txn->current.table, innodb_txn(txn)->statement.first);
     for (; entry.key < cursor->from; entry = innodb_row_from(cc, entry.table, entry.key + 1)) {
         if (!innodb_newest(cc, &entry)->absent) {
@@ -251,18 +363,37 @@ static void start_search(struct cc *cc, struct txn *txn) {
     struct part *part = txn->current.part;
     const struct current_statement *statement = &innodb_txn(txn)->statement;
     innodb_lock_table(txn, txn->current.table, mode_of(txn));
+
     if (cursor->backwards && !part->continues && !cursor->has_started) {
-        struct innodb_place above =
-            innodb_row_from(cc, txn->current.table, statement->last + (statement->last < INT64_MAX));
+        int64_t after_last = statement->last < INT64_MAX ? statement->last + 1 : INT64_MAX;
+        struct innodb_place above = innodb_row_from(cc, txn->current.table, after_last);
         innodb_lock_row_gap(cc, txn, &above, mode_of(txn));
     }
     cursor->has_started = true;
     part->answer = 0;
-    if (part->checks && cursor->has_waited) { /* the check starts again */
+
+    /* After a wait, a check starts again. A continued part cannot do that itself, and tells its sender. */
+    if (part->checks && cursor->has_waited) {
         cursor->has_waited = false;
         cursor->from = statement->first;
         cursor->is_over = part->continues;
-        part->answer = part->continues ? PART_AGAIN : 0;
+        if (part->continues) {
+            part->answer = PART_AGAIN;
+        }
+    }
+}
+
+/* Moves the cursor past the record at `from`. */
+static inline void leave_record(struct innodb_cursor *cursor) {
+    cursor->fresh = 0;
+    cursor->insists = false;
+
+    if (!cursor->backwards) {
+        cursor->from++;
+    } else if (cursor->from > INT64_MIN) {
+        cursor->from--;
+    } else {
+        cursor->is_over = true;
     }
 }
 
@@ -274,23 +405,23 @@ enum cc_status innodb_cursor_next(struct cc *cc, struct txn *txn, int64_t *key) 
     if (txn->level > LEVEL_RC && !cursor->is_over && has_missed_entry(cc, txn)) {
         cc->waivers |= WAIVER_MOVED_ENTRY;
     }
+
     while (!cursor->is_over && advance(cc, txn, &place, &is_beyond)) {
         cursor->is_old = false;
         enum cc_status status = visit(cc, txn, &place, is_beyond);
         if (status != CC_OK && status != CC_SKIP) {
             return status;
         }
+
         unsigned answer = cursor->is_old ? PART_OLD : cursor->fresh;
         cursor->is_skipped = status == CC_SKIP;
-        cursor->fresh = 0;
-        cursor->insists = false;
-        cursor->from += cursor->backwards ? -(cursor->from > INT64_MIN) : 1;
-        cursor->is_over |= place.key == INT64_MIN && cursor->backwards;
+        leave_record(cursor);
         if (!is_beyond) {
             txn->current.part->answer = answer;
             *key = place.key;
             return CC_OK;
         }
+
         /* If SKIP LOCKED skips this record, the last gap of the range stays open for phantoms. */
         if (status == CC_SKIP && txn->level > LEVEL_RC) {
             cc->waivers |= WAIVER_SKIPPED_GAP;
@@ -305,13 +436,17 @@ enum cc_status innodb_cursor_read(struct cc *cc, struct txn *txn, const struct i
     if (!innodb_txn(txn)->statement.scan) {
         int64_t key;
         enum cc_status status = innodb_cursor_next(cc, txn, &key);
-        if (status == CC_OK && (cursor->is_skipped || (*seen)->absent)) { /* the search may go on to the next gap */
+        bool may_reach_next_gap = status == CC_OK && (cursor->is_skipped || (*seen)->absent);
+        if (may_reach_next_gap) {
             status = innodb_cursor_next(cc, txn, &key);
         }
         if (status != CC_OK && status != CC_SKIP) {
             return status;
         }
     }
-    *seen = cursor->is_old ? innodb_committed(cc, place) : *seen;
+
+    if (cursor->is_old) {
+        *seen = innodb_committed(cc, place);
+    }
     return cursor->is_skipped ? CC_SKIP : CC_OK;
 }

@@ -34,6 +34,12 @@ void innodb_locks_stop(struct innodb_locks *locks) {
 
 /* ---- Lists ---- */
 
+/* The `previous` links form a ring, in which the first lock follows the last. */
+static inline struct innodb_lock *next_or_first(struct innodb_lock *first, const struct innodb_lock *lock) {
+    return lock->next != NULL ? lock->next : first;
+}
+
+/* Keeps the list sorted by `order`. */
 static inline void list_add(struct innodb_lock **list, struct innodb_lock *lock) {
     struct innodb_lock *first = *list;
     if (first == NULL || lock->order < first->order) {
@@ -49,13 +55,18 @@ static inline void list_add(struct innodb_lock **list, struct innodb_lock *lock)
         lock->previous = before;
         before->next = lock;
     }
-    (lock->next != NULL ? lock->next : *list)->previous = lock;
+
+    next_or_first(*list, lock)->previous = lock;
 }
 
 static inline void list_remove(struct innodb_lock **list, struct innodb_lock *lock) {
     CHECK(*list != NULL);
-    (lock->next != NULL ? lock->next : *list)->previous = lock->previous;
-    *(lock == *list ? list : &lock->previous->next) = lock->next;
+    next_or_first(*list, lock)->previous = lock->previous;
+    if (lock == *list) {
+        *list = lock->next;
+    } else {
+        lock->previous->next = lock->next;
+    }
 }
 
 static struct innodb_lock **list_of_request(const struct innodb_lock *request) {
@@ -65,24 +76,35 @@ static struct innodb_lock **list_of_request(const struct innodb_lock *request) {
 
 /* ---- Lock structs ---- */
 
+/* Hashes the page, the table and the type. The locks of one struct have the same tag. */
 static inline uint64_t struct_tag(const struct cc *cc, const struct innodb_place *place, unsigned type) {
-    bool is_end = place->key == INT64_MAX; /* InnoDB stores a lock on the end as a next-key lock */
+    enum { COUNTER_BIT = 1 << 3, PAGE_SHIFT = 4 }; /* a type has three bits */
+    if (place->key == INT64_MAX) {
+        type |= INNODB_NEXT_KEY; /* InnoDB stores a lock on the end as a next-key lock */
+    }
+    if (place->is_counter) {
+        type |= COUNTER_BIT;
+    }
+
     bool has_one_page = place->table->committed_rows <= cc->rows_per_page || place->table->has_labels;
     uint64_t page = has_one_page ? 0 : (uint64_t)(place->key / cc->rows_per_page);
-    uint64_t index = (page * INNODB_TABLES_MAX + (uint64_t)place->table->index) * 2 + place->is_counter;
-    return (index << 3 | type | (is_end ? INNODB_NEXT_KEY : 0)) * UINT64_C(0x9e3779b97f4a7c15);
+    uint64_t page_id = page * INNODB_TABLES_MAX + (uint64_t)place->table->index;
+    return (page_id << PAGE_SHIFT | type) * UINT64_C(0x9e3779b97f4a7c15);
 }
 
 /* Returns the owner's struct for this tag. If there is none, adds one with `order`. */
 static inline struct innodb_struct *find_struct(struct cc *cc, struct innodb_owner *owner, uint64_t tag,
                                                 uint64_t order) {
-    struct innodb_struct *root = owner->structs, **link = &owner->structs;
+    struct innodb_struct *root = owner->structs;
+    struct innodb_struct **link = &owner->structs;
     for (uint64_t path = tag; *link != NULL; path <<= 1) {
         if ((*link)->tag == tag) {
             return *link;
         }
-        link = &(*link)->child[path >> 63];
+        uint64_t top_bit = path >> 63;
+        link = &(*link)->child[top_bit];
     }
+
     struct innodb_struct *added = pool_get(&locks_of(cc)->structs);
     *added = (struct innodb_struct){.tag = tag, .order = order};
     if (root != NULL) {
@@ -98,13 +120,20 @@ static inline struct innodb_struct *find_struct(struct cc *cc, struct innodb_own
 static void assign_structs(struct cc *cc, struct txn *txn) {
     struct innodb_owner *owner = innodb_owner(txn);
     struct innodb_locks *locks = locks_of(cc);
-    for (struct innodb_lock *lock = owner->held; owner->deferred > 0; owner->deferred--, lock = lock->held_next) {
+
+    /* The stack reverses the locks, so that the oldest one is assigned first. */
+    for (struct innodb_lock *lock = owner->held; owner->deferred > 0; lock = lock->held_next) {
         vector_push(&locks->stack, lock);
+        owner->deferred--;
     }
+
     while (locks->stack.count > 0) {
         struct innodb_lock *lock = locks->stack.items[--locks->stack.count];
         uint64_t order = find_struct(cc, owner, struct_tag(cc, &lock->place, lock->type), lock->order)->order;
-        owner->struct_count += order == lock->order;
+        bool is_new_struct = order == lock->order;
+        if (is_new_struct) {
+            owner->struct_count++;
+        }
         lock->order = order;
     }
 }
@@ -116,10 +145,14 @@ static inline uint64_t join_struct(struct cc *cc, struct txn *txn, const struct 
     if (place->head->granted != NULL) {
         assign_structs(cc, place->head->granted->owner);
     }
+
     uint64_t fresh = ++locks_of(cc)->order;
     uint64_t found = find_struct(cc, innodb_owner(txn), struct_tag(cc, place, type), fresh)->order;
-    uint64_t order = place->head->waiters != NULL && !innodb_is_mysql(cc) ? fresh : found;
-    innodb_owner(txn)->struct_count += order == fresh;
+    bool needs_new_struct = place->head->waiters != NULL && !innodb_is_mysql(cc);
+    uint64_t order = needs_new_struct ? fresh : found;
+    if (order == fresh) {
+        innodb_owner(txn)->struct_count++;
+    }
     return order;
 }
 
@@ -129,29 +162,49 @@ static inline uint64_t join_struct(struct cc *cc, struct txn *txn, const struct 
  * both contain all these locks, so the search ends with the shorter list. */
 static unsigned held_types(const struct txn *txn, const struct innodb_head *head) {
     unsigned types = 0;
-    const struct innodb_lock *here = head->granted, *own = innodb_owner(txn)->held;
+    const struct innodb_lock *here = head->granted;
+    const struct innodb_lock *own = innodb_owner(txn)->held;
     for (; here != NULL && own != NULL; here = here->next, own = own->held_next) {
-        types |= here->owner == txn ? 1u << here->type : 0;
-        types |= own->place.head == head ? 1u << own->type : 0;
+        if (here->owner == txn) {
+            types |= 1u << here->type;
+        }
+        if (own->place.head == head) {
+            types |= 1u << own->type;
+        }
     }
     return types;
 }
 
+/* Whether one of the held_types `types` makes a lock of `type` unnecessary. */
 static bool covers(unsigned types, unsigned type) {
-    unsigned same_mode = 1u << type | 1u << (type | INNODB_NEXT_KEY);
-    return !innodb_is_insert(type) &&
-           (types & ((type & INNODB_X) != 0 ? same_mode : same_mode | same_mode << INNODB_X)) != 0;
+    if (innodb_is_insert(type)) {
+        return false;
+    }
+
+    unsigned sufficient = 1u << type | 1u << (type | INNODB_NEXT_KEY);
+    if ((type & INNODB_X) == 0) {
+        sufficient |= sufficient << INNODB_X; /* the same kinds in the mode X */
+    }
+    return (types & sufficient) != 0;
 }
 
 static bool conflicts(const struct innodb_lock *request, const struct innodb_lock *other) {
     if (other->owner == request->owner) {
         return false;
     }
-    if (innodb_is_insert(request->type)) { /* MySQL keeps the granted locks ahead of all requests */
-        return (other->type & INNODB_GAP) != 0 &&
-               (other->order < request->order || innodb_owner(request->owner)->edge.group != NULL);
+
+    if (innodb_is_insert(request->type)) {
+        if ((other->type & INNODB_GAP) == 0) {
+            return false;
+        }
+        /* MySQL keeps the granted locks ahead of all requests. */
+        bool waits_in_mysql = innodb_owner(request->owner)->edge.group != NULL;
+        return other->order < request->order || waits_in_mysql;
     }
-    return (request->type & other->type & INNODB_RECORD) != 0 && ((request->type | other->type) & INNODB_X) != 0;
+
+    bool both_cover_record = (request->type & other->type & INNODB_RECORD) != 0;
+    bool either_is_x = ((request->type | other->type) & INNODB_X) != 0;
+    return both_cover_record && either_is_x;
 }
 
 /* Skips the leading gap locks, which block only inserts. After a purge, a record can have one for each of its waiters. */
@@ -161,6 +214,7 @@ static const struct innodb_lock *first_candidate(const struct innodb_lock *reque
     if (waiters == NULL || innodb_is_insert(request->type)) {
         return lock;
     }
+
     if (waiters->first_on_record == NULL) {
         while (lock != NULL && (lock->type & INNODB_RECORD) == 0) {
             lock = lock->next;
@@ -177,7 +231,7 @@ static inline void forget_first_on_record(const struct innodb_lock *changed) {
 }
 
 static const struct innodb_lock *first_granted_conflict(const struct innodb_lock *request) {
-    const struct txn *reader = NULL;
+    const struct txn *reader = NULL; /* a holder of the record that does not block the request */
     for (const struct innodb_lock *lock = first_candidate(request); lock != NULL; lock = lock->next) {
         if (conflicts(request, lock)) {
             return lock;
@@ -195,12 +249,16 @@ static const struct innodb_lock *first_granted_conflict(const struct innodb_lock
 /* The list of waiting requests that may block `request`. */
 static const struct innodb_lock *rivals_of(const struct innodb_lock *request) {
     const struct innodb_waiters *waiters = request->place.head->waiters;
-    return waiters != NULL && (!request->overtakes || waiters->shared > 0) ? waiters->requests : NULL;
+    if (waiters == NULL) {
+        return NULL;
+    }
+    bool overtakes_all = request->overtakes && waiters->shared == 0;
+    return overtakes_all ? NULL : waiters->requests;
 }
 
 static bool queues_behind(const struct innodb_lock *request, const struct innodb_lock *rival) {
-    return rival->order < request->order && conflicts(request, rival) &&
-           !(request->overtakes && (rival->type & INNODB_X) != 0);
+    bool overtakes_rival = request->overtakes && (rival->type & INNODB_X) != 0;
+    return rival->order < request->order && conflicts(request, rival) && !overtakes_rival;
 }
 
 static const struct innodb_lock *first_conflict(const struct innodb_lock *request) {
@@ -208,6 +266,7 @@ static const struct innodb_lock *first_conflict(const struct innodb_lock *reques
     if (granted != NULL && !innodb_is_insert(request->type)) {
         return granted;
     }
+
     uint64_t before = granted != NULL ? granted->order : request->order;
     for (const struct innodb_lock *lock = rivals_of(request); lock != NULL && lock->order < before; lock = lock->next) {
         if (queues_behind(request, lock)) {
@@ -219,16 +278,24 @@ static const struct innodb_lock *first_conflict(const struct innodb_lock *reques
 
 /* The entry for which a new request waits. MySQL prefers the newest granted lock. */
 static const struct innodb_lock *initial_conflict(const struct cc *cc, const struct innodb_lock *request) {
-    const struct innodb_lock *lock = innodb_is_mysql(cc) ? first_granted_conflict(request) : NULL;
-    if (lock == NULL) {
+    if (!innodb_is_mysql(cc)) {
         return first_conflict(request);
     }
-    if (innodb_is_insert(request->type) || (lock->type & INNODB_X) == 0) { /* otherwise there is only one holder */
-        for (lock = request->place.head->granted->previous; !conflicts(request, lock);) {
-            lock = lock->previous;
-        }
+    const struct innodb_lock *oldest = first_granted_conflict(request);
+    if (oldest == NULL) {
+        return first_conflict(request);
     }
-    return lock;
+
+    bool is_only_holder = !innodb_is_insert(request->type) && (oldest->type & INNODB_X) != 0;
+    if (is_only_holder) {
+        return oldest;
+    }
+
+    const struct innodb_lock *newest = request->place.head->granted->previous;
+    while (!conflicts(request, newest)) {
+        newest = newest->previous;
+    }
+    return newest;
 }
 
 struct txn *innodb_first_blocker(const struct txn *txn) {
@@ -312,28 +379,37 @@ void innodb_lock_make_explicit(struct cc *cc, const struct innodb_place *place, 
 
 enum innodb_answer innodb_lock_try(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type,
                                    uint64_t writer) {
-    if (writer != 0 && (writer != txn->id || innodb_is_mysql(cc))) {
+    bool is_own_write = writer == txn->id;
+    bool stays_implicit = is_own_write && !innodb_is_mysql(cc);
+    if (writer != 0 && !stays_implicit) {
         innodb_lock_make_explicit(cc, place, writer);
     }
-    if (writer == txn->id && (type & INNODB_GAP) == 0) {
+    if (is_own_write && (type & INNODB_GAP) == 0) {
         return INNODB_HELD;
     }
+
     if (place->head->granted == NULL) {
         txn->work.locks++;
         innodb_owner(txn)->deferred++;
         add_lock(cc, txn, place, type, ++locks_of(cc)->order);
         return INNODB_GRANTED;
     }
-    unsigned types = held_types(txn, place->head), mode = type & INNODB_X;
-    if (type == (mode | INNODB_NEXT_KEY) && covers(types, mode | INNODB_RECORD)) {
+
+    unsigned types = held_types(txn, place->head);
+    unsigned mode = type & INNODB_X;
+    bool needs_only_gap = type == (mode | INNODB_NEXT_KEY) && covers(types, mode | INNODB_RECORD);
+    if (needs_only_gap) {
         type = mode | INNODB_GAP;
     }
     if (covers(types, type)) {
         return INNODB_HELD;
     }
+
     txn->work.locks++;
     if ((type & INNODB_RECORD) != 0) {
-        cc->lock_upgrades += covers(types, INNODB_S | INNODB_RECORD);
+        if (covers(types, INNODB_S | INNODB_RECORD)) {
+            cc->lock_upgrades++;
+        }
         if (has_conflict(cc, txn, place, type, types)) {
             return INNODB_BLOCKED;
         }
@@ -350,14 +426,19 @@ void innodb_lock_enqueue(struct cc *cc, struct txn *txn, const struct innodb_pla
         place->head->waiters = pool_get(&locks->waiters);
         *place->head->waiters = (struct innodb_waiters){0};
     }
+
     struct innodb_lock *request = pool_get(&locks->locks);
     init_request(cc, request, txn, place, type, held_types(txn, place->head));
     list_add(list_of_request(request), request);
+
     innodb_owner(txn)->request = request;
     innodb_owner(txn)->wait_number = locks->waits++;
     locks->waiting++;
     innodb_owner(txn)->struct_count++;
-    place->head->waiters->shared += (type & INNODB_X) == 0;
+    if ((type & INNODB_X) == 0) {
+        place->head->waiters->shared++;
+    }
+
     if (innodb_is_mysql(cc)) {
         innodb_edge_add(cc, innodb_owner(txn), initial_conflict(cc, request)->owner);
     }
@@ -370,8 +451,11 @@ static void dequeue(struct cc *cc, struct innodb_lock *request) {
     if (owner->edge.group != NULL) {
         innodb_edge_remove(cc, owner);
     }
+
     list_remove(list_of_request(request), request);
-    request->place.head->waiters->shared -= (request->type & INNODB_X) == 0;
+    if ((request->type & INNODB_X) == 0) {
+        request->place.head->waiters->shared--;
+    }
     owner->request = NULL;
     locks_of(cc)->waiting--;
 }
@@ -383,21 +467,28 @@ static void end_wait(struct cc *cc, struct innodb_lock *request) {
         pool_put(&locks_of(cc)->locks, request);
         return;
     }
+
     uint64_t tag = struct_tag(cc, &request->place, request->type);
     struct innodb_struct *joined = find_struct(cc, innodb_owner(request->owner), tag, request->order);
     if (innodb_is_mysql(cc)) {
-        joined->order = request->order = ++locks_of(cc)->order;
+        request->order = ++locks_of(cc)->order;
+        joined->order = request->order;
     }
     hold(request);
 }
 
 struct txn *innodb_lock_retry(struct cc *cc, struct innodb_lock *request) {
-    const struct innodb_lock *conflict =
-        innodb_is_mysql(cc) ? first_granted_conflict(request) : first_conflict(request);
+    const struct innodb_lock *conflict;
+    if (innodb_is_mysql(cc)) {
+        conflict = first_granted_conflict(request);
+    } else {
+        conflict = first_conflict(request);
+    }
     if (conflict == NULL) {
         end_wait(cc, request);
         return NULL;
     }
+
     if (innodb_owner(conflict->owner)->request != NULL && innodb_options(cc)->deadlock_detect) {
         vector_push(&locks_of(cc)->suspects, conflict->owner->id);
     }
@@ -412,10 +503,15 @@ static void free_waiters(struct cc *cc, struct innodb_head *head) {
 static void grant_in_order(struct cc *cc, struct innodb_waiters *waiters) {
     /* Stop at the first request that stays blocked. Either that request or its blocker has the mode X, which blocks
      * all later requests too. */
-    for (bool granted = true; granted && waiters->requests != NULL;) {
-        granted = innodb_lock_retry(cc, waiters->requests) == NULL;
+    while (waiters->requests != NULL) {
+        const struct txn *blocker = innodb_lock_retry(cc, waiters->requests);
+        if (blocker != NULL) {
+            break;
+        }
     }
-    for (struct innodb_lock *next, *insert = waiters->inserts; insert != NULL; insert = next) {
+
+    struct innodb_lock *next;
+    for (struct innodb_lock *insert = waiters->inserts; insert != NULL; insert = next) {
         next = insert->next;
         innodb_lock_retry(cc, insert);
     }
@@ -429,6 +525,7 @@ static void grant_waiters(struct cc *cc, struct txn *txn, struct innodb_head *he
     } else {
         grant_in_order(cc, waiters);
     }
+
     if (waiters->requests == NULL && waiters->inserts == NULL) {
         free_waiters(cc, head);
     }
@@ -453,6 +550,7 @@ static inline void release(struct cc *cc, struct innodb_lock *lock) {
     if (lock->held_next != NULL) {
         lock->held_next->held_link = lock->held_link;
     }
+
     if (head->waiters != NULL) {
         grant_waiters(cc, lock->owner, head);
     }
@@ -466,11 +564,15 @@ void innodb_lock_release(struct cc *cc, struct innodb_lock *lock) {
 
 /* Searches the record's locks and the transaction's locks side by side, as held_types does. */
 void innodb_lock_release_type(struct cc *cc, struct txn *txn, const struct innodb_head *head, unsigned type) {
-    struct innodb_lock *here = head->granted, *own = innodb_owner(txn)->held;
+    struct innodb_lock *here = head->granted;
+    struct innodb_lock *own = innodb_owner(txn)->held;
     for (; here != NULL && own != NULL; here = here->next, own = own->held_next) {
-        struct innodb_lock *lock = here->owner == txn && here->type == type ? here : own;
-        if (lock->place.head == head && lock->type == type) {
-            innodb_lock_release(cc, lock);
+        if (here->owner == txn && here->type == type) {
+            innodb_lock_release(cc, here);
+            return;
+        }
+        if (own->place.head == head && own->type == type) {
+            innodb_lock_release(cc, own);
             return;
         }
     }
@@ -487,10 +589,16 @@ void innodb_lock_release_struct(struct cc *cc, struct innodb_lock *lock) {
 
 /* The lock with the newest struct among the locks of one owner on one record. It searches like held_types. */
 static struct innodb_lock *newest_beside(struct innodb_lock *lock) {
-    struct innodb_lock *newest = lock, *here = lock->place.head->granted, *own = lock;
+    struct innodb_lock *newest = lock;
+    struct innodb_lock *here = lock->place.head->granted;
+    struct innodb_lock *own = lock;
     for (; here != NULL && own != NULL; here = here->next, own = own->held_next) {
-        newest = here->owner == lock->owner && here->order > newest->order ? here : newest;
-        newest = own->place.head == lock->place.head && own->order > newest->order ? own : newest;
+        if (here->owner == lock->owner && here->order > newest->order) {
+            newest = here;
+        }
+        if (own->place.head == lock->place.head && own->order > newest->order) {
+            newest = own;
+        }
     }
     return newest;
 }
@@ -504,7 +612,9 @@ void innodb_lock_release_all(struct cc *cc, struct txn *txn) {
         bool order_matters = owner->held->place.head->waiters != NULL && innodb_is_mysql(cc);
         release(cc, order_matters ? newest_beside(owner->held) : owner->held);
     }
-    for (struct innodb_struct *next, *node = owner->structs; node != NULL; node = next) {
+
+    struct innodb_struct *next;
+    for (struct innodb_struct *node = owner->structs; node != NULL; node = next) {
         next = node->next;
         pool_put(&locks_of(cc)->structs, node);
     }
@@ -518,7 +628,8 @@ void innodb_lock_split(struct cc *cc, struct txn *txn, const struct innodb_place
                        const struct innodb_place *next) {
     unsigned types = held_types(txn, next->head);
     for (unsigned mode = INNODB_S; mode <= INNODB_X; mode++) {
-        if ((types & (1u << (mode | INNODB_GAP) | 1u << (mode | INNODB_NEXT_KEY))) != 0) {
+        unsigned gap_types = 1u << (mode | INNODB_GAP) | 1u << (mode | INNODB_NEXT_KEY);
+        if ((types & gap_types) != 0) {
             grant(cc, txn, added, mode | INNODB_GAP);
         }
     }
@@ -536,10 +647,17 @@ static void inherit(struct cc *cc, struct txn *txn, const struct innodb_place *p
 static bool becomes_gap_lock(const struct cc *cc, const struct innodb_lock *lock) {
     const struct txn *txn = lock->owner;
     const struct innodb_owner *owner = innodb_owner(txn);
-    bool protects_key = innodb_is_mysql(cc)
-                            ? owner->checks || (txn->in_statement && owner->duplicate_test == txn->statement)
-                            : ((lock->type & INNODB_X) != 0) == owner->upserts;
-    return innodb_locks_gaps(txn) || protects_key;
+    if (innodb_locks_gaps(txn)) {
+        return true;
+    }
+
+    if (innodb_is_mysql(cc)) {
+        bool tests_duplicate = txn->in_statement && owner->duplicate_test == txn->statement;
+        return owner->checks || tests_duplicate;
+    }
+
+    unsigned mode_of_duplicate_test = owner->upserts ? INNODB_X : INNODB_S;
+    return (lock->type & INNODB_X) == mode_of_duplicate_test;
 }
 
 void innodb_lock_merge(struct cc *cc, struct innodb_head *removed, const struct innodb_place *next) {
@@ -550,6 +668,7 @@ void innodb_lock_merge(struct cc *cc, struct innodb_head *removed, const struct 
         }
         free_waiters(cc, removed);
     }
+
     while (removed->granted != NULL) {
         struct innodb_lock *lock = removed->granted;
         if (becomes_gap_lock(cc, lock)) {
@@ -578,16 +697,21 @@ void innodb_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *
     if (first == NULL || most == 0) {
         return;
     }
-    size_t begin = out->count;
+
     vector_push(out, first);
-    const struct innodb_lock *lists[] = {request->place.head->granted, rivals_of(request)};
-    for (int waits = 0; waits < 2; waits++) {
-        for (const struct innodb_lock *lock = lists[waits]; lock != NULL && out->count - begin < most;
-             lock = lock->next) {
-            bool blocks = waits ? queues_behind(request, lock) : conflicts(request, lock);
-            if (blocks && lock->owner != first && !is_repeated_blocker(request, lock)) {
-                vector_push(out, lock->owner);
-            }
+    size_t room = most - 1;
+
+    for (const struct innodb_lock *held = request->place.head->granted; held != NULL && room > 0; held = held->next) {
+        if (conflicts(request, held) && held->owner != first && !is_repeated_blocker(request, held)) {
+            vector_push(out, held->owner);
+            room--;
+        }
+    }
+
+    for (const struct innodb_lock *rival = rivals_of(request); rival != NULL && room > 0; rival = rival->next) {
+        if (queues_behind(request, rival) && rival->owner != first && !is_repeated_blocker(request, rival)) {
+            vector_push(out, rival->owner);
+            room--;
         }
     }
 }

@@ -136,7 +136,8 @@ static inline bool innodb_locks_gaps(const struct txn *txn) { return innodb_owne
 /* Takes IS or IX on the table, or on the owner of an index. These locks never conflict, but they add to the transaction's weight.
  * txn->tables has a byte for each table: 0, or 1 + the strongest mode. */
 static inline void innodb_lock_table(struct txn *txn, const struct table *table, unsigned mode) {
-    uint8_t *held = by_table_at(&txn->tables, (table->owner != NULL ? table->owner : table)->index, 1);
+    const struct table *locked = table->owner != NULL ? table->owner : table;
+    uint8_t *held = by_table_at(&txn->tables, locked->index, sizeof *held);
     if (*held <= mode) {
         *held = (uint8_t)(1 + mode);
         innodb_owner(txn)->struct_count++;
@@ -210,6 +211,15 @@ enum cc_status innodb_wait_to_change(struct cc *cc, struct txn *txn, const struc
 void innodb_time_out(struct cc *cc, struct txn *txn);
 /* Breaks the deadlocks that have become visible because locks were released. */
 void innodb_check_suspects(struct cc *cc);
+
+/* innodb_lock_try, and then innodb_wait if the request is blocked. */
+static inline enum cc_status innodb_lock_or_wait(struct cc *cc, struct txn *txn, const struct innodb_place *place,
+                                                 unsigned type, uint64_t writer, enum patience patience) {
+    if (innodb_lock_try(cc, txn, place, type, writer) == INNODB_BLOCKED) {
+        return innodb_wait(cc, txn, place, type, patience);
+    }
+    return CC_OK;
+}
 
 /* Call first in each function that may be repeated after a wait. CC_OK: the statement continues. */
 static inline enum cc_status innodb_resume(struct txn *txn) {

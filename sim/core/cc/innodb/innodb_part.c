@@ -3,6 +3,7 @@
  * A secondary index is a table of the store. So its entries have implicit locks, wait for purge and pass their locks on
  * like rows. They take the table locks of their owner, and add no undo record to a transaction's weight. */
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "sim/core/cc/innodb/innodb.h"
 #include "sim/core/kit/version/snapshot.h"
@@ -16,7 +17,10 @@ struct innodb_resize {
 
 static bool is_locking(const struct txn *txn) {
     const struct part *part = txn->current.part;
-    return txn->intent != SEE || (innodb_is_locking(txn) && !part->consistent && !part->latest);
+    if (txn->intent != SEE) {
+        return true;
+    }
+    return innodb_is_locking(txn) && !part->consistent && !part->latest;
 }
 
 /* Whether the part only takes or releases a lock, and reads no row. */
@@ -33,6 +37,7 @@ void innodb_part_start(struct cc *cc, struct txn *txn) {
     own->owner.checks |= part->checks;
     own->owner.upserts |= part->replaces;
     innodb_cursor_open(cc, txn);
+
     if (part->built_at != NULL && txn->snapshot.stamp != 0 && txn->snapshot.stamp < *part->built_at) {
         part->answer = PART_TOO_NEW;
     } else if (!is_locking(txn) && !part->latest && own->owner.level != INNODB_RU) {
@@ -48,12 +53,16 @@ static enum cc_status lock_counter(struct cc *cc, struct txn *txn) {
     struct table *table = txn->current.table;
     struct innodb_place place = {
         .head = &innodb_table_of(cc, table)->counter, .table = table, .key = INT64_MIN, .is_counter = true};
-    if (innodb_is_mysql(cc) || (txn->current.part->numbers == PART_KNOWN_NUMBERS && place.head->granted == NULL)) {
+    if (innodb_is_mysql(cc)) {
         return CC_OK;
     }
+    if (txn->current.part->numbers == PART_KNOWN_NUMBERS && place.head->granted == NULL) {
+        return CC_OK;
+    }
+
     innodb_txn(txn)->counter = place.head;
-    bool is_blocked = innodb_lock_try(cc, txn, &place, INNODB_X | INNODB_RECORD, 0) == INNODB_BLOCKED;
-    return is_blocked ? innodb_wait(cc, txn, &place, INNODB_X | INNODB_RECORD, BLOCK) : CC_OK;
+    uint64_t no_writer = 0;
+    return innodb_lock_or_wait(cc, txn, &place, INNODB_X | INNODB_RECORD, no_writer, BLOCK);
 }
 
 void innodb_parts_end(struct cc *cc, struct txn *txn) {
@@ -70,12 +79,17 @@ void innodb_parts_end(struct cc *cc, struct txn *txn) {
 
 static enum cc_status lock_for_check(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned kind) {
     struct innodb_owner *owner = innodb_owner(txn);
-    bool is_end = place->key == INT64_MAX;
-    unsigned type = (owner->upserts ? INNODB_X : INNODB_S) | (is_end ? INNODB_GAP : kind);
-    uint64_t writer = is_end ? 0 : innodb_running_writer(innodb_newest(cc, place));
     owner->checks = true;
-    bool is_blocked = innodb_lock_try(cc, txn, place, type, writer) == INNODB_BLOCKED;
-    return is_blocked ? innodb_wait(cc, txn, place, type, BLOCK) : CC_OK;
+
+    uint64_t writer = 0;
+    if (place->key == INT64_MAX) {
+        kind = INNODB_GAP; /* the end of an index has no record */
+    } else {
+        writer = innodb_running_writer(innodb_newest(cc, place));
+    }
+
+    unsigned mode = owner->upserts ? INNODB_X : INNODB_S;
+    return innodb_lock_or_wait(cc, txn, place, mode | kind, writer, BLOCK);
 }
 
 /* Locks the entries with the same value in a unique index, and the entry behind them. CC_SKIP: one of them is live. */
@@ -85,12 +99,18 @@ static enum cc_status check_twins(struct cc *cc, struct txn *txn, struct table *
     if (entry.key > part->last_twin || entry.key == INT64_MAX) {
         return CC_OK;
     }
-    for (; entry.key <= part->last_twin && entry.key != INT64_MAX; entry = innodb_row_from(cc, index, entry.key + 1)) {
+
+    while (entry.key <= part->last_twin && entry.key != INT64_MAX) {
         enum cc_status status = lock_for_check(cc, txn, &entry, INNODB_NEXT_KEY);
-        if (status != CC_OK || !innodb_newest(cc, &entry)->absent) {
-            return status != CC_OK ? status : CC_SKIP;
+        if (status != CC_OK) {
+            return status;
         }
+        if (!innodb_newest(cc, &entry)->absent) {
+            return CC_SKIP;
+        }
+        entry = innodb_row_from(cc, index, entry.key + 1);
     }
+
     bool only_gap = innodb_is_mysql(cc) && !innodb_owner(txn)->upserts;
     return lock_for_check(cc, txn, &entry, only_gap ? INNODB_GAP : INNODB_NEXT_KEY);
 }
@@ -106,10 +126,18 @@ static enum cc_status lock_for_insert(struct cc *cc, struct txn *txn, const stru
     } else if (txn->current.part->has_twins) {
         status = check_twins(cc, txn, place->table);
     }
-    if (status != CC_OK || !newest->absent || newest->writer == txn->id) {
+    if (status != CC_OK) {
         return status;
     }
-    return exists ? innodb_wait_to_change(cc, txn, place, INNODB_RECORD) : innodb_enter_gap(cc, txn, place);
+
+    bool is_duplicate = !newest->absent;
+    if (is_duplicate || newest->writer == txn->id) {
+        return CC_OK;
+    }
+    if (exists) {
+        return innodb_wait_to_change(cc, txn, place, INNODB_RECORD);
+    }
+    return innodb_enter_gap(cc, txn, place);
 }
 
 /* ---- Updates and deletions ---- */
@@ -131,7 +159,11 @@ static void move_row(const struct innodb_head *head) {
 /* An insert may reuse a deleted record, which still has the size of its last row. */
 static bool resizes(struct cc *cc, const struct txn *txn, const struct innodb_place *row) {
     const struct row_test *test = txn->current.part->resizes;
-    const struct version *before = test != NULL ? innodb_last_present(innodb_newest(cc, row)) : NULL;
+    if (test == NULL) {
+        return false;
+    }
+
+    const struct version *before = innodb_last_present(innodb_newest(cc, row));
     return before != NULL && test->holds(test, before->value, row->key, innodb_txn(txn)->statement.operand);
 }
 
@@ -140,6 +172,7 @@ static void note_write(struct cc *cc, struct txn *txn, const struct innodb_place
     if (place->table->owner != NULL) {
         innodb_table_of(cc, place->table)->changed_entries++;
     }
+
     if (resizes(cc, txn, place)) {
         struct innodb_resize *resize = pool_get(&innodb_of(cc)->resizes);
         *resize = (struct innodb_resize){.next = own->resizes, .head = place->head, .statement = txn->statement};
@@ -158,8 +191,13 @@ void innodb_parts_forget(struct cc *cc, struct txn *txn, uint32_t mark, bool und
         }
         pool_put(&innodb_of(cc)->resizes, resize);
     }
-    for (size_t i = txn->writes.count; i-- > 0 && txn->writes.items[i].statement >= mark;) {
-        const struct table *table = txn->rows.items[txn->writes.items[i].row].table;
+
+    for (size_t i = txn->writes.count; i > 0; i--) {
+        const struct write *write = &txn->writes.items[i - 1];
+        if (write->statement < mark) {
+            break;
+        }
+        const struct table *table = txn->rows.items[write->row].table;
         if (table->owner != NULL) {
             innodb_table_of(cc, table)->changed_entries--;
         }
@@ -176,7 +214,16 @@ struct innodb_release {
 
 static uint64_t first_arrival(const struct innodb_waiters *waiters) {
     uint64_t request = waiters->requests != NULL ? waiters->requests->order : UINT64_MAX;
-    return waiters->inserts != NULL && waiters->inserts->order < request ? waiters->inserts->order : request;
+    uint64_t insert = waiters->inserts != NULL ? waiters->inserts->order : UINT64_MAX;
+    return MIN(request, insert);
+}
+
+/* `age` is lower for the locks that the transaction took earlier. */
+static inline uint64_t release_rank(const struct cc *cc, const struct innodb_lock *lock, uint64_t age) {
+    if (!innodb_is_mysql(cc)) {
+        return first_arrival(lock->place.head->waiters);
+    }
+    return lock->place.key == INT64_MAX ? 0 : age;
 }
 
 static int by_struct_and_rank(const void *left, const void *right) {
@@ -184,7 +231,10 @@ static int by_struct_and_rank(const void *left, const void *right) {
     if (a->lock->order != b->lock->order) {
         return a->lock->order > b->lock->order ? -1 : 1;
     }
-    return (a->rank > b->rank) - (a->rank < b->rank);
+    if (a->rank != b->rank) {
+        return a->rank < b->rank ? -1 : 1;
+    }
+    return 0;
 }
 
 /* Woken statements go on to further locks, so the order of the wake-ups matters. InnoDB releases the newest struct
@@ -194,12 +244,12 @@ void innodb_parts_release(struct cc *cc, struct txn *txn) {
     uint64_t age = UINT64_MAX;
     innodb->releases.count = 0;
     for (struct innodb_lock *lock = innodb_owner(txn)->held; lock != NULL; lock = lock->held_next, age--) {
-        const struct innodb_waiters *waiters = lock->place.head->waiters;
-        if (waiters != NULL) {
-            uint64_t rank = !innodb_is_mysql(cc) ? first_arrival(waiters) : lock->place.key == INT64_MAX ? 0 : age;
-            vector_push(&innodb->releases, ((struct innodb_release){lock, rank}));
+        if (lock->place.head->waiters != NULL) {
+            struct innodb_release release = {.lock = lock, .rank = release_rank(cc, lock, age)};
+            vector_push(&innodb->releases, release);
         }
     }
+
     if (innodb->releases.count > 1) {
         qsort(innodb->releases.items, innodb->releases.count, sizeof *innodb->releases.items, by_struct_and_rank);
     }
@@ -214,7 +264,10 @@ enum cc_status innodb_part_next_row(struct cc *cc, struct txn *txn, int64_t *key
     if (txn->current.part->answer == PART_TOO_NEW) {
         return CC_SKIP;
     }
-    return is_locking(txn) ? innodb_cursor_next(cc, txn, key) : CC_OK;
+    if (!is_locking(txn)) {
+        return CC_OK;
+    }
+    return innodb_cursor_next(cc, txn, key);
 }
 
 static enum cc_status run_command(struct cc *cc, struct txn *txn, const struct innodb_place *place) {
@@ -227,32 +280,55 @@ static enum cc_status run_command(struct cc *cc, struct txn *txn, const struct i
     return status == CC_OK ? CC_SKIP : status;
 }
 
-enum cc_status innodb_part_read(struct cc *cc, struct txn *txn, struct row *row, struct version **seen) {
+static inline enum cc_status lock_for_part(struct cc *cc, struct txn *txn, const struct innodb_place *place,
+                                           struct version **seen) {
     const struct current_statement *statement = &innodb_txn(txn)->statement;
+    if (statement->kind == STATEMENT_INSERT) {
+        innodb_lock_table(txn, place->table, INNODB_X);
+        return lock_for_insert(cc, txn, place);
+    }
+
+    bool deletes_entry = statement->kind == STATEMENT_DELETE && place->table->owner != NULL;
+    if (deletes_entry) {
+        if ((*seen)->writer == txn->id) {
+            return CC_OK;
+        }
+        return innodb_wait_to_change(cc, txn, place, INNODB_RECORD);
+    }
+
+    return innodb_cursor_read(cc, txn, place, seen);
+}
+
+static inline bool will_write(const struct current_statement *statement, const struct version *seen) {
+    if (statement->kind == STATEMENT_INSERT) {
+        return seen->absent;
+    }
+    return statement->kind != STATEMENT_SELECT && !seen->absent;
+}
+
+enum cc_status innodb_part_read(struct cc *cc, struct txn *txn, struct row *row, struct version **seen) {
     struct innodb_place place = innodb_place_of(row->table, row->key, row->record);
     enum cc_status status = innodb_resume(txn);
-    if (status != CC_OK || txn->current.part->answer == PART_TOO_NEW) {
-        return status != CC_OK ? status : CC_SKIP;
+    if (status != CC_OK) {
+        return status;
+    }
+    if (txn->current.part->answer == PART_TOO_NEW) {
+        return CC_SKIP;
     }
     if (is_command(txn->current.part)) {
         return run_command(cc, txn, &place);
     }
+
     if (!is_locking(txn)) {
         *seen = innodb_cursor_see(cc, txn, row);
         return CC_OK;
     }
-    bool inserts = statement->kind == STATEMENT_INSERT;
-    if (inserts) {
-        innodb_lock_table(txn, row->table, INNODB_X);
-        status = lock_for_insert(cc, txn, &place);
-    } else if (statement->kind == STATEMENT_DELETE && row->table->owner != NULL) {
-        status = (*seen)->writer == txn->id ? CC_OK : innodb_wait_to_change(cc, txn, &place, INNODB_RECORD);
-    } else {
-        status = innodb_cursor_read(cc, txn, &place, seen);
-    }
-    if (status == CC_OK && statement->kind != STATEMENT_SELECT && (*seen)->absent == inserts) {
+
+    status = lock_for_part(cc, txn, &place, seen);
+    if (status == CC_OK && will_write(&innodb_txn(txn)->statement, *seen)) {
         note_write(cc, txn, &place);
     }
-    row->claimed = status == CC_OK && txn->intent != SEE ? CLAIMED : CLAIMED_NOT;
+    bool is_claimed = status == CC_OK && txn->intent != SEE;
+    row->claimed = is_claimed ? CLAIMED : CLAIMED_NOT;
     return status;
 }

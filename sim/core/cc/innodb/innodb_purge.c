@@ -21,6 +21,7 @@ static void add_garbage(struct cc *cc, struct innodb_garbage garbage) {
     struct innodb_garbage *added = pool_get(&innodb->garbage);
     bool is_first = innodb->garbage_first == NULL || garbage.stamp <= innodb->purged;
     struct innodb_garbage **link = is_first ? &innodb->garbage_first : &innodb->garbage_last->next;
+
     *added = garbage;
     added->next = *link;
     *link = added;
@@ -72,20 +73,45 @@ static void add_row(struct cc *cc, const struct row *row, uint64_t stamp) {
 void innodb_rows_commit(struct cc *cc, struct txn *txn) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        if (row->own != NULL) {
-            struct innodb_head *head = record_tail(row->record);
-            head->deleted = row->own->absent ? cc->store->stamp : 0;
-            if (row->own->absent) {
-                add_row(cc, row, head->deleted);
-            }
+        if (row->own == NULL) {
+            continue;
+        }
+
+        struct innodb_head *head = record_tail(row->record);
+        if (row->own->absent) {
+            head->deleted = cc->store->stamp;
+            add_row(cc, row, head->deleted);
+        } else {
+            head->deleted = 0;
         }
     }
 }
 
 static int by_table_and_key(const void *a, const void *b) {
     const struct innodb_place *left = a, *right = b;
-    int tables = left->table->index - right->table->index;
-    return tables != 0 ? tables : (left->key > right->key) - (left->key < right->key);
+    if (left->table->index != right->table->index) {
+        return left->table->index - right->table->index;
+    }
+    if (left->key != right->key) {
+        return left->key < right->key ? -1 : 1;
+    }
+    return 0;
+}
+
+/* Adds the write's record to innodb.undone if the write has created it. */
+static inline void undo_write(struct cc *cc, struct txn *txn, const struct write *write, uint32_t mark) {
+    const struct row *row = &txn->rows.items[write->row];
+    struct innodb_place place = innodb_place_of(row->table, row->key, row->record);
+    bool unmarks_entry = row->table->owner != NULL && write->version->absent;
+    if (innodb_undo_locks(cc, txn, mark) && !unmarks_entry) {
+        innodb_lock_make_explicit(cc, &place, txn->id);
+    }
+
+    if (!innodb_has_record(place.head, write->version->older)) {
+        vector_push(&innodb_of(cc)->undone, place);
+    } else if (write->before == NULL && innodb_purge_has_skipped(cc, place.head)) {
+        add_row(cc, row, place.head->deleted);
+    }
 }
 
 /* The store still shows the undone rows. They are removed in key order, so that no lock moves to a removed record. */
@@ -93,22 +119,14 @@ bool innodb_rows_undo(struct cc *cc, struct txn *txn, uint32_t mark) {
     struct innodb *innodb = innodb_of(cc);
     innodb->undone.count = 0;
     if (innodb_txn(txn)->has_parts) {
-        innodb_parts_forget(cc, txn, mark, true);
+        bool undoes = true;
+        innodb_parts_forget(cc, txn, mark, undoes);
     }
-    for (size_t i = txn->writes.count; i-- > 0 && txn->writes.items[i].statement >= mark;) {
-        const struct write *write = &txn->writes.items[i];
-        const struct row *row = &txn->rows.items[write->row];
-        struct innodb_place place = innodb_place_of(row->table, row->key, row->record);
-        bool unmarks_entry = row->table->owner != NULL && write->version->absent;
-        if (innodb_undo_locks(cc, txn, mark) && !unmarks_entry) {
-            innodb_lock_make_explicit(cc, &place, txn->id);
-        }
-        if (!innodb_has_record(place.head, write->version->older)) {
-            vector_push(&innodb->undone, place);
-        } else if (write->before == NULL && innodb_purge_has_skipped(cc, place.head)) {
-            add_row(cc, row, place.head->deleted);
-        }
+
+    for (size_t i = txn->writes.count; i > 0 && txn->writes.items[i - 1].statement >= mark; i--) {
+        undo_write(cc, txn, &txn->writes.items[i - 1], mark);
     }
+
     if (innodb->undone.count > 1) {
         qsort(innodb->undone.items, innodb->undone.count, sizeof *innodb->undone.items, by_table_and_key);
     }

@@ -2,20 +2,21 @@
 #include "sim/core/cc/innodb/innodb.h"
 #include "sim/core/kit/txn/cause.h"
 
+static inline bool is_id_test(const struct condition *condition, enum condition_operator test, int64_t constant) {
+    bool compares_id = condition->of_id && condition->modulus == 0;
+    return compares_id && condition->constant == constant && test == condition->operator;
+}
+
 /* Whether the scan has a condition such as `id > 20`, with this operator and constant. */
 static bool has_id_test(const struct current_statement *statement, enum condition_operator test, int64_t constant) {
-    const struct condition *conditions[] = {&statement->condition, &statement->also};
-    bool found = false;
-    for (size_t i = 0; i < 2; i++) {
-        const struct condition *condition = conditions[i];
-        found |= condition->of_id && condition->modulus == 0 &&
-                 condition->operator== test && condition->constant == constant;
-    }
-    return found;
+    return is_id_test(&statement->condition, test, constant) || is_id_test(&statement->also, test, constant);
 }
 
 static bool is_on_lower_bound(const struct current_statement *statement, int64_t key) {
-    return key == statement->first && (key == INT64_MIN || !has_id_test(statement, CONDITION_GT, key - 1));
+    if (key != statement->first) {
+        return false;
+    }
+    return key == INT64_MIN || !has_id_test(statement, CONDITION_GT, key - 1);
 }
 
 static bool is_on_upper_bound(const struct current_statement *statement, int64_t key) {
@@ -24,13 +25,18 @@ static bool is_on_upper_bound(const struct current_statement *statement, int64_t
 
 /* `id = 5` is a lookup by key, and so is `id >= 5 & id <= 5`. */
 static bool is_lookup(const struct current_statement *statement) {
-    return has_id_test(statement, CONDITION_EQ, statement->last) ||
-           (is_on_lower_bound(statement, statement->last) && is_on_upper_bound(statement, statement->last));
+    if (has_id_test(statement, CONDITION_EQ, statement->last)) {
+        return true;
+    }
+    return is_on_lower_bound(statement, statement->last) && is_on_upper_bound(statement, statement->last);
 }
 
 /* Whether the scan locks no row beyond its range. */
 static bool stops_at_bound(const struct cc *cc, const struct txn *txn) {
-    return (innodb_is_mysql(cc) && innodb_locks_gaps(txn)) || is_lookup(&innodb_txn(txn)->statement);
+    if (innodb_is_mysql(cc) && innodb_locks_gaps(txn)) {
+        return true;
+    }
+    return is_lookup(&innodb_txn(txn)->statement);
 }
 
 static bool scan_wants(const struct current_statement *statement, int64_t key, const struct version *version) {
@@ -42,8 +48,10 @@ static bool scan_wants(const struct current_statement *statement, int64_t key, c
 static bool is_semi_consistent(const struct cc *cc, const struct txn *txn) {
     const struct current_statement *statement = &innodb_txn(txn)->statement;
     bool always_waits = innodb_of(cc)->checks_snapshot && innodb_owner(txn)->level == INNODB_RC;
-    return !innodb_locks_gaps(txn) && !always_waits && statement->kind == STATEMENT_UPDATE &&
-           (innodb_is_mysql(cc) || statement->source_table != txn->current.table);
+    if (innodb_locks_gaps(txn) || always_waits || statement->kind != STATEMENT_UPDATE) {
+        return false;
+    }
+    return innodb_is_mysql(cc) || statement->source_table != txn->current.table;
 }
 
 /* Locks a row that a scan visits. A semi-consistent UPDATE may replace *seen with the committed version instead. */
@@ -55,14 +63,16 @@ static enum cc_status lock_in_scan(struct cc *cc, struct txn *txn, const struct 
     }
 
     const struct current_statement *statement = &own->statement;
-    if ((*seen)->absent && (*seen)->stamp != 0 && innodb_ignores_deleted(cc, txn)) {
+    if (innodb_is_committed_delete(*seen) && innodb_ignores_deleted(cc, txn)) {
         return CC_OK;
     }
     if (innodb_violates_snapshot(cc, txn, *seen)) {
         return innodb_refuse_changed(cc, txn, row);
     }
+
     bool gaps = innodb_locks_gaps(txn);
-    unsigned kind = gaps && !is_on_lower_bound(statement, row->key) ? INNODB_NEXT_KEY : INNODB_RECORD;
+    bool needs_gap = gaps && !is_on_lower_bound(statement, row->key);
+    unsigned kind = needs_gap ? INNODB_NEXT_KEY : INNODB_RECORD;
     unsigned type = innodb_mode((enum intent)txn->intent) | kind;
     enum innodb_answer answer = innodb_lock_try(cc, txn, row, type, innodb_running_writer(*seen));
     if (answer == INNODB_GRANTED && !gaps && !scan_wants(statement, row->key, *seen)) {
@@ -71,12 +81,14 @@ static enum cc_status lock_in_scan(struct cc *cc, struct txn *txn, const struct 
     if (answer != INNODB_BLOCKED) {
         return CC_OK;
     }
+
     struct version *tested = innodb_of(cc)->checks_snapshot ? *seen : innodb_committed(cc, row);
     if (is_semi_consistent(cc, txn) && !scan_wants(statement, row->key, tested)) {
         *seen = tested;
         own->scan.is_over = row->key > statement->last;
         return CC_OK;
     }
+
     own->scan.from = row->key;
     return innodb_wait(cc, txn, row, type, statement->patience);
 }
@@ -93,16 +105,20 @@ static enum cc_status lock_beyond(struct cc *cc, struct txn *txn, int64_t key) {
             innodb_lock_row_gap(cc, txn, &row, innodb_mode((enum intent)txn->intent));
             break;
         }
+
         struct version *seen = innodb_newest(cc, &row);
         enum cc_status status = lock_in_scan(cc, txn, &row, &seen);
         if (status != CC_OK && status != CC_SKIP) {
             return status;
         }
+
         /* If SKIP LOCKED skips this row, the last gap of the range stays open for phantoms. */
         if (status == CC_SKIP && txn->level > LEVEL_RC) {
             cc->waivers |= WAIVER_SKIPPED_GAP;
         }
-        own->scan.is_over |= status == CC_OK && !seen->absent;
+        if (status == CC_OK && !seen->absent) {
+            own->scan.is_over = true;
+        }
         key = row.key + 1;
     }
     return CC_SKIP;
@@ -117,6 +133,7 @@ enum cc_status innodb_scan_next_row(struct cc *cc, struct txn *txn, int64_t *key
     if (txn->current.part != NULL) {
         return innodb_part_next_row(cc, txn, key);
     }
+
     bool is_locking = innodb_is_locking(txn);
     if (is_locking) {
         innodb_lock_table(txn, txn->current.table, innodb_mode((enum intent)txn->intent));
@@ -124,19 +141,26 @@ enum cc_status innodb_scan_next_row(struct cc *cc, struct txn *txn, int64_t *key
     if (own->scan.uses_index) {
         return innodb_value_next_row(cc, txn, key);
     }
+
     if (*key < own->scan.from) { /* the scan misses rows that were inserted before the row that it waited for */
         *key = innodb_row_from(cc, txn->current.table, own->scan.from).key;
     }
     bool is_beyond = *key == INT64_MAX || *key > own->statement.last;
-    return is_locking && is_beyond ? lock_beyond(cc, txn, *key) : CC_OK;
+    if (is_locking && is_beyond) {
+        return lock_beyond(cc, txn, *key);
+    }
+    return CC_OK;
 }
 
 enum cc_status innodb_scan_read(struct cc *cc, struct txn *txn, const struct innodb_place *row, struct version **seen) {
     struct innodb_txn *own = innodb_txn(txn);
     if (own->scan.uses_index) { /* a writer may have changed the row, and now waits for the locked entry */
-        *seen = (*seen)->writer == txn->id ? *seen : innodb_committed(cc, row);
+        if ((*seen)->writer != txn->id) {
+            *seen = innodb_committed(cc, row);
+        }
         return own->scan.skips_row ? CC_SKIP : CC_OK;
     }
+
     enum cc_status status = lock_in_scan(cc, txn, row, seen);
     own->scan.met_bound = status == CC_OK && is_on_upper_bound(&own->statement, row->key) && stops_at_bound(cc, txn);
     own->scan.is_over = own->scan.met_bound && is_lookup(&own->statement);

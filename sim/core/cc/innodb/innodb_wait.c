@@ -11,17 +11,21 @@
 /* Returns a member of the cycle that the waits of `txn` lead to, or NULL. Brent, "An improved Monte Carlo factorization
  * algorithm" (1980). */
 static struct txn *find_cycle(struct txn *txn) {
-    struct txn *marked = txn, *at = txn;
-    for (uint64_t steps = 1; (at = innodb_first_blocker(at)) != NULL; steps++) {
+    struct txn *marked = txn;
+    uint64_t steps = 0;
+    for (struct txn *at = innodb_first_blocker(txn); at != NULL; at = innodb_first_blocker(at)) {
         txn->work.searched++;
         if (at == marked) {
-            break;
+            return at;
         }
+
+        /* The mark moves after 1, 3, 7, 15, ... steps. */
+        steps++;
         if ((steps & (steps + 1)) == 0) {
             marked = at;
         }
     }
-    return at;
+    return NULL;
 }
 
 /* The weight by which InnoDB chooses a deadlock victim: the transaction's undo records plus its lock structs. The
@@ -29,7 +33,10 @@ static struct txn *find_cycle(struct txn *txn) {
 static uint64_t weight_of(const struct txn *txn) {
     uint64_t weight = innodb_owner(txn)->struct_count;
     for (size_t i = 0; i < txn->writes.count; i++) {
-        weight += txn->rows.items[txn->writes.items[i].row].table->owner == NULL;
+        const struct row *row = &txn->rows.items[txn->writes.items[i].row];
+        if (row->table->owner == NULL) {
+            weight++;
+        }
     }
     return weight;
 }
@@ -37,11 +44,16 @@ static uint64_t weight_of(const struct txn *txn) {
 static void report_cycle(struct cc *cc, struct txn *member) {
     struct txn_list *cycle = &cc->search;
     cycle->count = 0;
-    for (struct txn *txn = member; txn != member || cycle->count == 0; txn = innodb_first_blocker(txn)) {
+    struct txn *txn = member;
+    do {
         vector_push(cycle, txn);
-    }
-    for (size_t i = cycle->count; i-- > 0; member = innodb_first_blocker(member)) {
-        cycle->items[i] = member; /* the harness expects the reverse order */
+        txn = innodb_first_blocker(txn);
+    } while (txn != member);
+
+    /* The harness expects the reverse order. */
+    for (size_t i = cycle->count; i > 0; i--) {
+        cycle->items[i - 1] = txn;
+        txn = innodb_first_blocker(txn);
     }
     cc->harness->deadlock(cc->harness->world, cycle->items, cycle->count);
 }
@@ -50,12 +62,17 @@ static void report_cycle(struct cc *cc, struct txn *member) {
 static struct txn *mysql_victim(struct txn *member) {
     struct txn *newest = member;
     for (struct txn *txn = innodb_first_blocker(member); txn != member; txn = innodb_first_blocker(txn)) {
-        newest = innodb_owner(txn)->request->order > innodb_owner(newest)->request->order ? txn : newest;
+        if (innodb_owner(txn)->request->order > innodb_owner(newest)->request->order) {
+            newest = txn;
+        }
     }
+
     struct txn *victim = innodb_first_blocker(newest);
     for (struct txn *txn = victim; txn != newest;) {
         txn = innodb_first_blocker(txn);
-        victim = weight_of(txn) <= weight_of(victim) ? txn : victim;
+        if (weight_of(txn) <= weight_of(victim)) {
+            victim = txn;
+        }
     }
     return victim;
 }
@@ -84,15 +101,23 @@ static struct txn *find_victim(struct cc *cc, struct txn *requester) {
     if (member == NULL) {
         return NULL;
     }
-    struct txn *victim = member, *first_reported = member;
+
+    struct txn *victim = member;
+    struct txn *first_reported = member;
     note_uncertain_weight(cc, member);
     for (struct txn *txn = innodb_first_blocker(member); txn != member; txn = innodb_first_blocker(txn)) {
         note_uncertain_weight(cc, txn);
-        if (weight_of(txn) < weight_of(victim) + (txn == requester)) {
+        uint64_t weight = weight_of(txn);
+        uint64_t victim_weight = weight_of(victim);
+        bool loses_tie = txn == requester && weight == victim_weight;
+        if (weight < victim_weight || loses_tie) {
             victim = txn;
         }
-        first_reported = txn == requester ? txn : first_reported;
+        if (txn == requester) {
+            first_reported = txn;
+        }
     }
+
     if (cc->harness->deadlock != NULL) {
         report_cycle(cc, first_reported);
     }
@@ -107,7 +132,9 @@ static void abort_victim(struct cc *cc, struct txn *victim) {
 static struct txn *oldest_of_cycle(struct txn *member) {
     struct txn *oldest = member;
     for (struct txn *txn = innodb_first_blocker(member); txn != member; txn = innodb_first_blocker(txn)) {
-        oldest = txn->age < oldest->age ? txn : oldest;
+        if (txn->age < oldest->age) {
+            oldest = txn;
+        }
     }
     return oldest;
 }
@@ -118,7 +145,11 @@ void innodb_check_suspects(struct cc *cc) {
     struct innodb_locks *locks = cc->state;
     for (size_t i = 0; i < locks->suspects.count; i++) {
         struct txn *suspect = txn_find(cc, locks->suspects.items[i]);
-        struct txn *member = suspect != NULL ? find_cycle(suspect) : NULL;
+        if (suspect == NULL) {
+            continue;
+        }
+
+        struct txn *member = find_cycle(suspect);
         if (member != NULL) {
             abort_victim(cc, find_victim(cc, oldest_of_cycle(member)));
         }
@@ -142,8 +173,12 @@ enum cc_status innodb_wait(struct cc *cc, struct txn *txn, const struct innodb_p
         }
         return CC_SKIP;
     }
+
     innodb_lock_enqueue(cc, txn, place, type);
-    struct txn *victim = innodb_options(cc)->deadlock_detect ? find_victim(cc, txn) : NULL;
+    struct txn *victim = NULL;
+    if (innodb_options(cc)->deadlock_detect) {
+        victim = find_victim(cc, txn);
+    }
     if (victim == txn) {
         innodb_lock_cancel(cc, txn);
         return txn_refuse(txn, REASON_DEADLOCK);
@@ -154,23 +189,35 @@ enum cc_status innodb_wait(struct cc *cc, struct txn *txn, const struct innodb_p
     if (innodb_owner(txn)->request == NULL) {
         return CC_OK;
     }
+
     txn_timer(cc, txn, txn_lock_timeout_ns(txn, innodb_options(cc)->lock_timeout_ns), 0);
     return CC_WAIT;
 }
 
 enum cc_status innodb_wait_to_change(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned kind) {
+    unsigned type = INNODB_X | kind;
+
     /* A change that overtakes waiters needs an explicit lock. An implicit lock would not keep them waiting. */
-    bool is_wanted = kind == INNODB_RECORD && place->head->waiters != NULL && place->head->waiters->requests != NULL;
-    bool is_blocked = is_wanted ? innodb_lock_try(cc, txn, place, INNODB_X | kind, 0) == INNODB_BLOCKED
-                                : innodb_lock_is_blocked(cc, txn, place, INNODB_X | kind);
-    txn->work.locks += !is_wanted;
-    enum cc_status status = CC_OK;
-    while (is_blocked && (status = innodb_wait(cc, txn, place, INNODB_X | kind, BLOCK)) == CC_OK) {
-        /* A victim has left the queue. MySQL then grants an insert although other requests for the gap still wait. */
-        is_blocked =
-            kind == INNODB_INSERT && innodb_is_mysql(cc) && innodb_lock_is_blocked(cc, txn, place, INNODB_X | kind);
+    const struct innodb_waiters *waiters = place->head->waiters;
+    if (kind == INNODB_RECORD && waiters != NULL && waiters->requests != NULL) {
+        uint64_t no_writer = 0;
+        return innodb_lock_or_wait(cc, txn, place, type, no_writer, BLOCK);
     }
-    return status;
+
+    txn->work.locks++;
+    while (innodb_lock_is_blocked(cc, txn, place, type)) {
+        enum cc_status status = innodb_wait(cc, txn, place, type, BLOCK);
+        if (status != CC_OK) {
+            return status;
+        }
+
+        /* A victim has left the queue. MySQL then grants an insert although other requests for the gap still wait. */
+        bool must_test_again = kind == INNODB_INSERT && innodb_is_mysql(cc);
+        if (!must_test_again) {
+            break;
+        }
+    }
+    return CC_OK;
 }
 
 void innodb_time_out(struct cc *cc, struct txn *txn) {
