@@ -2,7 +2,8 @@
  *
  * Reads use a snapshot of the statement (RC) or of the transaction (SERIALIZABLE, READ ONLY), and never wait. Writes
  * and locking reads lock their rows exclusively. If such a row has changed since the snapshot, the statement fails at
- * SERIALIZABLE. A committed locking read counts as a change. RC uses the new version if it still matches, and otherwise restarts the statement with a new snapshot.
+ * SERIALIZABLE. A committed locking read counts as a change. RC uses the new version if it still matches, and
+ * otherwise restarts the statement with a new snapshot.
  *
  * A waiter waits for the holder's transaction, not for the row: if the holder undoes the statement that took the lock,
  * the row is free, but its waiters stay blocked. Each waiter searches for a deadlock periodically. If it finds itself in
@@ -16,6 +17,8 @@
  * "Write consistency"; Kleppmann, Hermitage.
  * Differs from the engine: conflicts are found by row, not by block. Undo is never overwritten (ORA-01555).
  * A restarted statement locks and changes its rows in one pass, but pays for two lock requests. */
+#include <sys/param.h>
+
 #include "sim/core/cc/cc.h"
 #include "sim/core/kit/locking/rowlock.h"
 #include "sim/core/kit/txn/cause.h"
@@ -125,7 +128,8 @@ static void set_timer(struct cc *cc, struct txn *txn) {
     if (txn->state == TXN_WAITING && delay_ns < REPEAT_MIN_NS) {
         delay_ns = REPEAT_MIN_NS;
     }
-    delay_ns = *left_ns < delay_ns ? *left_ns : delay_ns;
+    delay_ns = MIN(delay_ns, *left_ns);
+
     *left_ns -= delay_ns;
     txn_timer(cc, txn, delay_ns, TIMER_DEADLOCK);
 }
@@ -134,7 +138,8 @@ static void set_timer(struct cc *cc, struct txn *txn) {
  * would lengthen the next wait, without a bound. */
 static bool finds_deadlock(struct cc *cc, struct txn *txn) {
     txn->work.searched = 0;
-    size_t begin, length = deadlock_find_cycle(cc, txn, &begin);
+    size_t begin;
+    size_t length = deadlock_find_cycle(cc, txn, &begin);
     if (length > 0 && cc->harness->deadlock != NULL) {
         cc->harness->deadlock(cc->harness->world, &cc->search.items[begin], length);
     }
@@ -149,13 +154,17 @@ static void oracle_timer(struct cc *cc, struct txn *txn, int tag) {
         set_timer(cc, txn);
         return;
     }
+
     session->failure = session->wait_left_ns > 0 ? REASON_DEADLOCK : REASON_TIMEOUT;
     session->parked_on = NULL;
     lock_cancel(cc, txn);
     txn_wake(cc, txn);
 }
 
-static void count_request(struct txn *txn) { txn->work.locks += session_of(txn)->restarted == txn->statement ? 2 : 1; }
+static void count_request(struct txn *txn) {
+    bool is_restart = session_of(txn)->restarted == txn->statement;
+    txn->work.locks += is_restart ? 2 : 1;
+}
 
 /* Returns CC_OK unless an earlier wait goes on or has failed. */
 static enum cc_status resume_wait(struct txn *txn) {
@@ -175,10 +184,12 @@ static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *r
     if (status != CC_OK) {
         return status;
     }
+
     count_request(txn);
     if (lock_acquire_free(cc, txn, row, MODE_X) || lock_acquire(cc, txn, row, MODE_X)) {
         return CC_OK;
     }
+
     if (patience == NOWAIT) {
         txn_explain_lock(cc, txn, row, MODE_X);
         return txn_fail(txn, REASON_NOWAIT);
@@ -186,6 +197,7 @@ static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *r
     if (patience == SKIP_LOCKED) {
         return CC_SKIP;
     }
+
     lock_enqueue(cc, txn, row, MODE_X);
     if (txn->state != TXN_WAITING) {
         session->wait_left_ns = txn->intent == SEE_WRITE ? OPTION_UNLIMITED : chosen->for_update_wait_ns;
@@ -227,6 +239,7 @@ static void release_key_locks(struct cc *cc, struct txn *txn, uint32_t mark) {
             link = &(*link)->next_on_row;
         }
         *link = lock->next_on_row;
+
         session->key_locks = lock->next_of_owner;
         pool_put(&state_of(cc)->key_locks, lock);
     }
@@ -282,9 +295,14 @@ static enum cc_status await_key_locks(struct cc *cc, struct txn *txn, const stru
  * takes one only if necessary. */
 static enum cc_status oracle_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     if (intent == SEE_SHARE || intent == SEE_UPDATE) {
-        session_of(txn)->has_locking_read |= txn->current.part == NULL || !txn->current.part->updates;
+        bool is_part_of_update = txn->current.part != NULL && txn->current.part->updates;
+        if (!is_part_of_update) {
+            session_of(txn)->has_locking_read = true;
+        }
     }
-    if (txn->snapshot.stamp == 0 && (txn->level == LEVEL_SI || !txn->current.plain)) {
+
+    bool needs_snapshot = txn->level == LEVEL_SI || !txn->current.plain;
+    if (txn->snapshot.stamp == 0 && needs_snapshot) {
         snapshot_open(cc, txn);
         session_of(txn)->lock_commits = state_of(cc)->lock_commits;
     }
@@ -311,9 +329,16 @@ static enum cc_status oracle_read(struct cc *cc, struct txn *txn, struct row *ro
                                   enum patience patience, struct version **seen) {
     (void)patience;
     *seen = store_newest(cc->store, row->table, row->key, row->record);
-    if (intent != SEE_WRITE || !txn->current.plain || !claim_at_once(cc, txn, row, *seen)) {
-        snapshot_open(cc, txn);
-        *seen = txn->level == LEVEL_RC ? snapshot_or_latest(cc, txn, row) : snapshot_version(cc, txn, row);
+    bool is_plain_write = intent == SEE_WRITE && txn->current.plain;
+    if (is_plain_write && claim_at_once(cc, txn, row, *seen)) {
+        return CC_OK;
+    }
+
+    snapshot_open(cc, txn);
+    if (txn->level == LEVEL_RC) {
+        *seen = snapshot_or_latest(cc, txn, row);
+    } else {
+        *seen = snapshot_version(cc, txn, row);
     }
     return CC_OK;
 }
@@ -330,15 +355,29 @@ static int64_t oracle_leap(struct cc *cc, struct txn *txn, int64_t from, int64_t
 static enum cc_status recheck(struct cc *cc, struct txn *txn, struct row *row, const struct version *newest) {
     struct current_statement statement = current_statement(cc, txn);
     bool inserts = statement.kind == STATEMENT_INSERT;
-    if (inserts ? newest->absent : current_statement_accepts(&statement, row->key, newest)) {
+    bool can_use_row = inserts ? newest->absent : current_statement_accepts(&statement, row->key, newest);
+    if (can_use_row) {
         return CC_OK;
     }
+
     rowlock_give_back(cc, txn, row);
     if (inserts || statement.patience == SKIP_LOCKED) {
         return CC_OK;
     }
     session_of(txn)->restarted = txn->statement + 1;
     return CC_AGAIN;
+}
+
+/* SERIALIZABLE: whether a commit after the snapshot has changed or locked the row. */
+static inline bool has_write_conflict(struct cc *cc, struct txn *txn, struct row *row) {
+    if (rowlock_changed_since(cc, txn, row)) {
+        return true;
+    }
+    if (is_locked_since_snapshot(txn, row)) {
+        txn_explain(cc, txn, record_of(row)->locker, CAUSE_LOCKED, row);
+        return true;
+    }
+    return false;
 }
 
 static enum cc_status oracle_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
@@ -348,22 +387,31 @@ static enum cc_status oracle_claim(struct cc *cc, struct txn *txn, struct row *r
         return lock_key(cc, txn, row, base);
     }
 
-    if (txn->level == LEVEL_SI && (rowlock_changed_since(cc, txn, row) || is_locked_since_snapshot(txn, row))) {
-        if (!rowlock_changed_since(cc, txn, row)) {
-            txn_explain(cc, txn, record_of(row)->locker, CAUSE_LOCKED, row);
-        }
+    if (txn->level == LEVEL_SI && has_write_conflict(cc, txn, row)) {
         rowlock_give_back(cc, txn, row);
         return txn_fail(txn, REASON_WRITE_CONFLICT);
     }
-    enum cc_status status = row->lock != NULL ? CC_OK : lock_or_wait(cc, txn, row, patience);
-    if (status == CC_OK && part != NULL && (change == PUT_DELETE || part->sets_key)) {
-        status = await_key_locks(cc, txn, row);
+
+    if (row->lock == NULL) {
+        enum cc_status status = lock_or_wait(cc, txn, row, patience);
+        if (status != CC_OK) {
+            return status;
+        }
     }
-    if (status != CC_OK) {
-        return status;
+
+    bool removes_key = part != NULL && (change == PUT_DELETE || part->sets_key);
+    if (removes_key) {
+        enum cc_status status = await_key_locks(cc, txn, row);
+        if (status != CC_OK) {
+            return status;
+        }
     }
+
     *base = store_newest(cc->store, row->table, row->key, row->record);
-    return (*base)->stamp > txn->snapshot.stamp ? recheck(cc, txn, row, *base) : CC_OK;
+    if ((*base)->stamp > txn->snapshot.stamp) {
+        return recheck(cc, txn, row, *base);
+    }
+    return CC_OK;
 }
 
 static void close_statement_snapshot(struct cc *cc, struct txn *txn, bool failed) {
@@ -388,6 +436,7 @@ static void oracle_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     while (txn->locks.held != NULL && txn->locks.held->since[MODE_X] >= mark) {
         waiters->count = 0;
         lock_each(cc, lock_row(txn->locks.held)->record, add_waiter, waiters);
+
         for (size_t i = 0; i < waiters->count; i++) {
             lock_cancel(cc, waiters->items[i]);
             session_of(waiters->items[i])->parked_on = txn;
@@ -403,6 +452,7 @@ static void note_locks(struct cc *cc, const struct txn *txn) {
     for (const struct key_lock *lock = session_of(txn)->key_locks; lock != NULL; lock = lock->next_of_owner) {
         lock->record->key_locked = state_of(cc)->lock_commits;
     }
+
     for (uint32_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
         if (row->own != NULL) {
@@ -416,11 +466,15 @@ static void note_locks(struct cc *cc, const struct txn *txn) {
 }
 
 static void oracle_commit(struct cc *cc, struct txn *txn) {
-    state_of(cc)->lock_commits += session_of(txn)->has_locking_read;
+    if (session_of(txn)->has_locking_read) {
+        state_of(cc)->lock_commits++;
+    }
     if (state_of(cc)->lock_commits > 0) {
         note_locks(cc, txn);
     }
-    txn_publish(txn, cc->store, false);
+
+    bool private_writes = false;
+    txn_publish(txn, cc->store, private_writes);
     snapshot_close(cc, txn);
 }
 
@@ -430,6 +484,7 @@ static void oracle_release(struct cc *cc, struct txn *txn) {
     if (!session_of(txn)->has_parked) {
         return;
     }
+
     for (struct txn *waiter = cc->waiting_first; waiter != NULL; waiter = waiter->wait_next) {
         if (session_of(waiter)->parked_on == txn) {
             session_of(waiter)->parked_on = NULL;
