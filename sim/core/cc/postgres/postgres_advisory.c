@@ -7,8 +7,12 @@
 
 /* The search frees the empty queues that it passes, so the list does not grow with the names that were ever used. */
 static struct postgres_queue *queue_of(struct postgres *state, int64_t name) {
-    struct postgres_queue **link = &state->names, *queue;
-    while ((queue = *link) != NULL && queue->stamp != (uint64_t)name) {
+    struct postgres_queue **link = &state->names;
+    while (*link != NULL) {
+        struct postgres_queue *queue = *link;
+        if (queue->stamp == (uint64_t)name) {
+            return queue;
+        }
         if (queue->granted.first == NULL && queue->waiting.first == NULL) {
             *link = queue->next;
             pool_put(&state->queues, queue);
@@ -16,12 +20,11 @@ static struct postgres_queue *queue_of(struct postgres *state, int64_t name) {
             link = &queue->next;
         }
     }
-    if (queue == NULL) {
-        queue = pool_get(&state->queues);
-        *queue = (struct postgres_queue){.is_advisory = true, .stamp = (uint64_t)name, .next = state->names};
-        state->names = queue;
-    }
-    return queue;
+
+    struct postgres_queue *added = pool_get(&state->queues);
+    *added = (struct postgres_queue){.is_advisory = true, .stamp = (uint64_t)name, .next = state->names};
+    state->names = added;
+    return added;
 }
 
 static void unlock(struct cc *cc, const struct txn *txn, struct postgres_queue *queue, enum table_mode mode) {
@@ -33,11 +36,12 @@ static void unlock(struct cc *cc, const struct txn *txn, struct postgres_queue *
 }
 
 static bool has_request(const struct txn *txn, const struct postgres_queue *queue, enum table_mode mode) {
-    const struct postgres_request *request = postgres_txn_of(txn)->requests;
-    while (request != NULL && (request->queue != queue || request->mode != mode)) {
-        request = request->next_of_owner;
+    for (const struct postgres_request *at = postgres_txn_of(txn)->requests; at != NULL; at = at->next_of_owner) {
+        if (at->queue == queue && at->mode == mode) {
+            return true;
+        }
     }
-    return request != NULL;
+    return false;
 }
 
 enum cc_status postgres_advisory_run(struct cc *cc, struct txn *txn, enum table_mode mode) {
@@ -49,14 +53,23 @@ enum cc_status postgres_advisory_run(struct cc *cc, struct txn *txn, enum table_
         unlock(cc, txn, queue, mode);
         return CC_OK;
     }
+
     enum cc_status status = postgres_queue_acquire(cc, txn, queue, mode, part->impatient ? SKIP_LOCKED : BLOCK);
-    if (status != CC_OK) {
-        return status == CC_SKIP ? CC_OK : status;
+    if (status == CC_SKIP) {
+        return CC_OK; /* a failed try is no error */
     }
-    part->answer = 1;
+    if (status != CC_OK) {
+        return status;
+    }
+
+    part->answer = 1; /* the lock is granted */
     if (part->advisory == PART_LOCKS_FOR_SESSION) {
-        postgres_queue_add_granted(cc, txn, queue, mode, &state->kept)->session = part->session;
-        if (own->requests != NULL && own->requests->queue == queue && own->requests->statement == txn->statement) {
+        struct postgres_request *kept = postgres_queue_add_granted(cc, txn, queue, mode, &state->kept);
+        kept->session = part->session;
+
+        /* The kept lock replaces the request that this statement has made for the transaction. */
+        const struct postgres_request *newest = own->requests;
+        if (newest != NULL && newest->queue == queue && newest->statement == txn->statement) {
             postgres_queue_release(cc, txn);
         }
     } else if (!has_request(txn, queue, mode)) {
@@ -68,10 +81,15 @@ enum cc_status postgres_advisory_run(struct cc *cc, struct txn *txn, enum table_
 void postgres_advisory_adopt(struct cc *cc, struct txn *txn, int session, size_t most) {
     size_t count = 0;
     for (struct postgres_request *request = postgres_of(cc)->kept; request != NULL; request = request->next_of_owner) {
-        request->owner = request->session == session ? txn : request->owner;
-        count += request->session == session;
+        if (request->session == session) {
+            request->owner = txn;
+            count++;
+        }
     }
-    for (struct postgres_request **link = &postgres_of(cc)->kept; count > most; count--) {
+
+    /* The list begins with the newest locks, so the oldest ones remain. */
+    struct postgres_request **link = &postgres_of(cc)->kept;
+    for (; count > most; count--) {
         while ((*link)->session != session) {
             link = &(*link)->next_of_owner;
         }
@@ -81,6 +99,8 @@ void postgres_advisory_adopt(struct cc *cc, struct txn *txn, int session, size_t
 
 void postgres_advisory_leave(struct cc *cc, const struct txn *txn) {
     for (struct postgres_request *request = postgres_of(cc)->kept; request != NULL; request = request->next_of_owner) {
-        request->owner = request->owner == txn ? NULL : request->owner;
+        if (request->owner == txn) {
+            request->owner = NULL;
+        }
     }
 }

@@ -7,6 +7,8 @@
  * Pruning leaves the index entries of deleted rows, of inserts that were rolled back, and of updates that changed an
  * indexed value. Scans pass these dead entries until a VACUUM. Only their number and their range of keys are kept.
  * The distance between two labels means nothing, so an index with labels keeps a sample of the keys in a timed run. */
+#include <sys/param.h>
+
 #include "sim/core/cc/postgres/postgres_private.h"
 #include "sim/core/kit/txn/current_statement.h"
 #include "sim/core/kit/version/snapshot.h"
@@ -46,6 +48,7 @@ void postgres_heap_start(struct cc *cc) {
 void postgres_heap_stop(struct cc *cc) {
     pool_free(&postgres_of(cc)->pages);
     pool_free(&postgres_of(cc)->remains);
+
     for (int i = 0; i < cc->store->table_count; i++) {
         struct postgres_table *table = postgres_of(cc)->tables[i];
         if (table != NULL) {
@@ -65,9 +68,11 @@ static void unpin(struct store *store, struct table *table, int64_t key) {
 }
 
 static void add_to_sample(struct store *store, struct table *table, struct postgres_dead *dead, int64_t key) {
-    if (dead->count % (INT64_C(1) << dead->thinned) != 0) {
+    int64_t stride = INT64_C(1) << dead->thinned;
+    if (dead->count % stride != 0) {
         return;
     }
+
     if (dead->sample.count == SAMPLE_MAX) {
         for (size_t i = 0; i < SAMPLE_MAX; i += 2) {
             unpin(store, table, dead->sample.items[i + 1]);
@@ -76,6 +81,7 @@ static void add_to_sample(struct store *store, struct table *table, struct postg
         dead->sample.count /= 2;
         dead->thinned++;
     }
+
     store_record(store, table, key);
     vector_push(&dead->sample, key);
 }
@@ -95,22 +101,33 @@ static void clear_dead(struct store *store, struct table *table, struct postgres
         unpin(store, table, dead->low);
         unpin(store, table, dead->high);
     }
+
     while (dead->sample.count > 0) {
         unpin(store, table, dead->sample.items[--dead->sample.count]);
     }
     store->uncleaned -= (uint64_t)dead->count;
-    dead->count = dead->thinned = 0;
+    dead->count = 0;
+    dead->thinned = 0;
 }
 
 /* Checks the tables if a new period has begun. It runs before each use of the dead entries, so it needs no timer. */
 static void autovacuum(struct cc *cc) {
     const struct option_call *vacuum = &((const struct postgres_options *)cc->options)->vacuum;
     struct postgres *state = postgres_of(cc);
-    int64_t round = vacuum->choice == VACUUM_EVERY ? cc->harness->now(cc->harness->world) / vacuum->integer[0] : 0;
-    for (int i = 0; round != state->vacuum_round && i < cc->store->table_count; i++) {
-        struct postgres_dead *dead = &postgres_table_of(cc, &cc->store->tables[i])->dead;
-        if (dead->count > VACUUM_THRESHOLD + cc->store->tables[i].committed_rows / VACUUM_DIVISOR) {
-            clear_dead(cc->store, &cc->store->tables[i], dead);
+    int64_t round = 0;
+    if (vacuum->choice == VACUUM_EVERY) {
+        int64_t period_ns = vacuum->integer[0];
+        round = cc->harness->now(cc->harness->world) / period_ns;
+    }
+    if (round == state->vacuum_round) {
+        return;
+    }
+
+    for (int i = 0; i < cc->store->table_count; i++) {
+        struct table *table = &cc->store->tables[i];
+        struct postgres_dead *dead = &postgres_table_of(cc, table)->dead;
+        if (dead->count > VACUUM_THRESHOLD + table->committed_rows / VACUUM_DIVISOR) {
+            clear_dead(cc->store, table, dead);
             cc->vacuums++;
         }
     }
@@ -127,42 +144,61 @@ static void add_dead(struct cc *cc, struct table *table, int64_t key) {
     if (is_sampled(table)) {
         add_to_sample(cc->store, table, dead, key);
     }
+
     if (dead->count == 0 || key < dead->low) {
         move_end(cc->store, table, &dead->low, key, dead->count == 0);
     }
     if (dead->count == 0 || key > dead->high) {
         move_end(cc->store, table, &dead->high, key, dead->count == 0);
     }
+
     dead->count++;
     cc->store->uncleaned++;
 }
 
+/* Estimates the number of dead entries with a key below `key`. */
 static int64_t dead_below(const struct postgres_dead *dead, int64_t key) {
     if (dead->sample.count > 0) {
         int64_t below = 0;
         for (size_t i = 0; i < dead->sample.count; i++) {
-            below += dead->sample.items[i] < key;
+            if (dead->sample.items[i] < key) {
+                below++;
+            }
         }
         return dead->count * below / (int64_t)dead->sample.count;
     }
-    if (key <= dead->low || key > dead->high) {
-        return key <= dead->low ? 0 : dead->count;
+
+    if (key <= dead->low) {
+        return 0;
     }
-    double part = (double)((uint64_t)key - (uint64_t)dead->low);
-    return (int64_t)((double)dead->count * part / ((double)((uint64_t)dead->high - (uint64_t)dead->low) + 1));
+    if (key > dead->high) {
+        return dead->count;
+    }
+
+    /* The differences are unsigned, because they may exceed INT64_MAX. */
+    double keys_below = (double)((uint64_t)key - (uint64_t)dead->low);
+    double keys_in_range = (double)((uint64_t)dead->high - (uint64_t)dead->low) + 1;
+    return (int64_t)((double)dead->count * keys_below / keys_in_range);
 }
 
 /* Whether the write needed a new index entry or made one obsolete. Other updates are heap-only (HOT). */
 static bool touches_index(const struct table *table, const struct version *version) {
-    return version->absent || version->older->absent ||
-           (table->has_value_index && version->value != version->older->value);
+    if (version->absent || version->older->absent) {
+        return true;
+    }
+    return table->has_value_index && version->value != version->older->value;
 }
 
 static void add_remains(struct cc *cc, const struct row *row) {
     struct postgres *state = postgres_of(cc);
     struct postgres_remains *remains = pool_get(&state->remains);
     *remains = (struct postgres_remains){.table = row->table, .key = row->key, .stamp = cc->store->stamp};
-    *(state->first_remains != NULL ? &state->last_remains->next : &state->first_remains) = remains;
+
+    if (state->first_remains != NULL) {
+        state->last_remains->next = remains;
+    } else {
+        state->first_remains = remains;
+    }
     state->last_remains = remains;
 }
 
@@ -190,6 +226,7 @@ void postgres_heap_commit(struct cc *cc, struct txn *txn) {
         if (at->written.place == 0) {
             continue;
         }
+
         const struct row *row = &txn->rows.items[at->row];
         struct postgres_version *version = postgres_version_of(row->own);
         if (version->place == 0) {
@@ -216,18 +253,26 @@ void postgres_heap_undo(struct cc *cc, struct txn *txn, uint32_t mark) {
 void postgres_heap_hold(struct cc *cc, struct txn *txn) {
     struct postgres *state = postgres_of(cc);
     struct postgres_txn *own = postgres_txn_of(txn);
-    if (txn->level == LEVEL_RC && own->horizon == 0) { /* at the other levels the snapshot is older */
-        own->horizon = cc->store->stamp;
-        own->previous_writer = state->last_writer;
-        *(state->last_writer != NULL ? &postgres_txn_of(state->last_writer)->next_writer : &state->first_writer) = txn;
-        state->last_writer = txn;
+    /* Above READ COMMITTED, the snapshot is older and keeps these versions already. */
+    if (txn->level != LEVEL_RC || own->horizon != 0) {
+        return;
     }
+
+    own->horizon = cc->store->stamp;
+    own->previous_writer = state->last_writer;
+    if (state->last_writer != NULL) {
+        postgres_txn_of(state->last_writer)->next_writer = txn;
+    } else {
+        state->first_writer = txn;
+    }
+    state->last_writer = txn;
 }
 
 static __attribute__((noinline)) void prune(struct cc *cc, uint64_t horizon) {
     struct postgres *state = postgres_of(cc);
     store_purge(cc->store, horizon);
     store_vacuum(cc->store);
+
     while (state->first_remains != NULL && state->first_remains->stamp <= horizon) {
         struct postgres_remains *remains = state->first_remains;
         state->first_remains = remains->next;
@@ -239,6 +284,7 @@ static __attribute__((noinline)) void prune(struct cc *cc, uint64_t horizon) {
 void postgres_heap_end_statement(struct cc *cc, struct txn *txn) {
     const struct txn *writer = postgres_of(cc)->first_writer;
     snapshot_drop(cc, txn);
+
     uint64_t horizon = writer != NULL ? postgres_txn_of(writer)->horizon : cc->store->stamp;
     if (cc->snapshot_first != NULL && cc->snapshot_first->snapshot.stamp < horizon) {
         horizon = cc->snapshot_first->snapshot.stamp;
@@ -261,7 +307,8 @@ static void leave_page(struct cc *cc, struct postgres_txn *own) {
 
 /* Takes the page of a paused scan, or else a new one. */
 static struct postgres_page *take_page(struct cc *cc, struct postgres_txn *own, const void *scan) {
-    for (struct postgres_page **link = &own->paused, *page; (page = *link) != NULL; link = &page->next_paused) {
+    for (struct postgres_page **link = &own->paused; *link != NULL; link = &(*link)->next_paused) {
+        struct postgres_page *page = *link;
         if (page->scan == scan) {
             *link = page->next_paused;
             return page;
@@ -270,19 +317,36 @@ static struct postgres_page *take_page(struct cc *cc, struct postgres_txn *own, 
     return pool_get(&postgres_of(cc)->pages);
 }
 
+static inline void leave_writers(struct postgres *state, const struct postgres_txn *own) {
+    struct txn *next = own->next_writer;
+    struct txn *previous = own->previous_writer;
+    if (previous != NULL) {
+        postgres_txn_of(previous)->next_writer = next;
+    } else {
+        state->first_writer = next;
+    }
+    if (next != NULL) {
+        postgres_txn_of(next)->previous_writer = previous;
+    } else {
+        state->last_writer = previous;
+    }
+}
+
 void postgres_heap_end(struct cc *cc, struct txn *txn) {
     struct postgres *state = postgres_of(cc);
     struct postgres_txn *own = postgres_txn_of(txn);
     if (own->horizon != 0) {
-        struct txn *next = own->next_writer, *previous = own->previous_writer;
-        *(previous != NULL ? &postgres_txn_of(previous)->next_writer : &state->first_writer) = next;
-        *(next != NULL ? &postgres_txn_of(next)->previous_writer : &state->last_writer) = previous;
+        leave_writers(state, own);
         own->horizon = 0;
     }
+
     leave_page(cc, own);
     while (own->paused != NULL) {
-        pool_put(&postgres_of(cc)->pages, take_page(cc, own, own->paused->scan));
+        struct postgres_page *page = own->paused;
+        own->paused = page->next_paused;
+        pool_put(&state->pages, page);
     }
+
     if (cc->store->uncleaned > 0) {
         autovacuum(cc);
     }
@@ -292,31 +356,42 @@ void postgres_heap_end(struct cc *cc, struct txn *txn) {
 /* ---- Scans ---- */
 
 static bool uses_index(const struct table *table, const struct condition *condition) {
-    return condition->operator!= CONDITION_TRUE && condition->operator!= CONDITION_NE &&
-        condition->
-        operator!= CONDITION_CALL && condition->modulus == 0 &&(condition->of_id || table->has_value_index);
+    enum condition_operator test = condition->operator;
+    bool gives_range = test != CONDITION_TRUE && test != CONDITION_NE && test != CONDITION_CALL;
+    bool has_index = condition->of_id || table->has_value_index;
+    return gives_range && condition->modulus == 0 && has_index;
 }
 
 static bool is_sequential(const struct table *table, const struct current_statement *scan) {
-    return scan->limit == 0 && scan->first <= table->first_key && scan->last >= table->first_key + table->rows - 1 &&
-           !uses_index(table, &scan->condition) && !uses_index(table, &scan->also);
+    if (scan->limit != 0) {
+        return false;
+    }
+
+    bool covers_table = scan->first <= table->first_key && scan->last >= table->first_key + table->rows - 1;
+    return covers_table && !uses_index(table, &scan->condition) && !uses_index(table, &scan->also);
 }
 
 /* The physical position in the heap of the version that the transaction sees. */
 static uint64_t place_of(struct cc *cc, const struct txn *txn, int64_t key, struct record *record) {
-    struct version *seen = txn->current.part != NULL ? postgres_sql_version(cc, txn, key, record) : NULL;
-    if (seen != NULL && seen->stamp != 0) {
-        return (uint64_t)postgres_version_of(seen)->place;
+    if (txn->current.part != NULL) {
+        struct version *seen = postgres_sql_version(cc, txn, key, record);
+        if (seen != NULL && seen->stamp != 0) {
+            return (uint64_t)postgres_version_of(seen)->place;
+        }
     }
+
+    /* The place of the transaction's own version is stored with its row lock. */
     for (const struct postgres_holder *at = postgres_record_of(record)->holders; at != NULL; at = at->next) {
         if (at->owner == txn && at->written.place != 0) {
             return at->written.place;
         }
     }
+
     if (record->newest == NULL) {
         return 0;
     }
-    seen = version_index_find(cc->store, txn->current.table, key, record->newest, txn->snapshot.stamp).version;
+    struct version *seen =
+        version_index_find(cc->store, txn->current.table, key, record->newest, txn->snapshot.stamp).version;
     return (uint64_t)postgres_version_of(seen)->place;
 }
 
@@ -329,6 +404,7 @@ static void read_page(struct cc *cc, const struct txn *txn, struct postgres_page
         if (key > last || key == INT64_MAX) {
             return;
         }
+
         struct page_row row = {.place = place_of(cc, txn, key, record), .key = key};
         int at = page->count++;
         for (; at > 0 && page->rows[at - 1].place > row.place; at--) {
@@ -346,31 +422,57 @@ static bool is_unbounded(struct cc *cc, struct table *table, const struct curren
     if (scan->last != INT64_MAX || dead->count == 0) {
         return false;
     }
-    int64_t head, behind_loaded = table->first_key + table->rows;
-    store_next(cc->store, table, table->has_labels ? INT64_MIN + 1 : dead->head, NULL, &head);
-    dead->head = head < behind_loaded ? head : behind_loaded;
+
+    int64_t from = table->has_labels ? INT64_MIN + 1 : dead->head;
+    int64_t head;
+    store_next(cc->store, table, from, NULL, &head);
+    int64_t behind_loaded = table->first_key + table->rows;
+    dead->head = MIN(head, behind_loaded);
     return scan->first <= head;
 }
 
 /* Outside SQL, the order of the rows of a plain read does not matter, because it takes no row locks. */
+static inline bool needs_physical_order(const struct txn *txn, const struct current_statement *scan) {
+    if (txn->current.part != NULL) {
+        return txn->current.part->physical;
+    }
+    return txn->intent != SEE && is_sequential(txn->current.table, scan);
+}
+
 static void begin_scan(struct cc *cc, struct txn *txn, const struct current_statement *scan, int64_t first_key) {
     struct postgres_txn *own = postgres_txn_of(txn);
     leave_page(cc, own);
     own->scan_statement = txn->statement;
     own->scan_last = scan->last;
     own->scanned_to = is_unbounded(cc, txn->current.table, scan) ? INT64_MIN : scan->first;
-    const struct part *part = txn->current.part;
-    if (part != NULL ? part->physical : txn->intent != SEE && is_sequential(txn->current.table, scan)) {
-        own->page = take_page(cc, own, part != NULL ? part->scan : NULL);
-        txn->current.finds_rows = true;
-        if (part != NULL && part->continues) {
-            own->scanned_to = own->page->scanned_to;
-            return;
-        }
-        own->page->scan = part != NULL ? part->scan : NULL;
-        own->page->count = own->page->visited = 0;
-        own->page->next_key = first_key;
+    if (!needs_physical_order(txn, scan)) {
+        return;
     }
+
+    const struct part *part = txn->current.part;
+    const void *scan_id = part != NULL ? part->scan : NULL;
+    own->page = take_page(cc, own, scan_id);
+    txn->current.finds_rows = true;
+    if (part != NULL && part->continues) {
+        own->scanned_to = own->page->scanned_to;
+        return;
+    }
+
+    own->page->scan = scan_id;
+    own->page->count = own->page->visited = 0;
+    own->page->next_key = first_key;
+}
+
+/* Returns INT64_MAX after the last row. */
+static inline int64_t next_physical_key(struct cc *cc, const struct txn *txn, struct postgres_page *page,
+                                        int64_t last) {
+    if (page->visited == page->count) {
+        read_page(cc, txn, page, last);
+    }
+    if (page->count == 0) {
+        return INT64_MAX;
+    }
+    return page->rows[page->visited++].key;
 }
 
 void postgres_heap_next_row(struct cc *cc, struct txn *txn, int64_t *key) {
@@ -379,19 +481,25 @@ void postgres_heap_next_row(struct cc *cc, struct txn *txn, int64_t *key) {
         struct current_statement scan = current_statement(cc, txn);
         begin_scan(cc, txn, &scan, *key);
     }
-    struct postgres_page *page = own->page;
-    if (page != NULL) {
-        if (page->visited == page->count) {
-            read_page(cc, txn, page, own->scan_last);
-        }
-        *key = page->count > 0 ? page->rows[page->visited++].key : INT64_MAX;
+
+    if (own->page != NULL) {
+        *key = next_physical_key(cc, txn, own->page, own->scan_last);
     }
-    int64_t reached = *key > own->scan_last ? own->scan_last + 1 : *key;
-    *key = *key > own->scan_last ? INT64_MAX : *key;
+    int64_t reached = *key;
+    if (reached > own->scan_last) {
+        reached = own->scan_last + 1;
+        *key = INT64_MAX;
+    }
+
+    /* The read of the next row pays for the dead entries before it. At the end of the scan, no read follows. */
     if (reached > own->scanned_to) {
         const struct postgres_dead *dead = dead_of(cc, txn->current.table);
         uint32_t passed = (uint32_t)(dead_below(dead, reached) - dead_below(dead, own->scanned_to));
-        *(*key == INT64_MAX ? &txn->work.hops : &own->scan_hops) += passed;
+        if (*key == INT64_MAX) {
+            txn->work.hops += passed;
+        } else {
+            own->scan_hops += passed;
+        }
         own->scanned_to = reached;
     }
 }
@@ -405,6 +513,7 @@ int64_t postgres_heap_leap(struct cc *cc, struct txn *txn, int64_t from, int64_t
     if (own->page != NULL || dead_below(dead, from) != paid) {
         return from;
     }
+
     while (from < to && dead_below(dead, to - 1) != paid) {
         int64_t middle = from + (to - from) / 2;
         if (dead_below(dead, middle) == paid) {

@@ -22,16 +22,35 @@ static void link_before(struct postgres_requests *list, struct postgres_request 
                         struct postgres_request *before) {
     request->next = before;
     request->previous = before != NULL ? before->previous : list->last;
-    *(request->previous != NULL ? &request->previous->next : &list->first) = request;
-    *(before != NULL ? &before->previous : &list->last) = request;
+    if (request->previous != NULL) {
+        request->previous->next = request;
+    } else {
+        list->first = request;
+    }
+    if (before != NULL) {
+        before->previous = request;
+    } else {
+        list->last = request;
+    }
+
     list->count[request->mode]++;
     list->modes |= 1u << request->mode;
 }
 
 static void unlink_request(struct postgres_requests *list, const struct postgres_request *request) {
-    *(request->previous != NULL ? &request->previous->next : &list->first) = request->next;
-    *(request->next != NULL ? &request->next->previous : &list->last) = request->previous;
-    if (--list->count[request->mode] == 0) {
+    if (request->previous != NULL) {
+        request->previous->next = request->next;
+    } else {
+        list->first = request->next;
+    }
+    if (request->next != NULL) {
+        request->next->previous = request->previous;
+    } else {
+        list->last = request->previous;
+    }
+
+    list->count[request->mode]--;
+    if (list->count[request->mode] == 0) {
         list->modes &= ~(1u << request->mode);
     }
 }
@@ -44,10 +63,16 @@ void postgres_queue_move(struct postgres_request *request, struct postgres_reque
 unsigned postgres_queue_held(const struct postgres_queue *queue, const struct txn *txn) {
     const struct postgres_txn *own = postgres_txn_of(txn);
     unsigned held = 0;
-    for (const struct postgres_request *at = queue->is_advisory ? queue->granted.first : NULL; at != NULL;
-         at = at->next) {
-        held |= at->owner == txn ? 1u << at->mode : 0;
+
+    /* The advisory locks of a session are not among its transaction's requests. */
+    if (queue->is_advisory) {
+        for (const struct postgres_request *at = queue->granted.first; at != NULL; at = at->next) {
+            if (at->owner == txn) {
+                held |= 1u << at->mode;
+            }
+        }
     }
+
     for (const struct postgres_request *request = own->requests; request != NULL; request = request->next_of_owner) {
         if (request->queue == queue && request != own->queued) {
             held |= 1u << request->mode;
@@ -56,19 +81,27 @@ unsigned postgres_queue_held(const struct postgres_queue *queue, const struct tx
     return held;
 }
 
+static inline const struct postgres_request *first_conflicting_holder(const struct postgres_queue *queue,
+                                                                      const struct txn *txn, enum table_mode mode) {
+    for (const struct postgres_request *at = queue->granted.first; at != NULL; at = at->next) {
+        if (at->owner != txn && postgres_conflict(mode, at->mode)) {
+            return at;
+        }
+    }
+    return NULL;
+}
+
 /* Whether another transaction holds a mode that conflicts with `mode`. `held` are the requester's own modes. */
 static inline bool is_held_off(const struct postgres_queue *queue, const struct txn *txn, enum table_mode mode,
                                unsigned held) {
     if (queue->is_advisory) { /* a transaction may hold a mode several times */
-        const struct postgres_request *at = queue->granted.first;
-        while (at != NULL && (at->owner == txn || !postgres_conflict(mode, at->mode))) {
-            at = at->next;
-        }
-        return at != NULL;
+        return first_conflicting_holder(queue, txn, mode) != NULL;
     }
+
     for (unsigned rest = queue->granted.modes & postgres_conflicts[mode]; rest != 0; rest &= rest - 1) {
-        int other = __builtin_ctz(rest);
-        if (queue->granted.count[other] > (held >> other & 1)) {
+        enum table_mode conflicting = (enum table_mode)__builtin_ctz(rest);
+        uint32_t own_count = postgres_has_mode(held, conflicting) ? 1 : 0;
+        if (queue->granted.count[conflicting] > own_count) {
             return true;
         }
     }
@@ -77,21 +110,24 @@ static inline bool is_held_off(const struct postgres_queue *queue, const struct 
 
 /* Returns the first waiter that the modes `held` block, or NULL. Sets *ahead to the modes that wait before it. */
 static struct postgres_request *first_blocked(const struct postgres_queue *queue, unsigned held, unsigned *ahead) {
-    struct postgres_request *waiter = queue->waiting.first;
-    for (*ahead = 0; waiter != NULL && (postgres_conflicts[waiter->mode] & held) == 0; waiter = waiter->next) {
+    *ahead = 0;
+    for (struct postgres_request *waiter = queue->waiting.first; waiter != NULL; waiter = waiter->next) {
+        if ((postgres_conflicts[waiter->mode] & held) != 0) {
+            return waiter;
+        }
         *ahead |= 1u << waiter->mode;
     }
-    return waiter;
+    return NULL;
 }
 
 /* Reports the first holder or waiter that blocks a request. */
 static void explain(struct cc *cc, struct txn *txn, const struct postgres_queue *queue, enum table_mode mode) {
-    unsigned ahead;
-    const struct postgres_request *other = queue->granted.first;
-    while (other != NULL && (other->owner == txn || (postgres_conflicts[mode] >> other->mode & 1) == 0)) {
-        other = other->next;
+    const struct postgres_request *other = first_conflicting_holder(queue, txn, mode);
+    if (other == NULL) {
+        unsigned ahead;
+        other = first_blocked(queue, 1u << mode, &ahead);
     }
-    other = other != NULL ? other : first_blocked(queue, 1u << mode, &ahead);
+
     if (queue->record != NULL) {
         txn_explain(cc, txn, other->owner->id, CAUSE_LOCKED, &txn->rows.items[postgres_txn_of(txn)->claim.row]);
     } else {
@@ -100,24 +136,38 @@ static void explain(struct cc *cc, struct txn *txn, const struct postgres_queue 
     }
 }
 
+static enum cc_status refuse_deadlock(struct cc *cc, struct txn *txn, struct txn *other) {
+    if (cc->harness->deadlock != NULL) {
+        struct txn *cycle[] = {other, txn};
+        cc->harness->deadlock(cc->harness->world, cycle, 2);
+    }
+    return txn_refuse(txn, REASON_DEADLOCK);
+}
+
 enum cc_status postgres_queue_acquire(struct cc *cc, struct txn *txn, struct postgres_queue *queue,
                                       enum table_mode mode, enum patience patience) {
     struct postgres_txn *own = postgres_txn_of(txn);
-    unsigned held = postgres_queue_held(queue, txn), ahead = queue->waiting.modes;
-    if ((held >> mode & 1) != 0) {
+    unsigned held = postgres_queue_held(queue, txn);
+    if (postgres_has_mode(held, mode)) {
         return CC_OK;
     }
     if (own->queued != NULL) {
         return CC_WAIT;
     }
-    struct postgres_request *before = held != 0 ? first_blocked(queue, held, &ahead) : NULL;
+
+    /* The request is queued before the first waiter that the transaction blocks already. */
+    unsigned ahead = queue->waiting.modes;
+    struct postgres_request *before = NULL;
+    if (held != 0) {
+        before = first_blocked(queue, held, &ahead);
+    }
+
+    /* If that waiter holds a conflicting mode, the two would wait for each other. */
     bool may_wait = patience == BLOCK || queue->record != NULL;
     if (may_wait && before != NULL && (postgres_queue_held(queue, before->owner) & postgres_conflicts[mode]) != 0) {
-        if (cc->harness->deadlock != NULL) {
-            cc->harness->deadlock(cc->harness->world, (struct txn *[]){before->owner, txn}, 2);
-        }
-        return txn_refuse(txn, REASON_DEADLOCK);
+        return refuse_deadlock(cc, txn, before->owner);
     }
+
     bool waits = (ahead & postgres_conflicts[mode]) != 0 || is_held_off(queue, txn, mode, held);
     if (waits && patience != BLOCK) {
         if (patience == NOWAIT && cause_is_wanted(cc)) {
@@ -125,10 +175,12 @@ enum cc_status postgres_queue_acquire(struct cc *cc, struct txn *txn, struct pos
         }
         return postgres_wait_decline(txn, patience);
     }
+
     struct postgres_request *request = pool_get(&postgres_of(cc)->requests);
     *request = (struct postgres_request){
         .next_of_owner = own->requests, .queue = queue, .owner = txn, .mode = mode, .statement = txn->statement};
     own->requests = request;
+
     if (!waits) {
         link_before(&queue->granted, request, NULL);
         return CC_OK;
@@ -162,11 +214,12 @@ void postgres_queue_grant(struct cc *cc, struct postgres_queue *queue) {
     while (next != NULL && (queue->waiting.modes & ~blocked) != 0) {
         struct postgres_request *request = next;
         next = request->next;
-        if ((blocked >> request->mode & 1) != 0 ||
+        if (postgres_has_mode(blocked, request->mode) ||
             is_held_off(queue, request->owner, request->mode, postgres_queue_held(queue, request->owner))) {
             blocked |= postgres_conflicts[request->mode];
             continue;
         }
+
         unlink_request(&queue->waiting, request);
         link_before(&queue->granted, request, NULL);
         postgres_txn_of(request->owner)->queued = NULL;
@@ -199,6 +252,7 @@ void postgres_queue_release(struct cc *cc, struct txn *txn) {
     own->requests = request->next_of_owner;
     own->queued = NULL;
     pool_put(&postgres_of(cc)->requests, request);
+
     if (queue->waiting.first != NULL) {
         postgres_queue_grant(cc, queue);
     } else if (queue->record != NULL && queue->granted.first == NULL) {

@@ -1,5 +1,7 @@
 #include "sim/core/cc/postgres/postgres_serial.h"
 
+#include <sys/param.h>
+
 #include "sim/core/kit/txn/cause.h"
 #include "sim/core/kit/txn/current_statement.h"
 
@@ -11,7 +13,8 @@ static bool is_committed(const struct serial_txn *serial) { return serial->owner
 /* Whether the edge exists. It would be in the reader's list and in the writer's list, so the search ends with the
  * shorter list. */
 static bool has_edge(const struct serial_txn *reader, const struct serial_txn *writer) {
-    const struct serial_edge *out = TAILQ_FIRST(&reader->outs), *in = TAILQ_FIRST(&writer->ins);
+    const struct serial_edge *out = TAILQ_FIRST(&reader->outs);
+    const struct serial_edge *in = TAILQ_FIRST(&writer->ins);
     for (; out != NULL && in != NULL; out = TAILQ_NEXT(out, out), in = TAILQ_NEXT(in, in)) {
         if (out->writer == writer || in->reader == reader) {
             return true;
@@ -35,15 +38,20 @@ static void remove_edge(struct serial_graph *graph, struct serial_edge *edge) {
     pool_put(&graph->edges, edge);
 }
 
+enum edge_choice { ALL_EDGES, HARMLESS_EDGES };
+
 /* After a commit, only the edges that can still be part of a dangerous structure stay. */
-ALWAYS_INLINE void remove_edges(struct serial_graph *graph, struct serial_txn *serial, bool all) {
-    for (struct serial_edge *edge = TAILQ_FIRST(&serial->outs), *next; edge != NULL; edge = next) {
+ALWAYS_INLINE void remove_edges(struct serial_graph *graph, struct serial_txn *serial, enum edge_choice choice) {
+    bool all = choice == ALL_EDGES;
+    struct serial_edge *next;
+    for (struct serial_edge *edge = TAILQ_FIRST(&serial->outs); edge != NULL; edge = next) {
         next = TAILQ_NEXT(edge, out);
         if (all || is_committed(edge->writer)) {
             remove_edge(graph, edge);
         }
     }
-    for (struct serial_edge *edge = TAILQ_FIRST(&serial->ins), *next; edge != NULL; edge = next) {
+
+    for (struct serial_edge *edge = TAILQ_FIRST(&serial->ins); edge != NULL; edge = next) {
         next = TAILQ_NEXT(edge, in);
         if (all || is_committed(edge->reader) || edge->reader->read_only) {
             remove_edge(graph, edge);
@@ -64,6 +72,7 @@ static bool writer_is_pivot(const struct serial_txn *reader, const struct serial
     if (!writer->has_prepared_out) {
         return false;
     }
+
     for (const struct serial_edge *edge = TAILQ_FIRST(&writer->outs); edge != NULL; edge = TAILQ_NEXT(edge, out)) {
         if (precedes(edge->writer, reader) && edge->writer->prepared < writer->owner.committed) {
             return true;
@@ -78,6 +87,7 @@ static const struct serial_txn *find_in(const struct serial_txn *reader, const s
     if (!is_prepared(writer)) {
         return NULL;
     }
+
     for (const struct serial_edge *edge = TAILQ_FIRST(&reader->ins); edge != NULL; edge = TAILQ_NEXT(edge, in)) {
         if (!serial_is_doomed(edge->reader) && precedes(writer, edge->reader)) {
             return edge->reader;
@@ -86,24 +96,41 @@ static const struct serial_txn *find_in(const struct serial_txn *reader, const s
     return NULL;
 }
 
+/* Reports the dangerous structure from `in` that the edge reader -> writer completes. */
+static void report_structure(struct cc *cc, const struct serial_txn *in, const struct serial_txn *reader,
+                             const struct serial_txn *writer) {
+    const struct serial_txn *victim = is_prepared(writer) ? reader : writer;
+    if (in == reader) {
+        CAUSE_REPORT(cc, .kind = CAUSE_PIVOT, .txn = victim->id, .other = reader->id, .pivot = writer->id);
+    } else {
+        CAUSE_REPORT(cc, .kind = CAUSE_PIVOT, .txn = victim->id, .other = in->id, .pivot = reader->id,
+                     .out = writer->id);
+    }
+}
+
 bool serial_read_past(struct serial_graph *graph, struct serial_txn *reader, struct serial_txn *writer,
                       const struct table *table, int64_t key) {
-    bool is_harmless = reader->read_only && is_committed(writer) && reader->begun < writer->earliest_out;
-    if (writer == reader || serial_is_doomed(writer) || is_harmless || has_edge(reader, writer)) {
+    if (writer == reader || serial_is_doomed(writer)) {
         return true;
     }
+    bool is_harmless = reader->read_only && is_committed(writer) && reader->begun < writer->earliest_out;
+    if (is_harmless || has_edge(reader, writer)) {
+        return true;
+    }
+
     CAUSE_REPORT(graph->cc, .kind = CAUSE_EDGE, .txn = reader->id, .other = writer->id, .table = table, .key = key,
                  .scope = current_statement(graph->cc, reader->txn).scan ? SCOPE_RANGE : SCOPE_ROW);
+
+    /* A dangerous structure aborts the writer, unless the writer has prepared already. */
     const struct serial_txn *in = writer_is_pivot(reader, writer) ? reader : find_in(reader, writer);
     if (in != NULL) {
-        CAUSE_REPORT(graph->cc, .kind = CAUSE_PIVOT, .txn = (is_prepared(writer) ? reader : writer)->id,
-                     .other = in->id, .pivot = (in == reader ? writer : reader)->id,
-                     .out = in == reader ? 0 : writer->id);
+        report_structure(graph->cc, in, reader, writer);
         if (is_prepared(writer)) {
             return false;
         }
         writer->doomed = ++graph->clock;
     }
+
     add_edge(graph, reader, writer);
     return true;
 }
@@ -112,28 +139,36 @@ static enum cause_scope scope_of(const struct mark_target *mark) {
     if (mark->relation % RELATION_KINDS != RELATION_HEAP) {
         return mark->size == MARK_RELATION ? SCOPE_INDEX : SCOPE_INDEX_PAGE;
     }
-    return mark->size == MARK_ROW ? SCOPE_ROW : mark->size == MARK_RELATION ? SCOPE_TABLE : SCOPE_PAGE;
+    switch (mark->size) {
+    case MARK_ROW: return SCOPE_ROW;
+    case MARK_RELATION: return SCOPE_TABLE;
+    default: return SCOPE_PAGE;
+    }
 }
 
-/* Adds the edges from the readers that marks_find has found. */
+/* Adds the edges from the readers that marks_find has found. Returns false if the writer must abort. */
 static __attribute__((noinline)) bool add_readers(struct serial_graph *graph, struct serial_txn *writer) {
+    /* `visited` marks the readers that have their edge already. */
     uint64_t visit = ++graph->clock;
     for (struct serial_edge *edge = TAILQ_FIRST(&writer->ins); edge != NULL; edge = TAILQ_NEXT(edge, in)) {
         edge->reader->visited = visit;
     }
+
     for (size_t i = 0; i < graph->marks.found.count; i++) {
-        struct serial_txn *reader = (struct serial_txn *)graph->marks.found.items[i]->owner;
-        if (reader->visited != visit && !serial_is_doomed(reader)) {
-            CAUSE_REPORT(graph->cc, .kind = CAUSE_EDGE, .txn = reader->id, .other = writer->id,
-                         .scope = scope_of(&graph->marks.found.items[i]->target));
-            if (writer_is_pivot(reader, writer)) {
-                CAUSE_REPORT(graph->cc, .kind = CAUSE_PIVOT, .txn = writer->id, .other = reader->id,
-                             .pivot = writer->id);
-                return false;
-            }
-            reader->visited = visit;
-            add_edge(graph, reader, writer);
+        const struct mark *mark = graph->marks.found.items[i];
+        struct serial_txn *reader = (struct serial_txn *)mark->owner;
+        if (reader->visited == visit || serial_is_doomed(reader)) {
+            continue;
         }
+
+        CAUSE_REPORT(graph->cc, .kind = CAUSE_EDGE, .txn = reader->id, .other = writer->id,
+                     .scope = scope_of(&mark->target));
+        if (writer_is_pivot(reader, writer)) {
+            CAUSE_REPORT(graph->cc, .kind = CAUSE_PIVOT, .txn = writer->id, .other = reader->id, .pivot = writer->id);
+            return false;
+        }
+        reader->visited = visit;
+        add_edge(graph, reader, writer);
     }
     return true;
 }
@@ -152,10 +187,14 @@ bool serial_write(struct serial_graph *graph, struct serial_txn *writer, const s
     if (serial_is_doomed(writer)) {
         return false;
     }
+
     writer->wrote = true;
     marks_find(&graph->marks, target, &writer->owner, writer->begun);
     note_page_conflicts(graph);
-    return graph->marks.found.count == 0 || add_readers(graph, writer);
+    if (graph->marks.found.count == 0) {
+        return true;
+    }
+    return add_readers(graph, writer);
 }
 
 static bool may_commit_writes(const struct serial_txn *serial) {
@@ -168,6 +207,7 @@ static const struct serial_txn *endangered_by(const struct serial_txn *pivot) {
     if (!may_commit_writes(pivot)) {
         return NULL;
     }
+
     for (const struct serial_edge *edge = TAILQ_FIRST(&pivot->ins); edge != NULL; edge = TAILQ_NEXT(edge, in)) {
         if (may_commit_writes(edge->reader)) {
             return edge->reader;
@@ -180,14 +220,16 @@ bool serial_prepare(struct serial_graph *graph, struct serial_txn *serial) {
     if (serial_is_doomed(serial)) {
         return false;
     }
+
     /* Aborting one pivot can make it unnecessary to abort the next. So the order matters: the oldest edge comes
      * first. */
     for (struct serial_edge *edge = TAILQ_FIRST(&serial->ins); edge != NULL; edge = TAILQ_NEXT(edge, in)) {
         struct serial_txn *pivot = edge->reader;
         const struct serial_txn *in = endangered_by(pivot);
         if (in != NULL) {
-            CAUSE_REPORT(graph->cc, .kind = CAUSE_PIVOT, .txn = (is_prepared(pivot) ? serial : pivot)->id,
-                         .other = in->id, .pivot = pivot->id, .out = serial->id);
+            const struct serial_txn *victim = is_prepared(pivot) ? serial : pivot;
+            CAUSE_REPORT(graph->cc, .kind = CAUSE_PIVOT, .txn = victim->id, .other = in->id, .pivot = pivot->id,
+                         .out = serial->id);
             if (is_prepared(pivot)) {
                 return false;
             }
@@ -195,6 +237,7 @@ bool serial_prepare(struct serial_graph *graph, struct serial_txn *serial) {
         }
         pivot->has_prepared_out = true;
     }
+
     serial->prepared = ++graph->clock;
     return true;
 }
@@ -217,6 +260,7 @@ static void enter_list(struct serial_graph *graph, struct serial_txn *serial) {
     while (older != NULL && older->begun > serial->begun) {
         older = TAILQ_PREV(older, serial_queue, link);
     }
+
     if (older != NULL) {
         TAILQ_INSERT_AFTER(list, older, serial, link);
     } else {
@@ -225,7 +269,7 @@ static void enter_list(struct serial_graph *graph, struct serial_txn *serial) {
 }
 
 static void release(struct serial_graph *graph, struct serial_txn *serial) {
-    remove_edges(graph, serial, true);
+    remove_edges(graph, serial, ALL_EDGES);
     marks_release(&graph->marks, &serial->owner);
 }
 
@@ -237,6 +281,7 @@ static void decide(struct serial_graph *graph, struct serial_txn *reader, enum s
     } else {
         enter_list(graph, reader);
     }
+
     if (reader->waits) {
         reader->waits = false;
         txn_wake(graph->cc, reader->txn);
@@ -246,8 +291,8 @@ static void decide(struct serial_graph *graph, struct serial_txn *reader, enum s
 /* A writer has just ended. Decides for the read-only transactions that overlapped it whether their snapshots are
  * safe. */
 static void decide_snapshots(struct serial_graph *graph, const struct serial_txn *ended) {
-    for (struct serial_txn *reader = TAILQ_FIRST(&graph->active[SERIAL_UNDECIDED]), *next; reader != NULL;
-         reader = next) {
+    struct serial_txn *next;
+    for (struct serial_txn *reader = TAILQ_FIRST(&graph->active[SERIAL_UNDECIDED]); reader != NULL; reader = next) {
         next = TAILQ_NEXT(reader, link);
         const struct serial_txn *watched = serial_next_watched(graph, reader, NULL);
         if (ended->begun < reader->begun && ended->earliest_out < reader->begun) {
@@ -272,9 +317,12 @@ struct serial_txn *serial_begin(struct serial_graph *graph, struct txn *txn) {
     serial->visited = 0;
     serial->state = read_only ? SERIAL_UNDECIDED : SERIAL_MAY_WRITE;
     serial->read_only = read_only;
-    serial->wrote = serial->has_prepared_out = serial->waits = false;
+    serial->wrote = false;
+    serial->has_prepared_out = false;
+    serial->waits = false;
     TAILQ_INIT(&serial->ins);
     TAILQ_INIT(&serial->outs);
+
     marks_begin(&graph->marks, &serial->owner);
     TAILQ_INSERT_TAIL(&graph->active[serial->state], serial, link);
     if (read_only && serial_next_watched(graph, serial, NULL) == NULL) {
@@ -293,8 +341,13 @@ struct serial_txn *serial_of_stamp(const struct serial_graph *graph, uint64_t st
             high = middle;
         }
     }
-    struct serial_txn *found = low < graph->committed.count ? graph->committed.items[low] : NULL;
-    return found != NULL && found->stamp == stamp && found->wrote ? found : NULL;
+
+    if (low >= graph->committed.count) {
+        return NULL;
+    }
+    struct serial_txn *found = graph->committed.items[low];
+    bool is_writer = found->stamp == stamp && found->wrote;
+    return is_writer ? found : NULL;
 }
 
 static void commit(struct serial_graph *graph, struct serial_txn *serial) {
@@ -302,12 +355,14 @@ static void commit(struct serial_graph *graph, struct serial_txn *serial) {
     serial->txn = NULL;
     serial->stamp = graph->cc->store->stamp;
     serial->read_only = !serial->wrote;
+
     for (const struct serial_edge *edge = TAILQ_FIRST(&serial->outs); edge != NULL; edge = TAILQ_NEXT(edge, out)) {
         if (serial->wrote && is_committed(edge->writer) && edge->writer->prepared < serial->earliest_out) {
             serial->earliest_out = edge->writer->prepared;
         }
     }
-    remove_edges(graph, serial, false);
+
+    remove_edges(graph, serial, HARMLESS_EDGES);
     vector_push(&graph->committed, serial);
 }
 
@@ -316,14 +371,18 @@ static void forget(struct serial_graph *graph) {
     uint64_t oldest = SERIAL_NEVER;
     for (int state = 0; state < SERIAL_SAFE; state++) {
         const struct serial_txn *first = TAILQ_FIRST(&graph->active[state]);
-        oldest = first != NULL && first->begun < oldest ? first->begun : oldest;
+        if (first != NULL) {
+            oldest = MIN(oldest, first->begun);
+        }
     }
+
     struct serial_txn **items = graph->committed.items;
     while (graph->forgotten < graph->committed.count && items[graph->forgotten]->owner.committed < oldest) {
         struct serial_txn *serial = items[graph->forgotten++];
         release(graph, serial);
         pool_put(&graph->serials, serial);
     }
+
     if (graph->forgotten > graph->committed.count / 2) {
         graph->committed.count -= graph->forgotten;
         memmove(items, items + graph->forgotten, graph->committed.count * sizeof(struct serial_txn *));
@@ -347,6 +406,7 @@ void serial_end(struct serial_graph *graph, struct serial_txn *serial, bool comm
         pool_put(&graph->serials, serial);
         return;
     }
+
     TAILQ_REMOVE(&graph->active[serial->state], serial, link);
     if (committed) {
         commit(graph, serial);

@@ -20,6 +20,7 @@ static struct postgres_ssi *ssi_of(const struct cc *cc) { return postgres_of(cc)
 static bool is_tracked(const struct cc *cc, const struct txn *txn) {
     return txn->level == LEVEL_SER && postgres_ssi_tracks(ssi_of(cc), txn);
 }
+
 /* ---- What a part sees ---- */
 
 static bool is_own(const struct txn *txn, const struct version *version) { return version->writer == txn->id; }
@@ -34,16 +35,19 @@ static uint64_t stamp_seen(const struct txn *txn) {
 
 struct version *postgres_sql_version(struct cc *cc, const struct txn *txn, int64_t key, struct record *record) {
     struct table *table = txn->current.table;
-    struct version *newest = store_newest(cc->store, table, key, record), *own = newest;
+    struct version *newest = store_newest(cc->store, table, key, record);
     if (txn->current.part->latest) {
         return is_own(txn, newest) ? newest : store_committed(cc->store, table, key, record);
     }
+
+    struct version *own = newest;
     while (is_new(txn, own)) {
         own = own->older;
     }
     if (is_own(txn, own)) {
         return own;
     }
+
     struct version *seen = version_index_find(cc->store, table, key, newest, stamp_seen(txn)).version;
     bool is_truncated = !seen->absent && seen->stamp <= txn->current.part->emptied_at;
     return is_truncated ? newest : seen; /* a row id is never used again, so the newest version is absent */
@@ -54,6 +58,7 @@ static struct version *with_twin(struct cc *cc, struct txn *txn, const struct ro
     if (!is_own(txn, seen) || !postgres_txn_of(txn)->has_reinserted) {
         return seen;
     }
+
     struct sighting old = version_index_find(cc->store, row->table, row->key, row->record->newest, stamp_seen(txn));
     if (old.version->absent || store_committed_above(row->record, old.version) == NULL) {
         return seen;
@@ -65,17 +70,27 @@ static struct version *with_twin(struct cc *cc, struct txn *txn, const struct ro
 /* Above READ COMMITTED, a transaction cannot build on a version that its snapshot does not see. */
 static enum cc_status refuse_if_unseen(struct txn *txn, const struct version *version) {
     bool is_unseen = txn->level != LEVEL_RC && !version->absent && version->stamp > txn->snapshot.stamp;
-    return is_unseen ? txn_refuse(txn, REASON_WRITE_CONFLICT) : CC_OK;
+    if (is_unseen) {
+        return txn_refuse(txn, REASON_WRITE_CONFLICT);
+    }
+    return CC_OK;
 }
 
 /* ---- SERIALIZABLE ---- */
+
+#define ABOVE_ALL_VERSIONS UINT64_MAX
+
+/* The version's stamp. An uncommitted version ranks above all commits. */
+static inline uint64_t commit_order(const struct version *version) {
+    return version->stamp != 0 ? (uint64_t)version->stamp : ABOVE_ALL_VERSIONS - 1;
+}
 
 /* Checks for read-write conflicts with the writers of the row's live versions above `from`, oldest first. Stops at
  * the commit `until`. */
 static bool pass_versions(struct cc *cc, struct txn *txn, const struct table *table, int64_t key,
                           const struct record *record, const struct version *from, uint64_t until) {
     for (const struct version *at = store_above(record, from); at != NULL; at = store_above(record, at)) {
-        if ((at->stamp != 0 ? at->stamp : UINT64_MAX - 1) >= until) {
+        if (commit_order(at) >= until) {
             break;
         }
         if (!at->absent && !postgres_ssi_pass(ssi_of(cc), txn, table, key, at)) {
@@ -95,10 +110,11 @@ static bool pass_chain(struct cc *cc, struct txn *txn, struct table *table, cons
     if (entry->stamp == 0) {
         return true;
     }
+
     struct record *record = store_record(cc->store, table, entry->value);
     struct version *newest = store_newest(cc->store, table, entry->value, record);
     const struct version *first = version_index_find(cc->store, table, entry->value, newest, entry->stamp).version;
-    uint64_t until = next == NULL ? UINT64_MAX : next->stamp != 0 ? next->stamp : UINT64_MAX - 1;
+    uint64_t until = next != NULL ? commit_order(next) : ABOVE_ALL_VERSIONS;
     bool passed = pass_versions(cc, txn, table, entry->value, record, first, until);
     store_release(cc->store, table, entry->value, record);
     return passed;
@@ -107,7 +123,8 @@ static bool pass_chain(struct cc *cc, struct txn *txn, struct table *table, cons
 /* Checks for read-write conflicts on the index entries that are newer than the visible entry. The visible entry is
  * checked when its row is read. */
 static bool pass_entries(struct cc *cc, struct txn *txn, const struct row *row, const struct version *seen) {
-    for (const struct version *at = store_above(row->record, seen), *next; at != NULL; at = next) {
+    const struct version *next;
+    for (const struct version *at = store_above(row->record, seen); at != NULL; at = next) {
         next = store_above(row->record, at);
         if (!at->absent && !pass_chain(cc, txn, row->table->owner, at, next)) {
             return false;
@@ -116,20 +133,25 @@ static bool pass_entries(struct cc *cc, struct txn *txn, const struct row *row, 
     return true;
 }
 
+/* Checks a read for read-write conflicts, and marks its row. Returns false if the transaction must abort. */
 static bool check_read(struct cc *cc, struct txn *txn, const struct row *row, const struct version *seen) {
     struct postgres_ssi *ssi = ssi_of(cc);
+
+    /* Without a version, postgres_ssi_pass only tests whether the transaction is doomed. */
     bool has_existed = !row->record->newest->absent || row->record->newest->stamp != STORE_STAMP_LOADER;
     if (has_existed && !postgres_ssi_pass(ssi, txn, row->table, row->key, NULL)) {
         return false;
     }
+
     if (is_entry(row)) {
         return pass_entries(cc, txn, row, seen);
     }
     if (!seen->absent && !postgres_ssi_pass(ssi, txn, row->table, row->key, store_above(row->record, seen))) {
         return false;
     }
+
     if (txn->current.part->physical) {
-        return pass_versions(cc, txn, row->table, row->key, row->record, seen, UINT64_MAX);
+        return pass_versions(cc, txn, row->table, row->key, row->record, seen, ABOVE_ALL_VERSIONS);
     }
     if (!seen->absent && !is_own(txn, seen)) {
         postgres_ssi_mark_row(ssi, txn, row, seen->stamp);
@@ -143,8 +165,12 @@ static bool check_search(struct cc *cc, struct txn *txn) {
     const struct table *table = txn->current.table;
     const struct postgres_dead *dead = &postgres_table_of(cc, table)->dead;
     postgres_ssi_mark_search(ssi_of(cc), txn, table, search.first, search.last);
+
     bool passes_dead = dead->count > 0 && dead->low <= search.last && dead->high >= search.first;
-    return !passes_dead || postgres_ssi_pass(ssi_of(cc), txn, table, search.first, NULL);
+    if (!passes_dead) {
+        return true;
+    }
+    return postgres_ssi_pass(ssi_of(cc), txn, table, search.first, NULL);
 }
 
 /* ---- The calls of the walker ---- */
@@ -155,11 +181,22 @@ enum cc_status postgres_sql_statement(struct cc *cc, struct txn *txn) {
         postgres_txn_of(txn)->first_part = txn->statement;
         postgres_txn_of(txn)->recent = cc->store->stamp;
     }
+
     snapshot_open(cc, txn);
-    enum cc_status status = txn->level == LEVEL_SER ? postgres_ssi_statement(ssi_of(cc), txn) : CC_OK;
-    bool searches = part->physical || (txn->current.table->owner != NULL && txn->intent == SEE && !part->latest);
-    return status == CC_OK && searches && is_tracked(cc, txn) ? postgres_ssi_status(txn, check_search(cc, txn))
-                                                              : status;
+    if (txn->level != LEVEL_SER) {
+        return CC_OK;
+    }
+    enum cc_status status = postgres_ssi_statement(ssi_of(cc), txn);
+    if (status != CC_OK) {
+        return status;
+    }
+
+    bool searches_index = txn->current.table->owner != NULL && txn->intent == SEE && !part->latest;
+    bool searches = part->physical || searches_index;
+    if (searches && is_tracked(cc, txn)) {
+        return postgres_ssi_status(txn, check_search(cc, txn));
+    }
+    return CC_OK;
 }
 
 /* A check of uniqueness waits for the running writer of the key's row, whichever column that writer has changed. */
@@ -172,24 +209,46 @@ static enum cc_status check_unique(struct cc *cc, struct txn *txn, struct row *r
         status = postgres_row_await_writer(cc, txn, row, record);
         store_release(cc->store, row->table->owner, newest->value, record);
     }
-    *seen = status == CC_OK ? newest : NULL;
+    if (status != CC_OK) {
+        *seen = NULL;
+        return status;
+    }
+
     /* The check leaves no mark, so SERIALIZABLE misses a later removal of the key that it has found. */
-    if (status == CC_OK && txn->level == LEVEL_SER && !newest->absent) {
+    if (txn->level == LEVEL_SER && !newest->absent) {
         cc->waivers |= WAIVER_DUPLICATE;
     }
-    return status;
+    *seen = newest;
+    return CC_OK;
 }
 
 /* SERIALIZABLE checks the marks before it reports a duplicate. */
 static enum cc_status read_for_insert(struct cc *cc, struct txn *txn, struct row *row, struct version **seen) {
     const struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
-    bool has_rival = !newest->absent || (newest->stamp == 0 && !is_own(txn, newest));
-    enum cc_status status = txn->current.part->speculates && has_rival ? CC_SKIP : check_unique(cc, txn, row, seen);
+    bool has_other_writer = newest->stamp == 0 && !is_own(txn, newest);
+    bool has_rival = !newest->absent || has_other_writer;
+    enum cc_status status;
+    if (txn->current.part->speculates && has_rival) {
+        status = CC_SKIP;
+    } else {
+        status = check_unique(cc, txn, row, seen);
+    }
+
     if (status != CC_WAIT && txn->level == LEVEL_SER) {
         enum cc_status checked = postgres_ssi_insert(ssi_of(cc), txn, row);
-        return checked != CC_OK ? checked : status;
+        if (checked != CC_OK) {
+            return checked;
+        }
     }
     return status;
+}
+
+/* The part's answer for a row: whether this transaction, and even this statement, wrote the version. */
+static inline int64_t origin_of(const struct txn *txn, const struct version *version) {
+    if (is_new(txn, version)) {
+        return PART_IS_OWN | PART_IS_NEW;
+    }
+    return is_own(txn, version) ? PART_IS_OWN : 0;
 }
 
 enum cc_status postgres_sql_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
@@ -200,35 +259,52 @@ enum cc_status postgres_sql_read(struct cc *cc, struct txn *txn, struct row *row
     }
     if (part->probes) {
         enum cc_status status = check_unique(cc, txn, row, seen);
-        return status == CC_OK && part->arbitrates ? refuse_if_unseen(txn, *seen) : status;
+        if (status == CC_OK && part->arbitrates) {
+            return refuse_if_unseen(txn, *seen);
+        }
+        return status;
     }
-    if (intent != SEE && !part->latest && row->own != NULL && is_new(txn, row->own)) {
+
+    /* A statement does not lock or change a row again that it has written itself. */
+    bool locks_in_snapshot = intent != SEE && !part->latest;
+    if (locks_in_snapshot && row->own != NULL && is_new(txn, row->own)) {
         return CC_SKIP;
     }
+
     *seen = postgres_sql_version(cc, txn, row->key, row->record);
-    if (is_entry(row)) {
-        *seen = part->latest ? *seen : with_twin(cc, txn, row, *seen);
-    } else {
-        part->answer = (is_own(txn, *seen) ? PART_IS_OWN : 0) | (is_new(txn, *seen) ? PART_IS_NEW : 0);
+    if (!is_entry(row)) {
+        part->answer = origin_of(txn, *seen);
+    } else if (!part->latest) {
+        *seen = with_twin(cc, txn, row, *seen);
     }
+
     postgres_heap_visit(cc, txn, row, *seen);
     txn->work.hops += postgres_txn_of(txn)->scan_hops;
     postgres_txn_of(txn)->scan_hops = 0;
-    return postgres_ssi_status(txn, intent != SEE || part->latest || !is_tracked(cc, txn) ||
-                                        check_read(cc, txn, row, *seen));
+
+    if (intent == SEE && !part->latest && is_tracked(cc, txn)) {
+        return postgres_ssi_status(txn, check_read(cc, txn, row, *seen));
+    }
+    return CC_OK;
 }
 
 enum cc_status postgres_sql_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                   enum patience patience, struct version **base) {
     struct part *part = txn->current.part;
     enum cc_status status = postgres_row_claim(cc, txn, row, change, patience, base);
-    part->answer |= status == CC_WAIT ? PART_WAITED : 0;
+    if (status == CC_WAIT) {
+        part->answer |= PART_WAITED;
+    }
     if (status != CC_OK || change == PUT_INSERT || is_entry(row)) {
         return status;
     }
-    if (part->arbitrates || (change >= PUT_UPDATE && !part->truncates)) {
+
+    bool builds_on_version = change >= PUT_UPDATE && !part->truncates;
+    if (part->arbitrates || builds_on_version) {
         status = refuse_if_unseen(txn, *base);
     }
-    return status == CC_OK && txn->level == LEVEL_SER ? postgres_ssi_claim(ssi_of(cc), txn, row, change, *base)
-                                                      : status;
+    if (status == CC_OK && txn->level == LEVEL_SER) {
+        return postgres_ssi_claim(ssi_of(cc), txn, row, change, *base);
+    }
+    return status;
 }

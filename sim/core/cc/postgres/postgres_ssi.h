@@ -14,7 +14,10 @@ struct postgres_ssi_options {
 };
 
 static inline enum cc_status postgres_ssi_status(struct txn *txn, bool passed) {
-    return passed ? CC_OK : txn_refuse(txn, REASON_SSI_PIVOT);
+    if (!passed) {
+        return txn_refuse(txn, REASON_SSI_PIVOT);
+    }
+    return CC_OK;
 }
 
 struct postgres_ssi *postgres_ssi_start(struct cc *cc, const struct postgres_ssi_options *options);

@@ -18,11 +18,21 @@ static bool is_only_behind(const struct txn *waiter, const struct txn *ahead) {
     return request != NULL && (postgres_queue_held(request->queue, ahead) & postgres_conflicts[request->mode]) == 0;
 }
 
+/* Whether `granted` has the strongest of its owner's modes that conflict with `mode`. */
+static inline bool is_strongest_conflict(const struct postgres_request *granted, enum table_mode mode) {
+    if (granted->owner == NULL) {
+        return false;
+    }
+
+    unsigned conflicting = postgres_queue_held(granted->queue, granted->owner) & postgres_conflicts[mode];
+    return conflicting >> granted->mode == 1; /* its bit is the highest one */
+}
+
 /* Lists each blocker once. For a search from `start`, it omits the requests ahead that cannot lead to further blockers.
  * This keeps the search linear in a long queue of equal requests. */
 static void list_blockers(const struct txn *waiting, const struct txn *start, struct txn_list *out, size_t most) {
     const struct postgres_txn *own = postgres_txn_of(waiting);
-    const struct postgres_request *request = own->queued, *other;
+    const struct postgres_request *request = own->queued;
     size_t begin = out->count;
     if (own->awaited != NULL && most > 0) {
         vector_push(out, own->awaited->owner);
@@ -30,15 +40,15 @@ static void list_blockers(const struct txn *waiting, const struct txn *start, st
     if (request == NULL) {
         return;
     }
+
     const struct postgres_queue *queue = request->queue;
-    unsigned conflicts = postgres_conflicts[request->mode];
+    const struct postgres_request *other;
     for (other = queue->granted.first; other != NULL && out->count - begin < most; other = other->next) {
-        bool is_strongest_conflict =
-            other->owner != NULL && (postgres_queue_held(queue, other->owner) & conflicts) >> other->mode == 1;
-        if (other->owner != waiting && is_strongest_conflict) {
+        if (other->owner != waiting && is_strongest_conflict(other, request->mode)) {
             vector_push(out, other->owner);
         }
     }
+
     bool omits = start != NULL && queue->record != NULL;
     for (other = queue->waiting.first; other != request && out->count - begin < most; other = other->next) {
         bool is_omitted = omits && other->owner != start && other->mode <= request->mode;
@@ -49,7 +59,8 @@ static void list_blockers(const struct txn *waiting, const struct txn *start, st
 }
 
 void postgres_wait_blockers(const struct txn *waiting, struct txn_list *out, size_t most) {
-    list_blockers(waiting, NULL, out, most);
+    const struct txn *no_search = NULL;
+    list_blockers(waiting, no_search, out, most);
 }
 
 void postgres_wait_edges(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
@@ -85,27 +96,49 @@ static bool is_consistent(const struct reordering *order) {
 
 /* Finds a cycle through a transaction that the moves affect, or through `start`. Returns its length or 0. */
 static size_t find_cycle(struct cc *cc, struct txn *start, const struct reordering *order, size_t *begin) {
-    size_t length = 0;
-    for (int i = 0; i < order->count && length == 0; i++) {
-        length = deadlock_find_cycle(cc, order->moves[i].request->owner, begin);
-        length = length > 0 ? length : deadlock_find_cycle(cc, order->moves[i].passed->owner, begin);
+    for (int i = 0; i < order->count; i++) {
+        size_t length = deadlock_find_cycle(cc, order->moves[i].request->owner, begin);
+        if (length == 0) {
+            length = deadlock_find_cycle(cc, order->moves[i].passed->owner, begin);
+        }
+        if (length > 0) {
+            return length;
+        }
     }
-    return length > 0 ? length : deadlock_find_cycle(cc, start, begin);
+    return deadlock_find_cycle(cc, start, begin);
+}
+
+/* Lists the moves that would each remove one wait from the cycle, and returns their number. Each member of the cycle
+ * waits for the one before it. */
+static int list_moves(struct txn *const *cycle, size_t length, struct move moves[MOVES_MAX]) {
+    int count = 0;
+    for (size_t i = 0; i < length && count < MOVES_MAX; i++) {
+        const struct txn *waiter = cycle[i];
+        const struct txn *ahead = cycle[(i + length - 1) % length];
+        if (is_only_behind(waiter, ahead)) {
+            moves[count++] =
+                (struct move){.request = postgres_txn_of(waiter)->queued, .passed = postgres_txn_of(ahead)->queued};
+        }
+    }
+    return count;
 }
 
 /* Moves requests ahead in their queues until no cycle is left, beginning with the wait that is farthest from the
  * start. If that fails, it restores the queues and returns false. */
 static bool reorder(struct cc *cc, struct txn *start, struct reordering *order) {
-    size_t begin, length = find_cycle(cc, start, order, &begin);
-    struct move choices[MOVES_MAX];
-    int count = 0;
-    for (size_t i = 0; i < length && count < MOVES_MAX; i++) {
-        struct txn *waiter = cc->search.items[begin + i], *ahead = cc->search.items[begin + (i + length - 1) % length];
-        if (is_only_behind(waiter, ahead)) {
-            choices[count++] = (struct move){postgres_txn_of(waiter)->queued, postgres_txn_of(ahead)->queued};
-        }
+    size_t begin;
+    size_t length = find_cycle(cc, start, order, &begin);
+    if (length == 0) {
+        return true;
     }
-    for (int i = 0; i < count && order->count < MOVES_MAX && order->tries < TRIES_MAX; i++) {
+
+    struct move choices[MOVES_MAX];
+    int count = list_moves(cc->search.items + begin, length, choices);
+    for (int i = 0; i < count; i++) {
+        if (order->count >= MOVES_MAX || order->tries >= TRIES_MAX) {
+            break;
+        }
+
         struct postgres_request *place = choices[i].request->next;
         postgres_queue_move(choices[i].request, choices[i].passed);
         order->moves[order->count++] = choices[i];
@@ -113,17 +146,19 @@ static bool reorder(struct cc *cc, struct txn *start, struct reordering *order) 
         if (is_consistent(order) && reorder(cc, start, order)) {
             return true;
         }
+
         order->count--;
         postgres_queue_move(choices[i].request, place);
     }
-    return length == 0;
+    return false;
 }
 
 /* ---- The search ---- */
 
 static bool may_block(const struct postgres_txn *own) {
     for (const struct postgres_request *request = own->requests; request != NULL; request = request->next_of_owner) {
-        if ((request == own->queued ? request->next : request->queue->waiting.first) != NULL) {
+        const struct postgres_request *behind = request == own->queued ? request->next : request->queue->waiting.first;
+        if (behind != NULL) {
             return true;
         }
     }
@@ -133,7 +168,8 @@ static bool may_block(const struct postgres_txn *own) {
 static void report_cycle(struct cc *cc, struct txn *txn) {
     if (cc->harness->deadlock != NULL) {
         uint32_t searched = txn->work.searched;
-        size_t begin, length = deadlock_find_cycle(cc, txn, &begin);
+        size_t begin;
+        size_t length = deadlock_find_cycle(cc, txn, &begin);
         txn->work.searched = searched;
         cc->harness->deadlock(cc->harness->world, &cc->search.items[begin], length);
     }
@@ -144,11 +180,13 @@ static bool search(struct cc *cc, struct txn *txn) {
     if (!cc->charges_searches && postgres_of(cc)->kept == NULL && !may_block(postgres_txn_of(txn))) {
         return false;
     }
+
     struct reordering order = {0};
     if (!reorder(cc, txn, &order)) {
         report_cycle(cc, txn);
         return true;
     }
+
     for (int i = 0; i < order.count; i++) {
         postgres_queue_grant(cc, order.moves[i].request->queue);
     }
@@ -180,6 +218,7 @@ void postgres_wait_timer(struct cc *cc, struct txn *txn, int tag) {
     if (own->queued == NULL && own->awaited == NULL) { /* it got its table lock, and waits for a safe snapshot */
         return;
     }
+
     int64_t timeout_ns = txn_lock_timeout_ns(txn, options->lock_timeout_ns);
     if (tag == TAG_TIMEOUT) {
         txn_doom(cc, txn, REASON_TIMEOUT);
@@ -194,7 +233,8 @@ void postgres_wait_timer(struct cc *cc, struct txn *txn, int tag) {
 
 enum cc_status postgres_wait_for(struct cc *cc, struct txn *txn, const struct postgres_holder *holder,
                                  enum patience patience) {
-    struct postgres_txn *own = postgres_txn_of(txn), *other = postgres_txn_of(holder->owner);
+    struct postgres_txn *own = postgres_txn_of(txn);
+    struct postgres_txn *other = postgres_txn_of(holder->owner);
     if (patience != BLOCK) {
         if (patience == NOWAIT) {
             txn_explain(cc, txn, holder->owner->id, CAUSE_LOCKED, &txn->rows.items[own->claim.row]);
@@ -204,6 +244,7 @@ enum cc_status postgres_wait_for(struct cc *cc, struct txn *txn, const struct po
     if (own->awaited != NULL) {
         return CC_WAIT;
     }
+
     own->awaited = holder;
     own->next_sleeper = other->sleepers;
     own->sleeper_link = &other->sleepers;
@@ -236,9 +277,18 @@ void postgres_wait_wake(struct cc *cc, struct txn *txn, uint32_t mark) {
             vector_push(woken, at);
         }
     }
-    size_t at = woken->count > 1 ? (size_t)(random_mix(cc->seed ^ random_mix(txn->id)) % woken->count) : 0;
+
+    size_t at = 0;
+    if (woken->count > 1) {
+        at = (size_t)(random_mix(cc->seed ^ random_mix(txn->id)) % woken->count);
+    }
+
+    /* The list has the newest waiter first, so going backwards follows the order of arrival. */
     for (size_t i = 0; i < woken->count; i++) {
         txn_wake(cc, woken->items[at]);
-        at = (at > 0 ? at : woken->count) - 1;
+        if (at == 0) {
+            at = woken->count;
+        }
+        at--;
     }
 }
