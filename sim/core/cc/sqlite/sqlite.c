@@ -13,6 +13,8 @@
  * Sources: "File Locking And Concurrency In SQLite Version 3", "Write-Ahead Logging", and measurements of SQLite 3.40.
  * Differs from the engine: no cache spills, shared cache or checkpoints. SQLite has no locking clauses:
  * here FOR UPDATE locks like a write, FOR SHARE like a read, and NOWAIT turns polling off. */
+#include <sys/param.h>
+
 #include "sim/core/cc/cc.h"
 #include "sim/core/kit/txn/cause.h"
 #include "sim/core/kit/txn/current_statement.h"
@@ -80,7 +82,9 @@ static const struct option_table common_options = {options, COMMON_OPTIONS, size
 static const struct option_table all_options = OPTION_TABLE(options, struct sqlite_options);
 
 static bool has_wal(const struct cc *cc) {
-    return cc->ops->prepare == NULL || ((const struct sqlite_options *)cc->options)->journal_mode == JOURNAL_WAL;
+    const struct sqlite_options *chosen = cc->options;
+    bool is_sqlite_wal = cc->ops->prepare == NULL;
+    return is_sqlite_wal || chosen->journal_mode == JOURNAL_WAL;
 }
 
 /* ---- The database lock ---- */
@@ -90,7 +94,8 @@ static bool holds_shared(const struct txn *txn) { return txn->snapshot.stamp != 
 static bool is_refused(const struct cc *cc, enum request request) {
     const struct database *database = cc->state;
     if (request == REQUEST_EXCLUSIVE) {
-        return cc->snapshot_first != cc->snapshot_last;
+        bool has_other_readers = cc->snapshot_first != cc->snapshot_last;
+        return has_other_readers;
     }
     return request == REQUEST_SHARED ? database->pending : database->writer != NULL;
 }
@@ -131,11 +136,13 @@ static bool start_sleep(struct cc *cc, struct txn *txn) {
     if (left_ns == 0) {
         return false;
     }
+
     int64_t delay_ns = delays_ms[connection->delay] * INT64_C(1000000);
-    delay_ns = delay_ns < left_ns ? delay_ns : left_ns;
+    delay_ns = MIN(delay_ns, left_ns);
     if (connection->delay < sizeof delays_ms - 1) {
         connection->delay++;
     }
+
     connection->slept_ns += delay_ns;
     connection->sleeps = true;
     txn_timer(cc, txn, delay_ns, 0);
@@ -146,7 +153,8 @@ static bool start_sleep(struct cc *cc, struct txn *txn) {
 static enum cc_status fail_busy(struct cc *cc, struct txn *txn) {
     const struct database *database = cc->state;
     const struct txn *reader = cc->snapshot_first != txn ? cc->snapshot_first : cc->snapshot_last;
-    txn_explain(cc, txn, (database->writer == txn ? reader : database->writer)->id, CAUSE_LOCKED, NULL);
+    const struct txn *blocker = database->writer == txn ? reader : database->writer;
+    txn_explain(cc, txn, blocker->id, CAUSE_LOCKED, NULL);
     return txn_fail(txn, REASON_BUSY);
 }
 
@@ -157,7 +165,14 @@ static enum cc_status handle_busy(struct cc *cc, struct txn *txn, enum request r
     if (txn->state != TXN_WAITING) {
         *connection = (struct connection){.commits = connection->commits, .request = (uint8_t)request};
     }
-    return connection->sleeps || start_sleep(cc, txn) ? CC_WAIT : fail_busy(cc, txn);
+
+    if (connection->sleeps) {
+        return CC_WAIT;
+    }
+    if (!start_sleep(cc, txn)) {
+        return fail_busy(cc, txn);
+    }
+    return CC_WAIT;
 }
 
 /* One poll. The walker repeats the call only if the lock is free or the timeout is over. */
@@ -175,7 +190,10 @@ static void sqlite_timer(struct cc *cc, struct txn *txn, int tag) {
 /* Counts one lock request for each poll. A call that is repeated during a sleep is no new poll. */
 static void count_request(struct txn *txn) {
     const struct connection *connection = txn->tail;
-    txn->work.locks += txn->state != TXN_WAITING || !connection->sleeps;
+    bool is_asleep = txn->state == TXN_WAITING && connection->sleeps;
+    if (!is_asleep) {
+        txn->work.locks++;
+    }
 }
 
 /* ---- Transactions ---- */
@@ -186,9 +204,13 @@ static enum cc_status sqlite_begin(struct cc *cc, struct txn *txn) {
     if (may_defer && !txn->declared.immediate) {
         return CC_OK;
     }
+
     count_request(txn);
     if (is_refused(cc, REQUEST_RESERVED)) {
-        return handle_busy(cc, txn, REQUEST_RESERVED) == CC_WAIT ? CC_WAIT : txn_refuse(txn, REASON_BUSY);
+        if (handle_busy(cc, txn, REQUEST_RESERVED) == CC_WAIT) {
+            return CC_WAIT;
+        }
+        return txn_refuse(txn, REASON_BUSY);
     }
     grant(cc, txn, REQUEST_RESERVED);
     return CC_OK;
@@ -201,15 +223,21 @@ static __attribute__((noinline)) enum cc_status acquire(struct cc *cc, struct tx
     count_request(txn);
     if (is_refused(cc, request)) {
         bool may_wait = !holds_shared(txn) && current_statement(cc, txn).patience != NOWAIT;
-        return may_wait ? handle_busy(cc, txn, request) : fail_busy(cc, txn);
+        if (may_wait) {
+            return handle_busy(cc, txn, request);
+        }
+        return fail_busy(cc, txn);
     }
-    if (holds_shared(txn) && connection->commits != database->commits) {
+
+    bool has_stale_snapshot = holds_shared(txn) && connection->commits != database->commits;
+    if (has_stale_snapshot) {
         if (txn->current.part == NULL && database->changed <= connection->commits) {
             cc->differences |= DIFFERENCE_SAME_VALUE;
         }
         txn_explain(cc, txn, database->committer, CAUSE_OUTDATED, NULL);
         return txn_fail(txn, REASON_BUSY_SNAPSHOT);
     }
+
     grant(cc, txn, request);
     return CC_OK;
 }
@@ -220,27 +248,47 @@ static enum cc_status journal_prepare(struct cc *cc, struct txn *txn) {
     if (database->writer != txn || has_wal(cc)) {
         return CC_OK;
     }
+
     count_request(txn);
     database->pending = true;
-    return is_refused(cc, REQUEST_EXCLUSIVE) ? handle_busy(cc, txn, REQUEST_EXCLUSIVE) : CC_OK;
+    if (is_refused(cc, REQUEST_EXCLUSIVE)) {
+        return handle_busy(cc, txn, REQUEST_EXCLUSIVE);
+    }
+    return CC_OK;
 }
 
 static __attribute__((noinline)) enum cc_status write_in_part(struct cc *cc, struct txn *txn, const struct part *part) {
     struct database *database = cc->state;
-    enum cc_status status = database->writer == txn ? CC_OK : acquire(cc, txn, REQUEST_RESERVED);
-    database->dirty |= status == CC_OK && part->defines;
-    return status == CC_OK && part->excludes ? journal_prepare(cc, txn) : status;
+    if (database->writer != txn) {
+        enum cc_status status = acquire(cc, txn, REQUEST_RESERVED);
+        if (status != CC_OK) {
+            return status;
+        }
+    }
+
+    database->dirty |= part->defines;
+    if (part->excludes) {
+        return journal_prepare(cc, txn);
+    }
+    return CC_OK;
 }
 
 static enum cc_status sqlite_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     const struct database *database = cc->state;
     if (intent == SEE || intent == SEE_SHARE) {
-        return holds_shared(txn) ? CC_OK : acquire(cc, txn, REQUEST_SHARED);
+        if (holds_shared(txn)) {
+            return CC_OK;
+        }
+        return acquire(cc, txn, REQUEST_SHARED);
     }
+
     if (txn->current.part != NULL) {
         return write_in_part(cc, txn, txn->current.part);
     }
-    return database->writer == txn ? CC_OK : acquire(cc, txn, REQUEST_RESERVED);
+    if (database->writer == txn) {
+        return CC_OK;
+    }
+    return acquire(cc, txn, REQUEST_RESERVED);
 }
 
 static enum cc_status sqlite_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
@@ -284,7 +332,8 @@ static void sqlite_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
 
 static void sqlite_commit(struct cc *cc, struct txn *txn) {
     struct database *database = cc->state;
-    if (database->writer == txn && (database->dirty || txn->writes.count > 0)) {
+    bool has_changes = database->dirty || txn->writes.count > 0;
+    if (database->writer == txn && has_changes) {
         database->commits++;
         database->committer = txn->id;
         note_changer(database, txn);
@@ -292,7 +341,9 @@ static void sqlite_commit(struct cc *cc, struct txn *txn) {
             database->changed = database->commits;
         }
     }
-    txn_publish(txn, cc->store, false);
+
+    bool private_writes = false;
+    txn_publish(txn, cc->store, private_writes);
 }
 
 /* ---- Blockers and display ---- */
@@ -318,6 +369,7 @@ static void sqlite_each_lock(struct cc *cc, const struct txn *txn, engine_show *
     const char *const *modes = has_wal(cc) ? wal_modes : journal_modes;
     const struct database *database = cc->state;
     const struct connection *connection = txn->tail;
+
     if (database->writer == txn) {
         show(context, &(struct engine_lock){.mode = database->pending ? "PENDING" : modes[REQUEST_RESERVED]});
     } else if (holds_shared(txn)) {
