@@ -29,24 +29,60 @@ static const char *const levels[] = {"read_uncommitted", "read_committed", "repe
 
 #define FIELD(member) offsetof(struct sqlserver_options, member)
 static const struct option options[] = {
-    {"detect", OPTION_CALL, FIELD(detect), "monitor", 1e-6, 0, detect_choices, OPTION_ADDED,
-     "when to search for deadlocks. wait: at every wait. period: periodically. after: when a transaction has waited "
-     "for this duration. monitor: every 5 s, and down to every 100 ms while deadlocks are frequent"},
-    {"read_only_priority", OPTION_CHOICE, FIELD(read_only_priority), "normal", 0, 0, priority_choices, OPTION_ADDED,
-     "DEADLOCK_PRIORITY of transactions that declare themselves read-only. All other transactions have normal priority"},
-    {"lock_timeout", OPTION_DURATION, FIELD(lock_timeout_ns), "unlimited", 0, 0, NULL,
-     OPTION_ADDED | OPTION_MAY_BE_UNLIMITED,
-     "LOCK_TIMEOUT: a statement fails when it has waited this long for one lock"},
-    {"escalation", OPTION_COUNT, FIELD(escalation), "5000", 0, 1e9, NULL, OPTION_ADDED,
-     "number of row locks at which a statement tries to lock the whole table instead, without waiting. 0: never"},
-    {"escalation_retry", OPTION_COUNT, FIELD(escalation_retry), "1250", 1, 1e9, NULL, OPTION_ADDED,
-     "number of further locks after which a statement retries a failed lock escalation. No effect with escalation = 0"},
+    {.name = "detect",
+     .type = OPTION_CALL,
+     .offset = FIELD(detect),
+     .fallback = "monitor",
+     .min = 1e-6,
+     .choices = detect_choices,
+     .flags = OPTION_ADDED,
+     .help =
+         "when to search for deadlocks. wait: at every wait. period: periodically. after: when a transaction has waited "
+         "for this duration. monitor: every 5 s, and down to every 100 ms while deadlocks are frequent"},
+    {.name = "read_only_priority",
+     .type = OPTION_CHOICE,
+     .offset = FIELD(read_only_priority),
+     .fallback = "normal",
+     .choices = priority_choices,
+     .flags = OPTION_ADDED,
+     .help = "DEADLOCK_PRIORITY of transactions that declare themselves read-only. All other transactions have "
+             "normal priority"},
+    {.name = "lock_timeout",
+     .type = OPTION_DURATION,
+     .offset = FIELD(lock_timeout_ns),
+     .fallback = "unlimited",
+     .flags = OPTION_ADDED | OPTION_MAY_BE_UNLIMITED,
+     .help = "LOCK_TIMEOUT: a statement fails when it has waited this long for one lock"},
+    {.name = "escalation",
+     .type = OPTION_COUNT,
+     .offset = FIELD(escalation),
+     .fallback = "5000",
+     .max = 1e9,
+     .flags = OPTION_ADDED,
+     .help =
+         "number of row locks at which a statement tries to lock the whole table instead, without waiting. 0: never"},
+    {.name = "escalation_retry",
+     .type = OPTION_COUNT,
+     .offset = FIELD(escalation_retry),
+     .fallback = "1250",
+     .min = 1,
+     .max = 1e9,
+     .flags = OPTION_ADDED,
+     .help = "number of further locks after which a statement retries a failed lock escalation. No effect with "
+             "escalation = 0"},
     /* Only with row versioning. */
-    {"version_cleanup", OPTION_DURATION, FIELD(version_cleanup_ns), "1min", 0, 0, NULL, OPTION_ADDED,
-     "how often the version store drops the versions that no transaction needs. 0: at once"},
+    {.name = "version_cleanup",
+     .type = OPTION_DURATION,
+     .offset = FIELD(version_cleanup_ns),
+     .fallback = "1min",
+     .flags = OPTION_ADDED,
+     .help = "how often the version store drops the versions that no transaction needs. 0: at once"},
     /* Only in the algorithm sqlserver. */
-    {"read_committed_snapshot", OPTION_BOOL, FIELD(read_committed_snapshot), "no", 0, 0, NULL, 0,
-     "READ_COMMITTED_SNAPSHOT (RCSI): a statement at READ COMMITTED reads a snapshot instead of taking locks"},
+    {.name = "read_committed_snapshot",
+     .type = OPTION_BOOL,
+     .offset = FIELD(read_committed_snapshot),
+     .fallback = "no",
+     .help = "READ_COMMITTED_SNAPSHOT (RCSI): a statement at READ COMMITTED reads a snapshot instead of taking locks"},
     PRODUCT_LEVEL_OPTION(struct sqlserver_options, level, levels, "read_committed"),
 };
 enum { OPTIONS = sizeof options / sizeof options[0] };
@@ -60,12 +96,14 @@ static int priority_of(const struct cc *cc, const struct txn *txn) {
 
 static void blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     (void)cc;
-    lock_relaxed_blockers(waiting, out, most, false);
+    bool for_search = false;
+    lock_relaxed_blockers(waiting, out, most, for_search);
 }
 
 static void blockers_for_search(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     (void)cc;
-    lock_relaxed_blockers(waiting, out, most, true);
+    bool for_search = true;
+    lock_relaxed_blockers(waiting, out, most, for_search);
 }
 
 static void start(struct cc *cc) {
@@ -77,6 +115,7 @@ static void start(struct cc *cc) {
                                                  .priority = priority_of};
     server->has_rcsi =
         cc->ops->product != NULL ? sqlserver_options_of(cc)->read_committed_snapshot : cc->store->keeps_versions;
+
     deadlock_monitor_start(&server->monitor, &server->deadlock);
     lock_table_start(cc);
     granules_start(cc, &server->granules);
@@ -106,7 +145,9 @@ static enum cc_status begin_statement(struct cc *cc, struct txn *txn, enum inten
         own->until_escalation = escalation > 0 ? escalation : INT64_MAX;
     }
     own->holds_range = txn->level == LEVEL_SER;
-    own->inserts = own->uses_index = false;
+    own->inserts = false;
+    own->uses_index = false;
+
     if (!txn->current.plain) {
         struct current_statement statement = current_statement(cc, txn);
         own->inserts = statement.kind == STATEMENT_INSERT;
@@ -114,9 +155,14 @@ static enum cc_status begin_statement(struct cc *cc, struct txn *txn, enum inten
         own->uses_index = statement.scan && txn->current.table->has_value_index && !own->holds_range;
         reads_plainly |= statement.source_table != NULL;
     }
+    if (txn->current.part != NULL) {
+        /* The first part takes the statement's snapshot, because a later part may read. */
+        reads_plainly = !txn->current.continues;
+    }
+
     /* Under RCSI, the first snapshot stays open, because the engine keeps its versions until the transaction ends. */
-    reads_plainly = txn->current.part != NULL ? !txn->current.continues : reads_plainly; /* a later part may read */
-    if (txn->level == LEVEL_SI || (reads_plainly && uses_rcsi(cc, txn))) {
+    bool needs_statement_snapshot = reads_plainly && uses_rcsi(cc, txn);
+    if (txn->level == LEVEL_SI || needs_statement_snapshot) {
         snapshot_open(cc, txn);
         own->stamp = cc->store->stamp;
     }
@@ -172,20 +218,30 @@ static struct version *statement_version(struct cc *cc, struct txn *txn, struct 
     return version;
 }
 
+static inline bool index_rejects(const struct condition *condition, int64_t key, int64_t value) {
+    return is_indexable(condition) && !condition_holds(condition, key, value);
+}
+
 /* Whether a scan through the index on the value misses the row. The index has entries for the committed version and
  * for the uncommitted ones. */
 static bool index_misses(struct cc *cc, const struct txn *txn, const struct row *row) {
     struct current_statement statement = current_statement(cc, txn);
-    bool misses = !statement.at_source && row->lock == NULL && row->own == NULL && txn->state != TXN_WAITING;
-    for (const struct version *version = newest_of(cc, row); misses; version = version->older) {
-        misses =
-            (is_indexable(&statement.condition) && !condition_holds(&statement.condition, row->key, version->value)) ||
-            (is_indexable(&statement.also) && !condition_holds(&statement.also, row->key, version->value));
+    const struct version *version = newest_of(cc, row);
+    bool has_reached_row = row->lock != NULL || row->own != NULL || txn->state == TXN_WAITING;
+    if (statement.at_source || has_reached_row) {
+        return false;
+    }
+
+    for (;; version = version->older) {
+        bool is_rejected = index_rejects(&statement.condition, row->key, version->value) ||
+                           index_rejects(&statement.also, row->key, version->value);
+        if (!is_rejected) {
+            return false;
+        }
         if (version->stamp != 0) {
-            break;
+            return true;
         }
     }
-    return misses;
 }
 
 static enum cc_status lock_to_examine(struct cc *cc, struct txn *txn, uint32_t number, enum intent intent,
@@ -194,9 +250,12 @@ static enum cc_status lock_to_examine(struct cc *cc, struct txn *txn, uint32_t n
     if (own->inserts && intent == SEE_WRITE) {
         return sqlserver_lock_new_key(cc, txn, number, patience);
     }
+
     bool may_be_missing = own->holds_range && newest_of(cc, &txn->rows.items[number])->absent;
-    return (may_be_missing ? sqlserver_lock_key_or_range : sqlserver_lock_key)(cc, txn, number, mode_to_examine(intent),
-                                                                               patience);
+    if (may_be_missing) {
+        return sqlserver_lock_key_or_range(cc, txn, number, mode_to_examine(intent), patience);
+    }
+    return sqlserver_lock_key(cc, txn, number, mode_to_examine(intent), patience);
 }
 
 static enum cc_status read_locked(struct cc *cc, struct txn *txn, uint32_t number, enum intent intent,
@@ -205,8 +264,14 @@ static enum cc_status read_locked(struct cc *cc, struct txn *txn, uint32_t numbe
     if (status != CC_OK) {
         return status;
     }
+
     struct row *row = &txn->rows.items[number];
-    *seen = txn->level == LEVEL_SI ? snapshot_version(cc, txn, row) : newest_of(cc, row);
+    if (txn->level == LEVEL_SI) {
+        *seen = snapshot_version(cc, txn, row);
+    } else {
+        *seen = newest_of(cc, row);
+    }
+
     if (txn->level == LEVEL_RR || sqlserver_txn_of(txn)->holds_range) {
         escalate_if_due(cc, txn, row->table);
     } else if (intent == SEE) {
@@ -226,26 +291,34 @@ static bool wants_latest(const struct txn *txn) {
 static enum cc_status check_reference(struct cc *cc, struct txn *txn, uint32_t number, enum patience patience,
                                       struct version **seen) {
     enum cc_status status = read_locked(cc, txn, number, SEE, patience, seen);
+
     const struct row *row = &txn->rows.items[number];
     struct current_statement statement = current_statement(cc, txn);
     const struct version *newest = newest_of(cc, row);
     bool is_unseen = newest->stamp > txn->snapshot.stamp && current_statement_accepts(&statement, row->key, newest);
-    return status == CC_OK && is_unseen ? txn_refuse(txn, REASON_WRITE_CONFLICT) : status;
+    if (status == CC_OK && is_unseen) {
+        return txn_refuse(txn, REASON_WRITE_CONFLICT);
+    }
+    return status;
 }
 
 static __attribute__((noinline)) enum cc_status read_any(struct cc *cc, struct txn *txn, struct row *row,
                                                          enum intent intent, enum patience patience,
                                                          struct version **seen) {
     const struct sqlserver_txn *own = sqlserver_txn_of(txn);
-    bool is_plain_read = intent == SEE && !own->holds_range;
     if (txn->level == LEVEL_SI && !own->holds_range) {
-        if (txn->current.part != NULL && txn->current.part->checks && intent != SEE_WRITE) {
+        bool checks_foreign_key = txn->current.part != NULL && txn->current.part->checks && intent != SEE_WRITE;
+        if (checks_foreign_key) {
             return check_reference(cc, txn, txn_row_number(txn, row), patience, seen);
         }
         *seen = snapshot_version(cc, txn, row);
-    } else if (is_plain_read && uses_rcsi(cc, txn) && !wants_latest(txn)) {
+        return CC_OK;
+    }
+
+    bool is_plain_read = intent == SEE && !own->holds_range && !wants_latest(txn);
+    if (is_plain_read && uses_rcsi(cc, txn)) {
         *seen = statement_version(cc, txn, row);
-    } else if (is_plain_read && txn->level == LEVEL_RU && !wants_latest(txn)) {
+    } else if (is_plain_read && txn->level == LEVEL_RU) {
         *seen = newest_of(cc, row);
     } else if (own->uses_index && index_misses(cc, txn, row)) {
         *seen = store_committed(cc->store, row->table, row->key, row->record);
@@ -255,25 +328,35 @@ static __attribute__((noinline)) enum cc_status read_any(struct cc *cc, struct t
     return CC_OK;
 }
 
+static inline bool holds_ix_without_x(const struct sqlserver_sets *sets, const struct table *table) {
+    return (sets->with_ix & ~sets->with_x & sqlserver_bit(table)) != 0;
+}
+
 /* The usual update, for speed: a row that exists and has no lock gets X at once. The simulated cost is the same as
  * on the slow path. */
 static enum cc_status read_row(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                enum patience patience, struct version **seen) {
     const struct sqlserver_txn *own = sqlserver_txn_of(txn);
     const struct sqlserver_sets *sets = sqlserver_sets_of(txn, row->table);
-    bool is_usual = intent == SEE_WRITE && txn->current.plain && txn->state != TXN_WAITING &&
-                    own->until_escalation > 1 && (sets->with_ix & ~sets->with_x & sqlserver_bit(row->table)) != 0;
+    bool is_new_plain_write = intent == SEE_WRITE && txn->current.plain && txn->state != TXN_WAITING;
+    bool is_usual = is_new_plain_write && own->until_escalation > 1 && holds_ix_without_x(sets, row->table);
     if (!is_usual) {
         return read_any(cc, txn, row, intent, patience, seen);
     }
+
     struct version *newest = newest_of(cc, row);
-    bool takes_u = txn->level != LEVEL_SI;
-    if (newest->absent || (!takes_u && newest->stamp > txn->snapshot.stamp) ||
-        !lock_acquire_free(cc, txn, row, MODE_X)) {
+    bool has_conflict = txn->level == LEVEL_SI && newest->stamp > txn->snapshot.stamp;
+    if (newest->absent || has_conflict || !lock_acquire_free(cc, txn, row, MODE_X)) {
         return read_any(cc, txn, row, intent, patience, seen);
     }
-    txn->work.locks += 1u + takes_u;
-    cc->lock_upgrades += takes_u;
+
+    /* Except at SNAPSHOT, the slow path takes U and then upgrades it to X. */
+    if (txn->level == LEVEL_SI) {
+        txn->work.locks++;
+    } else {
+        txn->work.locks += 2;
+        cc->lock_upgrades++;
+    }
     row->claimed = CLAIMED;
     *seen = newest;
     return CC_OK;
@@ -292,23 +375,30 @@ static enum cc_status claim_row(struct cc *cc, struct txn *txn, struct row *row,
                                 enum patience patience, struct version **base) {
     uint32_t number = txn_row_number(txn, row);
     bool inserts = change == PUT_INSERT;
+
     /* Only at SNAPSHOT does an insert lock its new key here. At the other levels, the read before this call has done
      * so. */
-    enum cc_status status = inserts && txn->level == LEVEL_SI
-                                ? sqlserver_lock_new_key(cc, txn, number, patience)
-                                : sqlserver_lock_key(cc, txn, number, locking_mode_to_change[change], patience);
-    row = &txn->rows.items[number];
+    enum cc_status status;
+    if (inserts && txn->level == LEVEL_SI) {
+        status = sqlserver_lock_new_key(cc, txn, number, patience);
+    } else {
+        status = sqlserver_lock_key(cc, txn, number, locking_mode_to_change[change], patience);
+    }
+
+    row = &txn->rows.items[number]; /* the request may have moved txn->rows */
     if (status == CC_SKIP) {
         leave_unmatched(cc, txn, row);
     }
     if (status != CC_OK) {
         return status;
     }
+
     *base = newest_of(cc, row);
     bool returns_duplicate = inserts && !(*base)->absent;
     if (txn->level == LEVEL_SI && (*base)->stamp > txn->snapshot.stamp && !returns_duplicate) {
         return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
+
     escalate_if_due(cc, txn, row->table);
     return CC_OK;
 }
@@ -323,11 +413,14 @@ static void release_versions(struct cc *cc, struct txn *txn) {
     if (!store->keeps_versions) {
         return;
     }
-    int64_t period_ns = sqlserver_options_of(cc)->version_cleanup_ns, now_ns = cc->harness->now(cc->harness->world);
+
+    int64_t period_ns = sqlserver_options_of(cc)->version_cleanup_ns;
+    int64_t now_ns = cc->harness->now(cc->harness->world);
     if (period_ns > 0 && now_ns >= server->cleanup_due_ns) {
         store->uncleaned = 0;
         server->cleanup_due_ns = now_ns - now_ns % period_ns + period_ns;
     }
+
     uint64_t stored = store->extra_versions;
     snapshot_close(cc, txn);
     if (period_ns > 0) {
@@ -336,7 +429,8 @@ static void release_versions(struct cc *cc, struct txn *txn) {
 }
 
 static void commit(struct cc *cc, struct txn *txn) {
-    txn_publish(txn, cc->store, false);
+    bool private_writes = false;
+    txn_publish(txn, cc->store, private_writes);
     release_versions(cc, txn);
 }
 

@@ -31,6 +31,8 @@ struct sqlserver {
     struct granules granules;
 };
 
+enum { SQLSERVER_SET_TABLES = 64 };
+
 /* Sets of 64 tables, with one bit for each. */
 struct sqlserver_sets {
     uint64_t with_is, with_ix, with_s, with_x; /* the transaction's lock on the table covers this mode */
@@ -51,10 +53,14 @@ struct sqlserver_txn {
 static inline const struct sqlserver_options *sqlserver_options_of(const struct cc *cc) { return cc->options; }
 static inline struct sqlserver *sqlserver_of(const struct cc *cc) { return cc->state; }
 static inline struct sqlserver_txn *sqlserver_txn_of(const struct txn *txn) { return txn->tail; }
-static inline uint64_t sqlserver_bit(const struct table *table) { return UINT64_C(1) << (table->index & 63); }
+static inline uint64_t sqlserver_bit(const struct table *table) {
+    return UINT64_C(1) << ((unsigned)table->index % SQLSERVER_SET_TABLES);
+}
 ALWAYS_INLINE struct sqlserver_sets *sqlserver_sets_of(struct txn *txn, const struct table *table) {
-    return table->index < 64 ? &((struct sqlserver_txn *)txn->tail)->sets
-                             : by_table_at(&txn->tables, (table->index >> 6) - 1, sizeof(struct sqlserver_sets));
+    if (table->index < SQLSERVER_SET_TABLES) {
+        return &sqlserver_txn_of(txn)->sets;
+    }
+    return by_table_at(&txn->tables, table->index / SQLSERVER_SET_TABLES - 1, sizeof(struct sqlserver_sets));
 }
 
 /* ---- sqlserver_keys.c ---- */

@@ -21,13 +21,16 @@ static enum cc_status start_wait(struct cc *cc, struct txn *txn, const struct ro
         txn_explain_lock(cc, txn, row, mode);
         return txn_fail(txn, patience == NOWAIT ? REASON_NOWAIT : REASON_TIMEOUT);
     }
+
     const struct option_call *detect = &sqlserver_options_of(cc)->detect;
     if (detect->choice == DETECT_AFTER && detect->integer[0] < timeout_ns) {
         txn_timer(cc, txn, detect->integer[0], FOR_SEARCH);
     } else if (timeout_ns != OPTION_UNLIMITED) {
         txn_timer(cc, txn, timeout_ns, FOR_TIMEOUT);
     }
-    sqlserver_txn_of(txn)->timed_out = txn->search.overdue = false;
+
+    sqlserver_txn_of(txn)->timed_out = false;
+    txn->search.overdue = false;
     return CC_WAIT;
 }
 
@@ -42,6 +45,7 @@ static enum cc_status continue_wait(struct cc *cc, struct txn *txn) {
     } else if (server->deadlock.detect.choice != DETECT_AFTER || txn->search.overdue) {
         status = deadlock_on_wait(cc, &server->deadlock, txn);
     }
+
     if (status != CC_WAIT) {
         lock_cancel(cc, txn);
     }
@@ -75,13 +79,20 @@ enum cc_status sqlserver_request(struct cc *cc, struct txn *txn, uint32_t number
     if (granule_grants(row, mode)) {
         return CC_OK;
     }
+
     bool is_new_key = row->lock == NULL && granule_level(row) == GRANULE_ROW;
     txn->work.locks++;
-    enum cc_status status = lock_acquire_relaxed(cc, txn, row, mode) ? CC_OK : start_wait(cc, txn, row, mode, patience);
-    sqlserver_txn_of(txn)->until_escalation -= is_new_key && status != CC_SKIP;
+    enum cc_status status = CC_OK;
+    if (!lock_acquire_relaxed(cc, txn, row, mode)) {
+        status = start_wait(cc, txn, row, mode, patience);
+    }
+    if (is_new_key && status != CC_SKIP) {
+        sqlserver_txn_of(txn)->until_escalation--;
+    }
     if (status != CC_WAIT) {
         return status;
     }
+
     lock_enqueue_relaxed(cc, txn, row, mode);
     return continue_wait(cc, txn);
 }
@@ -89,23 +100,31 @@ enum cc_status sqlserver_request(struct cc *cc, struct txn *txn, uint32_t number
 /* ---- Keys and ranges ---- */
 
 static bool table_covers(struct txn *txn, uint32_t number, enum lock_mode mode) {
-    const struct sqlserver_sets *own = sqlserver_sets_of(txn, txn->rows.items[number].table);
-    return ((mode == MODE_S ? own->with_s : own->with_x) & sqlserver_bit(txn->rows.items[number].table)) != 0;
+    const struct table *table = txn->rows.items[number].table;
+    const struct sqlserver_sets *own = sqlserver_sets_of(txn, table);
+    uint64_t covered = mode == MODE_S ? own->with_s : own->with_x;
+    return (covered & sqlserver_bit(table)) != 0;
 }
 
 enum cc_status sqlserver_lock_key(struct cc *cc, struct txn *txn, uint32_t number, enum lock_mode mode,
                                   enum patience patience) {
     enum cc_status status = sqlserver_announce(cc, txn, txn->rows.items[number].table, mode, patience);
-    return status != CC_OK || table_covers(txn, number, mode) ? status
-                                                              : sqlserver_request(cc, txn, number, mode, patience);
+    if (status != CC_OK || table_covers(txn, number, mode)) {
+        return status;
+    }
+    return sqlserver_request(cc, txn, number, mode, patience);
 }
 
 /* READPAST locks only the gap here. The read of the row then locks or skips the key. */
 enum cc_status sqlserver_lock_range(struct cc *cc, struct txn *txn, uint32_t number, enum lock_mode mode,
                                     enum patience patience) {
-    enum cc_status status = patience == SKIP_LOCKED
-                                ? sqlserver_announce(cc, txn, txn->rows.items[number].table, mode, patience)
-                                : sqlserver_lock_key(cc, txn, number, mode, patience);
+    enum cc_status status;
+    if (patience == SKIP_LOCKED) {
+        status = sqlserver_announce(cc, txn, txn->rows.items[number].table, mode, patience);
+    } else {
+        status = sqlserver_lock_key(cc, txn, number, mode, patience);
+    }
+
     if (status == CC_OK && !table_covers(txn, number, MODE_S)) {
         sqlserver_of(cc)->has_ranges = true;
         lock_gap(cc, txn, &txn->rows.items[number]);
@@ -118,24 +137,31 @@ static uint32_t seek(struct cc *cc, struct txn *txn, uint32_t number) {
     struct table *table = txn->rows.items[number].table;
     int64_t key;
     const struct record *record = store_next(cc->store, table, txn->rows.items[number].key, NULL, &key);
-    return txn_row_number(txn, record == table->end ? txn_row_of_end(txn, table) : txn_row(txn, cc->store, table, key));
+    if (record == table->end) {
+        return txn_row_number(txn, txn_row_of_end(txn, table));
+    }
+    return txn_row_number(txn, txn_row(txn, cc->store, table, key));
 }
 
 enum cc_status sqlserver_lock_key_or_range(struct cc *cc, struct txn *txn, uint32_t number, enum lock_mode mode,
                                            enum patience patience) {
     uint32_t found = seek(cc, txn, number);
-    return (found == number ? sqlserver_lock_key : sqlserver_lock_range)(cc, txn, found, mode, patience);
+    if (found == number) {
+        return sqlserver_lock_key(cc, txn, number, mode, patience);
+    }
+    return sqlserver_lock_range(cc, txn, found, mode, patience);
 }
 
 /* Makes an insert wait for a locked gap. After a wake-up, the insert keeps its timer. It queues again, because
  * another insert may have split the gap. */
 static enum cc_status wait_for_gap(struct cc *cc, struct txn *txn, struct row *bound, enum patience patience) {
-    enum cc_status status = txn->locks.queued != NULL
-                                ? CC_WAIT
-                                : start_wait(cc, txn, bound, MODE_NONE, patience == NOWAIT ? NOWAIT : BLOCK);
-    if (status != CC_WAIT) {
-        return status;
+    if (txn->locks.queued == NULL) {
+        enum cc_status status = start_wait(cc, txn, bound, MODE_NONE, patience == NOWAIT ? NOWAIT : BLOCK);
+        if (status != CC_WAIT) {
+            return status;
+        }
     }
+
     lock_cancel(cc, txn);
     lock_gap_enqueue(cc, txn, bound);
     return continue_wait(cc, txn);
@@ -172,9 +198,12 @@ void sqlserver_unlock_key(struct cc *cc, struct txn *txn, struct row *row) {
     if (row->lock == NULL || row->own != NULL) {
         return;
     }
+
     enum lock_mode before = lock_before(row->lock, txn->statement);
     if (before != (enum lock_mode)row->lock->mode) {
-        sqlserver_txn_of(txn)->until_escalation += before == MODE_NONE;
+        if (before == MODE_NONE) {
+            sqlserver_txn_of(txn)->until_escalation++;
+        }
         lock_weaken(cc, row->lock, before);
     }
 }
@@ -183,15 +212,19 @@ void sqlserver_unlock_key(struct cc *cc, struct txn *txn, struct row *row) {
 void sqlserver_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     bool keeps_reads = txn->level == LEVEL_SER || txn->level == LEVEL_RR;
     bool keeps_ranges = keeps_reads && (!txn->in_statement || txn->current.part != NULL);
+
     for (uint32_t i = 0; i < txn->rows.count; i++) {
         struct row *row = &txn->rows.items[i];
         if (row->gap != NULL && !keeps_ranges && row->gap->since[MODE_S] >= mark) {
             lock_weaken(cc, row->gap, MODE_NONE);
         }
+
         if (row->lock == NULL || granule_level(row) != GRANULE_ROW) {
             continue;
         }
-        enum lock_mode mode = lock_left(row->lock, mark, row->gap != NULL || (keeps_reads && row->read_statement != 0));
+        bool read_counts = keeps_reads && row->read_statement != 0;
+        bool keeps_s = row->gap != NULL || read_counts;
+        enum lock_mode mode = lock_left(row->lock, mark, keeps_s);
         if (mode != (enum lock_mode)row->lock->mode) {
             lock_weaken(cc, row->lock, mode);
         }
