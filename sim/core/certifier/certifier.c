@@ -3,6 +3,7 @@
 #include "sim/core/certifier/certifier.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
@@ -23,21 +24,28 @@ struct certifier *certifier_new(enum certifier_level promise, const int64_t *now
     return certifier;
 }
 
+static void recycle_list(struct certifier *certifier, const struct node_list *list) {
+    struct node *next;
+    for (struct node *node = list->first; node != NULL; node = next) {
+        next = node->next;
+        certifier_free_branches(certifier, node);
+        graph_recycle(&certifier->graph, node);
+    }
+}
+
 void certifier_free(struct certifier *certifier) {
     if (certifier == NULL) {
         return;
     }
-    struct node *lists[] = {certifier->active.first, certifier->aborted.first, certifier->refused.first};
-    for (int i = 0; i < 3; i++) {
-        for (struct node *node = lists[i], *next; node != NULL; node = next) {
-            next = node->next;
-            certifier_free_branches(certifier, node);
-            graph_recycle(&certifier->graph, node);
-        }
-    }
+
+    /* graph_free frees only the committed and the recycled nodes. */
+    recycle_list(certifier, &certifier->active);
+    recycle_list(certifier, &certifier->aborted);
+    recycle_list(certifier, &certifier->refused);
     for (struct node *node = certifier->unsettled; node != NULL; node = node->next) {
         certifier_free_branches(certifier, node);
     }
+
     graph_free(&certifier->graph);
     vector_free(&certifier->cycle.edges);
     vector_free(&certifier->strays);
@@ -87,6 +95,7 @@ struct node *certifier_begin(struct certifier *certifier, uint64_t id) {
     node->level = (uint8_t)certifier->promise;
     join_active(certifier, node, id);
     certifier->active_count++;
+
     if (certifier->distributed) {
         certifier_begin_distributed(certifier, node);
     }
@@ -99,10 +108,12 @@ struct node *certifier_begin(struct certifier *certifier, uint64_t id) {
 /* A refused attempt waits for a prefix of the active list, and real time orders distributed attempts by their begins.
  * So in these cases the list keeps its order. */
 bool certifier_renew(struct certifier *certifier, struct node *txn) {
-    bool has_observed = txn->accesses.count + txn->scans.count > 0 || (txn->has_snapshot && txn->level == CERTIFIER_SI);
+    bool has_fixed_snapshot = txn->has_snapshot && txn->level == CERTIFIER_SI;
+    bool has_observed = txn->accesses.count > 0 || txn->scans.count > 0 || has_fixed_snapshot;
     if (has_observed || certifier->refused.first != NULL || certifier->distributed) {
         return false;
     }
+
     node_list_remove(&certifier->active, txn);
     node_list_append(&certifier->active, txn);
     txn->begin_seq = certifier->seq;
@@ -128,6 +139,7 @@ void certifier_statement(struct certifier *certifier, struct node *txn, uint32_t
     }
     txn->statement_from = txn->accesses.count;
     txn->statement_seq = certifier->seq;
+
     txn->accesses.is_noted = certifier->record == NULL && fast_path_is_on(certifier->fast, FAST_SHORTCUT);
     if (certifier->distributed) {
         certifier_statement_distributed(certifier, txn);
@@ -138,7 +150,8 @@ void certifier_statement(struct certifier *certifier, struct node *txn, uint32_t
 }
 
 void certifier_delay_snapshot(struct certifier *certifier, struct node *txn) {
-    txn->has_snapshot = txn->accesses.is_noted = false;
+    txn->has_snapshot = false;
+    txn->accesses.is_noted = false;
     txn->snapshot_seq = UINT64_MAX;
     if (certifier->record != NULL) {
         recording_line(certifier, "delayed %s", recording_name(certifier, txn));
@@ -154,12 +167,14 @@ void certifier_start_scan(struct certifier *certifier, struct node *txn) {
 
 void certifier_set_aside(struct certifier *certifier, struct node *txn) {
     if (txn->accesses.count > txn->statement_from) {
-        struct read *reads = txn->accesses.items, aside = reads[txn->accesses.count - 1];
+        struct read *reads = txn->accesses.items;
+        struct read aside = reads[txn->accesses.count - 1];
         for (size_t i = txn->accesses.count - 1; i > txn->statement_from; i--) {
             reads[i] = reads[i - 1];
         }
         reads[txn->statement_from++] = aside;
     }
+
     if (certifier->record != NULL) {
         recording_line(certifier, "aside %s", recording_name(certifier, txn));
     }
@@ -177,16 +192,29 @@ static bool note_dirty(struct certifier *certifier, struct node *txn, uint64_t w
     return true;
 }
 
+/* The writer of the version that a read with `anew` saw. */
+static uint64_t find_deleter(struct certifier *certifier, const struct certifier_read *read) {
+    graph_link_all(&certifier->graph);
+
+    /* The reader cannot have seen a version that is decided but not yet visible. */
+    uint64_t under = read->under;
+    if (under == 0 && certifier->unpublished.first != NULL) {
+        under = certifier_first_unpublished(certifier, read->table, read->key);
+    }
+    return chains_writer_beneath(&certifier->graph.chains, read->table, read->key, under);
+}
+
 void certifier_read(struct certifier *certifier, struct node *txn, uint32_t statement,
                     const struct certifier_read *read) {
     uint64_t writer = read->writer;
-    bool dirty = read->dirty && note_dirty(certifier, txn, writer);
-    if (read->anew) {
-        graph_link_all(&certifier->graph);
-        bool may_lag = read->under == 0 && certifier->unpublished.first != NULL;
-        uint64_t under = may_lag ? certifier_first_unpublished(certifier, read->table, read->key) : read->under;
-        writer = chains_writer_beneath(&certifier->graph.chains, read->table, read->key, under);
+    bool dirty = false;
+    if (read->dirty) {
+        dirty = note_dirty(certifier, txn, writer);
     }
+    if (read->anew) {
+        writer = find_deleter(certifier, read);
+    }
+
     txn->reads_dead |= read->dead;
     *vector_add(&txn->accesses) = (struct read){.key = read->key,
                                                 .writer = writer,
@@ -217,6 +245,7 @@ void certifier_read_row(struct certifier *certifier, struct node *txn, uint32_t 
         read_slowly(certifier, txn, statement, read);
         return;
     }
+
     txn->accesses.items[txn->accesses.count++] = (struct read){.key = key,
                                                                .writer = writer,
                                                                .seq = certifier->seq,
@@ -227,7 +256,9 @@ void certifier_read_row(struct certifier *certifier, struct node *txn, uint32_t 
 }
 
 void certifier_unread(struct certifier *certifier, struct node *txn) {
-    txn->accesses.count -= txn->accesses.count > 0;
+    if (txn->accesses.count > 0) {
+        txn->accesses.count--;
+    }
     if (certifier->record != NULL) {
         recording_line(certifier, "x %s", recording_name(certifier, txn));
     }
@@ -239,8 +270,12 @@ static void note_reread(struct node *txn, const struct read *access) {
     while (count > 0 && txn->scans.items[count - 1].statement > access->statement) {
         count--;
     }
-    const struct graph_scan *scan = count > 0 ? &txn->scans.items[count - 1] : NULL;
-    if (scan != NULL && scan->search != 0 && scan->statement + 1 == access->statement) {
+    if (count == 0) {
+        return;
+    }
+
+    const struct graph_scan *scan = &txn->scans.items[count - 1];
+    if (scan->search != 0 && scan->statement + 1 == access->statement) {
         *vector_add(&txn->rereads) = (struct reread){.key = access->key, .search = scan->search};
     }
 }
@@ -268,6 +303,7 @@ void certifier_withdraw(struct certifier *certifier, struct node *txn, uint32_t 
         recording_line(certifier, "withdrawn %s %" PRIu32 " %" PRIu32 " %u %" PRId64, recording_name(certifier, txn),
                        from, to, (unsigned)table, key);
     }
+
     for (size_t i = txn->accesses.count; i > 0 && txn->accesses.items[i - 1].statement >= from; i--) {
         struct read *access = &txn->accesses.items[i - 1];
         if (access->statement < to && access->table == table && access->key == key) {
@@ -293,20 +329,25 @@ void certifier_skip(struct certifier *certifier, struct node *txn, int table, in
     }
 }
 
-/* Discards the reads and scans of `statement` and of later statements. With `keeps`, reads marked `kept` remain. */
-static void take_back(struct node *txn, uint32_t statement, bool keeps) {
+enum discard { DISCARD_ALL, DISCARD_UNLESS_KEPT };
+
+/* Discards the reads and scans of `statement` and of later statements. */
+static void take_back(struct node *txn, uint32_t statement, enum discard discard) {
     size_t from = read_list_since(&txn->accesses, statement);
     size_t left = from;
     for (size_t i = from; i < txn->accesses.count; i++) {
-        if (keeps && txn->accesses.items[i].kept) {
+        if (discard == DISCARD_UNLESS_KEPT && txn->accesses.items[i].kept) {
             txn->accesses.items[left++] = txn->accesses.items[i];
         }
     }
     txn->accesses.count = left;
+
     while (txn->scans.count > 0 && txn->scans.items[txn->scans.count - 1].statement >= statement) {
         txn->scans.count--;
     }
-    for (size_t i = from; i < left; i++) { /* a duplicate that was read as a predicate needs its scan */
+
+    /* A duplicate that was read as a predicate needs its scan. */
+    for (size_t i = from; i < left; i++) {
         const struct read *kept = &txn->accesses.items[i];
         if (kept->kind == READ_PEEK) {
             *vector_add(&txn->scans) = (struct graph_scan){.first = kept->key,
@@ -332,7 +373,7 @@ static void undo_assignments(struct node *txn, uint32_t mark) {
 }
 
 void certifier_fail(struct certifier *certifier, struct node *txn, uint32_t statement) {
-    take_back(txn, statement, true);
+    take_back(txn, statement, DISCARD_UNLESS_KEPT);
     undo_assignments(txn, statement);
     txn->installs.count = 0; /* the attempt goes on without the change that was refused (certifier_would_install) */
     if (certifier->record != NULL) {
@@ -344,7 +385,7 @@ void certifier_rollback(struct certifier *certifier, struct node *txn, uint32_t 
     undo_assignments(txn, mark);
     if (txn->level < CERTIFIER_SI) {
         certifier->counts.undone_reads += txn->accesses.count - read_list_since(&txn->accesses, mark);
-        take_back(txn, mark, false);
+        take_back(txn, mark, DISCARD_ALL);
     }
     if (certifier->record != NULL) {
         recording_line(certifier, "u %s %" PRIu32, recording_name(certifier, txn), mark);
@@ -353,7 +394,7 @@ void certifier_rollback(struct certifier *certifier, struct node *txn, uint32_t 
 
 void certifier_back(struct certifier *certifier, struct node *txn, uint32_t mark) {
     undo_assignments(txn, mark);
-    take_back(txn, mark, false);
+    take_back(txn, mark, DISCARD_ALL);
     if (certifier->record != NULL) {
         recording_line(certifier, "g %s %" PRIu32, recording_name(certifier, txn), mark);
     }
@@ -363,12 +404,15 @@ void certifier_install(struct certifier *certifier, struct node *txn, const stru
     if (certifier->record != NULL) {
         recording_install(certifier, txn, install);
     }
+
+    /* The versions of a branch belong to the whole attempt. */
     uint32_t site = 0;
     if (certifier->distributed && txn->whole != NULL) {
         site = txn->site;
         txn->has_installs = true;
         txn = txn->whole;
     }
+
     txn->accesses.is_noted = false;
     graph_unfold(txn);
     struct install *entry = vector_add(&txn->installs);
@@ -385,7 +429,11 @@ void certifier_install(struct certifier *certifier, struct node *txn, const stru
     entry->table = install->table;
     entry->before_absent = install->before_absent;
     entry->after_absent = install->after_absent;
-    txn->asks_chains |= install->under != 0 || (install->behind == 0 && install->before_absent);
+
+    bool has_unknown_predecessor = install->behind == 0 && install->before_absent;
+    if (install->under != 0 || has_unknown_predecessor) {
+        txn->asks_chains = true;
+    }
 }
 
 void certifier_overwrite(struct certifier *certifier, struct node *txn, uint64_t writer) {
@@ -427,7 +475,9 @@ int64_t certifier_oldest_end_ns(const struct certifier *certifier) {
                                    certifier->refused.first};
     int64_t end_ns = INT64_MAX;
     for (size_t i = 0; i < sizeof firsts / sizeof *firsts; i++) {
-        end_ns = firsts[i] != NULL && firsts[i]->end_ns < end_ns ? firsts[i]->end_ns : end_ns;
+        if (firsts[i] != NULL) {
+            end_ns = MIN(end_ns, firsts[i]->end_ns);
+        }
     }
     return end_ns;
 }

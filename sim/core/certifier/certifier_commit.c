@@ -9,6 +9,7 @@
  *  5. Remove the nodes that cannot join a new cycle.
  * Most commits skip steps 2 to 4 (shortcut.c). */
 #include <inttypes.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/certifier/certifier.h"
@@ -17,38 +18,62 @@
 
 /* ---- Verdicts ---- */
 
-/* Counts an anomaly, at most once per commit. `owed` is true if the level that a transaction requested forbids the
- * anomaly. `breaks` is true if the algorithm's promised level forbids it too. */
-static void count(struct certifier *certifier, struct node *node, enum flaw flaw, bool owed, bool breaks) {
-    if (flaw != FLAW_COUNT && node->named == 0) {
-        certifier->counts.named++;
+/* What an anomaly violates. Each value includes the one before it. */
+enum violation {
+    VIOLATES_NOTHING,
+    VIOLATES_LEVEL,  /* the level that a transaction requested */
+    VIOLATES_PROMISE /* the level that the algorithm promises */
+};
+
+/* Counts an anomaly, at most once per commit. FLAW_COUNT stands for an anomaly without a name. */
+static void count(struct certifier *certifier, struct node *node, enum flaw flaw, enum violation violation) {
+    struct certifier_counts *counts = &certifier->counts;
+    if (!node->counted) {
+        node->counted = true;
+        counts->anomalies++;
     }
-    if (flaw != FLAW_COUNT && (node->named & 1u << flaw) == 0) {
+
+    bool is_new_name = flaw != FLAW_COUNT && (node->named & (1u << flaw)) == 0;
+    if (is_new_name) {
+        if (node->named == 0) {
+            counts->named++;
+        }
         node->named |= 1u << flaw;
-        certifier->counts.by_name[flaw]++;
+        counts->by_name[flaw]++;
     }
-    certifier->counts.anomalies += !node->counted;
-    certifier->counts.broken += breaks && !node->broke;
-    certifier->counts.broken_levels += owed && !node->owed;
-    node->counted = true;
-    node->broke |= breaks;
-    node->owed |= owed;
+
+    if (violation >= VIOLATES_LEVEL && !node->owed) {
+        node->owed = true;
+        counts->broken_levels++;
+    }
+    if (violation == VIOLATES_PROMISE && !node->broke) {
+        node->broke = true;
+        counts->broken++;
+    }
 }
 
 /* Counts a read of a version that was never committed. The writer either undid the version (`rolled_back`) or
  * overwrote it. */
 static void found_read(struct certifier *certifier, struct node *node, const struct read *access, enum flaw flaw,
                        bool rolled_back) {
-    bool breaks = node->level >= CERTIFIER_RC && !(rolled_back && certifier->excuses_aborted);
-    count(certifier, node, flaw, breaks, breaks);
+    bool is_excused = rolled_back && certifier->excuses_aborted;
+    bool breaks = node->level >= CERTIFIER_RC && !is_excused;
+    count(certifier, node, flaw, breaks ? VIOLATES_PROMISE : VIOLATES_NOTHING);
     witness_read(certifier, node, access, flaw_texts[flaw].title, breaks);
+}
+
+static void found_aborted_read(struct certifier *certifier, struct node *reader, struct read *access) {
+    bool rolled_back = true;
+    access->gone = true;
+    found_read(certifier, reader, access, FLAW_G1A, rolled_back);
 }
 
 /* Counts a violation that has no name among Adya's anomalies. */
 static void found_nameless(struct certifier *certifier, struct node *node, const struct read *access,
                            const char *what) {
-    count(certifier, node, FLAW_COUNT, true, true);
-    witness_read(certifier, node, access, what, true);
+    bool breaks = true;
+    count(certifier, node, FLAW_COUNT, VIOLATES_PROMISE);
+    witness_read(certifier, node, access, what, breaks);
 }
 
 /* Whether the promised level forbids a cycle through `start`. If so, certifier->cycle holds that cycle. */
@@ -64,21 +89,29 @@ static bool breaks_promise(struct certifier *certifier, struct node *start, enum
     return true;
 }
 
-/* For mixed levels: whether a cycle through `start` breaks the level of one of its transactions. Stores it in
- * certifier->cycle. Prefers a cycle that also breaks the algorithm's promise, and then sets *promised. */
-static bool breaks_level(struct certifier *certifier, struct node *start, bool *promised) {
+/* For mixed levels: finds the worst violation by a cycle through `start`, and stores that cycle in certifier->cycle. */
+static enum violation mixed_violation(struct certifier *certifier, struct node *start) {
     struct graph *graph = &certifier->graph;
     struct cycle *cycle = &certifier->cycle;
     if (certifier->holds == CERTIFIER_SI) {
-        *promised = cycle_find(graph, start, CYCLE_SERIAL, cycle) || cycle_find(graph, start, CYCLE_APART_OWED, cycle);
-        return *promised || cycle_find(graph, start, CYCLE_OWED, cycle);
+        if (cycle_find(graph, start, CYCLE_SERIAL, cycle) || cycle_find(graph, start, CYCLE_APART_OWED, cycle)) {
+            return VIOLATES_PROMISE;
+        }
     }
-    return *promised = cycle_find(graph, start, CYCLE_OWED, cycle);
+
+    if (!cycle_find(graph, start, CYCLE_OWED, cycle)) {
+        return VIOLATES_NOTHING;
+    }
+    return certifier->holds == CERTIFIER_SI ? VIOLATES_LEVEL : VIOLATES_PROMISE;
 }
 
 /* Whether the latest search reached a commit that may have had an edge to a dropped commit (graph.h). */
 static bool has_reached_dropped(const struct graph *graph) {
-    for (size_t i = 0; graph->dropped > 0 && i < graph->visits.count; i++) {
+    if (graph->dropped == 0) {
+        return false;
+    }
+
+    for (size_t i = 0; i < graph->visits.count; i++) {
         const struct node *node = graph->visits.items[i].by.to;
         if (node->leads_back && node->first_target < graph->committed.first->seq) {
             return true;
@@ -87,6 +120,32 @@ static bool has_reached_dropped(const struct graph *graph) {
     return false;
 }
 
+/* Counts the cycle through `start` in certifier->cycle, which the commit of `closer` has closed. */
+static void found_cycle(struct certifier *certifier, struct node *closer, struct node *start, enum flaw flaw) {
+    enum flaw nickname = certifier_nickname(certifier);
+    if (nickname == FLAW_COUNT && cycle_nickname(&certifier->cycle) == FLAW_LOST_UPDATE) {
+        certifier->counts.stale_updates++;
+    }
+
+    enum violation violation = VIOLATES_NOTHING;
+    if (certifier->mixed) {
+        violation = mixed_violation(certifier, start);
+    } else if (breaks_promise(certifier, start, flaw)) {
+        violation = VIOLATES_PROMISE;
+    }
+    count(certifier, closer, flaw, violation);
+    if (nickname != FLAW_COUNT) {
+        count(certifier, closer, nickname, VIOLATES_NOTHING);
+    }
+
+    /* The witness shows the violating cycle, which may be of another class than the simplest one. */
+    if (certifier->mixed && violation != VIOLATES_NOTHING) {
+        flaw = cycle_flaw(&certifier->cycle);
+    }
+    witness_cycle(certifier, closer, flaw, violation == VIOLATES_PROMISE);
+}
+
+/* Returns whether there is a cycle through `start`. It counts for `closer`. */
 static bool search_from(struct certifier *certifier, struct node *closer, struct node *start) {
     struct graph *graph = &certifier->graph;
     /* One search rules out all cycles. Where cycles are frequent, the narrower searches find one much sooner. */
@@ -94,30 +153,15 @@ static bool search_from(struct certifier *certifier, struct node *closer, struct
         certifier->counts.is_incomplete |= has_reached_dropped(graph);
         return false;
     }
+
     enum flaw flaw = cycle_classify(graph, start, &certifier->cycle);
     certifier->last_search_found = flaw != FLAW_COUNT;
     if (flaw == FLAW_COUNT) {
         certifier->counts.is_incomplete |= has_reached_dropped(graph);
         return false;
     }
-    enum flaw nickname = certifier_nickname(certifier);
-    if (nickname == FLAW_COUNT && cycle_nickname(&certifier->cycle) == FLAW_LOST_UPDATE) {
-        certifier->counts.stale_updates++;
-    }
-    bool breaks = false, owed = true;
-    if (!certifier->mixed) {
-        owed = breaks = breaks_promise(certifier, start, flaw);
-    } else {
-        owed = breaks_level(certifier, start, &breaks);
-    }
-    count(certifier, closer, flaw, owed, breaks);
-    if (nickname != FLAW_COUNT) {
-        count(certifier, closer, nickname, false, false);
-    }
-    if (certifier->mixed && owed) {
-        flaw = cycle_flaw(&certifier->cycle);
-    }
-    witness_cycle(certifier, closer, flaw, breaks);
+
+    found_cycle(certifier, closer, start, flaw);
     return true;
 }
 
@@ -155,25 +199,35 @@ static struct node *committed_since(const struct certifier *certifier, uint64_t 
 static __attribute__((noinline)) void resolve_dirty(struct certifier *certifier, struct node *node) {
     bool unrecoverable = false;
     graph_link_all(&certifier->graph);
+
     for (size_t i = 0; i < node->accesses.count; i++) {
         struct read *access = &node->accesses.items[i];
         if (!access->dirty) {
             continue;
         }
+
         struct node *writer = find_in(&certifier->active, access->writer);
         if (writer != NULL) {
             struct waiting_reader waiting = {.node = node, .access = i};
-            access->pending = unrecoverable = certifier->graph.has_late_edges = true;
             vector_push(&writer->waiting, waiting);
-        } else if ((writer = committed_since(certifier, node->begin_seq, access->writer)) != NULL) {
+            access->pending = true;
+            certifier->graph.has_late_edges = true;
+            unrecoverable = true;
+            continue;
+        }
+
+        writer = committed_since(certifier, node->begin_seq, access->writer);
+        if (writer != NULL) {
             settle(certifier, node, access, writer);
         } else {
             CHECK(find_in(&certifier->aborted, access->writer) != NULL);
-            access->gone = true;
-            found_read(certifier, node, access, FLAW_G1A, true);
+            found_aborted_read(certifier, node, access);
         }
     }
-    certifier->counts.unrecoverable += unrecoverable;
+
+    if (unrecoverable) {
+        certifier->counts.unrecoverable++;
+    }
 }
 
 /* ---- Commit ---- */
@@ -186,13 +240,13 @@ struct neighbours {
 
 static void hold(struct neighbours *neighbours, struct node *target) {
     target->held = true;
-    neighbours->first_target = target->seq < neighbours->first_target ? target->seq : neighbours->first_target;
+    neighbours->first_target = MIN(neighbours->first_target, target->seq);
 }
 
 static void hold_target(void *context, const struct edge *edge) { hold(context, edge->to); }
 
 static void note_source(struct neighbours *neighbours, uint64_t seq) {
-    neighbours->last_source = seq > neighbours->last_source ? seq : neighbours->last_source;
+    neighbours->last_source = MAX(neighbours->last_source, seq);
 }
 
 /* Whether the snapshot of `node` must not contain the commit of `writer`. */
@@ -207,11 +261,16 @@ static bool is_after_snapshot(const struct certifier *certifier, const struct no
 ALWAYS_INLINE void match_read(struct certifier *certifier, struct node *node, const struct read *access,
                               struct neighbours *neighbours) {
     struct graph *graph = &certifier->graph;
-    struct install *seen, *after = node->has_notes ? notes_look_up(graph, node, access, &seen)
-                                                   : chains_after(&graph->chains, access, &seen);
+    struct install *seen, *after;
+    if (node->has_notes) {
+        after = notes_look_up(graph, node, access, &seen);
+    } else {
+        after = chains_after(&graph->chains, access, &seen);
+    }
     if (!read_counts(access)) {
         return;
     }
+
     if (after != NULL) {
         hold(neighbours, after->writer);
     }
@@ -229,14 +288,17 @@ ALWAYS_INLINE void match_read(struct certifier *certifier, struct node *node, co
 static void match_reads(struct certifier *certifier, struct node *node, struct neighbours *neighbours) {
     const struct read *accesses = node->accesses.items;
     const struct install *installs = node->installs.items;
-    size_t access_count = node->accesses.count, install_count = node->installs.count, next = 0;
+    size_t access_count = node->accesses.count;
+    size_t install_count = node->installs.count;
+
+    size_t next = 0;
     for (size_t i = 0; i < access_count; i++) {
         const struct read *access = &accesses[i];
         if (!read_counts(access) && !node->has_notes) {
             continue;
         }
-        if (read_counts(access) && next < install_count && installs[next].key == access->key &&
-            installs[next].table == access->table) {
+
+        if (read_counts(access) && next < install_count && install_is_of(&installs[next], access->table, access->key)) {
             const struct install *own = &installs[next++];
             if (own->behind == access->writer && own->under == 0) {
                 continue;
@@ -254,13 +316,15 @@ static void match_overwritten(struct certifier *certifier, struct node *node, co
     }
 }
 
+/* Links the node's versions into their chains. Returns true if this adds a backward edge. */
 static bool link_installs(struct certifier *certifier, struct node *node) {
     bool backward = false;
     struct install *installs = node->installs.items;
     size_t install_count = node->installs.count;
     for (size_t i = 0; i < install_count; i++) {
         struct install *install = &installs[i];
-        if (!chains_link(&certifier->graph.chains, install)) {
+        bool is_newest = chains_link(&certifier->graph.chains, install);
+        if (!is_newest) {
             install->newer->writer->held = true;
             graph_index_beneath(&certifier->graph, install);
             backward = true;
@@ -274,10 +338,16 @@ static bool link_installs(struct certifier *certifier, struct node *node) {
 
 static __attribute__((noinline)) void match_dead(struct certifier *certifier, struct node *node) {
     graph_link_all(&certifier->graph);
+    if (node->level < CERTIFIER_RR) {
+        return;
+    }
+
     for (size_t i = 0; i < node->accesses.count; i++) {
         const struct read *access = &node->accesses.items[i];
-        if (access->dead && node->level >= CERTIFIER_RR &&
-            (!certifier->distributed || real_time_is_beyond_lookback(&certifier->graph, access))) {
+        if (!access->dead) {
+            continue;
+        }
+        if (!certifier->distributed || real_time_is_beyond_lookback(&certifier->graph, access)) {
             found_nameless(certifier, node, access,
                            "a transaction read a version that had been replaced before it began");
         }
@@ -297,31 +367,47 @@ static void note_cyclic(struct certifier *certifier, struct node *node) {
  * edge. */
 static bool settle_readers(struct certifier *certifier, struct node *node) {
     bool any = false;
+
     for (size_t i = 0; i < node->waiting.count; i++) {
         struct waiting_reader *waiting = &node->waiting.items[i];
         struct read *access = &waiting->node->accesses.items[waiting->access];
         settle(certifier, waiting->node, access, node);
-        if (!access->gone) {
-            struct install *seen, *after = chains_after(&certifier->graph.chains, access, &seen);
-            graph_index_late(&certifier->graph, waiting->node, waiting->access);
-            waiting->node->held = true;
-            if (after != NULL) {
-                after->writer->held = true;
-            }
-            any = true;
+        if (access->gone) {
+            continue;
         }
+
+        struct install *seen;
+        struct install *after = chains_after(&certifier->graph.chains, access, &seen);
+        graph_index_late(&certifier->graph, waiting->node, waiting->access);
+        waiting->node->held = true;
+        if (after != NULL) {
+            after->writer->held = true;
+        }
+        any = true;
     }
     return any;
 }
 
+/* Searches from the node, and from the older nodes to which its commit has added an edge. Stops at the first cycle. */
 static void search(struct certifier *certifier, struct node *node) {
-    bool found = search_from(certifier, node, node);
-    for (size_t i = 0; !found && i < node->waiting.count; i++) {
-        found = !node->waiting.items[i].cyclic && search_from(certifier, node, node->waiting.items[i].node);
+    if (search_from(certifier, node, node)) {
+        return;
     }
-    struct node *scanner = certifier->graph.has_late_edges ? certifier->graph.scanners.first : NULL;
-    for (; !found && scanner != NULL; scanner = scanner->scan_next) {
-        found = scanner->gained_at == node->seq && search_from(certifier, node, scanner);
+
+    for (size_t i = 0; i < node->waiting.count; i++) {
+        const struct waiting_reader *reader = &node->waiting.items[i];
+        if (!reader->cyclic && search_from(certifier, node, reader->node)) {
+            return;
+        }
+    }
+
+    if (!certifier->graph.has_late_edges) {
+        return;
+    }
+    for (struct node *scanner = certifier->graph.scanners.first; scanner != NULL; scanner = scanner->scan_next) {
+        if (scanner->gained_at == node->seq && search_from(certifier, node, scanner)) {
+            return;
+        }
     }
 }
 
@@ -333,7 +419,12 @@ static void decide(struct certifier *certifier, struct install *install) {
     while (scanner != NULL && !predicate_concerns(scanner, install)) {
         scanner = scanner->scan_next;
     }
-    bool was_cyclic = scanner != NULL && cycle_find(graph, install->writer, CYCLE_ANY, &certifier->cycle);
+    if (scanner == NULL) {
+        install->undecided = 0;
+        return;
+    }
+
+    bool was_cyclic = cycle_find(graph, install->writer, CYCLE_ANY, &certifier->cycle);
     bool gained = false;
     install->undecided = 0;
     for (; scanner != NULL; scanner = scanner->scan_next) {
@@ -351,6 +442,7 @@ static void settle_overwrites(struct certifier *certifier, struct node *node) {
         if (above.node->id != above.id || above.install >= above.node->installs.count) {
             continue;
         }
+
         struct install *install = &above.node->installs.items[above.install];
         if (install->undecided == 1 && above.node->state == NODE_COMMITTED) {
             decide(certifier, install);
@@ -373,16 +465,24 @@ void certifier_finish(struct certifier *certifier) {
 }
 
 ALWAYS_INLINE void prune(struct certifier *certifier) {
-    uint64_t closed_seq =
-        certifier->active.first != NULL ? certifier->active.first->begin_seq : certifier_settled_seq(certifier);
+    uint64_t closed_seq;
+    if (certifier->active.first != NULL) {
+        closed_seq = certifier->active.first->begin_seq;
+    } else {
+        closed_seq = certifier_settled_seq(certifier);
+    }
+
+    /* A refused attempt counts as running until it is judged. */
     if (certifier->refused.first != NULL) {
         needless_judge(certifier);
     }
     if (certifier->refused.first != NULL && certifier->refused_begin_seq < closed_seq) {
         closed_seq = certifier->refused_begin_seq;
     }
+
     graph_prune(&certifier->graph, closed_seq);
-    for (struct node *node; (node = certifier->aborted.first) != NULL && node->seq <= closed_seq;) {
+    while (certifier->aborted.first != NULL && certifier->aborted.first->seq <= closed_seq) {
+        struct node *node = certifier->aborted.first;
         node_list_remove(&certifier->aborted, node);
         graph_recycle(&certifier->graph, node);
     }
@@ -395,13 +495,16 @@ static bool place(struct certifier *certifier, struct node *node, struct neighbo
     if (node->waiting.count > 0) {
         note_cyclic(certifier, node);
     }
+
     notes_start(&certifier->graph, node);
     match_reads(certifier, node, neighbours);
     bool backward = link_installs(certifier, node);
-    graph_add(&certifier->graph, node, true);
+    bool is_linked = true;
+    graph_add(&certifier->graph, node, is_linked);
     if (node->waiting.count > 0) {
         backward |= settle_readers(certifier, node);
     }
+
     if (node->scans.count > 0) {
         predicate_edges(&certifier->graph, node, hold_target, neighbours);
     }
@@ -414,15 +517,22 @@ static bool may_close_cycle(struct graph *graph, const struct node *node, struct
     if (node->installs.count > 0 || graph->has_late_edges || graph->latest_backward_seq >= neighbours.first_target) {
         return true;
     }
+
     for (size_t i = 0; i < node->scans.count; i++) {
         const struct graph_scan *scan = &node->scans.items[i];
         if (scan->has_unvisited) {
             return true;
         }
-        for (size_t j = scan->from; scan->has_peeks && j < scan->to; j++) {
+        if (!scan->has_peeks) {
+            continue;
+        }
+
+        for (size_t j = scan->from; j < scan->to; j++) {
             const struct install *change =
                 predicate_source(graph, scan, &node->accesses.items[j], neighbours.first_target);
-            note_source(&neighbours, change != NULL ? change->writer->seq : 0);
+            if (change != NULL) {
+                note_source(&neighbours, change->writer->seq);
+            }
         }
     }
     return neighbours.last_source >= neighbours.first_target;
@@ -430,17 +540,20 @@ static bool may_close_cycle(struct graph *graph, const struct node *node, struct
 
 static __attribute__((noinline)) void judge(struct certifier *certifier, struct node *node) {
     struct neighbours neighbours = {.first_target = UINT64_MAX};
-    bool backward = node->leads_back = place(certifier, node, &neighbours);
-    node->first_target = neighbours.first_target < node->first_target ? neighbours.first_target : node->first_target;
-    if (backward && certifier->graph.has_ranks) {
-        rank_spread(&certifier->graph, node);
-    }
+    bool backward = place(certifier, node, &neighbours);
+    node->leads_back = backward;
+    node->first_target = MIN(node->first_target, neighbours.first_target);
+
     if (backward) {
+        if (certifier->graph.has_ranks) {
+            rank_spread(&certifier->graph, node);
+        }
         if (may_close_cycle(&certifier->graph, node, neighbours)) {
             search(certifier, node);
         }
         certifier->graph.latest_backward_seq = node->seq;
     }
+
     if (certifier->distributed) {
         real_time_judge(certifier, node, backward);
     }
@@ -450,12 +563,14 @@ void certifier_commit(struct certifier *certifier, struct node *txn) {
     if (certifier->record != NULL) {
         recording_line(certifier, "c %" PRIu64, txn->id);
     }
+
     node_list_remove(&certifier->active, txn);
     certifier->active_count--;
     certifier->counts.commits++;
     txn->seq = ++certifier->seq;
     txn->end_ns = *certifier->now_ns;
     txn->state = NODE_COMMITTED;
+
     if (certifier->distributed) {
         certifier_commit_distributed(certifier, txn);
     }
@@ -465,15 +580,18 @@ void certifier_commit(struct certifier *certifier, struct node *txn) {
     if (txn->reads_dead) {
         match_dead(certifier, txn);
     }
+
     if (shortcut_applies(certifier, txn)) {
         fast_path_take(certifier->fast, FAST_SHORTCUT);
-        graph_add(&certifier->graph, txn, false);
+        bool is_linked = false;
+        graph_add(&certifier->graph, txn, is_linked);
     } else if (shortcut_is_unreachable(certifier, txn)) {
         fast_path_take(certifier->fast, FAST_SHORTCUT);
         graph_recycle(&certifier->graph, txn);
     } else {
         judge(certifier, txn);
     }
+
     txn->waiting.count = 0;
     if (txn->overwrites.count > 0) {
         settle_overwrites(certifier, txn);
@@ -490,12 +608,12 @@ static void leave_active(struct certifier *certifier, struct node *txn) {
     if (certifier->distributed) {
         certifier_free_branches(certifier, txn);
     }
+
     for (size_t i = 0; i < txn->waiting.count; i++) {
         struct node *reader = txn->waiting.items[i].node;
         struct read *access = &reader->accesses.items[txn->waiting.items[i].access];
         access->pending = false;
-        access->gone = true;
-        found_read(certifier, reader, access, FLAW_G1A, true);
+        found_aborted_read(certifier, reader, access);
     }
     settle_overwrites(certifier, txn);
 }
@@ -506,6 +624,7 @@ void certifier_refuse(struct certifier *certifier, struct node *txn) {
         certifier_abort(certifier, txn);
         return;
     }
+
     leave_active(certifier, txn);
     txn->end_ns = *certifier->now_ns;
     needless_keep(certifier, txn);
@@ -521,6 +640,8 @@ void certifier_abort(struct certifier *certifier, struct node *txn) {
         txn->end_ns = *certifier->now_ns;
         found_nameless(certifier, txn, &first, "a transaction published a version and was then rolled back");
     }
+
+    /* The readers of its versions still need the node when they commit. */
     if (txn->seen_dirty) {
         txn->seq = ++certifier->seq;
         txn->end_ns = *certifier->now_ns;

@@ -1,4 +1,4 @@
-/* certifier_private.h - what the files of the certifier share. Private to check. */
+/* certifier_private.h - what the files of the certifier share. Private to the certifier. */
 #ifndef CCSIM_CORE_CERTIFIER_CERTIFIER_PRIVATE_H
 #define CCSIM_CORE_CERTIFIER_CERTIFIER_PRIVATE_H
 

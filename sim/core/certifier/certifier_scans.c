@@ -1,6 +1,7 @@
 /* certifier_scans.c - receives the end of a scan: sorts its reads, and stores its range. */
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "sim/core/certifier/certifier_private.h"
 
@@ -9,9 +10,12 @@
 static size_t scan_from(const struct node *txn, unsigned table) {
     const struct read *accesses = txn->accesses.items;
     size_t from = txn->accesses.count;
-    while (from > txn->statement_from && accesses[from - 1].table == table &&
-           (from == txn->accesses.count || accesses[from - 1].key <= accesses[from].key)) {
-        from--;
+    for (; from > txn->statement_from; from--) {
+        const struct read *earlier = &accesses[from - 1];
+        bool breaks_order = from < txn->accesses.count && earlier->key > accesses[from].key;
+        if (earlier->table != table || breaks_order) {
+            break;
+        }
     }
     return from;
 }
@@ -21,7 +25,10 @@ static int by_key(const void *left, const void *right) {
     if (a->key != b->key) {
         return a->key < b->key ? -1 : 1;
     }
-    return a->seq != b->seq ? (a->seq < b->seq ? -1 : 1) : (int)a->kind - (int)b->kind;
+    if (a->seq != b->seq) {
+        return a->seq < b->seq ? -1 : 1;
+    }
+    return (int)a->kind - (int)b->kind;
 }
 
 /* The rows of a heap are mostly in key order. So it sorts only the pairs that break the order, and merges them in. */
@@ -37,13 +44,22 @@ static void sort_by_key(struct certifier *certifier, struct read *reads, size_t 
             reads[ordered++] = reads[i];
         }
     }
+
     struct read *strays = certifier->strays.items;
-    if (ordered < count) {
-        qsort(strays, count - ordered, sizeof *strays, by_key);
+    size_t stray_count = certifier->strays.count;
+    if (stray_count == 0) {
+        return;
     }
-    while (ordered < count) {
-        const struct read *stray = &strays[count - ordered - 1];
-        reads[--count] = ordered > 0 && by_key(&reads[ordered - 1], stray) > 0 ? reads[--ordered] : *stray;
+    qsort(strays, stray_count, sizeof *strays, by_key);
+
+    /* The merge runs from the end, where the strays have left room. */
+    while (stray_count > 0) {
+        struct read *target = &reads[ordered + stray_count - 1];
+        if (ordered > 0 && by_key(&reads[ordered - 1], &strays[stray_count - 1]) > 0) {
+            *target = reads[--ordered];
+        } else {
+            *target = strays[--stray_count];
+        }
     }
 }
 
@@ -71,17 +87,38 @@ static bool has_unvisited(const struct node *txn, const struct certifier_scan *s
     return true;
 }
 
+static inline bool has_peeks(const struct node *txn, size_t from) {
+    for (size_t i = from; i < txn->accesses.count; i++) {
+        if (txn->accesses.items[i].kind == READ_PEEK) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static inline bool uses_index(const struct certifier_scan *scan) { return scan->unordered && !scan->snapshot; }
+
+static inline bool has_same_predicate(const struct graph_scan *previous, const struct certifier_scan *scan) {
+    return previous->uses_index == uses_index(scan) && condition_equals(&previous->condition, &scan->condition) &&
+           condition_equals(&previous->also, &scan->also);
+}
+
 /* Merges a covered scan (graph.h) into the previous scan, if that is covered too and differs only in an adjoining range. */
 static bool extend_covered(struct node *txn, uint32_t statement, const struct certifier_scan *scan) {
-    struct graph_scan *previous = txn->scans.count > 0 ? &txn->scans.items[txn->scans.count - 1] : NULL;
-    if (previous == NULL || previous->has_unvisited || previous->has_peeks || (previous->search | scan->search) != 0 ||
-        !graph_scan_adjoins(previous, scan->table, scan->first, scan->last) ||
-        previous->uses_index != (scan->unordered && !scan->snapshot) ||
-        !condition_equals(&previous->condition, &scan->condition) || !condition_equals(&previous->also, &scan->also)) {
+    if (txn->scans.count == 0) {
         return false;
     }
-    previous->first = scan->first < previous->first ? scan->first : previous->first;
-    previous->last = scan->last > previous->last ? scan->last : previous->last;
+
+    struct graph_scan *previous = &txn->scans.items[txn->scans.count - 1];
+    if (!graph_scan_is_covered(previous) || previous->search != 0 || scan->search != 0) {
+        return false;
+    }
+    if (!graph_scan_adjoins(previous, scan->table, scan->first, scan->last) || !has_same_predicate(previous, scan)) {
+        return false;
+    }
+
+    previous->first = MIN(previous->first, scan->first);
+    previous->last = MAX(previous->last, scan->last);
     previous->statement = statement;
     return true;
 }
@@ -95,16 +132,35 @@ void certifier_resume_scan(struct certifier *certifier, struct node *txn, uint32
         if (copy.table != table) {
             continue;
         }
+
         copy.statement = statement;
         vector_push(&txn->accesses, copy);
         if (copy.seq < txn->statement_seq) {
             txn->statement_seq = copy.seq;
         }
     }
+
     if (certifier->record != NULL) {
         recording_line(certifier, "resumed %s %" PRIu32 " %" PRIu32 " %u", recording_name(certifier, txn), statement,
                        from, (unsigned)table);
     }
+}
+
+/* The latest commit at the end of the scan, whose reads are from .. to - 1. */
+static inline uint64_t end_seq_of(const struct certifier *certifier, const struct node *txn,
+                                  const struct certifier_scan *scan, size_t from, size_t to) {
+    if (scan->snapshot) {
+        return txn->statement_seq;
+    }
+
+    uint64_t seq = certifier->seq;
+    bool ended_before_first_read = uses_index(scan) && !scan->stepwise;
+    if (ended_before_first_read) {
+        for (size_t i = from; i < to; i++) {
+            seq = MIN(seq, txn->accesses.items[i].seq);
+        }
+    }
+    return seq;
 }
 
 void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t statement,
@@ -112,17 +168,22 @@ void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t stat
     if (certifier->record != NULL) {
         recording_scan(certifier, txn, statement, scan);
     }
-    if (txn->accesses.count > txn->statement_from + 1 && (scan->unordered || scan->backwards || scan->has_late_reads)) {
+
+    bool may_be_unsorted = scan->unordered || scan->backwards || scan->has_late_reads;
+    if (txn->accesses.count > txn->statement_from + 1 && may_be_unsorted) {
         sort_reads(certifier, txn, scan->table);
     }
+
     size_t from = scan_from(txn, scan->table);
-    bool unvisited = has_unvisited(txn, scan, from), peeks = false;
-    for (size_t i = from; !peeks && i < txn->accesses.count; i++) {
-        peeks = txn->accesses.items[i].kind == READ_PEEK;
-    }
-    if (!unvisited && !peeks && extend_covered(txn, statement, scan)) {
+    bool unvisited = has_unvisited(txn, scan, from);
+    bool peeks = has_peeks(txn, from);
+    bool is_covered = !unvisited && !peeks;
+    if (is_covered && extend_covered(txn, statement, scan)) {
         return;
     }
+
+    size_t to = is_covered ? from : txn->accesses.count; /* a covered scan lists no reads */
+    uint64_t end_seq = end_seq_of(certifier, txn, scan, from, to);
     struct graph_scan *entry = vector_add(&txn->scans);
     *entry = (struct graph_scan){.first = scan->first,
                                  .last = scan->last,
@@ -130,22 +191,18 @@ void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t stat
                                  .also = scan->also,
                                  .unordered = scan->unordered,
                                  .backwards = scan->backwards,
-                                 .uses_index = scan->unordered && !scan->snapshot,
+                                 .uses_index = uses_index(scan),
                                  .has_unvisited = unvisited,
                                  .has_peeks = peeks,
                                  .start_seq = txn->statement_seq,
                                  .published_seq = certifier->distributed ? txn->published_seq : txn->statement_seq,
                                  .site = txn->site,
                                  .distributed = certifier->distributed,
-                                 .end_seq = scan->snapshot ? txn->statement_seq : certifier->seq,
+                                 .end_seq = end_seq,
                                  .from = from,
-                                 .to = unvisited || peeks ? txn->accesses.count : from,
+                                 .to = to,
                                  .rereads = &txn->rereads,
                                  .search = scan->search,
                                  .statement = statement,
                                  .table = scan->table};
-    bool searched_first = entry->uses_index && !scan->stepwise; /* the search ended before the first read */
-    for (size_t i = from; searched_first && i < entry->to; i++) {
-        entry->end_seq = txn->accesses.items[i].seq < entry->end_seq ? txn->accesses.items[i].seq : entry->end_seq;
-    }
 }

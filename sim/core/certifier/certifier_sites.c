@@ -9,7 +9,8 @@ void certifier_distribute(struct certifier *certifier, enum certifier_real_time 
     certifier->distributed = true;
     certifier->real_time = promise;
     certifier->lookback_ns = lookback_ns;
-    certifier->graph.keeps_sources = certifier->graph.has_ranks = lookback_ns > 0;
+    certifier->graph.keeps_sources = lookback_ns > 0;
+    certifier->graph.has_ranks = lookback_ns > 0;
 }
 
 const char *certifier_real_time_witness(const struct certifier *certifier) {
@@ -36,7 +37,8 @@ uint64_t certifier_settled_seq(struct certifier *certifier) {
 void certifier_begin_distributed(struct certifier *certifier, struct node *txn) {
     txn->begin_seq = certifier_settled_seq(certifier);
     txn->snapshot_id = txn->answer_id = UINT64_MAX;
-    txn->reads_past = txn->has_ended = false;
+    txn->reads_past = false;
+    txn->has_ended = false;
 }
 
 void certifier_read_past(struct certifier *certifier, struct node *txn) {
@@ -57,25 +59,29 @@ struct node *certifier_branch(struct certifier *certifier, struct node *txn, uin
 }
 
 void certifier_statement_distributed(struct certifier *certifier, struct node *txn) {
-    struct node *whole = node_whole(txn), *unpublished = certifier->unpublished.first;
+    struct node *whole = node_whole(txn);
     if (whole->snapshot_id == UINT64_MAX) {
         whole->snapshot_id = certifier->latest_id;
     }
+
+    const struct node *unpublished = certifier->unpublished.first;
     txn->published_seq = unpublished != NULL ? unpublished->whole->seq - 1 : certifier->seq;
+}
+
+static inline bool is_unpublished(const struct install *install) {
+    for (const struct node *branch = install->writer->next_branch; branch != NULL; branch = branch->next_branch) {
+        if (branch->site == install->site && branch->is_unpublished) {
+            return true;
+        }
+    }
+    return false;
 }
 
 uint64_t certifier_first_unpublished(const struct certifier *certifier, uint16_t table, int64_t key) {
     uint64_t writer = 0;
-    for (struct install *install = chains_newest(&certifier->graph.chains, table, key); install != NULL;
-         install = install->older) {
-        const struct node *branch = install->writer->next_branch;
-        while (branch != NULL && !(branch->site == install->site && branch->is_unpublished)) {
-            branch = branch->next_branch;
-        }
-        if (branch == NULL) {
-            break;
-        }
-        writer = branch->id;
+    const struct install *install = chains_newest(&certifier->graph.chains, table, key);
+    for (; install != NULL && is_unpublished(install); install = install->older) {
+        writer = install->writer->id;
     }
     return writer;
 }
@@ -89,6 +95,7 @@ static void merge(struct node *txn, const struct node *branch) {
         scan.to += txn->accesses.count;
         vector_push(&txn->scans, scan);
     }
+
     for (size_t i = 0; i < branch->accesses.count; i++) {
         vector_push(&txn->accesses, branch->accesses.items[i]);
     }
@@ -118,6 +125,7 @@ void certifier_commit_distributed(struct certifier *certifier, struct node *txn)
             node_list_append(&certifier->unpublished, branch);
         }
     }
+
     if (txn->next_branch != NULL) {
         follow_newest(&certifier->graph, txn);
     }
@@ -148,7 +156,8 @@ void certifier_answer(struct certifier *certifier, struct node *txn) {
 }
 
 void certifier_free_branches(struct certifier *certifier, struct node *txn) {
-    for (struct node *branch; (branch = txn->next_branch) != NULL;) {
+    while (txn->next_branch != NULL) {
+        struct node *branch = txn->next_branch;
         publish(certifier, branch);
         txn->next_branch = branch->next_branch;
         branch->whole = branch->next_branch = NULL;

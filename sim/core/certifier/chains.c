@@ -6,6 +6,8 @@
  * Invariant: all versions beneath a hashed version are hashed. The newest version is not. */
 #include "sim/core/certifier/chains.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/core/certifier/graph.h"
 
@@ -38,6 +40,7 @@ static inline void table_put(struct chains_table *table, struct install *install
 static void table_grow(struct chains_table *table) {
     size_t old_count = bucket_count(table);
     struct install **old = table->buckets;
+
     table_init(table, table->shift - 1);
     for (size_t i = 0; i < old_count; i++) {
         for (struct install *install = old[i], *next; install != NULL; install = next) {
@@ -50,7 +53,8 @@ static void table_grow(struct chains_table *table) {
 
 static inline void table_add(struct chains_table *table, struct install *install) {
     table_put(table, install);
-    if (++table->count > table->count_max) {
+    table->count++;
+    if (table->count > table->count_max) {
         table_grow(table);
     }
 }
@@ -84,7 +88,7 @@ void chains_free(struct chains *chains) {
 /* Returns the link that points to the row's newest version. The link is NULL if the row has no version. */
 static inline struct install **place_of_row(const struct chains *chains, uint32_t table, int64_t key) {
     struct install **place = bucket_of(&chains->newest, table, key, 0);
-    while (*place != NULL && ((*place)->key != key || (*place)->table != table)) {
+    while (*place != NULL && !install_is_of(*place, table, key)) {
         place = &(*place)->next_in_bucket;
     }
     return place;
@@ -109,23 +113,33 @@ static struct install *hashed_version(struct chains *chains, struct install *ins
     for (struct install *older = install; older != NULL && !older->is_hashed; older = older->older) {
         hash(chains, older);
     }
+
     struct install *found = *bucket_of(&chains->superseded, install->table, install->key, writer);
-    while (found != NULL &&
-           (found->writer_id != writer || found->key != install->key || found->table != install->table)) {
-        found = found->next_in_bucket;
+    for (; found != NULL; found = found->next_in_bucket) {
+        if (found->writer_id == writer && install_is_of(found, install->table, install->key)) {
+            return found;
+        }
     }
-    return found;
+    return NULL;
 }
 
 /* Returns `writer`'s version in the chain of `newest`, or NULL if it is not kept. */
 static struct install *version_of(struct chains *chains, struct install *newest, uint64_t writer) {
     struct install *install = newest;
-    for (int steps = 0; install != NULL && install->writer_id != writer; install = install->older) {
-        if (++steps > HOPS_MAX) {
+    for (int steps = 0; install != NULL && install->writer_id != writer; steps++) {
+        if (steps == HOPS_MAX) {
             return hashed_version(chains, install, writer);
         }
+        install = install->older;
     }
     return install;
+}
+
+/* The version that install->behind names, or NULL if it is not kept. */
+static inline struct install *kept_predecessor(const struct install *install) {
+    struct install *older = install->older;
+    bool is_other_version = older != NULL && install->follows_gap && older->writer_id != install->behind;
+    return is_other_version ? NULL : older;
 }
 
 struct install *chains_after(struct chains *chains, const struct read *access, struct install **seen) {
@@ -134,6 +148,7 @@ struct install *chains_after(struct chains *chains, const struct read *access, s
     if (newest == NULL) {
         return NULL;
     }
+
     /* Above a gap, only `behind` names the version that was read, so the walk has no limit. */
     struct install *install = newest;
     for (int steps = 0; steps < HOPS_MAX || chains->gaps > 0; steps++) {
@@ -142,9 +157,7 @@ struct install *chains_after(struct chains *chains, const struct read *access, s
             return install->newer;
         }
         if (install->behind == access->writer) {
-            bool is_kept =
-                install->older != NULL && (!install->follows_gap || install->older->writer_id == access->writer);
-            *seen = is_kept ? install->older : NULL;
+            *seen = kept_predecessor(install);
             return install;
         }
         if (install->older == NULL) {
@@ -152,6 +165,8 @@ struct install *chains_after(struct chains *chains, const struct read *access, s
         }
         install = install->older;
     }
+
+    /* A version that is not kept is older than the whole chain. */
     if (newest->oldest->behind != access->writer) {
         *seen = hashed_version(chains, install, access->writer);
     }
@@ -172,6 +187,7 @@ bool chains_is_above(struct chains *chains, const struct read *access, uint64_t 
     if (seen == NULL || access->writer == base) {
         return false;
     }
+
     for (const struct install *above = seen->newer; above != NULL; above = above->newer) {
         if (above->writer_id == base) {
             return false;
@@ -185,8 +201,12 @@ uint64_t chains_writer_beneath(struct chains *chains, uint32_t table, int64_t ke
     if (newest == NULL) {
         return 0;
     }
-    const struct install *above = under != 0 ? version_of(chains, newest, under) : NULL;
-    return above != NULL ? above->behind : under != 0 ? 0 : newest->writer_id;
+    if (under == 0) {
+        return newest->writer_id;
+    }
+
+    const struct install *above = version_of(chains, newest, under);
+    return above != NULL ? above->behind : 0;
 }
 
 /* ---- Changes ---- */
@@ -194,19 +214,25 @@ uint64_t chains_writer_beneath(struct chains *chains, uint32_t table, int64_t ke
 /* Makes `older`, which may be NULL, the predecessor of `install`. */
 static inline void follow(struct chains *chains, struct install *install, struct install *older) {
     install->older = older;
-    chains->gaps -= install->follows_gap;
-    install->follows_gap = false;
-    if (older != NULL) {
-        older->newer = install;
-        install->follows_gap = older->writer_id != install->behind || older->writer_id == install->writer_id;
-        chains->gaps += install->follows_gap;
+    if (install->follows_gap) {
+        install->follows_gap = false;
+        chains->gaps--;
+    }
+    if (older == NULL) {
+        return;
+    }
+
+    older->newer = install;
+    if (older->writer_id != install->behind || older->writer_id == install->writer_id) {
+        install->follows_gap = true;
+        chains->gaps++;
     }
 }
 
 /* Extends the bounds of `install` to include those of `older`. */
 static inline void widen(struct install *install, const struct install *older) {
-    install->low = older->low < install->low ? older->low : install->low;
-    install->high = older->high > install->high ? older->high : install->high;
+    install->low = MIN(install->low, older->low);
+    install->high = MAX(install->high, older->high);
 }
 
 static void link_beneath(struct chains *chains, struct install *install, struct install *above,
@@ -215,6 +241,7 @@ static void link_beneath(struct chains *chains, struct install *install, struct 
     follow(chains, install, above->older);
     above->behind = install->writer_id;
     follow(chains, above, install);
+
     if (install->older == NULL) {
         newest->oldest = install;
     } else {
@@ -223,37 +250,50 @@ static void link_beneath(struct chains *chains, struct install *install, struct 
     for (struct install *newer = above; newer != NULL; newer = newer->newer) {
         widen(newer, install);
     }
+
     if (above->is_hashed) {
         hash(chains, install);
     }
 }
 
-bool chains_link(struct chains *chains, struct install *install) {
-    struct install **place = place_of_row(chains, install->table, install->key), *newest = *place;
-    uint64_t under = install->under;
-    if (chains->linked_seq != NULL) {
-        chains->linked_seq[chains_slot(install->table, install->key)] = install->writer->seq;
-    }
+static inline void init_unlinked(struct install *install) {
     install->writer_id = install->writer->id;
     install->writer_seq = install->writer->seq;
     install->readers = NULL;
     install->older = install->newer = NULL;
-    install->follows_gap = install->is_hashed = install->is_beneath = false;
-    install->low = install->before < install->after ? install->before : install->after;
-    install->high = install->before < install->after ? install->after : install->before;
+    install->follows_gap = false;
+    install->is_hashed = false;
+    install->is_beneath = false;
+    install->low = MIN(install->before, install->after);
+    install->high = MAX(install->before, install->after);
+}
+
+bool chains_link(struct chains *chains, struct install *install) {
+    struct install **place = place_of_row(chains, install->table, install->key);
+    struct install *newest = *place;
+    if (chains->linked_seq != NULL) {
+        chains->linked_seq[chains_slot(install->table, install->key)] = install->writer->seq;
+    }
+    uint64_t under = install->under; /* it shares its memory with `readers` */
+    init_unlinked(install);
+
     if (newest == NULL) {
         install->oldest = install;
         table_add(&chains->newest, install);
         return true;
     }
-    struct install *above = under != 0 ? version_of(chains, newest, under) : NULL;
-    if (above != NULL) {
-        link_beneath(chains, install, above, newest);
-        return false;
-    }
-    if (under == 0 && install->behind == 0) {
+
+    if (under != 0) {
+        struct install *above = version_of(chains, newest, under);
+        if (above != NULL) {
+            link_beneath(chains, install, above, newest);
+            return false;
+        }
+    } else if (install->behind == 0) {
         install->behind = newest->writer_id;
     }
+
+    /* The version replaces `newest` in the hash table. */
     follow(chains, install, newest);
     widen(install, newest);
     install->oldest = newest->oldest;
@@ -263,7 +303,10 @@ bool chains_link(struct chains *chains, struct install *install) {
 }
 
 void chains_unlink(struct chains *chains, struct install *install) {
-    chains->gaps -= install->follows_gap;
+    if (install->follows_gap) {
+        chains->gaps--;
+    }
+
     if (install->newer != NULL) {
         unhash(chains, install);
         follow(chains, install->newer, install->older);
@@ -273,6 +316,7 @@ void chains_unlink(struct chains *chains, struct install *install) {
         }
         return;
     }
+
     /* Older versions that were inserted beneath the newest one may remain, but lookups no longer find them. */
     table_remove(&chains->newest, install, 0);
     for (struct install *older = install->older; older != NULL; older = older->older) {

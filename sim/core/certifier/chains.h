@@ -32,6 +32,10 @@ struct install {
     bool follows_gap; /* `older` exists, but is not the version that `behind` names */
 };
 
+static inline bool install_is_of(const struct install *install, uint32_t table, int64_t key) {
+    return install->key == key && install->table == table;
+}
+
 /* A hash table with at least four buckets for each version. Most buckets are empty, so lookups are short and their
  * branches are predictable. */
 struct chains_table {

@@ -16,7 +16,14 @@ struct search {
     struct edge last;   /* the edge that closes the cycle */
 };
 
-enum { STATE_FIRST_RW = 2, STATE_LAST_RW = 1, STATE_NONE = -1 };
+enum {
+    STATE_NONE = -1,
+    STATE_PLAIN = 0,
+    STATE_HAS_RW = 1, /* CYCLE_SINGLE: the path has used its one rw edge */
+    /* Bits for CYCLE_APART and CYCLE_APART_OWED: */
+    STATE_LAST_RW = 1,
+    STATE_FIRST_RW = 2
+};
 
 static bool is_rw(enum edge_kind kind) { return kind >= EDGE_RW; }
 
@@ -34,17 +41,37 @@ static bool is_serial(const struct edge *edge) {
     return edge->from->level == CERTIFIER_SER && edge->to->level == CERTIFIER_SER;
 }
 
+static inline int step_single(int state, enum edge_kind kind) {
+    if (!is_rw(kind)) {
+        return state;
+    }
+    return state == STATE_PLAIN ? STATE_HAS_RW : STATE_NONE;
+}
+
+static inline int step_apart(const struct search *search, int state, enum edge_kind kind) {
+    bool is_first_edge = search->at == 0;
+    if (is_first_edge) {
+        return is_rw(kind) ? STATE_FIRST_RW | STATE_LAST_RW : STATE_PLAIN;
+    }
+
+    if (!is_rw(kind)) {
+        return state & STATE_FIRST_RW;
+    }
+    bool follows_rw_edge = (state & STATE_LAST_RW) != 0;
+    return follows_rw_edge ? STATE_NONE : state | STATE_LAST_RW;
+}
+
 /* Returns the search state after following `edge`, or STATE_NONE if the wanted kind of cycle cannot use this edge. */
 static int step(const struct search *search, int state, const struct edge *edge) {
     enum edge_kind kind = edge->kind;
     switch (search->sort) {
-    case CYCLE_OWED: return is_owed(edge) ? 0 : STATE_NONE;
-    case CYCLE_SERIAL: return is_serial(edge) ? 0 : STATE_NONE;
-    case CYCLE_ANY: return 0;
-    case CYCLE_WRITES: return kind == EDGE_WW ? 0 : STATE_NONE;
-    case CYCLE_FLOW: return is_rw(kind) ? STATE_NONE : 0;
-    case CYCLE_ITEMS: return kind == EDGE_RW_PREDICATE ? STATE_NONE : 0;
-    case CYCLE_SINGLE: return !is_rw(kind) ? state : state == 0 ? 1 : STATE_NONE;
+    case CYCLE_OWED: return is_owed(edge) ? STATE_PLAIN : STATE_NONE;
+    case CYCLE_SERIAL: return is_serial(edge) ? STATE_PLAIN : STATE_NONE;
+    case CYCLE_ANY: return STATE_PLAIN;
+    case CYCLE_WRITES: return kind == EDGE_WW ? STATE_PLAIN : STATE_NONE;
+    case CYCLE_FLOW: return is_rw(kind) ? STATE_NONE : STATE_PLAIN;
+    case CYCLE_ITEMS: return kind == EDGE_RW_PREDICATE ? STATE_NONE : STATE_PLAIN;
+    case CYCLE_SINGLE: return step_single(state, kind);
     case CYCLE_APART: break;
     case CYCLE_APART_OWED:
         if (is_rw(kind) && edge->from->level < CERTIFIER_SI) {
@@ -52,32 +79,36 @@ static int step(const struct search *search, int state, const struct edge *edge)
         }
         break;
     }
-    if (search->at == 0) {
-        return is_rw(kind) ? STATE_FIRST_RW | STATE_LAST_RW : 0;
-    }
-    if (is_rw(kind) && (state & STATE_LAST_RW) != 0) {
-        return STATE_NONE;
-    }
-    return (state & STATE_FIRST_RW) | (is_rw(kind) ? STATE_LAST_RW : 0);
+
+    return step_apart(search, state, kind);
 }
 
 static void visit(void *context, const struct edge *edge) {
     struct search *search = context;
     int before = search->graph->visits.items[search->at].state;
     search->met_predicate |= edge->kind == EDGE_RW_PREDICATE;
-    int state = search->found ? STATE_NONE : step(search, before, edge);
-    if (state == STATE_NONE || (search->graph->has_ranks && edge->to->rank > search->start->rank)) {
+    if (search->found) {
         return;
     }
+
+    int state = step(search, before, edge);
+    if (state == STATE_NONE) {
+        return;
+    }
+    if (search->graph->has_ranks && edge->to->rank > search->start->rank) {
+        return; /* no edge leads back to a lower rank */
+    }
+
     if (edge->to == search->start) {
         bool apart = search->sort == CYCLE_APART || search->sort == CYCLE_APART_OWED;
-        bool meets = apart && is_rw(edge->kind) && (state & STATE_FIRST_RW) != 0;
-        if (!meets) {
+        bool joins_two_rw = is_rw(edge->kind) && (state & STATE_FIRST_RW) != 0; /* the last edge and the first */
+        if (!apart || !joins_two_rw) {
             search->found = true;
             search->last = *edge;
         }
         return;
     }
+
     if (edge->to->marks[state] != search->graph->search) {
         edge->to->marks[state] = search->graph->search;
         struct visit next = {.by = *edge, .parent = search->at, .state = state};
@@ -90,7 +121,7 @@ static bool follows_rw(enum cycle_sort sort, int state) {
     switch (sort) {
     case CYCLE_WRITES:
     case CYCLE_FLOW: return false;
-    case CYCLE_SINGLE: return state == 0;
+    case CYCLE_SINGLE: return state == STATE_PLAIN;
     case CYCLE_APART:
     case CYCLE_APART_OWED: return (state & STATE_LAST_RW) == 0;
     default: return true;
@@ -103,6 +134,7 @@ static void follow_parents(const struct search *search, struct cycle *cycle) {
     for (size_t at = search->at; at > 0; at = search->graph->visits.items[at].parent) {
         vector_push(&cycle->edges, search->graph->visits.items[at].by);
     }
+
     for (size_t i = 0, j = cycle->edges.count - 1; i < j; i++, j--) {
         struct edge swap = cycle->edges.items[i];
         cycle->edges.items[i] = cycle->edges.items[j];
@@ -117,9 +149,14 @@ static bool run(struct search *search, struct cycle *cycle) {
     graph->visits.count = 0;
     struct visit first = {.by = {.to = search->start}};
     vector_push(&graph->visits, first);
+
     for (; search->at < graph->visits.count; search->at++) {
         const struct visit *from = &graph->visits.items[search->at];
-        (follows_rw(search->sort, from->state) ? graph_edges : graph_flow_edges)(graph, from->by.to, visit, search);
+        if (follows_rw(search->sort, from->state)) {
+            graph_edges(graph, from->by.to, visit, search);
+        } else {
+            graph_flow_edges(graph, from->by.to, visit, search);
+        }
         if (search->found) {
             follow_parents(search, cycle);
             return true;
@@ -141,6 +178,7 @@ enum flaw cycle_classify(struct graph *graph, struct node *start, struct cycle *
                   {CYCLE_SINGLE, FLAW_G_SINGLE},
                   {CYCLE_ITEMS, FLAW_G2_ITEM},
                   {CYCLE_ANY, FLAW_G2}};
+
     for (size_t i = 0; i < sizeof stages / sizeof stages[0]; i++) {
         struct search search = {.graph = graph, .start = start, .sort = stages[i].sort};
         if (run(&search, cycle)) {
@@ -153,33 +191,50 @@ enum flaw cycle_classify(struct graph *graph, struct node *start, struct cycle *
     return FLAW_COUNT;
 }
 
-enum flaw cycle_flaw(const struct cycle *cycle) {
-    size_t rw = 0, predicates = 0, wr = 0;
+static size_t count_edges(const struct cycle *cycle, enum edge_kind kind) {
+    size_t count = 0;
     for (size_t i = 0; i < cycle->edges.count; i++) {
-        rw += is_rw(cycle->edges.items[i].kind);
-        predicates += cycle->edges.items[i].kind == EDGE_RW_PREDICATE;
-        wr += cycle->edges.items[i].kind == EDGE_WR;
+        if (cycle->edges.items[i].kind == kind) {
+            count++;
+        }
     }
+    return count;
+}
+
+enum flaw cycle_flaw(const struct cycle *cycle) {
+    size_t predicates = count_edges(cycle, EDGE_RW_PREDICATE);
+    size_t rw = count_edges(cycle, EDGE_RW) + predicates;
     if (rw == 0) {
-        return wr == 0 ? FLAW_G0 : FLAW_G1C;
+        return count_edges(cycle, EDGE_WR) == 0 ? FLAW_G0 : FLAW_G1C;
     }
-    return rw == 1 ? FLAW_G_SINGLE : predicates == 0 ? FLAW_G2_ITEM : FLAW_G2;
+    if (rw == 1) {
+        return FLAW_G_SINGLE;
+    }
+    return predicates == 0 ? FLAW_G2_ITEM : FLAW_G2;
+}
+
+static bool is_on_one_row(const struct cycle *cycle) {
+    const struct edge *edges = cycle->edges.items;
+    for (size_t i = 1; i < cycle->edges.count; i++) {
+        if (edges[i].table != edges[0].table || edges[i].key != edges[0].key) {
+            return false;
+        }
+    }
+    return true;
 }
 
 enum flaw cycle_nickname(const struct cycle *cycle) {
-    const struct edge *edges = cycle->edges.items;
-    size_t count = cycle->edges.count, rw = 0, ww = 0;
-    bool one_row = true;
-    for (size_t i = 0; i < count; i++) {
-        if (edges[i].kind == EDGE_RW_PREDICATE) {
-            return FLAW_PHANTOM;
-        }
-        rw += edges[i].kind == EDGE_RW;
-        ww += edges[i].kind == EDGE_WW;
-        one_row = one_row && edges[i].table == edges[0].table && edges[i].key == edges[0].key;
+    if (count_edges(cycle, EDGE_RW_PREDICATE) > 0) {
+        return FLAW_PHANTOM;
     }
-    if (rw == 1 && ww == count - 1 && one_row) {
+
+    size_t length = cycle->edges.count;
+    size_t rw = count_edges(cycle, EDGE_RW);
+    if (rw == 1 && count_edges(cycle, EDGE_WW) == length - 1 && is_on_one_row(cycle)) {
         return FLAW_LOST_UPDATE;
     }
-    return count == 2 && rw == 2 && !one_row ? FLAW_WRITE_SKEW : FLAW_COUNT;
+    if (length == 2 && rw == 2 && !is_on_one_row(cycle)) {
+        return FLAW_WRITE_SKEW;
+    }
+    return FLAW_COUNT;
 }

@@ -1,5 +1,7 @@
 #include "sim/core/certifier/graph.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/core/certifier/notes.h"
 
@@ -34,6 +36,7 @@ void graph_free(struct graph *graph) {
             free_vectors(node);
         }
     }
+
     chains_free(&graph->chains);
     recent_free(&graph->recent);
     pool_free(&graph->nodes);
@@ -52,6 +55,37 @@ static inline void prefetch_node(const struct node *node) {
     }
 }
 
+/* Empties a recycled node. Its vectors keep their memory. */
+static inline void reset_node(struct node *node) {
+    node->state = NODE_ACTIVE;
+    node->seq = node->snapshot_seq = node->statement_seq = 0;
+    node->end_ns = 0;
+    node->statement_from = 0;
+
+    node->held = false;
+    node->indexed = false;
+    node->leads_back = false;
+    node->reads_later = false;
+    node->has_notes = false;
+    node->seen_dirty = false;
+    node->reads_dirty = false;
+    node->reads_dead = false;
+    node->has_snapshot = false;
+    node->asks_chains = false;
+
+    node->counted = node->owed = node->broke = false;
+    node->named = 0;
+
+    node->accesses.is_noted = false;
+    node->accesses.count = 0;
+    node->accesses.updates.count = 0;
+    node->assignments.count = 0;
+    node->installs.count = 0;
+    node->scans.count = 0;
+    node->waiting.count = 0;
+    node->rereads.count = 0;
+}
+
 struct node *graph_node(struct graph *graph) {
     struct node *node = graph->free_nodes;
     if (node == NULL) {
@@ -60,24 +94,13 @@ struct node *graph_node(struct graph *graph) {
         read_list_reserve(&node->accesses, READS_FIRST);
         return node;
     }
+
     graph->free_nodes = node->next;
     prefetch_node(node->next != NULL ? node->next : node);
     mem_prefetch(node->accesses.items, node);
     mem_prefetch(node->accesses.updates.items, node);
-    node->snapshot_seq = node->seq = 0;
-    node->end_ns = 0;
-    node->state = NODE_ACTIVE;
-    node->held = node->indexed = node->leads_back = node->reads_later = node->has_notes = false;
-    node->seen_dirty = node->reads_dirty = node->reads_dead = false;
-    node->counted = node->owed = node->broke = false;
-    node->has_snapshot = node->asks_chains = false;
-    node->named = 0;
-    node->assignments.count = 0;
-    node->statement_from = 0;
-    node->statement_seq = 0;
-    node->accesses.updates.count = 0;
-    node->accesses.is_noted = false;
-    node->accesses.count = node->installs.count = node->scans.count = node->waiting.count = node->rereads.count = 0;
+
+    reset_node(node);
     return node;
 }
 
@@ -133,7 +156,8 @@ void graph_link_all(struct graph *graph) {
     for (struct node *node = graph->unlinked; node != NULL; node = node->next) {
         graph_unfold(node);
         for (size_t i = 0; i < node->installs.count; i++) {
-            CHECK(chains_link(&graph->chains, &node->installs.items[i]));
+            bool is_newest = chains_link(&graph->chains, &node->installs.items[i]);
+            CHECK(is_newest);
         }
     }
     graph->unlinked = NULL;
@@ -142,8 +166,8 @@ void graph_link_all(struct graph *graph) {
 uint64_t graph_earliest_above(const struct node *node) {
     uint64_t seq = node->seq;
     for (size_t i = 0; i < node->installs.count; i++) {
-        for (const struct install *at = &node->installs.items[i]; at->is_beneath && (at = at->newer) != NULL;) {
-            seq = at->writer_seq < seq ? at->writer_seq : seq;
+        for (const struct install *at = &node->installs.items[i]; at->is_beneath && at->newer != NULL; at = at->newer) {
+            seq = MIN(seq, at->newer->writer_seq);
         }
     }
     return seq;
@@ -159,40 +183,49 @@ static void unlink_install(struct graph *graph, struct install *install) {
 
 /* ---- Committed nodes ---- */
 
+static inline void join_scanners(struct graph *graph, struct node *node) {
+    for (size_t i = 0; i < node->scans.count; i++) {
+        const struct graph_scan *scan = &node->scans.items[i];
+        graph->has_conditions |= scan->condition.operator!= CONDITION_TRUE || scan->also.operator!= CONDITION_TRUE;
+        graph->has_index_scans |= scan->uses_index;
+    }
+
+    predicate_group(node);
+    graph->has_spans |= node->spans.count > 0;
+    node->traversals.count = 0;
+
+    node->scan_next = NULL;
+    node->scan_previous = graph->scanners.last;
+    if (graph->scanners.last != NULL) {
+        graph->scanners.last->scan_next = node;
+    } else {
+        graph->scanners.first = node;
+    }
+    graph->scanners.last = node;
+}
+
 void graph_add(struct graph *graph, struct node *node, bool is_linked) {
     if (graph->kept * 2 > graph->recent.count) {
         recent_grow(&graph->recent);
     }
     recent_add(&graph->recent, node->id, node->seq);
+
     node->first_target = node->seq;
     node_list_append(&graph->committed, node);
     graph->kept++;
     if (node->seq - node->begin_seq > graph->span_max) {
         graph->span_max = node->seq - node->begin_seq;
     }
+
     if (graph->unlinked == NULL && !is_linked) {
         graph->unlinked = node;
     }
     if (graph->unindexed == NULL) {
         graph->unindexed = node;
     }
+
     if (node->scans.count > 0) {
-        for (size_t i = 0; i < node->scans.count; i++) {
-            const struct graph_scan *scan = &node->scans.items[i];
-            graph->has_conditions |= scan->condition.operator!= CONDITION_TRUE || scan->also.operator!= CONDITION_TRUE;
-            graph->has_index_scans |= scan->uses_index;
-        }
-        predicate_group(node);
-        graph->has_spans |= node->spans.count > 0;
-        node->traversals.count = 0;
-        node->scan_next = NULL;
-        node->scan_previous = graph->scanners.last;
-        if (graph->scanners.last != NULL) {
-            graph->scanners.last->scan_next = node;
-        } else {
-            graph->scanners.first = node;
-        }
-        graph->scanners.last = node;
+        join_scanners(graph, node);
     }
 }
 
@@ -250,6 +283,7 @@ ALWAYS_INLINE void forget(struct graph *graph, struct node *node) {
     if (graph->unindexed == node) {
         graph->unindexed = node->next;
     }
+
     node_list_remove(&graph->committed, node);
     graph->kept--;
     graph_recycle(graph, node);
@@ -261,6 +295,7 @@ ALWAYS_INLINE void edges_of_installs(struct graph *graph, struct node *node, edg
     if (graph->paused_seq > 0 && node->state == NODE_COMMITTED) {
         graph_resume(graph, node);
     }
+
     for (size_t i = 0; i < node->installs.count; i++) {
         const struct install *install = &node->installs.items[i];
         struct edge edge = {.from = node, .table = install->table, .key = install->key};
@@ -288,12 +323,20 @@ void graph_flow_edges(struct graph *graph, struct node *node, edge_visitor *visi
 ALWAYS_INLINE void edges_of_reads(struct graph *graph, struct node *node, uint64_t since, edge_visitor *visit,
                                   void *context) {
     size_t count = node->accesses.count;
-    for (size_t i = 0, next = 0; (i = notes_next_overtaken(graph, node, i, count, since)) < count; i++) {
+    size_t next_install = 0;
+    for (size_t i = 0; i < count; i++) {
+        i = notes_next_overtaken(graph, node, i, count, since);
+        if (i == count) {
+            break;
+        }
+
         const struct read *access = &node->accesses.items[i];
-        if (!read_counts(access) || graph_own_after(graph, node, access, &next) != NULL) {
+        if (!read_counts(access) || graph_own_after(graph, node, access, &next_install) != NULL) {
             continue;
         }
-        struct install *seen, *after = chains_after(&graph->chains, access, &seen);
+
+        struct install *seen;
+        struct install *after = chains_after(&graph->chains, access, &seen);
         if (after != NULL && after->writer != node) {
             struct edge edge = {.from = node,
                                 .to = after->writer,
@@ -343,10 +386,13 @@ static void mark_reachable(struct graph *graph, struct node **unmarked) {
             edges_of_reads(graph, graph->visits.items[i].by.to, UINT64_MAX, mark, graph);
         }
     }
-    while ((*unmarked = last_unmarked(graph, *unmarked)) != NULL && graph->visits.count > 0) {
+
+    *unmarked = last_unmarked(graph, *unmarked);
+    while (*unmarked != NULL && graph->visits.count > 0) {
         struct node *node = graph->visits.items[--graph->visits.count].by.to;
         if ((*unmarked)->seq >= node->first_target || graph->has_late_edges) {
             graph_edges(graph, node, mark, graph);
+            *unmarked = last_unmarked(graph, *unmarked);
         }
     }
     graph->visits.count = 0;
@@ -371,12 +417,14 @@ static void mark_closed(struct graph *graph, struct node *first_open, uint64_t c
     struct node *unmarked = first_open != NULL ? first_open->previous : graph->committed.last;
     uint64_t paused_seq = graph->paused_seq; /* the traversals of open nodes stay paused */
     graph->sweep_seq = closed_seq;
+
     for (struct node *node = first_open; node != NULL && unmarked != NULL; node = node->next) {
         if (node->leads_back || graph->has_late_edges) {
             graph_edges(graph, node, mark, graph);
             mark_reachable(graph, &unmarked);
         }
     }
+
     if (unmarked != NULL && graph->keeps_sources) {
         mark_sources(graph, unmarked);
     }
@@ -389,6 +437,7 @@ static void mark_closed(struct graph *graph, struct node *first_open, uint64_t c
 static size_t mark_from_open(struct graph *graph, uint64_t closed_seq) {
     graph->search++;
     graph->visits.count = 0;
+
     size_t open = 0;
     struct node *first_open = NULL;
     bool leads_back = false;
@@ -398,7 +447,9 @@ static size_t mark_from_open(struct graph *graph, uint64_t closed_seq) {
         first_open = node;
         open++;
     }
-    if ((leads_back && open < graph->kept) || graph->has_late_edges) {
+
+    bool may_reach_closed = leads_back && open < graph->kept;
+    if (may_reach_closed || graph->has_late_edges) {
         graph_index(graph);
         mark_closed(graph, first_open, closed_seq);
     }
@@ -416,7 +467,8 @@ static __attribute__((noinline)) void sweep(struct graph *graph, uint64_t closed
             forget(graph, node);
         }
     }
-    size_t closed_max = open * CLOSED_PER_OPEN > CLOSED_MIN ? open * CLOSED_PER_OPEN : CLOSED_MIN;
+
+    size_t closed_max = MAX(open * CLOSED_PER_OPEN, CLOSED_MIN);
     while (graph->kept - open > closed_max) {
         struct node *oldest = graph->committed.first;
         CHECK(oldest != NULL);
@@ -428,10 +480,13 @@ static __attribute__((noinline)) void sweep(struct graph *graph, uint64_t closed
 }
 
 void graph_prune(struct graph *graph, uint64_t closed_seq) {
-    struct node *first;
-    while ((first = graph->committed.first) != NULL && first->seq <= closed_seq && !first->held) {
+    for (struct node *first = graph->committed.first; first != NULL; first = graph->committed.first) {
+        if (first->seq > closed_seq || first->held) {
+            break;
+        }
         forget(graph, first);
     }
+
     if (graph->kept > graph->least.sweep_nodes && graph->kept > graph->sweep_at) {
         sweep(graph, closed_seq);
     }

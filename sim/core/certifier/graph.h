@@ -95,10 +95,20 @@ struct graph_scan {
     uint16_t table;
 };
 
+static inline bool graph_scan_is_covered(const struct graph_scan *scan) {
+    return !scan->has_unvisited && !scan->has_peeks;
+}
+
 /* Whether the keys first .. last directly follow or precede the scan's range in `table`. */
 static inline bool graph_scan_adjoins(const struct graph_scan *scan, uint16_t table, int64_t first, int64_t last) {
-    return scan->table == table &&
-           ((first > scan->last && first - 1 == scan->last) || (last < scan->first && last + 1 == scan->first));
+    if (scan->table != table) {
+        return false;
+    }
+
+    /* The first comparisons prevent an overflow. */
+    bool follows = first > scan->last && first - 1 == scan->last;
+    bool precedes = last < scan->first && last + 1 == scan->first;
+    return follows || precedes;
 }
 
 /* Consecutive scans of a node whose ranges adjoin, from the first to the last one with unvisited keys. SQL reads a range
@@ -176,8 +186,8 @@ struct node {
     struct node *whole;       /* in a branch: the node of the whole attempt; otherwise NULL */
     struct node *next_branch; /* the attempt starts the list of its branches */
     uint64_t published_seq;   /* for a scan of the current statement */
-    uint64_t snapshot_id,
-        answer_id; /* the highest attempt id at the first statement and at the answer, or UINT64_MAX */
+    /* The highest attempt id at the first statement and at the answer, or UINT64_MAX. */
+    uint64_t snapshot_id, answer_id;
     uint64_t rank; /* rank.c */
     int64_t answer_ns, ended_ns;
     uint32_t site;
@@ -283,8 +293,9 @@ static inline struct install *graph_own_after(const struct graph *graph, struct 
     if (*next == node->installs.count || graph->chains.gaps > 0 || node->state != NODE_COMMITTED) {
         return NULL;
     }
+
     struct install *own = &node->installs.items[*next];
-    if (own->key != access->key || own->table != access->table) {
+    if (!install_is_of(own, access->table, access->key)) {
         return NULL;
     }
     ++*next;

@@ -72,6 +72,7 @@ static bool loses_update(const struct cycle *cycle) {
     size_t count = cycle->edges.count;
     const struct edge *into_reader = NULL;
     uint32_t updated = 0;
+
     for (size_t i = 0; i < count; i++) {
         if (edges[i].table != edges[0].table || edges[i].key != edges[0].key) {
             return false;

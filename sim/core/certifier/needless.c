@@ -17,6 +17,7 @@
  * Only a node that began before the abort has an edge to a refused attempt. So once the searches have visited as many
  * nodes as the graph has, one pass finds the earliest begin that each node reaches, and the searches skip the rest. */
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "sim/core/certifier/certifier.h"
 #include "sim/core/certifier/certifier_private.h"
@@ -30,6 +31,7 @@ void certifier_would_install(struct certifier *certifier, struct node *txn, cons
                             .table = install->table,
                             .before_absent = install->before_absent,
                             .after_absent = install->after_absent};
+
     if (install->behind == 0 && install->before_absent) {
         graph_link_all(&certifier->graph);
         entry.behind = chains_writer_beneath(&certifier->graph.chains, install->table, install->key, 0);
@@ -45,6 +47,7 @@ void needless_keep(struct certifier *certifier, struct node *node) {
     node->state = NODE_ABORTED;
     node->seq = ++certifier->seq;
     node->judged_after = certifier->latest_id;
+
     if (certifier->refused.first == NULL || node->begin_seq < certifier->refused_begin_seq) {
         certifier->refused_begin_seq = node->begin_seq;
     }
@@ -85,6 +88,7 @@ static bool is_overwritten(struct graph *graph, const struct node *node, const s
             return true;
         }
     }
+
     for (size_t i = 0; i < refused->installs.count; i++) {
         if (predicate_would_change(graph, node, &refused->installs.items[i])) {
             return true;
@@ -113,25 +117,33 @@ static void store_incoming(void *context, const struct edge *edge) {
 }
 
 static int by_begin(const void *left, const void *right) {
-    const struct node *a = *(struct node *const *)left, *b = *(struct node *const *)right;
-    return (a->begin_seq > b->begin_seq) - (a->begin_seq < b->begin_seq);
+    const struct node *a = *(struct node *const *)left;
+    const struct node *b = *(struct node *const *)right;
+    if (a->begin_seq != b->begin_seq) {
+        return a->begin_seq < b->begin_seq ? -1 : 1;
+    }
+    return 0;
 }
 
 /* Follows the edges backwards from each node, in the order of their begins. The first visit of a node is final. */
 static void find_earliest_begins(struct graph *graph) {
-    VECTOR(struct node *) nodes = {0}, stack = {0};
+    VECTOR(struct node *) nodes = {0};
     for (struct node *node = graph->committed.first; node != NULL; node = node->next) {
         node->last_incoming = SIZE_MAX;
         node->earliest_begin_seq = UINT64_MAX;
         vector_push(&nodes, node);
     }
+
     graph->visits.count = 0;
     for (size_t i = 0; i < nodes.count; i++) {
         graph_edges(graph, nodes.items[i], store_incoming, graph);
     }
+
     if (nodes.count > 1) {
         qsort(nodes.items, nodes.count, sizeof(struct node *), by_begin);
     }
+
+    VECTOR(struct node *) stack = {0};
     for (size_t i = 0; i < nodes.count; i++) {
         vector_push(&stack, nodes.items[i]);
         while (stack.count > 0) {
@@ -139,12 +151,14 @@ static void find_earliest_begins(struct graph *graph) {
             if (node->earliest_begin_seq != UINT64_MAX) {
                 continue;
             }
+
             node->earliest_begin_seq = nodes.items[i]->begin_seq;
             for (size_t at = node->last_incoming; at != SIZE_MAX; at = graph->visits.items[at].parent) {
                 vector_push(&stack, graph->visits.items[at].by.from);
             }
         }
     }
+
     vector_free(&nodes);
     vector_free(&stack);
 }
@@ -163,6 +177,7 @@ static void reach(void *context, const struct edge *edge) {
     if (search->knows_begins && edge->to->earliest_begin_seq >= search->refused->seq) {
         return;
     }
+
     bool own = edge->from == search->refused && own_of(search->refused, edge->table, edge->key) != NULL;
     if (!own && edge->to->marks[0] != search->graph->search) {
         edge->to->marks[0] = search->graph->search;
@@ -179,6 +194,7 @@ static bool is_on_cycle(struct needless_search *search, struct node *refused) {
         find_earliest_begins(graph);
         search->knows_begins = true;
     }
+
     graph->search++;
     graph->visits.count = 0;
     graph_edges(graph, refused, reach, search);
@@ -192,23 +208,35 @@ static bool is_on_cycle(struct needless_search *search, struct node *refused) {
     return false;
 }
 
+static uint64_t earliest_begin(const struct node_list *list) {
+    uint64_t seq = UINT64_MAX;
+    for (const struct node *node = list->first; node != NULL; node = node->next) {
+        seq = MIN(seq, node->begin_seq);
+    }
+    return seq;
+}
+
 __attribute__((noinline)) void needless_judge(struct certifier *certifier) {
-    struct node *node;
     struct needless_search search = {.graph = &certifier->graph};
-    bool any = false;
-    while ((node = certifier->refused.first) != NULL &&
-           (certifier->active.first == NULL || certifier->active.first->id > node->judged_after)) {
-        certifier->counts.false_positives += !is_on_cycle(&search, node);
+    const struct node *oldest_running = certifier->active.first;
+    bool has_judged = false;
+    while (certifier->refused.first != NULL) {
+        struct node *node = certifier->refused.first;
+        bool overlaps_running = oldest_running != NULL && oldest_running->id <= node->judged_after;
+        if (overlaps_running) {
+            break;
+        }
+
+        if (!is_on_cycle(&search, node)) {
+            certifier->counts.false_positives++;
+        }
         search.visited += certifier->graph.visits.count;
         node_list_remove(&certifier->refused, node);
         graph_recycle(&certifier->graph, node);
-        any = true;
+        has_judged = true;
     }
-    if (any && certifier->refused.first != NULL) {
-        certifier->refused_begin_seq = certifier->refused.first->begin_seq;
-        for (node = certifier->refused.first; node != NULL; node = node->next) {
-            certifier->refused_begin_seq =
-                node->begin_seq < certifier->refused_begin_seq ? node->begin_seq : certifier->refused_begin_seq;
-        }
+
+    if (has_judged && certifier->refused.first != NULL) {
+        certifier->refused_begin_seq = earliest_begin(&certifier->refused);
     }
 }

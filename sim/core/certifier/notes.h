@@ -18,12 +18,15 @@ static inline void notes_start(struct graph *graph, struct node *node) {
     if (!node->has_notes) {
         return;
     }
+
     if (graph->chains.linked_seq == NULL) {
         graph->chains.linked_seq = mem_new(CHAINS_SLOTS + 1, sizeof *graph->chains.linked_seq);
-        for (size_t slot = 0; slot <= CHAINS_SLOTS; slot++) {
-            graph->chains.linked_seq[slot] = slot == 0 ? UINT64_MAX : node->seq - 1;
+        graph->chains.linked_seq[0] = UINT64_MAX;
+        for (size_t slot = 1; slot <= CHAINS_SLOTS; slot++) {
+            graph->chains.linked_seq[slot] = node->seq - 1;
         }
     }
+
     read_list_reserve(&node->notes, node->accesses.capacity);
     memset(node->notes.items, 0, node->accesses.count * sizeof *node->notes.items);
 }
@@ -32,13 +35,19 @@ static inline void notes_start(struct graph *graph, struct node *node) {
 static inline struct install *notes_look_up(struct graph *graph, struct node *node, const struct read *access,
                                             struct install **seen) {
     size_t slot = chains_slot(access->table, access->key);
-    struct install *after = *seen = NULL;
-    if (graph->kept > 0 && graph->chains.linked_seq[slot] >= graph->committed.first->seq) {
+    struct install *after = NULL;
+    *seen = NULL;
+    bool may_have_chain = graph->kept > 0 && graph->chains.linked_seq[slot] >= graph->committed.first->seq;
+    if (may_have_chain) {
         after = chains_after(&graph->chains, access, seen);
     }
+
     if (after == NULL && graph->chains.gaps == 0) {
-        node->notes.items[access - node->accesses.items] =
-            (uint16_t)(slot << NOTE_SLOT_SHIFT | (*seen != NULL ? NOTE_HAS_SOURCE : 0));
+        size_t note = slot << NOTE_SLOT_SHIFT;
+        if (*seen != NULL) {
+            note |= NOTE_HAS_SOURCE;
+        }
+        node->notes.items[access - node->accesses.items] = (uint16_t)note;
     }
     return after;
 }
@@ -47,17 +56,28 @@ static inline struct install *notes_look_up(struct graph *graph, struct node *no
  * `to` if there is none before it. */
 static inline size_t notes_next_overtaken(const struct graph *graph, const struct node *node, size_t from, size_t to,
                                           uint64_t since) {
-    while (node->has_notes && from < to &&
-           graph->chains.linked_seq[node->notes.items[from] >> NOTE_SLOT_SHIFT] < since) {
-        from++;
+    if (!node->has_notes) {
+        return from;
+    }
+
+    for (; from < to; from++) {
+        size_t slot = node->notes.items[from] >> NOTE_SLOT_SHIFT;
+        if (graph->chains.linked_seq[slot] >= since) {
+            break;
+        }
     }
     return from;
 }
 
 /* Whether the graph may have the version that read `number` saw. */
 static inline bool notes_may_have_source(const struct graph *graph, const struct node *node, size_t number) {
-    return notes_next_overtaken(graph, node, number, number + 1, node->seq) == number ||
-           (node->notes.items[number] & NOTE_HAS_SOURCE) != 0;
+    if (!node->has_notes) {
+        return true;
+    }
+
+    uint16_t note = node->notes.items[number];
+    bool slot_has_changed = graph->chains.linked_seq[note >> NOTE_SLOT_SHIFT] >= node->seq;
+    return slot_has_changed || (note & NOTE_HAS_SOURCE) != 0;
 }
 
 #endif

@@ -3,12 +3,18 @@
  * A visited row is among the scan's accesses, with its version. An unvisited row was absent for all transactions
  * when the scan passed its key. That moment is the read of the next visited key, or the end of the scan.
  * A search of an index also omits rows that do not match. It passes all unvisited rows when the search ends. */
+#include <sys/param.h>
+
 #include "sim/core/certifier/notes.h"
 
 enum { BOUNDS_EVERY = 4 }; /* a walk down a chain tests the bounds of values once in this many versions */
 
 static bool leads_to_reread(const struct graph_scan *scan, int64_t value) {
-    for (size_t i = 0; scan->search != 0 && i < scan->rereads->count; i++) {
+    if (scan->search == 0) {
+        return false;
+    }
+
+    for (size_t i = 0; i < scan->rereads->count; i++) {
         if (scan->rereads->items[i].key == value && scan->rereads->items[i].search == scan->search) {
             return true;
         }
@@ -17,13 +23,17 @@ static bool leads_to_reread(const struct graph_scan *scan, int64_t value) {
 }
 
 static bool member(const struct graph_scan *scan, int64_t key, int64_t value, bool absent) {
-    return !absent && condition_holds(&scan->condition, key, value) && condition_holds(&scan->also, key, value) &&
+    if (absent) {
+        return false;
+    }
+    return condition_holds(&scan->condition, key, value) && condition_holds(&scan->also, key, value) &&
            !leads_to_reread(scan, value);
 }
 
 bool predicate_changes(const struct graph_scan *scan, const struct install *install) {
-    return member(scan, install->key, install->before, install->before_absent) !=
-           member(scan, install->key, install->after, install->after_absent);
+    bool matched = member(scan, install->key, install->before, install->before_absent);
+    bool matches = member(scan, install->key, install->after, install->after_absent);
+    return matched != matches;
 }
 
 /* Whether the condition can hold for this version or an older one. It may err towards true. */
@@ -34,22 +44,30 @@ static bool may_have_held(struct condition condition, const struct install *inst
     if (condition.of_id) {
         return condition_holds(&condition, install->key, 0);
     }
+
+    /* With a modulus, the condition compares the remainder, so the bounds become those of the remainder. */
     int64_t low = install->low, high = install->high;
     if (condition.modulus > 0) {
         bool is_own_remainder = low >= 0 && high < condition.modulus;
-        low = is_own_remainder ? low : 0;
-        high = is_own_remainder ? high : condition.modulus - 1;
+        if (!is_own_remainder) {
+            low = 0;
+            high = condition.modulus - 1;
+        }
         condition.modulus = 0;
     }
+
     if (low == high) {
         return condition_holds(&condition, install->key, low);
     }
-    return !condition_narrow(&condition, &low, &high) || low <= high;
+    bool gives_range = condition_narrow(&condition, &low, &high);
+    return !gives_range || low <= high;
 }
 
 static bool in_range(const struct graph_scan *scan, const struct install *install) {
-    return install->table == scan->table && install->site == scan->site && scan->first <= install->key &&
-           install->key <= scan->last;
+    if (install->table != scan->table || install->site != scan->site) {
+        return false;
+    }
+    return scan->first <= install->key && install->key <= scan->last;
 }
 
 bool predicate_concerns(const struct node *node, const struct install *install) {
@@ -77,8 +95,10 @@ static size_t place_of(const struct node *node, const struct graph_scan *scan, i
 
 /* Whether the scan can have seen this version without visiting its row. */
 static bool can_omit(const struct graph_scan *scan, const struct install *install) {
-    return scan->uses_index ? !member(scan, install->key, install->after, install->after_absent)
-                            : install->after_absent;
+    if (scan->uses_index) {
+        return !member(scan, install->key, install->after, install->after_absent);
+    }
+    return install->after_absent;
 }
 
 /* Whether this version or an older one made the row match while the scan was running. */
@@ -96,12 +116,23 @@ static bool all_after(const struct install *install, uint64_t seq) {
     return install->writer->seq > seq && !install->is_beneath;
 }
 
+/* The latest commit at the time when the scan passed the keys between its reads `place` - 1 and `place`. */
+static inline uint64_t seq_at_gap(const struct node *node, const struct graph_scan *scan, size_t place) {
+    if (scan->unordered) {
+        return scan->end_seq;
+    }
+    if (scan->backwards) {
+        return place > scan->from ? node->accesses.items[place - 1].seq : scan->end_seq;
+    }
+    return place < scan->to ? node->accesses.items[place].seq : scan->end_seq;
+}
+
 /* Sets *passed to the latest commit at the time when the scan passed the row. Returns false if it visited the row. */
 static bool passed_at(const struct node *node, const struct graph_scan *scan, int64_t key, uint64_t *passed) {
     size_t place = place_of(node, scan, key);
-    bool reads_on = !scan->unordered && (scan->backwards ? place > scan->from : place < scan->to);
-    *passed = reads_on ? node->accesses.items[place - scan->backwards].seq : scan->end_seq;
-    return scan->has_unvisited && (place == scan->to || node->accesses.items[place].key != key);
+    *passed = seq_at_gap(node, scan, place);
+    bool was_visited = place != scan->to && node->accesses.items[place].key == key;
+    return scan->has_unvisited && !was_visited;
 }
 
 enum passing { PASSING_OLDER, PASSING_SEEN, PASSING_MISSED };
@@ -115,12 +146,16 @@ static enum passing passing_of(const struct graph_scan *scan, const struct insta
             return PASSING_OLDER;
         }
     }
+
     if (install->writer->seq > passed || !can_omit(scan, install)) {
         return PASSING_MISSED;
     }
     /* If the row entered and left during a distributed scan, the scan may have passed it before or after. That gives
      * no edge. */
-    return scan->distributed && entered_during(scan, install) ? PASSING_OLDER : PASSING_SEEN;
+    if (scan->distributed && entered_during(scan, install)) {
+        return PASSING_OLDER;
+    }
+    return PASSING_SEEN;
 }
 
 static bool was_missed(const struct node *node, const struct graph_scan *scan, const struct install *install) {
@@ -135,10 +170,15 @@ static bool keeps_match(const struct graph_scan *scan, const struct install *ins
 /* Whether this version lowered the value of a row that an index search missed, although the row matched throughout.
  * The search saw the old entry deleted, but not the new entry. So it has edges from and to the writer. */
 static bool moved_behind(const struct node *node, const struct graph_scan *scan, const struct install *install) {
-    if (!scan->uses_index || install->writer->seq <= scan->start_seq || install->writer->seq > scan->end_seq ||
-        !in_range(scan, install) || install->after >= install->before) {
+    if (!scan->uses_index || !in_range(scan, install)) {
         return false;
     }
+    bool is_during_scan = install->writer->seq > scan->start_seq && install->writer->seq <= scan->end_seq;
+    bool lowers_value = install->after < install->before;
+    if (!is_during_scan || !lowers_value) {
+        return false;
+    }
+
     for (const struct install *at = install; at != NULL && at->writer->seq > scan->start_seq; at = at->older) {
         if (!keeps_match(scan, at)) {
             return false;
@@ -150,13 +190,17 @@ static bool moved_behind(const struct node *node, const struct graph_scan *scan,
 /* For a visited row that did not match: visits the edge to the first later version that matches. */
 static void edge_of_peek(struct graph *graph, struct node *node, const struct graph_scan *scan,
                          const struct read *access, edge_visitor *visit, void *context) {
-    struct install *seen, *after = chains_after(&graph->chains, access, &seen);
-    while (after != NULL && (after->writer == node || !predicate_changes(scan, after))) {
-        after = after->newer;
+    struct install *seen;
+    struct install *after = chains_after(&graph->chains, access, &seen);
+    for (; after != NULL; after = after->newer) {
+        if (after->writer != node && predicate_changes(scan, after)) {
+            break;
+        }
     }
     if (after == NULL) {
         return;
     }
+
     struct edge edge = {
         .from = node, .to = after->writer, .kind = EDGE_RW_PREDICATE, .table = scan->table, .key = access->key};
     visit(context, &edge);
@@ -167,17 +211,25 @@ void predicate_group(struct node *node) {
     node->spans.count = 0;
     for (uint32_t i = 0; i < node->scans.count; i++) {
         const struct graph_scan *scan = &node->scans.items[i];
-        span = i > 0 && graph_scan_adjoins(scan - 1, scan->table, scan->first, scan->last) ? span : NULL;
+        bool adjoins_previous = i > 0 && graph_scan_adjoins(scan - 1, scan->table, scan->first, scan->last);
+        if (!adjoins_previous) {
+            span = NULL;
+        }
         if (!scan->has_unvisited || scan->first > scan->last) {
             continue;
         }
+
         if (span == NULL) {
             span = vector_add(&node->spans);
-            *span = (struct scan_span){scan->first, scan->last, scan->published_seq, .from = i, .table = scan->table};
+            *span = (struct scan_span){.first = scan->first,
+                                       .last = scan->last,
+                                       .published_seq = scan->published_seq,
+                                       .from = i,
+                                       .table = scan->table};
         }
-        span->first = scan->first < span->first ? scan->first : span->first;
-        span->last = scan->last > span->last ? scan->last : span->last;
-        span->published_seq = scan->published_seq < span->published_seq ? scan->published_seq : span->published_seq;
+        span->first = MIN(span->first, scan->first);
+        span->last = MAX(span->last, scan->last);
+        span->published_seq = MIN(span->published_seq, scan->published_seq);
         span->to = i + 1;
     }
 }
@@ -191,7 +243,11 @@ static void list_in_span(struct graph *graph, const struct node *node, const str
     graph->in_span.count = 0;
     for (const struct node *other = graph->committed.last; other != NULL && other->seq > span->published_seq;
          other = other->previous) {
-        for (size_t i = 0; other != node && i < other->installs.count; i++) {
+        if (other == node) {
+            continue;
+        }
+
+        for (size_t i = 0; i < other->installs.count; i++) {
             if (in_span(span, &other->installs.items[i])) {
                 vector_push(&graph->in_span, &other->installs.items[i]);
             }
@@ -201,9 +257,13 @@ static void list_in_span(struct graph *graph, const struct node *node, const str
 
 /* Whether this version deleted a row that had entered the range during the scan, and that the scan did not visit. */
 static bool is_fleeting(const struct node *node, const struct graph_scan *scan, const struct install *install) {
+    if (!install->after_absent || !in_range(scan, install)) {
+        return false;
+    }
+
     uint64_t passed;
-    return install->after_absent && in_range(scan, install) && passed_at(node, scan, install->key, &passed) &&
-           install->writer->seq <= passed && entered_during(scan, install);
+    return passed_at(node, scan, install->key, &passed) && install->writer->seq <= passed &&
+           entered_during(scan, install);
 }
 
 /* Visits the rw edges for rows that the scan did not visit. It can have missed only versions published since it
@@ -215,9 +275,12 @@ static void edges_of_missed(struct graph *graph, struct node *node, const struct
         if (scan->distributed && node->level < CERTIFIER_SI && is_fleeting(node, scan, install)) {
             graph->has_fleeting_rows = true;
         }
-        if (in_range(scan, install) && install->writer->seq > scan->published_seq &&
-            ((predicate_changes(scan, install) && was_missed(node, scan, install)) ||
-             moved_behind(node, scan, install))) {
+        if (!in_range(scan, install) || install->writer->seq <= scan->published_seq) {
+            continue;
+        }
+
+        bool is_missed_change = predicate_changes(scan, install) && was_missed(node, scan, install);
+        if (is_missed_change || moved_behind(node, scan, install)) {
             struct edge edge = {.from = node,
                                 .to = install->writer,
                                 .kind = EDGE_RW_PREDICATE,
@@ -228,18 +291,30 @@ static void edges_of_missed(struct graph *graph, struct node *node, const struct
     }
 }
 
-void predicate_edges(struct graph *graph, struct node *node, edge_visitor *visit, void *context) {
-    for (size_t i = 0, spans = 0; i < node->scans.count; i++) {
-        const struct graph_scan *scan = &node->scans.items[i];
-        for (size_t j = scan->from;
-             scan->has_peeks && (j = notes_next_overtaken(graph, node, j, scan->to, node->seq)) < scan->to; j++) {
-            const struct read *access = &node->accesses.items[j];
-            if (read_is_committed_peek(access)) {
-                edge_of_peek(graph, node, scan, access, visit, context);
-            }
+static inline void edges_of_peeks(struct graph *graph, struct node *node, const struct graph_scan *scan,
+                                  edge_visitor *visit, void *context) {
+    size_t i = notes_next_overtaken(graph, node, scan->from, scan->to, node->seq);
+    while (i < scan->to) {
+        const struct read *access = &node->accesses.items[i];
+        if (read_is_committed_peek(access)) {
+            edge_of_peek(graph, node, scan, access, visit, context);
         }
-        if (spans < node->spans.count && node->spans.items[spans].from == i) {
-            list_in_span(graph, node, &node->spans.items[spans++]);
+        i = notes_next_overtaken(graph, node, i + 1, scan->to, node->seq);
+    }
+}
+
+void predicate_edges(struct graph *graph, struct node *node, edge_visitor *visit, void *context) {
+    size_t next_span = 0;
+    for (size_t i = 0; i < node->scans.count; i++) {
+        const struct graph_scan *scan = &node->scans.items[i];
+        if (scan->has_peeks) {
+            edges_of_peeks(graph, node, scan, visit, context);
+        }
+
+        bool starts_span = next_span < node->spans.count && node->spans.items[next_span].from == i;
+        if (starts_span) {
+            list_in_span(graph, node, &node->spans.items[next_span]);
+            next_span++;
         }
         if (scan->has_unvisited && scan->first <= scan->last) {
             edges_of_missed(graph, node, scan, visit, context);
@@ -250,9 +325,11 @@ void predicate_edges(struct graph *graph, struct node *node, edge_visitor *visit
 struct install *predicate_last_change(const struct graph *graph, const struct graph_scan *scan, struct install *version,
                                       uint64_t floor, struct install **paused) {
     for (size_t steps = 1; version != NULL && !predicate_changes(scan, version); steps++) {
-        if (steps % BOUNDS_EVERY == 0 &&
-            !(may_have_held(scan->condition, version) && may_have_held(scan->also, version))) {
-            return NULL;
+        if (steps % BOUNDS_EVERY == 0) {
+            bool may_have_matched = may_have_held(scan->condition, version) && may_have_held(scan->also, version);
+            if (!may_have_matched) {
+                return NULL;
+            }
         }
         if (steps >= graph->least.pause_steps && version->writer->seq < floor) {
             *paused = version;
@@ -260,7 +337,9 @@ struct install *predicate_last_change(const struct graph *graph, const struct gr
         }
         version = version->older;
     }
-    return version != NULL && version->undecided == 0 ? version : NULL;
+
+    bool is_decided = version != NULL && version->undecided == 0;
+    return is_decided ? version : NULL;
 }
 
 struct install *predicate_source(struct graph *graph, const struct graph_scan *scan, const struct read *access,
@@ -278,10 +357,13 @@ bool predicate_passed_over(struct graph *graph, const struct node *node, const s
         if (!in_range(scan, install) || !predicate_changes(scan, install)) {
             continue;
         }
-        for (size_t j = place_of(node, scan, install->key); j < scan->to && node->accesses.items[j].key == install->key;
-             j++) {
-            if (predicate_source(graph, scan, &node->accesses.items[j], graph_earliest_above(install->writer)) ==
-                install) {
+
+        for (size_t j = place_of(node, scan, install->key); j < scan->to; j++) {
+            const struct read *access = &node->accesses.items[j];
+            if (access->key != install->key) {
+                break;
+            }
+            if (predicate_source(graph, scan, access, graph_earliest_above(install->writer)) == install) {
                 return true;
             }
         }
@@ -292,11 +374,15 @@ bool predicate_passed_over(struct graph *graph, const struct node *node, const s
 /* Whether this version is the last change before the scan that stopped its row from matching. Only for rows that the
  * scan did not visit. */
 static bool left_by(const struct node *scanner, const struct graph_scan *scan, const struct install *install) {
-    uint64_t passed;
-    if (install->undecided > 0 || !in_range(scan, install) || !predicate_changes(scan, install) ||
-        !passed_at(scanner, scan, install->key, &passed)) {
+    if (install->undecided > 0 || !in_range(scan, install) || !predicate_changes(scan, install)) {
         return false;
     }
+    uint64_t passed;
+    if (!passed_at(scanner, scan, install->key, &passed)) {
+        return false;
+    }
+
+    /* The scan must have seen this version, or a later one before the next change. */
     do {
         if (can_omit(scan, install) && passing_of(scan, install, passed) == PASSING_SEEN) {
             return true;
@@ -322,22 +408,27 @@ static bool saw_newer(struct graph *graph, const struct node *node, const struct
     size_t place = place_of(node, scan, install->key);
     const struct read *access = place < scan->to ? &node->accesses.items[place] : NULL;
     if (access != NULL && access->key == install->key) {
-        return access->kind == READ_OWN || access->pending || access->gone ||
-               chains_is_above(&graph->chains, access, install->behind);
+        bool is_uncommitted = access->pending || access->gone;
+        return access->kind == READ_OWN || is_uncommitted || chains_is_above(&graph->chains, access, install->behind);
     }
+
     uint64_t passed = access != NULL ? access->seq : scan->end_seq;
     const struct install *above = chains_newest(&graph->chains, install->table, install->key);
-    while (above != NULL && above->writer->id != install->behind && above->writer->seq > passed) {
-        above = above->older;
+    for (; above != NULL && above->writer->id != install->behind; above = above->older) {
+        if (above->writer->seq <= passed) {
+            return true;
+        }
     }
-    return above != NULL && above->writer->id != install->behind;
+    return false;
 }
 
 bool predicate_would_change(struct graph *graph, const struct node *node, const struct install *install) {
     for (size_t i = 0; i < node->scans.count; i++) {
         const struct graph_scan *scan = &node->scans.items[i];
-        if ((scan->has_unvisited || scan->has_peeks) && in_range(scan, install) && predicate_changes(scan, install) &&
-            !saw_newer(graph, node, scan, install)) {
+        if (graph_scan_is_covered(scan) || !in_range(scan, install)) {
+            continue;
+        }
+        if (predicate_changes(scan, install) && !saw_newer(graph, node, scan, install)) {
             return true;
         }
     }
@@ -345,7 +436,11 @@ bool predicate_would_change(struct graph *graph, const struct node *node, const 
 }
 
 static bool leads_to_deletion(const struct graph *graph, const struct install *install) {
-    while (graph->has_conditions && !install->after_absent && install->newer != NULL) {
+    if (!graph->has_conditions) {
+        return install->after_absent;
+    }
+
+    while (!install->after_absent && install->newer != NULL) {
         install = install->newer;
     }
     return install->after_absent;
@@ -367,11 +462,22 @@ static void seen_in_span(struct node *node, size_t first, struct node *scanner, 
     while (first < node->installs.count && !in_span(span, &node->installs.items[first])) {
         first++;
     }
-    for (size_t i = span->from; first < node->installs.count && i < span->to; i++) {
+    if (first == node->installs.count) {
+        return;
+    }
+
+    for (size_t i = span->from; i < span->to; i++) {
         const struct graph_scan *scan = &scanner->scans.items[i];
-        for (size_t j = first; scan->has_unvisited && j < node->installs.count; j++) {
+        if (!scan->has_unvisited) {
+            continue;
+        }
+
+        for (size_t j = first; j < node->installs.count; j++) {
             const struct install *install = &node->installs.items[j];
-            if (in_range(scan, install) && (left_by(scanner, scan, install) || moved_behind(scanner, scan, install))) {
+            if (!in_range(scan, install)) {
+                continue;
+            }
+            if (left_by(scanner, scan, install) || moved_behind(scanner, scan, install)) {
                 struct edge edge = {
                     .from = node, .to = scanner, .kind = EDGE_WR, .table = scan->table, .key = install->key};
                 visit(context, &edge);
@@ -385,9 +491,13 @@ void predicate_seen(struct graph *graph, struct node *node, edge_visitor *visit,
     if (!graph->has_spans || first == node->installs.count) {
         return;
     }
+
     struct node *scanner = graph_scanner_after(graph, graph_earliest_above(node));
     for (; scanner != NULL; scanner = scanner->scan_next) {
-        for (size_t i = 0; scanner != node && i < scanner->spans.count; i++) {
+        if (scanner == node) {
+            continue;
+        }
+        for (size_t i = 0; i < scanner->spans.count; i++) {
             seen_in_span(node, first, scanner, &scanner->spans.items[i], visit, context);
         }
     }

@@ -6,16 +6,21 @@
  *
  * Uncommitted versions can add edges between old nodes later. The first such case turns the ranks off. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/certifier/certifier_private.h"
 
-static uint64_t higher(uint64_t a, uint64_t b) { return a > b ? a : b; }
-
 void rank_start(struct graph *graph, struct node *node) {
     node->rank = node->seq;
-    graph->has_ranks &= node->waiting.count == 0;
+
+    if (node->waiting.count > 0) {
+        graph->has_ranks = false;
+    }
     for (size_t i = 0; i < node->installs.count; i++) {
-        graph->has_ranks &= node->installs.items[i].under == 0 && node->installs.items[i].undecided == 0;
+        const struct install *install = &node->installs.items[i];
+        if (install->under != 0 || install->undecided != 0) {
+            graph->has_ranks = false;
+        }
     }
 }
 
@@ -36,26 +41,55 @@ static size_t steps_before(const struct graph *graph, uint64_t seq) {
 /* No node that committed before `seq` has a higher rank than the result. */
 static uint64_t rank_before(const struct graph *graph, uint64_t seq) {
     size_t count = steps_before(graph, seq);
-    return higher(seq, count > 0 ? graph->rank_steps.items[count - 1].rank : 0);
+    if (count == 0) {
+        return seq;
+    }
+    return MAX(seq, graph->rank_steps.items[count - 1].rank);
 }
 
+/* Whether a scan of the reader depends on one of the writer's versions without having visited its row. */
+static inline bool saw_row_leave(const struct node *reader, const struct node *writer) {
+    for (size_t i = 0; i < writer->installs.count; i++) {
+        if (predicate_saw_leave(reader, &writer->installs.items[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The highest rank among the writers that the reader saw. */
 static uint64_t rank_of_writers(struct graph *graph, const struct node *reader) {
     uint64_t rank = 0;
     for (size_t i = 0; i < reader->accesses.count; i++) {
         struct install *seen;
         chains_after(&graph->chains, &reader->accesses.items[i], &seen);
-        rank = higher(rank, seen != NULL ? seen->writer->rank : 0);
-    }
-    for (const struct node *node = graph->committed.last; reader->scans.count > 0 && node != NULL;
-         node = node->previous) {
-        if (node->seq < rank && rank_before(graph, node->seq + 1) <= rank) {
-            break;
+        if (seen != NULL) {
+            rank = MAX(rank, seen->writer->rank);
         }
-        for (size_t i = 0; node->rank > rank && i < node->installs.count; i++) {
-            rank = predicate_saw_leave(reader, &node->installs.items[i]) ? node->rank : rank;
+    }
+    if (reader->scans.count == 0) {
+        return rank;
+    }
+
+    for (const struct node *node = graph->committed.last; node != NULL; node = node->previous) {
+        if (node->seq < rank && rank_before(graph, node->seq + 1) <= rank) {
+            break; /* neither this node nor an earlier one has a higher rank */
+        }
+        if (node->rank > rank && saw_row_leave(reader, node)) {
+            rank = node->rank;
         }
     }
     return rank;
+}
+
+/* Drops the older half of the steps if it bounds no kept node. */
+static inline void drop_old_steps(struct graph *graph) {
+    struct rank_step *steps = graph->rank_steps.items;
+    size_t half = graph->rank_steps.count / 2;
+    if (half > 0 && steps[half - 1].rank <= graph->committed.first->seq) {
+        graph->rank_steps.count -= half;
+        memmove(steps, steps + half, graph->rank_steps.count * sizeof *steps);
+    }
 }
 
 /* Keeps rank_before true after the node's rank has risen. */
@@ -63,22 +97,23 @@ static void add_step(struct graph *graph, const struct node *node) {
     if (node->rank <= rank_before(graph, node->seq + 1)) {
         return;
     }
-    size_t from = steps_before(graph, node->seq), to = from, count = graph->rank_steps.count;
+
+    /* The new step replaces the steps from .. to - 1, which come no earlier and are no higher. */
+    size_t count = graph->rank_steps.count;
+    size_t from = steps_before(graph, node->seq);
+    size_t to = from;
     while (to < count && graph->rank_steps.items[to].rank <= node->rank) {
         to++;
     }
+
     struct rank_step step = {.seq = node->seq, .rank = node->rank};
-    vector_push(&graph->rank_steps, step);
+    vector_push(&graph->rank_steps, step); /* makes room, in case it replaces none */
     struct rank_step *steps = graph->rank_steps.items;
     memmove(steps + from + 1, steps + to, (count - to) * sizeof *steps);
     steps[from] = step;
-    count = count + 1 - (to - from);
-    size_t half = count / 2;
-    if (half > 0 && steps[half - 1].rank <= graph->committed.first->seq) { /* these steps bound no kept node */
-        count -= half;
-        memmove(steps, steps + half, count * sizeof *steps);
-    }
-    graph->rank_steps.count = count;
+    graph->rank_steps.count = count + 1 - (to - from);
+
+    drop_old_steps(graph);
 }
 
 static void raise_target(void *context, const struct edge *edge) {
@@ -95,6 +130,7 @@ void rank_spread(struct graph *graph, struct node *node) {
     if (node->reads_past && node->installs.count == 0) {
         node->rank = rank_of_writers(graph, node);
     }
+
     graph_index(graph);
     graph->visits.count = 0;
     graph_edges(graph, node, raise_target, graph);

@@ -8,15 +8,21 @@
  *  1. A list of readers is sorted by `order`, highest first. A paused traversal keeps its number, so a pause does not change
  *     the order of edges, nor the cycle that a search finds.
  *  2. A traversal pauses at a commit before its scanner's commit, and no later than graph->paused_seq. */
+#include <sys/param.h>
+
 #include "sim/core/certifier/notes.h"
 
 ALWAYS_INLINE void add_reader(struct graph *graph, struct install *install, struct node *node, uint64_t order) {
-    struct reader *reader = pool_get(&graph->readers), **link = &install->readers;
-    while (order < graph->last_order && *link != NULL && (*link)->order > order) {
-        link = &(*link)->next;
+    struct reader *reader = pool_get(&graph->readers);
+    struct reader **link = &install->readers;
+    if (order < graph->last_order) { /* the newest reader needs no search */
+        while (*link != NULL && (*link)->order > order) {
+            link = &(*link)->next;
+        }
     }
     *reader = (struct reader){.next = *link, .node = node, .order = order};
     *link = reader;
+
     if (install->writer_seq > node->seq) {
         node->reads_later = true;
         install->writer->first_target = 0;
@@ -26,11 +32,12 @@ ALWAYS_INLINE void add_reader(struct graph *graph, struct install *install, stru
 /* Goes back from `version`, at least to the commit `floor`. Lists the node at the change, or stores the traversal. */
 static void traverse_back(struct graph *graph, struct node *node, struct paused_traversal traversal,
                           struct install *version, uint64_t floor) {
-    struct install *paused = NULL, *change = predicate_last_change(graph, traversal.scan, version, floor, &paused);
+    struct install *paused = NULL;
+    struct install *change = predicate_last_change(graph, traversal.scan, version, floor, &paused);
     if (paused != NULL) {
         traversal.writer = paused->writer_id;
         traversal.seq = paused->writer_seq;
-        graph->paused_seq = traversal.seq > graph->paused_seq ? traversal.seq : graph->paused_seq;
+        graph->paused_seq = MAX(graph->paused_seq, traversal.seq);
         vector_push(&node->traversals, traversal);
     } else if (change != NULL && change->writer != node) {
         add_reader(graph, change, node, traversal.order);
@@ -45,9 +52,9 @@ static void resume_traversals(struct graph *graph, struct node *node, uint64_t f
         if (traversal.seq < floor) {
             vector_push(&node->traversals, traversal);
         } else {
-            traverse_back(graph, node, traversal,
-                          chains_version(&graph->chains, traversal.scan->table, traversal.key, traversal.writer),
-                          floor);
+            struct install *version =
+                chains_version(&graph->chains, traversal.scan->table, traversal.key, traversal.writer);
+            traverse_back(graph, node, traversal, version, floor);
         }
     }
 }
@@ -59,7 +66,9 @@ void graph_resume(struct graph *graph, const struct node *node) {
     if (floor > graph->paused_seq || floor > last) {
         return;
     }
-    floor = last - floor < floor ? floor - (last - floor) : 1;
+
+    uint64_t distance = last - floor;
+    floor = distance < floor ? floor - distance : 1;
     graph->paused_seq = floor - 1;
     for (struct node *scanner = graph_scanner_after(graph, floor); scanner != NULL && scanner->seq <= last;
          scanner = scanner->scan_next) {
@@ -67,37 +76,50 @@ void graph_resume(struct graph *graph, const struct node *node) {
     }
 }
 
-static void index_access(struct graph *graph, struct node *node, const struct read *access,
-                         const struct graph_scan *scan) {
+static void index_read(struct graph *graph, struct node *node, const struct read *access) {
     struct install *seen;
     chains_after(&graph->chains, access, &seen);
-    if (seen != NULL && scan != NULL) {
-        struct paused_traversal traversal = {.scan = scan, .key = access->key, .order = ++graph->last_order};
-        traverse_back(graph, node, traversal, seen, node->begin_seq);
-    } else if (seen != NULL && seen->writer != node) {
+    if (seen != NULL && seen->writer != node) {
         add_reader(graph, seen, node, ++graph->last_order);
     }
 }
 
+static void index_peek(struct graph *graph, struct node *node, const struct read *access,
+                       const struct graph_scan *scan) {
+    struct install *seen;
+    chains_after(&graph->chains, access, &seen);
+    if (seen != NULL) {
+        struct paused_traversal traversal = {.scan = scan, .key = access->key, .order = ++graph->last_order};
+        traverse_back(graph, node, traversal, seen, node->begin_seq);
+    }
+}
+
 static void index_node(struct graph *graph, struct node *node) {
-    for (size_t i = 0, next = 0; i < node->accesses.count; i++) {
+    size_t next_install = 0;
+    for (size_t i = 0; i < node->accesses.count; i++) {
         const struct read *access = &node->accesses.items[i];
         if (!notes_may_have_source(graph, node, i) || !read_counts(access)) {
             continue;
         }
-        struct install *own = graph_own_after(graph, node, access, &next);
+
+        struct install *own = graph_own_after(graph, node, access, &next_install);
         if (own == NULL) {
-            index_access(graph, node, access, NULL);
+            index_read(graph, node, access);
         } else if (own->older != NULL) {
             add_reader(graph, own->older, node, ++graph->last_order);
         }
     }
+
     for (size_t i = 0; i < node->scans.count; i++) {
         const struct graph_scan *scan = &node->scans.items[i];
-        for (size_t j = scan->from; scan->has_peeks && j < scan->to; j++) {
+        if (!scan->has_peeks) {
+            continue;
+        }
+
+        for (size_t j = scan->from; j < scan->to; j++) {
             const struct read *access = &node->accesses.items[j];
             if (notes_may_have_source(graph, node, j) && read_is_committed_peek(access)) {
-                index_access(graph, node, access, scan);
+                index_peek(graph, node, access, scan);
             }
         }
     }
@@ -118,13 +140,14 @@ void graph_index_late(struct graph *graph, struct node *node, size_t number) {
         return;
     }
     if (read_counts(access)) {
-        index_access(graph, node, access, NULL);
+        index_read(graph, node, access);
         return;
     }
+
     for (size_t i = 0; i < node->scans.count; i++) {
         const struct graph_scan *scan = &node->scans.items[i];
         if (access->kind == READ_PEEK && scan->from <= number && number < scan->to) {
-            index_access(graph, node, access, scan);
+            index_peek(graph, node, access, scan);
         }
     }
 }
@@ -144,8 +167,7 @@ static void remove_reader(struct graph *graph, struct install *install, const st
 bool graph_is_read_by(struct graph *graph, const struct install *install, const struct node *node) {
     for (size_t i = 0; i < node->accesses.count; i++) {
         const struct read *access = &node->accesses.items[i];
-        if (access->writer == install->writer->id && access->key == install->key && access->table == install->table &&
-            read_counts(access)) {
+        if (read_is_of(access, install->table, install->key, install->writer->id) && read_counts(access)) {
             return true;
         }
     }
@@ -160,6 +182,7 @@ bool graph_index_again(struct graph *graph, struct install *install, struct node
     if (scanner->indexed && graph_is_read_by(graph, install, scanner)) {
         add_reader(graph, install, scanner, ++graph->last_order);
     }
+
     bool depends = predicate_passed_over(graph, scanner, install) || predicate_saw_leave(scanner, install);
     scanner->held |= depends;
     return depends;
@@ -170,19 +193,29 @@ void graph_index_beneath(struct graph *graph, struct install *install) {
     graph->has_late_edges = true;
     above->before = install->after;
     above->before_absent = install->after_absent;
+
     for (struct node *scanner = graph->scanners.first; scanner != NULL; scanner = scanner->scan_next) {
         if (predicate_concerns(scanner, install)) {
             graph_index_again(graph, install, scanner);
-            scanner->gained_at = graph_index_again(graph, above, scanner) ? install->writer_seq : scanner->gained_at;
+            if (graph_index_again(graph, above, scanner)) {
+                scanner->gained_at = install->writer_seq;
+            }
         }
     }
 }
 
 /* Only versions of later commits remain. Their writers were running when the node committed. */
 void graph_leave_readers(struct graph *graph, struct node *node) {
-    for (struct node *other = node->next;
-         node->reads_later && other != NULL && other->seq < node->seq + graph->span_max; other = other->next) {
-        for (size_t i = 0; other->begin_seq < node->seq && i < other->installs.count; i++) {
+    if (!node->reads_later) {
+        return;
+    }
+
+    uint64_t end_seq = node->seq + graph->span_max;
+    for (struct node *other = node->next; other != NULL && other->seq < end_seq; other = other->next) {
+        if (other->begin_seq >= node->seq) {
+            continue;
+        }
+        for (size_t i = 0; i < other->installs.count; i++) {
             remove_reader(graph, &other->installs.items[i], node);
         }
     }

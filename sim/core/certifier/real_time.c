@@ -16,8 +16,10 @@ static bool precedes(const struct node *earlier, const struct node *later) {
 /* ---- Stale reads ---- */
 
 bool real_time_is_beyond_lookback(struct graph *graph, const struct read *access) {
-    struct install *seen, *after = chains_after(&graph->chains, access, &seen);
-    return access->dead && seen == NULL && (after == NULL || after->behind != access->writer);
+    struct install *seen;
+    const struct install *after = chains_after(&graph->chains, access, &seen);
+    bool successor_is_kept = after != NULL && after->behind == access->writer;
+    return access->dead && seen == NULL && !successor_is_kept;
 }
 
 static void note_stale(void *context, const struct edge *edge) {
@@ -31,12 +33,14 @@ static void note_stale(void *context, const struct edge *edge) {
 static void note_newer(struct graph *graph, struct node *node, const struct read *access, const struct graph_scan *scan,
                        struct edge *stale) {
     bool matches = false;
-    for (struct install *seen, *after = chains_after(&graph->chains, access, &seen); after != NULL;
-         after = after->newer) {
-        matches = scan == NULL || matches != predicate_changes(scan, after);
-        if (matches) {
-            note_stale(stale,
-                       &(struct edge){.from = node, .to = after->writer, .table = access->table, .key = access->key});
+    struct install *seen;
+    for (struct install *after = chains_after(&graph->chains, access, &seen); after != NULL; after = after->newer) {
+        if (scan != NULL && predicate_changes(scan, after)) {
+            matches = !matches;
+        }
+        if (scan == NULL || matches) {
+            struct edge edge = {.from = node, .to = after->writer, .table = access->table, .key = access->key};
+            note_stale(stale, &edge);
         }
     }
 }
@@ -45,24 +49,34 @@ static void note_newer(struct graph *graph, struct node *node, const struct read
  * writer was discarded. */
 static struct edge find_stale_read(struct graph *graph, struct node *node) {
     struct edge stale = {0};
-    for (size_t i = 0; i < node->accesses.count && stale.from == NULL; i++) {
+    for (size_t i = 0; i < node->accesses.count; i++) {
         const struct read *access = &node->accesses.items[i];
         if (access->dead && real_time_is_beyond_lookback(graph, access)) {
             return (struct edge){.from = node, .table = access->table, .key = access->key};
         }
         if (read_counts(access)) {
-            note_newer(graph, node, access, NULL, &stale);
+            const struct graph_scan *no_scan = NULL;
+            note_newer(graph, node, access, no_scan, &stale);
+        }
+        if (stale.from != NULL) {
+            break;
         }
     }
+
     for (size_t i = 0; i < node->scans.count; i++) {
         const struct graph_scan *scan = &node->scans.items[i];
-        for (size_t j = scan->from; scan->has_peeks && j < scan->to; j++) {
+        if (!scan->has_peeks) {
+            continue;
+        }
+
+        for (size_t j = scan->from; j < scan->to; j++) {
             const struct read *access = &node->accesses.items[j];
             if (read_is_committed_peek(access)) {
                 note_newer(graph, node, access, scan, &stale);
             }
         }
     }
+
     predicate_edges(graph, node, note_stale, &stale);
     return stale;
 }
@@ -79,14 +93,18 @@ struct traversal {
 
 static void traversal_restart(struct traversal *traversal) {
     traversal->graph->search++;
-    traversal->graph->visits.count = traversal->at = 0;
+    traversal->graph->visits.count = 0;
+    traversal->at = 0;
 }
 
 /* An edge without `from` adds a starting point. */
 static void traversal_add(void *context, const struct edge *edge) {
     struct traversal *traversal = context;
-    if (edge->to->marks[0] != traversal->graph->search && edge->to->rank <= traversal->rank_max &&
-        (!traversal->only_serializable || edge->to->level == CERTIFIER_SER)) {
+    if (traversal->only_serializable && edge->to->level != CERTIFIER_SER) {
+        return;
+    }
+
+    if (edge->to->marks[0] != traversal->graph->search && edge->to->rank <= traversal->rank_max) {
         edge->to->marks[0] = traversal->graph->search;
         struct visit visit = {.by = *edge, .parent = traversal->at};
         vector_push(&traversal->graph->visits, visit);
@@ -111,6 +129,18 @@ static void add_path_backwards(const struct graph *graph, size_t at, struct cycl
     }
 }
 
+/* The index of the visit whose node was answered first. */
+static size_t earliest_answer(const struct graph *graph) {
+    const struct visit *visits = graph->visits.items;
+    size_t earliest = 0;
+    for (size_t i = 1; i < graph->visits.count; i++) {
+        if (visits[i].by.to->answer_id < visits[earliest].by.to->answer_id) {
+            earliest = i;
+        }
+    }
+    return earliest;
+}
+
 /* Whether a path against real time leads through `node`. With `needs_path`, certifier->cycle then holds its
  * edges, from the last to the first. Otherwise the first search stops at a node that precedes `node`, so it visits only
  * the nodes that overlap `node`. */
@@ -120,6 +150,8 @@ static bool find_reverse(struct certifier *certifier, struct node *node, bool on
     struct traversal traversal = {.graph = graph, .only_serializable = only_serializable};
     traversal.rank_max = graph->has_ranks ? rank_of_reverses(graph, node) : UINT64_MAX;
     graph_index(graph);
+
+    /* The first search visits all that `node` reaches. Visit 0 is `node` itself. */
     traversal_restart(&traversal);
     traversal_add(&traversal, &(struct edge){.to = node});
     for (; traversal.at < graph->visits.count; traversal.at++) {
@@ -129,19 +161,16 @@ static bool find_reverse(struct certifier *certifier, struct node *node, bool on
         }
         graph_edges(graph, reached, traversal_add, &traversal);
     }
-    const struct node *earliest = node;
-    size_t earliest_at = 0;
-    for (size_t i = 1; i < graph->visits.count; i++) {
-        if (graph->visits.items[i].by.to->answer_id < earliest->answer_id) {
-            earliest = graph->visits.items[i].by.to;
-            earliest_at = i;
-        }
-    }
-    if (earliest == node) {
+
+    size_t earliest_at = earliest_answer(graph);
+    if (earliest_at == 0) {
         return false;
     }
+    const struct node *earliest = graph->visits.items[earliest_at].by.to;
     path->edges.count = 0;
     add_path_backwards(graph, earliest_at, path);
+
+    /* The second search starts at the nodes that began after that answer. */
     traversal_restart(&traversal);
     for (struct node *later = node; later != earliest; later = later->previous) {
         if (precedes(earliest, later)) {
@@ -158,15 +187,29 @@ static bool find_reverse(struct certifier *certifier, struct node *node, bool on
 static void judge_reverse(struct certifier *certifier, struct node *node) {
     bool is_strict = certifier->real_time == CERTIFIER_STRICT;
     const struct witness *witness = &certifier->real_time_witness;
-    if (!find_reverse(certifier, node, false, witness_is_wanted(witness, is_strict && !certifier->mixed))) {
+    bool only_serializable = false;
+    bool needs_path = witness_is_wanted(witness, is_strict && !certifier->mixed);
+    if (!find_reverse(certifier, node, only_serializable, needs_path)) {
         return;
     }
+
     certifier->counts.causal_reverses++;
-    witness_causal_reverse(certifier, false);
-    if (is_strict && (!certifier->mixed || find_reverse(certifier, node, true, witness_is_wanted(witness, true)))) {
-        certifier->counts.broken_real_time++;
-        witness_causal_reverse(certifier, true);
+    bool breaks = false;
+    witness_causal_reverse(certifier, breaks);
+    if (!is_strict) {
+        return;
     }
+
+    /* With mixed levels, only a path of SER transactions breaks the promise. */
+    breaks = true;
+    if (certifier->mixed) {
+        only_serializable = true;
+        if (!find_reverse(certifier, node, only_serializable, witness_is_wanted(witness, breaks))) {
+            return;
+        }
+    }
+    certifier->counts.broken_real_time++;
+    witness_causal_reverse(certifier, breaks);
 }
 
 void real_time_judge(struct certifier *certifier, struct node *node, bool has_backward_edge) {
@@ -174,10 +217,13 @@ void real_time_judge(struct certifier *certifier, struct node *node, bool has_ba
     if (!node->reads_past) {
         stale = find_stale_read(&certifier->graph, node);
     }
+
     if (stale.from != NULL) {
         bool breaks = certifier->real_time != CERTIFIER_ANY_TIME;
         certifier->counts.stale_reads++;
-        certifier->counts.broken_real_time += breaks;
+        if (breaks) {
+            certifier->counts.broken_real_time++;
+        }
         witness_stale_read(certifier, &stale, breaks);
     } else if (has_backward_edge) {
         judge_reverse(certifier, node);

@@ -15,11 +15,13 @@ void recent_grow(struct recent *recent) {
     struct recent grown = {.slots = mem_map(recent->count * 2, sizeof *recent->slots), .count = recent->count * 2};
     for (size_t i = 0; i < recent->count; i++) {
         struct recent_slot slot = recent->slots[i];
-        size_t at = i + (size_t)(slot.id & recent->count);
-        grown.slots[at] = slot;
+        size_t home = i + (size_t)(slot.id & recent->count);
+        size_t other_half = home ^ recent->count;
+        grown.slots[home] = slot;
         slot.seq = slot.displaced_seq;
-        grown.slots[at ^ recent->count] = slot;
+        grown.slots[other_half] = slot;
     }
+
     recent_free(recent);
     *recent = grown;
 }

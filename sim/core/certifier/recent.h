@@ -34,7 +34,8 @@ static inline void recent_add(struct recent *recent, uint64_t id, uint64_t seq) 
 /* Returns false only if attempt `id` was not added with a number above `seq`. */
 static inline bool recent_may_follow(const struct recent *recent, uint64_t id, uint64_t seq) {
     const struct recent_slot *slot = &recent->slots[id & (recent->count - 1)];
-    return (slot->id == id ? slot->seq : slot->displaced_seq) > seq;
+    uint64_t latest_possible = slot->id == id ? slot->seq : slot->displaced_seq;
+    return latest_possible > seq;
 }
 
 #endif

@@ -18,10 +18,12 @@ void recording_start(struct certifier *certifier) {
         fprintf(certifier->record, "real-time %s %" PRId64 "\n", certifier_real_time_names[certifier->real_time],
                 certifier->lookback_ns);
     }
+
     fputs("sealed\n", certifier->record); /* certifier_finish adds the `eof` line that this one announces */
     if (certifier->excuses_aborted) {
         fputs("excused\n", certifier->record);
     }
+
     for (size_t i = 0; i < certifier->tables.count; i++) {
         recording_table(certifier, (int)i);
     }
@@ -63,10 +65,18 @@ void recording_line(struct certifier *certifier, const char *format, ...) {
 void recording_read(struct certifier *certifier, const struct node *txn, uint32_t statement,
                     const struct certifier_read *read) {
     add_time(certifier);
-    fprintf(certifier->record, "%c %s %" PRIu32 " %u %" PRId64 " %" PRIu64 " %" PRIu32 "%s%s%s",
-            recording_sights[read->sight], recording_name(certifier, txn), statement, (unsigned)read->table, read->key,
-            read->writer, read->number, read->dirty ? " dirty" : "", read->dead ? " dead" : "",
-            read->kept ? " kept" : "");
+    fprintf(certifier->record, "%c %s %" PRIu32 " %u %" PRId64 " %" PRIu64 " %" PRIu32, recording_sights[read->sight],
+            recording_name(certifier, txn), statement, (unsigned)read->table, read->key, read->writer, read->number);
+
+    if (read->dirty) {
+        fputs(" dirty", certifier->record);
+    }
+    if (read->dead) {
+        fputs(" dead", certifier->record);
+    }
+    if (read->kept) {
+        fputs(" kept", certifier->record);
+    }
     if (read->anew) {
         fprintf(certifier->record, " anew %" PRIu64, read->under);
     }
@@ -75,7 +85,16 @@ void recording_read(struct certifier *certifier, const struct node *txn, uint32_
 
 static void add_condition(const struct condition *condition, struct text *out) {
     CHECK_MSG(condition->operator!= CONDITION_CALL, "a history file cannot hold a condition of SQL");
-    text_add(out, "%s %s %" PRId64 " %" PRId64, condition->of_id ? "id" : "v", condition_signs[condition->operator], condition->modulus, condition->constant);
+    const char *column = condition->of_id ? "id" : "v";
+const char *sign = condition_signs[condition->operator];
+text_add(out, "%s %s %" PRId64 " %" PRId64, column, sign, condition->modulus, condition->constant);
+}
+
+static const char *unordered_word(const struct certifier_scan *scan) {
+    if (scan->snapshot) {
+        return "snapshot";
+    }
+    return scan->stepwise ? "stepwise" : "unordered";
 }
 
 void recording_scan(struct certifier *certifier, const struct node *txn, uint32_t statement,
@@ -83,7 +102,7 @@ void recording_scan(struct certifier *certifier, const struct node *txn, uint32_
     SCOPED_TEXT(conditions);
     add_condition(&scan->condition, &conditions);
     if (scan->unordered) {
-        text_add(&conditions, " %s ", scan->snapshot ? "snapshot" : scan->stepwise ? "stepwise" : "unordered");
+        text_add(&conditions, " %s ", unordered_word(scan));
         add_condition(&scan->also, &conditions);
     }
     recording_line(certifier, "q %s %" PRIu32 " %u %" PRId64 " %" PRId64 " %s", recording_name(certifier, txn),

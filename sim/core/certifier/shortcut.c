@@ -34,14 +34,16 @@ static bool reads_are_current(const struct certifier *certifier, const struct re
     if (certifier->newest_writer == NULL || list->count > READS_MAX) {
         return false;
     }
+
     uint64_t unchecked = (UINT64_C(1) << list->count) - 1;
     for (size_t i = 0; i < list->updates.count; i++) {
         unchecked &= ~(UINT64_C(1) << list->updates.items[i].read);
     }
+
     for (; unchecked != 0; unchecked &= unchecked - 1) {
         const struct read *access = &list->items[__builtin_ctzll(unchecked)];
-        if (certifier->newest_writer(certifier->newest_context, access->table, access->key) != access->writer &&
-            !is_updated(list, access)) {
+        uint64_t newest = certifier->newest_writer(certifier->newest_context, access->table, access->key);
+        if (newest != access->writer && !is_updated(list, access)) {
             return false;
         }
     }
@@ -60,12 +62,16 @@ static bool saw_only_up_to(const struct graph *graph, const struct node *node, u
 
 bool shortcut_applies(const struct certifier *certifier, const struct node *node) {
     const struct read_list *list = &node->accesses;
-    if (!fast_path_is_on(certifier->fast, FAST_SHORTCUT) || node->asks_chains || node->waiting.count > 0 ||
-        node->scans.count > 0) {
+    if (!fast_path_is_on(certifier->fast, FAST_SHORTCUT)) {
         return false;
     }
+    if (node->asks_chains || node->waiting.count > 0 || node->scans.count > 0) {
+        return false;
+    }
+
     bool checks_snapshot = node->level == CERTIFIER_SI;
-    if (list->updates.count == list->count && !checks_snapshot) {
+    bool updates_all_reads = list->updates.count == list->count;
+    if (updates_all_reads && !checks_snapshot) {
         return true;
     }
     if (!list->is_noted || node->reads_dirty || certifier->distributed) {
@@ -74,30 +80,44 @@ bool shortcut_applies(const struct certifier *certifier, const struct node *node
     if (certifier->graph.kept == 0) {
         return true;
     }
-    return (list->updates.count == list->count || reads_are_current(certifier, list)) &&
-           (!checks_snapshot ||
-            (certifier->graph.chains.gaps == 0 && saw_only_up_to(&certifier->graph, node, node->snapshot_seq)));
+
+    if (!updates_all_reads && !reads_are_current(certifier, list)) {
+        return false;
+    }
+    if (!checks_snapshot) {
+        return true;
+    }
+    return certifier->graph.chains.gaps == 0 && saw_only_up_to(&certifier->graph, node, node->snapshot_seq);
 }
 
 /* Whether the graph has no node up to `seq` that is the target of a backward edge. The next graph_prune removes the
  * nodes that this loop passes, because the caller has checked that they are closed. */
 static bool holds_none_up_to(const struct graph *graph, uint64_t seq) {
-    const struct node *node = graph->committed.first;
-    while (node != NULL && node->seq <= seq && !node->held) {
-        node = node->next;
+    for (const struct node *node = graph->committed.first; node != NULL && node->seq <= seq; node = node->next) {
+        if (node->held) {
+            return false;
+        }
     }
-    return node == NULL || node->seq > seq;
+    return true;
 }
 
 bool shortcut_is_unreachable(const struct certifier *certifier, const struct node *node) {
     const struct graph *graph = &certifier->graph;
     const struct node *oldest = certifier->active.first;
-    bool is_closed = (oldest == NULL || oldest->begin_seq >= node->begin_seq) && certifier->refused.first == NULL;
+    bool has_older_attempt = oldest != NULL && oldest->begin_seq < node->begin_seq;
+    if (has_older_attempt || certifier->refused.first != NULL) {
+        return false; /* the commits before its begin may still be open */
+    }
+
     bool has_written = node->installs.count + node->accesses.updates.count + node->overwrites.count > 0;
-    if (!is_closed || has_written || node->seen_dirty || node->reads_dirty || node->reads_dead ||
-        graph->has_late_edges || certifier->distributed || !fast_path_is_on(certifier->fast, FAST_SHORTCUT)) {
+    bool has_irregular_reads = node->seen_dirty || node->reads_dirty || node->reads_dead;
+    if (has_written || has_irregular_reads) {
         return false;
     }
+    if (graph->has_late_edges || certifier->distributed || !fast_path_is_on(certifier->fast, FAST_SHORTCUT)) {
+        return false;
+    }
+
     for (size_t i = 0; i < node->scans.count; i++) {
         if (node->scans.items[i].has_unvisited) {
             return false; /* the scan can depend on a writer that none of its reads names */

@@ -4,7 +4,10 @@
 #include "sim/core/certifier/certifier_private.h"
 
 bool witness_is_wanted(const struct witness *witness, bool breaks) {
-    return !witness->breaks && (breaks || witness->text.length == 0);
+    if (witness->breaks) {
+        return false;
+    }
+    return breaks || witness->text.length == 0;
 }
 
 /* Whether to describe this anomaly. If so, clears the stored description. Only one anomaly is described: the first
@@ -62,6 +65,7 @@ void witness_cycle(struct certifier *certifier, const struct node *closer, enum 
     if (!is_wanted(&certifier->witness, breaks)) {
         return;
     }
+
     struct text *text = &certifier->witness.text;
     const struct cycle *cycle = &certifier->cycle;
     enum flaw nickname = certifier_nickname(certifier);
@@ -69,6 +73,7 @@ void witness_cycle(struct certifier *certifier, const struct node *closer, enum 
         text_add(text, "%s: ", flaw_texts[nickname].title);
     }
     text_add(text, "%s; T%" PRIu64 " closed it", flaw_texts[flaw].title, closer->id);
+
     for (size_t i = 0; i < cycle->edges.count; i++) {
         add_edge(certifier, text, &cycle->edges.items[i]);
     }
@@ -99,6 +104,7 @@ void witness_stale_read(struct certifier *certifier, const struct edge *edge, bo
     if (!is_wanted(&certifier->real_time_witness, breaks)) {
         return;
     }
+
     struct text *text = &certifier->real_time_witness.text;
     text_add(text, "stale read: T%" PRIu64 " missed a write that was answered before it began", edge->from->id);
     text_add(text, "\n  T%" PRIu64 " read ", edge->from->id);
@@ -116,10 +122,13 @@ void witness_causal_reverse(struct certifier *certifier, bool breaks) {
     if (!is_wanted(&certifier->real_time_witness, breaks)) {
         return;
     }
+
     struct text *text = &certifier->real_time_witness.text;
     const struct edge *edges = certifier->cycle.edges.items;
     size_t count = certifier->cycle.edges.count;
-    const struct node *earlier = edges[0].to, *later = edges[count - 1].from;
+    const struct node *earlier = edges[0].to;
+    const struct node *later = edges[count - 1].from;
+
     text_add(text, "causal reverse: dependencies place T%" PRIu64 " before T%" PRIu64 ", against real time", later->id,
              earlier->id);
     for (size_t i = count; i > 0; i--) {

@@ -68,10 +68,13 @@ void lineage_add(struct lineage *lineage, uint16_t table, int64_t key, uint64_t 
         row->name.table = table;
         HASH_ADD(hh, lineage->rows, name, sizeof row->name, row);
     }
-    vector_push(row, ((struct lineage_version){0}));
+
     size_t above = under != 0 ? place_above(row, under) : 0;
-    size_t at = above > 0 ? above - 1 : row->count - 1;
-    memmove(row->items + at + 1, row->items + at, (row->count - 1 - at) * sizeof *row->items);
+    size_t at = above > 0 ? above - 1 : row->count;
+    size_t newer_count = row->count - at;
+
+    vector_push(row, ((struct lineage_version){0})); /* makes room */
+    memmove(row->items + at + 1, row->items + at, newer_count * sizeof *row->items);
     row->items[at] = (struct lineage_version){.writer = writer, .seq = seq};
 }
 
@@ -86,12 +89,21 @@ static bool committed_from(const struct lineage_row *row, size_t at, uint64_t se
 
 bool lineage_superseded(const struct lineage *lineage, uint16_t table, int64_t key, uint64_t writer, uint64_t seq) {
     const struct lineage_row *row = find_row(lineage, table, key);
-    return row != NULL && committed_from(row, writer != 0 ? place_above(row, writer) : 0, seq);
+    if (row == NULL) {
+        return false;
+    }
+
+    size_t above = writer != 0 ? place_above(row, writer) : 0;
+    return committed_from(row, above, seq);
 }
 
 bool lineage_superseded_beneath(const struct lineage *lineage, uint16_t table, int64_t key, uint64_t under,
                                 uint64_t seq) {
     const struct lineage_row *row = find_row(lineage, table, key);
-    size_t above = row != NULL && under != 0 ? place_above(row, under) : 0;
+    if (row == NULL || under == 0) {
+        return false;
+    }
+
+    size_t above = place_above(row, under);
     return above > 0 && committed_from(row, above - 1, seq);
 }

@@ -16,23 +16,38 @@ static int next_byte(FILE *file) {
     return '\n';
 }
 
+static void skip_line(FILE *file) {
+    int byte = next_byte(file);
+    while (byte != '\n' && byte != EOF) {
+        byte = next_byte(file);
+    }
+}
+
 /* Reads the line that begins with `byte`. */
 static size_t read_words(FILE *file, int byte, char *line) {
     size_t length = 0;
-    for (bool comment = false; byte != '\n' && byte != EOF; byte = next_byte(file)) {
-        bool blank = byte == ' ' || byte == '\t', between_words = length == 0 || line[length - 1] == ' ';
-        comment = comment || (byte == '#' && between_words);
-        if (comment || (blank && between_words)) {
+    for (; byte != '\n' && byte != EOF; byte = next_byte(file)) {
+        bool blank = byte == ' ' || byte == '\t';
+        bool between_words = length == 0 || line[length - 1] == ' ';
+        if (byte == '#' && between_words) {
+            skip_line(file);
+            break;
+        }
+        if (blank && between_words) {
             continue;
         }
+
         if (length + 1 == RECORDING_LINE_BYTES) {
             line[length] = '\0';
             return RECORDING_LINE_BYTES;
         }
         line[length++] = (char)(blank ? ' ' : byte);
-        length -= encoding_mark_length(line, length);
+        length -= encoding_mark_length(line, length); /* drops a byte order mark */
     }
-    length -= length > 0 && line[length - 1] == ' ';
+
+    if (length > 0 && line[length - 1] == ' ') {
+        length--;
+    }
     line[length] = '\0';
     return length;
 }

@@ -17,11 +17,14 @@ static bool event_begin(struct reader_state *state) {
     if (id <= state->newest_id) {
         return reader_fail(state, "the transaction number is too low. Use rising numbers, from 1");
     }
+
     struct recorded_attempt *attempt = mem_new(1, sizeof *attempt);
-    attempt->id = state->newest_id = id;
+    state->newest_id = id;
+    attempt->id = id;
     attempt->begin_seq = state->commits;
     attempt->whole = attempt;
     attempt->node = certifier_begin(state->certifier, id);
+
     HASH_ADD(hh, state->attempts, id, sizeof attempt->id, attempt);
     state->verdict->attempts++;
     return reader_take_end(state);
@@ -40,15 +43,17 @@ static bool take_level_name(struct reader_state *state, enum certifier_level *le
 
 /* Reads the level of one attempt. It is ignored if the caller has overridden the file's level. */
 static bool event_level(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     enum certifier_level level = CERTIFIER_SER, holds = CERTIFIER_SER;
     if (attempt == NULL) {
         return false;
     }
-    if (attempt->statement > 0 || attempt->whole->next_branch != NULL || !take_level_name(state, &level) ||
-        !take_level_name(state, &holds)) {
+
+    bool has_started = attempt->statement > 0 || attempt->whole->next_branch != NULL;
+    if (has_started || !take_level_name(state, &level) || !take_level_name(state, &holds)) {
         return reader_fail(state, "`l' must precede the first statement and name two of RU RC RR SI SER");
     }
+
     if (!state->held_to_other && level != state->verdict->level) {
         certifier_level(state->certifier, attempt->node, level, holds);
     }
@@ -56,7 +61,7 @@ static bool event_level(struct reader_state *state) {
 }
 
 static bool event_statement(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint32_t statement = 0;
     if (attempt == NULL || !reader_take_small(state, &statement)) {
         return false;
@@ -64,9 +69,14 @@ static bool event_statement(struct reader_state *state) {
     if (statement <= attempt->statement) {
         return reader_fail(state, "the statement number is too low. Use rising numbers in each transaction, from 1");
     }
+
     attempt->statement = statement;
     attempt->left_out |= attempt->passed_rows;
-    attempt->read_any = attempt->descends = attempt->undone = attempt->passed_rows = false;
+    attempt->read_any = false;
+    attempt->descends = false;
+    attempt->undone = false;
+    attempt->passed_rows = false;
+
     certifier_statement(state->certifier, attempt->node, statement);
     return reader_take_end(state);
 }
@@ -97,21 +107,30 @@ static bool is_dead(const struct reader_state *state, const struct recorded_atte
     if (read->dirty || read->writer == attempt->id) {
         return false;
     }
-    return read->anew
-               ? lineage_superseded_beneath(state->lineage, read->table, read->key, read->under, attempt->begin_seq)
-               : lineage_superseded(state->lineage, read->table, read->key, read->writer, attempt->begin_seq);
+    if (read->anew) {
+        return lineage_superseded_beneath(state->lineage, read->table, read->key, read->under, attempt->begin_seq);
+    }
+    return lineage_superseded(state->lineage, read->table, read->key, read->writer, attempt->begin_seq);
+}
+
+static bool take_row(struct reader_state *state, uint16_t *table, int64_t *key) {
+    return reader_take_table(state, table) && reader_take_integer(state, key);
 }
 
 static bool event_read(struct reader_state *state, enum certifier_sight sight) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     struct certifier_read read = {.sight = (uint8_t)sight};
     uint32_t statement;
-    if (attempt == NULL || !reader_take_statement(state, attempt, &statement) ||
-        !reader_take_table(state, &read.table) || !reader_take_integer(state, &read.key) ||
-        !reader_take_writer(state, &read.writer) || !reader_take_small(state, &read.number) ||
-        !take_flags(state, &read)) {
+    if (attempt == NULL || !reader_take_statement(state, attempt, &statement)) {
         return false;
     }
+    if (!take_row(state, &read.table, &read.key) || !reader_take_writer(state, &read.writer)) {
+        return false;
+    }
+    if (!reader_take_small(state, &read.number) || !take_flags(state, &read)) {
+        return false;
+    }
+
     const struct recorded_attempt *writer = reader_find_attempt(state, read.writer);
     if (writer != NULL && writer->node == NULL) {
         return reader_fail(state, "the version was rolled back before this read");
@@ -119,11 +138,17 @@ static bool event_read(struct reader_state *state, enum certifier_sight sight) {
     if (sight != SIGHT_OWN_VERSION && read.writer == attempt->id) {
         return reader_fail(state, "the transaction reads its own version. Remove the line, or use `o' in a scan");
     }
+
     read.dirty = writer != NULL && writer != attempt->whole && !writer->committed;
     read.dead |= is_dead(state, attempt, &read);
-    attempt->descends |= attempt->read_any && read.key < attempt->last_key;
+
+    if (attempt->read_any && read.key < attempt->last_key) {
+        attempt->descends = true;
+    }
     attempt->read_any = true;
-    attempt->passed_rows |= recording_sights[sight] == 'p';
+    if (sight == SIGHT_NO_MATCH) {
+        attempt->passed_rows = true;
+    }
     attempt->last_key = read.key;
     certifier_read(state->certifier, attempt->node, statement, &read);
     return true;
@@ -131,27 +156,31 @@ static bool event_read(struct reader_state *state, enum certifier_sight sight) {
 
 static bool take_condition(struct reader_state *state, struct condition *condition) {
     condition->of_id = strcmp(reader_next_word(state), "id") == 0;
-    const char *operator= reader_next_word(state);
+    const char *sign = reader_next_word(state);
     size_t at = 0;
-    while (at < CONDITION_OPERATORS && strcmp(condition_signs[at], operator) != 0) {
+    while (at < CONDITION_OPERATORS && strcmp(condition_signs[at], sign) != 0) {
         at++;
     }
     if (at == CONDITION_OPERATORS) {
         return reader_fail(state, "unknown operator. Use one of true = != < <= > >=");
     }
+
     condition->operator=(enum condition_operator) at;
     return reader_take_integer(state, &condition->modulus) && reader_take_integer(state, &condition->constant);
 }
 
 static bool event_scan(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     struct certifier_scan scan = {0};
     uint32_t statement;
-    if (attempt == NULL || !reader_take_statement(state, attempt, &statement) ||
-        !reader_take_table(state, &scan.table) || !reader_take_integer(state, &scan.first) ||
-        !reader_take_integer(state, &scan.last) || !take_condition(state, &scan.condition)) {
+    if (attempt == NULL || !reader_take_statement(state, attempt, &statement)) {
         return false;
     }
+    if (!take_row(state, &scan.table, &scan.first) || !reader_take_integer(state, &scan.last) ||
+        !take_condition(state, &scan.condition)) {
+        return false;
+    }
+
     const char *word = reader_next_word(state);
     scan.snapshot = strcmp(word, "snapshot") == 0;
     scan.stepwise = strcmp(word, "stepwise") == 0;
@@ -162,7 +191,9 @@ static bool event_scan(struct reader_state *state) {
     if (!scan.unordered && word[0] != '\0') {
         return reader_fail(state, "the line has too many fields");
     }
-    if (attempt->undone || (attempt->descends && !scan.unordered)) {
+
+    bool breaks_order = attempt->descends && !scan.unordered;
+    if (attempt->undone || breaks_order) {
         return reader_fail(state, "a scan's reads must come in ascending order of their keys");
     }
     attempt->passed_rows = false;
@@ -171,10 +202,10 @@ static bool event_scan(struct reader_state *state) {
 }
 
 static bool event_skip(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint16_t table;
     int64_t key;
-    if (attempt == NULL || !reader_take_table(state, &table) || !reader_take_integer(state, &key)) {
+    if (attempt == NULL || !take_row(state, &table, &key)) {
         return false;
     }
     certifier_skip(state->certifier, attempt->node, table, key);
@@ -182,7 +213,7 @@ static bool event_skip(struct reader_state *state) {
 }
 
 static bool event_unread(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     if (attempt == NULL) {
         return false;
     }
@@ -192,7 +223,7 @@ static bool event_unread(struct reader_state *state) {
 
 /* Reads an event whose only field is the attempt. The reads of a scan come after it. */
 static bool event_of_attempt(struct reader_state *state, void (*report)(struct certifier *, struct node *)) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     if (attempt == NULL) {
         return false;
     }
@@ -202,7 +233,7 @@ static bool event_of_attempt(struct reader_state *state, void (*report)(struct c
 }
 
 static bool event_skip_locked(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     if (attempt == NULL) {
         return false;
     }
@@ -211,7 +242,7 @@ static bool event_skip_locked(struct reader_state *state) {
 }
 
 static bool event_fail(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint32_t statement = 0;
     if (attempt == NULL || !reader_take_small(state, &statement)) {
         return false;
@@ -219,43 +250,48 @@ static bool event_fail(struct reader_state *state) {
     if (statement == 0 || statement < attempt->statement) {
         return reader_fail(state, "that is not the transaction's current statement");
     }
+
     /* An engine can refuse a statement before its `s` line. The preceding statement then still counts. */
-    attempt->left_out |= attempt->passed_rows && statement > attempt->statement;
+    if (attempt->passed_rows && statement > attempt->statement) {
+        attempt->left_out = true;
+    }
     certifier_fail(state->certifier, attempt->node, statement);
     attempt->passed_rows = false;
     attempt->undone = true; /* rejects a later `q` line for the failed statement */
     return reader_take_end(state);
 }
 
-static bool event_rollback(struct reader_state *state, bool back) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+static bool event_rollback(struct reader_state *state, void (*report)(struct certifier *, struct node *, uint32_t)) {
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint32_t mark = 0;
     if (attempt == NULL || !reader_take_small(state, &mark)) {
         return false;
     }
-    if (back) {
-        certifier_back(state->certifier, attempt->node, mark);
-    } else {
-        certifier_rollback(state->certifier, attempt->node, mark);
-    }
+
+    report(state->certifier, attempt->node, mark);
     attempt->passed_rows = false;
     attempt->undone = true;
     return reader_take_end(state);
 }
 
 static bool event_install(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     struct certifier_install install = {0};
-    if (attempt == NULL || !reader_take_table(state, &install.table) || !reader_take_integer(state, &install.key) ||
-        !reader_take_writer(state, &install.behind) || !reader_take_writer(state, &install.under) ||
-        !reader_take_small(state, &install.number) ||
-        !reader_take_image(state, &install.before, &install.before_absent) ||
+    if (attempt == NULL || !take_row(state, &install.table, &install.key)) {
+        return false;
+    }
+    if (!reader_take_writer(state, &install.behind) || !reader_take_writer(state, &install.under) ||
+        !reader_take_small(state, &install.number)) {
+        return false;
+    }
+    if (!reader_take_image(state, &install.before, &install.before_absent) ||
         !reader_take_image(state, &install.after, &install.after_absent)) {
         return false;
     }
     if (install.behind == attempt->id || install.under == attempt->id) {
         return reader_fail(state, "the version has a neighbour from the same transaction. Install each row only once");
     }
+
     certifier_install(state->certifier, attempt->node, &install);
     vector_push(&attempt->whole->leaves,
                 ((struct leaving){.key = install.key, .under = install.under, .table = install.table}));
@@ -263,7 +299,7 @@ static bool event_install(struct reader_state *state) {
 }
 
 static bool event_overwrite(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint64_t writer = 0;
     if (attempt == NULL || !reader_take_writer(state, &writer)) {
         return false;
@@ -271,6 +307,7 @@ static bool event_overwrite(struct reader_state *state) {
     if (attempt->whole->leaves.count == 0) {
         return reader_fail(state, "the transaction has installed no version. Put `over' after its `i' line");
     }
+
     certifier_overwrite(state->certifier, attempt->node, writer);
     return reader_take_end(state);
 }
@@ -290,24 +327,35 @@ static bool is_partly_judged(const struct recorded_attempt *member) {
     return member != NULL;
 }
 
-static bool event_end(struct reader_state *state, bool commits) {
-    struct recorded_attempt *attempt = reader_take_whole(state, false);
+static bool event_commit(struct reader_state *state) {
+    struct recorded_attempt *attempt = reader_take_whole(state, READER_RUNNING);
     if (attempt == NULL) {
         return false;
     }
-    if (commits) {
-        certifier_commit(state->certifier, attempt->node);
-        state->verdict->partly_judged += is_partly_judged(attempt);
-        leave_versions(state, attempt);
-        attempt->committed = true;
-        if (!state->verdict->distributed) {
-            reader_free_attempt(state, attempt);
-        }
-    } else {
-        certifier_abort(state->certifier, attempt->node);
-        attempt->node = NULL;
-        state->verdict->aborts++;
+
+    certifier_commit(state->certifier, attempt->node);
+    if (is_partly_judged(attempt)) {
+        state->verdict->partly_judged++;
     }
+    leave_versions(state, attempt);
+    attempt->committed = true;
+
+    /* A distributed attempt stays until its `end` line. */
+    if (!state->verdict->distributed) {
+        reader_free_attempt(state, attempt);
+    }
+    return reader_take_end(state);
+}
+
+static bool event_abort(struct reader_state *state) {
+    struct recorded_attempt *attempt = reader_take_whole(state, READER_RUNNING);
+    if (attempt == NULL) {
+        return false;
+    }
+
+    certifier_abort(state->certifier, attempt->node);
+    attempt->node = NULL;
+    state->verdict->aborts++;
     return reader_take_end(state);
 }
 
@@ -351,20 +399,23 @@ static bool event_assignments(struct reader_state *state) {
 }
 
 static bool event_set(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     struct certifier_assignment set = {0};
     if (attempt == NULL || !reader_take_statement(state, attempt, &set.statement) ||
-        !reader_take_table(state, &set.table) || !reader_take_integer(state, &set.key) ||
-        !reader_take_small(state, &set.changed) || !reader_take_small(state, &set.replaced) ||
+        !take_row(state, &set.table, &set.key)) {
+        return false;
+    }
+    if (!reader_take_small(state, &set.changed) || !reader_take_small(state, &set.replaced) ||
         !reader_take_small(state, &set.informed_before)) {
         return false;
     }
+
     certifier_assign(state->certifier, attempt->node, &set);
     return reader_take_end(state);
 }
 
 static bool event_unused(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint32_t statement = 0;
     if (attempt == NULL || !reader_take_statement(state, attempt, &statement)) {
         return false;
@@ -374,29 +425,35 @@ static bool event_unused(struct reader_state *state) {
 }
 
 static bool event_withdrawn(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint32_t from = 0, to = 0;
     uint16_t table = 0;
     int64_t key = 0;
-    if (attempt == NULL || !reader_take_small(state, &from) || !reader_take_small(state, &to) ||
-        !reader_take_table(state, &table) || !reader_take_integer(state, &key)) {
+    if (attempt == NULL || !reader_take_small(state, &from) || !reader_take_small(state, &to)) {
         return false;
     }
+    if (!take_row(state, &table, &key)) {
+        return false;
+    }
+
     certifier_withdraw(state->certifier, attempt->node, from, to, table, key);
     return reader_take_end(state);
 }
 
 static bool event_resumed(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_member(state, false);
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint32_t statement = 0, from = 0;
     uint16_t table = 0;
-    if (attempt == NULL || !reader_take_statement(state, attempt, &statement) || !reader_take_small(state, &from) ||
-        !reader_take_table(state, &table)) {
+    if (attempt == NULL || !reader_take_statement(state, attempt, &statement)) {
+        return false;
+    }
+    if (!reader_take_small(state, &from) || !reader_take_table(state, &table)) {
         return false;
     }
     if (from <= attempt->resumed_in || from >= statement) {
         return reader_fail(state, "the scan must begin before this statement, and after the previous `resumed' line");
     }
+
     attempt->resumed_in = statement;
     certifier_resume_scan(state->certifier, attempt->node, from, statement, table);
     return reader_take_end(state);
@@ -415,11 +472,13 @@ static bool take_event(struct reader_state *state, const char *word) {
     if (state->ended) {
         return reader_fail(state, "a line follows `eof'. Keep each history in its own file");
     }
+
     if (strcmp(word, "sealed") == 0 || strcmp(word, "eof") == 0) {
         state->sealed = true;
-        state->ended = word[0] == 'e';
+        state->ended = strcmp(word, "eof") == 0;
         return reader_take_end(state);
     }
+
     if (strcmp(word, "delayed") == 0) {
         return event_of_attempt(state, certifier_delay_snapshot);
     }
@@ -429,8 +488,9 @@ static bool take_event(struct reader_state *state, const char *word) {
     if (strcmp(word, "aside") == 0) {
         return event_of_attempt(state, certifier_set_aside);
     }
-    const char *sight = word[0] != '\0' ? strchr(recording_sights, word[0]) : NULL;
-    if (word[0] != '\0' && word[1] == '\0') {
+
+    bool is_one_letter = word[0] != '\0' && word[1] == '\0';
+    if (is_one_letter) {
         switch (word[0]) {
         case 't': return event_time(state);
         case 'b': return event_begin(state);
@@ -441,17 +501,20 @@ static bool take_event(struct reader_state *state, const char *word) {
         case 'j': return event_skip_locked(state);
         case 'x': return event_unread(state);
         case 'f': return event_fail(state);
-        case 'u': return event_rollback(state, false);
-        case 'g': return event_rollback(state, true);
+        case 'u': return event_rollback(state, certifier_rollback);
+        case 'g': return event_rollback(state, certifier_back);
         case 'i': return event_install(state);
-        case 'c': return event_end(state, true);
-        case 'a': return event_end(state, false);
+        case 'c': return event_commit(state);
+        case 'a': return event_abort(state);
         default: break;
         }
+
+        const char *sight = strchr(recording_sights, word[0]);
         if (sight != NULL) {
             return event_read(state, (enum certifier_sight)(sight - recording_sights));
         }
     }
+
     for (size_t i = 0; i < sizeof named_events / sizeof named_events[0]; i++) {
         if (strcmp(word, named_events[i].word) == 0) {
             return named_events[i].take(state);
@@ -466,52 +529,102 @@ static bool take_event(struct reader_state *state, const char *word) {
 static bool next_line(struct reader_state *state, FILE *file, char *line) {
     size_t length = recording_next_line(file, line, &state->line);
     state->rest = line;
-    return length < RECORDING_LINE_BYTES ? length > 0 : reader_fail(state, "the line is too long");
+    if (length >= RECORDING_LINE_BYTES) {
+        return reader_fail(state, "the line is too long");
+    }
+    return length > 0;
+}
+
+/* Like reader_fail, but keeps the error that next_line may have reported. */
+static bool fail_once(struct reader_state *state, const char *sentence) {
+    if (state->error->length > 0) {
+        return false;
+    }
+    return reader_fail(state, sentence);
 }
 
 static bool take_level(struct reader_state *state, enum certifier_level *level) {
     bool named = strcmp(reader_next_word(state), "level") == 0;
-    return named && take_level_name(state, level)
-               ? reader_take_end(state)
-               : reader_fail(state, "the second line must be `level' and one of RU RC RR SI SER");
+    if (!named || !take_level_name(state, level)) {
+        return reader_fail(state, "the second line must be `level' and one of RU RC RR SI SER");
+    }
+    return reader_take_end(state);
 }
 
 static bool take_header(struct reader_state *state, FILE *file, char *line, enum certifier_level *level) {
     bool has_line = next_line(state, file, line);
     state->verdict->distributed = has_line && strcmp(line, recording_magic_distributed) == 0;
-    if (!state->verdict->distributed && (!has_line || strcmp(line, recording_magic) != 0)) {
-        return state->error->length == 0
-                   ? reader_fail(
-                         state,
-                         "this is not a history file: it does not begin with `ccsim-history 1' or `ccsim-history 2'")
-                   : false;
+    bool is_single_site = has_line && strcmp(line, recording_magic) == 0;
+    if (!state->verdict->distributed && !is_single_site) {
+        return fail_once(state,
+                         "this is not a history file: it does not begin with `ccsim-history 1' or `ccsim-history 2'");
     }
+
     if (!next_line(state, file, line)) {
-        return state->error->length == 0 ? reader_fail(state, "the history ends after its first line") : false;
+        return fail_once(state, "the history ends after its first line");
     }
     return take_level(state, level);
 }
 
-/* A cut within a line meets the end of the file before the line end. A cut before `sealed` leaves no event. */
+/* Whether the line that was just read is complete. */
+static bool has_line_end(FILE *file) {
+    if (!feof(file)) {
+        return true;
+    }
+
+    /* After a final CR, the search for an LF meets the end of the file too. A pipe cannot be checked for this. */
+    if (fseek(file, -1, SEEK_END) != 0) {
+        return true;
+    }
+    return getc(file) == '\r';
+}
+
+static bool expects_eof(const struct reader_state *state) { return state->sealed && !state->ended; }
+
 static bool take_events(struct reader_state *state, FILE *file, char *line) {
-    bool good = true, has_events = false, is_cut = false;
-    while (good && next_line(state, file, line)) {
-        bool has_line_end = !feof(file) || fseek(file, -1, SEEK_END) != 0 || getc(file) == '\r';
-        is_cut = state->sealed && !state->ended && !has_line_end;
-        good = !is_cut && take_event(state, reader_next_word(state));
+    static const char cut_off[] = "the history is cut off before the end of its last line, `eof'. Record it again";
+    bool has_events = false;
+    while (next_line(state, file, line)) {
+        if (!has_line_end(file) && expects_eof(state)) {
+            return reader_fail(state, cut_off);
+        }
+        if (!take_event(state, reader_next_word(state))) {
+            return false;
+        }
         has_events = true;
     }
-    good = good && state->error->length == 0;
-    if (is_cut || (good && state->sealed && !state->ended)) {
-        return reader_fail(state, "the history is cut off before the end of its last line, `eof'. Record it again");
+
+    if (state->error->length > 0) {
+        return false;
     }
-    return good && (has_events || reader_fail(state, "the history is cut off after its header. Record it again"));
+    if (expects_eof(state)) {
+        return reader_fail(state, cut_off);
+    }
+    if (!has_events) {
+        return reader_fail(state, "the history is cut off after its header. Record it again");
+    }
+    return true;
+}
+
+/* Reads everything after the second line. */
+static bool take_body(struct reader_state *state, FILE *file, char *line) {
+    if (state->verdict->distributed) {
+        if (!next_line(state, file, line)) {
+            return fail_once(state, "the history ends after its second line");
+        }
+        if (!reader_take_real_time(state)) {
+            return false;
+        }
+    }
+    return take_events(state, file, line);
 }
 
 static void free_attempts(struct reader_state *state) {
     while (state->attempts != NULL) {
         struct recorded_attempt *attempt = state->attempts;
-        state->verdict->unfinished += attempt->node != NULL && !attempt->committed;
+        if (attempt->node != NULL && !attempt->committed) {
+            state->verdict->unfinished++;
+        }
         reader_free_attempt(state, attempt);
     }
 }
@@ -524,25 +637,25 @@ bool certifier_judge_history(FILE *file, const char *source, enum certifier_leve
     if (!take_header(&state, file, line, &verdict->level)) {
         return false;
     }
-    state.level_asked = level < CERTIFIER_LEVELS;
-    state.held_to_other = level < CERTIFIER_LEVELS && level != verdict->level;
-    verdict->level = level < CERTIFIER_LEVELS ? level : verdict->level;
+
+    if (level < CERTIFIER_LEVELS) {
+        state.level_asked = true;
+        state.held_to_other = level != verdict->level;
+        verdict->level = level;
+    }
+
     state.certifier = certifier_new(verdict->level, &state.now_ns);
     state.lineage = lineage_new();
-    bool good = true;
-    if (verdict->distributed) {
-        good = next_line(&state, file, line)
-                   ? reader_take_real_time(&state)
-                   : error->length == 0 && reader_fail(&state, "the history ends after its second line");
-    }
-    good = good && take_events(&state, file, line);
+    bool good = take_body(&state, file, line);
     certifier_finish(state.certifier);
+
     verdict->counts = *certifier_counts(state.certifier);
     if (verdict->is_waived) {
         verdict->counts.anomalies = verdict->counts.named;
     }
     text_add(&verdict->witness, "%s", certifier_witness(state.certifier));
     text_add(&verdict->real_time_witness, "%s", certifier_real_time_witness(state.certifier));
+
     free_attempts(&state);
     lineage_free(state.lineage);
     certifier_free(state.certifier);

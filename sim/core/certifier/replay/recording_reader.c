@@ -16,15 +16,20 @@ bool reader_fail(struct reader_state *state, const char *sentence) {
 const char *reader_next_word(struct reader_state *state) {
     char *word = state->rest + strspn(state->rest, " \t");
     size_t length = strcspn(word, " \t");
-    state->rest = word + length + (word[length] != '\0');
-    word[length] = '\0';
+    state->rest = word + length;
+    if (word[length] != '\0') {
+        word[length] = '\0';
+        state->rest++;
+    }
     return word;
 }
 
 bool reader_take_integer(struct reader_state *state, int64_t *value) {
     const char *word = reader_next_word(state);
-    return (text_parse_integer(word, value) && word[0] != '\0') ||
-           reader_fail(state, "a whole number is missing or too large");
+    if (!text_parse_integer(word, value) || word[0] == '\0') {
+        return reader_fail(state, "a whole number is missing or too large");
+    }
+    return true;
 }
 
 bool reader_take_number(struct reader_state *state, uint64_t *value, uint64_t most) {
@@ -33,7 +38,10 @@ bool reader_take_number(struct reader_state *state, uint64_t *value, uint64_t mo
         return false;
     }
     *value = (uint64_t)integer;
-    return (integer >= 0 && *value <= most) || reader_fail(state, "a number is out of range");
+    if (integer < 0 || *value > most) {
+        return reader_fail(state, "a number is out of range");
+    }
+    return true;
 }
 
 bool reader_take_small(struct reader_state *state, uint32_t *value) {
@@ -54,12 +62,21 @@ bool reader_take_image(struct reader_state *state, int64_t *value, bool *absent)
     const char *word = reader_next_word(state);
     *absent = strcmp(word, "-") == 0;
     *value = 0;
-    return *absent || (word[0] != '\0' && text_parse_integer(word, value)) ||
-           reader_fail(state, "a value is missing. Write a number, or - for an absent row");
+    if (*absent) {
+        return true;
+    }
+
+    if (word[0] == '\0' || !text_parse_integer(word, value)) {
+        return reader_fail(state, "a value is missing. Write a number, or - for an absent row");
+    }
+    return true;
 }
 
 bool reader_take_end(struct reader_state *state) {
-    return reader_next_word(state)[0] == '\0' || reader_fail(state, "the line has too many fields");
+    if (reader_next_word(state)[0] != '\0') {
+        return reader_fail(state, "the line has too many fields");
+    }
+    return true;
 }
 
 /* ---- Attempts ---- */
@@ -96,7 +113,7 @@ bool reader_split_branch(struct reader_state *state) {
     return true;
 }
 
-struct recorded_attempt *reader_take_whole(struct reader_state *state, bool committed) {
+struct recorded_attempt *reader_take_whole(struct reader_state *state, enum reader_phase phase) {
     uint64_t id = 0;
     if (reader_split_branch(state)) {
         reader_fail(state, "this event belongs to the whole transaction. Remove @ and the site");
@@ -105,26 +122,31 @@ struct recorded_attempt *reader_take_whole(struct reader_state *state, bool comm
     if (!reader_take_number(state, &id, INT64_MAX)) {
         return NULL;
     }
+
     struct recorded_attempt *attempt = reader_find_attempt(state, id);
     if (attempt == NULL || attempt->node == NULL) {
         reader_fail(state, "the transaction has not begun or has already ended");
         return NULL;
     }
-    if (attempt->committed != committed) {
-        reader_fail(state, committed ? "the transaction has not committed. Put this line after its `c' line"
-                                     : "the transaction has already committed");
+    if (phase == READER_COMMITTED && !attempt->committed) {
+        reader_fail(state, "the transaction has not committed. Put this line after its `c' line");
+        return NULL;
+    }
+    if (phase == READER_RUNNING && attempt->committed) {
+        reader_fail(state, "the transaction has already committed");
         return NULL;
     }
     return attempt;
 }
 
-struct recorded_attempt *reader_take_member(struct reader_state *state, bool committed) {
+struct recorded_attempt *reader_take_member(struct reader_state *state, enum reader_phase phase) {
     bool is_branch = reader_split_branch(state);
-    struct recorded_attempt *attempt = reader_take_whole(state, committed);
+    struct recorded_attempt *attempt = reader_take_whole(state, phase);
     uint32_t site = 0;
     if (attempt == NULL || !is_branch) {
         return attempt;
     }
+
     if (!reader_take_small(state, &site)) {
         return NULL;
     }
@@ -139,13 +161,18 @@ bool reader_take_statement(struct reader_state *state, const struct recorded_att
     if (!reader_take_small(state, statement)) {
         return false;
     }
-    return (*statement == attempt->statement && *statement > 0) ||
-           reader_fail(state, "that is not the transaction's current statement");
+    if (*statement == 0 || *statement != attempt->statement) {
+        return reader_fail(state, "that is not the transaction's current statement");
+    }
+    return true;
 }
 
 bool reader_take_writer(struct reader_state *state, uint64_t *writer) {
     if (!reader_take_number(state, writer, INT64_MAX)) {
         return false;
     }
-    return *writer <= state->newest_id || reader_fail(state, "the writer has not begun");
+    if (*writer > state->newest_id) {
+        return reader_fail(state, "the writer has not begun");
+    }
+    return true;
 }

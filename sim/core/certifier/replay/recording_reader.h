@@ -67,10 +67,13 @@ void reader_free_attempt(struct reader_state *state, struct recorded_attempt *at
 struct recorded_attempt *reader_find_branch(const struct recorded_attempt *attempt, uint32_t site);
 /* Whether the next word is ID@SITE. If so, makes two words of it. */
 bool reader_split_branch(struct reader_state *state);
-/* Reads the ID of an attempt that is running or, with `committed`, that has committed and not ended. */
-struct recorded_attempt *reader_take_whole(struct reader_state *state, bool committed);
+
+enum reader_phase { READER_RUNNING, READER_COMMITTED };
+
+/* Reads the ID of an attempt that is in this phase and has not ended. */
+struct recorded_attempt *reader_take_whole(struct reader_state *state, enum reader_phase phase);
 /* Like reader_take_whole, but also accepts a branch. */
-struct recorded_attempt *reader_take_member(struct reader_state *state, bool committed);
+struct recorded_attempt *reader_take_member(struct reader_state *state, enum reader_phase phase);
 bool reader_take_statement(struct reader_state *state, const struct recorded_attempt *attempt, uint32_t *statement);
 bool reader_take_writer(struct reader_state *state, uint64_t *writer);
 

@@ -4,7 +4,11 @@
 #include "sim/core/certifier/replay/recording_reader.h"
 
 bool reader_take_real_time(struct reader_state *state) {
-    const char *name = strcmp(reader_next_word(state), "real-time") == 0 ? reader_next_word(state) : "";
+    const char *name = "";
+    if (strcmp(reader_next_word(state), "real-time") == 0) {
+        name = reader_next_word(state);
+    }
+
     int promise = 0;
     while (promise < CERTIFIER_REAL_TIMES && strcmp(name, certifier_real_time_names[promise]) != 0) {
         promise++;
@@ -13,6 +17,7 @@ bool reader_take_real_time(struct reader_state *state) {
         return reader_fail(state,
                            "the third line must be `real-time', one of none fresh strict, and a number of nanoseconds");
     }
+
     uint64_t lookback_ns = 0;
     if (!reader_take_number(state, &lookback_ns, INT64_MAX)) {
         return false;
@@ -26,7 +31,7 @@ static bool event_branch(struct reader_state *state) {
     if (!reader_split_branch(state)) {
         return reader_fail(state, "the site is missing. Write ID@SITE");
     }
-    struct recorded_attempt *attempt = reader_take_whole(state, false);
+    struct recorded_attempt *attempt = reader_take_whole(state, READER_RUNNING);
     uint32_t site = 0;
     if (attempt == NULL || !reader_take_small(state, &site)) {
         return false;
@@ -34,6 +39,7 @@ static bool event_branch(struct reader_state *state) {
     if (reader_find_branch(attempt, site) != NULL) {
         return reader_fail(state, "the transaction already has a branch at this site");
     }
+
     struct recorded_attempt *branch = mem_new(1, sizeof *branch);
     *branch = (struct recorded_attempt){.id = attempt->id,
                                         .begin_seq = attempt->begin_seq,
@@ -46,15 +52,16 @@ static bool event_branch(struct reader_state *state) {
 }
 
 static bool event_past(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_whole(state, false);
-    if (attempt != NULL) {
-        certifier_read_past(state->certifier, attempt->node);
+    struct recorded_attempt *attempt = reader_take_whole(state, READER_RUNNING);
+    if (attempt == NULL) {
+        return false;
     }
-    return attempt != NULL;
+    certifier_read_past(state->certifier, attempt->node);
+    return true;
 }
 
 static bool event_visible(struct reader_state *state) {
-    struct recorded_attempt *branch = reader_take_member(state, true);
+    struct recorded_attempt *branch = reader_take_member(state, READER_COMMITTED);
     if (branch == NULL) {
         return false;
     }
@@ -66,7 +73,7 @@ static bool event_visible(struct reader_state *state) {
 }
 
 static bool event_answer(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_whole(state, true);
+    struct recorded_attempt *attempt = reader_take_whole(state, READER_COMMITTED);
     if (attempt == NULL) {
         return false;
     }
@@ -79,7 +86,7 @@ static bool event_answer(struct reader_state *state) {
 }
 
 static bool event_end(struct reader_state *state) {
-    struct recorded_attempt *attempt = reader_take_whole(state, true);
+    struct recorded_attempt *attempt = reader_take_whole(state, READER_COMMITTED);
     if (attempt == NULL) {
         return false;
     }
@@ -97,9 +104,12 @@ bool reader_take_distributed_event(struct reader_state *state, const char *word)
                   {"visible", event_visible},
                   {"answer", event_answer},
                   {"end", event_end}};
-    for (size_t i = 0; state->verdict->distributed && i < sizeof events / sizeof events[0]; i++) {
-        if (strcmp(word, events[i].word) == 0) {
-            return events[i].take(state) && reader_take_end(state);
+
+    if (state->verdict->distributed) {
+        for (size_t i = 0; i < sizeof events / sizeof events[0]; i++) {
+            if (strcmp(word, events[i].word) == 0) {
+                return events[i].take(state) && reader_take_end(state);
+            }
         }
     }
     return reader_fail(state, "unknown event. See docs/reference/history-format.md");
