@@ -15,7 +15,7 @@ static struct certifier *play(uint64_t seed, struct graph_thresholds least) {
     enum certifier_level level = (enum certifier_level)(seed % CERTIFIER_LEVELS);
     struct certifier *certifier = certifier_new(level, &now_ns);
     struct certifier_counts truth;
-    certifier->graph.least = least;
+    certifier->graph.thresholds = least;
     naive_play(certifier, level, (enum naive_kind)(seed / CERTIFIER_LEVELS % NAIVE_KINDS), seed, &truth);
     return certifier;
 }
@@ -143,8 +143,8 @@ static void play_long(uint64_t seed) {
     struct row_state rows[LONG_ROWS] = {{0}};
     struct stream stream;
     stream_open(&stream, &(struct stream_key){.seed = seed, .purpose = STREAM_TEST});
-    pair[0]->graph.least = never;
-    pair[1]->graph.least = (struct graph_thresholds){0};
+    pair[0]->graph.thresholds = never;
+    pair[1]->graph.thresholds = (struct graph_thresholds){0};
     for (uint64_t id = 1; id <= LONG_LIVE + LONG_COMMITS; id++) {
         struct long_attempt *attempt = &live[id <= LONG_LIVE ? id - 1 : stream_below(&stream, LONG_LIVE)];
         bool sweeps = id % 16 == 0;

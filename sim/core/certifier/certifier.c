@@ -332,7 +332,7 @@ void certifier_skip(struct certifier *certifier, struct node *txn, int table, in
 enum discard { DISCARD_ALL, DISCARD_UNLESS_KEPT };
 
 /* Discards the reads and scans of `statement` and of later statements. */
-static void take_back(struct node *txn, uint32_t statement, enum discard discard) {
+static void discard_reads(struct node *txn, uint32_t statement, enum discard discard) {
     size_t from = read_list_since(&txn->accesses, statement);
     size_t left = from;
     for (size_t i = from; i < txn->accesses.count; i++) {
@@ -373,7 +373,7 @@ static void undo_assignments(struct node *txn, uint32_t mark) {
 }
 
 void certifier_fail(struct certifier *certifier, struct node *txn, uint32_t statement) {
-    take_back(txn, statement, DISCARD_UNLESS_KEPT);
+    discard_reads(txn, statement, DISCARD_UNLESS_KEPT);
     undo_assignments(txn, statement);
     txn->installs.count = 0; /* the attempt goes on without the change that was refused (certifier_would_install) */
     if (certifier->record != NULL) {
@@ -385,7 +385,7 @@ void certifier_rollback(struct certifier *certifier, struct node *txn, uint32_t 
     undo_assignments(txn, mark);
     if (txn->level < CERTIFIER_SI) {
         certifier->counts.undone_reads += txn->accesses.count - read_list_since(&txn->accesses, mark);
-        take_back(txn, mark, DISCARD_ALL);
+        discard_reads(txn, mark, DISCARD_ALL);
     }
     if (certifier->record != NULL) {
         recording_line(certifier, "u %s %" PRIu32, recording_name(certifier, txn), mark);
@@ -394,7 +394,7 @@ void certifier_rollback(struct certifier *certifier, struct node *txn, uint32_t 
 
 void certifier_back(struct certifier *certifier, struct node *txn, uint32_t mark) {
     undo_assignments(txn, mark);
-    take_back(txn, mark, DISCARD_ALL);
+    discard_reads(txn, mark, DISCARD_ALL);
     if (certifier->record != NULL) {
         recording_line(certifier, "g %s %" PRIu32, recording_name(certifier, txn), mark);
     }

@@ -8,7 +8,7 @@
 enum { CLOSED_MIN = 1024, CLOSED_PER_OPEN = 8, READS_FIRST = 2 };
 
 void graph_init(struct graph *graph) {
-    *graph = (struct graph){.least = {.notes_reads = 32, .pause_steps = 8, .sweep_nodes = 512}};
+    *graph = (struct graph){.thresholds = {.notes_reads = 32, .pause_steps = 8, .sweep_nodes = 512}};
     chains_init(&graph->chains);
     recent_init(&graph->recent);
     pool_init(&graph->nodes, sizeof(struct node));
@@ -487,7 +487,7 @@ void graph_prune(struct graph *graph, uint64_t closed_seq) {
         forget(graph, first);
     }
 
-    if (graph->kept > graph->least.sweep_nodes && graph->kept > graph->sweep_at) {
+    if (graph->kept > graph->thresholds.sweep_nodes && graph->kept > graph->sweep_at) {
         sweep(graph, closed_seq);
     }
 }

@@ -232,7 +232,7 @@ struct graph_thresholds {
 };
 
 struct graph {
-    struct graph_thresholds least;
+    struct graph_thresholds thresholds;
     struct chains chains;
     struct recent recent; /* of all nodes that have joined `committed` */
     struct node_list committed;

@@ -14,7 +14,7 @@ enum { NOTE_HAS_SOURCE = 1, NOTE_SLOT_SHIFT = 1 };
 
 /* Decides whether the committing node takes notes. A read without a note has slot 0, which always counts as changed. */
 static inline void notes_start(struct graph *graph, struct node *node) {
-    node->has_notes = node->accesses.count >= graph->least.notes_reads;
+    node->has_notes = node->accesses.count >= graph->thresholds.notes_reads;
     if (!node->has_notes) {
         return;
     }

@@ -22,7 +22,7 @@ static bool leads_to_reread(const struct graph_scan *scan, int64_t value) {
     return false;
 }
 
-static bool member(const struct graph_scan *scan, int64_t key, int64_t value, bool absent) {
+static bool scan_matches(const struct graph_scan *scan, int64_t key, int64_t value, bool absent) {
     if (absent) {
         return false;
     }
@@ -31,8 +31,8 @@ static bool member(const struct graph_scan *scan, int64_t key, int64_t value, bo
 }
 
 bool predicate_changes(const struct graph_scan *scan, const struct install *install) {
-    bool matched = member(scan, install->key, install->before, install->before_absent);
-    bool matches = member(scan, install->key, install->after, install->after_absent);
+    bool matched = scan_matches(scan, install->key, install->before, install->before_absent);
+    bool matches = scan_matches(scan, install->key, install->after, install->after_absent);
     return matched != matches;
 }
 
@@ -96,7 +96,7 @@ static size_t place_of(const struct node *node, const struct graph_scan *scan, i
 /* Whether the scan can have seen this version without visiting its row. */
 static bool can_omit(const struct graph_scan *scan, const struct install *install) {
     if (scan->uses_index) {
-        return !member(scan, install->key, install->after, install->after_absent);
+        return !scan_matches(scan, install->key, install->after, install->after_absent);
     }
     return install->after_absent;
 }
@@ -104,7 +104,8 @@ static bool can_omit(const struct graph_scan *scan, const struct install *instal
 /* Whether this version or an older one made the row match while the scan was running. */
 static bool entered_during(const struct graph_scan *scan, const struct install *install) {
     for (; install != NULL && install->writer->seq > scan->start_seq; install = install->older) {
-        if (predicate_changes(scan, install) && member(scan, install->key, install->after, install->after_absent)) {
+        if (predicate_changes(scan, install) &&
+            scan_matches(scan, install->key, install->after, install->after_absent)) {
             return true;
         }
     }
@@ -164,7 +165,7 @@ static bool was_missed(const struct node *node, const struct graph_scan *scan, c
 }
 
 static bool keeps_match(const struct graph_scan *scan, const struct install *install) {
-    return member(scan, install->key, install->after, install->after_absent) && !predicate_changes(scan, install);
+    return scan_matches(scan, install->key, install->after, install->after_absent) && !predicate_changes(scan, install);
 }
 
 /* Whether this version lowered the value of a row that an index search missed, although the row matched throughout.
@@ -331,7 +332,7 @@ struct install *predicate_last_change(const struct graph *graph, const struct gr
                 return NULL;
             }
         }
-        if (steps >= graph->least.pause_steps && version->writer->seq < floor) {
+        if (steps >= graph->thresholds.pause_steps && version->writer->seq < floor) {
             *paused = version;
             return NULL;
         }

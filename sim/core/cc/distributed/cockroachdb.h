@@ -173,7 +173,7 @@ enum cc_status cockroachdb_lock(struct cc *cc, struct txn *txn, struct row *row,
                                 enum patience patience);
 void cockroachdb_reconsider(struct cc *cc, struct txn *waiting);
 void cockroachdb_timer(struct cc *cc, struct txn *txn, int tag);
-void cockroachdb_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
+void cockroachdb_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count);
 
 /* ---- cockroachdb_sites.c ---- */
 

@@ -165,12 +165,12 @@ static enum cc_status start_wait(struct cc *cc, struct txn *txn, uint64_t awaite
     return CC_WAIT;
 }
 
-void cockroachdb_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+void cockroachdb_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     if (waiting->locks.queued != NULL) {
         bool line_only = false;
-        lock_blockers(waiting, out, most, line_only);
+        lock_blockers(waiting, out, max_count, line_only);
     } else {
-        timestamp_blockers(cc, waiting, out, most);
+        timestamp_blockers(cc, waiting, out, max_count);
     }
 }
 

@@ -131,10 +131,10 @@ static void pessimistic_timer(struct cc *cc, struct txn *txn, int tag) {
     }
 }
 
-static void pessimistic_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+static void pessimistic_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     if (waiting->locks.queued == NULL) {
-        writelock_blockers(cc, waiting, out, most);
-    } else if (most > 0) {
+        writelock_blockers(cc, waiting, out, max_count);
+    } else if (max_count > 0) {
         txn_list_add(out, holder_of(lock_row(waiting->locks.queued)));
     }
 }

@@ -588,7 +588,7 @@ void innodb_lock_release_struct(struct cc *cc, struct innodb_lock *lock) {
 }
 
 /* The lock with the newest struct among the locks of one owner on one record. It searches like held_types. */
-static struct innodb_lock *newest_beside(struct innodb_lock *lock) {
+static struct innodb_lock *newest_on_record(struct innodb_lock *lock) {
     struct innodb_lock *newest = lock;
     struct innodb_lock *here = lock->place.head->granted;
     struct innodb_lock *own = lock;
@@ -610,7 +610,7 @@ void innodb_lock_release_all(struct cc *cc, struct txn *txn) {
     CHECK(owner->request == NULL);
     while (owner->held != NULL) {
         bool order_matters = owner->held->place.head->waiters != NULL && innodb_is_mysql(cc);
-        release(cc, order_matters ? newest_beside(owner->held) : owner->held);
+        release(cc, order_matters ? newest_on_record(owner->held) : owner->held);
     }
 
     struct innodb_struct *next;
@@ -690,16 +690,16 @@ static bool is_repeated_blocker(const struct innodb_lock *request, const struct 
     return false;
 }
 
-void innodb_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+void innodb_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     (void)cc;
     const struct innodb_lock *request = innodb_owner(waiting)->request;
     struct txn *first = innodb_first_blocker(waiting);
-    if (first == NULL || most == 0) {
+    if (first == NULL || max_count == 0) {
         return;
     }
 
     vector_push(out, first);
-    size_t room = most - 1;
+    size_t room = max_count - 1;
 
     for (const struct innodb_lock *held = request->place.head->granted; held != NULL && room > 0; held = held->next) {
         if (conflicts(request, held) && held->owner != first && !is_repeated_blocker(request, held)) {

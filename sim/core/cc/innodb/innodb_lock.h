@@ -179,7 +179,7 @@ void innodb_lock_merge(struct cc *cc, struct innodb_head *removed, const struct 
 
 /* The one blocker that the deadlock search follows, or NULL if the transaction does not wait. */
 struct txn *innodb_first_blocker(const struct txn *txn);
-void innodb_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
+void innodb_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count);
 
 /* ---- innodb_show.c ---- */
 

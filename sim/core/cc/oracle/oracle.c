@@ -109,10 +109,10 @@ static struct txn *blocker_of(const struct txn *txn) {
     return request != NULL ? lock_granted(request->head)->owner : session_of(txn)->parked_on;
 }
 
-static void oracle_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+static void oracle_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     (void)cc;
     struct txn *blocker = blocker_of(waiting);
-    if (blocker != NULL && most > 0) {
+    if (blocker != NULL && max_count > 0) {
         txn_list_add(out, blocker);
     }
 }

@@ -78,7 +78,7 @@ enum cc_status postgres_advisory_run(struct cc *cc, struct txn *txn, enum table_
     return CC_OK;
 }
 
-void postgres_advisory_adopt(struct cc *cc, struct txn *txn, int session, size_t most) {
+void postgres_advisory_adopt(struct cc *cc, struct txn *txn, int session, size_t max_count) {
     size_t count = 0;
     for (struct postgres_request *request = postgres_of(cc)->kept; request != NULL; request = request->next_of_owner) {
         if (request->session == session) {
@@ -89,7 +89,7 @@ void postgres_advisory_adopt(struct cc *cc, struct txn *txn, int session, size_t
 
     /* The list begins with the newest locks, so the oldest ones remain. */
     struct postgres_request **link = &postgres_of(cc)->kept;
-    for (; count > most; count--) {
+    for (; count > max_count; count--) {
         while ((*link)->session != session) {
             link = &(*link)->next_of_owner;
         }

@@ -92,8 +92,8 @@ static inline const struct postgres_request *first_conflicting_holder(const stru
 }
 
 /* Whether another transaction holds a mode that conflicts with `mode`. `held` are the requester's own modes. */
-static inline bool is_held_off(const struct postgres_queue *queue, const struct txn *txn, enum table_mode mode,
-                               unsigned held) {
+static inline bool has_conflicting_holder(const struct postgres_queue *queue, const struct txn *txn,
+                                          enum table_mode mode, unsigned held) {
     if (queue->is_advisory) { /* a transaction may hold a mode several times */
         return first_conflicting_holder(queue, txn, mode) != NULL;
     }
@@ -168,7 +168,7 @@ enum cc_status postgres_queue_acquire(struct cc *cc, struct txn *txn, struct pos
         return refuse_deadlock(cc, txn, before->owner);
     }
 
-    bool waits = (ahead & postgres_conflicts[mode]) != 0 || is_held_off(queue, txn, mode, held);
+    bool waits = (ahead & postgres_conflicts[mode]) != 0 || has_conflicting_holder(queue, txn, mode, held);
     if (waits && patience != BLOCK) {
         if (patience == NOWAIT && cause_is_wanted(cc)) {
             explain(cc, txn, queue, mode);
@@ -215,7 +215,7 @@ void postgres_queue_grant(struct cc *cc, struct postgres_queue *queue) {
         struct postgres_request *request = next;
         next = request->next;
         if (postgres_has_mode(blocked, request->mode) ||
-            is_held_off(queue, request->owner, request->mode, postgres_queue_held(queue, request->owner))) {
+            has_conflicting_holder(queue, request->owner, request->mode, postgres_queue_held(queue, request->owner))) {
             blocked |= postgres_conflicts[request->mode];
             continue;
         }

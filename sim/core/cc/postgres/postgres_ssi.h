@@ -63,7 +63,7 @@ enum cc_status postgres_ssi_truncate(struct postgres_ssi *ssi, struct txn *txn, 
 enum cc_status postgres_ssi_insert(struct postgres_ssi *ssi, struct txn *txn, const struct row *row);
 
 /* Adds the blockers of a transaction that waits for a safe snapshot. Returns false if it does not wait for one. */
-bool postgres_ssi_blockers(struct postgres_ssi *ssi, const struct txn *waiting, struct txn_list *out, size_t most);
+bool postgres_ssi_blockers(struct postgres_ssi *ssi, const struct txn *waiting, struct txn_list *out, size_t max_count);
 /* Lists the transaction's marks, for engine.each_lock. */
 void postgres_ssi_each_mark(struct postgres_ssi *ssi, const struct txn *txn, engine_show *show, void *context);
 /* The marks of the committed transactions that are still in the graph. */

@@ -30,11 +30,11 @@ static inline bool is_strongest_conflict(const struct postgres_request *granted,
 
 /* Lists each blocker once. For a search from `start`, it omits the requests ahead that cannot lead to further blockers.
  * This keeps the search linear in a long queue of equal requests. */
-static void list_blockers(const struct txn *waiting, const struct txn *start, struct txn_list *out, size_t most) {
+static void list_blockers(const struct txn *waiting, const struct txn *start, struct txn_list *out, size_t max_count) {
     const struct postgres_txn *own = postgres_txn_of(waiting);
     const struct postgres_request *request = own->queued;
     size_t begin = out->count;
-    if (own->awaited != NULL && most > 0) {
+    if (own->awaited != NULL && max_count > 0) {
         vector_push(out, own->awaited->owner);
     }
     if (request == NULL) {
@@ -43,14 +43,14 @@ static void list_blockers(const struct txn *waiting, const struct txn *start, st
 
     const struct postgres_queue *queue = request->queue;
     const struct postgres_request *other;
-    for (other = queue->granted.first; other != NULL && out->count - begin < most; other = other->next) {
+    for (other = queue->granted.first; other != NULL && out->count - begin < max_count; other = other->next) {
         if (other->owner != waiting && is_strongest_conflict(other, request->mode)) {
             vector_push(out, other->owner);
         }
     }
 
     bool omits = start != NULL && queue->record != NULL;
-    for (other = queue->waiting.first; other != request && out->count - begin < most; other = other->next) {
+    for (other = queue->waiting.first; other != request && out->count - begin < max_count; other = other->next) {
         bool is_omitted = omits && other->owner != start && other->mode <= request->mode;
         if (!is_omitted && postgres_conflict(request->mode, other->mode) && is_only_behind(waiting, other->owner)) {
             vector_push(out, other->owner);
@@ -58,13 +58,13 @@ static void list_blockers(const struct txn *waiting, const struct txn *start, st
     }
 }
 
-void postgres_wait_blockers(const struct txn *waiting, struct txn_list *out, size_t most) {
+void postgres_wait_blockers(const struct txn *waiting, struct txn_list *out, size_t max_count) {
     const struct txn *no_search = NULL;
-    list_blockers(waiting, no_search, out, most);
+    list_blockers(waiting, no_search, out, max_count);
 }
 
-void postgres_wait_edges(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
-    list_blockers(waiting, cc->search.count > 0 ? cc->search.items[0] : NULL, out, most);
+void postgres_wait_edges(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
+    list_blockers(waiting, cc->search.count > 0 ? cc->search.items[0] : NULL, out, max_count);
 }
 
 /* ---- Reordering queues ---- */

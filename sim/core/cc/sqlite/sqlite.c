@@ -348,17 +348,17 @@ static void sqlite_commit(struct cc *cc, struct txn *txn) {
 
 /* ---- Blockers and display ---- */
 
-static void sqlite_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+static void sqlite_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     const struct database *database = cc->state;
     const struct connection *connection = waiting->tail;
     if (connection->request == REQUEST_EXCLUSIVE) {
-        for (struct txn *reader = cc->snapshot_first; reader != NULL && most > 0; reader = reader->snapshot.next) {
+        for (struct txn *reader = cc->snapshot_first; reader != NULL && max_count > 0; reader = reader->snapshot.next) {
             if (reader != waiting) {
                 vector_push(out, reader);
-                most--;
+                max_count--;
             }
         }
-    } else if (most > 0 && is_refused(cc, (enum request)connection->request)) {
+    } else if (max_count > 0 && is_refused(cc, (enum request)connection->request)) {
         vector_push(out, database->writer);
     }
 }

@@ -94,16 +94,16 @@ static int priority_of(const struct cc *cc, const struct txn *txn) {
     return txn->declared.read_only ? sqlserver_options_of(cc)->read_only_priority : PRIORITY_NORMAL;
 }
 
-static void blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+static void blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     (void)cc;
     bool for_search = false;
-    lock_relaxed_blockers(waiting, out, most, for_search);
+    lock_relaxed_blockers(waiting, out, max_count, for_search);
 }
 
-static void blockers_for_search(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
+static void blockers_for_search(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
     (void)cc;
     bool for_search = true;
-    lock_relaxed_blockers(waiting, out, most, for_search);
+    lock_relaxed_blockers(waiting, out, max_count, for_search);
 }
 
 static void start(struct cc *cc) {

@@ -293,8 +293,8 @@ static bool event_install(struct reader_state *state) {
     }
 
     certifier_install(state->certifier, attempt->node, &install);
-    vector_push(&attempt->whole->leaves,
-                ((struct leaving){.key = install.key, .under = install.under, .table = install.table}));
+    vector_push(&attempt->whole->versions,
+                ((struct pending_version){.key = install.key, .under = install.under, .table = install.table}));
     return reader_take_end(state);
 }
 
@@ -304,7 +304,7 @@ static bool event_overwrite(struct reader_state *state) {
     if (attempt == NULL || !reader_take_writer(state, &writer)) {
         return false;
     }
-    if (attempt->whole->leaves.count == 0) {
+    if (attempt->whole->versions.count == 0) {
         return reader_fail(state, "the transaction has installed no version. Put `over' after its `i' line");
     }
 
@@ -312,11 +312,12 @@ static bool event_overwrite(struct reader_state *state) {
     return reader_take_end(state);
 }
 
-static void leave_versions(struct reader_state *state, const struct recorded_attempt *attempt) {
+static void commit_versions(struct reader_state *state, const struct recorded_attempt *attempt) {
     state->commits++;
-    for (size_t i = 0; i < attempt->leaves.count; i++) {
-        const struct leaving *leaving = &attempt->leaves.items[i];
-        lineage_add(state->lineage, leaving->table, leaving->key, attempt->id, leaving->under, state->commits);
+    for (size_t i = 0; i < attempt->versions.count; i++) {
+        const struct pending_version *pending_version = &attempt->versions.items[i];
+        lineage_add(state->lineage, pending_version->table, pending_version->key, attempt->id, pending_version->under,
+                    state->commits);
     }
 }
 
@@ -337,7 +338,7 @@ static bool event_commit(struct reader_state *state) {
     if (is_partly_judged(attempt)) {
         state->verdict->partly_judged++;
     }
-    leave_versions(state, attempt);
+    commit_versions(state, attempt);
     attempt->committed = true;
 
     /* A distributed attempt stays until its `end` line. */

@@ -32,13 +32,13 @@ bool reader_take_integer(struct reader_state *state, int64_t *value) {
     return true;
 }
 
-bool reader_take_number(struct reader_state *state, uint64_t *value, uint64_t most) {
+bool reader_take_number(struct reader_state *state, uint64_t *value, uint64_t max) {
     int64_t integer;
     if (!reader_take_integer(state, &integer)) {
         return false;
     }
     *value = (uint64_t)integer;
-    if (integer < 0 || *value > most) {
+    if (integer < 0 || *value > max) {
         return reader_fail(state, "a number is out of range");
     }
     return true;
@@ -89,7 +89,7 @@ struct recorded_attempt *reader_find_attempt(const struct reader_state *state, u
 
 void reader_free_attempt(struct reader_state *state, struct recorded_attempt *attempt) {
     HASH_DEL(state->attempts, attempt);
-    vector_free(&attempt->leaves);
+    vector_free(&attempt->versions);
     for (struct recorded_attempt *next; attempt != NULL; attempt = next) {
         next = attempt->next_branch;
         mem_free(attempt);

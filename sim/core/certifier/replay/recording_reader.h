@@ -14,7 +14,7 @@
 #include <uthash.h>
 
 /* A version that the attempt installs if it commits. */
-struct leaving {
+struct pending_version {
     int64_t key;
     uint64_t under;
     uint16_t table;
@@ -23,7 +23,7 @@ struct leaving {
 /* An attempt or a branch. A committed attempt is freed at its end. `node` is NULL after an abort. */
 struct recorded_attempt {
     uint64_t id, begin_seq; /* begin_seq is the number of commits before the attempt began */
-    VECTOR(struct leaving) leaves;
+    VECTOR(struct pending_version) versions;
     struct node *node;
     struct recorded_attempt *whole, *next_branch; /* the attempt, which starts the list of its branches */
     uint32_t site;
@@ -57,7 +57,7 @@ struct reader_state {
 bool reader_fail(struct reader_state *state, const char *sentence);
 const char *reader_next_word(struct reader_state *state);
 bool reader_take_integer(struct reader_state *state, int64_t *value);
-bool reader_take_number(struct reader_state *state, uint64_t *value, uint64_t most);
+bool reader_take_number(struct reader_state *state, uint64_t *value, uint64_t max);
 bool reader_take_small(struct reader_state *state, uint32_t *value);
 bool reader_take_table(struct reader_state *state, uint16_t *table);
 bool reader_take_image(struct reader_state *state, int64_t *value, bool *absent);
