@@ -11,7 +11,10 @@ static struct fraction reduced(struct fraction value) {
         divisor = rest;
         rest = next;
     }
-    divisor = value.denominator < 0 ? -divisor : divisor;
+
+    if (value.denominator < 0) {
+        divisor = -divisor;
+    }
     return (struct fraction){value.numerator / divisor, value.denominator / divisor};
 }
 
@@ -21,29 +24,49 @@ static int64_t product(int64_t a, int64_t b, bool *overflows) {
     return *overflows ? 1 : a * b;
 }
 
-const char *formula_compute(const struct formula *formulas, uint32_t index, const int64_t *reads,
-                            struct fraction *value) {
-    const struct formula *formula = &formulas[index];
-    char operation = formula->operation;
-    if (operation == FORMULA_CONSTANT || operation == FORMULA_READ) {
-        *value = operation == FORMULA_READ ? (struct fraction){reads[formula->left], 1} : reduced(formula->constant);
-        return NULL;
+/* Returns NULL, or a problem. */
+static const char *apply(char operation, struct fraction a, struct fraction b, struct fraction *value) {
+    if (operation == '/') {
+        if (b.numerator == 0) {
+            return "divides by zero";
+        }
+        b = (struct fraction){.numerator = b.denominator, .denominator = b.numerator};
+    } else if (operation == '-') {
+        b.numerator = -b.numerator;
     }
-    struct fraction a = {0, 1}, b = {0, 1};
-    const char *problem = formula_compute(formulas, formula->left, reads, &a);
-    problem = problem != NULL ? problem : formula_compute(formulas, formula->right, reads, &b);
-    if (problem != NULL || (operation == '/' && b.numerator == 0)) {
-        return problem != NULL ? problem : "divides by zero";
-    }
+
     bool overflows = false;
-    b = operation == '/' ? (struct fraction){b.denominator, b.numerator} : b;
     if (operation == '+' || operation == '-') {
         value->numerator = product(a.numerator, b.denominator, &overflows);
-        value->numerator += product(operation == '-' ? -b.numerator : b.numerator, a.denominator, &overflows);
+        value->numerator += product(b.numerator, a.denominator, &overflows);
     } else {
         value->numerator = product(a.numerator, b.numerator, &overflows);
     }
     value->denominator = product(a.denominator, b.denominator, &overflows);
+
     *value = reduced(*value);
     return overflows ? "has too many digits" : NULL;
+}
+
+const char *formula_compute(const struct formula *formulas, uint32_t index, const int64_t *reads,
+                            struct fraction *value) {
+    const struct formula *formula = &formulas[index];
+    if (formula->operation == FORMULA_CONSTANT) {
+        *value = reduced(formula->constant);
+        return NULL;
+    }
+    if (formula->operation == FORMULA_READ) {
+        *value = (struct fraction){.numerator = reads[formula->left], .denominator = 1};
+        return NULL;
+    }
+
+    struct fraction left = {0, 1}, right = {0, 1};
+    const char *problem = formula_compute(formulas, formula->left, reads, &left);
+    if (problem == NULL) {
+        problem = formula_compute(formulas, formula->right, reads, &right);
+    }
+    if (problem != NULL) {
+        return problem;
+    }
+    return apply(formula->operation, left, right, value);
 }

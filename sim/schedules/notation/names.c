@@ -21,6 +21,7 @@ uint32_t names_add(struct names *names, const char *name, size_t length) {
     if (found != NAMES_NONE) {
         return found;
     }
+
     char *copy = memcpy(mem_new(length + 1, 1), name, length);
     struct names_entry *entry = mem_new(1, sizeof *entry);
     entry->number = (uint32_t)names->count;
@@ -36,6 +37,7 @@ void names_free(struct names *names) {
         next = entry->hh.next;
         mem_free(entry);
     }
+
     for (size_t i = 0; i < names->count; i++) {
         mem_free(names->items[i]);
     }

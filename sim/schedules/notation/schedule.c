@@ -62,6 +62,7 @@ void schedule_warn(struct schedule_parser *parser, enum schedule_warning kind, u
         return;
     }
     parser->warned[kind] = true;
+
     va_list arguments;
     va_start(arguments, format);
     struct schedule_mistake warning = {
@@ -91,11 +92,17 @@ struct given_id {
 
 static int by_id(const void *a, const void *b) {
     const struct given_id *left = a, *right = b;
-    if (left->id == right->id && left->table != right->table) {
+    if (left->id != right->id) {
+        return left->id < right->id ? -1 : 1;
+    }
+    if (left->table != right->table) {
         return left->table - right->table;
     }
-    return left->id != right->id ? (left->id > right->id) - (left->id < right->id)
-                                 : (left->setting != NULL) - (right->setting != NULL);
+
+    /* A default id comes first, so the second of two equal ids has a line to report. */
+    int left_rank = left->setting == NULL ? 0 : 1;
+    int right_rank = right->setting == NULL ? 0 : 1;
+    return left_rank - right_rank;
 }
 
 /* Finds the row's id from an id line, or the default id of x, y or z. Returns false if it has neither. */
@@ -107,8 +114,20 @@ static bool find_given(const struct schedule_parser *parser, const char *name, s
         given->id = given->setting->value;
         return true;
     }
-    given->id = name[0] - 'w';
+
+    given->id = name[0] - 'x' + 1;
     return name[0] >= 'x' && name[0] <= 'z' && name[1] == '\0';
+}
+
+static void refuse_equal_ids(struct schedule_parser *parser, const struct given_id *sorted, size_t count) {
+    for (size_t i = 1; i < count; i++) {
+        const struct given_id *first = &sorted[i - 1];
+        const struct given_id *second = &sorted[i];
+        if (first->id == second->id && first->table == second->table) {
+            schedule_mistake(parser->book, parser->source, second->setting->line, second->setting->column,
+                             "%s and %s have the same id", first->name, second->name);
+        }
+    }
 }
 
 /* Assigns the row ids. An id line takes precedence. Otherwise x, y and z get 1, 2 and 3, and the other rows get the
@@ -124,13 +143,8 @@ static void give_ids(struct schedule_parser *parser, struct schedule *schedule) 
     if (givens.count > 0) {
         sort_stable(givens.items, givens.count, sizeof *givens.items, by_id);
     }
-    for (size_t i = 1; i < givens.count; i++) {
-        const struct given_id *first = &givens.items[i - 1], *second = &givens.items[i];
-        if (first->id == second->id && first->table == second->table) {
-            schedule_mistake(parser->book, parser->source, second->setting->line, second->setting->column,
-                             "%s and %s have the same id", first->name, second->name);
-        }
-    }
+    refuse_equal_ids(parser, givens.items, givens.count);
+
     int64_t next = 4;
     size_t at = 0;
     for (size_t i = 0; i < schedule->row_count; i++) {
@@ -139,8 +153,12 @@ static void give_ids(struct schedule_parser *parser, struct schedule *schedule) 
             row->id = given.id;
             continue;
         }
+
+        /* Skip the ids that are taken. */
         for (; at < givens.count && givens.items[at].id <= next; at++) {
-            next += givens.items[at].id == next;
+            if (givens.items[at].id == next) {
+                next++;
+            }
         }
         row->id = next++;
     }
@@ -208,6 +226,24 @@ static void free_marks(struct schedule_parser *parser) {
     vector_free(&parser->marks);
 }
 
+/* Prepares the parser for the next schedule. The closed schedule owns the steps and the row list. */
+static void reset_schedule_state(struct schedule_parser *parser) {
+    names_free(&parser->txns);
+    free_marks(parser);
+    parser->row_list.items = NULL;
+    parser->row_list.count = parser->row_list.capacity = 0;
+    parser->steps.items = NULL;
+    parser->steps.count = parser->steps.capacity = 0;
+
+    parser->open = false;
+    parser->follows = false;
+    parser->prefixed = false;
+    parser->after_across = false;
+    parser->has_ends = false;
+    parser->has_lock_steps = false;
+    parser->has_validation = false;
+}
+
 void schedule_close(struct schedule_parser *parser) {
     if (!parser->open) {
         return;
@@ -215,7 +251,7 @@ void schedule_close(struct schedule_parser *parser) {
     struct schedule_book *book = parser->book;
     struct schedule schedule = {
         .with_init = parser->with_init, .has_validation = parser->has_validation, .line = parser->first_line};
-    size_t rows, predicates;
+
     schedule_table_close(parser);
     schedule_merge_ends(parser);
     schedule_resolve_names(parser);
@@ -224,12 +260,15 @@ void schedule_close(struct schedule_parser *parser) {
     schedule_assign_parents(parser, &schedule);
     make_predicates(parser, &schedule);
     make_txns(parser, &schedule);
+
+    size_t rows, predicates;
     mem_free(take_names(&parser->rows, &rows)); /* the strings belong to the rows now */
     mem_free(take_names(&parser->predicates, &predicates));
     schedule.savepoints = take_names(&parser->savepoints, &schedule.savepoint_count);
     schedule.row_list = parser->row_list.items;
     schedule.steps = parser->steps.items;
     schedule.step_count = parser->steps.count;
+
     schedule_assign_values(parser, &schedule);
     schedule_separate_locks(parser, &schedule);
     if (parser->has_validation && !parser->is_judged) {
@@ -241,14 +280,8 @@ void schedule_close(struct schedule_parser *parser) {
         schedule_assign_timestamps(parser, &schedule);
         schedule_raise_doubts(parser, &schedule);
     }
-    names_free(&parser->txns);
-    parser->row_list.items = NULL;
-    parser->row_list.count = parser->row_list.capacity = 0;
-    parser->steps.items = NULL;
-    parser->steps.count = parser->steps.capacity = 0;
-    free_marks(parser);
-    parser->open = parser->follows = parser->prefixed = parser->after_across = parser->has_ends = false;
-    parser->has_lock_steps = parser->has_validation = false;
+
+    reset_schedule_state(parser);
     if (book->count == book->capacity) {
         book->schedules = mem_vector_grow(book->schedules, &book->capacity, sizeof *book->schedules);
     }
@@ -256,13 +289,15 @@ void schedule_close(struct schedule_parser *parser) {
 }
 
 bool schedule_has_running_txn(const struct schedule_parser *parser) {
-    bool *ended = mem_new(parser->txns.count, sizeof *ended), runs = false;
+    bool *ended = mem_new(parser->txns.count, sizeof *ended);
     for (size_t i = 0; i < parser->steps.count; i++) {
         const struct schedule_step *step = &parser->steps.items[i];
         if (step->lock == SCHEDULE_NO_LOCK) {
             ended[step->txn] = step->kind == SCHEDULE_COMMIT || step->kind == SCHEDULE_ROLLBACK;
         }
     }
+
+    bool runs = false;
     for (size_t i = 0; i < parser->txns.count; i++) {
         runs |= !ended[i];
     }
@@ -288,6 +323,7 @@ static void go_back(struct schedule_parser *parser, struct schedule_marks *marks
             return;
         }
     }
+
     VECTOR(const char *) candidates = {0};
     char suggestion[SCHEDULE_NAME_MAX + 32];
     const char *name = parser->savepoints.items[step->savepoint];
@@ -326,6 +362,7 @@ static void add_step(struct schedule_parser *parser) {
         }
         return;
     }
+
     follow_savepoints(parser, (uint32_t)parser->steps.count - 1);
     if (parser->in_cell || parser->prefixed) {
         schedule_follow_variables(parser, &parser->steps.items[parser->steps.count - 1]);
@@ -335,7 +372,8 @@ static void add_step(struct schedule_parser *parser) {
 void schedule_read_steps(struct schedule_parser *parser) {
     parser->at = schedule_after_separators(parser->at, parser->end);
     for (bool first = true; parser->at < parser->end; first = false) {
-        if (!first && parser->joins_lines && !parser->is_script && !parser->in_cell) {
+        bool allows_only_one_step = parser->joins_lines && !parser->is_script && !parser->in_cell;
+        if (!first && allows_only_one_step) {
             parser->crowded = true;
             return;
         }
@@ -344,6 +382,7 @@ void schedule_read_steps(struct schedule_parser *parser) {
             parser->book->is_too_large = true;
             return;
         }
+
         if (!schedule_read_formula(parser)) {
             add_step(parser);
         }
@@ -355,18 +394,21 @@ void schedule_read_steps(struct schedule_parser *parser) {
 static void read_arguments(struct schedule_parser *parser, const struct schedule_header *header) {
     const char *source = parser->source;
     parser->line = 1;
+
     for (size_t i = 0; i < header->init_count; i++) {
         parser->source = "--init";
         parser->line_start = parser->at = header->inits[i];
         parser->end = parser->at + strlen(parser->at);
         schedule_init_line(parser, true);
     }
+
     for (size_t i = 0; i < header->predicate_count; i++) {
         parser->source = "--pred";
         parser->line_start = parser->at = header->predicates[i];
         parser->end = parser->at + strlen(parser->at);
         schedule_predicate_line(parser);
     }
+
     parser->init_fixed = header->init_count > 0;
     parser->declared_fixed = parser->declared.count;
     parser->source = source;
@@ -390,12 +432,14 @@ static void read_text(struct schedule_parser *parser, const char *text, size_t s
         parser->is_judged = header->is_judged;
         read_arguments(parser, header);
     }
+
     schedule_read_lines(parser, copy, size);
     schedule_close(parser);
     if (parser->unused_ts_line != 0 && parser->book->count > 0) {
         schedule_mistake(parser->book, parser->source, parser->unused_ts_line, 1,
                          "no schedule follows these timestamps. Put them above their schedule");
     }
+
     names_free(&parser->tree_names);
     vector_free(&parser->parents);
     names_free(&parser->stamped);
@@ -427,14 +471,20 @@ void schedule_parse(struct schedule_book *book, const char *source, const char *
         schedule_mistake(book, source, 1, 1, "%s", problem);
         return;
     }
+
     struct schedule_parser parser = {.book = book, .source = source};
-    parser.has_lock_words = (header != NULL && header->has_long_names) || schedule_has_lock_words(text, size);
+    bool wants_long_names = header != NULL && header->has_long_names;
+    parser.has_lock_words = wants_long_names || schedule_has_lock_words(text, size);
     parser.joins_lines = has_one_step_per_line(parser, text, size);
-    size_t schedules_before = book->count, mistakes_before = book->mistake_count, texts_before = book->text_count;
+
+    size_t schedules_before = book->count;
+    size_t mistakes_before = book->mistake_count;
+    size_t texts_before = book->text_count;
     read_text(&parser, text, size, header);
     if (book->count == schedules_before && book->mistake_count == mistakes_before) {
         schedule_mistake(book, source, 1, 1, "there is no schedule here");
     }
+
     size_t steps = 0;
     for (size_t i = schedules_before; i < book->count; i++) {
         steps += book->schedules[i].step_count;
@@ -462,6 +512,7 @@ void schedule_book_free(struct schedule_book *book) {
         vector_free(&schedule->values.prints);
         mem_free(schedule->timestamps);
     }
+
     for (size_t i = 0; i < book->mistake_count; i++) {
         mem_free(book->mistakes[i].sentence);
     }
@@ -469,6 +520,7 @@ void schedule_book_free(struct schedule_book *book) {
         mem_free(book->warnings.items[i].sentence);
     }
     vector_free(&book->warnings);
+
     free_names(book->texts, book->text_count);
     mem_free(book->schedules);
     mem_free(book->mistakes);

@@ -151,7 +151,10 @@ static inline bool schedule_matches(const struct schedule_predicate *predicate, 
 }
 /* Whether a range of ids cannot express the test. */
 static inline bool schedule_is_filter(const struct condition *test) {
-    return test->operator!= CONDITION_TRUE &&(!test->of_id || test->modulus > 0 || test->operator== CONDITION_NE);
+    if (test->operator== CONDITION_TRUE) {
+        return false;
+    }
+    return !test->of_id || test->modulus > 0 || test->operator== CONDITION_NE;
 }
 
 /* print(A + B) or display(A + B) in a table. It is no step. */

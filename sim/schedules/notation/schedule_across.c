@@ -13,6 +13,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/sort.h"
 
@@ -53,56 +54,91 @@ static bool is_arrow(struct cell cell) {
            schedule_after_separators(cell.at, cell.end) == cell.end;
 }
 
+/* Returns the t or T of a time such as t3, or 0. */
+static char letter_of_time(struct cell time) {
+    if (!schedule_letter(*time.at)) {
+        return 0;
+    }
+    return *time.at;
+}
+
+static void add_time(struct across_times *times, struct cell word, int64_t time) {
+    if (times->count == 0) {
+        times->first = time;
+    } else if (time != CELL_CLOCK_TIME && time <= times->last) {
+        times->unordered = true;
+    }
+    times->count++;
+    times->last = time;
+    times->letter = letter_of_time(word);
+}
+
 /* Splits the line into words at any delimiter, because only the order of the times matters. */
 static struct across_times read_times(const struct schedule_line *line) {
+    const struct across_times none = {0};
     struct across_times times = {0};
     bool names_time = false;
+    const char *first_cell = *line->start == '|' ? line->start + 1 : line->start;
+
     for (const char *at = line->start, *end; at < line->end; at = end + 1) {
-        for (end = at; end < line->end && !schedule_one_of(*end, CELL_DELIMITERS "/\\");) {
-            end++;
-        }
+        end = schedule_find_any(at, line->end, CELL_DELIMITERS "/\\");
         struct cell word = cell_trimmed(at, end);
         int64_t time;
         if (cell_is_time(word, &time)) {
-            times.has_corner |= times.count == 0 && at - line->start > schedule_one_of(*line->start, "|");
-            times.unordered |= times.count > 0 && time != CELL_CLOCK_TIME && time <= times.last;
-            times.first = times.count++ == 0 ? time : times.first;
-            times.last = time;
-            times.letter = (char)(schedule_letter(*word.at) ? *word.at : 0);
+            if (times.count == 0) {
+                times.has_corner = at > first_cell;
+            }
+            add_time(&times, word, time);
         } else if (cell_names_time(word)) {
             names_time = true;
-        } else if (!is_arrow(word) && (times.count > 0 || cell_may_hold_step(word) ||
-                                       memchr(word.at, '=', (size_t)(word.end - word.at)) != NULL)) {
-            return (struct across_times){0};
+        } else if (!is_arrow(word)) {
+            /* Other words may only form a title before the times. */
+            bool assigns = schedule_find_any(word.at, word.end, "=") < word.end;
+            if (times.count > 0 || assigns || cell_may_hold_step(word)) {
+                return none;
+            }
         }
     }
-    times.present = times.count >= 2 || (names_time && times.count == 0);
-    return times.present ? times : (struct across_times){0};
+
+    bool has_only_title = names_time && times.count == 0;
+    times.present = times.count >= 2 || has_only_title;
+    return times.present ? times : none;
 }
 
 /* --- the lines of the transactions --- */
 
+/* In an aligned line, the title is the transaction at `at`. A colon or a bar may follow it. */
+static struct cell aligned_title(const char *at, const char *line_end, const char **rest) {
+    const char *start = cell_trimmed(at, line_end).at;
+    struct cell title = {start, start};
+    int64_t txn;
+    (void)schedule_take_txn(&title.end, line_end, &txn);
+
+    const char *next = title.end;
+    while (schedule_begins_with(next, line_end, "*$`")) {
+        next++;
+    }
+    const char *mark = schedule_after_blanks(next, line_end);
+    *rest = schedule_begins_with(mark, line_end, ":|") ? mark + 1 : next;
+    return title;
+}
+
 /* Returns the first cell of the line. *rest is the start of the next cell. */
 static struct cell title_of(const struct schedule_line *line, char delimiter, const char **rest) {
+    bool aligned = delimiter == ' ';
+    char border = (char)(aligned ? '|' : delimiter);
     const char *at = line->start;
-    while (at < line->end && (schedule_blank(*at) || *at == delimiter || (delimiter == ' ' && *at == '|'))) {
+    while (at < line->end && (schedule_blank(*at) || *at == border)) {
         at++;
     }
+    if (aligned) {
+        return aligned_title(at, line->end, rest);
+    }
+
     const char *end = cell_end(at, line->end, delimiter);
-    if (delimiter != ' ') {
-        *rest = end + 1;
-        return cell_trimmed(at, end < line->end ? end : at);
-    }
-    int64_t txn;
-    end = at = cell_trimmed(at, line->end).at;
-    (void)schedule_take_txn(&end, line->end, &txn);
-    *rest = end;
-    while (*rest < line->end && schedule_one_of(**rest, "*$`")) {
-        ++*rest;
-    }
-    const char *mark = schedule_after_blanks(*rest, line->end);
-    *rest = mark < line->end && schedule_one_of(*mark, ":|") ? mark + 1 : *rest;
-    return (struct cell){at, end};
+    *rest = end + 1;
+    bool has_delimiter = end < line->end;
+    return cell_trimmed(at, has_delimiter ? end : at);
 }
 
 /* Skips the blanks and the marks for empty cells in an aligned line. */
@@ -116,43 +152,86 @@ static const char *after_filler(const char *at, const char *end) {
 /* An aligned cell also ends before a mark for an empty cell, or between two steps with brackets. */
 static const char *aligned_end(const char *at, const char *line_end) {
     const char *end = at;
-    for (bool bracketed = false; end < line_end; end++) {
-        bracketed = schedule_one_of(*end, "([=") || (bracketed && !schedule_one_of(*end, ")]"));
-        if (schedule_blank(*end) && (*end == '\t' || schedule_blank(end[1]) ||
-                                     (!bracketed && (end[-1] == ')' || after_filler(end, line_end) > end + 1)))) {
+    bool bracketed = false;
+    for (; end < line_end; end++) {
+        if (schedule_one_of(*end, "([=")) {
+            bracketed = true;
+        } else if (schedule_one_of(*end, ")]")) {
+            bracketed = false;
+        }
+        if (!schedule_blank(*end)) {
+            continue;
+        }
+
+        bool is_wide_gap = *end == '\t' || schedule_blank(end[1]);
+        if (is_wide_gap) {
+            break;
+        }
+        if (bracketed) {
+            continue;
+        }
+        bool precedes_empty_mark = after_filler(end, line_end) > end + 1;
+        if (end[-1] == ')' || precedes_empty_mark) {
             break;
         }
     }
     return end;
 }
 
+/* Whether the cell shows that the lines are no table with this delimiter. */
+static bool is_misfit(const struct across_table *table, struct cell cell, int64_t txn) {
+    bool has_inner_gap = cell_end(cell.at, cell.end, ' ') < cell.end;
+    if (has_inner_gap && !schedule_one_of(table->delimiter, " &")) {
+        return true;
+    }
+
+    int64_t prefix = schedule_read_head(cell.at, cell.end, SCHEDULE_TXN_IMPLIED).prefix;
+    bool names_other_txn = prefix != SCHEDULE_NO_TXN && prefix != txn;
+    return names_other_txn && !table->times.present;
+}
+
 static void add_row(struct across_table *table, const struct schedule_line *line, int64_t txn, const char *at) {
     const bool aligned = table->delimiter == ' ';
     const char *measured = line->start;
     size_t position = 0, filled = 0;
+
     for (size_t index = 0; at < line->end; index++) {
-        const char *start = aligned ? after_filler(at, line->end) : at;
-        const char *end = aligned ? aligned_end(start, line->end) : cell_end(start, line->end, table->delimiter);
-        struct across_cell item = {cell_trimmed(start, end), *line, txn, index, index + 1};
-        bool follows_gap = aligned ? start - at > 1 || *at == '\t' : index > filled;
-        at = aligned ? end : end + 1;
-        if (schedule_is_rule(item.cell.at, item.cell.end)) {
+        const char *start, *end;
+        bool follows_gap;
+        if (aligned) {
+            start = after_filler(at, line->end);
+            end = aligned_end(start, line->end);
+            follows_gap = start - at > 1 || *at == '\t';
+            at = end;
+        } else {
+            start = at;
+            end = cell_end(start, line->end, table->delimiter);
+            follows_gap = index > filled;
+            at = end + 1;
+        }
+
+        struct cell cell = cell_trimmed(start, end);
+        if (schedule_is_rule(cell.at, cell.end)) {
             continue;
         }
-        item.cell.at += *item.cell.at == ':'; /* skip the colon in LaTeX such as `T_1 &: r(x)` */
+        if (*cell.at == ':') { /* as in LaTeX's `T_1 &: r(x)` */
+            cell.at++;
+        }
+
+        struct across_cell item = {.cell = cell, .line = *line, .txn = txn, .from = index, .until = index + 1};
         if (aligned) {
             item.from = cell_advance(position, measured, start);
-            item.until = position = cell_advance(item.from, start, end);
+            item.until = cell_advance(item.from, start, end);
+            position = item.until;
             measured = end;
         }
-        struct schedule_head head = schedule_read_head(item.cell.at, item.cell.end, true);
-        bool is_aligned_inside = cell_end(item.cell.at, item.cell.end, ' ') < item.cell.end && !aligned;
-        table->misfit |= is_aligned_inside && table->delimiter != '&';
-        table->misfit |= !table->times.present && head.prefix != SCHEDULE_NO_TXN && head.prefix != txn;
-        table->has_gap |= follows_gap;
-        table->has_long_row |= ++filled > 1;
         vector_push(&table->cells, item);
+        filled++;
+        table->misfit |= is_misfit(table, cell, txn);
+        table->has_gap |= follows_gap;
     }
+
+    table->has_long_row |= filled > 1;
     table->has_idle_row |= filled == 0;
 }
 
@@ -160,49 +239,67 @@ static void add_row(struct across_table *table, const struct schedule_line *line
 static bool is_remark(const struct schedule_line *line, char delimiter) {
     const char *at;
     struct cell title = title_of(line, delimiter, &at);
-    if (cell_names_lock_manager(cell_trimmed(title.at, cell_end(title.at, line->end, delimiter)))) {
+    struct cell first_cell = cell_trimmed(title.at, cell_end(title.at, line->end, delimiter));
+    if (cell_names_lock_manager(first_cell)) {
         return true;
     }
-    bool is_word = delimiter != ' ' && title.at < title.end && !cell_names_time(title);
-    for (const char *letter = title.at; letter < title.end; letter++) {
-        is_word &= schedule_letter(*letter);
+
+    if (delimiter == ' ' || title.at >= title.end || cell_names_time(title)) {
+        return false;
     }
+    for (const char *letter = title.at; letter < title.end; letter++) {
+        if (!schedule_letter(*letter)) {
+            return false;
+        }
+    }
+
     bool has_value = false; /* A and C can be steps, or the titles of values */
-    for (const char *end; is_word && at < line->end; at = end + 1) {
+    for (const char *end; at < line->end; at = end + 1) {
         end = cell_end(at, line->end, delimiter);
         struct cell cell = cell_trimmed(at, end);
-        is_word = cell_names_remarks(title) ? !cell_is_step(cell) : !cell_may_hold_step(cell);
+        bool has_step = cell_names_remarks(title) ? cell_is_step(cell) : cell_may_hold_step(cell);
+        if (has_step) {
+            return false;
+        }
         has_value |= cell.at < cell.end && schedule_digit(*cell.at);
     }
-    return is_word && (has_value || !cell_may_hold_step(title));
+    return has_value || !cell_may_hold_step(title);
 }
 
 /* Collects the lines from `line` on. After an empty line or a rule, a repeated title begins another table. */
 static void collect(struct across_table *table, struct schedule_line line) {
-    bool apart = false;
+    bool after_rule = false;
     do {
         const char *rest;
         struct cell title = title_of(&line, table->delimiter, &rest);
         int64_t txn = cell_txn(title);
         if (txn == SCHEDULE_NO_TXN) {
-            apart = schedule_is_rule(line.start, line.end);
-            if (!apart && !(table->rows > 0 && is_remark(&line, table->delimiter))) {
+            after_rule = schedule_is_rule(line.start, line.end);
+            if (after_rule) {
+                continue;
+            }
+            if (table->rows == 0 || !is_remark(&line, table->delimiter)) {
                 return;
             }
-            table->last = apart ? table->last : line;
+            table->last = line;
             continue;
         }
+
         size_t known = table->txns.count;
-        bool repeats = names_add(&table->txns, title.at, (size_t)(title.end - title.at)) < known;
-        table->repeats |= repeats;
-        if (repeats && apart && table->has_long_row) {
-            return;
+        uint32_t number = names_add(&table->txns, title.at, (size_t)(title.end - title.at));
+        if (number < known) {
+            table->repeats = true;
+            if (after_rule && table->has_long_row) {
+                return;
+            }
         }
-        table->letter = (char)(schedule_letter(title.at[1]) ? 0 : *title.at);
+
+        bool is_long_title = schedule_letter(title.at[1]);
+        table->letter = (char)(is_long_title ? 0 : *title.at);
         table->last = line;
         table->rows++;
         add_row(table, &line, txn, rest);
-        apart = false;
+        after_rule = false;
     } while (schedule_next_line(&line));
 }
 
@@ -231,13 +328,14 @@ static int by_line(const void *a, const void *b) {
 static const struct across_cell *sort_columns(struct across_table *table) {
     struct across_cell *cells = table->cells.items;
     for (size_t first = 0, end; first < table->cells.count; first = end) {
-        size_t least = cells[first].until, most = least;
-        for (end = first + 1; end < table->cells.count && cells[end].from < most; end++) {
-            if (cells[end].from >= least) {
+        size_t until_min = cells[first].until;
+        size_t until_max = cells[first].until;
+        for (end = first + 1; end < table->cells.count && cells[end].from < until_max; end++) {
+            if (cells[end].from >= until_min) {
                 return &cells[end];
             }
-            least = cells[end].until < least ? cells[end].until : least;
-            most = cells[end].until > most ? cells[end].until : most;
+            until_min = MIN(until_min, cells[end].until);
+            until_max = MAX(until_max, cells[end].until);
         }
         sort_stable(&cells[first], end - first, sizeof *cells, by_line);
     }
@@ -263,11 +361,12 @@ static bool is_symmetric(const struct across_table *table) {
 
 /* Whether both directions give the same schedule: each transaction has one step, at the time with its number. */
 static bool is_diagonal(const struct across_table *table) {
-    bool diagonal = table->cells.count == table->times.count && !table->times.unordered;
     for (size_t i = 0; i < table->cells.count; i++) {
-        diagonal &= table->cells.items[i].txn == table->times.first + (int64_t)i;
+        if (table->cells.items[i].txn != table->times.first + (int64_t)i) {
+            return false;
+        }
     }
-    return diagonal;
+    return table->cells.count == table->times.count && !table->times.unordered;
 }
 
 /* Whether the titles t1 and t2 could be the times of a table that lacks the titles of its transactions. */
@@ -275,34 +374,62 @@ static bool titles_may_be_times(const struct across_table *table) {
     return table->letter == 't' && table->times.count == 0 && !table->has_long_row && !table->repeats;
 }
 
-static bool is_across(const struct schedule_parser *parser, const struct across_table *table) {
-    if (table->misfit || table->cells.count == 0 || (table->times.letter == 'T' && table->letter == 't')) {
-        return false;
-    }
-    if (is_symmetric(table)) {
-        return table->times.has_corner && (table->has_long_row || find_clash(table) == NULL) && !table->repeats &&
-               !is_diagonal(table);
-    }
-    if (table->times.count > 0) {
-        return parser->table.count == 0 || (table->letter != 't' && !table->times.unordered);
-    }
-    if (table->rows < 2 || parser->table.count > 0) {
-        return false;
-    }
-    if (schedule_one_of(table->delimiter, "|&") && (table->has_long_row || table->has_gap)) {
-        return true;
-    }
-    if (table->has_long_row) {
-        return table->has_gap;
-    }
-    if (titles_may_be_times(table) && table->cells.items[0].until <= table->cells.items[table->cells.count - 1].from) {
+/* Whether steps in the form of a list stand directly above or below the table's lines. */
+static bool adjoins_list(const struct schedule_parser *parser, const struct across_table *table) {
+    if (parser->open && !parser->after_across) {
         return true;
     }
     struct schedule_line next = table->last;
-    bool list_continues =
-        schedule_next_content(&next) && schedule_begins_step(schedule_after_blanks(next.start, next.end), next.end);
-    return table->has_gap && !table->repeats && !(parser->open && !parser->after_across) && !list_continues &&
-           find_clash(table) == NULL;
+    if (!schedule_next_content(&next)) {
+        return false;
+    }
+    return schedule_begins_step(schedule_after_blanks(next.start, next.end), next.end);
+}
+
+static bool is_across_without_times(const struct schedule_parser *parser, const struct across_table *table) {
+    if (table->rows < 2 || parser->table.count > 0) {
+        return false;
+    }
+
+    bool has_drawn_columns = schedule_one_of(table->delimiter, "|&");
+    if (table->has_long_row) {
+        return has_drawn_columns || table->has_gap;
+    }
+    if (has_drawn_columns && table->has_gap) {
+        return true;
+    }
+
+    /* No line has several steps, so the lines could also be a list. */
+    const struct across_cell *first = &table->cells.items[0];
+    const struct across_cell *last = &table->cells.items[table->cells.count - 1];
+    if (titles_may_be_times(table) && first->until <= last->from) {
+        return true;
+    }
+    if (!table->has_gap || table->repeats) {
+        return false;
+    }
+    return !adjoins_list(parser, table) && find_clash(table) == NULL;
+}
+
+static bool is_across(const struct schedule_parser *parser, const struct across_table *table) {
+    bool runs_down = table->times.letter == 'T' && table->letter == 't';
+    if (table->misfit || table->cells.count == 0 || runs_down) {
+        return false;
+    }
+
+    if (is_symmetric(table)) {
+        if (!table->times.has_corner || table->repeats || is_diagonal(table)) {
+            return false;
+        }
+        return table->has_long_row || find_clash(table) == NULL;
+    }
+    if (table->times.count == 0) {
+        return is_across_without_times(parser, table);
+    }
+
+    bool is_unambiguous = table->letter != 't' && !table->times.unordered;
+    bool in_other_table = parser->table.count > 0;
+    return is_unambiguous || !in_other_table;
 }
 
 static void free_table(struct across_table *table) {
@@ -315,21 +442,29 @@ static bool find_table(const struct schedule_parser *parser, struct schedule_lin
                        const char **tried) {
     const char *rest;
     struct across_times times = read_times(&line);
-    if (times.present ? !schedule_next_line(&line)
-                      : parser->table.count > 0 || cell_txn(title_of(&line, ' ', &rest)) == SCHEDULE_NO_TXN) {
+    if (times.present) {
+        if (!schedule_next_line(&line)) {
+            return false;
+        }
+    } else if (parser->table.count > 0 || cell_txn(title_of(&line, ' ', &rest)) == SCHEDULE_NO_TXN) {
         return false;
     }
+
     for (const char *delimiter = CELL_DELIMITERS; *delimiter != '\0'; delimiter++) {
         *table = (struct across_table){.delimiter = *delimiter, .times = times};
         collect(table, line);
         if (table->cells.count > 0) {
             sort_stable(table->cells.items, table->cells.count, sizeof *table->cells.items, by_time);
-            *tried = table->last.end > *tried ? table->last.end : *tried;
+            if (table->last.end > *tried) {
+                *tried = table->last.end;
+            }
         }
-        bool found = is_across(parser, table), fits = table->rows >= 2 && !table->misfit;
-        if (found) {
+        if (is_across(parser, table)) {
             return true;
         }
+
+        /* A delimiter that fits settles the question, except for tabs, which can also align cells. */
+        bool fits = table->rows >= 2 && !table->misfit;
         free_table(table);
         if (fits && *delimiter != '\t') {
             break;
@@ -349,17 +484,21 @@ bool schedule_across_begins(const struct schedule_line *line) {
 }
 
 static void read_cells(struct schedule_parser *parser, struct across_table *table) {
-    const struct across_cell *stray = sort_columns(table), *clash = find_clash(table);
+    const struct across_cell *stray = sort_columns(table);
+    const struct across_cell *clash = find_clash(table);
+    bool may_run_down = table->times.unordered || clash != NULL || !table->has_long_row;
+    bool has_either_direction = titles_may_be_times(table) || (is_symmetric(table) && may_run_down);
+    bool may_be_wrapped = clash != NULL || (table->times.count == 0 && goes_upwards(table));
+
     if (table->times.unordered && !is_symmetric(table)) {
         schedule_note(parser, parser->line_start, "the times of this table do not rise from left to right. Sort them");
-    } else if (titles_may_be_times(table) ||
-               (is_symmetric(table) && (table->times.unordered || clash != NULL || !table->has_long_row))) {
+    } else if (has_either_direction) {
         schedule_note(parser, parser->line_start, SCHEDULE_EITHER_DIRECTION);
     } else if (stray != NULL) {
         schedule_enter_line(parser, &stray->line);
         schedule_note(parser, stray->cell.at,
                       "a step overlaps two columns here, so the order is unknown. Align the steps");
-    } else if (table->repeats && (clash != NULL || (table->times.count == 0 && goes_upwards(table)))) {
+    } else if (table->repeats && may_be_wrapped) {
         schedule_note(parser, parser->line_start,
                       "a transaction has several lines in this table, so the order of the steps is unknown. Give each "
                       "transaction one line, or add a line of times");
@@ -369,6 +508,7 @@ static void read_cells(struct schedule_parser *parser, struct across_table *tabl
                       "several transactions have a step in this column of the table. The steps were read from top to "
                       "bottom. For another order, give each step its own column.");
     }
+
     for (size_t i = 0; i < table->cells.count; i++) {
         const struct across_cell *item = &table->cells.items[i];
         schedule_enter_line(parser, &item->line);
@@ -407,20 +547,27 @@ bool schedule_read_across(struct schedule_parser *parser, struct schedule_line *
     if (line->start < parser->tried_across || !find_table(parser, *line, &table, &parser->tried_across)) {
         return false;
     }
+
     bool follows = parser->after_across;
-    if (parser->open && !follows && parser->table.count == 0 && table.times.count == 0) {
+    bool follows_list = parser->open && !follows && parser->table.count == 0;
+    if (follows_list && table.times.count == 0) {
         schedule_note(parser, parser->line_start,
                       "the steps above this table have no title. Begin their line with a transaction such as T1, or "
                       "put a label such as `S2:' above the table");
     }
-    if (!follows || table.times.count == 0 || parser->last_time == 0 || table.times.first <= parser->last_time) {
+
+    /* A table that is too wide for its page continues with later times. */
+    bool has_later_times = table.times.count > 0 && parser->last_time != 0 && table.times.first > parser->last_time;
+    bool continues = follows && has_later_times;
+    if (!continues) {
         if (follows) {
             refuse_second_page(parser, &table);
         }
-        schedule_close(parser); /* otherwise the table continues a table that was too wide */
+        schedule_close(parser);
         schedule_open(parser);
         parser->follows = follows;
     }
+
     read_cells(parser, &table);
     parser->after_across = true;
     parser->has_idle_row = table.has_idle_row;

@@ -21,12 +21,26 @@ struct cell cell_trimmed(const char *at, const char *end) {
     return (struct cell){at, end};
 }
 
+static bool at_delimiter(const char *at, const char *end, char delimiter) {
+    if (delimiter != ' ') {
+        return *at == delimiter;
+    }
+    bool has_two_blanks = *at == ' ' && end - at > 1 && schedule_blank(at[1]);
+    return *at == '\t' || has_two_blanks;
+}
+
 const char *cell_end(const char *at, const char *end, char delimiter) {
-    for (bool quoted = false, bracketed = false; at < end; at++) {
-        quoted ^= *at == '"';
-        bracketed = schedule_one_of(*at, "([") || (bracketed && !schedule_one_of(*at, ")]"));
-        bool gap = *at == '\t' || (*at == ' ' && end - at > 1 && schedule_blank(at[1]));
-        if (!quoted && !bracketed && (delimiter == ' ' ? gap : *at == delimiter)) {
+    bool quoted = false, bracketed = false;
+    for (; at < end; at++) {
+        if (*at == '"') {
+            quoted = !quoted;
+        } else if (schedule_one_of(*at, "([")) {
+            bracketed = true;
+        } else if (schedule_one_of(*at, ")]")) {
+            bracketed = false;
+        }
+
+        if (!quoted && !bracketed && at_delimiter(at, end, delimiter)) {
             break;
         }
     }
@@ -35,7 +49,12 @@ const char *cell_end(const char *at, const char *end, char delimiter) {
 
 size_t cell_advance(size_t position, const char *at, const char *end) {
     for (; at < end; at++) {
-        position += *at == '\t' ? TAB_WIDTH - position % TAB_WIDTH : ((unsigned char)*at & 0xc0) != 0x80;
+        bool is_utf8_continuation = ((unsigned char)*at & 0xc0) == 0x80;
+        if (*at == '\t') {
+            position += TAB_WIDTH - position % TAB_WIDTH;
+        } else if (!is_utf8_continuation) {
+            position++;
+        }
     }
     return position;
 }
@@ -57,13 +76,21 @@ int64_t cell_txn(struct cell cell) {
 }
 
 bool cell_is_time(struct cell cell, int64_t *time) {
-    const char *at = cell.at + (cell.at < cell.end && schedule_one_of(*cell.at, "tT"));
-    at += at > cell.at && at < cell.end && *at == '=';
+    const char *at = cell.at;
+    if (schedule_begins_with(at, cell.end, "tT")) {
+        at++;
+        if (schedule_begins_with(at, cell.end, "=")) {
+            at++;
+        }
+    }
     if (!schedule_take_number(&at, cell.end, time)) {
         return false;
     }
+
     for (; at < cell.end && schedule_one_of(*at, "0123456789.):"); at++) {
-        *time = schedule_digit(*at) ? CELL_CLOCK_TIME : *time;
+        if (schedule_digit(*at)) {
+            *time = CELL_CLOCK_TIME;
+        }
     }
     return at == cell.end;
 }
@@ -91,18 +118,22 @@ bool cell_names_remarks(struct cell cell) {
 }
 
 bool cell_is_step(struct cell cell) {
-    struct schedule_head head = schedule_read_head(cell.at, cell.end, false);
-    bool bare_row = cell.end - schedule_after_blanks(head.end, cell.end) == 1 && schedule_letter(cell.end[-1]);
-    return head.letter != 0 &&
-           (cell_has_bracket(cell) || bare_row || schedule_after_separators(head.end, cell.end) == cell.end);
+    struct schedule_head head = schedule_read_head(cell.at, cell.end, SCHEDULE_TXN_UNKNOWN);
+    if (head.letter == 0) {
+        return false;
+    }
+
+    bool has_bare_row = cell.end - schedule_after_blanks(head.end, cell.end) == 1 && schedule_letter(cell.end[-1]);
+    return cell_has_bracket(cell) || has_bare_row || schedule_after_separators(head.end, cell.end) == cell.end;
 }
 
 bool cell_may_hold_step(struct cell cell) {
     for (const char *at = cell.at; at < cell.end; at++) {
-        if (!schedule_letter(*at) || (at > cell.at && schedule_letter(at[-1]))) {
+        if (!schedule_begins_word(cell.at, at)) {
             continue;
         }
-        struct schedule_head head = schedule_read_head(at, cell.end, false);
+
+        struct schedule_head head = schedule_read_head(at, cell.end, SCHEDULE_TXN_UNKNOWN);
         const char *next = schedule_after_blanks(head.end, cell.end);
         bool has_rows = next < cell.end && schedule_one_of(*next, "([");
         bool is_word = head.word_end - head.word > 2 && head.letter != SCHEDULE_LOCKING && head.letter != 'v';

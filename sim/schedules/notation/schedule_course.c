@@ -8,11 +8,12 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* Whether `word` stands at `at`, followed by an opening bracket. */
 static bool at_command(const char *at, const char *end, const char *word) {
     size_t length = strlen(word);
-    if ((*at | ('a' - 'A')) != *word || (size_t)(end - at) <= length || !schedule_word_is(at, at + length, word)) {
+    if (schedule_to_lower(*at) != *word || (size_t)(end - at) <= length || !schedule_word_is(at, at + length, word)) {
         return false;
     }
     at = schedule_after_blanks(at + length, end);
@@ -30,15 +31,23 @@ const char *schedule_after_dump(const char *start, const char *end) {
     return at < end && *at == ')' ? at + 1 : start;
 }
 
+/* Whether the text begins like fail(2) or recover(2). */
+static bool at_site_failure(const char *at, const char *end) {
+    enum { COMMAND_BYTES_MAX = 16 };
+    const char *bracket = memchr(at, '(', (size_t)MIN(end - at, COMMAND_BYTES_MAX));
+    if (bracket == NULL || !schedule_digit(*schedule_after_blanks(bracket + 1, end))) {
+        return false;
+    }
+    return at_command(at, end, "fail") || at_command(at, end, "recover");
+}
+
 bool schedule_survey_script(struct schedule_parser *parser, struct schedule_line line) {
     while (schedule_next_line(&line)) {
         for (const char *at = line.start; at < line.end; at++) {
-            if (!schedule_letter(*at) || (at > line.start && schedule_letter(at[-1]))) {
+            if (!schedule_begins_word(line.start, at)) {
                 continue;
             }
-            const char *site = memchr(at, '(', (size_t)(line.end - at < 16 ? line.end - at : 16));
-            if (site != NULL && schedule_digit(*schedule_after_blanks(site + 1, line.end)) &&
-                (at_command(at, line.end, "fail") || at_command(at, line.end, "recover"))) {
+            if (at_site_failure(at, line.end)) {
                 schedule_enter_line(parser, &line);
                 return schedule_fail(parser, at, "ccsim does not model failing sites, so remove fail() and recover()");
             }
@@ -46,13 +55,15 @@ bool schedule_survey_script(struct schedule_parser *parser, struct schedule_line
                                  at_command(at, line.end, "dump");
         }
     }
+
     parser->joins_lines |= parser->is_script;
     return true;
 }
 
 bool schedule_is_script_output(struct schedule_parser *parser) {
     const char *at = schedule_after_blanks(parser->at, parser->end);
-    struct schedule_head head = schedule_read_head(schedule_after_separators(at, parser->end), parser->end, false);
+    struct schedule_head head =
+        schedule_read_head(schedule_after_separators(at, parser->end), parser->end, SCHEDULE_TXN_UNKNOWN);
     if (parser->is_script && parser->table.count == 0 && strncmp(at, "===", strlen("===")) == 0) {
         parser->in_output = true;
     } else if (head.letter != 0 && head.number != SCHEDULE_NO_TXN && memchr(at, '(', (size_t)(parser->end - at))) {
@@ -62,13 +73,14 @@ bool schedule_is_script_output(struct schedule_parser *parser) {
 }
 
 bool schedule_begins_script(struct schedule_parser *parser) {
-    struct schedule_head head = schedule_read_head(parser->at, parser->end, false);
+    struct schedule_head head = schedule_read_head(parser->at, parser->end, SCHEDULE_TXN_UNKNOWN);
     char digits[32];
     size_t length = (size_t)snprintf(digits, sizeof digits, "%" PRId64, head.number);
-    if (!parser->is_script || head.letter != 'b' || names_find(&parser->txns, digits, length) == NAMES_NONE ||
-        parser->steps.count == 0) {
+    bool begins_again = head.letter == 'b' && names_find(&parser->txns, digits, length) != NAMES_NONE;
+    if (!parser->is_script || !begins_again || parser->steps.count == 0) {
         return false;
     }
+
     if (parser->steps.items[parser->steps.count - 1].kind == SCHEDULE_BEGIN) {
         schedule_note(parser, parser->at,
                       "T%s begins a second time. If the file has several schedules, put a label such as `S2:' before "
@@ -82,22 +94,32 @@ void schedule_merge_ends(struct schedule_parser *parser) {
     if (!parser->has_ends) {
         return;
     }
+
     struct schedule_step *steps = parser->steps.items;
-    bool *decided = mem_new(parser->txns.count, sizeof *decided);
-    uint32_t *places = mem_new(parser->steps.count, sizeof *places), kept = 0;
+    bool *ends_next = mem_new(parser->txns.count, sizeof *ends_next); /* the transaction's next step is c1 or a1 */
+    uint32_t *places = mem_new(parser->steps.count, sizeof *places);  /* the new indices; SCHEDULE_NONE: removed */
     for (size_t i = parser->steps.count; i-- > 0;) {
-        places[i] = steps[i].is_end && decided[steps[i].txn] ? SCHEDULE_NONE : 0;
-        decided[steps[i].txn] =
-            !steps[i].is_end && (steps[i].kind == SCHEDULE_COMMIT || steps[i].kind == SCHEDULE_ROLLBACK);
-    }
-    for (size_t i = 0; i < parser->steps.count; i++) {
-        if (places[i] != SCHEDULE_NONE) {
-            places[i] = kept;
-            steps[i].target = steps[i].target != SCHEDULE_NONE ? places[steps[i].target] : SCHEDULE_NONE;
-            steps[kept++] = steps[i];
+        const struct schedule_step *step = &steps[i];
+        if (step->is_end && ends_next[step->txn]) {
+            places[i] = SCHEDULE_NONE;
         }
+        bool ends_txn = step->kind == SCHEDULE_COMMIT || step->kind == SCHEDULE_ROLLBACK;
+        ends_next[step->txn] = ends_txn && !step->is_end;
+    }
+
+    uint32_t kept = 0;
+    for (size_t i = 0; i < parser->steps.count; i++) {
+        if (places[i] == SCHEDULE_NONE) {
+            continue;
+        }
+        places[i] = kept;
+        if (steps[i].target != SCHEDULE_NONE) {
+            steps[i].target = places[steps[i].target];
+        }
+        steps[kept++] = steps[i];
     }
     parser->steps.count = kept;
-    mem_free(decided);
+
+    mem_free(ends_next);
     mem_free(places);
 }

@@ -8,7 +8,11 @@
 enum { KEY_BYTES = 32 };
 
 static void warn_of_no_rows(struct schedule_parser *parser, const struct schedule *schedule) {
-    for (size_t i = 0; i < schedule->step_count && schedule->row_count == 0; i++) {
+    if (schedule->row_count > 0) {
+        return;
+    }
+
+    for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
         if (step->predicate != SCHEDULE_NONE) {
             const char *name = schedule->predicates[step->predicate].name;
@@ -22,9 +26,16 @@ static void warn_of_no_rows(struct schedule_parser *parser, const struct schedul
 }
 
 static void warn_of_parents(struct schedule_parser *parser, const struct schedule *schedule) {
-    for (size_t i = 0; i < schedule->step_count && schedule->has_tree; i++) {
+    if (!schedule->has_tree) {
+        return;
+    }
+
+    for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
-        for (uint32_t k = 0; k < step->row_count && step->kind != SCHEDULE_LOCK_STEP; k++) {
+        if (step->kind == SCHEDULE_LOCK_STEP) {
+            continue;
+        }
+        for (uint32_t k = 0; k < step->row_count; k++) {
             const struct schedule_row *row = &schedule->rows[schedule->row_list[step->first_row + k]];
             if (row->has_children) {
                 schedule_warn(parser, SCHEDULE_WARN_PARENT_ACCESS, step->line, step->column,
@@ -45,7 +56,7 @@ struct doubt_span {
 static struct doubt_span *find_spans(const struct schedule *schedule, size_t entries) {
     struct names pairs = {0};
     uint32_t *numbers = mem_new(entries, sizeof *numbers);
-    struct doubt_span *of_pair = mem_new(entries, sizeof *of_pair), *of_entry = mem_new(entries, sizeof *of_entry);
+    struct doubt_span *of_pair = mem_new(entries, sizeof *of_pair);
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
         for (uint32_t k = step->first_row; k < step->first_row + step->row_count; k++) {
@@ -53,16 +64,20 @@ static struct doubt_span *find_spans(const struct schedule *schedule, size_t ent
             int length = snprintf(key, sizeof key, "%" PRIu32 " %" PRIu32, step->txn, schedule->row_list[k]);
             size_t known = pairs.count;
             numbers[k] = names_add(&pairs, key, (size_t)length);
-            if (numbers[k] == known) {
+            bool is_new_pair = numbers[k] == known;
+            if (is_new_pair) {
                 bool reads = strchr("rus", SCHEDULE_LETTERS[step->kind]) != NULL;
                 of_pair[known] = (struct doubt_span){.first = i, .read_first = reads};
             }
             of_pair[numbers[k]].last = i;
         }
     }
+
+    struct doubt_span *of_entry = mem_new(entries, sizeof *of_entry);
     for (size_t k = 0; k < entries; k++) {
         of_entry[k] = of_pair[numbers[k]];
     }
+
     names_free(&pairs);
     mem_free(numbers);
     mem_free(of_pair);
@@ -76,16 +91,20 @@ static void warn_of_steps(struct schedule_parser *parser, const struct schedule 
     struct doubt_span *spans = NULL;
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
-        bool unlock = step->kind == SCHEDULE_UPDATE_LOCK && !step->skip && !step->nowait && !step->weak_lock &&
-                      !step->holds_range;
+        bool has_flags = step->skip || step->nowait || step->weak_lock || step->holds_range;
+        bool unlock = step->kind == SCHEDULE_UPDATE_LOCK && !has_flags;
         bool negative = typed && step->value.form == SCHEDULE_CONSTANT && step->value.constant < 0;
         if (step->row_count != 1 || !(unlock || negative)) {
             continue;
         }
-        spans = spans != NULL ? spans : find_spans(schedule, parser->row_list.count);
+
+        if (spans == NULL) {
+            spans = find_spans(schedule, parser->row_list.count);
+        }
         const struct doubt_span *span = &spans[step->first_row];
         const char *row = schedule->rows[schedule->row_list[step->first_row]].name;
-        if (unlock && span->last == i && (span->first < i || schedule_upper(row[0]))) {
+        bool looks_like_textbook = span->first < i || schedule_upper(row[0]);
+        if (unlock && span->last == i && looks_like_textbook) {
             schedule_warn(parser, SCHEDULE_WARN_UNLOCK, step->line, step->column,
                           "%.*s was read as SELECT ... FOR UPDATE. It means \"unlock\" only in a schedule that has "
                           "lock steps such as xl1(x).",
@@ -120,11 +139,17 @@ static void warn_of_versions(struct schedule_parser *parser, const struct schedu
             if (strcmp(name + stem_length(name), parser->txns.items[step->txn]) != 0) {
                 return;
             }
-            write = write != NULL ? write : step;
+            if (write == NULL) {
+                write = step;
+            }
         }
     }
+    if (write == NULL || schedule->with_init) {
+        return;
+    }
+
     struct names stems = {0};
-    for (size_t i = 0; write != NULL && !schedule->with_init && i < schedule->row_count; i++) {
+    for (size_t i = 0; i < schedule->row_count; i++) {
         const char *name = schedule->rows[i].name;
         uint32_t first = names_add(&stems, name, stem_length(name));
         if (first < i) {
@@ -158,6 +183,7 @@ static void warn_of_split(struct schedule_parser *parser, const struct schedule 
         uint32_t txn = names_find(&parser->earlier_txns, parser->txns.items[i], strlen(parser->txns.items[i]));
         running[i] = txn != NAMES_NONE && parser->unended.items[txn];
     }
+
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
         if (running[step->txn] && step->kind != SCHEDULE_BEGIN) {
@@ -179,11 +205,13 @@ void schedule_raise_doubts(struct schedule_parser *parser, const struct schedule
     if (!parser->is_script && !schedule->has_tree) {
         warn_of_versions(parser, schedule);
     }
+
     if (!parser->follows) {
         names_free(&parser->earlier_txns);
         parser->unended.count = 0;
         return;
     }
+
     const struct schedule *previous = &parser->book->schedules[parser->book->count - 1];
     if (parser->prefixed && schedule->txn_count == 1 && previous->txn_count == 1) {
         schedule_mistake(parser->book, parser->source, schedule->line, 1,

@@ -1,8 +1,11 @@
 /* schedule_exam.c - what printed exams put around a schedule: captions, the numbers of steps, and room for answers. */
 #include "sim/schedules/notation/schedule_cells.h"
 
+#include <sys/param.h>
+
 bool cell_names_lock_manager(struct cell cell) {
-    const char *last = cell.end - cell.at > 7 ? cell.end - 7 : cell.at;
+    const ptrdiff_t length = (ptrdiff_t)strlen("manager");
+    const char *last = cell.end - MIN(cell.end - cell.at, length);
     return schedule_word_is(cell.at, schedule_after_name(cell.at, cell.end), "LM") ||
            schedule_word_is(last, cell.end, "manager");
 }
@@ -14,32 +17,52 @@ bool schedule_skip_caption(struct schedule_parser *parser) {
         !schedule_word_is(line.at, at, "fig")) {
         return false;
     }
-    at = schedule_after_blanks(at + (*at == '.'), line.end);
+
+    if (*at == '.') {
+        at++;
+    }
+    at = schedule_after_blanks(at, line.end);
     const char *title = at + strspn(at, "0123456789.: ");
     bool has_steps =
         title < line.end && schedule_begins_step(title, line.end) && cell_is_step((struct cell){title, line.end});
     if (at >= line.end || !schedule_digit(*at) || has_steps) {
         return false;
     }
+
     bool continues = memmem(at, (size_t)(line.end - at), "ontinued", strlen("ontinued")) != NULL;
-    if ((parser->table.count > 0 || parser->after_across) && !continues) {
+    bool follows_table = parser->table.count > 0 || parser->after_across;
+    if (follows_table && !continues) {
         schedule_close(parser);
     }
     return true;
 }
 
+/* Returns the last opening bracket of a line such as `Txn 1: R(A)  (7)`, or NULL for any other line. */
+static const char *find_step_number(struct cell line, int64_t *number) {
+    int64_t txn;
+    if (!schedule_take_txn(&line.at, line.end, &txn) || line.end[-1] != ')') {
+        return NULL;
+    }
+    const char *bracket = memrchr(line.at, '(', (size_t)(line.end - line.at));
+    if (bracket == NULL || !schedule_one_of(bracket[-1], " \t)")) {
+        return NULL;
+    }
+
+    const char *at = bracket + 1;
+    bool holds_only_number = schedule_take_number(&at, line.end, number) && at + 1 == line.end;
+    return holds_only_number ? bracket : NULL;
+}
+
 void schedule_remove_step_numbers(struct schedule_parser *parser, char *text, struct schedule_line line) {
-    for (int64_t last = 0, txn, number; schedule_next_line(&line);) {
+    int64_t last = 0;
+    while (schedule_next_line(&line)) {
         struct cell cell = cell_trimmed(line.start, line.end);
-        if (!schedule_take_txn(&cell.at, cell.end, &txn) || cell.end[-1] != ')') {
+        int64_t number = 0;
+        const char *bracket = find_step_number(cell, &number);
+        if (bracket == NULL) {
             continue;
         }
-        const char *bracket = memrchr(cell.at, '(', (size_t)(cell.end - cell.at));
-        const char *at = bracket != NULL ? bracket + 1 : cell.end;
-        if (bracket == NULL || !schedule_take_number(&at, cell.end, &number) || at + 1 != cell.end ||
-            !schedule_one_of(bracket[-1], " \t)")) {
-            continue;
-        }
+
         if (number <= last && number > 1) {
             schedule_enter_line(parser, &line);
             schedule_note(parser, bracket, "this number is not higher than the number above it. Sort the steps");

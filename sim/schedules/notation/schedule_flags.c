@@ -2,6 +2,7 @@
 #include "sim/schedules/notation/schedule_parser.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/text/text.h"
 
@@ -36,36 +37,47 @@ static bool is_among(const struct schedule_step *step, const char *letters) {
 static bool takes_limit(const struct schedule_step *step) { return is_among(step, "qus"); }
 
 static bool refuse_flag(struct schedule_parser *parser, const struct schedule_step *step) {
-    const char *start = parser->at, *names[FLAG_COUNT];
+    const char *start = parser->at;
+    const char *end = schedule_find_any(start, parser->end, ": \t\r");
+    size_t length = (size_t)MIN(end - start, SCHEDULE_NAME_MAX);
     SCOPED_TEXT(word);
+    text_add_bytes(&word, start, length);
+    parser->at += length;
+
     SCOPED_TEXT(list);
+    const char *names[FLAG_COUNT];
     size_t count = 0;
-    char suggestion[64];
-    while (parser->at < parser->end && !schedule_blank(*parser->at) && *parser->at != ':' &&
-           word.length < SCHEDULE_NAME_MAX) {
-        text_add_bytes(&word, parser->at++, 1);
-    }
     for (size_t i = 0; i < FLAG_COUNT; i++) {
         if (is_among(step, flags[i].letters)) {
-            text_add(&list, "%s%s", count > 0 ? ", " : "", flags[i].name);
+            if (count > 0) {
+                text_add(&list, ", ");
+            }
+            text_add(&list, "%s", flags[i].name);
             names[count++] = flags[i].name;
         }
     }
+    if (takes_limit(step)) {
+        text_add(&list, " or a limit");
+    }
+
+    char suggestion[64];
     text_suggestion(suggestion, sizeof suggestion, text_string(&word), names, count);
-    schedule_note(parser, start, "`%s' is not a flag of this step. Use %s%s%s", text_string(&word), text_string(&list),
-                  takes_limit(step) ? " or a limit" : "", suggestion);
+    schedule_note(parser, start, "`%s' is not a flag of this step. Use %s%s", text_string(&word), text_string(&list),
+                  suggestion);
     return false;
 }
 
 static bool take_limit(struct schedule_parser *parser, struct schedule_step *step) {
     const char *start = parser->at;
     int64_t limit = 0;
-    if (step->row_count > 1 || !schedule_upper(parser->rows.items[parser->row_list.items[step->first_row]][0])) {
+    const char *name = parser->rows.items[parser->row_list.items[step->first_row]];
+    if (step->row_count > 1 || !schedule_upper(name[0])) {
         return schedule_fail(parser, start, "a limit needs a predicate, but this step names rows. Remove the limit");
     }
     if (step->limit > 0) {
         return schedule_fail(parser, start, "there is a limit already");
     }
+
     if (!schedule_integer(parser, "the limit", &limit)) {
         return false;
     }
@@ -108,7 +120,8 @@ static bool take_flag(struct schedule_parser *parser, struct schedule_step *step
 
 bool schedule_take_flags(struct schedule_parser *parser, struct schedule_step *step) {
     while (is_among(step, "brqus") && parser->at < parser->end && *parser->at == ':') {
-        const char *start = ++parser->at;
+        parser->at++;
+        const char *start = parser->at;
         if (!take_flag(parser, step)) {
             return false;
         }

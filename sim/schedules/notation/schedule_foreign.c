@@ -24,10 +24,22 @@ static bool is_dbcop_line(const char *at, const char *end) {
     if (at == end || *at != '[') {
         return false;
     }
-    for (at++; at < end && (schedule_letter(*at) || schedule_digit(*at) || schedule_one_of(*at, "_ "));) {
+
+    at++;
+    while (at < end && (schedule_letter(*at) || schedule_digit(*at) || schedule_one_of(*at, "_ "))) {
         at++;
     }
     return end - at > 2 && schedule_one_of(*at, ":=") && at[1] == '=';
+}
+
+static uint32_t line_number_of(const char *text, const char *place) {
+    uint32_t number = 1;
+    for (const char *at = text; at < place; at++) {
+        if (*at == '\n') {
+            number++;
+        }
+    }
+    return number;
 }
 
 /* Returns the name of the text's format, or NULL. Sets *number to the first line that shows it. */
@@ -35,23 +47,25 @@ static const char *format_of(const char *text, uint32_t *number) {
     for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
         const char *mark = strstr(text, formats[i].mark);
         if (mark != NULL && strstr(text, formats[i].also) != NULL) {
-            for (*number = 1; text < mark; text++) {
-                *number += *text == '\n';
-            }
+            *number = line_number_of(text, mark);
             return formats[i].name;
         }
     }
+
     bool is_first = true;
-    for (struct schedule_line line = schedule_before_lines(text, strlen(text)); schedule_next_line(&line);) {
+    struct schedule_line line = schedule_before_lines(text, strlen(text));
+    while (schedule_next_line(&line)) {
         const char *at = schedule_after_blanks(line.start, line.end);
         *number = line.number;
         if (is_dbcop_line(at, line.end)) {
             return "a history in dbcop's text format";
         }
-        if (is_first && at < line.end && schedule_one_of(*at, "{[") && strstr(at, "\":") != NULL) {
+        if (is_first && schedule_begins_with(at, line.end, "{[") && strstr(at, "\":") != NULL) {
             return "JSON";
         }
-        is_first &= at == line.end;
+        if (at < line.end) {
+            is_first = false;
+        }
     }
     return NULL;
 }
@@ -68,6 +82,7 @@ void schedule_sum_up_foreign(struct schedule_book *book, const char *source, con
     if (count <= steps) {
         return;
     }
+
     uint32_t line = 1;
     const char *format = format_of(text, &line);
     if (format != NULL) {

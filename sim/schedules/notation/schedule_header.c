@@ -16,21 +16,36 @@ void schedule_skip_blanks(struct schedule_parser *parser) {
 }
 
 static const char *after_name_characters(const char *at, const char *end) {
-    for (size_t length = 1; at < end && length > 0; at += length) {
+    while (at < end) {
         bool ascii = schedule_letter(*at) || schedule_digit(*at) || *at == '_';
-        length = ascii ? 1 : encoding_letter_length(at, (size_t)(end - at));
+        size_t length = ascii ? 1 : encoding_letter_length(at, (size_t)(end - at));
+        if (length == 0) {
+            break;
+        }
+        at += length;
     }
     return at;
 }
 
 const char *schedule_after_name(const char *start, const char *end) {
-    return start < end && !schedule_digit(*start) && *start != '_' ? after_name_characters(start, end) : start;
+    if (start >= end || schedule_digit(*start) || *start == '_') {
+        return start;
+    }
+    return after_name_characters(start, end);
 }
 
 const char *schedule_after_long_name(const char *start, const char *end) {
     const char *at = schedule_after_name(start, end);
-    while (at > start && at < end && schedule_one_of(*at, ".: ") && after_name_characters(at + 1, end) > at + 1) {
-        at = after_name_characters(at + 1, end);
+    if (at == start) {
+        return start;
+    }
+
+    while (schedule_begins_with(at, end, ".: ")) {
+        const char *part_end = after_name_characters(at + 1, end);
+        if (part_end == at + 1) {
+            break;
+        }
+        at = part_end;
     }
     return at;
 }
@@ -40,17 +55,23 @@ size_t schedule_name_length(const struct schedule_parser *parser) {
 }
 
 size_t schedule_row_length(const struct schedule_parser *parser) {
-    return parser->has_lock_words ? (size_t)(schedule_after_long_name(parser->at, parser->end) - parser->at)
-                                  : schedule_name_length(parser);
+    if (!parser->has_lock_words) {
+        return schedule_name_length(parser);
+    }
+    return (size_t)(schedule_after_long_name(parser->at, parser->end) - parser->at);
 }
 
 bool schedule_integer(struct schedule_parser *parser, const char *what, int64_t *value) {
-    const char *start = parser->at, *at = start;
+    const char *start = parser->at;
+    const char *at = start;
     bool negative = at < parser->end && *at == '-';
-    at += at < parser->end && (*at == '-' || *at == '+');
+    if (schedule_begins_with(at, parser->end, "+-")) {
+        at++;
+    }
     if (at == parser->end || !schedule_digit(*at)) {
         return schedule_fail(parser, start, "expected %s, a whole number", what);
     }
+
     int64_t sum = 0;
     for (; at < parser->end && schedule_digit(*at); at++) {
         sum = sum * 10 + (*at - '0');
@@ -79,20 +100,24 @@ static bool read_setting(struct schedule_parser *parser, const char *what, struc
     if (length > SCHEDULE_NAME_MAX) {
         return schedule_fail(parser, start, "names have at most %d bytes", SCHEDULE_NAME_MAX);
     }
+
     uint32_t number = names_add(&parser->setting_names, start, length);
     *setting = (struct schedule_setting){
         .name = parser->setting_names.items[number], .line = parser->line, .column = schedule_column_of(parser, start)};
     parser->at += length;
     schedule_skip_blanks(parser);
+
     if (parser->at == parser->end || *parser->at != '=') {
         return schedule_fail(parser, parser->at, "expected `=' and the %s of %s", what, setting->name);
     }
     parser->at++;
     schedule_skip_blanks(parser);
-    if (!schedule_integer(parser, what[0] == 'i' ? "an id" : "a value", &setting->value)) {
+
+    const char *with_article = strcmp(what, "id") == 0 ? "an id" : "a value";
+    if (!schedule_integer(parser, with_article, &setting->value)) {
         return false;
     }
-    if (parser->at < parser->end && !schedule_blank(*parser->at) && *parser->at != ',' && *parser->at != '#') {
+    if (parser->at < parser->end && !schedule_one_of(*parser->at, ",# \t\r")) {
         return schedule_fail(parser, parser->at, "expected a blank or `,' after the %s of %s", what, setting->name);
     }
     return true;
@@ -100,24 +125,29 @@ static bool read_setting(struct schedule_parser *parser, const char *what, struc
 
 static void skip_separator(struct schedule_parser *parser) {
     schedule_skip_blanks(parser);
-    parser->at += parser->at < parser->end && *parser->at == ',';
+    if (schedule_begins_with(parser->at, parser->end, ",")) {
+        parser->at++;
+    }
 }
 
 void schedule_init_line(struct schedule_parser *parser, bool add) {
     struct names seen = {0};
-    if (!add && !parser->init_fixed) {
+    if (add) {
+        for (size_t i = 0; i < parser->inits.count; i++) {
+            names_add(&seen, parser->inits.items[i].name, strlen(parser->inits.items[i].name));
+        }
+    } else if (!parser->init_fixed) {
         parser->inits.count = 0;
     }
-    for (size_t i = 0; add && i < parser->inits.count; i++) {
-        names_add(&seen, parser->inits.items[i].name, strlen(parser->inits.items[i].name));
-    }
     parser->with_init = true;
+
     while (!end_of_header(parser)) {
         struct schedule_setting setting;
         const char *start = parser->at;
         if (!read_setting(parser, "value", &setting)) {
             break;
         }
+
         size_t before = seen.count;
         names_add(&seen, setting.name, strlen(setting.name));
         if (seen.count == before) {
@@ -136,6 +166,7 @@ void schedule_id_line(struct schedule_parser *parser) {
         if (!read_setting(parser, "id", &setting)) {
             return;
         }
+
         uint32_t number = names_find(&parser->setting_names, setting.name, strlen(setting.name));
         while (parser->ids.count <= number) {
             vector_push(&parser->ids, ((struct schedule_setting){0}));
@@ -149,12 +180,19 @@ void schedule_id_line(struct schedule_parser *parser) {
 static bool read_operator(struct schedule_parser *parser, struct condition *condition) {
     size_t left = (size_t)(parser->end - parser->at);
     size_t length = condition_read_sign(parser->at, left, &condition->operator);
-    if (left >= 2 && (memcmp(parser->at, "==", 2) == 0 || memcmp(parser->at, "<>", 2) == 0)) {
-        condition->operator= * parser->at == '=' ? CONDITION_EQ : CONDITION_NE;
+    if (left >= 2 && memcmp(parser->at, "==", 2) == 0) {
+        condition->operator= CONDITION_EQ;
+        length = 2;
+    } else if (left >= 2 && memcmp(parser->at, "<>", 2) == 0) {
+        condition->operator= CONDITION_NE;
         length = 2;
     }
+
+    if (length == 0) {
+        return schedule_fail(parser, parser->at, "expected a comparison: = != < <= > >=");
+    }
     parser->at += length;
-    return length > 0 || schedule_fail(parser, parser->at, "expected a comparison: = != < <= > >=");
+    return true;
 }
 
 /* Reads `true`, or a comparison such as `v >= 10` or `id % 3 = 0`. */
@@ -165,17 +203,20 @@ static bool read_condition(struct schedule_parser *parser, struct condition *con
     SCOPED_TEXT(word);
     text_add_bytes(&word, start, length);
     parser->at += length;
-    bool is_true = strcmp(text_string(&word), "true") == 0;
-    *condition = (struct condition){.operator= CONDITION_TRUE, .of_id = strcmp(text_string(&word), "id") == 0};
-    bool known = is_true || condition->of_id || strcmp(text_string(&word), "v") == 0;
-    if (!known) {
-        char suggestion[64];
-        text_suggestion(suggestion, sizeof suggestion, text_string(&word), subjects, 3);
-        schedule_note(parser, start, "expected v (the value), id or true%s", length > 0 ? suggestion : "");
+
+    const char *subject = text_string(&word);
+    *condition = (struct condition){.operator= CONDITION_TRUE, .of_id = strcmp(subject, "id") == 0};
+    if (strcmp(subject, "true") == 0) {
+        return true;
     }
-    if (!known || is_true) {
-        return known;
+    if (!condition->of_id && strcmp(subject, "v") != 0) {
+        char suggestion[64] = "";
+        if (length > 0) {
+            text_suggestion(suggestion, sizeof suggestion, subject, subjects, sizeof subjects / sizeof subjects[0]);
+        }
+        return schedule_fail(parser, start, "expected v (the value), id or true%s", suggestion);
     }
+
     schedule_skip_blanks(parser);
     if (parser->at < parser->end && *parser->at == '%') {
         parser->at++;
@@ -189,6 +230,7 @@ static bool read_condition(struct schedule_parser *parser, struct condition *con
         }
         schedule_skip_blanks(parser);
     }
+
     if (!read_operator(parser, condition)) {
         return false;
     }
@@ -204,7 +246,10 @@ static bool add_test(struct schedule_predicate *predicate, struct condition test
     } else if (schedule_is_filter(&predicate->also)) {
         return false;
     }
-    if (predicate->condition.operator== CONDITION_TRUE ||(filters && !schedule_is_filter(&predicate->condition))) {
+
+    bool is_first_test = predicate->condition.operator== CONDITION_TRUE;
+    bool is_first_filter = filters && !schedule_is_filter(&predicate->condition);
+    if (is_first_test || is_first_filter) {
         predicate->also = predicate->condition;
         predicate->condition = test;
     } else if (filters || predicate->also.operator== CONDITION_TRUE) {
@@ -225,6 +270,7 @@ static bool read_tests(struct schedule_parser *parser, struct schedule_predicate
         if (!add_test(predicate, test)) {
             return schedule_fail(parser, start, "a predicate has at most two tests besides the bounds on the id");
         }
+
         schedule_skip_blanks(parser);
         size_t length = schedule_name_length(parser);
         if (!schedule_word_is(parser->at, parser->at + length, "and")) {
@@ -247,6 +293,7 @@ static void declare(struct schedule_parser *parser, const struct schedule_predic
             return;
         }
     }
+
     if (parser->declared.count == DECLARED_MAX) {
         schedule_note(parser, parser->line_start, "at most %d predicates can be declared", DECLARED_MAX);
         parser->book->is_too_large = true;
@@ -268,6 +315,7 @@ void schedule_predicate_line(struct schedule_parser *parser) {
         schedule_note(parser, start, "names have at most %d bytes", SCHEDULE_NAME_MAX);
         return;
     }
+
     uint32_t number = names_add(&parser->setting_names, start, length);
     predicate.name = parser->setting_names.items[number];
     parser->at += length;
@@ -277,6 +325,7 @@ void schedule_predicate_line(struct schedule_parser *parser) {
         return;
     }
     parser->at++;
+
     if (!read_tests(parser, &predicate)) {
         return;
     }
@@ -291,14 +340,17 @@ void schedule_predicate_line(struct schedule_parser *parser) {
 
 static bool take_mark(const char **at, const char *end, char mark) {
     *at = schedule_after_blanks(*at, end);
-    bool found = *at < end && **at == mark;
-    *at = schedule_after_blanks(*at + found, end);
-    return found;
+    if (*at >= end || **at != mark) {
+        return false;
+    }
+    *at = schedule_after_blanks(*at + 1, end);
+    return true;
 }
 
 /* Advances past `T1=`, `TS(T1)=` or `ts T1=`, also after `Timestamps:` or `and`. */
 static bool take_stamped_txn(struct schedule_parser *parser, int64_t *number) {
-    const char *at = parser->at, *end = parser->end;
+    const char *at = parser->at;
+    const char *end = parser->end;
     const char *word_end = schedule_after_name(at, end);
     if (schedule_word_is(at, word_end, "timestamps") || schedule_word_is(at, word_end, "and")) {
         at = word_end;
@@ -308,9 +360,15 @@ static bool take_stamped_txn(struct schedule_parser *parser, int64_t *number) {
         at += 2;
         (void)take_mark(&at, end, ':');
     }
+
     bool has_bracket = take_mark(&at, end, '(');
-    if (!schedule_take_txn(&at, end, number) || (has_bracket && !take_mark(&at, end, ')')) ||
-        !take_mark(&at, end, '=')) {
+    if (!schedule_take_txn(&at, end, number)) {
+        return false;
+    }
+    if (has_bracket && !take_mark(&at, end, ')')) {
+        return false;
+    }
+    if (!take_mark(&at, end, '=')) {
         return false;
     }
     parser->at = at;
@@ -330,10 +388,12 @@ static bool read_timestamp(struct schedule_parser *parser, int64_t number) {
     if (!schedule_integer(parser, "a timestamp", &value)) {
         return false;
     }
-    if (value < 1 || (parser->end - parser->at > 1 && *parser->at == '.' && schedule_digit(parser->at[1]))) {
+    bool has_fraction = parser->end - parser->at > 1 && *parser->at == '.' && schedule_digit(parser->at[1]);
+    if (value < 1 || has_fraction) {
         return schedule_fail(parser, start,
                              "a timestamp is a whole number from 1. The initial rows have the timestamp 0");
     }
+
     if (parser->timestamps.count == DECLARED_MAX) {
         return schedule_fail(parser, start, "at most %d timestamps can be given", DECLARED_MAX);
     }
@@ -342,8 +402,10 @@ static bool read_timestamp(struct schedule_parser *parser, int64_t number) {
             return schedule_fail(parser, start, "T%s has this timestamp already", parser->stamped.items[i]);
         }
     }
+
     size_t length = (size_t)snprintf(digits, sizeof digits, "%" PRId64, number);
-    if (names_add(&parser->stamped, digits, length) < parser->timestamps.count) {
+    uint32_t index = names_add(&parser->stamped, digits, length);
+    if (index < parser->timestamps.count) {
         return schedule_fail(parser, start, "T%s has a timestamp already", digits);
     }
     vector_push(&parser->timestamps, value);
@@ -358,9 +420,16 @@ void schedule_timestamp_line(struct schedule_parser *parser) {
         parser->timestamps.count = 0;
     }
     parser->unused_ts_line = parser->line;
-    for (int64_t number; take_stamped_txn(parser, &number);) {
-        parser->at = read_timestamp(parser, number) ? schedule_after_separators(parser->at, parser->end) : parser->end;
+
+    int64_t number;
+    while (take_stamped_txn(parser, &number)) {
+        if (read_timestamp(parser, number)) {
+            parser->at = schedule_after_separators(parser->at, parser->end);
+        } else {
+            parser->at = parser->end;
+        }
     }
+
     if (parser->at == start) {
         if (schedule_after_blanks(start + strlen("ts"), parser->end) != parser->end) {
             schedule_note(parser, start, "expected timestamps such as `ts T1=150 T2=200' or `TS(T1)=150, TS(T2)=200'");
@@ -373,6 +442,7 @@ void schedule_assign_timestamps(struct schedule_parser *parser, struct schedule 
     if (parser->timestamps.count == 0) {
         return;
     }
+
     schedule->timestamps = mem_new(schedule->txn_count, sizeof *schedule->timestamps);
     for (size_t i = 0; i < schedule->txn_count; i++) {
         const char *number = parser->txns.items[i];

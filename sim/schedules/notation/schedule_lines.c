@@ -26,16 +26,22 @@ static bool at_short_predicate(const struct schedule_parser *parser) {
     if (!schedule_upper(*parser->at) || at == parser->end || *at != ':') {
         return false;
     }
+
     const char *subject = schedule_after_blanks(at + 1, parser->end);
-    for (at = subject; at < parser->end && schedule_letter(*at);) {
+    at = subject;
+    while (at < parser->end && schedule_letter(*at)) {
         at++;
     }
-    /* `T1: V` is a step, not a predicate. */
-    bool validates = schedule_begins_step(parser->at, parser->end) &&
-                     !schedule_one_of(*schedule_after_blanks(at, parser->end), "=!<>%");
-    return (schedule_word_is(subject, at, "v") && !validates) || schedule_word_is(subject, at, "id") ||
-           schedule_word_is(subject, at, "true") ||
-           (parser->table.count == 0 && !schedule_begins_step(parser->at, parser->end));
+    if (schedule_word_is(subject, at, "id") || schedule_word_is(subject, at, "true")) {
+        return true;
+    }
+
+    bool begins_step = schedule_begins_step(parser->at, parser->end);
+    if (schedule_word_is(subject, at, "v")) { /* `T1: V` is a step, not a predicate */
+        bool compares = schedule_one_of(*schedule_after_blanks(at, parser->end), "=!<>%");
+        return compares || !begins_step;
+    }
+    return parser->table.count == 0 && !begins_step;
 }
 
 static bool precedes_table(const struct schedule_parser *parser, const struct schedule_line *line);
@@ -47,6 +53,7 @@ static bool read_header(struct schedule_parser *parser, const struct schedule_li
     while (keyword < KEYWORD_TS && !schedule_word_is(parser->at, end, keywords[keyword])) {
         keyword++;
     }
+
     /* `Table 1` above a table is a title, not a header line. */
     bool is_caption = keyword >= KEYWORD_TABLE && schedule_upper(*parser->at) && precedes_table(parser, line);
     if (at_short_predicate(parser)) {
@@ -56,6 +63,7 @@ static bool read_header(struct schedule_parser *parser, const struct schedule_li
     } else {
         return false;
     }
+
     schedule_close(parser);
     switch (keyword) {
     case KEYWORD_INIT: schedule_init_line(parser, false); break;
@@ -71,19 +79,25 @@ static bool read_header(struct schedule_parser *parser, const struct schedule_li
 
 /* A line that begins with an unknown word is probably a misspelled header line. It gets a single message. */
 static bool refuse_word(struct schedule_parser *parser) {
-    struct schedule_head head = schedule_read_head(parser->at, parser->end, false);
-    if (head.letter != 0 || head.prefix != SCHEDULE_NO_TXN || head.end - head.word < 2 ||
-        (head.end < parser->end && !schedule_blank(*head.end))) {
+    struct schedule_head head = schedule_read_head(parser->at, parser->end, SCHEDULE_TXN_UNKNOWN);
+    bool is_step = head.letter != 0 || head.prefix != SCHEDULE_NO_TXN;
+    bool is_whole_word = head.end >= parser->end || schedule_blank(*head.end);
+    if (is_step || !is_whole_word || head.end - head.word < 2) {
         return false;
     }
+
     char word[SCHEDULE_NAME_MAX], suggestion[64];
     snprintf(word, sizeof word, "%.*s", (int)(head.end - head.word), head.word);
     text_suggestion(suggestion, sizeof suggestion, word, keywords, KEYWORDS);
     bool has_timestamp = memmem(parser->at, (size_t)(parser->end - parser->at), "TS", strlen("TS")) != NULL;
-    schedule_note(parser, head.word, "`%s' is neither a step nor a header line%s", word,
-                  has_timestamp           ? ". Give timestamps their own line: ts T1=15 T2=5"
-                  : suggestion[0] != '\0' ? suggestion
-                                          : ". Put # before a line of text");
+
+    const char *advice = ". Put # before a line of text";
+    if (has_timestamp) {
+        advice = ". Give timestamps their own line: ts T1=15 T2=5";
+    } else if (suggestion[0] != '\0') {
+        advice = suggestion;
+    }
+    schedule_note(parser, head.word, "`%s' is neither a step nor a header line%s", word, advice);
     return true;
 }
 
@@ -91,6 +105,7 @@ static void read_list(struct schedule_parser *parser, bool indented) {
     if (schedule_after_separators(parser->at, parser->end) == parser->end || refuse_word(parser)) {
         return;
     }
+
     bool continues = (indented && !parser->new_block) || parser->joins_lines;
     parser->new_block = false;
     if (!parser->open || !continues || schedule_begins_script(parser)) {
@@ -99,6 +114,7 @@ static void read_list(struct schedule_parser *parser, bool indented) {
         schedule_open(parser);
         parser->follows = follows;
     }
+
     parser->implied_txn = SCHEDULE_NO_TXN;
     schedule_read_steps(parser);
 }
@@ -125,8 +141,8 @@ static bool is_prose(const char *start, const char *end) {
             return false;
         }
         if (at == start || !schedule_letter(at[-1])) {
-            struct schedule_head head = schedule_read_head(at, end, false);
-            if (head.letter != 0 && head.end < end && (*head.end == '(' || *head.end == '[')) {
+            struct schedule_head head = schedule_read_head(at, end, SCHEDULE_TXN_UNKNOWN);
+            if (head.letter != 0 && schedule_begins_with(head.end, end, "([")) {
                 return false;
             }
         }
@@ -140,12 +156,15 @@ static bool heading_follows(struct schedule_line line) {
     if (!schedule_next_content(&line)) {
         return false;
     }
+
     struct schedule_parser next = {0};
     schedule_enter_line(&next, &line);
-    bool found =
-        schedule_table_heading(&next, &next.table) || (schedule_across_begins(&line) && !has_cell(&above, is_txn));
+    bool is_heading = schedule_table_heading(&next, &next.table);
     vector_free(&next.table);
-    return found;
+    if (is_heading) {
+        return true;
+    }
+    return schedule_across_begins(&line) && !has_cell(&above, is_txn);
 }
 
 /* Whether the line is the `sep=;` of a spreadsheet, or a title above a table. */
@@ -157,12 +176,22 @@ static bool precedes_table(const struct schedule_parser *parser, const struct sc
     return !parser->open && is_prose(at, parser->end) && !has_cell(line, cell_is_step) && heading_follows(*line);
 }
 
+/* Whether an ordinal such as `(b)` begins a new schedule, as the letter of an exercise does. */
+static bool begins_exercise(const struct schedule_parser *parser, const char *ordinal) {
+    bool in_table = parser->table.count > 0 || parser->after_across;
+    if (in_table || parser->joins_lines || parser->prefixed) {
+        return false;
+    }
+    return schedule_letter(*ordinal == '(' ? ordinal[1] : ordinal[0]);
+}
+
 static void read_line(struct schedule_parser *parser, const struct schedule_line *line) {
     struct schedule_table table;
     if (schedule_table_heading(parser, &table)) {
         schedule_table_open(parser, &table, *line);
         return;
     }
+
     bool indented = schedule_blank(*parser->at) || *parser->at == '&' || line->offset > 0;
     const char *first = parser->at;
     while (first < parser->end && (schedule_blank(*first) || schedule_one_of(*first, "&$"))) {
@@ -174,24 +203,29 @@ static void read_line(struct schedule_parser *parser, const struct schedule_line
         schedule_table_line(parser); /* `S := A1 + A2` looks like a label */
         return;
     }
+
     if (schedule_word_is(first, first + schedule_name_length(parser), keywords[KEYWORD_TS]) ||
         schedule_at_timestamps(parser)) {
         schedule_close(parser);
         schedule_timestamp_line(parser);
-        if ((first = parser->at) == parser->end) {
+        first = parser->at;
+        if (first == parser->end) {
             return;
         }
     }
+
     const char *label = schedule_after_ordinal(first, parser->end);
     parser->at = schedule_after_label(label, parser->end);
-    /* The line may hold a label such as `(b)`. */
-    bool is_exercise = label != first && schedule_letter(first[*first == '(']) && !parser->joins_lines &&
-                       parser->table.count == 0 && !parser->after_across && !parser->prefixed;
-    if (parser->at != label || is_exercise) {
+    bool has_ordinal = label != first;
+    bool has_label = parser->at != label;
+    bool is_exercise = has_ordinal && begins_exercise(parser, first);
+    bool continues_schedule = indented && parser->open;
+    if (has_label || is_exercise) {
         schedule_close(parser);
-    } else if (!(indented && parser->open) && read_header(parser, line)) {
+    } else if (!continues_schedule && read_header(parser, line)) {
         return;
     }
+
     if (parser->table.count > 0) {
         schedule_table_line(parser);
     } else if (parser->after_across) {
@@ -200,7 +234,7 @@ static void read_line(struct schedule_parser *parser, const struct schedule_line
         schedule_note(parser, first,
                       "these lines look like a table without titles. Begin each with its transaction: T1");
     } else if (!precedes_table(parser, line)) {
-        read_list(parser, indented && label == first); /* the items of a numbered list are often indented */
+        read_list(parser, indented && !has_ordinal); /* the items of a numbered list are often indented */
     }
 }
 
@@ -208,22 +242,35 @@ struct schedule_line schedule_before_lines(const char *text, size_t size) {
     return (struct schedule_line){.start = text, .end = text, .next = text, .text_end = text + size};
 }
 
+static bool is_break(char c) { return c == '\n' || c == SCHEDULE_ROW_BREAK || c == SCHEDULE_BLOCK_BREAK; }
+
+static bool begins_comment(const char *at) { return at[0] == '#' || (at[0] == '/' && at[1] == '/'); }
+
 bool schedule_next_line(struct schedule_line *line) {
     const char *at = line->next;
     if (at >= line->text_end) {
         return false;
     }
-    bool continues = line->number > 0 && at[-1] != '\n';
-    line->offset = continues ? line->offset + (uint32_t)(at - line->start) : 0;
-    line->number += !continues;
-    line->begins_block = continues && at[-1] == SCHEDULE_BLOCK_BREAK;
+
+    bool follows_latex_break = line->number > 0 && at[-1] != '\n';
+    if (follows_latex_break) {
+        line->offset += (uint32_t)(at - line->start);
+    } else {
+        line->offset = 0;
+        line->number++;
+    }
+    line->begins_block = follows_latex_break && at[-1] == SCHEDULE_BLOCK_BREAK;
+
     line->start = at;
-    while (at < line->text_end && *at != '\n' && *at != SCHEDULE_ROW_BREAK && *at != SCHEDULE_BLOCK_BREAK &&
-           *at != '#' && !(*at == '/' && at[1] == '/')) {
+    while (at < line->text_end && !is_break(*at) && !begins_comment(at)) {
         at++;
     }
     line->end = at;
-    line->next = at + (*at == '#' || *at == '/' ? strcspn(at, "\n") : 0) + 1;
+
+    if (begins_comment(at)) {
+        at += strcspn(at, "\n");
+    }
+    line->next = at + 1;
     return true;
 }
 
@@ -260,17 +307,20 @@ void schedule_read_lines(struct schedule_parser *parser, char *text, size_t size
         return;
     }
     schedule_remove_step_numbers(parser, text, line);
+
     while (!parser->crowded && schedule_next_line(&line)) {
         struct schedule_line first = line;
         if (parser->table.count > 0) {
             refuse_hashes(parser, line, line.start);
         }
+
         schedule_enter_line(parser, &line);
         parser->new_block |= line.begins_block;
         if (schedule_is_script_output(parser) || schedule_is_rule(line.start, line.end) ||
             schedule_skip_caption(parser)) {
             continue;
         }
+
         if (schedule_read_across(parser, &line)) {
             refuse_hashes(parser, first, line.start);
         } else {

@@ -12,67 +12,101 @@ const enum lock_mode schedule_lock_modes[SCHEDULE_LOCKS] = {
     [SCHEDULE_TAKE_IS] = MODE_IS,    [SCHEDULE_TAKE_IX] = MODE_IX,    [SCHEDULE_TAKE_SIX] = MODE_SIX,
     [SCHEDULE_UPGRADE] = MODE_X};
 
-static const struct {
-    const char *words; /* each word stands between blanks; `-` also stands for `_` */
-    enum schedule_lock lock;
-} spellings[] = {
-    {" sl ls rl lr slock s-lock lock-s rlock r-lock readlock read-lock shared-lock ", SCHEDULE_TAKE_SHARED},
-    {" ul ", SCHEDULE_TAKE_UPDATE},
-    {" l x xl lx wl lw lock xlock x-lock lock-x wlock w-lock writelock write-lock lock-item exclusive-lock ",
-     SCHEDULE_TAKE_EXCLUSIVE},
-    {" is isl islock is-lock lock-is ", SCHEDULE_TAKE_IS},
-    {" ix ixl ixlock ix-lock lock-ix ", SCHEDULE_TAKE_IX},
-    {" six sixl sixlock six-lock lock-six ", SCHEDULE_TAKE_SIX},
-    {" upgrade ", SCHEDULE_UPGRADE},
-    {" downgrade ", SCHEDULE_DOWNGRADE},
-    {" unlock unlock-item ", SCHEDULE_RELEASE},
-    {" ru su ", SCHEDULE_RELEASE_SHARED},
-    {" wu xu ", SCHEDULE_RELEASE_EXCLUSIVE},
+enum { SPELLINGS_MAX = 16, LOCK_WORD_MAX = 17 };
+
+/* Each list ends with NULL. A `-` also stands for `_`. */
+static const char *const spellings[SCHEDULE_LOCKS][SPELLINGS_MAX + 1] = {
+    [SCHEDULE_TAKE_SHARED] = {"sl", "ls", "rl", "lr", "slock", "s-lock", "lock-s", "rlock", "r-lock", "readlock",
+                              "read-lock", "shared-lock"},
+    [SCHEDULE_TAKE_UPDATE] = {"ul"},
+    [SCHEDULE_TAKE_EXCLUSIVE] = {"l", "x", "xl", "lx", "wl", "lw", "lock", "xlock", "x-lock", "lock-x", "wlock",
+                                 "w-lock", "writelock", "write-lock", "lock-item", "exclusive-lock"},
+    [SCHEDULE_TAKE_IS] = {"is", "isl", "islock", "is-lock", "lock-is"},
+    [SCHEDULE_TAKE_IX] = {"ix", "ixl", "ixlock", "ix-lock", "lock-ix"},
+    [SCHEDULE_TAKE_SIX] = {"six", "sixl", "sixlock", "six-lock", "lock-six"},
+    [SCHEDULE_UPGRADE] = {"upgrade"},
+    [SCHEDULE_DOWNGRADE] = {"downgrade"},
+    [SCHEDULE_RELEASE] = {"unlock", "unlock-item"},
+    [SCHEDULE_RELEASE_SHARED] = {"ru", "su"},
+    [SCHEDULE_RELEASE_EXCLUSIVE] = {"wu", "xu"},
 };
 
-enum schedule_lock schedule_take_lock_word(const char **from, const char *end) {
-    char word[20] = " ";
-    size_t length = 1;
-    const char *at = *from;
-    for (; at < end && length < sizeof word - 2; at++) {
-        if (schedule_letter(*at)) {
-            word[length++] = (char)(*at | ('a' - 'A'));
-        } else if (length == 1 || !schedule_one_of(*at, "-_") || end - at < 2 || !schedule_letter(at[1]) ||
-                   (end - at > 2 && schedule_one_of(at[1], "tT") && schedule_digit(at[2]))) { /* xl_T1 */
-            break;
-        } else {
-            word[length++] = '-';
-        }
-    }
-    if (length == 2 && word[1] != 'l' && word[1] != 'x') { /* most calls end here */
-        return SCHEDULE_NO_LOCK;
-    }
-    word[length] = ' ';
-    for (size_t i = 0; i < sizeof spellings / sizeof spellings[0]; i++) {
-        if (strstr(spellings[i].words, word) != NULL) {
-            *from = at;
-            return spellings[i].lock;
+static enum schedule_lock find_spelling(const char *word) {
+    for (enum schedule_lock lock = SCHEDULE_TAKE_SHARED; lock < SCHEDULE_LOCKS; lock++) {
+        for (const char *const *spelling = spellings[lock]; *spelling != NULL; spelling++) {
+            if (**spelling == word[0] && strcmp(*spelling, word) == 0) { /* the first test saves most calls */
+                return lock;
+            }
         }
     }
     return SCHEDULE_NO_LOCK;
+}
+
+/* Whether a `-` or `_` joins two parts of a word, as in lock-S but not in xl_T1. */
+static bool at_hyphen(const char *at, const char *end) {
+    if (!schedule_one_of(*at, "-_") || end - at < 2 || !schedule_letter(at[1])) {
+        return false;
+    }
+    bool precedes_txn = end - at > 2 && schedule_one_of(at[1], "tT") && schedule_digit(at[2]);
+    return !precedes_txn;
+}
+
+enum schedule_lock schedule_take_lock_word(const char **from, const char *end) {
+    char word[LOCK_WORD_MAX + 1] = "";
+    size_t length = 0;
+    const char *at = *from;
+    for (; at < end && length < LOCK_WORD_MAX; at++) {
+        if (schedule_letter(*at)) {
+            word[length++] = schedule_to_lower(*at);
+        } else if (length > 0 && at_hyphen(at, end)) {
+            word[length++] = '-';
+        } else {
+            break;
+        }
+    }
+    if (length <= 1 && word[0] != 'l' && word[0] != 'x') { /* most calls end here */
+        return SCHEDULE_NO_LOCK;
+    }
+
+    enum schedule_lock lock = find_spelling(word);
+    if (lock != SCHEDULE_NO_LOCK) {
+        *from = at;
+    }
+    return lock;
 }
 
 bool schedule_has_lock_words(const char *text, size_t size) {
     const char *end = text + size;
     bool in_comment = false;
     for (const char *at = text; at < end; at++) {
-        in_comment = *at == '#' || (in_comment && *at != '\n' && *at != '\r');
-        if (in_comment || !schedule_letter(*at) || (at > text && schedule_letter(at[-1]))) {
+        if (*at == '#') {
+            in_comment = true;
+        } else if (*at == '\n' || *at == '\r') {
+            in_comment = false;
+        }
+        if (in_comment || !schedule_begins_word(text, at)) {
             continue;
         }
-        struct schedule_head head = schedule_read_head(at, end, false);
+
+        struct schedule_head head = schedule_read_head(at, end, SCHEDULE_TXN_UNKNOWN);
         const char *next = schedule_after_blanks(head.end, end);
         if (head.letter != SCHEDULE_LOCKING || next == end) {
             continue;
         }
+
         const char *after_row = schedule_after_blanks(schedule_after_name(next + 1, end), end);
         bool locks_table = schedule_one_of(*head.word, "lL") && after_row < end && *after_row == ','; /* l1(u,S) */
-        if (head.in_brackets || (schedule_one_of(*next, "([") && !locks_table)) {
+        bool locks_row = schedule_one_of(*next, "([") && !locks_table;
+        if (head.in_brackets || locks_row) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool names_row(const struct schedule *schedule, const struct schedule_step *step, uint32_t row) {
+    for (uint32_t i = 0; i < step->row_count; i++) {
+        if (schedule->row_list[step->first_row + i] == row) {
             return true;
         }
     }
@@ -81,22 +115,24 @@ bool schedule_has_lock_words(const char *text, size_t size) {
 
 /* Warns if the first `ul` is its transaction's first step on its row, so that it cannot be an unlock. */
 static void warn_of_first_ul(struct schedule_parser *parser, const struct schedule *schedule) {
-    const struct schedule_step *end = schedule->steps + schedule->step_count, *ul = schedule->steps;
+    const struct schedule_step *end = schedule->steps + schedule->step_count;
+    const struct schedule_step *ul = schedule->steps;
     while (ul < end && (ul->lock != SCHEDULE_TAKE_UPDATE || ul->row_count == 0)) {
         ul++;
     }
-    bool is_first = ul < end;
-    for (const struct schedule_step *step = schedule->steps; step < ul && is_first; step++) {
-        for (uint32_t i = 0; i < step->row_count && step->txn == ul->txn; i++) {
-            is_first &= schedule->row_list[step->first_row + i] != schedule->row_list[ul->first_row];
+    if (ul == end) {
+        return;
+    }
+
+    for (const struct schedule_step *step = schedule->steps; step < ul; step++) {
+        if (step->txn == ul->txn && names_row(schedule, step, schedule->row_list[ul->first_row])) {
+            return;
         }
     }
-    if (is_first) {
-        schedule_warn(
-            parser, SCHEDULE_WARN_UPDATE_LOCK, ul->line, ul->column,
-            "%.*s was read as an unlock. It takes an update lock only if the schedule has an unlock such as u1(x).",
-            (int)ul->length, ul->text);
-    }
+    schedule_warn(
+        parser, SCHEDULE_WARN_UPDATE_LOCK, ul->line, ul->column,
+        "%.*s was read as an unlock. It takes an update lock only if the schedule has an unlock such as u1(x).",
+        (int)ul->length, ul->text);
 }
 
 static void resolve_spellings(struct schedule_parser *parser, struct schedule *schedule) {
@@ -111,12 +147,17 @@ static void resolve_spellings(struct schedule_parser *parser, struct schedule *s
             step->lock = SCHEDULE_TAKE_SHARED;
         }
     }
+
     if (!unlocks_with_u) {
         warn_of_first_ul(parser, schedule);
     }
     for (struct schedule_step *step = schedule->steps; step < end; step++) {
-        step->lock = step->lock == SCHEDULE_TAKE_UPDATE && !unlocks_with_u ? SCHEDULE_RELEASE : step->lock;
-        step->kind = step->lock != SCHEDULE_NO_LOCK ? SCHEDULE_LOCK_STEP : step->kind;
+        if (step->lock == SCHEDULE_TAKE_UPDATE && !unlocks_with_u) {
+            step->lock = SCHEDULE_RELEASE;
+        }
+        if (step->lock != SCHEDULE_NO_LOCK) {
+            step->kind = SCHEDULE_LOCK_STEP;
+        }
     }
 }
 
@@ -139,9 +180,12 @@ static bool survey_steps(struct schedule_parser *parser, const struct schedule *
     return true;
 }
 
+/* Moves the lock steps to schedule->locks. Without accesses, each lock leaves the read or write that it implies. */
 static void move_locks(struct schedule *schedule, bool has_accesses) {
-    uint32_t *places = mem_new(schedule->step_count, sizeof *places), kept = 0;
+    uint32_t *places = mem_new(schedule->step_count, sizeof *places); /* the new index of each step */
+    uint32_t kept = 0;
     schedule->locks = mem_new(schedule->step_count, sizeof *schedule->locks);
+
     for (size_t i = 0; i < schedule->step_count; i++) {
         struct schedule_step step = schedule->steps[i];
         if (step.lock != SCHEDULE_NO_LOCK) {
@@ -153,10 +197,14 @@ static void move_locks(struct schedule *schedule, bool has_accesses) {
             step.kind = mode == MODE_X ? SCHEDULE_WRITE : SCHEDULE_READ;
             step.lock = SCHEDULE_NO_LOCK;
         }
+
         places[i] = kept;
-        step.target = step.target != SCHEDULE_NONE ? places[step.target] : SCHEDULE_NONE;
+        if (step.target != SCHEDULE_NONE) {
+            step.target = places[step.target];
+        }
         schedule->steps[kept++] = step;
     }
+
     schedule->step_count = kept;
     mem_free(places);
 }
@@ -165,11 +213,14 @@ void schedule_separate_locks(struct schedule_parser *parser, struct schedule *sc
     const struct schedule_step *first = NULL;
     for (uint32_t i = 0; i < schedule->step_count; i++) {
         schedule->steps[i].number = i + 1;
-        first = first == NULL && schedule->steps[i].lock != SCHEDULE_NO_LOCK ? &schedule->steps[i] : first;
+        if (first == NULL && schedule->steps[i].lock != SCHEDULE_NO_LOCK) {
+            first = &schedule->steps[i];
+        }
     }
     if (first == NULL) {
         return;
     }
+
     bool has_accesses = false;
     resolve_spellings(parser, schedule);
     if (!survey_steps(parser, schedule, &has_accesses)) {
@@ -180,6 +231,7 @@ void schedule_separate_locks(struct schedule_parser *parser, struct schedule *sc
     if (!parser->is_judged) {
         return;
     }
+
     if (!has_accesses) {
         schedule_warn(parser, SCHEDULE_WARN_ONLY_LOCKS, first->line, first->column,
                       "the schedule has no reads or writes, so each shared lock counts as a read, and each exclusive "
@@ -193,6 +245,8 @@ const struct schedule_step *schedule_next_step(const struct schedule *schedule, 
     if (cursor->lock < schedule->lock_count && (step == NULL || schedule->locks[cursor->lock].number <= step->number)) {
         return &schedule->locks[cursor->lock++];
     }
-    cursor->step += step != NULL;
+    if (step != NULL) {
+        cursor->step++;
+    }
     return step;
 }

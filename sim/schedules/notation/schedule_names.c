@@ -21,7 +21,11 @@ struct meaning {
 
 const struct schedule_predicate *schedule_declared(const struct schedule_parser *parser, const char *name) {
     uint32_t number = names_find(&parser->setting_names, name, strlen(name));
-    for (size_t i = 0; number != NAMES_NONE && i < parser->declared.count; i++) {
+    if (number == NAMES_NONE) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < parser->declared.count; i++) {
         if (parser->declared.items[i].name == parser->setting_names.items[number]) {
             return &parser->declared.items[i];
         }
@@ -34,25 +38,37 @@ static bool has_id(const struct schedule_parser *parser, const char *name) {
     return number < parser->ids.count && parser->ids.items[number].name != NULL;
 }
 
-static void assign_roles(struct schedule_parser *parser, struct meaning *meanings) {
-    bool lower_case = false;
-    for (size_t i = 0; i < parser->rows.count && !parser->has_lock_steps; i++) {
-        lower_case = lower_case || (parser->rows.items[i][0] >= 'a' && parser->rows.items[i][0] <= 'z');
+static bool has_lower_case_name(const struct names *names) {
+    for (size_t i = 0; i < names->count; i++) {
+        if (names->items[i][0] >= 'a' && names->items[i][0] <= 'z') {
+            return true;
+        }
     }
+    return false;
+}
+
+static void assign_roles(struct schedule_parser *parser, struct meaning *meanings) {
+    bool case_decides = !parser->has_lock_steps && has_lower_case_name(&parser->rows);
     for (size_t i = 0; i < parser->rows.count; i++) {
         const char *name = parser->rows.items[i];
-        if (schedule_upper(name[0]) && schedule_declared(parser, name) != NULL) {
+        if (!schedule_upper(name[0])) {
+            continue;
+        }
+        bool is_listed_row = i < parser->inits.count || has_id(parser, name);
+        if (schedule_declared(parser, name) != NULL) {
             meanings[i].role = ROLE_PREDICATE;
-        } else if (schedule_upper(name[0]) && lower_case && i >= parser->inits.count && !has_id(parser, name)) {
+        } else if (case_decides && !is_listed_row) {
             meanings[i].role = ROLE_INFERRED;
         }
     }
+
     for (size_t i = 0; i < parser->steps.count; i++) {
         const struct schedule_step *step = &parser->steps.items[i];
         if (step->kind == SCHEDULE_QUERY || step->limit > 0) {
             meanings[parser->row_list.items[step->first_row]].role = ROLE_PREDICATE;
         }
     }
+
     for (size_t i = 0; i < parser->inits.count; i++) {
         if (meanings[i].role != ROLE_ROW) {
             schedule_mistake(parser->book, parser->source, parser->first_line, 1,
@@ -69,6 +85,7 @@ static void need_row(struct schedule_parser *parser, const struct schedule_step 
     struct meaning *meaning = &meanings[*row];
     const char *name = parser->rows.items[*row];
     *row = meaning->number;
+
     if (meaning->role == ROLE_INFERRED) {
         schedule_mistake(parser->book, parser->source, step->line, step->column,
                          "%.*s is ambiguous: %s can be a row or a predicate, because other rows are in lower case. "
@@ -79,11 +96,15 @@ static void need_row(struct schedule_parser *parser, const struct schedule_step 
                          "%.*s needs a row, but %s is a predicate. Name a row, or read the predicate with q%s(%s)",
                          (int)step->length, step->text, name, parser->txns.items[step->txn], name);
     }
-    meaning->role = meaning->role == ROLE_ROW ? ROLE_ROW : ROLE_REFUSED;
+
+    if (meaning->role != ROLE_ROW) {
+        meaning->role = ROLE_REFUSED;
+    }
 }
 
 static void resolve_step(struct schedule_parser *parser, struct schedule_step *step, struct meaning *meanings) {
-    if (step->row_count == 1 && step->kind != SCHEDULE_READ && step->kind != SCHEDULE_INSERT) {
+    bool may_have_predicate = step->row_count == 1 && step->kind != SCHEDULE_READ && step->kind != SCHEDULE_INSERT;
+    if (may_have_predicate) {
         uint32_t first = parser->row_list.items[step->first_row];
         const char *name = parser->rows.items[first];
         if (meanings[first].role != ROLE_ROW) {
@@ -101,6 +122,7 @@ static void resolve_step(struct schedule_parser *parser, struct schedule_step *s
                           name, name);
         }
     }
+
     for (uint32_t i = 0; i < step->row_count; i++) {
         need_row(parser, step, meanings, &parser->row_list.items[step->first_row + i]);
     }
@@ -112,8 +134,13 @@ static void resolve_step(struct schedule_parser *parser, struct schedule_step *s
 /* In X1(A B), a comma may be missing. */
 static void warn_of_comma(struct schedule_parser *parser, const char *name) {
     const char *blank = strchr(name, ' ');
-    if (blank != NULL && (names_find(&parser->rows, name, (size_t)(blank - name)) != NAMES_NONE ||
-                          names_find(&parser->rows, blank + 1, strlen(blank + 1)) != NAMES_NONE)) {
+    if (blank == NULL) {
+        return;
+    }
+
+    bool begins_with_row = names_find(&parser->rows, name, (size_t)(blank - name)) != NAMES_NONE;
+    bool ends_with_row = names_find(&parser->rows, blank + 1, strlen(blank + 1)) != NAMES_NONE;
+    if (begins_with_row || ends_with_row) {
         schedule_warn(parser, SCHEDULE_WARN_COMMA, parser->first_line, 1,
                       "`%s' was read as the name of one row. If it is not, put a comma between its parts.", name);
     }
@@ -123,14 +150,17 @@ void schedule_resolve_names(struct schedule_parser *parser) {
     struct meaning *meanings = mem_new(parser->rows.count, sizeof *meanings);
     struct names rows = {0};
     assign_roles(parser, meanings);
+
     for (size_t i = 0; i < parser->rows.count; i++) {
         const char *name = parser->rows.items[i];
         warn_of_comma(parser, name);
-        meanings[i].number = names_add(meanings[i].role == ROLE_ROW ? &rows : &parser->predicates, name, strlen(name));
+        struct names *names = meanings[i].role == ROLE_ROW ? &rows : &parser->predicates;
+        meanings[i].number = names_add(names, name, strlen(name));
     }
     for (size_t i = 0; i < parser->steps.count; i++) {
         resolve_step(parser, &parser->steps.items[i], meanings);
     }
+
     names_free(&parser->rows);
     parser->rows = rows;
     mem_free(meanings);

@@ -41,10 +41,14 @@ static bool is_overridden(struct schedule_parser line, const struct schedule_hea
 }
 
 static void add_header(const struct schedule_header *header, struct text *out) {
-    for (size_t i = 0; i < header->init_count; i++) {
-        text_add(out, "%s %.*s%s", i == 0 ? "init" : "", (int)strcspn(header->inits[i], "#"), header->inits[i],
-                 i + 1 == header->init_count ? "\n" : "");
+    if (header->init_count > 0) {
+        text_add(out, "init");
+        for (size_t i = 0; i < header->init_count; i++) {
+            text_add(out, " %.*s", (int)strcspn(header->inits[i], "#"), header->inits[i]);
+        }
+        text_add(out, "\n");
     }
+
     for (size_t i = 0; i < header->predicate_count; i++) {
         text_add(out, "pred %s\n", header->predicates[i]);
     }
@@ -57,12 +61,18 @@ void schedule_override_text(const struct schedule_book *book, const struct sched
         size_t length = strcspn(at, "\n");
         struct schedule_parser line = first_word(at, at + strcspn(at, "#\r\n"));
         bool overridden = is_overridden(line, header);
+
         /* A header line also ends the schedule above it, so a later one is replaced instead of removed. */
-        if ((!has_header && line.at < line.end) || (overridden && number > book->schedules[0].line)) {
+        bool is_replaced = overridden && number > book->schedules[0].line;
+        bool is_first_content = !has_header && line.at < line.end;
+        if (is_first_content || is_replaced) {
             add_header(header, out);
             has_header = true;
         }
-        length += at[length] == '\n';
+
+        if (at[length] == '\n') {
+            length++;
+        }
         if (!overridden) {
             text_add_bytes(out, at, length);
         }

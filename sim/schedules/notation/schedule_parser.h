@@ -174,6 +174,25 @@ static inline bool schedule_one_of(char c, const char *set) {
     }
     return *set != '\0';
 }
+/* Meaningful only for letters. */
+static inline char schedule_to_lower(char c) { return (char)(c | ('a' - 'A')); }
+/* Whether a run of letters begins at `at`, in a text that begins at `start`. */
+static inline bool schedule_begins_word(const char *start, const char *at) {
+    bool follows_letter = at > start && schedule_letter(at[-1]);
+    return schedule_letter(*at) && !follows_letter;
+}
+/* Whether the text from `at` to `end` begins with a character of `set`. */
+static inline bool schedule_begins_with(const char *at, const char *end, const char *set) {
+    return at < end && schedule_one_of(*at, set);
+}
+/* Returns the first character of the text that is in `set`, or `end`. */
+static inline const char *schedule_find_any(const char *at, const char *end, const char *set) {
+    while (at < end && !schedule_one_of(*at, set)) {
+        at++;
+    }
+    return at;
+}
+
 void schedule_skip_blanks(struct schedule_parser *parser);
 /* Returns the length of the name at parser->at, or 0. A name is a letter followed by letters, digits and `_`. */
 size_t schedule_name_length(const struct schedule_parser *parser);
@@ -247,8 +266,10 @@ void schedule_merge_ends(struct schedule_parser *parser);
 
 /* --- schedule_spelling.c. A schedule_after function returns its first argument if there is nothing to skip. --- */
 
-/* Reads the operation and the transaction of a step. `implied` says that the transaction is known even if the step
- * names none. */
+#define SCHEDULE_TXN_IMPLIED true
+#define SCHEDULE_TXN_UNKNOWN false
+/* Reads the operation and the transaction of a step. `implied` is SCHEDULE_TXN_IMPLIED if the transaction is known even
+ * if the step names none. */
 struct schedule_head schedule_read_head(const char *at, const char *end, bool implied);
 /* Whether the text begins like a step that names its transaction. */
 bool schedule_begins_step(const char *at, const char *end);

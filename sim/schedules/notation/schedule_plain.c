@@ -18,79 +18,104 @@ static char plain_box(const char *at) {
     return strstr("│┃┆┇┊┋╎╏║", character) != NULL ? '|' : '-';
 }
 
-static size_t simplify_characters(char *text, size_t size) {
+/* Sets *to to the ASCII form of a blank, a line or a sign. Returns the bytes that it replaces, or 0. */
+static size_t find_plain_form(const char *at, size_t size, char *to) {
     static const struct {
         const char *from;
         char to;
     } plain[] = {{"−", '-'}, {"–", '-'}, {"—", '-'}, {"｜", '|'}, {"←", '='}, {"×", '*'}, {"∗", '*'}, {"÷", '/'}};
+
+    size_t blank = encoding_blank_length(at, size);
+    if (blank > 0) {
+        *to = ' ';
+        return blank;
+    }
+    bool is_ascii = (unsigned char)*at < 0x80;
+    if (is_ascii) {
+        return 0;
+    }
+
+    char box = plain_box(at);
+    if (box != 0) {
+        *to = box;
+        return strlen("│");
+    }
+    for (size_t i = 0; i < sizeof plain / sizeof plain[0]; i++) {
+        size_t length = strlen(plain[i].from);
+        if (strncmp(at, plain[i].from, length) == 0) {
+            *to = plain[i].to;
+            return length;
+        }
+    }
+    return 0;
+}
+
+static size_t simplify_characters(char *text, size_t size) {
     bool has_newline = memchr(text, '\n', size) != NULL;
     size_t kept = 0;
     for (size_t at = 0; at < size;) {
-        size_t replaced = encoding_invisible_length(&text[at], size - at);
-        size_t blank = encoding_blank_length(&text[at], size - at);
-        char box = plain_box(&text[at]);
-        if (blank > 0) {
-            text[kept++] = ' ';
-            replaced = blank;
-        } else if (box != 0) {
-            text[kept++] = box;
-            replaced = strlen("│");
+        char plain = 0;
+        size_t replaced = find_plain_form(&text[at], size - at, &plain);
+        size_t invisible = encoding_invisible_length(&text[at], size - at);
+        if (replaced > 0) {
+            text[kept++] = plain;
+            at += replaced;
+        } else if (invisible > 0) {
+            at += invisible;
+        } else if (text[at] == '\r' && !has_newline) {
+            text[kept++] = '\n';
+            at++;
+        } else {
+            text[kept++] = text[at++];
         }
-        for (size_t i = 0; replaced == 0 && (unsigned char)text[at] >= 0x80 && i < sizeof plain / sizeof plain[0];
-             i++) {
-            if (strncmp(&text[at], plain[i].from, strlen(plain[i].from)) == 0) {
-                replaced = strlen(plain[i].from);
-                text[kept++] = plain[i].to;
-            }
-        }
-        if (replaced == 0) {
-            text[kept++] = (char)(text[at] == '\r' && !has_newline ? '\n' : text[at]);
-        }
-        at += replaced > 0 ? replaced : 1;
     }
+
     text[kept] = '\0';
     return kept;
 }
 
 /* --- LaTeX --- */
 
-enum { ALL_GROUPS = 9, WRAPS = -1 };
+enum { ALL_GROUPS = 9, WRAPS = -1, COMMAND_NAMES_MAX = 27 };
 
 static const struct latex_command {
-    const char *names; /* each name stands between blanks */
-    char plain;        /* the replacement, or 0 */
-    int groups;        /* the number of arguments to remove, or WRAPS if the argument is text to keep */
+    const char *names[COMMAND_NAMES_MAX + 1]; /* ends with NULL */
+    char plain;                               /* the replacement, or 0 */
+    int groups; /* the number of arguments to remove, or WRAPS if the argument is text to keep */
 } commands[] = {
-    {" \\ cr tabularnewline newline ", SCHEDULE_ROW_BREAK, 0},
-    {" [ item ", SCHEDULE_BLOCK_BREAK, 0},
-    {" begin ", SCHEDULE_BLOCK_BREAK, 1},
-    {" , ; : quad qquad enspace thinspace ", ' ', 0},
-    {" hspace phantom hphantom ", ' ', 1},
-    {" end label tag caption cline cmidrule vspace documentclass usepackage rowcolor cellcolor color ", 0, 1},
-    {" ] ( ) ! hline toprule midrule bottomrule centering noindent nonumber notag displaystyle small footnotesize left "
-     "right big bigl bigr Big Bigl Bigr bf it tt rm ",
-     0, 0},
-    {" text textbf textit texttt textrm textsf textsc emph mbox mathrm mathbf mathit mathtt mathsf mathcal "
-     "operatorname ",
-     0, WRAPS},
-    {" { langle ", '<', 0},
-    {" } rangle to rightarrow longrightarrow ", '>', 0},
-    {" dots ldots cdots ", '.', 0},
-    {" times cdot ast ", '*', 0},
-    {" colon ", ':', 0},
-    {" _ ", '_', 0},
+    {{"\\", "cr", "tabularnewline", "newline"}, SCHEDULE_ROW_BREAK, 0},
+    {{"[", "item"}, SCHEDULE_BLOCK_BREAK, 0},
+    {{"begin"}, SCHEDULE_BLOCK_BREAK, 1},
+    {{",", ";", ":", "quad", "qquad", "enspace", "thinspace"}, ' ', 0},
+    {{"hspace", "phantom", "hphantom"}, ' ', 1},
+    {{"end", "label", "tag", "caption", "cline", "cmidrule", "vspace", "documentclass", "usepackage", "rowcolor",
+      "cellcolor", "color"},
+     0,
+     1},
+    {{"]",         "(",        ")",        "!",     "hline",        "toprule", "midrule",      "bottomrule",
+      "centering", "noindent", "nonumber", "notag", "displaystyle", "small",   "footnotesize", "left",
+      "right",     "big",      "bigl",     "bigr",  "Big",          "Bigl",    "Bigr",         "bf",
+      "it",        "tt",       "rm"},
+     0,
+     0},
+    {{"text", "textbf", "textit", "texttt", "textrm", "textsf", "textsc", "emph", "mbox", "mathrm", "mathbf", "mathit",
+      "mathtt", "mathsf", "mathcal", "operatorname"},
+     0,
+     WRAPS},
+    {{"{", "langle"}, '<', 0},
+    {{"}", "rangle", "to", "rightarrow", "longrightarrow"}, '>', 0},
+    {{"dots", "ldots", "cdots"}, '.', 0},
+    {{"times", "cdot", "ast"}, '*', 0},
+    {{"colon"}, ':', 0},
+    {{"_"}, '_', 0},
 };
 
 static const struct latex_command *find_command(const char *name, size_t length) {
-    char word[24] = " ";
-    if (length > sizeof word - 3) {
-        return NULL;
-    }
-    memcpy(word + 1, name, length);
-    word[length + 1] = ' ';
     for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
-        if (strstr(commands[i].names, word) != NULL) {
-            return &commands[i];
+        for (const char *const *known = commands[i].names; *known != NULL; known++) {
+            if (strlen(*known) == length && memcmp(*known, name, length) == 0) {
+                return &commands[i];
+            }
         }
     }
     return NULL;
@@ -98,9 +123,17 @@ static const struct latex_command *find_command(const char *name, size_t length)
 
 /* Skips a group in braces or square brackets that ends in its line. */
 static char *after_group(char *start, char opening, char closing) {
+    if (*start != opening) {
+        return start;
+    }
+
     int depth = 0;
-    for (char *at = start; *start == opening && *at != '\0' && *at != '\n'; at++) {
-        depth += (*at == opening) - (*at == closing);
+    for (char *at = start; *at != '\0' && *at != '\n'; at++) {
+        if (*at == opening) {
+            depth++;
+        } else if (*at == closing) {
+            depth--;
+        }
         if (depth == 0) {
             return at + 1;
         }
@@ -108,17 +141,29 @@ static char *after_group(char *start, char opening, char closing) {
     return start;
 }
 
+static bool names_table_environment(const char *argument) {
+    static const char *const prefixes[] = {"{tabular", "{array", "{longtable", "{aligna", "{alignedat"};
+    for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++) {
+        if (strncmp(argument, prefixes[i], strlen(prefixes[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Skips the arguments of a command. Tables have further arguments, which describe their columns. */
 static char *after_arguments(char *at, const struct latex_command *command) {
     int groups = command->groups;
-    if (groups > 0 && command->plain == SCHEDULE_BLOCK_BREAK) {
-        bool has_columns = strncmp(at, "{tabular", 8) == 0 || strncmp(at, "{array", 6) == 0 ||
-                           strncmp(at, "{longtable", 10) == 0 || strncmp(at, "{aligna", 7) == 0 ||
-                           strncmp(at, "{alignedat", 10) == 0;
-        groups = has_columns ? ALL_GROUPS : groups;
+    bool is_begin = groups > 0 && command->plain == SCHEDULE_BLOCK_BREAK;
+    if (is_begin && names_table_environment(at)) {
+        groups = ALL_GROUPS;
     }
+
     if (groups > 0 || command->plain == SCHEDULE_ROW_BREAK) {
-        at = after_group(at + (*at == '*'), '[', ']');
+        if (*at == '*') {
+            at++;
+        }
+        at = after_group(at, '[', ']');
     }
     for (int i = 0; i < groups; i++) {
         at = after_group(after_group(at, '{', '}'), '[', ']');
@@ -142,16 +187,25 @@ static void catch_up(struct latex_pass *pass) {
 }
 
 static bool take_command(struct latex_pass *pass) {
-    char *name = pass->from + 1, *end = name;
+    char *name = pass->from + 1;
+    char *end = name;
     while (schedule_letter(*end)) {
         end++;
     }
-    end += end == name && *end != '\0' && *end != '\n';
-    const struct latex_command *command =
-        *name == ' ' ? find_command(",", 1) : find_command(name, (size_t)(end - name));
-    if (command == NULL || (command->groups == WRAPS && *end != '{')) {
+    bool is_one_sign = end == name && *end != '\0' && *end != '\n';
+    if (is_one_sign) {
+        end++;
+    }
+
+    const char *spelling = *name == ' ' ? "," : name; /* `\ ` is a blank, like `\,` */
+    const struct latex_command *command = find_command(spelling, (size_t)(end - name));
+    if (command == NULL) {
         return false;
     }
+    if (command->groups == WRAPS && *end != '{') {
+        return false;
+    }
+
     if (command->groups == WRAPS) {
         pass->braces = pass->braces << 1 | 1;
         end++;
@@ -174,15 +228,30 @@ static bool take_mark(struct latex_pass *pass, bool begins_line) {
         pass->braces >>= 1;
     } else if (*at == '$' && at[1] == '$') {
         pass->in_display = !pass->in_display;
-        *pass->to++ = pass->in_display && begins_line ? SCHEDULE_BLOCK_BREAK : ' ';
+        bool begins_block = pass->in_display && begins_line;
+        *pass->to++ = begins_block ? SCHEDULE_BLOCK_BREAK : ' ';
         pass->from++;
         removed = true;
     } else if (*at == '$' && (pass->in_index || at[1] == '_')) {
         pass->in_index = !pass->in_index;
         removed = true;
     }
-    pass->from += removed;
+
+    if (removed) {
+        pass->from++;
+    }
     return removed;
+}
+
+static void copy_character(struct latex_pass *pass) {
+    char c = *pass->from;
+    if (c == '\n' || c == ' ') {
+        catch_up(pass);
+    } else if (c == '~' && pass->has_percent) {
+        c = ' ';
+    }
+    *pass->to++ = c;
+    pass->from++;
 }
 
 static void remove_latex(char *text, size_t size) {
@@ -190,21 +259,26 @@ static void remove_latex(char *text, size_t size) {
     char last = '\n'; /* the last character that is no blank */
     while (pass.from < text + size) {
         char c = *pass.from;
-        if (c == '#' || (c == '/' && pass.from[1] == '/')) {
+        bool begins_line = last == '\n';
+        bool may_be_modulo = !pass.has_percent || last == 'v' || last == 'd'; /* v%3, id%3 */
+        bool is_latex_comment = c == '%' && (begins_line || !may_be_modulo);
+        bool is_own_comment = c == '#' || (c == '/' && pass.from[1] == '/');
+
+        if (is_own_comment) {
             catch_up(&pass);
-            pass.to = pass.from += strcspn(pass.from, "\n");
-        } else if (c == '%' && (last == '\n' || (pass.has_percent && last != 'v' && last != 'd'))) { /* not v%3, id%3 */
+            pass.from += strcspn(pass.from, "\n");
+            pass.to = pass.from;
+        } else if (is_latex_comment) {
             pass.from += strcspn(pass.from, "\n");
         } else if (c == '\\' && take_command(&pass)) {
             pass.has_percent = true;
-        } else if (!take_mark(&pass, last == '\n')) {
-            if (c == '\n' || c == ' ') {
-                catch_up(&pass);
-            }
-            *pass.to++ = (char)(c == '~' && pass.has_percent ? ' ' : c);
-            pass.from++;
+        } else if (!take_mark(&pass, begins_line)) {
+            copy_character(&pass);
         }
-        last = (char)(schedule_blank(c) ? last : c);
+
+        if (!schedule_blank(c)) {
+            last = c;
+        }
     }
     catch_up(&pass);
 }

@@ -37,6 +37,7 @@ static bool take_table(struct schedule_parser *parser, uint8_t *table) {
     if (length > SCHEDULE_NAME_MAX) {
         return schedule_fail(parser, name, "names have at most %d bytes", SCHEDULE_NAME_MAX);
     }
+
     *table = find_table(parser, name, length);
     if (*table == 0) {
         if (parser->named_tables == SCHEDULE_TABLES_MAX - 1) {
@@ -45,6 +46,7 @@ static bool take_table(struct schedule_parser *parser, uint8_t *table) {
         *table = ++parser->named_tables;
         parser->table_names[*table] = schedule_keep(parser->book, name, length);
     }
+
     parser->at = schedule_after_blanks(colon + 1, parser->end);
     return true;
 }
@@ -63,12 +65,14 @@ void schedule_read_members(struct schedule_parser *parser, struct schedule_group
             groups->items[i] = 0;
         }
     }
+
     while (parser->at < parser->end) {
         size_t length = schedule_name_length(parser);
         if (length == 0) {
             schedule_note(parser, parser->at, "expected the name of %s. Values belong in an init line", what);
             return;
         }
+
         uint32_t number = names_add(&parser->setting_names, parser->at, length);
         while (groups->count <= number) {
             vector_push(groups, 0);
@@ -81,7 +85,8 @@ void schedule_read_members(struct schedule_parser *parser, struct schedule_group
 void schedule_index_line(struct schedule_parser *parser) {
     schedule_skip_blanks(parser);
     parser->has_value_index = parser->at < parser->end && *parser->at == 'v';
-    if (schedule_after_blanks(parser->at + parser->has_value_index, parser->end) != parser->end) {
+    const char *rest = parser->has_value_index ? parser->at + 1 : parser->at;
+    if (schedule_after_blanks(rest, parser->end) != parser->end) {
         schedule_note(parser, parser->at, "only the value can get an index. Write `index v', or `index' to remove it");
     }
 }
@@ -90,8 +95,7 @@ void schedule_index_line(struct schedule_parser *parser) {
 
 bool schedule_locks_table(const struct schedule_parser *parser, const struct schedule_head *head) {
     struct schedule_parser ahead = {.at = schedule_after_blanks(head->end, parser->end), .end = parser->end};
-    if (head->word_end - head->word != 1 || (*head->word != 'l' && *head->word != 'L') || ahead.at == ahead.end ||
-        (*ahead.at != '(' && *ahead.at != '[')) {
+    if (!schedule_word_is(head->word, head->word_end, "l") || !schedule_begins_with(ahead.at, ahead.end, "([")) {
         return false;
     }
     ahead.at = schedule_after_blanks(ahead.at + 1, ahead.end);
@@ -124,6 +128,7 @@ static void assign_table(struct schedule_parser *parser, const struct schedule *
             problem = "has three tests, counting if=. Use at most two besides the bounds on the id";
         }
     }
+
     for (uint32_t i = 0; i < step->row_count; i++) {
         uint8_t table = schedule->rows[schedule->row_list[step->first_row + i]].table;
         if (i > 0 && table != step->table) {
@@ -131,6 +136,7 @@ static void assign_table(struct schedule_parser *parser, const struct schedule *
         }
         step->table = table;
     }
+
     if (problem != NULL) {
         schedule_mistake(parser->book, parser->source, step->line, step->column, "%.*s %s", (int)step->length,
                          step->text, problem);

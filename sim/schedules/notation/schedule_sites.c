@@ -15,6 +15,7 @@ static bool take_name(struct schedule_parser *parser, uint8_t *site) {
     if (length > SCHEDULE_NAME_MAX) {
         return schedule_fail(parser, name, "names have at most %d bytes", SCHEDULE_NAME_MAX);
     }
+
     parser->at += length;
     *site = 0;
     while (*site < parser->site_count && !schedule_word_is(name, parser->at, parser->site_names[*site])) {
@@ -32,6 +33,7 @@ static bool declare(struct schedule_parser *parser, uint8_t *site) {
     if (*site == SCHEDULE_SITES_MAX) {
         return schedule_fail(parser, name, "at most %d sites can be declared besides A", SCHEDULE_SITES_MAX - 1);
     }
+
     if (*site == parser->site_count) {
         parser->site_names[parser->site_count++] = schedule_keep(parser->book, name, (size_t)(parser->at - name));
     }
@@ -55,7 +57,9 @@ bool schedule_take_site(struct schedule_parser *parser, struct schedule_step *st
     if (sign == parser->end || *sign != '@') {
         return true;
     }
-    const char *name = parser->at = schedule_after_blanks(sign + 1, parser->end);
+
+    parser->at = schedule_after_blanks(sign + 1, parser->end);
+    const char *name = parser->at;
     if (step->kind != SCHEDULE_BEGIN) {
         return schedule_fail(parser, sign,
                              "only a begin step names a site, as in b1@B. Place rows with a line such as `site B: y'");
@@ -63,13 +67,17 @@ bool schedule_take_site(struct schedule_parser *parser, struct schedule_step *st
     if (step->site != 0) {
         return schedule_fail(parser, sign, "there is a site already");
     }
+
     if (!take_name(parser, &step->site)) {
         return false;
     }
-    int length = (int)(parser->at - name);
-    return step->site++ < parser->site_count ||
-           schedule_fail(parser, name, "there is no site %.*s. Declare it above the schedule: `site %.*s:'", length,
-                         name, length, name);
+    if (step->site >= parser->site_count) {
+        int length = (int)(parser->at - name);
+        return schedule_fail(parser, name, "there is no site %.*s. Declare it above the schedule: `site %.*s:'", length,
+                             name, length, name);
+    }
+    step->site++; /* 0 means that the step names no site */
+    return true;
 }
 
 void schedule_assign_sites(struct schedule_parser *parser, struct schedule *schedule) {
@@ -79,8 +87,9 @@ void schedule_assign_sites(struct schedule_parser *parser, struct schedule *sche
         is_spread |= schedule->rows[i].site > 0;
     }
     for (size_t i = 0; i < schedule->step_count; i++) {
-        is_spread |= schedule->steps[i].site > 1;
+        is_spread |= schedule->steps[i].site > 1; /* in a step, site A is 1 */
     }
+
     for (size_t i = 0; i < schedule->predicate_count; i++) {
         const char *name = schedule->predicates[i].name;
         if (schedule_group_of(parser, &parser->places, name) > 0) {
@@ -88,6 +97,7 @@ void schedule_assign_sites(struct schedule_parser *parser, struct schedule *sche
                              "%s is a predicate, and a scan visits every site. Remove it from the site line", name);
         }
     }
+
     memcpy(schedule->sites, parser->site_names, sizeof schedule->sites);
     schedule->site_count = is_spread ? parser->site_count : 1;
 }

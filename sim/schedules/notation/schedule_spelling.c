@@ -15,12 +15,14 @@ const char *schedule_after_blanks(const char *at, const char *end) {
 
 /* Advances past `word`, in either case, if it stands at *at. */
 static inline bool take(const char **at, const char *end, const char *word) {
-    if (*at == end || (**at | ('a' - 'A')) != (*word | ('a' - 'A'))) { /* most calls end here */
+    if (*at == end || schedule_to_lower(**at) != schedule_to_lower(*word)) { /* most calls end here */
         return false;
     }
     size_t length = strlen(word);
     bool found = (size_t)(end - *at) >= length && strncasecmp(*at, word, length) == 0;
-    *at += found ? length : 0;
+    if (found) {
+        *at += length;
+    }
     return found;
 }
 
@@ -30,9 +32,13 @@ bool schedule_word_is(const char *at, const char *end, const char *word) { retur
 static int take_digit(const char **at, const char *end) {
     const unsigned char *bytes = (const unsigned char *)*at;
     if (*at < end && schedule_digit(**at)) {
-        return *(*at)++ - '0';
+        *at += 1;
+        return bytes[0] - '0';
     }
-    if (end - *at >= 3 && bytes[0] == 0xe2 && bytes[1] == 0x82 && bytes[2] >= 0x80 && bytes[2] <= 0x89) {
+
+    /* In UTF-8, the subscript digits are e2 82 80 to e2 82 89. */
+    bool has_subscript_prefix = end - *at >= 3 && bytes[0] == 0xe2 && bytes[1] == 0x82;
+    if (has_subscript_prefix && bytes[2] >= 0x80 && bytes[2] <= 0x89) {
         *at += 3;
         return bytes[2] - 0x80;
     }
@@ -45,9 +51,15 @@ bool schedule_take_number(const char **from, const char *end, int64_t *number) {
     const char *digits = at;
     int64_t sum = 0;
     for (int digit = take_digit(&at, end); digit >= 0; digit = take_digit(&at, end)) {
-        sum = sum > SCHEDULE_NUMBER_MAX ? sum : sum * 10 + digit;
+        if (sum <= SCHEDULE_NUMBER_MAX) {
+            sum = sum * 10 + digit;
+        }
     }
-    if (at == digits || (braces && !take(&at, end, "}"))) {
+
+    if (at == digits) {
+        return false;
+    }
+    if (braces && !take(&at, end, "}")) {
         return false;
     }
     *from = at;
@@ -57,13 +69,29 @@ bool schedule_take_number(const char **from, const char *end, int64_t *number) {
 
 bool schedule_take_txn(const char **from, const char *end, int64_t *number) {
     const char *at = *from;
-    bool word = take(&at, end, "transaction") || take(&at, end, "txn") || take(&at, end, "tx");
-    at = word ? schedule_after_blanks(at, end) : at;
-    if (!(take(&at, end, "t") || word) || !schedule_take_number(&at, end, number)) {
+    if (take(&at, end, "transaction") || take(&at, end, "txn") || take(&at, end, "tx")) {
+        at = schedule_after_blanks(at, end);
+        (void)take(&at, end, "t");
+    } else if (!take(&at, end, "t")) {
+        return false;
+    }
+
+    if (!schedule_take_number(&at, end, number)) {
         return false;
     }
     *from = at;
     return true;
+}
+
+/* Skips letters, and the underscore of read_item, but not that of R_T1. */
+static const char *after_operation(const char *at, const char *end) {
+    for (; at < end; at++) {
+        bool joins_words = *at == '_' && end - at > 2 && schedule_letter(at[1]) && schedule_letter(at[2]);
+        if (!schedule_letter(*at) && !joins_words) {
+            break;
+        }
+    }
+    return at;
 }
 
 /* Takes the name of an operation. Returns its letter, or 0 if there is none. */
@@ -75,14 +103,12 @@ static char take_operation(const char **from, const char *end) {
                  {"com", 'c'},       {"abort", 'a'},      {"rollback", 'a'}, {"begin", 'b'}, {"start", 'b'},
                  {"st", 'b'},        {"insert", 'i'},     {"delete", 'd'},   {"e", 'c'},     {"end", 'c'},
                  {"beginro", 'b'},   {"begin_ro", 'b'},   {"validate", 'v'}, {"cmt", 'c'}};
-    const char *word = *from, *at = word;
-    while (at < end &&
-           (schedule_letter(*at) || (*at == '_' && end - at > 2 && schedule_letter(at[1]) && schedule_letter(at[2])))) {
-        at++;
-    }
+
+    const char *word = *from;
+    const char *at = after_operation(word, end);
     *from = at;
-    if (at - word == 1 && strchr(SCHEDULE_LETTERS, *word | ('a' - 'A')) != NULL) {
-        return (char)(*word | ('a' - 'A'));
+    if (at - word == 1 && schedule_one_of(schedule_to_lower(*word), SCHEDULE_LETTERS)) {
+        return schedule_to_lower(*word);
     }
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         if (schedule_word_is(word, at, words[i].word)) {
@@ -94,51 +120,61 @@ static char take_operation(const char **from, const char *end) {
     int64_t number;
     bool is_short_end = schedule_word_is(word, at, "co") || schedule_word_is(word, at, "ab");
     if (is_short_end && schedule_take_number(&at, end, &number)) {
-        return (char)(*word | ('a' - 'A'));
+        return schedule_to_lower(*word);
     }
     return 0;
 }
 
 /* Takes the transaction of `Abort T1`, `commit 1`, `r 1 (A)`, `R_T1(A)`, `commit(T1)` or `read(T1, x)`. */
 static void take_later_txn(struct schedule_head *head, const char *end, bool implied) {
-    bool alone = strchr("bcav", head->letter) != NULL;
+    bool has_rows = !schedule_one_of(head->letter, "bcav");
     const char *at = schedule_after_blanks(head->end, end);
     bool bracket = take(&at, end, "(");
     int64_t number = 0;
     (void)take(&at, end, "_");
     at = schedule_after_blanks(at, end);
-    if (!schedule_take_txn(&at, end, &number) && !((alone || !bracket) && schedule_take_number(&at, end, &number))) {
-        return;
+    if (!schedule_take_txn(&at, end, &number)) {
+        bool is_place_of_row = bracket && has_rows;
+        if (is_place_of_row || !schedule_take_number(&at, end, &number)) {
+            return;
+        }
     }
+
     const char *next = schedule_after_blanks(at, end);
+    bool may_begin_step = next < end && (schedule_one_of(*next, ":.") || schedule_letter(*next));
     if (bracket) {
-        if (!take(&next, end, alone ? ")" : ",")) {
+        if (!take(&next, end, has_rows ? "," : ")")) {
             return;
         }
         at = next;
-    } else if (implied && next < end && (*next == ':' || *next == '.' || schedule_letter(*next))) {
+    } else if (implied && may_begin_step) {
         return; /* in `T1:Commit T2:R(A)`, T2 belongs to the next step */
     }
+
     head->end = at;
     head->number = number;
-    head->in_brackets = bracket && !alone;
+    head->in_brackets = bracket && has_rows;
 }
 
 /* Some operations depend on the text after the head. */
 static void read_context(struct schedule_head *head, const char *end) {
     const char *next = schedule_after_blanks(head->end, end);
-    if (head->in_brackets || (next < end && schedule_one_of(*next, "(["))) {
+    if (head->in_brackets || schedule_begins_with(next, end, "([")) {
         return;
     }
+
     enum lock_mode mode = schedule_lock_modes[head->lock];
-    if (mode != lock_direct(mode)) { /* the words "is" and "six" in a remark */
+    bool is_intention_lock = mode != lock_direct(mode);
+    if (is_intention_lock) { /* the words "is" and "six" in a remark */
         head->letter = 0;
         head->number = SCHEDULE_NO_TXN;
         head->end = head->word_end;
     } else if (head->letter == 's' && head->number != SCHEDULE_NO_TXN && schedule_after_name(next, end) != next + 1) {
         head->letter = 'b'; /* s1 without a row starts T1 */
     } else if (schedule_one_of(head->letter, "vwc") && take(&next, end, "?")) {
-        head->letter = (char)(head->letter == 'v' ? 'v' : 'c'); /* WRITE? is the write phase */
+        if (head->letter == 'w') { /* WRITE? is the write phase */
+            head->letter = 'c';
+        }
         head->end = next;
     }
 }
@@ -156,19 +192,27 @@ struct schedule_head schedule_read_head(const char *at, const char *end, bool im
     struct schedule_head head = {.prefix = SCHEDULE_NO_TXN, .number = SCHEDULE_NO_TXN};
     if (schedule_take_txn(&at, end, &head.prefix)) {
         at = schedule_after_blanks(at, end);
-        (void)(take(&at, end, ":") || take(&at, end, ".") || take(&at, end, ",") || take(&at, end, ";"));
+        if (schedule_begins_with(at, end, ":.,;")) {
+            at++;
+        }
         at = schedule_after_blanks(at, end);
         implied = true;
     }
+
     head.word = at;
     head.lock = schedule_take_lock_word(&at, end);
-    head.letter = (char)(head.lock != SCHEDULE_NO_LOCK ? SCHEDULE_LOCKING : take_operation(&at, end));
+    if (head.lock != SCHEDULE_NO_LOCK) {
+        head.letter = SCHEDULE_LOCKING;
+    } else {
+        head.letter = take_operation(&at, end);
+    }
     if (head.letter == 0 && implied && is_joined_to_row(head.word, end)) {
         at = head.word;
         head.letter = take_operation(&at, at + 1);
     }
 
-    head.word_end = head.end = at;
+    head.word_end = at;
+    head.end = at;
     if (head.letter != 0 && !schedule_take_number(&head.end, end, &head.number)) {
         take_later_txn(&head, end, implied);
     }
@@ -177,7 +221,7 @@ struct schedule_head schedule_read_head(const char *at, const char *end, bool im
 }
 
 bool schedule_begins_step(const char *at, const char *end) {
-    struct schedule_head head = schedule_read_head(at, end, false);
+    struct schedule_head head = schedule_read_head(at, end, SCHEDULE_TXN_UNKNOWN);
     return head.prefix != SCHEDULE_NO_TXN || head.number != SCHEDULE_NO_TXN;
 }
 
@@ -216,36 +260,60 @@ const char *schedule_after_ordinal(const char *start, const char *end) {
     return marked ? schedule_after_blanks(at, end) : start;
 }
 
-const char *schedule_after_label(const char *start, const char *end) {
-    const char *at = start;
-    int64_t number;
-    if (at == end || !schedule_letter(*at) || schedule_take_txn(&at, end, &number)) {
-        return start;
-    }
+/* Skips the name of a schedule, such as S1, `Schedule A`, S_{a} or H'. */
+static const char *after_label_name(const char *at, const char *end) {
     if (take(&at, end, "schedule") || take(&at, end, "history")) {
         at = schedule_after_blanks(at, end);
     }
     while (at < end && schedule_letter(*at)) {
         at++;
     }
-    if (!schedule_take_number(&at, end, &number) && take(&at, end, "_")) { /* S_a, S_{a} */
+
+    int64_t number;
+    bool has_number = schedule_take_number(&at, end, &number);
+    if (!has_number && take(&at, end, "_")) {
         while (at < end && (schedule_letter(*at) || schedule_one_of(*at, "{}"))) {
             at++;
         }
     }
-    (void)(take(&at, end, "'") || take(&at, end, "′") || take(&at, end, "’"));
-    bool usual = *start == 'S' || *start == 'H', aligned = false;
-    for (; at < end && (schedule_blank(*at) || schedule_one_of(*at, "&$")); at++) {
-        aligned |= *at == '&';
+
+    static const char *const primes[] = {"'", "′", "’"};
+    for (size_t i = 0; i < sizeof primes / sizeof primes[0]; i++) {
+        if (take(&at, end, primes[i])) {
+            break;
+        }
     }
-    if (!take(&at, end, ":=") && !take(&at, end, ":") && !take(&at, end, "=") && !(usual && aligned)) {
+    return at;
+}
+
+const char *schedule_after_label(const char *start, const char *end) {
+    const char *at = start;
+    int64_t number;
+    if (at == end || !schedule_letter(*at) || schedule_take_txn(&at, end, &number)) {
         return start;
     }
-    at = schedule_after_separators(at, end);
-    if (!usual && !schedule_one_of(*start, "seEvV") && schedule_begins_step(start, end)) {
+    at = after_label_name(at, end);
+
+    bool has_ampersand = false;
+    for (; schedule_begins_with(at, end, "&$ \t\r"); at++) {
+        has_ampersand |= *at == '&';
+    }
+    bool has_usual_name = *start == 'S' || *start == 'H';
+    bool is_own_cell = has_usual_name && has_ampersand;
+    bool has_sign = take(&at, end, ":=") || take(&at, end, ":") || take(&at, end, "=");
+    if (!has_sign && !is_own_cell) {
+        return start;
+    }
+    if (!has_usual_name && !schedule_one_of(*start, "seEvV") && schedule_begins_step(start, end)) {
         return start; /* `c1: r2(x)` must not lose its commit */
     }
-    return schedule_begins_step(at, end) || (usual && at == end) ? at : start;
+
+    at = schedule_after_separators(at, end);
+    bool is_own_line = has_usual_name && at == end;
+    if (is_own_line || schedule_begins_step(at, end)) {
+        return at;
+    }
+    return start;
 }
 
 bool schedule_looks_like(const char *text) {

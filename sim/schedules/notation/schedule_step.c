@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/text.h"
@@ -83,7 +84,10 @@ static bool take_row(struct schedule_parser *parser, uint32_t *row) {
 /* Reads the optional +N or -N after `$y` or `@y`. */
 static bool take_sum(struct schedule_parser *parser, int64_t *constant) {
     schedule_skip_blanks(parser);
-    return !(at_char(parser, '+') || at_char(parser, '-')) || schedule_integer(parser, "the amount to add", constant);
+    if (!at_char(parser, '+') && !at_char(parser, '-')) {
+        return true;
+    }
+    return schedule_integer(parser, "the amount to add", constant);
 }
 
 static bool take_reference(struct schedule_parser *parser, enum schedule_form form, struct schedule_value *value) {
@@ -98,7 +102,8 @@ static bool take_change(struct reading *reading, struct schedule_value *value) {
     if ((reading->takes & CONDITION) == 0) {
         return schedule_fail(parser, parser->at, "a row that is inserted has no value to add to");
     }
-    parser->at += 2;
+
+    parser->at += strlen("+=");
     value->form = SCHEDULE_ADD;
     schedule_skip_blanks(parser);
     bool good = schedule_integer(parser, "the amount to add", &value->constant);
@@ -108,32 +113,34 @@ static bool take_change(struct reading *reading, struct schedule_value *value) {
 
 static bool take_value(struct reading *reading, struct schedule_value *value) {
     struct schedule_parser *parser = reading->parser;
-    char first = parser->at < parser->end ? *parser->at : ')',
-         second = parser->end - parser->at > 1 ? parser->at[1] : ')';
-    if (first == '$') {
+    if (at_char(parser, '$')) {
         return take_reference(parser, SCHEDULE_LAST_READ, value);
     }
-    if (first == '@') {
+    if (at_char(parser, '@')) {
         return take_reference(parser, SCHEDULE_INSIDE, value);
     }
-    if ((first == '+' || first == '-') && second == '=') {
+    if (schedule_begins_with(parser->at, parser->end, "+-") && schedule_begins_with(parser->at + 1, parser->end, "=")) {
         return take_change(reading, value);
     }
-    if (parser->at < parser->end && first != '\0' && strchr("+,)]", first) != NULL) {
+
+    if (schedule_begins_with(parser->at, parser->end, "+,)]")) {
+        const char *advice = *parser->at == '+' ? ". To add to the row, write +=1. Write a constant without `+'" : "";
         return schedule_fail(
             parser, parser->at,
             "a value is missing before `%c'. In double quotes, the shell removes a name such as $x. Put the schedule in single quotes%s",
-            first, first == '+' ? ". To add to the row, write +=1. Write a constant without `+'" : "");
+            *parser->at, advice);
     }
+
     size_t length = schedule_name_length(parser);
     if (length > 0) {
         int shown = (int)encoding_prefix_length(parser->at, length, SCHEDULE_NAME_MAX);
+        const char *advice = parser->in_cell ? ". A table can also compute: read(A), A := A + 1, write(A)" : "";
         return schedule_fail(
             parser, parser->at,
             "expected a value, but %.*s is a name. Write $%.*s for the value last read, or @%.*s for the current value%s",
-            shown, parser->at, shown, parser->at, shown, parser->at,
-            parser->in_cell ? ". A table can also compute: read(A), A := A + 1, write(A)" : "");
+            shown, parser->at, shown, parser->at, shown, parser->at, advice);
     }
+
     value->form = SCHEDULE_CONSTANT;
     return schedule_integer(parser, "a value", &value->constant);
 }
@@ -143,9 +150,7 @@ static bool at_condition(const struct schedule_parser *parser) {
     if (parser->end - at < 2 || at[0] != 'i' || at[1] != 'f') {
         return false;
     }
-    for (at += 2; at < parser->end && schedule_blank(*at);) {
-        at++;
-    }
+    at = schedule_after_blanks(at + strlen("if"), parser->end);
     return at < parser->end && *at == '=';
 }
 
@@ -154,7 +159,7 @@ static bool take_condition(struct reading *reading) {
     if ((reading->takes & CONDITION) == 0) {
         return schedule_fail(parser, parser->at, "only writes, `w', have a condition");
     }
-    parser->at += 2;
+    parser->at += strlen("if");
     (void)take_char(parser, '=');
     reading->step->conditional = true;
     return schedule_integer(parser, "the value that if= compares with", &reading->step->expected);
@@ -163,22 +168,28 @@ static bool take_condition(struct reading *reading) {
 /* Reads the optional `,value` and `,if=value` after the row of a write or insert. */
 static bool take_values(struct reading *reading) {
     struct schedule_parser *parser = reading->parser;
-    bool more = take_char(parser, ',') || take_char(parser, '=');
-    if (more && !at_condition(parser)) {
+    if (!take_char(parser, ',') && !take_char(parser, '=')) {
+        return true;
+    }
+    if (!at_condition(parser)) {
         if (!take_value(reading, &reading->step->value)) {
             return false;
         }
-        more = take_char(parser, ',');
+        if (!take_char(parser, ',')) {
+            return true;
+        }
     }
-    if (more && parser->at < parser->end && schedule_digit(*parser->at)) {
+    if (at_condition(parser)) {
+        return take_condition(reading);
+    }
+
+    if (parser->at < parser->end && schedule_digit(*parser->at)) {
         return schedule_fail(parser, parser->at, "a value has a comma. Write a whole number without commas");
     }
-    if (more && !at_condition(parser)) {
-        return schedule_fail(parser, parser->at,
-                             (reading->takes & CONDITION) != 0 ? "expected if= and a value, or `)'"
-                                                               : "expected `)' after the value");
+    if ((reading->takes & CONDITION) != 0) {
+        return schedule_fail(parser, parser->at, "expected if= and a value, or `)'");
     }
-    return !more || take_condition(reading);
+    return schedule_fail(parser, parser->at, "expected `)' after the value");
 }
 
 static bool is_listed(const struct reading *reading, uint32_t row) {
@@ -199,8 +210,8 @@ static bool continues_write_set(const struct reading *reading) {
     if (!parser->has_validation || reading->step->kind != SCHEDULE_WRITE || !at_char(parser, ',')) {
         return false;
     }
-    const char *name = schedule_after_blanks(parser->at + 1, parser->end),
-               *end = schedule_after_name(name, parser->end);
+    const char *name = schedule_after_blanks(parser->at + 1, parser->end);
+    const char *end = schedule_after_name(name, parser->end);
     return end > name && !schedule_word_is(name, end, "if");
 }
 
@@ -218,9 +229,13 @@ static bool take_rows(struct reading *reading) {
         if (reading->step->row_count == ROWS_OF_STEP_MAX) {
             return schedule_fail(parser, start, "a step has at most %d rows", ROWS_OF_STEP_MAX);
         }
+
         vector_push(&parser->row_list, row);
         reading->step->row_count++;
-    } while (((reading->takes & ONE_ROW) == 0 || continues_write_set(reading)) && take_char(parser, ','));
+        if ((reading->takes & ONE_ROW) != 0 && !continues_write_set(reading)) {
+            break;
+        }
+    } while (take_char(parser, ','));
     return true;
 }
 
@@ -232,8 +247,10 @@ static bool take_object(struct reading *reading) {
     if ((reading->takes & SAVEPOINT) != 0) {
         return take_name(parser, "the savepoint's name", &parser->savepoints, &reading->step->savepoint);
     }
+
     size_t length = schedule_name_length(parser);
-    if ((reading->takes & ROWS) != 0 || (length > 0 && schedule_upper(*parser->at))) {
+    bool may_be_predicate = length > 0 && schedule_upper(*parser->at);
+    if ((reading->takes & ROWS) != 0 || may_be_predicate) {
         return take_rows(reading);
     }
     if (length == 0) {
@@ -254,6 +271,7 @@ static bool take_bare_row(struct reading *reading) {
         return schedule_fail(parser, start, "expected `(' after %c%s", reading->letter,
                              parser->txns.items[reading->step->txn]);
     }
+
     reading->takes |= ONE_ROW;
     reading->inside = parser->at;
     reading->inside_end = parser->at + 1;
@@ -308,7 +326,7 @@ static bool take_brackets(struct reading *reading, bool opened) {
     char closing = ')';
     if (!opened) {
         const char *at = schedule_after_blanks(parser->at, parser->end);
-        if (at == parser->end || (*at != '(' && *at != '[')) {
+        if (!schedule_begins_with(at, parser->end, "([")) {
             return take_bare_row(reading);
         }
         closing = *at == '[' ? ']' : ')';
@@ -324,7 +342,10 @@ static bool take_brackets(struct reading *reading, bool opened) {
         return take_row_and_variable(reading);
     }
 
-    if (!take_object(reading) || ((reading->takes & VALUE) != 0 && !take_values(reading))) {
+    if (!take_object(reading)) {
+        return false;
+    }
+    if ((reading->takes & VALUE) != 0 && !take_values(reading)) {
         return false;
     }
     schedule_skip_blanks(parser);
@@ -332,15 +353,19 @@ static bool take_brackets(struct reading *reading, bool opened) {
     if (!skip_read_value(parser, reading->step)) {
         return false;
     }
+
     if (reading->step->lock != SCHEDULE_NO_LOCK && at_char(parser, ',')) {
         return schedule_fail(parser, parser->at,
                              "this lock step takes one row and no mode. Write sl1(x) for a shared lock, and xl1(x) for "
                              "an exclusive lock. For LOCK TABLE, declare the table in a line such as `table a:'");
     }
     if (!at_char(parser, closing)) {
-        bool list = reading->step->row_count > 0 && (reading->takes & ONE_ROW) == 0;
-        bool value = (reading->takes & VALUE) != 0 && reading->step->value.form == SCHEDULE_ANY;
-        return schedule_fail(parser, parser->at, "expected %s`%c'", list || value ? "`,' or " : "", closing);
+        bool row_may_follow = reading->step->row_count > 0 && (reading->takes & ONE_ROW) == 0;
+        bool value_may_follow = (reading->takes & VALUE) != 0 && reading->step->value.form == SCHEDULE_ANY;
+        if (row_may_follow || value_may_follow) {
+            return schedule_fail(parser, parser->at, "expected `,' or `%c'", closing);
+        }
+        return schedule_fail(parser, parser->at, "expected `%c'", closing);
     }
     parser->at++;
     return true;
@@ -349,8 +374,10 @@ static bool take_brackets(struct reading *reading, bool opened) {
 /* --- the whole step --- */
 
 static bool refuse_operation(struct schedule_parser *parser, const struct schedule_head *head) {
-    const char *at = parser->at = head->word;
-    int length = head->end - at < SCHEDULE_NAME_MAX ? (int)(head->end - at) : SCHEDULE_NAME_MAX;
+    const char *at = head->word;
+    int length = (int)MIN(head->end - at, SCHEDULE_NAME_MAX);
+    parser->at = at;
+
     if (at == parser->end) {
         return schedule_fail(parser, at, "expected a step after the transaction, as in T1:R(A)");
     }
@@ -358,20 +385,18 @@ static bool refuse_operation(struct schedule_parser *parser, const struct schedu
         return schedule_fail(parser, at, "no step begins with this byte, 0x%02x", (unsigned)(unsigned char)*at);
     }
     return schedule_fail(parser, at, "`%.*s' is not a step. A step begins with one of b r w u s q i d p f c a v",
-                         length > 0 ? length : 1, at);
+                         MAX(length, 1), at);
 }
 
-static bool take_head(struct reading *reading, const struct schedule_head *head) {
+/* Sets the step's transaction from its own number, its column, or the latest `T1:` of the line. */
+static bool assign_txn(struct reading *reading, const struct schedule_head *head) {
     struct schedule_parser *parser = reading->parser;
-    if (head->letter == 0) {
-        return refuse_operation(parser, head);
-    }
-    parser->at = head->end;
     int64_t owner = parser->in_cell ? parser->implied_txn : head->prefix;
     if (head->prefix != SCHEDULE_NO_TXN) {
         parser->implied_txn = head->prefix;
         parser->prefixed = true;
     }
+
     int64_t number = head->number != SCHEDULE_NO_TXN ? head->number : parser->implied_txn;
     if (number == SCHEDULE_NO_TXN) {
         return schedule_fail(parser, head->word_end, "expected the number of a transaction after `%.*s'",
@@ -383,16 +408,33 @@ static bool take_head(struct reading *reading, const struct schedule_head *head)
     if (owner != SCHEDULE_NO_TXN && owner != number) {
         return schedule_fail(parser, head->word, "this step of T%" PRId64 " is listed under T%" PRId64, number, owner);
     }
+
     char digits[32];
-    reading->step->txn = names_add(&parser->txns, digits, (size_t)snprintf(digits, sizeof digits, "%" PRId64, number));
+    size_t length = (size_t)snprintf(digits, sizeof digits, "%" PRId64, number);
+    reading->step->txn = names_add(&parser->txns, digits, length);
+    return true;
+}
+
+static bool take_head(struct reading *reading, const struct schedule_head *head) {
+    struct schedule_parser *parser = reading->parser;
+    if (head->letter == 0) {
+        return refuse_operation(parser, head);
+    }
+    parser->at = head->end;
+    if (!assign_txn(reading, head)) {
+        return false;
+    }
+
     reading->step->kind = (enum schedule_kind)(strchr(SCHEDULE_LETTERS, head->letter) - SCHEDULE_LETTERS);
     reading->letter = head->letter;
     reading->step->is_end = schedule_one_of(*head->word, "eE");
     parser->has_validation |= reading->step->kind == SCHEDULE_VALIDATE;
     parser->has_ends |= reading->step->is_end;
+
     /* RepCRec's beginRO starts a read-only transaction. */
     reading->says_read_only = head->letter == 'b' && schedule_one_of(head->word_end[-1], "oO");
     reading->step->read_only = reading->says_read_only;
+
     bool is_word = head->word_end - head->word > 1;
     reading->may_name_variable =
         is_word && schedule_one_of(head->letter, "rw") && parser->implied_txn != SCHEDULE_NO_TXN;
@@ -420,6 +462,7 @@ static void respell(const struct reading *reading, const struct schedule_head *h
         text_add_bytes(&text, &reading->letter, 1);
     }
     text_add_bytes(&text, number, strlen(number));
+
     if (reading->inside != NULL) {
         text_add(&text, "(%.*s)", (int)(reading->inside_end - reading->inside), reading->inside);
         char *separator = strpbrk(text.bytes, ",=");
@@ -431,6 +474,7 @@ static void respell(const struct reading *reading, const struct schedule_head *h
         text_add(&text, ":ro");
     }
     text_add_bytes(&text, flags, (size_t)(parser->at - flags));
+
     if (strncmp(step->text, text.bytes, text.length) != 0) {
         step->text = schedule_keep(parser->book, text.bytes, text.length);
     }
@@ -440,8 +484,11 @@ static void respell(const struct reading *reading, const struct schedule_head *h
 /* Whether the line ends here, or a separator or the next step follows. */
 static bool at_boundary(const struct schedule_parser *parser) {
     const char *at = parser->at;
-    return at == parser->end || schedule_after_separators(at, parser->end) != at ||
-           (schedule_letter(*at) && (at[-1] == ')' || at[-1] == ']')) || schedule_begins_step(at, parser->end);
+    if (at == parser->end || schedule_after_separators(at, parser->end) != at) {
+        return true;
+    }
+    bool is_word_after_bracket = schedule_letter(*at) && schedule_one_of(at[-1], ")]");
+    return is_word_after_bracket || schedule_begins_step(at, parser->end);
 }
 
 bool schedule_read_step(struct schedule_parser *parser) {
@@ -459,18 +506,24 @@ bool schedule_read_step(struct schedule_parser *parser) {
     struct schedule_head head = schedule_read_head(start, parser->end, parser->implied_txn != SCHEDULE_NO_TXN);
 
     parser->step_variable = NULL;
-    bool good = take_head(&reading, &head);
-    bool brackets = (reading.takes & (ROWS | PREDICATE | SAVEPOINT | TABLE)) != 0;
-    good = good && (!brackets || take_brackets(&reading, head.in_brackets));
+    if (!take_head(&reading, &head)) {
+        return false;
+    }
+    bool has_brackets = (reading.takes & (ROWS | PREDICATE | SAVEPOINT | TABLE)) != 0;
+    if (has_brackets && !take_brackets(&reading, head.in_brackets)) {
+        return false;
+    }
+
+    /* The site may stand before or after the flags. */
     const char *flags = parser->at;
-    if (!good || !schedule_take_site(parser, &step) || !schedule_take_flags(parser, &step) ||
+    if (!schedule_take_site(parser, &step) || !schedule_take_flags(parser, &step) ||
         !schedule_take_site(parser, &step)) {
         return false;
     }
+
     if (!at_boundary(parser)) {
         return schedule_fail(parser, parser->at, "expected a blank after %.*s",
-                             parser->at - start < SCHEDULE_NAME_MAX ? (int)(parser->at - start) : SCHEDULE_NAME_MAX,
-                             start);
+                             (int)MIN(parser->at - start, SCHEDULE_NAME_MAX), start);
     }
     respell(&reading, &head, flags);
     vector_push(&parser->steps, step);

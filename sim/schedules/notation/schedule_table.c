@@ -6,35 +6,59 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 enum { COLUMNS_MAX = 1000 };
 
 /* --- the heading --- */
 
+/* In an aligned heading, a single blank may separate the titles, as in `Time T1 T2`. */
+static const char *aligned_title_end(const char *at, const char *line_end) {
+    int64_t txn;
+    const char *end = at;
+    if (!schedule_take_txn(&end, line_end, &txn)) {
+        end = cell_end(at, line_end, ' ');
+    }
+
+    const char *blank = memchr(at, ' ', (size_t)(end - at));
+    if (blank != NULL && cell_names_time((struct cell){at, blank})) {
+        const char *next = blank + 1;
+        if (schedule_take_txn(&next, end, &txn)) {
+            return blank;
+        }
+    }
+    return end;
+}
+
+static bool title_is_step(struct cell title) {
+    char letter = schedule_read_head(title.at, title.end, SCHEDULE_TXN_UNKNOWN).letter;
+    bool names_operation = letter != 0 && letter != 'v';
+    return names_operation && title.end - title.at > 1 && !cell_names_lock_manager(title);
+}
+
 static void split_heading(const struct schedule_parser *parser, struct schedule_table *table) {
-    size_t position = 0;
+    bool aligned = table->delimiter == ' ';
     const char *measured = parser->line_start;
+    size_t position = 0; /* of `measured` on the screen */
+
     for (const char *at = parser->line_start; at < parser->end && table->count < COLUMNS_MAX;) {
-        int64_t txn = SCHEDULE_NO_TXN;
-        bool aligned = table->delimiter == ' ';
-        at = aligned ? schedule_after_blanks(at, parser->end) : at;
-        const char *end = at;
-        if (!aligned || !schedule_take_txn(&end, parser->end, &txn)) {
+        const char *end;
+        if (aligned) {
+            at = schedule_after_blanks(at, parser->end);
+            end = aligned_title_end(at, parser->end);
+        } else {
             end = cell_end(at, parser->end, table->delimiter);
         }
-        const char *blank = aligned ? memchr(at, ' ', (size_t)(end - at)) : NULL, *next = blank;
-        if (blank != NULL && cell_names_time((struct cell){at, blank})) { /* Time T1 T2 */
-            next++;
-            end = schedule_take_txn(&next, end, &txn) ? blank : end;
-        }
         struct cell cell = cell_trimmed(at, end);
-        char letter = schedule_read_head(cell.at, cell.end, false).letter;
-        if (letter != 0 && letter != 'v' && cell.end - cell.at > 1 && !cell_names_lock_manager(cell)) {
+        if (title_is_step(cell)) {
             table->count = 0; /* `T1 commit  T2 commit` is a schedule */
             return;
         }
-        txn = cell_txn(cell);
-        table->lower_case |= txn != SCHEDULE_NO_TXN && *cell.at == 't' && !schedule_letter(cell.at[1]);
+
+        int64_t txn = cell_txn(cell);
+        if (txn != SCHEDULE_NO_TXN && *cell.at == 't' && !schedule_letter(cell.at[1])) {
+            table->lower_case = true;
+        }
         struct schedule_column column = {.txn = txn,
                                          .of_times = cell_names_time(cell),
                                          .of_remarks = cell_names_remarks(cell),
@@ -42,11 +66,13 @@ static void split_heading(const struct schedule_parser *parser, struct schedule_
                                          .first_end = SIZE_MAX,
                                          .titled = cell.at < cell.end,
                                          .left = cell_advance(position, measured, at)};
-        position = column.right = cell_advance(column.left, at, end);
-        measured = end;
+        column.right = cell_advance(column.left, at, end);
         if (column.titled || !aligned) {
             vector_push(table, column);
         }
+
+        position = column.right;
+        measured = end;
         at = end + 1;
     }
 }
@@ -56,6 +82,7 @@ bool schedule_table_heading(const struct schedule_parser *parser, struct schedul
     if (cell_has_bracket((struct cell){parser->line_start, parser->end})) {
         return false;
     }
+
     for (const char *delimiter = CELL_DELIMITERS; *delimiter != '\0'; delimiter++) {
         size_t txns = 0;
         table->delimiter = *delimiter;
@@ -63,7 +90,9 @@ bool schedule_table_heading(const struct schedule_parser *parser, struct schedul
         table->lower_case = false;
         split_heading(parser, table);
         for (size_t i = 0; i < table->count; i++) {
-            txns += table->items[i].txn != SCHEDULE_NO_TXN;
+            if (table->items[i].txn != SCHEDULE_NO_TXN) {
+                txns++;
+            }
         }
         if (txns >= 2) {
             return true;
@@ -76,11 +105,15 @@ bool schedule_table_heading(const struct schedule_parser *parser, struct schedul
 /* --- repeated titles --- */
 
 static bool has_same_txns(const struct schedule_table *above, const struct schedule_table *below) {
-    bool same = above->count == below->count;
-    for (size_t i = 0; same && i < above->count; i++) {
-        same = above->items[i].txn == below->items[i].txn;
+    if (above->count != below->count) {
+        return false;
     }
-    return same;
+    for (size_t i = 0; i < above->count; i++) {
+        if (above->items[i].txn != below->items[i].txn) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* Returns the time that begins the line after the titles, or CELL_CLOCK_TIME if there is none with an order. */
@@ -89,22 +122,26 @@ static int64_t first_time(const struct schedule_table *table, struct schedule_li
     if (!schedule_next_content(&line)) {
         return CELL_CLOCK_TIME;
     }
+
     const char *at = line.start;
     while (at < line.end && (schedule_one_of(*at, "\"*$ ") || *at == table->delimiter)) {
         at++;
     }
-    const char *end = at;
-    while (end < line.end && !schedule_one_of(*end, CELL_DELIMITERS)) {
-        end++;
-    }
+    const char *end = schedule_find_any(at, line.end, CELL_DELIMITERS);
     return cell_is_time(cell_trimmed(at, end), &time) ? time : CELL_CLOCK_TIME;
 }
 
 void schedule_table_open(struct schedule_parser *parser, struct schedule_table *table, struct schedule_line line) {
     struct schedule_table *above = &parser->table;
-    bool follows = above->count > 0 || parser->after_across, repeats = has_same_txns(above, table);
-    int64_t time = repeats && above->last_time > 0 ? first_time(table, line) : CELL_CLOCK_TIME;
-    if (time > above->last_time) {
+    bool follows = above->count > 0 || parser->after_across;
+    bool repeats = has_same_txns(above, table);
+    int64_t time = CELL_CLOCK_TIME;
+    if (repeats && above->last_time > 0) {
+        time = first_time(table, line);
+    }
+
+    bool continues = time > above->last_time;
+    if (continues) {
         for (size_t i = 0; i < table->count; i++) {
             table->items[i].used = above->items[i].used;
         }
@@ -129,28 +166,42 @@ void schedule_table_open(struct schedule_parser *parser, struct schedule_table *
 /* Returns the column whose title is nearest to the positions `left` to `right`, or NULL if two are equally near. */
 static struct schedule_column *column_above(const struct schedule_table *table, size_t left, size_t right) {
     struct schedule_column *nearest = NULL;
-    size_t least = SIZE_MAX;
+    size_t gap_min = SIZE_MAX;
     for (size_t i = 0; i < table->count; i++) {
         struct schedule_column *column = &table->items[i];
-        size_t gap = left >= column->right ? left - column->right + 1 : 0;
-        gap += column->left >= right ? column->left - right + 1 : 0;
-        if (gap <= least) {
-            nearest = gap < least ? column : NULL;
-            least = gap;
+        size_t gap = 0;
+        if (left >= column->right) {
+            gap += left - column->right + 1;
+        }
+        if (column->left >= right) {
+            gap += column->left - right + 1;
+        }
+
+        if (gap < gap_min) {
+            nearest = column;
+            gap_min = gap;
+        } else if (gap == gap_min) {
+            nearest = NULL;
         }
     }
     return nearest;
 }
 
-/* Checks a cell that belongs to no transaction, and is therefore skipped. */
-static void skip_cell(struct schedule_parser *parser, const struct schedule_column *column, struct cell cell) {
-    bool may_be_version = schedule_read_head(cell.at, cell.end, false).letter == 'v'; /* v1 in a column of versions */
-    if (column != NULL && (column->of_lock_manager || (column->titled && !column->of_times && may_be_version))) {
-        return;
+/* Whether a cell that belongs to no transaction can be skipped without losing a step. */
+static bool can_skip_cell(const struct schedule_column *column, struct cell cell) {
+    if (column == NULL || !column->titled) {
+        return false;
     }
-    if (column == NULL || !column->titled || (column->of_remarks ? cell_is_step(cell) : cell_may_hold_step(cell))) {
-        schedule_note(parser, cell.at, "this cell is not in the column of one transaction. Move it below a title");
+    if (column->of_lock_manager) {
+        return true;
     }
+
+    bool may_be_version =
+        schedule_read_head(cell.at, cell.end, SCHEDULE_TXN_UNKNOWN).letter == 'v'; /* v1 in a column of versions */
+    if (may_be_version && !column->of_times) {
+        return true;
+    }
+    return column->of_remarks ? !cell_is_step(cell) : !cell_may_hold_step(cell);
 }
 
 /* Whether the cell is a time or a value. Reports times that are out of order. */
@@ -161,14 +212,18 @@ static bool skip_number(struct schedule_parser *parser, const struct schedule_co
     if (!cell_is_time(cell, &time)) {
         return false;
     }
-    bool of_times = column != NULL && column->of_times && !(table->lower_case && *cell.at == 'T');
+
+    bool may_be_txn = table->lower_case && *cell.at == 'T';
+    bool of_times = column != NULL && column->of_times && !may_be_txn;
     if (of_times && time != CELL_CLOCK_TIME) {
         if (time < table->last_time) {
             schedule_note(parser, cell.at, "this time is earlier than the time above it. Sort the lines by time");
         }
         table->last_time = time;
     }
-    bool in_margin = is_first && (table->delimiter == ' ' || column == NULL || column->txn == SCHEDULE_NO_TXN);
+
+    bool has_txn = column != NULL && column->txn != SCHEDULE_NO_TXN;
+    bool in_margin = is_first && (table->delimiter == ' ' || !has_txn);
     return of_times || schedule_digit(*cell.at) || (*cell.at == 't' && in_margin);
 }
 
@@ -177,14 +232,19 @@ static bool read_cell(struct schedule_parser *parser, struct schedule_column *co
     if (schedule_is_rule(cell.at, cell.end)) {
         return false;
     }
-    parser->table.has_margin |= is_first && (column == NULL || column->txn == SCHEDULE_NO_TXN);
+
+    bool has_txn = column != NULL && column->txn != SCHEDULE_NO_TXN;
+    parser->table.has_margin |= is_first && !has_txn;
     if (skip_number(parser, column, cell, is_first)) {
         return false;
     }
-    if (column == NULL || column->txn == SCHEDULE_NO_TXN) {
-        skip_cell(parser, column, cell);
+    if (!has_txn) {
+        if (!can_skip_cell(column, cell)) {
+            schedule_note(parser, cell.at, "this cell is not in the column of one transaction. Move it below a title");
+        }
         return false;
     }
+
     bool has_steps = cell_read_steps(parser, cell, column->txn);
     column->used |= has_steps;
     return has_steps;
@@ -193,9 +253,11 @@ static bool read_cell(struct schedule_parser *parser, struct schedule_column *co
 /* Reports steps that stand side by side near one title of an aligned table. A title is then missing. */
 static void place_step(struct schedule_parser *parser, struct schedule_column *column, struct cell cell, size_t left) {
     size_t right = cell_advance(left, cell.at, cell.end);
-    column->has_stray |= (left >= column->right || right <= column->left) && !schedule_begins_step(cell.at, cell.end);
-    column->last_start = left > column->last_start ? left : column->last_start;
-    column->first_end = right < column->first_end ? right : column->first_end;
+    bool is_beside_title = left >= column->right || right <= column->left;
+    column->has_stray |= is_beside_title && !schedule_begins_step(cell.at, cell.end);
+    column->last_start = MAX(column->last_start, left);
+    column->first_end = MIN(column->first_end, right);
+
     if (column->has_stray && column->last_start > column->first_end + 1 && parser->book->mistake_count == 0) {
         schedule_note(parser, cell.at,
                       "the steps near the title T%" PRId64 " form two columns. Give each column a title, and put each "
@@ -208,18 +270,42 @@ static void place_step(struct schedule_parser *parser, struct schedule_column *c
 static const char *after_time(const struct schedule_table *table, struct cell cell) {
     const char *blank = memchr(cell.at, ' ', (size_t)(cell.end - cell.at));
     int64_t time;
-    bool timed = blank != NULL && cell_is_time((struct cell){cell.at, blank}, &time) &&
-                 (schedule_digit(*cell.at) || (*cell.at == 't' && table->items[0].of_times));
-    return timed && cell_is_step((struct cell){blank + 1, cell.end}) ? blank + 1
-                                                                     : schedule_after_ordinal(cell.at, cell.end);
+    if (blank != NULL && cell_is_time((struct cell){cell.at, blank}, &time)) {
+        bool is_surely_time = schedule_digit(*cell.at) || (*cell.at == 't' && table->items[0].of_times);
+        if (is_surely_time && cell_is_step((struct cell){blank + 1, cell.end})) {
+            return blank + 1;
+        }
+    }
+    return schedule_after_ordinal(cell.at, cell.end);
+}
+
+/* Reports a cell of a table with tabs that `blanks` blanks have pushed past its title. */
+static void refuse_blank_indent(struct schedule_parser *parser, size_t index, size_t blanks, struct cell cell) {
+    const struct schedule_table *table = &parser->table;
+    bool has_next_column = index + 1 < table->count;
+    if (has_next_column && table->items[index].left + blanks > table->items[index].right) {
+        schedule_note(parser, cell.at,
+                      "this cell is indented with blanks, but tabs separate the titles. Use tabs in every line");
+    }
+}
+
+/* Whether the first cell of a line is a word that could name a transaction. */
+static bool may_be_title(const struct schedule_column *column, struct cell cell) {
+    if (column == NULL || column->txn != SCHEDULE_NO_TXN || column->of_remarks) {
+        return false;
+    }
+    int64_t time;
+    return cell.at < cell.end && schedule_letter(*cell.at) && !cell_is_time(cell, &time);
 }
 
 void schedule_table_line(struct schedule_parser *parser) {
     struct schedule_table *table = &parser->table;
     const char *measured = parser->line_start;
-    size_t index = 0, position = 0, filled = 0;
+    size_t position = 0; /* of `measured` on the screen */
+    size_t index = 0, filled = 0;
     const char *title = NULL; /* a word before the steps, which could name a transaction */
     bool is_first = true;
+
     for (const char *at = parser->line_start; at < parser->end; index++) {
         const char *end = cell_end(at, parser->end, table->delimiter);
         struct cell cell = cell_trimmed(at, end);
@@ -230,31 +316,34 @@ void schedule_table_line(struct schedule_parser *parser) {
             measured = cell.at;
             column = column_above(table, position, cell_advance(position, cell.at, cell.end));
         }
-        if (table->delimiter == '\t' && cell.at < cell.end && index + 1 < table->count &&
-            table->items[index].left + strspn(at, " ") > table->items[index].right) {
-            schedule_note(parser, cell.at,
-                          "this cell is indented with blanks, but tabs separate the titles. Use tabs in every line");
+        if (table->delimiter == '\t' && cell.at < cell.end) {
+            refuse_blank_indent(parser, index, strspn(at, " "), cell);
         }
-        int64_t time;
+
         size_t mistakes = parser->book->mistake_count;
         bool has_steps = read_cell(parser, column, cell, is_first);
-        if (is_first && cell.at < cell.end && !has_steps && schedule_letter(*cell.at) && !cell_is_time(cell, &time) &&
-            column != NULL && column->txn == SCHEDULE_NO_TXN && !column->of_remarks &&
-            mistakes == parser->book->mistake_count) {
+        if (has_steps) {
+            filled++;
+            if (table->delimiter == ' ') {
+                place_step(parser, column, cell, position);
+            }
+        } else if (is_first && mistakes == parser->book->mistake_count && may_be_title(column, cell)) {
             title = cell.at;
         }
-        if (has_steps && table->delimiter == ' ') {
-            place_step(parser, column, cell, position);
+
+        if (cell.at != cell.end) {
+            is_first = false;
         }
-        is_first &= cell.at == cell.end;
-        if (has_steps && ++filled == 2) {
+        if (has_steps && filled == 2) {
             schedule_warn(parser, SCHEDULE_WARN_SAME_LINE, parser->line, schedule_column_of(parser, cell.at),
                           "several transactions have a step in this line of the table. The steps were read from left "
                           "to right. For another order, give each step its own line.");
         }
         at = end + 1;
     }
-    if (title != NULL && filled >= (table->lower_case ? 1 : 2)) {
+
+    size_t suspicious_steps = table->lower_case ? 1 : 2;
+    if (title != NULL && filled >= suspicious_steps) {
         schedule_note(parser, title,
                       "this cell is neither a time nor a transaction. If time runs across, name the lines T1, T2");
     }
@@ -266,7 +355,8 @@ static bool may_run_across(const struct schedule_table *table) {
         return false;
     }
     bool has_border = table->delimiter == '|' && !table->items[0].titled;
-    return table->items[has_border].txn == SCHEDULE_NO_TXN;
+    size_t first_column = has_border ? 1 : 0;
+    return table->items[first_column].txn == SCHEDULE_NO_TXN;
 }
 
 void schedule_table_close(struct schedule_parser *parser) {
@@ -274,6 +364,7 @@ void schedule_table_close(struct schedule_parser *parser) {
     if (table->count > 0 && parser->book->mistake_count == 0 && may_run_across(table)) {
         schedule_mistake(parser->book, parser->source, table->line, 1, SCHEDULE_EITHER_DIRECTION);
     }
+
     for (size_t i = 0; i < table->count && parser->book->mistake_count == 0; i++) {
         if (table->items[i].txn != SCHEDULE_NO_TXN && !table->items[i].used) {
             schedule_mistake(parser->book, parser->source, table->line, 1,

@@ -14,11 +14,24 @@ static uint32_t add_node(struct schedule_parser *parser, struct cell name) {
 
 static void add_children(struct schedule_parser *parser, const char *at, const char *separators, uint32_t parent) {
     for (const char *end; at < parser->end; at = end + 1) {
-        for (end = at; end < parser->end && !schedule_one_of(*end, separators);) {
-            end++;
-        }
+        end = schedule_find_any(at, parser->end, separators);
         uint32_t child = add_node(parser, cell_trimmed(at, end));
-        parser->parents.items[child] = child != parent ? parent : parser->parents.items[child];
+        if (child != parent) {
+            parser->parents.items[child] = parent;
+        }
+    }
+}
+
+static bool is_node_name(struct cell name) {
+    ptrdiff_t length = name.end - name.at;
+    return length > 0 && length <= SCHEDULE_NAME_MAX && schedule_after_long_name(name.at, name.end) == name.end;
+}
+
+static void remove_children(struct schedule_parser *parser, uint32_t parent) {
+    for (size_t i = 0; i < parser->parents.count; i++) {
+        if (parser->parents.items[i] == parent) {
+            parser->parents.items[i] = SCHEDULE_NONE;
+        }
     }
 }
 
@@ -26,18 +39,20 @@ void schedule_tree_line(struct schedule_parser *parser) {
     schedule_skip_blanks(parser);
     size_t length = (size_t)(parser->end - parser->at);
     const char *colon = memmem(parser->at, length, ": ", 2); /* a name can contain a colon */
-    colon = colon != NULL ? colon : memchr(parser->at, ':', length);
-    struct cell name = cell_trimmed(parser->at, colon != NULL ? colon : parser->at);
-    if (colon == NULL || name.at == name.end || schedule_after_long_name(name.at, name.end) != name.end ||
-        name.end - name.at > SCHEDULE_NAME_MAX) {
+    if (colon == NULL) {
+        colon = memchr(parser->at, ':', length);
+    }
+    if (colon == NULL || !is_node_name(cell_trimmed(parser->at, colon))) {
         schedule_note(parser, parser->at, "expected a parent, `:' and its children, as in `tree Book: B4 B9'");
         return;
     }
+
     size_t known = parser->parents.count;
-    uint32_t parent = add_node(parser, name);
-    for (size_t i = 0; i < known && parent < known; i++) {
-        parser->parents.items[i] = parser->parents.items[i] == parent ? SCHEDULE_NONE : parser->parents.items[i];
+    uint32_t parent = add_node(parser, cell_trimmed(parser->at, colon));
+    if (parent < known) {
+        remove_children(parser, parent);
     }
+
     /* Without a comma, `Row 7` is one child or two. Both readings are entered, and the steps name only one of them. */
     add_children(parser, colon + 1, ",", parent);
     if (memchr(colon, ',', (size_t)(parser->end - colon)) == NULL) {
@@ -53,11 +68,17 @@ static const char *parent_of(const struct schedule_parser *parser, const char *r
 }
 
 void schedule_add_ancestors(struct schedule_parser *parser) {
-    for (size_t i = 0; i < parser->rows.count && parser->parents.count > 0; i++) {
+    if (parser->parents.count == 0) {
+        return;
+    }
+
+    /* The loop also visits the rows that it adds. */
+    for (size_t i = 0; i < parser->rows.count; i++) {
         const char *parent = parent_of(parser, parser->rows.items[i]);
         if (parent == NULL) {
             continue;
         }
+
         size_t known = parser->rows.count;
         bool is_new = names_add(&parser->rows, parent, strlen(parent)) == known;
         if (is_new && names_find(&parser->predicates, parent, strlen(parent)) != NAMES_NONE) {
@@ -70,8 +91,13 @@ void schedule_add_ancestors(struct schedule_parser *parser) {
 
 void schedule_assign_parents(struct schedule_parser *parser, struct schedule *schedule) {
     schedule->has_tree = parser->parents.count > 0;
-    for (size_t i = 0; i < schedule->row_count && schedule->has_tree; i++) {
-        const char *name = schedule->rows[i].name, *above = parent_of(parser, name);
+    if (!schedule->has_tree) {
+        return;
+    }
+
+    for (size_t i = 0; i < schedule->row_count; i++) {
+        const char *name = schedule->rows[i].name;
+        const char *above = parent_of(parser, name);
         if (above != NULL) {
             schedule->rows[i].parent = names_find(&parser->rows, above, strlen(above));
             schedule->rows[schedule->rows[i].parent].has_children = true;
@@ -81,8 +107,11 @@ void schedule_assign_parents(struct schedule_parser *parser, struct schedule *sc
                           "separate them with commas.",
                           name);
         }
-        for (int depth = 1; above != NULL; above = parent_of(parser, above)) {
-            if (++depth > TREE_DEPTH_MAX) {
+
+        int depth = 1;
+        for (; above != NULL; above = parent_of(parser, above)) {
+            depth++;
+            if (depth > TREE_DEPTH_MAX) {
                 schedule_mistake(parser->book, parser->source, schedule->line, 1,
                                  "the `tree' lines form a cycle above %s, or have more than %d levels", name,
                                  TREE_DEPTH_MAX);

@@ -8,6 +8,8 @@
  * cells. Lines with one step each remain a list. */
 #include "sim/schedules/notation/schedule_cells.h"
 
+#include <sys/param.h>
+
 enum { PLACES_MAX = 4096, WORD_BITS = 64 };
 
 struct untitled_table {
@@ -27,35 +29,47 @@ static bool take_places(struct untitled_table *table, size_t from, size_t until)
         table->taken[place / WORD_BITS] |= bit;
     }
     table->is_no_list |= from < table->until;
-    table->until = until > table->until ? until : table->until;
+    table->until = MAX(table->until, until);
     return true;
 }
 
 /* Returns false if the line has no step, or a cell whose place is taken. */
 static bool add_line(struct untitled_table *table, const struct schedule_line *line, char delimiter) {
-    size_t steps = 0, index = 0, position = 0;
+    bool is_indented = schedule_blank(*line->start) || *line->start == '&';
+    if (table->until > 0 && !is_indented) {
+        table->is_no_list = true;
+    }
+
+    size_t steps = 0, index = 0;
     const char *measured = line->start;
-    table->is_no_list |= table->until > 0 && !schedule_blank(*line->start) && *line->start != '&';
+    size_t position = 0; /* of `measured` on the screen */
+
     for (const char *at = line->start, *end; at < line->end && index < PLACES_MAX; at = end + 1, index++) {
         end = cell_end(at, line->end, delimiter);
         struct cell cell = cell_trimmed(at, end);
         if (schedule_is_rule(cell.at, cell.end) || cell_txn(cell) != SCHEDULE_NO_TXN) {
             continue;
         }
+
         size_t from = index, until = index + 1;
         if (delimiter == ' ') {
             from = cell_advance(position, measured, cell.at);
-            until = position = cell_advance(from, cell.at, cell.end);
+            until = cell_advance(from, cell.at, cell.end);
+            position = until;
             measured = cell.end;
         }
+
         if (from >= PLACES_MAX) {
             break;
         }
         if (!take_places(table, from, until)) {
             return false;
         }
-        steps += cell_is_step(cell);
+        if (cell_is_step(cell)) {
+            steps++;
+        }
     }
+
     table->has_long_row |= steps > 1;
     return steps > 0;
 }
@@ -74,9 +88,11 @@ bool schedule_is_untitled_table(struct schedule_line line) {
     if (!schedule_next_content(&second) || begin_alike(line.start, second.start)) {
         return false;
     }
+
     for (const char *delimiter = CELL_DELIMITERS; *delimiter != '\0'; delimiter++) {
         struct untitled_table table = {0};
-        for (struct schedule_line next = line; add_line(&table, &next, *delimiter);) {
+        struct schedule_line next = line;
+        while (add_line(&table, &next, *delimiter)) {
             if (table.has_long_row && table.is_no_list) {
                 return true;
             }

@@ -8,14 +8,21 @@ void schedule_follow_validations(struct schedule_parser *parser, struct schedule
     /* For each transaction: its previous step, if that is a validation or a write after one. */
     struct schedule_step **previous = mem_new(schedule->txn_count, sizeof(struct schedule_step *));
     for (size_t i = 0; i < schedule->step_count; i++) {
-        struct schedule_step *step = &schedule->steps[i], *before = previous[step->txn];
+        struct schedule_step *step = &schedule->steps[i];
+        struct schedule_step *before = previous[step->txn];
         previous[step->txn] = step->kind == SCHEDULE_VALIDATE ? step : NULL;
-        if (before == NULL || (step->kind == SCHEDULE_BEGIN && before->commits)) {
+        if (before == NULL) {
             continue;
         }
+        bool begins_again = step->kind == SCHEDULE_BEGIN && before->commits;
+        if (begins_again) {
+            continue;
+        }
+
         before->commits = false;
         if (step->kind == SCHEDULE_WRITE && step->predicate == SCHEDULE_NONE) {
-            step->is_validated = step->commits = true;
+            step->is_validated = true;
+            step->commits = true;
             previous[step->txn] = step;
         } else if (step->kind != SCHEDULE_COMMIT) {
             schedule_mistake(parser->book, parser->source, step->line, step->column,

@@ -47,7 +47,10 @@ static uint32_t combine(struct schedule_parser *parser, char operation, uint32_t
     }
     uint32_t size = 1 + parser->values.formulas.items[left].size + parser->values.formulas.items[right].size;
     struct formula formula = {.operation = operation, .left = left, .right = right, .size = size};
-    return size <= FORMULA_SIZE_MAX ? add_formula(parser, formula) : FORMULA_UNKNOWN;
+    if (size > FORMULA_SIZE_MAX) {
+        return FORMULA_UNKNOWN;
+    }
+    return add_formula(parser, formula);
 }
 
 /* --- expressions --- */
@@ -55,7 +58,10 @@ static uint32_t combine(struct schedule_parser *parser, char operation, uint32_t
 /* Takes one of the signs, and returns it. Returns 0 if none follows. */
 static char take_sign(struct formula_reader *reader, const char *signs) {
     reader->at = schedule_after_blanks(reader->at, reader->end);
-    return (char)(reader->at < reader->end && schedule_one_of(*reader->at, signs) ? *reader->at++ : 0);
+    if (!schedule_begins_with(reader->at, reader->end, signs)) {
+        return 0;
+    }
+    return *reader->at++;
 }
 
 static struct cell take_name(struct formula_reader *reader) {
@@ -67,10 +73,13 @@ static struct cell take_name(struct formula_reader *reader) {
 static uint32_t take_decimal(struct formula_reader *reader) {
     struct fraction value = {0, 1};
     const char *start = reader->at;
-    for (bool has_point = false; reader->at < reader->end && !reader->failed; reader->at++) {
+    bool has_point = false;
+    for (; reader->at < reader->end && !reader->failed; reader->at++) {
         if (schedule_digit(*reader->at)) {
             value.numerator = value.numerator * 10 + (*reader->at - '0');
-            value.denominator *= has_point ? 10 : 1;
+            if (has_point) {
+                value.denominator *= 10;
+            }
             reader->failed = value.numerator > SCHEDULE_CONSTANT_MAX || value.denominator > SCHEDULE_CONSTANT_MAX;
         } else if (*reader->at == '.' && !has_point && schedule_digit(reader->at[1])) {
             has_point = true;
@@ -84,27 +93,51 @@ static uint32_t take_decimal(struct formula_reader *reader) {
 
 static uint32_t take_sum(struct formula_reader *reader);
 
+/* Takes the rest of a sum in brackets. */
+static uint32_t take_bracketed(struct formula_reader *reader) {
+    reader->depth++;
+    reader->failed |= reader->depth > BRACKETS_MAX;
+
+    uint32_t sum = FORMULA_UNKNOWN;
+    if (!reader->failed) {
+        sum = take_sum(reader);
+    }
+    if (take_sign(reader, ")") == 0) {
+        reader->failed = true;
+    }
+    reader->depth--;
+    return sum;
+}
+
+static uint32_t take_operand(struct formula_reader *reader) {
+    if (take_sign(reader, "(") != 0) {
+        return take_bracketed(reader);
+    }
+    struct cell name = take_name(reader);
+    if (name.at == name.end) {
+        return take_decimal(reader);
+    }
+
+    uint32_t formula = *variable_of(reader->parser, reader->parser->implied_txn, name);
+    if (formula == FORMULA_UNKNOWN) {
+        reader->unknown = name;
+    }
+    return formula;
+}
+
 static uint32_t take_factor(struct formula_reader *reader) {
     bool is_negative = take_sign(reader, "+-") == '-';
-    uint32_t factor;
-    if (take_sign(reader, "(") != 0) {
-        reader->failed |= ++reader->depth > BRACKETS_MAX;
-        factor = reader->failed ? FORMULA_UNKNOWN : take_sum(reader);
-        reader->failed |= take_sign(reader, ")") == 0;
-        reader->depth--;
-    } else {
-        struct cell name = take_name(reader);
-        factor =
-            name.at < name.end ? *variable_of(reader->parser, reader->parser->implied_txn, name) : take_decimal(reader);
-        reader->unknown = factor == FORMULA_UNKNOWN ? name : reader->unknown;
+    uint32_t operand = take_operand(reader);
+    if (!is_negative) {
+        return operand;
     }
-    return is_negative ? combine(reader->parser, '-', add_constant(reader->parser, (struct fraction){0, 1}), factor)
-                       : factor;
+    uint32_t zero = add_constant(reader->parser, (struct fraction){0, 1});
+    return combine(reader->parser, '-', zero, operand);
 }
 
 static uint32_t take_product(struct formula_reader *reader) {
     uint32_t product = take_factor(reader);
-    for (char sign; (sign = take_sign(reader, "*/")) != 0;) {
+    for (char sign = take_sign(reader, "*/"); sign != 0; sign = take_sign(reader, "*/")) {
         product = combine(reader->parser, sign, product, take_factor(reader));
     }
     return product;
@@ -112,7 +145,7 @@ static uint32_t take_product(struct formula_reader *reader) {
 
 static uint32_t take_sum(struct formula_reader *reader) {
     uint32_t sum = take_product(reader);
-    for (char sign; (sign = take_sign(reader, "+-")) != 0;) {
+    for (char sign = take_sign(reader, "+-"); sign != 0; sign = take_sign(reader, "+-")) {
         sum = combine(reader->parser, sign, sum, take_product(reader));
     }
     return sum;
@@ -140,20 +173,27 @@ static uint32_t take_formula(struct formula_reader *reader) {
 
 bool schedule_is_assignment(struct schedule_parser *parser, const char *at, const char *end) {
     struct formula_reader reader = {.parser = parser, .at = at, .end = end};
-    reader.failed = take_name(&reader).end == at || !take_assignment_sign(&reader);
-    if (!reader.failed) {
-        (void)take_formula(&reader);
+    struct cell name = take_name(&reader);
+    if (name.at == name.end || !take_assignment_sign(&reader)) {
+        return false;
     }
+    (void)take_formula(&reader);
     return !reader.failed;
 }
 
 static void warn_of_unknown(struct schedule_parser *parser, struct cell name) {
     bool has_name = name.at < name.end && name.end - name.at <= SCHEDULE_NAME_MAX;
+    SCOPED_TEXT(reason);
+    if (has_name) {
+        text_add(&reason, "%.*s has no value in this transaction. Read it or assign it first",
+                 (int)(name.end - name.at), name.at);
+    } else {
+        text_add(&reason, "ccsim computes only formulas with brackets and up to 1000 of the operations + - * /");
+    }
+
     schedule_warn(parser, SCHEDULE_WARN_ASSIGNMENT, parser->line, schedule_column_of(parser, parser->at),
-                  "assignments in the table were skipped, because %.*s%s. Their writes get unspecified values.",
-                  has_name ? (int)(name.end - name.at) : 0, has_name ? name.at : "",
-                  has_name ? " has no value in this transaction. Read it or assign it first"
-                           : "ccsim computes only formulas with brackets and up to 1000 of the operations + - * /");
+                  "assignments in the table were skipped, because %s. Their writes get unspecified values.",
+                  text_string(&reason));
 }
 
 static void add_print(struct schedule_parser *parser, uint32_t formula, struct cell text) {
@@ -172,19 +212,23 @@ static void add_print(struct schedule_parser *parser, uint32_t formula, struct c
 
 static bool read_formula(struct schedule_parser *parser) {
     struct formula_reader reader = {.parser = parser, .at = parser->at, .end = parser->end};
-    struct cell rest = {parser->at, parser->end}, name = take_name(&reader);
+    struct cell rest = {parser->at, parser->end};
+    struct cell name = take_name(&reader);
     bool assigns = take_assignment_sign(&reader);
     if (!assigns && !is_print(name)) {
         return false;
     }
+
     uint32_t formula = take_formula(&reader);
     if (reader.failed) { /* an assignment such as `A := A mod 2` is skipped, unless that could lose a step */
-        if (!assigns || cell_may_hold_step(rest) || cell_has_bracket(rest) ||
-            cell_end(rest.at, rest.end, ';') < rest.end - 1) {
+        bool has_second_statement = cell_end(rest.at, rest.end, ';') < rest.end - 1;
+        bool could_lose_step = has_second_statement || cell_may_hold_step(rest) || cell_has_bracket(rest);
+        if (!assigns || could_lose_step) {
             return false;
         }
         reader.at = rest.end;
     }
+
     if (formula == FORMULA_UNKNOWN) {
         warn_of_unknown(parser, reader.unknown);
     } else if (!assigns) {
@@ -202,7 +246,7 @@ bool schedule_read_formula(struct schedule_parser *parser) {
     const char *start = parser->at;
     int64_t earlier_txn = parser->implied_txn;
     if (!parser->in_cell && schedule_one_of(*start, "tT")) {
-        struct schedule_head head = schedule_read_head(start, parser->end, false);
+        struct schedule_head head = schedule_read_head(start, parser->end, SCHEDULE_TXN_UNKNOWN);
         if (head.prefix != SCHEDULE_NO_TXN && schedule_after_name(head.word, parser->end) > head.word) {
             parser->at = head.word;
             parser->implied_txn = head.prefix;
@@ -223,6 +267,7 @@ bool schedule_read_formula(struct schedule_parser *parser) {
 
 void schedule_follow_variables(struct schedule_parser *parser, struct schedule_step *step) {
     bool is_locking_read = step->kind == SCHEDULE_UPDATE_LOCK || step->kind == SCHEDULE_SHARE_LOCK;
+    bool reads = step->kind == SCHEDULE_READ || (is_locking_read && !parser->has_lock_words);
     bool writes = step->kind == SCHEDULE_WRITE || step->kind == SCHEDULE_INSERT;
     int64_t txn = strtoll(parser->txns.items[step->txn], NULL, 10);
 
@@ -234,7 +279,7 @@ void schedule_follow_variables(struct schedule_parser *parser, struct schedule_s
         }
 
         uint32_t *variable = variable_of(parser, txn, name);
-        if (step->kind == SCHEDULE_READ || (is_locking_read && !parser->has_lock_words)) {
+        if (reads) {
             *variable = add_formula(parser, (struct formula){.operation = FORMULA_READ, .left = entry});
         } else if (writes && step->value.form == SCHEDULE_ANY) {
             step->value.formula = *variable;
@@ -248,6 +293,7 @@ void schedule_assign_values(struct schedule_parser *parser, struct schedule *sch
     parser->values = (struct schedule_values){0};
     names_free(&parser->variable_names);
     vector_free(&parser->variables);
+
     for (size_t i = 0; i < schedule->step_count; i++) {
         struct schedule_step *step = &schedule->steps[i];
         if (!schedule->values.are_computed) {
