@@ -48,15 +48,16 @@ void caveats_free(struct caveats *caveats) {
 static size_t count_kind(const struct caveats *caveats, enum caveat_kind kind) {
     size_t count = 0;
     for (size_t i = 0; i < caveats->count; i++) {
-        count += caveats->items[i].kind == kind;
+        if (caveats->items[i].kind == kind) {
+            count++;
+        }
     }
     return count;
 }
 
 bool caveats_leave_open(const struct caveats *caveats) {
-    return count_kind(caveats, CAVEAT_SKIPPED_ROWS) + count_kind(caveats, CAVEAT_LIMITED_SCAN) +
-               count_kind(caveats, CAVEAT_UNDONE_READS) >
-           0;
+    return count_kind(caveats, CAVEAT_SKIPPED_ROWS) > 0 || count_kind(caveats, CAVEAT_LIMITED_SCAN) > 0 ||
+           count_kind(caveats, CAVEAT_UNDONE_READS) > 0;
 }
 
 bool caveats_have_added_commits(const struct caveats *caveats) {
@@ -75,7 +76,10 @@ bool caveats_add_assumption(const struct caveats *caveats, struct text *out) {
             return true;
         }
     }
+
     bool assumed = caveats_have_added_commits(caveats);
-    text_add(out, "%s", assumed ? "assuming that the commits come last" : "");
+    if (assumed) {
+        text_add(out, "assuming that the commits come last");
+    }
     return assumed;
 }

@@ -34,7 +34,8 @@ static const struct finding_kind *closest_entry(const struct verdict *verdict, c
     const struct judge_finding *finding = finding_of(verdict, entry);
     for (const struct finding_kind *closer = entries; closer < entry; closer++) {
         const struct judge_finding *other = finding_of(verdict, closer);
-        if ((closer->covers >> entry->name & 1) != 0 && other->found && other->members == finding->members) {
+        bool covers_entry = (closer->covers & (1u << entry->name)) != 0;
+        if (covers_entry && other->found && other->members == finding->members) {
             return closer;
         }
     }
@@ -55,6 +56,7 @@ static void add_name(const struct verdict *verdict, const struct finding_kind *e
     const struct judge_finding *cycle = &verdict->anomalies[entry->cycle];
     bool has_cycle =
         entry->cycle != entry->name && cycle->found && cycle->members == finding_of(verdict, entry)->members;
+
     if (entry->name == STALE_READ) {
         text_add(out, "update after a stale read");
         if (has_cycle) {
@@ -99,16 +101,22 @@ void findings_add_phenomena(const struct verdict *verdict, struct text *out) {
         const struct judge_finding *finding = &verdict->anomalies[name];
         if (finding->found) {
             anomaly_add_name(name, out);
-            text_add(out, ": %s%s\n", text_string(&finding->witness),
-                     finding->needs_late_commits ? ", assuming that the commits come last" : "");
+            text_add(out, ": %s", text_string(&finding->witness));
+            if (finding->needs_late_commits) {
+                text_add(out, ", assuming that the commits come last");
+            }
+            text_add(out, "\n");
         }
     }
     add_entries(verdict, false, out);
 }
 
 bool findings_name_cycle(const struct verdict *verdict, struct text *out) {
-    for (const struct finding_kind *entry = entries; entry < entries + ENTRIES && verdict->cycle_members != 0;
-         entry++) {
+    if (verdict->cycle_members == 0) {
+        return false;
+    }
+
+    for (const struct finding_kind *entry = entries; entry < entries + ENTRIES; entry++) {
         if (is_stated(verdict, entry) && finding_of(verdict, entry)->members == verdict->cycle_members) {
             add_name(verdict, entry, out);
             return true;

@@ -61,23 +61,30 @@ void judge_levels(const struct judge_graph *graph, struct verdict *verdict) {
         {ANOMALY_G1C, JUDGE_RC, true},  {ANOMALY_G_SINGLE, JUDGE_SI, true}, {ANOMALY_G2_ITEM, JUDGE_RR, false},
         {ANOMALY_G2, JUDGE_SER, false},
     };
+
     for (size_t i = 0; i < sizeof forbidden / sizeof forbidden[0]; i++) {
-        const struct judge_finding *finding = &verdict->anomalies[forbidden[i].name];
-        for (enum judge_level level = forbidden[i].from; finding->found && level < JUDGE_LEVELS; level++) {
+        if (!verdict->anomalies[forbidden[i].name].found) {
+            continue;
+        }
+        for (enum judge_level level = forbidden[i].from; level < JUDGE_LEVELS; level++) {
             if (level != JUDGE_SI || forbidden[i].si) {
                 break_level(verdict, level, forbidden[i].name);
             }
         }
     }
+
     struct judge_finding *si = &verdict->broken[JUDGE_SI];
-    si->found = si->found || judge_leaves_snapshot(graph, &si->witness);
+    if (!si->found) {
+        si->found = judge_leaves_snapshot(graph, &si->witness);
+    }
 }
 
 enum anomaly_name verdict_lock_breach(const struct verdict *verdict, enum judge_level level, bool early) {
     static const enum anomaly_name last[JUDGE_LEVELS] = {
         [JUDGE_RU] = ANOMALY_P0, [JUDGE_RC] = ANOMALY_P1, [JUDGE_RR] = ANOMALY_P2, [JUDGE_SER] = ANOMALY_P3};
     for (enum anomaly_name name = ANOMALY_P0; name <= last[level]; name++) {
-        if (verdict->anomalies[name].found && !(early && verdict->anomalies[name].needs_late_commits)) {
+        bool is_avoided = early && verdict->anomalies[name].needs_late_commits;
+        if (verdict->anomalies[name].found && !is_avoided) {
             return name;
         }
     }
@@ -86,9 +93,11 @@ enum anomaly_name verdict_lock_breach(const struct verdict *verdict, enum judge_
 
 static void count_lives(const struct operations *history, struct verdict *verdict) {
     for (size_t i = 0; i < history->life_count; i++) {
-        verdict->committed += history->lives[i].state == OPERATIONS_COMMITTED;
-        verdict->rolled_back += history->lives[i].state == OPERATIONS_ABORTED;
-        verdict->unfinished += history->lives[i].state == OPERATIONS_ACTIVE;
+        switch (history->lives[i].state) {
+        case OPERATIONS_COMMITTED: verdict->committed++; break;
+        case OPERATIONS_ABORTED: verdict->rolled_back++; break;
+        case OPERATIONS_ACTIVE: verdict->unfinished++; break;
+        }
     }
 }
 
@@ -99,6 +108,7 @@ static void note_caveats(const struct operations *history, struct caveats *cavea
             caveats_note_step(caveats, omission->kind, history->schedule, omission->step);
         }
     }
+
     if (history->commits_at_end) {
         caveats_note_assumed_commits(caveats);
     }
@@ -112,14 +122,23 @@ static void note_caveats(const struct operations *history, struct caveats *cavea
 enum judge_answer verdict_answer(const struct verdict *verdict, enum judge_property property) {
     enum judge_answer answer = verdict->properties[property];
     bool needs_all_rows = property == JUDGE_CONFLICT_SERIALIZABLE || property == JUDGE_VIEW_SERIALIZABLE;
-    return answer == JUDGE_YES && needs_all_rows && caveats_leave_open(&verdict->caveats) ? JUDGE_OPEN : answer;
+    if (answer == JUDGE_YES && needs_all_rows && caveats_leave_open(&verdict->caveats)) {
+        return JUDGE_OPEN;
+    }
+    return answer;
+}
+
+static bool accesses_row(const struct operation *op) {
+    return op->kind == OPERATION_READ || op->kind == OPERATION_WRITE;
 }
 
 static bool conflict(const struct operations *history, const struct operation *a, const struct operation *b) {
-    bool rows = a->kind <= OPERATION_WRITE && b->kind <= OPERATION_WRITE;
-    return a->life != b->life && rows && a->row == b->row &&
-           (a->kind == OPERATION_WRITE || b->kind == OPERATION_WRITE) && operations_counts(history, a) &&
-           operations_counts(history, b);
+    bool share_row = accesses_row(a) && accesses_row(b) && a->row == b->row;
+    if (!share_row || a->life == b->life) {
+        return false;
+    }
+    bool one_writes = a->kind == OPERATION_WRITE || b->kind == OPERATION_WRITE;
+    return one_writes && operations_counts(history, a) && operations_counts(history, b);
 }
 
 /* The graph has only direct conflicts. A person who draws it by hand also has the others, and may name a cycle of them. */
@@ -127,6 +146,7 @@ static void add_indirect_arrows(const struct operations *history, struct verdict
     if (verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES || history->op_count > JUDGE_PAIRS_MAX) {
         return;
     }
+
     const int64_t *txns = history->schedule->txns;
     for (const struct operation *a = history->ops, *end = a + history->op_count; a < end; a++) {
         for (const struct operation *b = a + 1; b < end; b++) {
@@ -151,6 +171,7 @@ bool judge_with_conflicts(struct verdict *verdict, const struct schedule *schedu
         operations_free(&history);
         return false;
     }
+
     count_lives(&history, verdict);
     note_caveats(&history, &verdict->caveats);
     judge_graph_build(&graph, &history);
@@ -158,6 +179,7 @@ bool judge_with_conflicts(struct verdict *verdict, const struct schedule *schedu
     for (size_t i = 0; i < graph.node_count; i++) {
         verdict->members[i] = schedule->txns[history.lives[graph.lives[i]].txn];
     }
+
     judge_sweep(&history, verdict);
     judge_skews(&history, verdict);
     judge_cycles(&graph, verdict);
@@ -168,6 +190,7 @@ bool judge_with_conflicts(struct verdict *verdict, const struct schedule *schedu
     }
     add_indirect_arrows(&history, verdict);
     judge_conflicts_list(&graph, conflicts);
+
     judge_graph_free(&graph);
     operations_free(&history);
     return true;
@@ -184,6 +207,7 @@ void verdict_free(struct verdict *verdict) {
     for (size_t i = 0; i < JUDGE_LEVELS; i++) {
         text_free(&verdict->broken[i].witness);
     }
+
     text_free(&verdict->stale_read.witness);
     text_free(&verdict->view_order);
     vector_free(&verdict->arrows);
@@ -243,37 +267,61 @@ static void add_steps(const struct operations *history, const struct pair *pair,
                       struct text *out) {
     enum { SHOWN_MAX = 4 };
     size_t listed = 0;
-    for (const char *previous[2] = {"", ""}; pair < end; pair++) {
+    const char *previous[2] = {"", ""};
+    for (; pair < end; pair++) {
         const struct schedule_step *first = &history->schedule->steps[history->ops[pair->first].step];
         const struct schedule_step *second = &history->schedule->steps[history->ops[pair->second].step];
         /* Two steps may conflict in several ways. */
         bool is_repeat = first->text == previous[0] && second->text == previous[1];
         previous[0] = first->text;
         previous[1] = second->text;
-        if (!is_repeat && listed++ < SHOWN_MAX) {
-            text_add(out, "%s%.*s before %.*s", listed > 1 ? ", " : "", (int)first->length, first->text,
-                     (int)second->length, second->text);
+        if (is_repeat) {
+            continue;
+        }
+
+        if (listed > 0) {
+            text_add(out, ", ");
+        }
+        if (listed == SHOWN_MAX) {
+            text_add(out, "...");
+            return;
+        }
+        text_add(out, "%.*s before %.*s", (int)first->length, first->text, (int)second->length, second->text);
+        listed++;
+    }
+}
+
+static bool contains_row(const uint32_t *rows, size_t count, uint32_t row) {
+    for (size_t i = 0; i < count; i++) {
+        if (rows[i] == row) {
+            return true;
         }
     }
-    text_add(out, listed > SHOWN_MAX ? ", ..." : "");
+    return false;
 }
 
 static void add_rows(const struct operations *history, const struct pair *pair, const struct pair *end,
                      struct text *out) {
     enum { SHOWN_MAX = 6 };
-    uint32_t listed[SHOWN_MAX + 1];
-    for (size_t count = 0; pair < end && count <= SHOWN_MAX; pair++) {
+    uint32_t listed[SHOWN_MAX] = {0};
+    size_t count = 0;
+    for (; pair < end; pair++) {
+        /* The row is taken from the write, because a scan has none. */
         const struct operation *first = &history->ops[pair->first];
-        listed[count] = first->kind == OPERATION_WRITE ? first->row : history->ops[pair->second].row;
-        size_t place = 0;
-        while (listed[place] != listed[count]) {
-            place++;
+        uint32_t row = first->kind == OPERATION_WRITE ? first->row : history->ops[pair->second].row;
+        if (contains_row(listed, count, row)) {
+            continue;
         }
-        if (place == count) {
-            text_add(out, "%s%s", count > 0 ? ", " : "",
-                     count < SHOWN_MAX ? history->schedule->rows[listed[count]].name : "...");
-            count++;
+
+        if (count > 0) {
+            text_add(out, ", ");
         }
+        if (count == SHOWN_MAX) {
+            text_add(out, "...");
+            return;
+        }
+        text_add(out, "%s", history->schedule->rows[row].name);
+        listed[count++] = row;
     }
 }
 
@@ -286,6 +334,7 @@ static void visit_pairs(const struct judge_graph *graph, const struct pairs *pai
         while (end < pairs->count && pairs->items[end].from == pair->from && pairs->items[end].to == pair->to) {
             end++;
         }
+
         add_label(history, pair, pairs->items + end, &label);
         visit(history->schedule->txns[history->lives[graph->lives[pair->from]].txn],
               history->schedule->txns[history->lives[graph->lives[pair->to]].txn], text_string(&label), user);
@@ -301,19 +350,22 @@ static void each_edge(const struct schedule *schedule, pair_label *add_label, ed
         return;
     }
     judge_graph_build(&graph, &history);
-    bool few = history.op_count <= JUDGE_PAIRS_MAX;
-    if (few) {
+
+    bool lists_all = history.op_count <= JUDGE_PAIRS_MAX;
+    if (lists_all) {
         pair_all(&graph, &pairs);
     }
     for (size_t i = 0; i < graph.edge_count; i++) {
-        const struct operation *a = &history.ops[graph.edges[i].first], *b = &history.ops[graph.edges[i].second];
-        if (!few || !conflict(&history, a, b)) { /* pair_all has added the other edges */
-            add_pair(&graph, graph.edges[i].first, graph.edges[i].second, &pairs);
+        const struct judge_edge *edge = &graph.edges[i];
+        bool is_listed = lists_all && conflict(&history, &history.ops[edge->first], &history.ops[edge->second]);
+        if (!is_listed) {
+            add_pair(&graph, edge->first, edge->second, &pairs);
         }
     }
     if (pairs.count > 0) {
         sort_stable(pairs.items, pairs.count, sizeof *pairs.items, by_pair);
     }
+
     visit_pairs(&graph, &pairs, add_label, visit, user);
     vector_free(&pairs);
     judge_graph_free(&graph);

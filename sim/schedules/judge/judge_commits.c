@@ -31,6 +31,7 @@ static void judge_early(const struct judge_graph *late, struct verdict *verdict)
     history.lives = commit_early(late->history);
     graph.history = &history;
     judge_sweep(&history, &early);
+
     for (enum judge_property p = JUDGE_CASCADELESS; p <= JUDGE_RIGOROUS; p++) {
         if (verdict->properties[p] == JUDGE_NO && early.properties[p] == JUDGE_YES) {
             text_add(&verdict->otherwise[p], "yes if each transaction commits right after its last step");
@@ -39,9 +40,11 @@ static void judge_early(const struct judge_graph *late, struct verdict *verdict)
     for (enum anomaly_name name = ANOMALY_P0; name <= ANOMALY_P3; name++) {
         verdict->anomalies[name].needs_late_commits = verdict->anomalies[name].found && !early.anomalies[name].found;
     }
-    verdict->broken[JUDGE_SI].needs_late_commits = verdict->broken[JUDGE_SI].found &&
-                                                   !verdict->broken[JUDGE_RC].found &&
-                                                   !judge_leaves_snapshot(&graph, &early.broken[JUDGE_SI].witness);
+    if (verdict->broken[JUDGE_SI].found && !verdict->broken[JUDGE_RC].found) {
+        bool stays_broken = judge_leaves_snapshot(&graph, &early.broken[JUDGE_SI].witness);
+        verdict->broken[JUDGE_SI].needs_late_commits = !stays_broken;
+    }
+
     verdict_free(&early);
     mem_free(history.lives);
 }
@@ -65,6 +68,7 @@ static bool add_sources(struct judge_graph *sources) {
         if (!reads || !operations_counts(history, op) || op->seen == OPERATIONS_NONE) {
             continue;
         }
+
         const struct operation *write = &history->ops[op->seen];
         if (write->life != op->life) {
             if (!operations_counts(history, write)) {
@@ -75,6 +79,8 @@ static bool add_sources(struct judge_graph *sources) {
             sources->begin[sources->nodes[write->life] + 1]++;
         }
     }
+
+    /* Turn each node's count of edges into the index of its first edge. */
     for (size_t i = 0; i < sources->node_count; i++) {
         sources->begin[i + 1] += sources->begin[i];
     }
@@ -87,9 +93,11 @@ static void add_commit_order(const struct judge_graph *sources, const uint32_t *
     struct text *out = &verdict->otherwise[JUDGE_RECOVERABLE];
     const struct judge_edge *first = &sources->edges[0];
     const int64_t *numbers = verdict->members;
+
+    bool has_one_pair = by_ends(first, &sources->edges[sources->edge_count - 1]) == 0;
     if (verdict->properties[JUDGE_RECOVERABLE] == JUDGE_YES) {
         text_add(out, "no if T%" PRId64 " commits before T%" PRId64, numbers[first->to], numbers[first->from]);
-    } else if (by_ends(first, &sources->edges[sources->edge_count - 1]) == 0) {
+    } else if (has_one_pair) {
         text_add(out, "yes if T%" PRId64 " commits before T%" PRId64, numbers[first->from], numbers[first->to]);
     } else if (sources->node_count > SHOWN_MAX) {
         text_add(out, "yes if each writer commits before its readers");

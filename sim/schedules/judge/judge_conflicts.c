@@ -15,7 +15,8 @@ static enum conflict_kind kind_of(const struct operations *history, const struct
 }
 
 static void add_sentence(const struct operations *history, const struct judge_edge *edge, struct text *out) {
-    uint32_t a = edge->first, b = edge->second;
+    uint32_t a = edge->first;
+    uint32_t b = edge->second;
     enum conflict_kind kind = kind_of(history, edge);
     if (history->ops[a].kind == OPERATION_SCAN) {
         judge_say(history, out, "%T scanned %P and did not see %T's change of %R.", a, a, b, b);
@@ -23,9 +24,10 @@ static void add_sentence(const struct operations *history, const struct judge_ed
         judge_say(history, out, "%T changed %R before %T scanned %P.", a, a, b, b);
     } else if (kind == CONFLICT_RW) {
         judge_say(history, out, "%T read %R and did not see %T's change of it.", a, a, b);
+    } else if (kind == CONFLICT_WR) {
+        judge_say(history, out, "%T wrote %R, and %T read it.", a, a, b);
     } else {
-        judge_say(history, out,
-                  kind == CONFLICT_WR ? "%T wrote %R, and %T read it." : "%T wrote %R, and %T overwrote it.", a, a, b);
+        judge_say(history, out, "%T wrote %R, and %T overwrote it.", a, a, b);
     }
 }
 
@@ -37,6 +39,7 @@ static struct judge_conflict conflict_of(const struct operations *history, const
                                       .to = schedule->txns[history->lives[ops[1]->life].txn],
                                       .kind = names[kind_of(history, edge)],
                                       .row = is_read(ops[0]) ? ops[1]->row : ops[0]->row};
+
     for (size_t i = 0; i < 2; i++) {
         enum { SHOWN_MAX = 200 };
         const struct schedule_step *step = &schedule->steps[ops[i]->step];
@@ -50,6 +53,7 @@ void judge_conflicts_list(const struct judge_graph *graph, struct judge_conflict
     if (out == NULL) {
         return;
     }
+
     /* For each target and kind: 1 + the source of the last listed edge. The edges are sorted by source. */
     uint32_t(*listed)[CONFLICT_KINDS] = mem_new(graph->node_count, sizeof *listed);
     for (size_t i = 0; i < graph->edge_count; i++) {

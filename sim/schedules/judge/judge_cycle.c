@@ -20,22 +20,31 @@ struct judge_search {
     size_t work;
 };
 
+static inline bool is_reached(const struct judge_search *search, uint32_t node) {
+    return search->stamp[node] == search->round;
+}
+
 /* Finds the shortest cycle through `edge` with at most `longest` edges. If there is one, stores it in `cycle` in
  * reverse order. */
 static bool close_cycle(struct judge_search *search, uint32_t edge, size_t longest, struct judge_cycle *cycle) {
     const struct judge_graph *graph = search->graph;
-    uint32_t from = graph->edges[edge].from, start = graph->edges[edge].to;
-    size_t head = 0, tail = 0, level_end = 1, length = 1;
+    uint32_t from = graph->edges[edge].from;
+    uint32_t start = graph->edges[edge].to;
+    size_t head = 0, tail = 0;
     search->round++;
     search->stamp[start] = search->round;
     search->queue[tail++] = start;
-    while (head < tail && length < longest && search->stamp[from] != search->round) {
+
+    /* Search breadth-first for a way back to `from`. Each level of the search adds an edge to the cycle. */
+    size_t level_end = tail;
+    size_t length = 1;
+    while (head < tail && length < longest && !is_reached(search, from)) {
         uint32_t node = search->queue[head++];
         for (size_t e = graph->begin[node]; e < graph->begin[node + 1]; e++) {
             uint32_t to = graph->edges[e].to;
             search->work++;
-            if ((graph->edges[e].kind & search->path) == 0 || search->stamp[to] == search->round ||
-                search->component[to] != search->component[from]) {
+            bool is_allowed = (graph->edges[e].kind & search->path) != 0;
+            if (!is_allowed || is_reached(search, to) || search->component[to] != search->component[from]) {
                 continue;
             }
             search->stamp[to] = search->round;
@@ -47,9 +56,10 @@ static bool close_cycle(struct judge_search *search, uint32_t edge, size_t longe
             length++;
         }
     }
-    if (search->stamp[from] != search->round) {
+    if (!is_reached(search, from)) {
         return false;
     }
+
     cycle->count = 0;
     for (uint32_t node = from; node != start; node = graph->edges[search->by[node]].from) {
         vector_push(cycle, search->by[node]);
@@ -64,8 +74,11 @@ static void straighten(const struct judge_graph *graph, struct judge_cycle *cycl
     uint32_t *items = mem_new(count, sizeof *items);
     for (size_t i = 0; i < count; i++) {
         items[i] = cycle->items[count - 1 - i];
-        first = graph->edges[items[i]].from < graph->edges[items[first]].from ? i : first;
+        if (graph->edges[items[i]].from < graph->edges[items[first]].from) {
+            first = i;
+        }
     }
+
     for (size_t i = 0; i < count; i++) {
         cycle->items[i] = items[(first + i) % count];
     }
@@ -91,21 +104,28 @@ static void close_search(struct judge_search *search) {
  * comes from sort_by_component. */
 static uint32_t first_on_cycle(const struct judge_graph *graph, const uint32_t *component, const uint32_t *order,
                                const uint32_t *edges, size_t count, uint64_t *reached) {
-    memset(reached, 0, graph->node_count * sizeof *reached); /* indexed by component */
+    /* Bit i of reached[c] says that a path leads from the target of edges[i] to the component c. */
+    memset(reached, 0, graph->node_count * sizeof *reached);
     for (size_t i = 0; i < count; i++) {
         reached[component[graph->edges[edges[i]].to]] |= UINT64_C(1) << i;
     }
+
     for (size_t i = 0; i < graph->node_count; i++) {
         uint32_t node = order[i];
         uint64_t bits = reached[component[node]];
-        for (size_t e = graph->begin[node]; bits != 0 && e < graph->begin[node + 1]; e++) {
+        if (bits == 0) {
+            continue;
+        }
+        for (size_t e = graph->begin[node]; e < graph->begin[node + 1]; e++) {
             if ((graph->edges[e].kind & JUDGE_DEPENDENCY) != 0) {
                 reached[component[graph->edges[e].to]] |= bits;
             }
         }
     }
+
     for (size_t i = 0; i < count; i++) {
-        if ((reached[component[graph->edges[edges[i]].from]] >> i & 1) != 0) {
+        uint32_t source = graph->edges[edges[i]].from;
+        if ((reached[component[source]] & (UINT64_C(1) << i)) != 0) {
             return edges[i];
         }
     }
@@ -130,13 +150,16 @@ static void sort_by_component(const struct judge_graph *graph, const uint32_t *c
 
 /* Returns an edge of a kind in `need` that a path of ww and wr edges closes to a cycle, or OPERATIONS_NONE. */
 static uint32_t find_single(const struct judge_graph *graph, unsigned need, const uint32_t *whole) {
-    uint32_t *component = mem_new(graph->node_count, sizeof *component),
-             *order = mem_new(graph->node_count, sizeof *order);
+    uint32_t *component = mem_new(graph->node_count, sizeof *component);
+    uint32_t *order = mem_new(graph->node_count, sizeof *order);
     uint64_t *reached = mem_new(graph->node_count, sizeof *reached);
-    uint32_t batch[BATCH], found = OPERATIONS_NONE;
-    size_t count = 0;
     uint32_t components = judge_graph_components(graph, JUDGE_DEPENDENCY, component);
     sort_by_component(graph, component, components, order);
+
+    /* Only an edge within a component of the whole graph can be on a cycle. */
+    uint32_t batch[BATCH];
+    size_t count = 0;
+    uint32_t found = OPERATIONS_NONE;
     for (uint32_t e = 0; e < graph->edge_count && found == OPERATIONS_NONE; e++) {
         if ((graph->edges[e].kind & need) != 0 && whole[graph->edges[e].from] == whole[graph->edges[e].to]) {
             batch[count++] = e;
@@ -149,6 +172,7 @@ static uint32_t find_single(const struct judge_graph *graph, unsigned need, cons
     if (found == OPERATIONS_NONE && count > 0) {
         found = first_on_cycle(graph, component, order, batch, count, reached);
     }
+
     mem_free(component);
     mem_free(order);
     mem_free(reached);
@@ -157,23 +181,30 @@ static uint32_t find_single(const struct judge_graph *graph, unsigned need, cons
 
 bool judge_cycle_find(const struct judge_graph *graph, unsigned need, unsigned path, struct judge_cycle *cycle) {
     struct judge_search search;
-    bool single = (need & path) == 0;
-    uint32_t start = 0;
     cycle->count = 0;
     open_search(&search, graph, path);
     judge_graph_components(graph, need | path, search.component);
-    if (single) {
+
+    /* If find_single finds no edge, it returns OPERATIONS_NONE, which skips the loop. */
+    uint32_t start = 0;
+    bool needs_exactly_one = (need & path) == 0;
+    if (needs_exactly_one) {
         start = find_single(graph, need, search.component);
     }
-    for (uint32_t e = start; e < graph->edge_count && cycle->count != 2; e++) {
+    for (uint32_t e = start; e < graph->edge_count; e++) {
         const struct judge_edge *edge = &graph->edges[e];
         if ((edge->kind & need) != 0 && search.component[edge->from] == search.component[edge->to]) {
-            close_cycle(&search, e, cycle->count > 0 ? cycle->count : SIZE_MAX, cycle);
+            size_t longest = cycle->count > 0 ? cycle->count : SIZE_MAX;
+            close_cycle(&search, e, longest, cycle);
         }
-        if (cycle->count > 0 && search.work > WORK_MAX) {
+
+        bool is_shortest_possible = cycle->count == 2;
+        bool has_searched_enough = cycle->count > 0 && search.work > WORK_MAX;
+        if (is_shortest_possible || has_searched_enough) {
             break;
         }
     }
+
     close_search(&search);
     if (cycle->count > 0) {
         straighten(graph, cycle);
@@ -185,7 +216,8 @@ bool judge_cycle_find(const struct judge_graph *graph, unsigned need, unsigned p
 
 static void add_edge_text(const struct judge_graph *graph, const struct judge_edge *edge, struct text *out) {
     const struct operations *history = graph->history;
-    uint32_t a = edge->first, b = edge->second;
+    uint32_t a = edge->first;
+    uint32_t b = edge->second;
     switch (edge->kind) {
     case JUDGE_WW: judge_say(history, out, "%T wrote %R (%S) before %T did (%S)", a, a, a, b, b); break;
     case JUDGE_RW: judge_say(history, out, "%T read %R (%S) before %T wrote it (%S)", a, a, a, b, b); break;
@@ -204,7 +236,9 @@ static void add_edge_text(const struct judge_graph *graph, const struct judge_ed
 void judge_cycle_text(const struct judge_graph *graph, const struct judge_cycle *cycle, struct text *out) {
     enum { SHOWN_MAX = 12 };
     for (size_t i = 0; i < cycle->count && i < SHOWN_MAX; i++) {
-        text_add(out, i > 0 ? "; " : "");
+        if (i > 0) {
+            text_add(out, "; ");
+        }
         add_edge_text(graph, &graph->edges[cycle->items[i]], out);
     }
     if (cycle->count > SHOWN_MAX) {
@@ -225,13 +259,16 @@ static uint64_t members_of(const struct judge_graph *graph, const struct judge_c
 static size_t count_edges(const struct judge_graph *graph, const struct judge_cycle *cycle, unsigned kinds) {
     size_t count = 0;
     for (size_t i = 0; i < cycle->count; i++) {
-        count += (graph->edges[cycle->items[i]].kind & kinds) != 0;
+        if ((graph->edges[cycle->items[i]].kind & kinds) != 0) {
+            count++;
+        }
     }
     return count;
 }
 
 static bool has_closer_name(const struct judge_graph *graph, const struct judge_cycle *cycle, enum anomaly_name name) {
-    size_t items = count_edges(graph, cycle, JUDGE_RW), predicates = count_edges(graph, cycle, JUDGE_PREDICATE_RW);
+    size_t items = count_edges(graph, cycle, JUDGE_RW);
+    size_t predicates = count_edges(graph, cycle, JUDGE_PREDICATE_RW);
     switch (name) {
     case ANOMALY_G1C: return count_edges(graph, cycle, JUDGE_WR) == 0;
     case ANOMALY_G2_ITEM: return items == 1;
@@ -245,10 +282,11 @@ static void set_order(const struct judge_graph *graph, struct verdict *verdict) 
     uint32_t *order = mem_new(graph->node_count, sizeof *order);
     struct judge_cycle cycle = {0};
     struct text *reason = &verdict->reasons[JUDGE_CONFLICT_SERIALIZABLE];
-    bool good = judge_graph_order(graph, order);
-    verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] = good ? JUDGE_YES : JUDGE_NO;
-    verdict->order_count = graph->node_count;
-    if (good) {
+
+    bool is_acyclic = judge_graph_order(graph, order);
+    verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] = is_acyclic ? JUDGE_YES : JUDGE_NO;
+    if (is_acyclic) {
+        verdict->order_count = graph->node_count;
         text_add(reason, "the conflict graph has no cycle");
     } else {
         bool found = judge_cycle_find(graph, JUDGE_CONFLICTS, JUDGE_CONFLICTS, &cycle);
@@ -257,9 +295,10 @@ static void set_order(const struct judge_graph *graph, struct verdict *verdict) 
         verdict->cycle_members = members_of(graph, &cycle);
         judge_cycle_text(graph, &cycle, reason);
     }
+
     verdict->order = mem_new(verdict->order_count, sizeof *verdict->order);
     for (size_t i = 0; i < verdict->order_count; i++) {
-        uint32_t node = good ? order[i] : graph->edges[cycle.items[i]].from;
+        uint32_t node = is_acyclic ? order[i] : graph->edges[cycle.items[i]].from;
         verdict->order[i] = history->schedule->txns[history->lives[graph->lives[node]].txn];
     }
     vector_free(&cycle);
@@ -270,11 +309,16 @@ static bool rereads(const struct judge_graph *graph, const struct judge_cycle *c
     if (cycle->count != 2) {
         return false;
     }
-    const struct judge_edge *a = &graph->edges[cycle->items[0]], *b = &graph->edges[cycle->items[1]];
+    const struct judge_edge *a = &graph->edges[cycle->items[0]];
+    const struct judge_edge *b = &graph->edges[cycle->items[1]];
+    if ((a->kind | b->kind) != (JUDGE_RW | JUDGE_WR)) {
+        return false;
+    }
+
     const struct operation *ops = graph->history->ops;
-    const struct operation *write = &ops[a->kind == JUDGE_WR ? a->first : b->first];
-    return (a->kind | b->kind) == (JUDGE_RW | JUDGE_WR) && ops[a->first].row == ops[b->first].row &&
-           graph->history->lives[write->life].end < (a->kind == JUDGE_WR ? a->second : b->second);
+    const struct judge_edge *wr = a->kind == JUDGE_WR ? a : b;
+    uint32_t commit = graph->history->lives[ops[wr->first].life].end;
+    return ops[a->first].row == ops[b->first].row && commit < wr->second;
 }
 
 void judge_cycles(const struct judge_graph *graph, struct verdict *verdict) {
@@ -288,16 +332,20 @@ void judge_cycles(const struct judge_graph *graph, struct verdict *verdict) {
         {ANOMALY_G2_ITEM, JUDGE_RW, JUDGE_ITEMS},
         {ANOMALY_G2, JUDGE_RW | JUDGE_PREDICATE_RW, JUDGE_ALL},
     };
+
     set_order(graph, verdict);
     for (size_t i = 0; i < graph->edge_count; i++) {
         struct judge_arrow arrow = {verdict->members[graph->edges[i].from], verdict->members[graph->edges[i].to]};
         vector_push(&verdict->arrows, arrow);
     }
+    if (verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] != JUDGE_NO) {
+        return;
+    }
+
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         struct judge_cycle cycle = {0};
         struct judge_finding *finding = &verdict->anomalies[kinds[i].name];
-        if (verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO &&
-            judge_cycle_find(graph, kinds[i].need, kinds[i].path, &cycle)) {
+        if (judge_cycle_find(graph, kinds[i].need, kinds[i].path, &cycle)) {
             finding->found = true;
             finding->members = members_of(graph, &cycle);
             finding->has_closer_name = has_closer_name(graph, &cycle, kinds[i].name);

@@ -13,6 +13,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/sort.h"
@@ -56,7 +57,8 @@ struct building {
 };
 
 static uint64_t *known_slot(const struct building *building, uint64_t key) {
-    size_t mask = building->known_size - 1, at = (size_t)(key * UINT64_C(0x9E3779B97F4A7C15) >> 32) & mask;
+    size_t mask = building->known_size - 1;
+    size_t at = (size_t)(key * UINT64_C(0x9E3779B97F4A7C15) >> 32) & mask;
     while (building->known[at] != 0 && building->known[at] != key) {
         at = (at + 1) & mask;
     }
@@ -81,21 +83,26 @@ static bool is_new(struct building *building, uint64_t from, uint64_t to, uint64
     if (building->known_count * 2 >= building->known_size) {
         grow_known(building);
     }
+
     uint64_t key = (from << 29 | to) << 5 | kind; /* nodes are far below 2^29, kinds are not 0 */
     uint64_t *slot = known_slot(building, key);
-    bool new = *slot == 0;
+    if (*slot != 0) {
+        return false;
+    }
     *slot = key;
-    building->known_count += new;
-    return new;
+    building->known_count++;
+    return true;
 }
 
 static void add_edge(struct building *building, uint32_t first, uint32_t second, uint32_t kind) {
     struct judge_graph *graph = building->graph;
     const struct operations *history = building->history;
-    uint32_t from = graph->nodes[history->ops[first].life], to = graph->nodes[history->ops[second].life];
+    uint32_t from = graph->nodes[history->ops[first].life];
+    uint32_t to = graph->nodes[history->ops[second].life];
     if (from == to || !is_new(building, from, to, kind)) {
         return;
     }
+
     if (graph->edge_count == graph->edge_capacity) {
         graph->edges = mem_vector_grow(graph->edges, &graph->edge_capacity, sizeof *graph->edges);
     }
@@ -127,17 +134,20 @@ static void change(struct building *building, uint32_t predicate, uint32_t index
     const struct operation *op = &building->history->ops[index];
     struct predicate_now *now = &building->predicates[predicate];
     struct judge_change *changed = &now->changes[op->row];
-    bool lasting = lasts(building, predicate, op);
-    for (; lasting && changed->lasting_linked < now->count; changed->lasting_linked++) {
-        add_edge(building, now->items[changed->lasting_linked].op, index, JUDGE_PREDICATE_RW);
-    }
-    for (; changed->linked < now->count; changed->linked++) {
-        if (!lasting) {
-            add_edge(building, now->items[changed->linked].op, index, JUDGE_STEPS);
+    if (lasts(building, predicate, op)) {
+        for (size_t i = changed->lasting_linked; i < now->count; i++) {
+            add_edge(building, now->items[i].op, index, JUDGE_PREDICATE_RW);
+        }
+        changed->lasting = index;
+        changed->lasting_linked = (uint32_t)now->count;
+    } else {
+        for (size_t i = changed->linked; i < now->count; i++) {
+            add_edge(building, now->items[i].op, index, JUDGE_STEPS);
         }
     }
+
     changed->write = index;
-    changed->lasting = lasting ? index : changed->lasting;
+    changed->linked = (uint32_t)now->count;
 }
 
 static void follow_change(struct building *building, uint32_t index) {
@@ -184,7 +194,8 @@ static void follow_scan(struct building *building, uint32_t index) {
         if (seen && changed->lasting != OPERATIONS_NONE) {
             add_edge(building, changed->lasting, index, JUDGE_WR);
         }
-        if (changed->write != OPERATIONS_NONE && !(seen && changed->write == changed->lasting)) {
+        bool has_edge = seen && changed->write == changed->lasting;
+        if (changed->write != OPERATIONS_NONE && !has_edge) {
             add_edge(building, changed->write, index, JUDGE_STEPS);
         }
     }
@@ -201,6 +212,7 @@ static void find_versions(struct building *building) {
             building->versions[history->ops[i].touch].write = i;
         }
     }
+
     for (size_t i = 0; i < history->schedule->row_count; i++) {
         newest[i] = OPERATIONS_NONE;
     }
@@ -225,6 +237,7 @@ static void prepare_predicates(struct building *building) {
             building->predicates[op->predicate].changes != NULL) {
             continue;
         }
+
         struct judge_change *changes = mem_new(rows, sizeof *changes);
         for (size_t k = 0; k < rows; k++) {
             changes[k].write = changes[k].lasting = OPERATIONS_NONE;
@@ -256,6 +269,7 @@ void judge_graph_init(struct judge_graph *graph, const struct operations *histor
                 (struct numbered_life){.number = history->schedule->txns[history->lives[i].txn], .life = i};
         }
     }
+
     sort_stable(sorted, graph->node_count, sizeof *sorted, by_number);
     for (uint32_t i = 0; i < graph->node_count; i++) {
         graph->lives[i] = sorted[i].life;
@@ -264,7 +278,8 @@ void judge_graph_init(struct judge_graph *graph, const struct operations *histor
     mem_free(sorted);
 }
 
-/* Counting sort by `from`. */
+/* Counting sort by `from`. The counts are shifted by two places: begin[n + 1] is first the place for the next edge of
+ * node n, and so ends up as the start of node n + 1. */
 void judge_graph_index(struct judge_graph *graph) {
     struct judge_edge *sorted = mem_new(graph->edge_count, sizeof *sorted);
     graph->begin = mem_new(graph->node_count + 2, sizeof *graph->begin);
@@ -274,6 +289,7 @@ void judge_graph_index(struct judge_graph *graph) {
     for (size_t i = 2; i < graph->node_count + 2; i++) {
         graph->begin[i] += graph->begin[i - 1];
     }
+
     for (size_t i = 0; i < graph->edge_count; i++) {
         sorted[graph->begin[graph->edges[i].from + 1]++] = graph->edges[i];
     }
@@ -293,6 +309,7 @@ void judge_graph_build(struct judge_graph *graph, const struct operations *histo
         building.rows[i].write = building.rows[i].top = OPERATIONS_NONE;
     }
     find_versions(&building);
+
     for (uint32_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
         if (op->kind == OPERATION_WRITE) {
@@ -309,6 +326,7 @@ void judge_graph_build(struct judge_graph *graph, const struct operations *histo
         }
     }
     judge_graph_index(graph);
+
     for (size_t i = 0; i < schedule->row_count; i++) {
         mem_free(building.rows[i].items);
     }
@@ -336,17 +354,25 @@ void judge_graph_free(struct judge_graph *graph) {
 /* A heap of nodes, the smallest on top. */
 static void heap_push(uint32_t *heap, size_t *count, uint32_t node) {
     size_t at = (*count)++;
-    for (; at > 0 && heap[(at - 1) / 2] > node; at = (at - 1) / 2) {
-        heap[at] = heap[(at - 1) / 2];
+    while (at > 0) {
+        size_t parent = (at - 1) / 2;
+        if (heap[parent] <= node) {
+            break;
+        }
+        heap[at] = heap[parent];
+        at = parent;
     }
     heap[at] = node;
 }
 
 static uint32_t heap_pop(uint32_t *heap, size_t *count) {
-    uint32_t top = heap[0], moving = heap[--*count];
+    uint32_t top = heap[0];
+    uint32_t moving = heap[--*count];
     size_t at = 0;
     for (size_t child = 1; child < *count; child = at * 2 + 1) {
-        child += child + 1 < *count && heap[child + 1] < heap[child];
+        if (child + 1 < *count && heap[child + 1] < heap[child]) {
+            child++;
+        }
         if (heap[child] >= moving) {
             break;
         }
@@ -358,8 +384,9 @@ static uint32_t heap_pop(uint32_t *heap, size_t *count) {
 }
 
 bool judge_graph_order(const struct judge_graph *graph, uint32_t *order) {
-    size_t *missing = mem_new(graph->node_count, sizeof *missing), count = 0, placed = 0;
-    uint32_t *heap = mem_new(graph->node_count + 1, sizeof *heap);
+    size_t *missing = mem_new(graph->node_count, sizeof *missing); /* each node's edges from unplaced nodes */
+    uint32_t *heap = mem_new(graph->node_count + 1, sizeof *heap); /* the nodes that can be placed next */
+    size_t count = 0;
     for (size_t i = 0; i < graph->edge_count; i++) {
         missing[graph->edges[i].to]++;
     }
@@ -368,15 +395,20 @@ bool judge_graph_order(const struct judge_graph *graph, uint32_t *order) {
             heap_push(heap, &count, i);
         }
     }
+
+    size_t placed = 0;
     while (count > 0) {
         uint32_t node = heap_pop(heap, &count);
         order[placed++] = node;
         for (size_t e = graph->begin[node]; e < graph->begin[node + 1]; e++) {
-            if (--missing[graph->edges[e].to] == 0) {
-                heap_push(heap, &count, graph->edges[e].to);
+            uint32_t to = graph->edges[e].to;
+            missing[to]--;
+            if (missing[to] == 0) {
+                heap_push(heap, &count, to);
             }
         }
     }
+
     mem_free(missing);
     mem_free(heap);
     return placed == graph->node_count;
@@ -392,7 +424,9 @@ struct tarjan {
 };
 
 static void enter(struct tarjan *tarjan, const struct judge_graph *graph, uint32_t node) {
-    tarjan->number[node] = tarjan->low[node] = ++tarjan->numbered;
+    tarjan->numbered++;
+    tarjan->number[node] = tarjan->numbered;
+    tarjan->low[node] = tarjan->numbered;
     tarjan->next[node] = graph->begin[node];
     tarjan->stack[tarjan->stack_count++] = node;
     tarjan->path[tarjan->path_count++] = node;
@@ -402,8 +436,9 @@ static void leave(struct tarjan *tarjan, uint32_t node, uint32_t *component) {
     tarjan->path_count--;
     if (tarjan->path_count > 0) {
         uint32_t above = tarjan->path[tarjan->path_count - 1];
-        tarjan->low[above] = tarjan->low[node] < tarjan->low[above] ? tarjan->low[node] : tarjan->low[above];
+        tarjan->low[above] = MIN(tarjan->low[above], tarjan->low[node]);
     }
+
     if (tarjan->low[node] == tarjan->number[node]) {
         uint32_t member;
         do {
@@ -424,6 +459,7 @@ uint32_t judge_graph_components(const struct judge_graph *graph, unsigned mask, 
     for (size_t i = 0; i < count; i++) {
         component[i] = OPERATIONS_NONE;
     }
+
     for (uint32_t root = 0; root < count; root++) {
         if (tarjan.number[root] == 0) {
             enter(&tarjan, graph, root);
@@ -434,17 +470,19 @@ uint32_t judge_graph_components(const struct judge_graph *graph, unsigned mask, 
                 leave(&tarjan, node, component);
                 continue;
             }
+
             const struct judge_edge *edge = &graph->edges[tarjan.next[node]++];
             if ((edge->kind & mask) == 0) {
                 continue;
             }
             if (tarjan.number[edge->to] == 0) {
                 enter(&tarjan, graph, edge->to);
-            } else if (component[edge->to] == OPERATIONS_NONE && tarjan.number[edge->to] < tarjan.low[node]) {
-                tarjan.low[node] = tarjan.number[edge->to];
+            } else if (component[edge->to] == OPERATIONS_NONE) { /* the target is still on the stack */
+                tarjan.low[node] = MIN(tarjan.low[node], tarjan.number[edge->to]);
             }
         }
     }
+
     mem_free(tarjan.number);
     mem_free(tarjan.low);
     mem_free(tarjan.stack);

@@ -13,7 +13,8 @@ static size_t find_member(const struct verdict *verdict, int64_t number) {
             high = middle;
         }
     }
-    return low < verdict->committed && verdict->members[low] == number ? low : verdict->committed;
+    bool found = low < verdict->committed && verdict->members[low] == number;
+    return found ? low : verdict->committed;
 }
 
 /* Returns each member's place among the numbers, from 1, or 0 if it is missing. Returns NULL if a number is repeated or
@@ -31,27 +32,43 @@ static size_t *find_places(const struct verdict *verdict, const int64_t *numbers
     return places;
 }
 
+static bool follows_arrows(const struct verdict *verdict, const size_t *places) {
+    for (size_t i = 0; i < verdict->arrows.count; i++) {
+        const struct judge_arrow *arrow = &verdict->arrows.items[i];
+        if (places[find_member(verdict, arrow->from)] >= places[find_member(verdict, arrow->to)]) {
+            return false;
+        }
+    }
+    return true;
+}
+
 bool verdict_has_order(const struct verdict *verdict, const int64_t *numbers, size_t count) {
     size_t *places = find_places(verdict, numbers, count);
-    bool holds = places != NULL && count == verdict->committed;
-    for (size_t i = 0; holds && i < verdict->arrows.count; i++) {
-        const struct judge_arrow *arrow = &verdict->arrows.items[i];
-        holds = places[find_member(verdict, arrow->from)] < places[find_member(verdict, arrow->to)];
-    }
+    bool holds = places != NULL && count == verdict->committed && follows_arrows(verdict, places);
     mem_free(places);
     return holds;
 }
 
 bool verdict_has_cycle(const struct verdict *verdict, const int64_t *numbers, size_t count) {
-    size_t *places = find_places(verdict, numbers, count), links = 0;
+    size_t *places = find_places(verdict, numbers, count);
+    if (places == NULL) {
+        return false;
+    }
+
+    size_t links = 0;
     bool *is_linked = mem_new(count + 1, sizeof *is_linked);
-    for (size_t i = 0; places != NULL && i < verdict->arrows.count; i++) {
+    for (size_t i = 0; i < verdict->arrows.count; i++) {
         size_t from = places[find_member(verdict, verdict->arrows.items[i].from)];
-        if (from != 0 && !is_linked[from] && numbers[from % count] == verdict->arrows.items[i].to) {
+        if (from == 0 || is_linked[from]) {
+            continue;
+        }
+        int64_t successor = numbers[from % count]; /* places count from 1 */
+        if (successor == verdict->arrows.items[i].to) {
             is_linked[from] = true;
             links++;
         }
     }
+
     mem_free(places);
     mem_free(is_linked);
     return count > 1 && links == count;
@@ -68,6 +85,8 @@ static struct order_search begin_search(const struct verdict *verdict) {
     struct order_search search = {.begin = mem_new(count + 1, sizeof *search.begin),
                                   .targets = mem_new(verdict->arrows.count, sizeof *search.targets),
                                   .obstacles = mem_new(count, sizeof *search.obstacles)};
+
+    /* A counting sort: begin[m] first marks the end of m's targets, and moves to their start as they are entered. */
     for (size_t i = 0; i < verdict->arrows.count; i++) {
         search.begin[find_member(verdict, verdict->arrows.items[i].from)]++;
     }
@@ -76,46 +95,69 @@ static struct order_search begin_search(const struct verdict *verdict) {
     }
     for (size_t i = 0; i < verdict->arrows.count; i++) {
         size_t to = find_member(verdict, verdict->arrows.items[i].to);
-        search.targets[--search.begin[find_member(verdict, verdict->arrows.items[i].from)]] = to;
+        size_t from = find_member(verdict, verdict->arrows.items[i].from);
+        search.begin[from]--;
+        search.targets[search.begin[from]] = to;
         search.obstacles[to]++;
     }
     return search;
 }
 
-static void set_placed(struct order_search *search, size_t member, bool placed) {
-    search->obstacles[member] = placed;
+static void place_member(struct order_search *search, size_t member) {
+    search->obstacles[member] = 1;
     for (size_t i = search->begin[member]; i < search->begin[member + 1]; i++) {
-        size_t *obstacles = &search->obstacles[search->targets[i]];
-        *obstacles = placed ? *obstacles - 1 : *obstacles + 1;
+        search->obstacles[search->targets[i]]--;
+    }
+}
+
+static void remove_member(struct order_search *search, size_t member) {
+    search->obstacles[member] = 0;
+    for (size_t i = search->begin[member]; i < search->begin[member + 1]; i++) {
+        search->obstacles[search->targets[i]]++;
     }
 }
 
 /* Backtracks. Without a cycle every prefix can be completed, so each order takes at most quadratic time. */
 void verdict_list_orders(const struct verdict *verdict, size_t most, struct judge_orders *orders) {
-    size_t count = verdict->committed, depth = 0, next = 0;
+    size_t count = verdict->committed;
     *orders = (struct judge_orders){0};
     if (verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] != JUDGE_YES || count == 0) {
         return;
     }
+
     struct order_search search = begin_search(verdict);
     size_t *path = mem_new(count, sizeof *path);
-    while (!orders->has_more && (next < count || depth > 0)) {
+    size_t depth = 0;
+    size_t next = 0; /* the next member to try at this depth */
+    while (next < count || depth > 0) {
         if (next == count) {
-            set_placed(&search, path[--depth], false);
+            depth--;
+            remove_member(&search, path[depth]);
             next = path[depth] + 1;
-        } else if (search.obstacles[next] > 0) {
-            next++;
-        } else {
-            set_placed(&search, next, true);
-            path[depth++] = next;
-            next = 0;
-            orders->has_more = depth == count && orders->count == most;
-            for (size_t i = 0; depth == count && !orders->has_more && i < count; i++) {
-                vector_push(&orders->numbers, verdict->members[path[i]]);
-            }
-            orders->count = orders->numbers.count / count;
+            continue;
         }
+        if (search.obstacles[next] > 0) {
+            next++;
+            continue;
+        }
+
+        place_member(&search, next);
+        path[depth++] = next;
+        next = 0;
+        if (depth < count) {
+            continue;
+        }
+
+        if (orders->count == most) {
+            orders->has_more = true;
+            break;
+        }
+        for (size_t i = 0; i < count; i++) {
+            vector_push(&orders->numbers, verdict->members[path[i]]);
+        }
+        orders->count++;
     }
+
     mem_free(path);
     mem_free(search.begin);
     mem_free(search.targets);

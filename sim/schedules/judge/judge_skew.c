@@ -8,6 +8,7 @@
  * - A5A: T2 wrote a row that T1 had read.
  * - A5B: T2 read a row that T1 wrote later. T1 is the transaction that read first. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/schedules/judge/judge_private.h"
 
@@ -47,32 +48,42 @@ static bool committed(const struct operations *history, uint32_t life) {
 static bool can_skew(const struct skew *skew, const struct operation *op) {
     uint32_t rows = skew->overwrites[op->life];
     bool writes_it = skew->is_read[op->row] && skew->spans[op->touch].last_write != OPERATIONS_NONE;
-    return committed(skew->history, op->life) &&
-           (op->kind == OPERATION_WRITE ? rows > 1 : rows > (writes_it ? 1U : 0U));
+    uint32_t rows_min = op->kind == OPERATION_WRITE || writes_it ? 2 : 1;
+    return committed(skew->history, op->life) && rows >= rows_min;
 }
 
-static bool listed(const struct skew *skew, const struct operation *op, enum operation_kind kind, bool all) {
-    return op->kind == kind && kept(skew->history, op) && (all || can_skew(skew, op));
+enum skew_filter { SKEW_ALL, SKEW_CANDIDATES };
+
+static bool listed(const struct skew *skew, const struct operation *op, enum operation_kind kind,
+                   enum skew_filter filter) {
+    if (op->kind != kind || !kept(skew->history, op)) {
+        return false;
+    }
+    return filter == SKEW_ALL || can_skew(skew, op);
 }
 
-static void collect(const struct skew *skew, enum operation_kind kind, bool all, struct rows *rows) {
+/* Counting sort by row. The counts are shifted by two places: begin[r + 1] is first the place for the next operation
+ * of row r, and so ends up as the start of row r + 1. */
+static void collect(const struct skew *skew, enum operation_kind kind, enum skew_filter filter, struct rows *rows) {
     const struct operations *history = skew->history;
     size_t count = history->schedule->row_count;
     rows->begin = mem_new(count + 2, sizeof *rows->begin);
     for (size_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
-        if (listed(skew, op, kind, all)) {
+        if (listed(skew, op, kind, filter)) {
             rows->begin[op->row + 2]++;
         }
     }
     for (size_t i = 2; i < count + 2; i++) {
         rows->begin[i] += rows->begin[i - 1];
     }
+
     rows->ops = mem_new(rows->begin[count + 1], sizeof *rows->ops);
     for (uint32_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
-        if (listed(skew, op, kind, all)) {
-            rows->ops[rows->begin[op->row + 1]++] = i;
+        if (listed(skew, op, kind, filter)) {
+            size_t place = rows->begin[op->row + 1]++;
+            rows->ops[place] = i;
         }
     }
 }
@@ -82,11 +93,14 @@ static void find_spans(struct skew *skew) {
     for (size_t i = 0; i < history->touch_count; i++) {
         skew->spans[i] = (struct skew_span){OPERATIONS_NONE, OPERATIONS_NONE, OPERATIONS_NONE};
     }
+
     for (uint32_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
         if (op->kind == OPERATION_READ) {
             struct skew_span *span = &skew->spans[op->touch];
-            span->first_read = span->first_read == OPERATIONS_NONE ? i : span->first_read;
+            if (span->first_read == OPERATIONS_NONE) {
+                span->first_read = i;
+            }
             span->last_read = i;
         } else if (op->kind == OPERATION_WRITE && kept(history, op)) {
             skew->spans[op->touch].last_write = i;
@@ -110,7 +124,8 @@ static void find_overwrites(struct skew *skew) {
 
 /* Returns the index in rows->ops of the row's first operation after `op`. */
 static size_t place_after(const struct rows *rows, uint32_t row, uint32_t op) {
-    size_t low = rows->begin[row], high = rows->begin[row + 1];
+    size_t low = rows->begin[row];
+    size_t high = rows->begin[row + 1];
     while (low < high) {
         size_t middle = low + (high - low) / 2;
         if (rows->ops[middle] > op) {
@@ -129,11 +144,13 @@ static size_t place_after(const struct rows *rows, uint32_t row, uint32_t op) {
 static uint32_t write_between(const struct skew *skew, const size_t *next, uint32_t read, uint32_t end) {
     const struct operation *ops = skew->history->ops;
     const struct rows *writes = &skew->all_writes;
-    size_t at = place_after(writes, ops[read].row, read), limit = writes->begin[ops[read].row + 1];
+    size_t at = place_after(writes, ops[read].row, read);
+    size_t limit = writes->begin[ops[read].row + 1];
     if (at < limit && ops[writes->ops[at]].life == ops[read].life) {
         at = next[at];
     }
-    return at < limit && writes->ops[at] < end ? writes->ops[at] : OPERATIONS_NONE;
+    bool found = at < limit && writes->ops[at] < end;
+    return found ? writes->ops[at] : OPERATIONS_NONE;
 }
 
 /* The reads of one life on one row that returned a value to the client, as 1 + their indices. 0: none so far. */
@@ -144,6 +161,8 @@ struct returned {
 static void judge_update(struct skew *skew, const size_t *next, uint32_t write, struct returned returned) {
     const struct operations *history = skew->history;
     const struct operation *op = &history->ops[write];
+
+    /* Find the read on which the new value rests. A write that reads within its statement loses no update. */
     enum schedule_form source = judge_source_of(&history->schedule->steps[op->step], op->row);
     uint32_t read = skew->spans[op->touch].first_read;
     if (source == SCHEDULE_LAST_READ && returned.last != 0) {
@@ -151,7 +170,11 @@ static void judge_update(struct skew *skew, const size_t *next, uint32_t write, 
     } else if (source == SCHEDULE_ADD || source == SCHEDULE_INSIDE) {
         read = OPERATIONS_NONE;
     }
-    uint32_t other = read < write ? write_between(skew, next, read, write) : OPERATIONS_NONE;
+
+    uint32_t other = OPERATIONS_NONE;
+    if (read < write) {
+        other = write_between(skew, next, read, write);
+    }
     if (other != OPERATIONS_NONE) {
         judge_found_lost_update(history, skew->verdict, read, other, write);
     } else if (returned.first != 0) {
@@ -166,8 +189,9 @@ static void find_lost_updates(struct skew *skew) {
     const struct operations *history = skew->history;
     const struct rows *writes = &skew->all_writes;
     size_t rows = history->schedule->row_count;
+
+    /* For each place in all_writes: the place of the row's next write by another life. */
     size_t *next = mem_new(writes->begin[rows], sizeof *next);
-    struct returned *returned = mem_new(history->touch_count, sizeof *returned);
     for (size_t row = 0; row < rows; row++) {
         for (size_t at = writes->begin[row + 1]; at-- > writes->begin[row];) {
             bool last = at + 1 == writes->begin[row + 1];
@@ -175,15 +199,20 @@ static void find_lost_updates(struct skew *skew) {
             next[at] = same ? next[at + 1] : at + 1;
         }
     }
+
+    struct returned *returned = mem_new(history->touch_count, sizeof *returned);
     for (uint32_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
         if (op->kind == OPERATION_READ && judge_returns_rows(&history->schedule->steps[op->step])) {
-            returned[op->touch].first = returned[op->touch].first != 0 ? returned[op->touch].first : i + 1;
+            if (returned[op->touch].first == 0) {
+                returned[op->touch].first = i + 1;
+            }
             returned[op->touch].last = i + 1;
         } else if (op->kind == OPERATION_WRITE && operations_counts(history, op)) {
             judge_update(skew, next, i, returned[op->touch]);
         }
     }
+
     mem_free(returned);
     mem_free(next);
 }
@@ -200,6 +229,7 @@ static void select_life(struct skew *skew, uint32_t life, bool on) {
     }
 }
 
+/* Notes the pair, and returns whether it still has to be compared. */
 static bool meet(struct skew *skew, uint32_t life, uint32_t second) {
     bool is_new = skew->met[second] != life + 1;
     skew->met[second] = life + 1;
@@ -209,35 +239,58 @@ static bool meet(struct skew *skew, uint32_t life, uint32_t second) {
 /* Returns the selected life's span on the row of `touch`, or NULL if it never accessed that row. */
 static const struct skew_span *span_opposite(const struct skew *skew, uint32_t touch) {
     uint32_t object = skew->history->touches[touch].object;
-    bool row = object < skew->history->schedule->row_count;
-    return row && skew->touch_of[object] != OPERATIONS_NONE ? &skew->spans[skew->touch_of[object]] : NULL;
+    bool is_row = object < skew->history->schedule->row_count;
+    if (!is_row || skew->touch_of[object] == OPERATIONS_NONE) {
+        return NULL;
+    }
+    return &skew->spans[skew->touch_of[object]];
 }
 
 static bool both(uint32_t a, uint32_t b) { return a != OPERATIONS_NONE && b != OPERATIONS_NONE; }
+
+/* Among the rows that `second` wrote after the selected life had read them, finds the two that were read first.
+ * `earliest` receives touches of `second`, or OPERATIONS_NONE. */
+static void find_overwritten_reads(const struct skew *skew, uint32_t second, uint32_t earliest[2]) {
+    const struct operations *history = skew->history;
+    uint32_t reads[2] = {OPERATIONS_NONE, OPERATIONS_NONE}; /* OPERATIONS_NONE exceeds every time */
+    earliest[0] = earliest[1] = OPERATIONS_NONE;
+
+    for (uint32_t t = history->lives[second].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
+        const struct skew_span *mine = span_opposite(skew, t);
+        uint32_t write = skew->spans[t].last_write;
+        if (mine == NULL || !both(mine->first_read, write) || mine->first_read >= write) {
+            continue;
+        }
+
+        if (mine->first_read < reads[0]) {
+            earliest[1] = earliest[0];
+            reads[1] = reads[0];
+            earliest[0] = t;
+            reads[0] = mine->first_read;
+        } else if (mine->first_read < reads[1]) {
+            earliest[1] = t;
+            reads[1] = mine->first_read;
+        }
+    }
+}
 
 /* Looks for this pattern: the selected life reads x, `second` writes x and y and commits, the selected life reads y.
  * For x it takes the earliest read of a row other than y. */
 static bool read_skew(struct skew *skew, uint32_t second) {
     const struct operations *history = skew->history;
-    uint32_t end = history->lives[second].end, best[2] = {OPERATIONS_NONE, OPERATIONS_NONE};
+    uint32_t end = history->lives[second].end;
+    uint32_t earliest[2];
+    find_overwritten_reads(skew, second, earliest);
+
     for (uint32_t t = history->lives[second].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
-        const struct skew_span *mine = span_opposite(skew, t), *its = &skew->spans[t];
-        if (mine != NULL && both(mine->first_read, its->last_write) && mine->first_read < its->last_write) {
-            if (best[0] == OPERATIONS_NONE || mine->first_read < span_opposite(skew, best[0])->first_read) {
-                best[1] = best[0];
-                best[0] = t;
-            } else if (best[1] == OPERATIONS_NONE || mine->first_read < span_opposite(skew, best[1])->first_read) {
-                best[1] = t;
-            }
-        }
-    }
-    for (uint32_t t = history->lives[second].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
-        const struct skew_span *mine = span_opposite(skew, t), *its = &skew->spans[t];
-        uint32_t other = best[0] == t ? best[1] : best[0];
-        if (mine == NULL || other == OPERATIONS_NONE || !both(mine->last_read, its->last_write) ||
-            mine->last_read < end) {
+        const struct skew_span *mine = span_opposite(skew, t);
+        const struct skew_span *its = &skew->spans[t];
+        bool reads_after_commit = mine != NULL && both(mine->last_read, its->last_write) && mine->last_read >= end;
+        uint32_t other = earliest[0] == t ? earliest[1] : earliest[0];
+        if (!reads_after_commit || other == OPERATIONS_NONE) {
             continue;
         }
+
         const struct skew_span *x = span_opposite(skew, other);
         if (x->first_read < its->last_write) {
             judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_A5A], x->first_read, its->last_write,
@@ -255,20 +308,29 @@ static void find_read_skews(struct skew *skew, uint32_t life) {
     const struct operations *history = skew->history;
     uint32_t last = 0, rows = 0;
     for (uint32_t t = history->lives[life].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
-        bool read = skew->spans[t].last_read != OPERATIONS_NONE;
-        rows += read;
-        last = read && skew->spans[t].last_read > last ? skew->spans[t].last_read : last;
+        if (skew->spans[t].last_read != OPERATIONS_NONE) {
+            rows++;
+            last = MAX(last, skew->spans[t].last_read);
+        }
     }
-    for (uint32_t t = history->lives[life].touches; t != OPERATIONS_NONE && rows > 1;
-         t = history->touches[t].next_of_life) {
-        uint32_t row = history->touches[t].object, first = skew->spans[t].first_read;
+    if (rows < 2) {
+        return;
+    }
+
+    for (uint32_t t = history->lives[life].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
+        uint32_t row = history->touches[t].object;
+        uint32_t first = skew->spans[t].first_read;
         if (first == OPERATIONS_NONE) {
             continue;
         }
-        for (size_t at = place_after(&skew->writes, row, first);
-             at < skew->writes.begin[row + 1] && skew->writes.ops[at] < last; at++) {
+
+        size_t end = skew->writes.begin[row + 1];
+        for (size_t at = place_after(&skew->writes, row, first); at < end && skew->writes.ops[at] < last; at++) {
             uint32_t second = history->ops[skew->writes.ops[at]].life;
-            if (history->lives[second].end < last && meet(skew, life, second) && read_skew(skew, second)) {
+            if (history->lives[second].end >= last || !meet(skew, life, second)) {
+                continue;
+            }
+            if (read_skew(skew, second)) {
                 return;
             }
         }
@@ -279,17 +341,21 @@ static void find_read_skews(struct skew *skew, uint32_t life) {
  * touch of T2. */
 static bool write_skew_on(struct skew *skew, uint32_t second, uint32_t y) {
     const struct operations *history = skew->history;
-    const struct skew_span *mine_y = span_opposite(skew, y), *its_y = &skew->spans[y];
+    const struct skew_span *mine_y = span_opposite(skew, y);
+    const struct skew_span *its_y = &skew->spans[y];
     if (mine_y == NULL || !both(mine_y->last_write, its_y->first_read) || mine_y->last_write < its_y->first_read) {
         return false;
     }
+
     for (uint32_t x = history->lives[second].touches; x != OPERATIONS_NONE; x = history->touches[x].next_of_life) {
-        const struct skew_span *mine = span_opposite(skew, x), *its = &skew->spans[x];
+        const struct skew_span *mine = span_opposite(skew, x);
+        const struct skew_span *its = &skew->spans[x];
         if (x == y || mine == NULL || !both(mine->first_read, its->last_write)) {
             continue;
         }
-        uint32_t reads = mine->first_read > its_y->first_read ? mine->first_read : its_y->first_read;
-        if (reads < mine_y->last_write && reads < its->last_write) {
+
+        uint32_t later_read = MAX(mine->first_read, its_y->first_read);
+        if (later_read < mine_y->last_write && later_read < its->last_write) {
             judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_A5B], mine->first_read, its->last_write,
                              "%T read %R (%S) and %T read %R (%S), then %T wrote %R (%S) and %T wrote %R (%S)",
                              mine->first_read, mine->first_read, mine->first_read, its_y->first_read, its_y->first_read,
@@ -316,13 +382,17 @@ static void find_write_skews(struct skew *skew, uint32_t life) {
     if (!committed(history, life)) {
         return;
     }
+
     for (uint32_t t = history->lives[life].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
-        uint32_t row = history->touches[t].object, last = skew->spans[t].last_write;
+        uint32_t row = history->touches[t].object;
+        uint32_t last = skew->spans[t].last_write;
         if (last == OPERATIONS_NONE) {
             continue;
         }
-        for (size_t at = place_after(&skew->reads, row, history->lives[life].first);
-             at < skew->reads.begin[row + 1] && skew->reads.ops[at] < last; at++) {
+
+        size_t begin = place_after(&skew->reads, row, history->lives[life].first);
+        size_t end = skew->reads.begin[row + 1];
+        for (size_t at = begin; at < end && skew->reads.ops[at] < last; at++) {
             uint32_t second = history->ops[skew->reads.ops[at]].life;
             if (meet(skew, life, second) && write_skew(skew, second)) {
                 return;
@@ -352,14 +422,17 @@ void judge_skews(const struct operations *history, struct verdict *verdict) {
     }
     skew.is_read = mem_new(rows, sizeof *skew.is_read);
     skew.overwrites = mem_new(history->life_count, sizeof *skew.overwrites);
+
     find_spans(&skew);
     find_overwrites(&skew);
-    collect(&skew, OPERATION_WRITE, true, &skew.all_writes);
-    collect(&skew, OPERATION_READ, false, &skew.reads);
-    collect(&skew, OPERATION_WRITE, false, &skew.writes);
+    collect(&skew, OPERATION_WRITE, SKEW_ALL, &skew.all_writes);
+    collect(&skew, OPERATION_READ, SKEW_CANDIDATES, &skew.reads);
+    collect(&skew, OPERATION_WRITE, SKEW_CANDIDATES, &skew.writes);
+
     find_lost_updates(&skew);
     each_life(&skew, ANOMALY_A5A, find_read_skews);
     each_life(&skew, ANOMALY_A5B, find_write_skews);
+
     mem_free(skew.spans);
     mem_free(skew.touch_of);
     mem_free(skew.met);

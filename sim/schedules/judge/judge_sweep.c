@@ -30,45 +30,51 @@ struct sweep {
     size_t scanned_count;
 };
 
-static void push(struct sweep *sweep, uint32_t *head, uint32_t touch, bool writing) {
-    struct judge_link *link = writing ? &sweep->marks[touch].writing : &sweep->marks[touch].reading;
+enum sweep_list { SWEEP_READERS, SWEEP_WRITERS };
+
+static inline struct judge_link *link_of(const struct sweep *sweep, uint32_t touch, enum sweep_list list) {
+    return list == SWEEP_WRITERS ? &sweep->marks[touch].writing : &sweep->marks[touch].reading;
+}
+
+static void push(struct sweep *sweep, uint32_t *head, uint32_t touch, enum sweep_list list) {
+    struct judge_link *link = link_of(sweep, touch, list);
     if (link->in) {
         return;
     }
+
     *link = (struct judge_link){.before = OPERATIONS_NONE, .after = *head, .in = true};
     if (*head != OPERATIONS_NONE) {
-        struct judge_mark *next = &sweep->marks[*head];
-        (writing ? &next->writing : &next->reading)->before = touch;
+        link_of(sweep, *head, list)->before = touch;
     }
     *head = touch;
 }
 
-static void drop(struct sweep *sweep, uint32_t *head, uint32_t touch, bool writing) {
-    struct judge_link *link = writing ? &sweep->marks[touch].writing : &sweep->marks[touch].reading;
+static void drop(struct sweep *sweep, uint32_t *head, uint32_t touch, enum sweep_list list) {
+    struct judge_link *link = link_of(sweep, touch, list);
     if (!link->in) {
         return;
     }
+
     link->in = false;
     if (link->after != OPERATIONS_NONE) {
-        struct judge_mark *next = &sweep->marks[link->after];
-        (writing ? &next->writing : &next->reading)->before = link->before;
+        link_of(sweep, link->after, list)->before = link->before;
     }
     if (link->before == OPERATIONS_NONE) {
         *head = link->after;
     } else {
-        struct judge_mark *previous = &sweep->marks[link->before];
-        (writing ? &previous->writing : &previous->reading)->after = link->after;
+        link_of(sweep, link->before, list)->after = link->after;
     }
 }
 
 /* Returns a touch of another life from the list, or OPERATIONS_NONE. */
-static uint32_t other(const struct sweep *sweep, uint32_t head, uint32_t life, bool writing) {
+static uint32_t other(const struct sweep *sweep, uint32_t head, uint32_t life, enum sweep_list list) {
     if (head == OPERATIONS_NONE || sweep->history->touches[head].life != life) {
         return head;
     }
-    return writing ? sweep->marks[head].writing.after : sweep->marks[head].reading.after;
+    return link_of(sweep, head, list)->after;
 }
 
+/* Records the first breach of a property. `a` to `d` are the operations for the placeholders of judge_say. */
 static void deny(struct sweep *sweep, enum judge_property property, const char *format, uint32_t a, uint32_t b,
                  uint32_t c, uint32_t d) {
     struct verdict *verdict = sweep->verdict;
@@ -87,12 +93,15 @@ static void judge_source(struct sweep *sweep, uint32_t index) {
     if (op->seen == OPERATIONS_NONE || history->ops[op->seen].life == op->life) {
         return;
     }
+
     const struct operation *write = &history->ops[op->seen];
-    const struct operations_life *reader = &history->lives[op->life], *writer = &history->lives[write->life];
+    const struct operations_life *reader = &history->lives[op->life];
+    const struct operations_life *writer = &history->lives[write->life];
     if (writer->end > index) {
         deny(sweep, JUDGE_CASCADELESS, "%T read %R from %T, which had not committed (%S)", index, index, op->seen,
              index);
     }
+
     if (reader->state != OPERATIONS_COMMITTED) {
         return;
     }
@@ -121,7 +130,7 @@ static void judge_source(struct sweep *sweep, uint32_t index) {
 static void judge_read(struct sweep *sweep, uint32_t index) {
     const struct operation *op = &sweep->history->ops[index];
     struct object *object = &sweep->objects[op->row];
-    uint32_t writer = other(sweep, object->writers, op->life, true);
+    uint32_t writer = other(sweep, object->writers, op->life, SWEEP_WRITERS);
     if (writer != OPERATIONS_NONE) {
         uint32_t write = sweep->marks[writer].first_write;
         judge_found(sweep->history, sweep->verdict, ANOMALY_P1,
@@ -130,10 +139,11 @@ static void judge_read(struct sweep *sweep, uint32_t index) {
         deny(sweep, JUDGE_STRICT, "%T read %R, which %T had written and not yet committed (%S)", index, index, write,
              index);
     }
+
     if (!sweep->marks[op->touch].reading.in) {
         sweep->marks[op->touch].first_read = index;
     }
-    push(sweep, &object->readers, op->touch, false);
+    push(sweep, &object->readers, op->touch, SWEEP_READERS);
     judge_source(sweep, index);
 }
 
@@ -153,7 +163,7 @@ static void judge_scan(struct sweep *sweep, uint32_t index) {
     if (!sweep->marks[touch].reading.in) {
         sweep->marks[touch].first_read = index;
     }
-    push(sweep, &object->readers, touch, false);
+    push(sweep, &object->readers, touch, SWEEP_READERS);
 }
 
 /* --- writes --- */
@@ -166,9 +176,13 @@ static void judge_phantom(struct sweep *sweep, uint32_t index) {
     for (size_t i = 0; i < sweep->scanned_count && !sweep->verdict->anomalies[ANOMALY_P3].found; i++) {
         uint32_t predicate = sweep->scanned[i];
         uint32_t head = sweep->objects[history->schedule->row_count + predicate].readers;
-        uint32_t scanner = other(sweep, head, op->life, false);
-        if (scanner != OPERATIONS_NONE && (operations_match(history, predicate, op->row, before) != OPERATIONS_NO ||
-                                           operations_match(history, predicate, op->row, op->after) != OPERATIONS_NO)) {
+        uint32_t scanner = other(sweep, head, op->life, SWEEP_READERS);
+        if (scanner == OPERATIONS_NONE) {
+            continue;
+        }
+
+        if (operations_match(history, predicate, op->row, before) != OPERATIONS_NO ||
+            operations_match(history, predicate, op->row, op->after) != OPERATIONS_NO) {
             uint32_t scan = sweep->marks[scanner].first_read;
             judge_found(
                 history, sweep->verdict, ANOMALY_P3,
@@ -182,8 +196,9 @@ static void judge_write(struct sweep *sweep, uint32_t index) {
     const struct operation *op = &sweep->history->ops[index];
     struct object *object = &sweep->objects[op->row];
     struct judge_mark *mark = &sweep->marks[op->touch];
-    uint32_t writer = other(sweep, object->writers, op->life, true);
-    uint32_t reader = other(sweep, object->readers, op->life, false);
+    uint32_t writer = other(sweep, object->writers, op->life, SWEEP_WRITERS);
+    uint32_t reader = other(sweep, object->readers, op->life, SWEEP_READERS);
+
     if (writer != OPERATIONS_NONE) {
         uint32_t write = sweep->marks[writer].first_write;
         judge_found(sweep->history, sweep->verdict, ANOMALY_P0,
@@ -200,9 +215,11 @@ static void judge_write(struct sweep *sweep, uint32_t index) {
         deny(sweep, JUDGE_RIGOROUS, "%T wrote %R, which the unfinished %T had read (%S)", index, index, read, index);
     }
     judge_phantom(sweep, index);
-    if (mark->writes++ == 0) {
+
+    mark->writes++;
+    if (mark->writes == 1) {
         mark->first_write = index;
-        push(sweep, &object->writers, op->touch, true);
+        push(sweep, &object->writers, op->touch, SWEEP_WRITERS);
     }
 }
 
@@ -212,8 +229,8 @@ static void end_life(struct sweep *sweep, uint32_t life) {
     const struct operations *history = sweep->history;
     for (uint32_t t = history->lives[life].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
         struct object *object = &sweep->objects[history->touches[t].object];
-        drop(sweep, &object->readers, t, false);
-        drop(sweep, &object->writers, t, true);
+        drop(sweep, &object->readers, t, SWEEP_READERS);
+        drop(sweep, &object->writers, t, SWEEP_WRITERS);
     }
 }
 
@@ -221,8 +238,9 @@ static void undo(struct sweep *sweep, uint32_t index) {
     const struct operations *history = sweep->history;
     for (uint32_t w = history->ops[index].chain; w != OPERATIONS_NONE; w = history->ops[w].chain) {
         uint32_t touch = history->ops[w].touch;
-        if (--sweep->marks[touch].writes == 0) {
-            drop(sweep, &sweep->objects[history->ops[w].row].writers, touch, true);
+        sweep->marks[touch].writes--;
+        if (sweep->marks[touch].writes == 0) {
+            drop(sweep, &sweep->objects[history->ops[w].row].writers, touch, SWEEP_WRITERS);
         }
     }
 }
@@ -251,12 +269,14 @@ static void judge_intermediate(struct sweep *sweep) {
             last[history->ops[i].touch] = i;
         }
     }
+
     for (uint32_t i = 0; i < history->op_count && !sweep->verdict->anomalies[ANOMALY_G1B].found; i++) {
         const struct operation *op = &history->ops[i];
         bool reads = op->kind == OPERATION_READ || op->kind == OPERATION_MISS;
         if (!reads || !operations_counts(history, op) || op->seen == OPERATIONS_NONE) {
             continue;
         }
+
         const struct operation *write = &history->ops[op->seen];
         if (write->life != op->life && operations_counts(history, write) && last[write->touch] != op->seen) {
             judge_found(history, sweep->verdict, ANOMALY_G1B,
@@ -287,6 +307,7 @@ static void imply(struct verdict *verdict) {
         verdict->properties[JUDGE_RIGOROUS] = JUDGE_NO;
         text_add(&reasons[JUDGE_RIGOROUS], "the schedule is not strict");
     }
+
     static const struct {
         enum judge_property property;
         const char *sentence;
@@ -312,6 +333,7 @@ void judge_sweep(const struct operations *history, struct verdict *verdict) {
         sweep.objects[i] = (struct object){.readers = OPERATIONS_NONE, .writers = OPERATIONS_NONE};
     }
     find_scanned(&sweep);
+
     for (enum judge_property p = JUDGE_RECOVERABLE; p <= JUDGE_RIGOROUS; p++) {
         verdict->properties[p] = JUDGE_YES;
     }
@@ -320,6 +342,7 @@ void judge_sweep(const struct operations *history, struct verdict *verdict) {
     }
     judge_intermediate(&sweep);
     imply(verdict);
+
     mem_free(sweep.marks);
     mem_free(sweep.objects);
     mem_free(sweep.scanned);

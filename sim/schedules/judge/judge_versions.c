@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/sort.h"
@@ -43,18 +44,37 @@ static const struct versions_life *life_at(const struct versions *versions, uint
 
 static int by_row_and_life(const void *a, const void *b) {
     const struct written_place *left = a, *right = b;
-    return left->row != right->row ? (left->row > right->row) - (left->row < right->row)
-                                   : (left->life > right->life) - (left->life < right->life);
+    if (left->row != right->row) {
+        return left->row < right->row ? -1 : 1;
+    }
+    return (left->life > right->life) - (left->life < right->life);
 }
 
 /* Returns the place of the life's version in the row's chain, or 0 if the life has none. */
 static uint32_t place_of(const struct versions *versions, uint32_t row, uint32_t life) {
+    if (versions->written.count == 0) {
+        return 0;
+    }
+
     struct written_place wanted = {.row = row, .life = life};
     const struct written_place *found =
-        versions->written.count == 0
-            ? NULL
-            : bsearch(&wanted, versions->written.items, versions->written.count, sizeof wanted, by_row_and_life);
+        bsearch(&wanted, versions->written.items, versions->written.count, sizeof wanted, by_row_and_life);
     return found != NULL ? found->place : 0;
+}
+
+/* Inserts the version into its row's chain, right after the version that it overwrote. */
+static void insert_version(struct versions *versions, uint32_t write) {
+    const struct versions_op *op = op_at(versions, write);
+    struct chain *chain = &versions->chains[op->row];
+    size_t place = op->other == VERSIONS_NONE ? 0 : chain->count;
+    while (place > 0 && op_at(versions, chain->items[place - 1])->life != op->other) {
+        place--;
+    }
+
+    size_t later_versions = chain->count - place;
+    vector_push(chain, write);
+    memmove(&chain->items[place + 1], &chain->items[place], later_versions * sizeof *chain->items);
+    chain->items[place] = write;
 }
 
 static void build_chains(struct versions *versions) {
@@ -63,24 +83,19 @@ static void build_chains(struct versions *versions) {
     for (uint32_t i = 0; i < versions->input->op_count; i++) {
         const struct versions_op *op = op_at(versions, i);
         if (op->write && life_at(versions, op->life)->committed) {
-            struct chain *chain = &versions->chains[op->row];
-            size_t place = op->other == VERSIONS_NONE ? 0 : chain->count;
-            while (place > 0 && op_at(versions, chain->items[place - 1])->life != op->other) {
-                place--;
-            }
-            vector_push(chain, i);
-            memmove(&chain->items[place + 1], &chain->items[place], (chain->count - 1 - place) * sizeof *chain->items);
-            chain->items[place] = i;
+            insert_version(versions, i);
         }
     }
+
     for (size_t row = 0; row < versions->input->schedule->row_count; row++) {
         for (uint32_t i = 0; i < versions->chains[row].count; i++) {
-            versions->places[versions->chains[row].items[i]] = i + 1;
-            struct written_place written = {(uint32_t)row, op_at(versions, versions->chains[row].items[i])->life,
-                                            i + 1};
+            uint32_t write = versions->chains[row].items[i];
+            versions->places[write] = i + 1;
+            struct written_place written = {.row = (uint32_t)row, .life = op_at(versions, write)->life, .place = i + 1};
             vector_push(&versions->written, written);
         }
     }
+
     if (versions->written.count > 0) {
         qsort(versions->written.items, versions->written.count, sizeof *versions->written.items, by_row_and_life);
     }
@@ -103,26 +118,33 @@ static bool belongs(const struct versions *versions, const struct versions_op *s
         present = !op->absent;
         value = op->value;
     }
-    return present && schedule_matches(&schedule->predicates[scan->predicate], start, value) &&
-           (!scan->narrowed || value == schedule->steps[scan->step].expected);
+
+    if (scan->narrowed && value != schedule->steps[scan->step].expected) {
+        return false;
+    }
+    return present && schedule_matches(&schedule->predicates[scan->predicate], start, value);
 }
 
 /* Whether the read saw a version that was never installed. Such a read makes no edge. */
 static bool saw_discarded(const struct versions *versions, uint32_t read) {
     const struct versions_op *op = op_at(versions, read);
     uint32_t place = versions->places[read];
-    return op->statement != 0 &&
-           (place == 0 || op_at(versions, versions->chains[op->row].items[place - 1])->statement != op->statement);
+    if (op->statement == 0) {
+        return false;
+    }
+    return place == 0 || op_at(versions, versions->chains[op->row].items[place - 1])->statement != op->statement;
 }
 
 /* ---- The graph ---- */
 
 static void add_edge(struct versions *versions, uint32_t first, uint32_t second, uint32_t kind) {
     struct judge_graph *graph = &versions->graph;
-    uint32_t from = op_at(versions, first)->life, to = op_at(versions, second)->life;
+    uint32_t from = op_at(versions, first)->life;
+    uint32_t to = op_at(versions, second)->life;
     if (from == to) {
         return;
     }
+
     if (graph->edge_count == graph->edge_capacity) {
         graph->edges = mem_vector_grow(graph->edges, &graph->edge_capacity, sizeof *graph->edges);
     }
@@ -153,6 +175,7 @@ static void passed_by(struct versions *versions, uint32_t read) {
             break;
         }
     }
+
     for (uint32_t place = versions->places[read]; place < chain->count; place++) {
         if (op_at(versions, chain->items[place])->life != op->life && belongs(versions, op, place + 1)) {
             add_edge(versions, read, chain->items[place], JUDGE_PREDICATE_RW);
@@ -178,8 +201,10 @@ static void follow_read(struct versions *versions, uint32_t read) {
 
 static int by_operations(const void *a, const void *b) {
     const struct judge_edge *left = a, *right = b;
-    return left->first != right->first ? (left->first < right->first ? -1 : 1)
-                                       : (left->second > right->second) - (left->second < right->second);
+    if (left->first != right->first) {
+        return left->first < right->first ? -1 : 1;
+    }
+    return (left->second > right->second) - (left->second < right->second);
 }
 
 static void build_graph(struct versions *versions) {
@@ -193,11 +218,27 @@ static void build_graph(struct versions *versions) {
         if (!op->write) {
             follow_read(versions, i);
         } else if (versions->places[i] > 1) {
-            add_edge(versions, versions->chains[op->row].items[versions->places[i] - 2], i, JUDGE_WW);
+            uint32_t previous_place = versions->places[i] - 1;
+            add_edge(versions, versions->chains[op->row].items[previous_place - 1], i, JUDGE_WW);
         }
     }
     sort_stable(graph->edges, graph->edge_count, sizeof *graph->edges, by_operations);
     judge_graph_index(graph);
+}
+
+static enum operation_kind kind_of(const struct versions_op *op) {
+    if (op->write) {
+        return OPERATION_WRITE;
+    }
+    bool is_passed_by_scan = op->predicate != VERSIONS_NONE && !op->matched;
+    return is_passed_by_scan ? OPERATION_SCAN : OPERATION_READ;
+}
+
+static enum operations_state state_of(const struct versions_life *life) {
+    if (life->committed) {
+        return OPERATIONS_COMMITTED;
+    }
+    return life->ended ? OPERATIONS_ABORTED : OPERATIONS_ACTIVE;
 }
 
 /* Converts the operations and lives for judge_say, and counts the lives by outcome. */
@@ -208,80 +249,95 @@ static void build_history(struct versions *versions) {
         (struct operations){.schedule = input->schedule, .op_count = input->op_count, .life_count = input->life_count};
     history->ops = mem_new(input->op_count, sizeof *history->ops);
     history->lives = mem_new(input->life_count, sizeof *history->lives);
+
     for (size_t i = 0; i < input->op_count; i++) {
         const struct versions_op *op = &input->ops[i];
-        bool scan = !op->write && op->predicate != VERSIONS_NONE && !op->matched;
-        history->ops[i] = (struct operation){.kind = op->write ? OPERATION_WRITE
-                                                     : scan    ? OPERATION_SCAN
-                                                               : OPERATION_READ,
+        history->ops[i] = (struct operation){.kind = (uint8_t)kind_of(op),
                                              .life = op->life,
                                              .row = op->row,
                                              .predicate = op->predicate,
                                              .step = op->step,
                                              .gone = OPERATIONS_NONE};
     }
+
     for (size_t i = 0; i < input->life_count; i++) {
         const struct versions_life *life = &input->lives[i];
         history->lives[i] = (struct operations_life){.txn = life->txn,
                                                      .attempt = life->attempt,
-                                                     .state = life->committed ? OPERATIONS_COMMITTED
-                                                              : life->ended   ? OPERATIONS_ABORTED
-                                                                              : OPERATIONS_ACTIVE,
+                                                     .state = state_of(life),
                                                      .first = life->first,
                                                      .last = life->last,
                                                      .end = life->end};
-        versions->verdict->committed += life->committed;
-        versions->verdict->rolled_back += life->ended && !life->committed;
-        versions->verdict->unfinished += !life->ended;
+        if (life->committed) {
+            versions->verdict->committed++;
+        } else if (life->ended) {
+            versions->verdict->rolled_back++;
+        }
+        if (!life->ended) {
+            versions->verdict->unfinished++;
+        }
     }
 }
 
 /* ---- Dirty reads ---- */
 
-static void set(struct versions *versions, enum judge_property property, bool good, const char *why) {
+/* Sets the answer and its reason. The first "no" stays. */
+static void set(struct versions *versions, enum judge_property property, enum judge_answer answer, const char *why) {
     struct verdict *verdict = versions->verdict;
-    if (verdict->properties[property] != JUDGE_NO || verdict->reasons[property].length == 0) {
-        verdict->properties[property] = good ? JUDGE_YES : JUDGE_NO;
+    bool is_denied = verdict->properties[property] == JUDGE_NO && verdict->reasons[property].length > 0;
+    if (!is_denied) {
+        verdict->properties[property] = answer;
         text_clear(&verdict->reasons[property]);
         text_add(&verdict->reasons[property], "%s", why);
     }
 }
 
+/* Checks how and when the writer of the version that was read ends. */
+static void judge_source(struct versions *versions, uint32_t read) {
+    const struct versions_op *op = op_at(versions, read);
+    const struct versions_life *writer = life_at(versions, op->other);
+    const struct versions_life *reader = life_at(versions, op->life);
+
+    SCOPED_TEXT(words);
+    if (!writer->committed || writer->end > read) {
+        judge_say(&versions->history, &words, "%T saw a version of %R (%S) that was not committed", read, read, read);
+        set(versions, JUDGE_CASCADELESS, JUDGE_NO, text_string(&words));
+    }
+    if (!reader->committed) {
+        return;
+    }
+    if (!writer->committed || writer->end > reader->end) {
+        text_add(&words, ", and committed before its writer did");
+        set(versions, JUDGE_RECOVERABLE, JUDGE_NO, text_string(&words));
+    }
+
+    if (!writer->committed) {
+        const char *format = writer->ended
+                                 ? "%T saw a version of %R (%S) whose writer was rolled back"
+                                 : "%T saw a version of %R (%S) whose writer never ended and is taken as rolled back";
+        judge_found(&versions->history, versions->verdict, ANOMALY_G1A, format, read, read, read);
+    } else if (saw_discarded(versions, read)) {
+        bool was_replaced = versions->places[read] > 0;
+        enum anomaly_name name = was_replaced ? ANOMALY_G1B : ANOMALY_G1A;
+        judge_found(&versions->history, versions->verdict, name,
+                    "%T saw a version of %R (%S) that its writer replaced or undid before committing", read, read,
+                    read);
+    }
+}
+
 static void judge_dirty_reads(struct versions *versions) {
-    set(versions, JUDGE_RECOVERABLE, true, "no transaction committed before a writer that it had read from");
-    set(versions, JUDGE_CASCADELESS, true, "every read saw a committed version");
+    set(versions, JUDGE_RECOVERABLE, JUDGE_YES, "no transaction committed before a writer that it had read from");
+    set(versions, JUDGE_CASCADELESS, JUDGE_YES, "every read saw a committed version");
     for (uint32_t i = 0; i < versions->input->op_count; i++) {
         const struct versions_op *op = op_at(versions, i);
-        if (op->write || op->other == VERSIONS_NONE) {
-            continue;
-        }
-        const struct versions_life *writer = life_at(versions, op->other), *reader = life_at(versions, op->life);
-        SCOPED_TEXT(words);
-        if (!writer->committed || writer->end > i) {
-            judge_say(&versions->history, &words, "%T saw a version of %R (%S) that was not committed", i, i, i);
-            set(versions, JUDGE_CASCADELESS, false, text_string(&words));
-        }
-        if (reader->committed && (!writer->committed || writer->end > reader->end)) {
-            text_add(&words, ", and committed before its writer did");
-            set(versions, JUDGE_RECOVERABLE, false, text_string(&words));
-            if (!writer->committed) {
-                judge_found(&versions->history, versions->verdict, ANOMALY_G1A,
-                            writer->ended
-                                ? "%T saw a version of %R (%S) whose writer was rolled back"
-                                : "%T saw a version of %R (%S) whose writer never ended and is taken as rolled "
-                                  "back",
-                            i, i, i);
-            }
-        }
-        if (reader->committed && writer->committed && saw_discarded(versions, i)) {
-            judge_found(&versions->history, versions->verdict, versions->places[i] > 0 ? ANOMALY_G1B : ANOMALY_G1A,
-                        "%T saw a version of %R (%S) that its writer replaced or undid before committing", i, i, i);
+        if (!op->write && op->other != VERSIONS_NONE) {
+            judge_source(versions, i);
         }
     }
-    const char *one = "defined only for one version of each row, but this history has several";
-    text_add(&versions->verdict->reasons[JUDGE_STRICT], "%s", one);
-    text_add(&versions->verdict->reasons[JUDGE_RIGOROUS], "%s", one);
-    versions->verdict->properties[JUDGE_STRICT] = versions->verdict->properties[JUDGE_RIGOROUS] = JUDGE_OPEN;
+
+    const char *why = "defined only for one version of each row, but this history has several";
+    set(versions, JUDGE_STRICT, JUDGE_OPEN, why);
+    set(versions, JUDGE_RIGOROUS, JUDGE_OPEN, why);
 }
 
 /* ---- Lost update and skews ---- */
@@ -300,7 +356,9 @@ static void find_lost_update(struct versions *versions, uint32_t read) {
     if (own <= next) {
         return;
     }
-    uint32_t other = versions->chains[op->row].items[next - 1], mine = write_of(versions, op->life, op->row);
+
+    uint32_t other = versions->chains[op->row].items[next - 1];
+    uint32_t mine = write_of(versions, op->life, op->row);
     if (!op_at(versions, mine)->builds) {
         judge_found_lost_update(&versions->history, versions->verdict, read, other, mine);
     } else if (judge_returns_rows(&versions->input->schedule->steps[op->step])) {
@@ -309,22 +367,32 @@ static void find_lost_update(struct versions *versions, uint32_t read) {
 }
 
 static bool are_concurrent(const struct versions *versions, uint32_t a, uint32_t b) {
-    const struct versions_life *left = life_at(versions, a), *right = life_at(versions, b);
+    const struct versions_life *left = life_at(versions, a);
+    const struct versions_life *right = life_at(versions, b);
     return left->first < right->end && right->first < left->end;
 }
 
 /* T1 read x (`read`), and T2 wrote a later version of x (`other`). It is a read skew if T1 then read T2's write of
  * y. It is a write skew if T2 read y and T1 wrote a later version of y. */
 static void find_skews(struct versions *versions, const uint32_t *next_ops, uint32_t read, uint32_t other) {
-    const struct versions_op *first = op_at(versions, read), *written = op_at(versions, other);
-    uint32_t heads[] = {next_ops[read], life_at(versions, written->life)->first}; /* in the order of the history */
-    while (heads[0] != heads[1]) {
-        uint32_t *head = &heads[heads[1] < heads[0]], i = *head;
+    const struct versions_op *first = op_at(versions, read);
+    const struct versions_op *written = op_at(versions, other);
+
+    /* Visit the operations of T1 and T2 in the order of the history. VERSIONS_NONE exceeds every index. */
+    uint32_t next_of_reader = next_ops[read];
+    uint32_t next_of_writer = life_at(versions, written->life)->first;
+    while (next_of_reader != VERSIONS_NONE || next_of_writer != VERSIONS_NONE) {
+        uint32_t i = MIN(next_of_reader, next_of_writer);
+        if (i == next_of_reader) {
+            next_of_reader = next_ops[i];
+        } else {
+            next_of_writer = next_ops[i];
+        }
         const struct versions_op *op = op_at(versions, i);
-        *head = next_ops[i];
         if (op->write || op->row == first->row) {
             continue;
         }
+
         if (op->life == first->life) {
             uint32_t place = place_of(versions, op->row, written->life);
             if (place > 0 && versions->places[i] >= place) {
@@ -365,9 +433,13 @@ static uint32_t *link_operations(const struct versions *versions) {
 /* For each life: whether it may have a skew. That needs two rows that it uses and that some transaction writes. */
 static bool *find_skew_candidates(const struct versions *versions) {
     bool *may_skew = mem_new(versions->input->life_count, sizeof *may_skew);
+    if (versions->input->without_skews) {
+        return may_skew;
+    }
+
     /* For each life: 1 + the index of a row that it uses. */
     uint32_t *used = mem_new(versions->input->life_count, sizeof *used);
-    for (uint32_t i = 0; i < versions->input->op_count && !versions->input->without_skews; i++) {
+    for (uint32_t i = 0; i < versions->input->op_count; i++) {
         const struct versions_op *op = op_at(versions, i);
         if (versions->chains[op->row].count > 0) {
             may_skew[op->life] |= used[op->life] != 0 && used[op->life] != op->row + 1;
@@ -382,35 +454,42 @@ static bool *find_skew_candidates(const struct versions *versions) {
 static uint32_t *find_earliest_writers(const struct versions *versions) {
     uint32_t *earliest = mem_new(versions->input->op_count, sizeof *earliest);
     for (size_t row = 0; row < versions->input->schedule->row_count; row++) {
-        uint32_t least = VERSIONS_NONE;
+        uint32_t first_min = VERSIONS_NONE;
         for (size_t k = versions->chains[row].count; k-- > 0;) {
-            uint32_t write = versions->chains[row].items[k],
-                     first = life_at(versions, op_at(versions, write)->life)->first;
-            earliest[write] = least = first < least ? first : least;
+            uint32_t write = versions->chains[row].items[k];
+            uint32_t first = life_at(versions, op_at(versions, write)->life)->first;
+            first_min = MIN(first_min, first);
+            earliest[write] = first_min;
         }
     }
     return earliest;
 }
 
 static void judge_skew(struct versions *versions) {
-    uint32_t *next_ops = link_operations(versions), *earliest = find_earliest_writers(versions);
+    uint32_t *next_ops = link_operations(versions);
+    uint32_t *earliest = find_earliest_writers(versions);
     bool *may_skew = find_skew_candidates(versions);
     for (uint32_t i = 0; i < versions->input->op_count; i++) {
         const struct versions_op *op = op_at(versions, i);
-        if (op->write || (op->predicate != VERSIONS_NONE && !op->matched)) {
+        if (kind_of(op) != OPERATION_READ) {
             continue;
         }
-        const struct chain *chain = &versions->chains[op->row];
         find_lost_update(versions, i);
-        for (size_t k = versions->places[i];
-             may_skew[op->life] && k < chain->count && earliest[chain->items[k]] < life_at(versions, op->life)->end;
-             k++) {
+        if (!may_skew[op->life]) {
+            continue;
+        }
+
+        /* Visit the later versions, until all remaining writers began after the reader's end. */
+        const struct chain *chain = &versions->chains[op->row];
+        uint32_t reader_end = life_at(versions, op->life)->end;
+        for (size_t k = versions->places[i]; k < chain->count && earliest[chain->items[k]] < reader_end; k++) {
             uint32_t other = op_at(versions, chain->items[k])->life;
             if (other != op->life && are_concurrent(versions, op->life, other)) {
                 find_skews(versions, next_ops, i, chain->items[k]);
             }
         }
     }
+
     mem_free(may_skew);
     mem_free(earliest);
     mem_free(next_ops);
@@ -429,7 +508,8 @@ struct view {
 
 static bool read_fits(const struct view *view, uint32_t read) {
     const struct versions_op *op = op_at(view->versions, read);
-    uint32_t now = view->now[op->row], seen = view->versions->places[read];
+    uint32_t now = view->now[op->row];
+    uint32_t seen = view->versions->places[read];
     if (op->predicate != VERSIONS_NONE && !op->matched) {
         return !belongs(view->versions, op, now);
     }
@@ -463,6 +543,7 @@ static bool place_next(struct view *view, size_t placed) {
     if (placed == graph->node_count) {
         return rows_fit(view);
     }
+
     uint32_t *before = mem_new(rows, sizeof *before);
     bool found = false;
     if (rows > 0) {
@@ -472,15 +553,19 @@ static bool place_next(struct view *view, size_t placed) {
         if (view->used[node] || !life_fits(view, graph->lives[node])) {
             continue;
         }
+
         view->used[node] = true;
         for (uint32_t row = 0; row < rows; row++) {
             uint32_t place = place_of(view->versions, row, graph->lives[node]);
-            view->now[row] = place > 0 ? place : view->now[row];
+            if (place > 0) {
+                view->now[row] = place;
+            }
         }
         found = place_next(view, placed + 1);
         view->used[node] = false;
         memcpy(view->now, before, rows * sizeof *before);
     }
+
     mem_free(before);
     return found;
 }
@@ -498,6 +583,7 @@ static void judge_view_of(struct versions *versions) {
         text_add(reason, "more than %d transactions committed, too many to try all orders", JUDGE_VIEW_MAX);
         return;
     }
+
     struct view view = {.versions = versions};
     view.now = mem_new(versions->input->schedule->row_count + 1, sizeof *view.now);
     bool found = place_next(&view, 0);
@@ -519,12 +605,14 @@ void judge_versions(struct verdict *verdict, const struct versions_history *inpu
     for (size_t i = 0; i < versions.graph.node_count; i++) {
         verdict->members[i] = input->schedule->txns[input->lives[versions.graph.lives[i]].txn];
     }
+
     judge_dirty_reads(&versions);
     judge_skew(&versions);
     judge_cycles(&versions.graph, verdict);
     judge_conflicts_list(&versions.graph, input->conflicts);
     judge_view_of(&versions);
     judge_levels(&versions.graph, verdict);
+
     for (size_t i = 0; i < input->schedule->row_count; i++) {
         vector_free(&versions.chains[i]);
     }

@@ -41,11 +41,15 @@ static void need(struct view_search *view, uint32_t member, struct need wanted) 
 }
 
 static bool same_writer(const struct operations *history, uint32_t a, uint32_t b) {
-    return a == b || (a != OPERATIONS_NONE && b != OPERATIONS_NONE && history->ops[a].life == history->ops[b].life);
+    if (a == OPERATIONS_NONE || b == OPERATIONS_NONE) {
+        return a == b;
+    }
+    return history->ops[a].life == history->ops[b].life;
 }
 
 static void collect_read(struct view_search *view, const struct operation *op, uint32_t member) {
-    uint32_t own = view->own[op->touch], seen = view->now[op->row];
+    uint32_t own = view->own[op->touch];
+    uint32_t seen = view->now[op->row];
     if (own != OPERATIONS_NONE) {
         view->possible = view->possible && same_writer(view->history, own, seen);
     } else {
@@ -60,9 +64,12 @@ static bool fits(const struct view_search *view, uint32_t row, uint32_t predicat
     if (predicate == SCHEDULE_NONE || wanted == offered) {
         return same_writer(history, wanted, offered);
     }
-    bool out = operations_match(history, predicate, row, operations_image_of(history, row, wanted)) == OPERATIONS_NO;
-    return out ==
-           (operations_match(history, predicate, row, operations_image_of(history, row, offered)) == OPERATIONS_NO);
+
+    bool wanted_matches =
+        operations_match(history, predicate, row, operations_image_of(history, row, wanted)) != OPERATIONS_NO;
+    bool offered_matches =
+        operations_match(history, predicate, row, operations_image_of(history, row, offered)) != OPERATIONS_NO;
+    return wanted_matches == offered_matches;
 }
 
 /* own[row] is the scanning transaction's last write of the row. */
@@ -76,11 +83,19 @@ static void collect_scan(struct view_search *view, const struct operation *op, u
     }
 }
 
+static void clear_writes(uint32_t *writes, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        writes[i] = OPERATIONS_NONE;
+    }
+}
+
+/* Finds what each transaction must read, and what it leaves behind. */
 static void collect(struct view_search *view) {
     const struct operations *history = view->history;
     size_t rows = history->schedule->row_count;
-    uint32_t *own = mem_new(rows * view->count, sizeof *own);
-    memset(own, 0xff, rows * view->count * sizeof *own);
+    uint32_t *own = mem_new(rows * view->count, sizeof *own); /* for each member and row: its last write so far */
+    clear_writes(own, rows * view->count);
+
     for (uint32_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
         uint32_t member = view->member_of[op->life];
@@ -90,11 +105,14 @@ static void collect(struct view_search *view) {
         if (op->kind == OPERATION_READ) {
             collect_read(view, op, member);
         } else if (op->kind == OPERATION_WRITE) {
-            view->now[op->row] = view->own[op->touch] = own[member * rows + op->row] = i;
+            view->now[op->row] = i;
+            view->own[op->touch] = i;
+            own[member * rows + op->row] = i;
         } else if (op->kind == OPERATION_SCAN) {
             collect_scan(view, op, member, own + member * rows);
         }
     }
+
     for (size_t m = 0; m < view->count; m++) {
         for (uint32_t row = 0; row < rows; row++) {
             if (own[m * rows + row] != OPERATIONS_NONE) {
@@ -102,8 +120,9 @@ static void collect(struct view_search *view) {
             }
         }
     }
+
     memcpy(view->last, view->now, rows * sizeof *view->last);
-    memset(view->now, 0xff, rows * sizeof *view->now);
+    clear_writes(view->now, rows);
     mem_free(own);
 }
 
@@ -113,10 +132,12 @@ static bool can_run(const struct view_search *view, const struct view_member *me
     const struct operations *history = view->history;
     for (size_t i = 0; i < member->results.count; i++) {
         uint32_t last = view->last[member->results.items[i].row];
-        if ((placed >> view->member_of[history->ops[last].life] & 1) != 0) {
+        uint32_t last_writer = view->member_of[history->ops[last].life];
+        if ((placed & (1U << last_writer)) != 0) {
             return false;
         }
     }
+
     for (size_t i = 0; i < member->needs.count; i++) {
         const struct need *wanted = &member->needs.items[i];
         if (!fits(view, wanted->row, wanted->predicate, wanted->seen, view->now[wanted->row])) {
@@ -141,11 +162,14 @@ static bool place(struct view_search *view, unsigned placed, uint32_t *order, si
     if (depth == view->count) {
         return true; /* can_run has ensured that each row ends with its final write */
     }
+
     for (uint32_t m = 0; m < view->count; m++) {
         struct view_member *member = &view->members[m];
-        if ((placed >> m & 1) != 0 || !can_run(view, member, placed)) {
+        bool is_placed = (placed & (1U << m)) != 0;
+        if (is_placed || !can_run(view, member, placed)) {
             continue;
         }
+
         exchange(view, member);
         order[depth] = m;
         bool found = place(view, placed | 1U << m, order, depth + 1);
@@ -200,18 +224,23 @@ void judge_view(const struct operations *history, struct verdict *verdict) {
                  "more than %d transactions committed, too many to try all orders", JUDGE_VIEW_MAX);
         return;
     }
+
     view.member_of = mem_new(history->life_count, sizeof *view.member_of);
     view.now = mem_new(rows, sizeof *view.now);
     view.last = mem_new(rows, sizeof *view.last);
     view.own = mem_new(history->touch_count, sizeof *view.own);
     for (size_t i = 0; i < history->life_count; i++) {
-        bool counts = history->lives[i].state == OPERATIONS_COMMITTED;
-        view.member_of[i] = counts ? (uint32_t)view.count++ : OPERATIONS_NONE;
+        view.member_of[i] = OPERATIONS_NONE;
+        if (history->lives[i].state == OPERATIONS_COMMITTED) {
+            view.member_of[i] = (uint32_t)view.count++;
+        }
     }
-    memset(view.now, 0xff, rows * sizeof *view.now);
-    memset(view.own, 0xff, history->touch_count * sizeof *view.own);
+    clear_writes(view.now, rows);
+    clear_writes(view.own, history->touch_count);
+
     collect(&view);
     search_orders(&view, verdict);
+
     for (size_t m = 0; m < view.count; m++) {
         vector_free(&view.members[m].needs);
         vector_free(&view.members[m].results);

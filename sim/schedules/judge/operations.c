@@ -37,14 +37,18 @@ enum { SLOTS_FIRST = 64, VISITS_MAX = 4 * OPERATIONS_MAX };
 enum operations_match operations_match(const struct operations *history, uint32_t predicate, uint32_t row,
                                        struct operations_image image) {
     const struct schedule_predicate *where = &history->schedule->predicates[predicate];
+    if (!image.present || !schedule_in_range(where, &history->schedule->rows[row])) {
+        return OPERATIONS_NO;
+    }
+
     const struct condition *tests[] = {&where->condition, &where->also};
-    enum operations_match match =
-        image.present && schedule_in_range(where, &history->schedule->rows[row]) ? OPERATIONS_YES : OPERATIONS_NO;
-    for (size_t i = 0; i < 2 && match != OPERATIONS_NO; i++) {
-        if (!image.known && tests[i]->operator!= CONDITION_TRUE && !tests[i]->of_id) {
+    enum operations_match match = OPERATIONS_YES;
+    for (size_t i = 0; i < 2; i++) {
+        bool tests_value = !tests[i]->of_id && tests[i]->operator!= CONDITION_TRUE;
+        if (tests_value && !image.known) {
             match = OPERATIONS_MAYBE;
         } else if (!condition_holds(tests[i], history->schedule->rows[row].id, image.value)) {
-            match = OPERATIONS_NO;
+            return OPERATIONS_NO;
         }
     }
     return match;
@@ -91,6 +95,7 @@ static uint32_t touch(struct builder *builder, uint32_t life, uint32_t object) {
         grow_slots(builder);
     }
     CHECK(builder->slots != NULL);
+
     uint32_t *slot = &builder->slots[touch_slot(builder, life, object)];
     if (*slot == 0) {
         if (history->touch_count == history->touch_capacity) {
@@ -113,6 +118,7 @@ static uint32_t add(struct builder *builder, enum operation_kind kind, uint32_t 
     if (history->op_count == history->op_capacity) {
         history->ops = mem_vector_grow(history->ops, &history->op_capacity, sizeof *history->ops);
     }
+
     uint32_t index = (uint32_t)history->op_count++;
     history->ops[index] = (struct operation){.kind = (uint8_t)kind,
                                              .life = life,
@@ -123,6 +129,7 @@ static uint32_t add(struct builder *builder, enum operation_kind kind, uint32_t 
                                              .gone = OPERATIONS_NONE,
                                              .chain = OPERATIONS_NONE,
                                              .touch = OPERATIONS_NONE};
+
     struct operations_life *owner = &history->lives[life];
     if (owner->first == OPERATIONS_NONE) {
         owner->first = index;
@@ -144,16 +151,20 @@ static struct operations_image current(struct builder *builder, uint32_t row) {
     return operations_image_of(builder->history, row, top_of(builder, row));
 }
 
-/* Adds a read. With `returned`, the transaction receives the value, so a later $x refers to it. */
+/* A later $x refers to the last value that was returned to the client. */
+enum read_purpose { READ_FOR_CLIENT, READ_FOR_STATEMENT };
+
 static struct operations_image read_row(struct builder *builder, uint32_t life, uint32_t row, uint32_t predicate,
-                                        bool returned) {
+                                        enum read_purpose purpose) {
     struct operations *history = builder->history;
-    uint32_t top = top_of(builder, row), op = add(builder, OPERATION_READ, life, row, predicate);
+    uint32_t top = top_of(builder, row);
+    uint32_t op = add(builder, OPERATION_READ, life, row, predicate);
     uint32_t index = touch(builder, life, row);
     history->ops[op].seen = top;
     history->ops[op].touch = index;
+
     struct operations_image image = operations_image_of(history, row, top);
-    if (returned) {
+    if (purpose == READ_FOR_CLIENT) {
         history->touches[index].last_read = image;
     }
     return image;
@@ -162,7 +173,8 @@ static struct operations_image read_row(struct builder *builder, uint32_t life, 
 static void write_row(struct builder *builder, uint32_t life, uint32_t row, uint32_t predicate,
                       struct operations_image after) {
     struct operations *history = builder->history;
-    uint32_t top = top_of(builder, row), op = add(builder, OPERATION_WRITE, life, row, predicate);
+    uint32_t top = top_of(builder, row);
+    uint32_t op = add(builder, OPERATION_WRITE, life, row, predicate);
     uint32_t index = touch(builder, life, row);
     struct operations_life *owner = &history->lives[life];
     history->ops[op].seen = top;
@@ -173,13 +185,12 @@ static void write_row(struct builder *builder, uint32_t life, uint32_t row, uint
     builder->rows[row].top = op;
 }
 
-/* Undoes the attempt's writes after step `since`, or all its writes if `whole` is set. `op` is the rollback
- * operation. */
-static void take_back(struct builder *builder, uint32_t life, uint32_t op, uint32_t since, bool whole) {
+/* Undoes the attempt's writes from `first_step` on. `op` is the rollback operation. */
+static void take_back(struct builder *builder, uint32_t life, uint32_t op, uint32_t first_step) {
     struct operations *history = builder->history;
     struct operations_life *owner = &history->lives[life];
     uint32_t list = OPERATIONS_NONE;
-    while (owner->last_write != OPERATIONS_NONE && (whole || history->ops[owner->last_write].step > since)) {
+    while (owner->last_write != OPERATIONS_NONE && history->ops[owner->last_write].step >= first_step) {
         struct operation *write = &history->ops[owner->last_write];
         uint32_t before = write->chain;
         write->gone = op;
@@ -197,10 +208,14 @@ static bool is_held(struct builder *builder, uint32_t life, uint32_t row, bool e
     const struct operations *history = builder->history;
     struct row_state *state = &builder->rows[row];
     uint32_t top = top_of(builder, row);
-    if (top != OPERATIONS_NONE && history->ops[top].life != life &&
-        history->lives[history->ops[top].life].state == OPERATIONS_ACTIVE) {
-        return true;
+    if (top != OPERATIONS_NONE) {
+        uint32_t writer = history->ops[top].life;
+        if (writer != life && history->lives[writer].state == OPERATIONS_ACTIVE) {
+            return true;
+        }
     }
+
+    /* The search also drops the lockers that have ended. */
     size_t kept = 0;
     bool held = false;
     builder->visits += state->count;
@@ -208,7 +223,8 @@ static bool is_held(struct builder *builder, uint32_t life, uint32_t row, bool e
         struct locker locker = state->items[i];
         if (history->lives[locker.life].state == OPERATIONS_ACTIVE) {
             state->items[kept++] = locker;
-            held = held || (locker.life != life && (locker.exclusive || exclusive));
+            bool modes_conflict = locker.exclusive || exclusive;
+            held |= locker.life != life && modes_conflict;
         }
     }
     state->count = kept;
@@ -218,9 +234,12 @@ static bool is_held(struct builder *builder, uint32_t life, uint32_t row, bool e
 static void lock(struct builder *builder, uint32_t life, uint32_t row, bool exclusive) {
     struct row_state *state = &builder->rows[row];
     CHECK(state->count == 0 || state->items != NULL);
-    struct locker *last = state->count > 0 ? &state->items[state->count - 1] : NULL;
-    if (last != NULL && last->life == life && (last->exclusive || !exclusive)) {
-        return;
+    if (state->count > 0) {
+        const struct locker *last = &state->items[state->count - 1];
+        bool is_strong_enough = last->exclusive || !exclusive;
+        if (last->life == life && is_strong_enough) {
+            return;
+        }
     }
     vector_push(state, ((struct locker){.life = life, .exclusive = exclusive}));
 }
@@ -241,7 +260,8 @@ static struct operations_image value_of(struct builder *builder, uint32_t life, 
     switch (value->form) {
     case SCHEDULE_CONSTANT: return (struct operations_image){.value = value->constant, .present = true, .known = true};
     case SCHEDULE_ADD: return sum(current(builder, row), value->constant);
-    case SCHEDULE_INSIDE: return sum(read_row(builder, life, value->row, SCHEDULE_NONE, false), value->constant);
+    case SCHEDULE_INSIDE:
+        return sum(read_row(builder, life, value->row, SCHEDULE_NONE, READ_FOR_STATEMENT), value->constant);
     case SCHEDULE_LAST_READ: {
         uint32_t index = touch(builder, life, value->row);
         return sum(builder->history->touches[index].last_read, value->constant); /* unknown if the row was not read */
@@ -256,14 +276,18 @@ static void change_row(struct builder *builder, uint32_t life, const struct sche
         write_row(builder, life, row, step->predicate, (struct operations_image){.known = true});
         return;
     }
+
     if (step->value.form == SCHEDULE_ADD || step->conditional) {
-        struct operations_image now = step->predicate == SCHEDULE_NONE
-                                          ? read_row(builder, life, row, SCHEDULE_NONE, false)
-                                          : current(builder, row);
-        if (step->conditional && now.known && !(now.present && now.value == step->expected)) {
+        if (step->predicate == SCHEDULE_NONE) { /* a scan has already read the row */
+            read_row(builder, life, row, SCHEDULE_NONE, READ_FOR_STATEMENT);
+        }
+        struct operations_image now = current(builder, row);
+        bool has_expected_value = now.present && now.value == step->expected;
+        if (step->conditional && now.known && !has_expected_value) {
             return;
         }
     }
+
     struct operations_image after = value_of(builder, life, step, row);
     write_row(builder, life, row, step->predicate, after);
 }
@@ -291,15 +315,17 @@ static bool visit(struct builder *builder, uint32_t life, const struct schedule_
         }
         return false;
     }
+
     if (locks) {
         lock(builder, life, row, step->kind == SCHEDULE_UPDATE_LOCK);
     }
     if (locks || step->kind == SCHEDULE_READ || step->kind == SCHEDULE_QUERY) {
-        read_row(builder, life, row, step->predicate, true);
+        read_row(builder, life, row, step->predicate, READ_FOR_CLIENT);
         return true;
     }
+
     if (step->predicate != SCHEDULE_NONE) {
-        read_row(builder, life, row, step->predicate, false);
+        read_row(builder, life, row, step->predicate, READ_FOR_STATEMENT);
     }
     change_row(builder, life, step, row);
     return true;
@@ -316,13 +342,21 @@ static bool may_match_again(const struct builder *builder, uint32_t predicate, u
 /* Whether the row would match the predicate if uncommitted changes of its last writer were undone. */
 static bool is_missed(struct builder *builder, uint32_t life, uint32_t predicate, uint32_t row) {
     const struct operations *history = builder->history;
-    uint32_t top = top_of(builder, row), below = top;
-    uint32_t writer = top == OPERATIONS_NONE ? life : history->ops[top].life;
+    uint32_t top = top_of(builder, row);
+    if (top == OPERATIONS_NONE) {
+        return false;
+    }
+    uint32_t writer = history->ops[top].life;
     if (writer == life || history->lives[writer].state != OPERATIONS_ACTIVE) {
         return false;
     }
-    while (below != OPERATIONS_NONE &&
-           (history->ops[below].gone != OPERATIONS_NONE || history->ops[below].life == writer)) {
+
+    uint32_t below = top;
+    while (below != OPERATIONS_NONE) {
+        bool survives_rollback = history->ops[below].gone == OPERATIONS_NONE && history->ops[below].life != writer;
+        if (survives_rollback) {
+            break;
+        }
         if (may_match_again(builder, predicate, below)) {
             return true;
         }
@@ -339,7 +373,10 @@ static bool is_whole(struct builder *builder, uint32_t life, const struct schedu
     uint32_t matches = 0, passed = 0;
     for (size_t i = 0; i < history->schedule->row_count; i++) {
         uint32_t row = history->by_id[i];
-        passed += history->schedule->rows[row].table == step->table;
+        if (history->schedule->rows[row].table == step->table) {
+            passed++;
+        }
+
         bool match = operations_match(history, step->predicate, row, current(builder, row)) != OPERATIONS_NO;
         if (is_skipped(builder, life, step, row) && (match || is_missed(builder, life, step->predicate, row))) {
             if (step->skip) {
@@ -347,7 +384,12 @@ static bool is_whole(struct builder *builder, uint32_t life, const struct schedu
             }
             return false;
         }
-        if (match && ++matches == step->limit) {
+        if (!match) {
+            continue;
+        }
+
+        matches++;
+        if (matches == step->limit) {
             if (matches < passed) {
                 omit(builder, life, CAVEAT_LIMITED_SCAN);
             }
@@ -361,18 +403,25 @@ static bool is_whole(struct builder *builder, uint32_t life, const struct schedu
  * early counts only as reads of the rows that it returns. */
 static void scan(struct builder *builder, uint32_t life, const struct schedule_step *step) {
     struct operations *history = builder->history;
-    bool whole = (step->limit == 0 && !step->skip && !step->nowait) || is_whole(builder, life, step);
-    uint32_t obtained = 0;
+    bool may_omit_rows = step->limit > 0 || step->skip || step->nowait;
+    bool whole = !may_omit_rows || is_whole(builder, life, step);
     if (whole) {
         uint32_t op = add(builder, OPERATION_SCAN, life, SCHEDULE_NONE, step->predicate);
         uint32_t index = touch(builder, life, (uint32_t)history->schedule->row_count + step->predicate);
         history->ops[op].touch = index;
     }
+
     builder->visits += history->schedule->row_count;
-    for (size_t i = 0; i < history->schedule->row_count && (step->limit == 0 || obtained < step->limit); i++) {
+    uint32_t obtained = 0;
+    for (size_t i = 0; i < history->schedule->row_count; i++) {
+        if (step->limit > 0 && obtained == step->limit) {
+            break;
+        }
         uint32_t row = history->by_id[i];
         if (operations_match(history, step->predicate, row, current(builder, row)) != OPERATIONS_NO) {
-            obtained += visit(builder, life, step, row);
+            if (visit(builder, life, step, row)) {
+                obtained++;
+            }
         } else if (whole && is_missed(builder, life, step->predicate, row)) {
             uint32_t op = add(builder, OPERATION_MISS, life, row, step->predicate);
             history->ops[op].seen = top_of(builder, row);
@@ -388,8 +437,9 @@ static uint32_t open_life(struct builder *builder, uint32_t txn) {
         if (history->life_count == history->life_capacity) {
             history->lives = mem_vector_grow(history->lives, &history->life_capacity, sizeof *history->lives);
         }
+        builder->attempts[txn]++;
         history->lives[history->life_count] = (struct operations_life){.txn = txn,
-                                                                       .attempt = ++builder->attempts[txn],
+                                                                       .attempt = builder->attempts[txn],
                                                                        .first = OPERATIONS_NONE,
                                                                        .last = OPERATIONS_NONE,
                                                                        .end = OPERATIONS_NONE,
@@ -407,7 +457,7 @@ static void end_life(struct builder *builder, uint32_t life, enum operations_sta
     history->lives[life].state = state;
     builder->lives_now[history->lives[life].txn] = OPERATIONS_NONE;
     if (state == OPERATIONS_ABORTED) {
-        take_back(builder, life, op, 0, true);
+        take_back(builder, life, op, 0);
     }
 }
 
@@ -415,6 +465,7 @@ static void build_step(struct builder *builder, const struct schedule_step *step
     const struct schedule *schedule = builder->history->schedule;
     uint32_t life = open_life(builder, step->txn);
     builder->history->lives[life].last_step = builder->step;
+
     switch (step->kind) {
     case SCHEDULE_BEGIN:
     case SCHEDULE_LOCK_TABLE:
@@ -424,11 +475,12 @@ static void build_step(struct builder *builder, const struct schedule_step *step
     case SCHEDULE_ROLLBACK: end_life(builder, life, OPERATIONS_ABORTED); return;
     case SCHEDULE_ROLLBACK_TO: {
         uint32_t op = add(builder, OPERATION_UNDO, life, SCHEDULE_NONE, SCHEDULE_NONE);
-        take_back(builder, life, op, step->target, false);
+        take_back(builder, life, op, step->target + 1);
         return;
     }
     default: break;
     }
+
     if (step->predicate != SCHEDULE_NONE) {
         scan(builder, life, step);
         return;
@@ -442,20 +494,19 @@ static void build_step(struct builder *builder, const struct schedule_step *step
 
 static int compare_ids(const void *a, const void *b, void *user) {
     const struct schedule_row *rows = user;
-    const struct schedule_row *left = &rows[*(const uint32_t *)a], *right = &rows[*(const uint32_t *)b];
-    return left->id != right->id ? (left->id < right->id ? -1 : 1) : (left > right) - (left < right);
+    const struct schedule_row *left = &rows[*(const uint32_t *)a];
+    const struct schedule_row *right = &rows[*(const uint32_t *)b];
+    if (left->id != right->id) {
+        return left->id < right->id ? -1 : 1;
+    }
+    return (left > right) - (left < right);
 }
 
-/* Sets the initial rows. Without an init line, every row exists with value 0, unless its first change is an insert. */
-static void set_start(struct operations *history) {
+/* Makes each row absent at the start if its first change is an insert. */
+static void remove_inserted_rows(struct operations *history) {
     const struct schedule *schedule = history->schedule;
     bool *changed = mem_new(schedule->row_count, sizeof *changed);
-    for (size_t i = 0; i < schedule->row_count; i++) {
-        history->start[i] = (struct operations_image){
-            .present = schedule->rows[i].present, .known = true, .value = schedule->rows[i].value};
-        history->by_id[i] = (uint32_t)i;
-    }
-    for (size_t i = 0; i < schedule->step_count && !schedule->with_init; i++) {
+    for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
         bool writes = step->kind == SCHEDULE_WRITE || step->kind == SCHEDULE_DELETE || step->kind == SCHEDULE_INSERT;
         if (writes && step->row_count == 1) {
@@ -467,6 +518,20 @@ static void set_start(struct operations *history) {
         }
     }
     mem_free(changed);
+}
+
+/* Sets the initial rows. Without an init line, every row exists with value 0, unless its first change is an insert. */
+static void set_start(struct operations *history) {
+    const struct schedule *schedule = history->schedule;
+    for (size_t i = 0; i < schedule->row_count; i++) {
+        history->start[i] = (struct operations_image){
+            .present = schedule->rows[i].present, .known = true, .value = schedule->rows[i].value};
+        history->by_id[i] = (uint32_t)i;
+    }
+    if (!schedule->with_init) {
+        remove_inserted_rows(history);
+    }
+
     if (schedule->row_count > 0) {
         qsort_r(history->by_id, schedule->row_count, sizeof *history->by_id, compare_ids, schedule->rows);
     }
@@ -502,10 +567,10 @@ static void free_builder(struct builder *builder) {
 bool operations_build(struct operations *history, const struct schedule *schedule) {
     *history = (struct operations){.schedule = schedule};
     struct builder builder = {.history = history};
-    bool ends = false, fits = true;
     history->start = mem_new(schedule->row_count, sizeof *history->start);
     history->by_id = mem_new(schedule->row_count, sizeof *history->by_id);
     set_start(history);
+
     builder.rows = mem_new(schedule->row_count, sizeof *builder.rows);
     builder.lives_now = mem_new(schedule->txn_count, sizeof *builder.lives_now);
     builder.attempts = mem_new(schedule->txn_count, sizeof *builder.attempts);
@@ -516,17 +581,24 @@ bool operations_build(struct operations *history, const struct schedule *schedul
     for (size_t i = 0; i < schedule->txn_count; i++) {
         builder.lives_now[i] = OPERATIONS_NONE;
     }
-    for (size_t i = 0; i < schedule->step_count && fits; i++) {
+
+    bool has_ends = false;
+    for (size_t i = 0; i < schedule->step_count; i++) {
+        const struct schedule_step *step = &schedule->steps[i];
+        has_ends |= step->kind == SCHEDULE_COMMIT || step->kind == SCHEDULE_ROLLBACK;
         builder.step = (uint32_t)i;
-        ends = ends || schedule->steps[i].kind == SCHEDULE_COMMIT || schedule->steps[i].kind == SCHEDULE_ROLLBACK;
-        build_step(&builder, &schedule->steps[i]);
-        fits = history->op_count <= OPERATIONS_MAX && builder.visits <= VISITS_MAX;
+        build_step(&builder, step);
+        if (history->op_count > OPERATIONS_MAX || builder.visits > VISITS_MAX) {
+            free_builder(&builder);
+            return false;
+        }
     }
-    if (fits && !ends) {
+    if (!has_ends) {
         commit_all(&builder);
     }
+
     free_builder(&builder);
-    return fits;
+    return true;
 }
 
 void operations_free(struct operations *history) {
