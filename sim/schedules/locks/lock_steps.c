@@ -57,6 +57,7 @@ static struct lock_claim *claim_of(struct lock_replay *replay, uint32_t row) {
     char key[40];
     int length = snprintf(key, sizeof key, "%" PRIu32 " %" PRIu32 " %" PRIu32, txn, owner->attempt, row);
     uint32_t number = names_add(&replay->keys, key, (size_t)length);
+
     if (number == replay->claims.count) {
         vector_push(&replay->claims, ((struct lock_claim){.txn = txn, .row = row, .parent = SCHEDULE_NONE}));
         if (replay->schedule->rows[row].parent != SCHEDULE_NONE) {
@@ -71,7 +72,9 @@ static struct lock_claim *claim_of(struct lock_replay *replay, uint32_t row) {
 static enum lock_mode mode_of(const struct lock_claim *claim) {
     enum lock_mode joined = MODE_NONE;
     for (enum lock_mode mode = MODE_S; mode < MODE_COUNT; mode++) {
-        joined = claim->held[mode] != NULL ? lock_join(joined, mode) : joined;
+        if (claim->held[mode] != NULL) {
+            joined = lock_join(joined, mode);
+        }
     }
     return joined;
 }
@@ -83,12 +86,19 @@ static struct lock_claim *parent_of(const struct lock_replay *replay, const stru
 static void set_held(struct lock_replay *replay, struct lock_claim *claim, enum lock_mode mode,
                      const struct schedule_step *step) {
     struct lock_claim *parent = parent_of(replay, claim);
-    if (parent != NULL) {
-        parent->children[lock_intention(mode)] -= claim->held[mode] != NULL;
-        parent->children[lock_intention(mode)] += step != NULL;
+    if (claim->held[mode] != NULL) {
+        replay->holders[claim->row][mode]--;
+        if (parent != NULL) {
+            parent->children[lock_intention(mode)]--;
+        }
     }
-    replay->holders[claim->row][mode] -= claim->held[mode] != NULL;
-    replay->holders[claim->row][mode] += step != NULL;
+
+    if (step != NULL) {
+        replay->holders[claim->row][mode]++;
+        if (parent != NULL) {
+            parent->children[lock_intention(mode)]++;
+        }
+    }
     claim->held[mode] = step;
 }
 
@@ -104,6 +114,7 @@ static struct text *offend(struct lock_replay *replay, enum lock_rule rule, cons
     if (replay->verdict->broken_at[rule] != 0) {
         return NULL;
     }
+
     replay->verdict->broken_at[rule] = replay->step->number;
     text_add(reason, "T%" PRId64 " %s %s", replay->schedule->txns[replay->step->txn], verb,
              replay->schedule->rows[row].name);
@@ -116,15 +127,32 @@ static bool blocks(enum lock_mode held, enum lock_mode wanted) {
     return lock_conflict(held, wanted) || (held == MODE_U && wanted == MODE_S);
 }
 
-static void check_conflict(struct lock_replay *replay, const struct lock_claim *claim, enum lock_mode wanted) {
-    bool is_blocked = false;
+static bool is_blocked(const struct lock_replay *replay, const struct lock_claim *claim, enum lock_mode wanted) {
     for (enum lock_mode mode = MODE_S; mode < MODE_COUNT; mode++) {
-        is_blocked |= blocks(mode, wanted) && replay->holders[claim->row][mode] > (claim->held[mode] != NULL ? 1u : 0u);
+        uint32_t own_locks = claim->held[mode] != NULL ? 1 : 0;
+        if (blocks(mode, wanted) && replay->holders[claim->row][mode] > own_locks) {
+            return true;
+        }
     }
-    struct text *reason = is_blocked ? offend(replay, LOCK_RULE_NO_CONFLICT, "locks", claim->row, "while") : NULL;
-    for (const struct lock_claim *other = replay->claims.items; reason != NULL; other++) {
+    return false;
+}
+
+static void check_conflict(struct lock_replay *replay, const struct lock_claim *claim, enum lock_mode wanted) {
+    if (!is_blocked(replay, claim, wanted)) {
+        return;
+    }
+    struct text *reason = offend(replay, LOCK_RULE_NO_CONFLICT, "locks", claim->row, "while");
+    if (reason == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < replay->claims.count; i++) {
+        const struct lock_claim *other = &replay->claims.items[i];
+        if (other == claim || other->row != claim->row) {
+            continue;
+        }
         for (enum lock_mode mode = MODE_COUNT - 1; mode != MODE_NONE; mode--) {
-            if (other != claim && other->row == claim->row && other->held[mode] != NULL && blocks(mode, wanted)) {
+            if (other->held[mode] != NULL && blocks(mode, wanted)) {
                 text_add(reason, " T%" PRId64 " holds %s lock on it", replay->schedule->txns[other->txn],
                          mode_names[mode]);
                 add_step(other->held[mode], reason);
@@ -137,7 +165,11 @@ static void check_conflict(struct lock_replay *replay, const struct lock_claim *
 static void check_parent(struct lock_replay *replay, const struct lock_claim *claim, enum lock_mode wanted) {
     const struct lock_claim *parent = parent_of(replay, claim);
     bool is_announced = parent == NULL || lock_covers(mode_of(parent), lock_intention(wanted));
-    struct text *reason = is_announced ? NULL : offend(replay, LOCK_RULE_HIERARCHY, "locks", claim->row, "without");
+    if (is_announced) {
+        return;
+    }
+
+    struct text *reason = offend(replay, LOCK_RULE_HIERARCHY, "locks", claim->row, "without");
     if (reason != NULL) {
         text_add(reason, " %s on its parent %s", lock_intention(wanted) == MODE_IS ? "a lock" : "IX, SIX or X",
                  replay->schedule->rows[parent->row].name);
@@ -148,6 +180,7 @@ static void check_phase(struct lock_replay *replay, struct lock_owner *owner, co
     if (owner->first_release == NULL) {
         return;
     }
+
     struct text *reason = offend(replay, LOCK_RULE_TWO_PHASE, "locks", claim->row, "after it has released a lock");
     if (reason != NULL) {
         add_step(owner->first_release, reason);
@@ -167,6 +200,7 @@ static void acquire(struct lock_replay *replay, struct lock_claim *claim, enum l
     } else if (replay->step->lock == SCHEDULE_UPGRADE && mode_of(claim) == MODE_NONE) {
         offend(replay, LOCK_RULE_WELL_FORMED, "upgrades", claim->row, "without holding a lock on it");
     }
+
     check_conflict(replay, claim, mode);
     check_parent(replay, claim, mode);
     check_phase(replay, owner, claim);
@@ -181,8 +215,12 @@ static void release(struct lock_replay *replay, struct lock_claim *claim, unsign
         if (claim->held[mode] == NULL || (modes & 1u << mode) == 0) {
             continue;
         }
+
         set_held(replay, claim, mode, NULL);
-        owner->first_release = owner->first_release != NULL ? owner->first_release : replay->step;
+        if (owner->first_release == NULL) {
+            owner->first_release = replay->step;
+        }
+
         if (!owner->has_ended) {
             offend(replay, LOCK_RULE_RIGOROUS, "releases its lock on", claim->row, "before it ends");
             owner->has_released[LOCK_RULE_RIGOROUS] = true;
@@ -194,24 +232,51 @@ static void release(struct lock_replay *replay, struct lock_claim *claim, unsign
     }
 }
 
+/* Returns the words for the lock that an unlock or a downgrade lacks, or NULL if the lock is held. */
+static const char *missing_lock(const struct lock_claim *claim, enum schedule_lock lock) {
+    switch (lock) {
+    case SCHEDULE_RELEASE: return mode_of(claim) == MODE_NONE ? "without holding a lock on it" : NULL;
+    case SCHEDULE_RELEASE_SHARED: return claim->held[MODE_S] == NULL ? "without holding a shared lock on it" : NULL;
+    default: return claim->held[MODE_X] == NULL ? "without holding an exclusive lock on it" : NULL;
+    }
+}
+
+/* Returns the bit set of the modes that an unlock or a downgrade releases. */
+static unsigned released_modes(const struct lock_claim *claim, const struct schedule_step *step) {
+    const unsigned shared = 1u << MODE_S;
+    const unsigned all = ~0u;
+    if (step->lock == SCHEDULE_RELEASE_SHARED) {
+        return shared;
+    }
+
+    /* After an upgrade, wu1(x) also releases the shared lock, unless ru1(x) follows. */
+    bool releases_shared_later = step->lock == SCHEDULE_RELEASE_EXCLUSIVE && claim->last_shared_release > step->number;
+    if (step->lock == SCHEDULE_DOWNGRADE || releases_shared_later) {
+        return all & ~shared;
+    }
+    return all;
+}
+
 static void unlock(struct lock_replay *replay, struct lock_claim *claim) {
     enum schedule_lock lock = (enum schedule_lock)replay->step->lock;
-    enum lock_mode named = lock == SCHEDULE_RELEASE_SHARED ? MODE_S : MODE_X;
-    if (lock == SCHEDULE_RELEASE ? mode_of(claim) == MODE_NONE : claim->held[named] == NULL) {
-        offend(replay, LOCK_RULE_WELL_FORMED, lock == SCHEDULE_DOWNGRADE ? "downgrades" : "unlocks", claim->row,
-               lock == SCHEDULE_RELEASE ? "without holding a lock on it"
-               : named == MODE_S        ? "without holding a shared lock on it"
-                                        : "without holding an exclusive lock on it");
+    const char *missing = missing_lock(claim, lock);
+    if (missing != NULL) {
+        const char *verb = lock == SCHEDULE_DOWNGRADE ? "downgrades" : "unlocks";
+        offend(replay, LOCK_RULE_WELL_FORMED, verb, claim->row, missing);
         return;
     }
-    /* After an upgrade, wu1(x) also releases the shared lock, unless ru1(x) follows. */
-    bool keeps_shared = lock == SCHEDULE_DOWNGRADE ||
-                        (lock == SCHEDULE_RELEASE_EXCLUSIVE && claim->last_shared_release > replay->step->number);
-    release(replay, claim, named == MODE_S ? 1u << MODE_S : keeps_shared ? ~(1u << MODE_S) : ~0u);
+
+    release(replay, claim, released_modes(claim, replay->step));
     if (lock == SCHEDULE_DOWNGRADE) {
         set_held(replay, claim, MODE_S, replay->step);
     }
-    enum lock_mode needed = claim->children[MODE_IX] > 0 ? MODE_IX : claim->children[MODE_IS] > 0 ? MODE_IS : MODE_NONE;
+
+    enum lock_mode needed = MODE_NONE;
+    if (claim->children[MODE_IX] > 0) {
+        needed = MODE_IX;
+    } else if (claim->children[MODE_IS] > 0) {
+        needed = MODE_IS;
+    }
     if (!lock_covers(mode_of(claim), needed)) {
         offend(replay, LOCK_RULE_HIERARCHY, "releases its lock on", claim->row, "before it unlocks the children");
     }
@@ -223,12 +288,14 @@ static void check_access(struct lock_replay *replay, uint32_t row, bool writes) 
     for (const struct lock_claim *claim = claim_of(replay, row); claim != NULL; claim = parent_of(replay, claim)) {
         mode = lock_join(mode, mode_of(claim));
     }
+
     if (writes && mode != MODE_X) {
         offend(replay, LOCK_RULE_WELL_FORMED, "writes", row, "without an exclusive lock on it");
     } else if (lock_direct(mode) == MODE_NONE) {
         offend(replay, LOCK_RULE_WELL_FORMED, "reads", row,
                mode == MODE_NONE ? "without a lock on it" : "with only an intention lock");
     }
+
     for (int rule = LOCK_RULE_STRICT; rule < LOCK_RULES; rule++) {
         replay->works_after_release[rule] |= replay->owners[replay->step->txn].has_released[rule];
     }
@@ -251,17 +318,23 @@ static void note_release(struct lock_replay *replay, uint32_t row) {
     if (step->lock >= SCHEDULE_RELEASE) {
         struct lock_claim *claim = claim_of(replay, row);
         claim->last_release = step->number;
-        claim->last_shared_release = step->lock == SCHEDULE_RELEASE_SHARED ? step->number : claim->last_shared_release;
+        if (step->lock == SCHEDULE_RELEASE_SHARED) {
+            claim->last_shared_release = step->number;
+        }
     }
 }
 
-/* Releases the owner's locks that no later step unlocks. */
-static void release_rest(struct lock_replay *replay, struct lock_owner *owner, bool all) {
+/* An end releases the owner's locks that no later step unlocks. A restart releases all its locks. */
+static void release_rest(struct lock_replay *replay, struct lock_owner *owner) {
+    bool restarts = replay->step->kind == SCHEDULE_BEGIN;
     for (size_t i = 0; i < owner->claims.count; i++) {
         CHECK(replay->claims.items != NULL);
         struct lock_claim *claim = &replay->claims.items[owner->claims.items[i]];
-        for (enum lock_mode mode = MODE_S; mode < MODE_COUNT && (all || claim->last_release < replay->step->number);
-             mode++) {
+        bool is_unlocked_later = claim->last_release >= replay->step->number;
+        if (is_unlocked_later && !restarts) {
+            continue;
+        }
+        for (enum lock_mode mode = MODE_S; mode < MODE_COUNT; mode++) {
             set_held(replay, claim, mode, NULL);
         }
     }
@@ -272,17 +345,24 @@ static void visit_rows(struct lock_replay *replay, void (*visit)(struct lock_rep
     const struct schedule *schedule = replay->schedule;
     struct schedule_cursor cursor = {0};
     replay->owners = mem_new(schedule->txn_count, sizeof *replay->owners);
-    while ((replay->step = schedule_next_step(schedule, &cursor)) != NULL) {
-        const struct schedule_step *step = replay->step;
+    for (;;) {
+        const struct schedule_step *step = schedule_next_step(schedule, &cursor);
+        replay->step = step;
+        if (step == NULL) {
+            break;
+        }
+
         struct lock_owner *owner = &replay->owners[step->txn];
         if (step->kind == SCHEDULE_BEGIN && owner->has_ended) {
-            release_rest(replay, owner, true);
+            release_rest(replay, owner);
             vector_free(&owner->claims);
             *owner = (struct lock_owner){.attempt = owner->attempt + 1, .is_listed = owner->is_listed};
         } else if (step->kind == SCHEDULE_COMMIT || step->kind == SCHEDULE_ROLLBACK) {
-            owner->has_ended = replay->has_ends = true;
-            release_rest(replay, owner, false);
+            owner->has_ended = true;
+            replay->has_ends = true;
+            release_rest(replay, owner);
         }
+
         if (step->value.form == SCHEDULE_INSIDE && visit == replay_row) {
             check_access(replay, step->value.row, false);
         }
@@ -290,6 +370,7 @@ static void visit_rows(struct lock_replay *replay, void (*visit)(struct lock_rep
             visit(replay, schedule->row_list[step->first_row + i]);
         }
     }
+
     for (size_t i = 0; i < schedule->txn_count; i++) {
         vector_free(&replay->owners[i].claims);
     }
@@ -306,6 +387,26 @@ static void inherit(struct lock_verdict *verdict, enum lock_rule rule, enum lock
     }
 }
 
+/* Names the first lock that is still held when the schedule ends. */
+static void add_assumed_unlock(const struct lock_replay *replay, struct text *out) {
+    for (size_t i = 0; i < replay->claims.count; i++) {
+        const struct lock_claim *claim = &replay->claims.items[i];
+        if (mode_of(claim) != MODE_NONE) {
+            text_add(out, "assuming that T%" PRId64 " unlocks %s later: ", replay->schedule->txns[claim->txn],
+                     replay->schedule->rows[claim->row].name);
+            return;
+        }
+    }
+}
+
+static bool holds_with_early_commits(const struct lock_replay *replay, int rule) {
+    if (rule != LOCK_RULE_STRICT && rule != LOCK_RULE_RIGOROUS) {
+        return false;
+    }
+    bool is_two_phase = replay->verdict->broken_at[LOCK_RULE_TWO_PHASE] == 0;
+    return is_two_phase && !replay->has_ends && !replay->works_after_release[rule];
+}
+
 static void explain(const struct lock_replay *replay) {
     static const char *const kept[LOCK_RULES] = {
         "each read and write has its lock, and only held locks are released",
@@ -315,27 +416,22 @@ static void explain(const struct lock_replay *replay) {
         "no transaction releases an exclusive lock before it ends",
         "no transaction releases a lock before it ends",
         "each lock is announced on its parent, and children are unlocked first"};
+
     struct lock_verdict *verdict = replay->verdict;
-    for (size_t i = 0; i < replay->claims.count && verdict->broken_at[LOCK_RULE_WELL_FORMED] == 0; i++) {
-        const struct lock_claim *claim = &replay->claims.items[i];
-        if (mode_of(claim) != MODE_NONE) {
-            text_add(&verdict->reasons[LOCK_RULE_LEGAL],
-                     "assuming that T%" PRId64 " unlocks %s later: ", replay->schedule->txns[claim->txn],
-                     replay->schedule->rows[claim->row].name);
-            break;
-        }
+    if (verdict->broken_at[LOCK_RULE_WELL_FORMED] == 0) {
+        add_assumed_unlock(replay, &verdict->reasons[LOCK_RULE_LEGAL]);
     }
     inherit(verdict, LOCK_RULE_LEGAL, LOCK_RULE_WELL_FORMED);
     inherit(verdict, LOCK_RULE_LEGAL, LOCK_RULE_NO_CONFLICT);
     inherit(verdict, LOCK_RULE_STRICT, LOCK_RULE_TWO_PHASE);
     inherit(verdict, LOCK_RULE_RIGOROUS, LOCK_RULE_TWO_PHASE);
+
     for (int rule = 0; rule < LOCK_RULES; rule++) {
         if (rule == LOCK_RULE_HIERARCHY && !replay->schedule->has_tree) {
             text_add(&verdict->reasons[rule], "no `tree' line gives a hierarchy");
         } else if (verdict->broken_at[rule] == 0) {
             text_add(&verdict->reasons[rule], "%s", kept[rule]);
-        } else if ((rule == LOCK_RULE_STRICT || rule == LOCK_RULE_RIGOROUS) && !replay->has_ends &&
-                   !replay->works_after_release[rule] && verdict->broken_at[LOCK_RULE_TWO_PHASE] == 0) {
+        } else if (holds_with_early_commits(replay, rule)) {
             text_add(&verdict->reasons[rule], "; yes if each transaction commits right after its last read or write");
         }
     }
