@@ -22,29 +22,49 @@ void exercise_add_step(struct exercise_step step, struct text *out) {
 
 void exercise_add_steps(const struct exercise *exercise, int count, struct text *out) {
     for (int i = 0; i < count; i++) {
-        text_add_bytes(out, " ", i > 0);
+        if (i > 0) {
+            text_add_bytes(out, " ", 1);
+        }
         exercise_add_step(exercise->steps[i], out);
     }
+}
+
+/* Whether the text begins like (x) or [x]. The items of lock requests are capitals. */
+static bool begins_with_item(const char *at, bool is_request) {
+    if (at[0] != '(' && at[0] != '[') {
+        return false;
+    }
+    char first = is_request ? 'A' : 'a';
+    char last = is_request ? 'Z' : 'z';
+    if (at[1] < first || at[1] > last) {
+        return false;
+    }
+    return at[2] == ')' || at[2] == ']';
 }
 
 size_t exercise_read_step(const char *text, struct exercise_step *step) {
     for (size_t i = 0; i < sizeof spellings / sizeof spellings[0]; i++) {
         size_t length = strlen(spellings[i].name);
-        if (strncmp(text, spellings[i].name, length) != 0 || text[length] < '1' ||
-            text[length] > '0' + EXERCISE_TXNS_MAX) {
+        if (strncmp(text, spellings[i].name, length) != 0) {
             continue;
         }
-        *step = (struct exercise_step){(uint8_t)spellings[i].action, (uint8_t)(text[length] - '0'), 0};
+        int txn = text[length] - '0';
+        if (txn < 1 || txn > EXERCISE_TXNS_MAX) {
+            continue;
+        }
+
+        *step = (struct exercise_step){.action = (uint8_t)spellings[i].action, .txn = (uint8_t)txn};
         const char *at = text + length + 1;
         if (step->action == ACT_COMMIT) {
-            return *at >= '0' && *at <= '9' ? 0 : length + 1;
+            bool has_second_digit = *at >= '0' && *at <= '9';
+            return has_second_digit ? 0 : length + 1;
         }
+
         at += strspn(at, " ");
-        bool is_item =
-            at[0] != '\0' && (step->action >= ACT_S ? at[1] >= 'A' && at[1] <= 'Z' : at[1] >= 'a' && at[1] <= 'z');
-        if ((at[0] == '(' || at[0] == '[') && is_item && (at[2] == ')' || at[2] == ']')) {
+        bool is_request = step->action >= ACT_S;
+        if (begins_with_item(at, is_request)) {
             step->item = at[1];
-            return (size_t)(at + 3 - text);
+            return (size_t)(at - text) + strlen("(x)");
         }
     }
     return 0;

@@ -14,10 +14,12 @@
 #define DIGITS  "0123456789"
 
 struct answer_reader {
+    const struct exercise *exercise;
     struct exercise_answer *answer;
     bool skips_txns;    /* the answer needs no list, so transactions are only part of a sentence */
     bool wants_aborted; /* the question asks for the aborted transactions */
     bool has_requests;  /* the schedule consists of lock requests */
+    bool takes_digits;  /* digits without a T are transactions */
     bool has_arrow;     /* the list of transactions contains an arrow */
     bool is_first;      /* no word has been read on this line */
     bool in_list;       /* the last word belongs to the list of transactions */
@@ -27,12 +29,19 @@ struct answer_reader {
 
 /* Answers are in lower case, but lock requests are written in capitals. */
 static size_t read_step(const struct exercise *exercise, const char *text, struct exercise_step *step) {
+    if (!exercise_has_requests(exercise)) {
+        return exercise_read_step(text, step);
+    }
+
     char capitals[16] = "";
-    for (size_t i = 0; exercise_has_requests(exercise) && i + 1 < sizeof capitals && text[i] != '\0'; i++) {
+    for (size_t i = 0; i + 1 < sizeof capitals && text[i] != '\0'; i++) {
         capitals[i] = (char)toupper((unsigned char)text[i]);
     }
     size_t length = exercise_read_step(capitals, step);
-    return length > 0 ? length : exercise_read_step(text, step);
+    if (length > 0) {
+        return length;
+    }
+    return exercise_read_step(text, step);
 }
 
 static void take_txn(struct answer_reader *reader, int txn) {
@@ -40,10 +49,12 @@ static void take_txn(struct answer_reader *reader, int txn) {
     if (reader->skips_txns) {
         return;
     }
+
+    bool is_repeat = txns->count > 0 && txns->items[txns->count - 1] == txn; /* T1 -> T2, T2 -> T1 names T2 once */
     if (txns->count > 0 && !reader->in_list) {
         reader->answer->doubt = "it has more than one list of transactions";
-    } else if (txns->count < EXERCISE_STEPS_MAX && (txns->count == 0 || txns->items[txns->count - 1] != txn)) {
-        txns->items[txns->count++] = txn; /* T1 -> T2, T2 -> T1 names T2 once */
+    } else if (txns->count < EXERCISE_STEPS_MAX && !is_repeat) {
+        txns->items[txns->count++] = txn;
     }
     reader->in_list = true;
 }
@@ -62,52 +73,112 @@ static size_t take_digits(struct answer_reader *reader, const char *at) {
     return length > 0 ? length : 1;
 }
 
+/* Takes a word that bears on the yes or no. Returns false for any other word. */
+static bool take_verdict(struct answer_reader *reader, const char *word, size_t length, bool follows_negation) {
+    struct exercise_answer *answer = reader->answer;
+    bool is_short_yes = reader->is_first && exercise_is_among(word, length, WORDS("y"));
+    bool is_short_no = reader->is_first && exercise_is_among(word, length, WORDS("n"));
+    bool is_negation = exercise_is_among(word, length, WORDS("no", "not")) && word[length] == ' ';
+    bool opens_answer = reader->is_first && strncmp(word, "no cycle", strlen("no cycle")) != 0;
+    bool names_fault = exercise_is_among(word, length,
+                                         WORDS("abort", "aborts", "conflict", "conflicts", "rollback", "rollbacks",
+                                               "wait", "waits", "one", "rule", "step", "steps", "transaction",
+                                               "transactions", "violation", "violations"));
+
+    if (is_short_yes || exercise_is_among(word, length, WORDS("yes", "true"))) {
+        answer->says_yes = true;
+    } else if (is_negation && !opens_answer) {
+        reader->denies = true;
+        reader->was_negation = true;
+    } else if (is_short_no || exercise_is_among(word, length, WORDS("no", "not", "false"))) {
+        answer->says_no = true;
+        reader->was_negation = true;
+    } else if (exercise_is_among(word, length, WORDS("cycle"))) {
+        answer->says_cycle |= !follows_negation;
+        answer->says_no_cycle |= follows_negation && !answer->says_no;
+    } else if (exercise_is_among(word, length, WORDS("deadlock", "deadlocked"))) {
+        answer->says_cycle |= !follows_negation;
+    } else if (exercise_is_among(word, length, WORDS("isn", "non"))) {
+        reader->denies = true;
+    } else if (follows_negation && names_fault) {
+        answer->denies_fault = true;
+    } else {
+        return false;
+    }
+    return true;
+}
+
+/* Returns why the word makes the evidence before it unclear, or NULL. */
+static const char *doubt_of_word(const struct answer_reader *reader, const char *word, size_t length) {
+    const struct exercise_answer *answer = reader->answer;
+    bool lists_aborted = reader->in_list && reader->wants_aborted;
+    if (lists_aborted && exercise_is_among(word, length, WORDS("commit", "commits", "committed"))) {
+        return "it may list the transactions that commit";
+    }
+    bool has_listed_victims = reader->has_requests && answer->txns.count > 0;
+    if (has_listed_victims && exercise_is_among(word, length, WORDS("wait", "waits", "wounds", "commit"))) {
+        return "it may list transactions that do not abort";
+    }
+
+    if (reader->in_list) {
+        bool is_negative = answer->says_no || reader->denies;
+        if (is_negative && exercise_is_among(word, length, WORDS("waits"))) {
+            return "it may list waits instead of commits";
+        }
+        bool puts_later_first = answer->txns.count > 1 && exercise_is_among(word, length, WORDS("first"));
+        if (puts_later_first || exercise_is_among(word, length, WORDS("after", "leftarrow", "gets"))) {
+            return "its transactions may be in reverse order";
+        }
+    }
+
+    if (has_evidence(answer) && exercise_is_among(word, length, WORDS("or"))) {
+        return "it offers alternatives";
+    }
+    return NULL;
+}
+
+/* Notes whether the word makes the list of transactions a set or a sequence, and whether it ends the list. */
+static void follow_list(struct answer_reader *reader, const char *word, size_t length) {
+    struct exercise_answer *answer = reader->answer;
+    if (exercise_is_among(word, length,
+                          WORDS("between", "among", "involving", "involves", "containing", "contains", "set"))) {
+        answer->is_unordered = true;
+    }
+    if (!reader->in_list) {
+        return;
+    }
+
+    bool describes_members = !reader->has_arrow && exercise_is_among(word, length, WORDS("form", "are"));
+    if (describes_members || exercise_is_among(word, length, WORDS("and"))) {
+        answer->is_unordered = true;
+    } else if (exercise_is_among(word, length, WORDS("then", "before", "to", "rightarrow", "waits"))) {
+        answer->is_unordered = false;
+    }
+    reader->in_list = exercise_is_among(word, length,
+                                        WORDS("and", "then", "before", "first", "followed", "by", "finally", "commits",
+                                              "to", "rightarrow", "waits", "for", "rw", "wr", "ww"));
+}
+
 /* Returns false if the rest of the line is an explanation. */
 static bool take_word(struct answer_reader *reader, const char *word, size_t length) {
     struct exercise_answer *answer = reader->answer;
-    bool was_negation = reader->was_negation;
+    if (exercise_is_among(word, length, WORDS("t"))) { /* as in T 1 */
+        return true;
+    }
+
+    bool follows_negation = reader->was_negation;
     reader->was_negation = false;
-    if (exercise_is_among(word, length, " because since as ")) {
+    if (exercise_is_among(word, length, WORDS("because", "since", "as"))) {
         return !has_evidence(answer) && !answer->says_yes;
     }
-    if (exercise_is_among(word, length, " yes true ") || (reader->is_first && exercise_is_among(word, length, " y "))) {
-        answer->says_yes = true;
-    } else if (exercise_is_among(word, length, " no not ") && word[length] == ' ' &&
-               (!reader->is_first || strncmp(word, "no cycle", strlen("no cycle")) == 0)) {
-        reader->denies = reader->was_negation = true;
-    } else if (exercise_is_among(word, length, " no not false ") ||
-               (reader->is_first && exercise_is_among(word, length, " n "))) {
-        answer->says_no = reader->was_negation = true;
-    } else if (exercise_is_among(word, length, " cycle deadlock deadlocked ")) {
-        answer->says_cycle |= !was_negation;
-        answer->says_no_cycle |= was_negation && word[0] == 'c' && !answer->says_no;
-    } else if (exercise_is_among(word, length, " isn non ")) {
-        reader->denies = true;
-    } else if (was_negation &&
-               exercise_is_among(word, length,
-                                 " abort aborts conflict conflicts rollback rollbacks wait waits one rule step steps "
-                                 "transaction transactions violation violations ")) {
-        answer->denies_fault = true;
-    } else if (reader->in_list && reader->wants_aborted &&
-               exercise_is_among(word, length, " commit commits committed ")) {
-        answer->doubt = "it may list the transactions that commit";
-    } else if (reader->has_requests && answer->txns.count > 0 &&
-               exercise_is_among(word, length, " wait waits wounds commit ")) {
-        answer->doubt = "it may list transactions that do not abort";
-    } else if (reader->in_list && (answer->says_no || reader->denies) && exercise_is_among(word, length, " waits ")) {
-        answer->doubt = "it may list waits instead of commits";
-    } else if (reader->in_list && (exercise_is_among(word, length, " after leftarrow gets ") ||
-                                   (answer->txns.count > 1 && exercise_is_among(word, length, " first ")))) {
-        answer->doubt = "its transactions may be in reverse order";
-    } else if (exercise_is_among(word, length, " or ") && has_evidence(answer)) {
-        answer->doubt = "it offers alternatives";
+
+    if (!take_verdict(reader, word, length, follows_negation)) {
+        const char *doubt = doubt_of_word(reader, word, length);
+        if (doubt != NULL) {
+            answer->doubt = doubt;
+        }
     }
-    answer->is_unordered |=
-        exercise_is_among(word, length, " between among involving involves containing contains set ") ||
-        (reader->in_list && exercise_is_among(word, length, reader->has_arrow ? " and " : " and form are "));
-    answer->is_unordered &= !reader->in_list || !exercise_is_among(word, length, " then before to rightarrow waits ");
-    reader->in_list &= exercise_is_among(
-        word, length, " and then before first followed by finally commits to rightarrow waits for rw wr ww ");
+    follow_list(reader, word, length);
     return true;
 }
 
@@ -115,75 +186,143 @@ static bool take_word(struct answer_reader *reader, const char *word, size_t len
 static bool has_only_bare_numbers(const struct exercise *exercise, const char *line) {
     struct exercise_step step;
     for (const char *at = line; *at != '\0'; at++) {
-        if ((at[0] == 't' && at[1] >= '0' && at[1] <= '9') || read_step(exercise, at, &step) > 0) {
+        if (exercise_begins_with_txn(at) || read_step(exercise, at, &step) > 0) {
             return false;
         }
     }
     return true;
 }
 
-/* Returns the step that words such as "step 4" name, or NULL. */
-static const struct exercise_step *numbered_step(const struct exercise *exercise, const char *at) {
-    long number = strncmp(at, "step", strlen("step")) == 0 && strchr(" \t", at[strlen("step")]) != NULL
-                      ? strtol(at + strlen("step"), NULL, 10)
-                      : 0;
-    return number >= 1 && number <= exercise->count ? &exercise->steps[number - 1] : NULL;
+/* Takes words such as "step 4". Returns their length, or 0. */
+static size_t take_numbered_step(struct answer_reader *reader, const char *at) {
+    size_t length = strlen("step");
+    if (strncmp(at, "step", length) != 0) {
+        return 0;
+    }
+    size_t blanks = strspn(at + length, " \t");
+    long number = strtol(at + length, NULL, 10);
+    if (blanks == 0 || number < 1 || number > reader->exercise->count) {
+        return 0;
+    }
+
+    reader->answer->has_step = true;
+    reader->answer->step = reader->exercise->steps[number - 1];
+    length += blanks;
+    return length + strspn(at + length, DIGITS);
+}
+
+/* Takes a step or a transaction. Returns its length, or 0. */
+static size_t take_evidence(struct answer_reader *reader, const char *at) {
+    enum { TXN_DIGITS_MAX = 3 };
+    struct exercise_answer *answer = reader->answer;
+    bool wants_step = exercise_questions[reader->exercise->kind].if_no == EVIDENCE_STEP;
+
+    struct exercise_step step;
+    size_t length = read_step(reader->exercise, at, &step);
+    if (length > 0) {
+        if (wants_step && !answer->says_yes) {
+            if (answer->has_step) {
+                answer->has_more_steps = true;
+            } else {
+                answer->has_step = true;
+                answer->step = step;
+            }
+        } else if (step.action == ACT_COMMIT) {
+            take_txn(reader, step.txn);
+        }
+        return length;
+    }
+
+    if (exercise_begins_with_txn(at)) {
+        size_t digits = strspn(at + 1, DIGITS);
+        int txn = 0; /* no schedule has a T0 */
+        if (digits <= TXN_DIGITS_MAX) {
+            txn = (int)strtol(at + 1, NULL, 10);
+        }
+        take_txn(reader, txn);
+        return 1 + digits;
+    }
+    if (reader->takes_digits && strspn(at, DIGITS) > 0) {
+        return take_digits(reader, at);
+    }
+    if (wants_step && !has_evidence(answer)) {
+        return take_numbered_step(reader, at);
+    }
+    return 0;
+}
+
+/* Takes a character that belongs to no word. */
+static void take_sign(struct answer_reader *reader, const char *at) {
+    bool is_left_arrow = strncmp(at, "<-", 2) == 0 && at[2] != '>';
+    if (reader->in_list && is_left_arrow) {
+        reader->answer->doubt = "its transactions may be in reverse order";
+    } else if (reader->in_list && *at == '>') {
+        reader->answer->is_unordered = false;
+        reader->has_arrow = true;
+    } else if (!reader->in_list && *at == '{') {
+        reader->answer->is_unordered = true;
+    }
+
+    if (*at != ' ') {
+        reader->was_negation = false;
+    }
+}
+
+/* Whether a new sentence, or a bracket that begins with no evidence, follows the list of transactions. */
+static bool begins_remark(const struct answer_reader *reader, const char *at) {
+    if (reader->answer->txns.count < 2) {
+        return false;
+    }
+    if (at[0] == '(') {
+        struct exercise_step step;
+        return at[1] != 't' && read_step(reader->exercise, at + 1, &step) == 0;
+    }
+    return at[0] == '.' && at[1] == ' ';
+}
+
+static bool needs_no_list(const struct exercise_question *question, const struct exercise_answer *answer) {
+    if (question->if_no == EVIDENCE_STEP) {
+        return answer->says_no || question->if_yes == EVIDENCE_NONE;
+    }
+    return answer->says_yes && question->if_yes == EVIDENCE_NONE;
 }
 
 /* Returns the remark that follows the evidence, or an empty string. */
 static const char *read_words(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
     const struct exercise_question *question = &exercise_questions[exercise->kind];
-    struct answer_reader reader = {.answer = answer,
+    struct answer_reader reader = {.exercise = exercise,
+                                   .answer = answer,
                                    .wants_aborted = question->if_no == EVIDENCE_ABORTED,
                                    .has_requests = exercise_has_requests(exercise),
+                                   .takes_digits = has_only_bare_numbers(exercise, line),
                                    .is_first = true};
-    bool takes_digits = has_only_bare_numbers(exercise, line);
+
     const char *remark = "";
     for (const char *at = line; *at != '\0';) {
-        struct exercise_step step;
-        size_t length = read_step(exercise, at, &step), letters = strspn(at, LETTERS), digits = strspn(at, DIGITS);
-        reader.skips_txns = question->if_no == EVIDENCE_STEP ? answer->says_no || question->if_yes == EVIDENCE_NONE
-                                                             : answer->says_yes && question->if_yes == EVIDENCE_NONE;
-        if (length > 0) {
-            if (question->if_no == EVIDENCE_STEP && !answer->says_yes) {
-                answer->has_more_steps = answer->has_step;
-                answer->step = answer->has_step ? answer->step : step;
-                answer->has_step = true;
-            } else if (step.action == ACT_COMMIT) {
-                take_txn(&reader, step.txn);
-            }
-        } else if (question->if_no == EVIDENCE_STEP && !has_evidence(answer) && numbered_step(exercise, at) != NULL) {
-            answer->has_step = true;
-            answer->step = *numbered_step(exercise, at);
-            length = strlen("step") + strspn(at + strlen("step"), " \t");
-            length += strspn(at + length, DIGITS);
-        } else if (at[0] == 't' && at[1] >= '0' && at[1] <= '9') {
-            length = 1 + strspn(at + 1, DIGITS);
-            take_txn(&reader, length > 4 ? 0 : (int)strtol(at + 1, NULL, 10));
+        reader.skips_txns = needs_no_list(question, answer);
+        size_t evidence = take_evidence(&reader, at);
+        size_t letters = strspn(at, LETTERS);
+        if (evidence > 0) {
+            reader.is_first = false;
+            at += evidence;
         } else if (letters > 0) {
-            length = letters;
-            if (!exercise_is_among(at, length, " t ") && !take_word(&reader, at, length)) {
+            if (!take_word(&reader, at, letters)) {
                 break;
             }
-        } else if (digits > 0 && takes_digits) {
-            length = take_digits(&reader, at);
-        } else if (reader.in_list && strncmp(at, "<-", 2) == 0 && at[2] != '>') {
-            answer->doubt = "its transactions may be in reverse order";
-        } else if (reader.in_list && at[0] == '>') {
-            answer->is_unordered = false;
-            reader.has_arrow = true;
-        } else if (at[0] == '{' && !reader.in_list) {
-            answer->is_unordered = true;
-        } else if (answer->txns.count > 1 && (at[0] == '(' || (at[0] == '.' && at[1] == ' ')) && at[1] != 't' &&
-                   read_step(exercise, at + 1, &step) == 0) {
+            reader.is_first = false;
+            at += letters;
+        } else if (begins_remark(&reader, at)) {
             remark = at;
             break;
+        } else {
+            take_sign(&reader, at);
+            at++;
         }
-        reader.was_negation &= length > 0 || *at == ' ';
-        reader.is_first &= length == 0;
-        at += length > 0 ? length : 1;
     }
-    answer->says_no |= reader.denies && !answer->says_yes;
+
+    if (reader.denies && !answer->says_yes) {
+        answer->says_no = true;
+    }
     return remark;
 }
 
@@ -197,10 +336,14 @@ static bool is_complete(const struct exercise *exercise, const struct exercise_a
 
 /* Reads one line of an answer. Only the later_ fields record the text that follows a complete answer. */
 static void read_line(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
-    if (!is_complete(exercise, answer) && exercise_fates_read(exercise, line, answer)) {
-        return;
+    const char *remark = line;
+    if (!is_complete(exercise, answer)) {
+        if (exercise_fates_read(exercise, line, answer)) {
+            return;
+        }
+        remark = read_words(exercise, line, answer);
     }
-    const char *remark = is_complete(exercise, answer) ? line : read_words(exercise, line, answer);
+
     while (*remark != '\0') {
         struct exercise_answer later = {0};
         remark = read_words(exercise, remark, &later);
@@ -226,13 +369,19 @@ static bool is_date(const char *at) {
 static const char *after_number(const char *line, long *number) {
     const char *at = line + strspn(line, " \t\"'|-+#([{,;>");
     size_t letters = strspn(at, LETTERS);
-    if (letters > 0 && !exercise_is_among(at, letters, " exercise ex e question q answer a problem task nr ")) {
+    if (letters > 0 &&
+        !exercise_is_among(at, letters,
+                           WORDS("exercise", "ex", "e", "question", "q", "answer", "a", "problem", "task", "nr"))) {
         return NULL;
     }
+
     at += letters;
     at += strspn(at, " .#");
     size_t length = exercise_read_number(at, number);
-    return length > 0 && !is_date(at + length) ? at + length : NULL;
+    if (length == 0 || is_date(at + length)) {
+        return NULL;
+    }
+    return at + length;
 }
 
 static bool looks_like_answer(const struct exercise *exercise, const char *line) {
@@ -242,10 +391,14 @@ static bool looks_like_answer(const struct exercise *exercise, const char *line)
         return true;
     }
     read_words(exercise, line, &answer);
+    if (is_empty(&answer)) {
+        return false;
+    }
+
     struct exercise_step step;
-    return !is_empty(&answer) &&
-           (exercise_is_among(line, strspn(line, LETTERS), " yes no not y n true false t cycle ") ||
-            read_step(exercise, line, &step) > 0);
+    return exercise_is_among(line, strspn(line, LETTERS),
+                             WORDS("yes", "no", "not", "y", "n", "true", "false", "t", "cycle")) ||
+           read_step(exercise, line, &step) > 0;
 }
 
 struct answer_lines {
@@ -258,11 +411,18 @@ static bool read_in_order(const struct exercise_sheet *sheet, const struct answe
                           struct exercise_answer *answers) {
     size_t found = 0;
     for (size_t i = 0; i < lines->count; i++) {
-        if (looks_like_answer(&sheet->items[found < sheet->count ? found : 0], lines->items[i]) &&
-            found++ < sheet->count) {
-            answers[found - 1] = (struct exercise_answer){.line = (int)i + 1};
-            read_line(&sheet->items[found - 1], lines->items[i], &answers[found - 1]);
+        bool is_surplus = found == sheet->count;
+        const struct exercise *exercise = is_surplus ? &sheet->items[0] : &sheet->items[found];
+        if (!looks_like_answer(exercise, lines->items[i])) {
+            continue;
         }
+        if (is_surplus) {
+            return false;
+        }
+
+        answers[found] = (struct exercise_answer){.line = (int)i + 1};
+        read_line(exercise, lines->items[i], &answers[found]);
+        found++;
     }
     return found == sheet->count;
 }
@@ -288,11 +448,13 @@ static struct exercise_answer read_answer(const struct exercise *exercise, const
     struct exercise_answer answer = {.line = (int)first + 1};
     read_line(exercise, rest, &answer);
     bool has_words = has_content(rest);
+
     long number;
     for (size_t i = first + 1; i < lines->count && after_number(lines->items[i], &number) == NULL; i++) {
         read_line(exercise, lines->items[i], &answer);
         has_words |= has_content(lines->items[i]);
     }
+
     if (is_empty(&answer) && !has_words) {
         answer.line = 0;
     }
@@ -306,7 +468,11 @@ static void note_stray(const struct exercise_sheet *sheet, const char *source, c
     for (size_t k = 0; k < sheet->count; k++) {
         is_missing |= answers[k].line == 0;
     }
-    for (size_t i = 0; is_missing && i < lines->count; i++) {
+    if (!is_missing) {
+        return;
+    }
+
+    for (size_t i = 0; i < lines->count; i++) {
         struct exercise_answer answer = {0};
         long number;
         read_words(&sheet->items[0], lines->items[i], &answer);
@@ -324,6 +490,7 @@ bool exercise_answers_read(const struct exercise_sheet *sheet, const char *sourc
     for (char *rest = plain; rest != NULL;) {
         vector_push(&lines, strsep(&rest, "\n"));
     }
+
     bool found = false;
     for (size_t i = 0; i < lines.count; i++) {
         long number;
@@ -335,7 +502,10 @@ bool exercise_answers_read(const struct exercise_sheet *sheet, const char *sourc
         while (k < sheet->count && sheet->items[k].number != number) {
             k++;
         }
-        struct exercise_answer answer = read_answer(&sheet->items[k < sheet->count ? k : 0], &lines, i, rest);
+
+        /* An answer with an unknown number is read like an answer to the first exercise. */
+        const struct exercise *exercise = k < sheet->count ? &sheet->items[k] : &sheet->items[0];
+        struct exercise_answer answer = read_answer(exercise, &lines, i, rest);
         if (k == sheet->count) {
             if (answer.says_yes || answer.says_no) {
                 text_add(notes, "%s:%zu: the sheet has no exercise %ld\n", source, i + 1, number);
@@ -347,13 +517,17 @@ bool exercise_answers_read(const struct exercise_sheet *sheet, const char *sourc
             answers[k].doubt = "a later line has another answer with this number";
         }
     }
-    found = found || read_in_order(sheet, &lines, answers);
+    if (!found) {
+        found = read_in_order(sheet, &lines, answers);
+    }
+
     if (found) {
         note_stray(sheet, source, &lines, answers, notes);
     } else {
         text_add(notes, "%s:1: found no answers. Begin each with the number of its exercise, as in `1. yes T2 T1'\n",
                  source);
     }
+
     vector_free(&lines);
     mem_free(plain);
     return found;

@@ -15,6 +15,7 @@
  *
  * Most random moves of lock steps cause a lock conflict. So half of the draws of a no insist on a late lock. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/digest.h"
 #include "sim/core/base/random/random.h"
@@ -36,7 +37,8 @@ struct drawing {
     struct stream stream;
     VECTOR(uint64_t) shapes; /* the hashes (shape_of) of the exercises so far */
     bool wants_yes, wants_long_cycle, wants_late_lock;
-    int first_item; /* rotates the names of the items */
+    int cards, yes_cards; /* what is left of the deck of answers */
+    int first_item;       /* rotates the names of the items */
 };
 
 static int below(struct drawing *drawing, int bound) { return (int)stream_below(&drawing->stream, (uint64_t)bound); }
@@ -55,41 +57,75 @@ static bool has(const struct exercise *exercise, enum exercise_action action, in
  * begins with the item of the next place, and ends with a write of its own item. For write skew, a transaction writes
  * only its own item, so that all commit. No transaction accesses an item after it has written it. */
 static void draw_accesses(struct drawing *drawing, struct exercise *program, int txn, int count, int place, int ring) {
-    int items = drawing->request->txns + (drawing->request->accesses > 3 * drawing->request->txns);
+    int items = drawing->request->txns;
+    if (drawing->request->accesses > 3 * drawing->request->txns) {
+        items++;
+    }
     bool requests = exercise_has_requests(program);
-    enum exercise_action read = requests ? ACT_S : ACT_READ, write = requests ? ACT_X : ACT_WRITE;
+    const char *item_names = requests ? "ABCDEFG" : "xyzpqst";
+    enum exercise_action read = requests ? ACT_S : ACT_READ;
+    enum exercise_action write = requests ? ACT_X : ACT_WRITE;
+    bool is_skew = program->kind == ASK_WRITE_SKEW;
+
     while (program->count < count) {
-        bool writes = below(drawing, 2) == 0, is_skew = program->kind == ASK_WRITE_SKEW;
-        int index = is_skew && writes ? place : below(drawing, items);
+        bool writes = below(drawing, 2) == 0;
+        int index;
+        if (is_skew && writes) {
+            index = place;
+        } else {
+            index = below(drawing, items);
+        }
         if (place < ring && program->count == 0) {
             index = (place + 1) % ring;
-            writes &= !is_skew;
+            if (is_skew) {
+                writes = false;
+            }
         } else if (place < ring && program->count == count - 1) {
             index = place;
             writes = true;
         }
-        char item = (requests ? "ABCDEFG" : "xyzpqst")[(index + drawing->first_item) % items];
-        if (has(program, write, txn, item) || (!writes && has(program, read, txn, item))) {
-            program->count = 0;
+
+        char item = item_names[(index + drawing->first_item) % items];
+        bool repeats_read = !writes && has(program, read, txn, item);
+        if (repeats_read || has(program, write, txn, item)) {
+            program->count = 0; /* start over */
         } else {
             append(program, writes ? write : read, txn, item);
         }
     }
 }
 
-/* Locks one table or both. An intention lock is followed by the locks on rows that it announces. */
-static void draw_intentions(struct drawing *drawing, struct exercise *program, int txn, int count) {
+/* Locks table 0 or 1. An intention lock is followed by the locks on rows that it announces. */
+static void draw_table_locks(struct drawing *drawing, struct exercise *program, int txn, int table) {
     static const enum exercise_action modes[] = {ACT_IS, ACT_IS, ACT_IX, ACT_IX, ACT_S, ACT_S, ACT_SIX, ACT_X};
+    static const char table_names[] = {'A', 'B'};
+    static const char row_names[][2] = {{'K', 'L'}, {'M', 'N'}};
+
+    enum exercise_action mode = modes[below(drawing, sizeof modes / sizeof modes[0])];
+    append(program, mode, txn, table_names[table]);
+
+    bool is_intention = mode >= ACT_IS;
+    bool locks_both_rows = false;
+    if (is_intention) {
+        locks_both_rows = below(drawing, 4) == 0;
+    }
+    int row = below(drawing, 2);
+    if (is_intention) {
+        append(program, mode == ACT_IS ? ACT_S : ACT_X, txn, row_names[table][row]);
+    }
+    if (locks_both_rows) {
+        append(program, mode == ACT_SIX ? ACT_X : ACT_S, txn, row_names[table][1 - row]);
+    }
+}
+
+/* Locks one table or both, and draws again until that takes exactly `count` requests. */
+static void draw_intentions(struct drawing *drawing, struct exercise *program, int txn, int count) {
     while (program->count != count) {
         program->count = 0;
-        for (int left = 2, table = below(drawing, 2); left > 0 && program->count < count; left--, table ^= 1) {
-            enum exercise_action mode = modes[below(drawing, sizeof modes / sizeof modes[0])];
-            append(program, mode, txn, "AB"[table]);
-            int rows = mode < ACT_IS ? 0 : 1 + (below(drawing, 4) == 0), first = below(drawing, 2);
-            for (int i = 0; i < rows; i++) {
-                append(program, mode == ACT_IS || (mode == ACT_IX && i > 0) ? ACT_S : ACT_X, txn,
-                       "KLMN"[2 * table + (first ^ i)]);
-            }
+        int table = below(drawing, 2);
+        draw_table_locks(drawing, program, txn, table);
+        if (program->count < count) {
+            draw_table_locks(drawing, program, txn, 1 - table);
         }
     }
 }
@@ -104,8 +140,9 @@ static void append_program(struct exercise *exercise, const struct exercise *pro
         }
         exercise->steps[exercise->count++] = program->steps[i];
     }
-    for (int i = 0; locks && i < program->count; i++) {
-        if (!has(exercise, ACT_UNLOCK, txn, program->steps[i].item)) {
+
+    for (int i = 0; i < program->count; i++) {
+        if (locks && !has(exercise, ACT_UNLOCK, txn, program->steps[i].item)) {
             append(exercise, ACT_UNLOCK, txn, program->steps[i].item);
         }
     }
@@ -115,7 +152,8 @@ static void append_program(struct exercise *exercise, const struct exercise *pro
 }
 
 static void draw_serial(struct drawing *drawing, struct exercise *exercise) {
-    int txns = drawing->request->txns, extra[EXERCISE_TXNS_MAX] = {0};
+    int txns = drawing->request->txns;
+    int extra[EXERCISE_TXNS_MAX] = {0}; /* each transaction's accesses beyond the minimum */
     for (int left = drawing->request->accesses - txns * EXERCISE_ACCESSES_MIN; left > 0;) {
         int *chosen = &extra[below(drawing, txns)];
         if (EXERCISE_ACCESSES_MIN + *chosen < EXERCISE_ACCESSES_MAX) {
@@ -123,13 +161,19 @@ static void draw_serial(struct drawing *drawing, struct exercise *exercise) {
             left--;
         }
     }
+
+    int ring = 0;
+    if (drawing->wants_long_cycle) {
+        int ring_sizes = txns > 3 ? 2 : 1; /* three transactions, or four if there are enough */
+        ring = 3 + below(drawing, ring_sizes);
+    } else if (exercise->kind == ASK_DEADLOCK) {
+        ring = 2;
+    }
     uint64_t order[EXERCISE_TXNS_MAX], places[EXERCISE_TXNS_MAX];
-    int ring = drawing->wants_long_cycle        ? 3 + below(drawing, txns > 3 ? 2 : 1)
-               : exercise->kind == ASK_DEADLOCK ? 2
-                                                : 0;
     drawing->first_item = below(drawing, txns);
     stream_distinct(&drawing->stream, (uint64_t)txns, places, (uint64_t)txns);
     stream_distinct(&drawing->stream, (uint64_t)txns, order, (uint64_t)txns);
+
     exercise->count = 0;
     for (int i = 0; i < txns; i++) {
         int txn = 1 + (exercise->kind == ASK_TIMESTAMPS ? i : (int)order[i]);
@@ -145,14 +189,22 @@ static void draw_serial(struct drawing *drawing, struct exercise *exercise) {
 
 /* ---- What makes an exercise worth asking ---- */
 
+/* Two actions on one item conflict if this holds in at least one direction. */
+static bool excludes(enum exercise_action action, enum exercise_action other) {
+    switch (action) {
+    case ACT_WRITE:
+    case ACT_X: return true;
+    case ACT_IX: return other == ACT_S;
+    case ACT_SIX: return other != ACT_IS;
+    default: return false;
+    }
+}
+
 static bool all_conflict(const struct exercise *exercise, int txns) {
     unsigned found = 0;
     for (const struct exercise_step *a = exercise->steps; a < exercise->steps + exercise->count; a++) {
         for (const struct exercise_step *b = exercise->steps; b < exercise->steps + exercise->count; b++) {
-            bool excludes = a->action == ACT_WRITE || a->action == ACT_X ||
-                            (a->action == ACT_IX && b->action == ACT_S) ||
-                            (a->action == ACT_SIX && b->action != ACT_IS);
-            if (excludes && b->item == a->item && b->txn != a->txn) {
+            if (b->item == a->item && b->txn != a->txn && excludes(a->action, b->action)) {
                 found |= 1U << a->txn | 1U << b->txn;
             }
         }
@@ -165,7 +217,9 @@ static bool all_overlap(const struct exercise *exercise, int txns) {
     for (int i = 0; i < exercise->count; i++) {
         int txn = exercise->steps[i].txn;
         for (int k = exercise_start_of(exercise, txn); k < i; k++) {
-            found |= exercise->steps[k].txn != txn ? 1U << txn | 1U << exercise->steps[k].txn : 0;
+            if (exercise->steps[k].txn != txn) {
+                found |= 1U << txn | 1U << exercise->steps[k].txn;
+            }
         }
     }
     return __builtin_popcount(found) == txns;
@@ -190,27 +244,35 @@ static uint64_t shape_of(const struct exercise *exercise, int count) {
  * There are too few different openings to demand that of all exercises. */
 static bool begin_alike(const struct exercise *a, const struct exercise *b) {
     bool is_nearby = b->number - a->number < NEARBY;
-    return memcmp(a->steps, b->steps, (is_nearby ? OPENING - 1 : OPENING) * sizeof a->steps[0]) == 0 ||
-           (is_nearby && shape_of(a, OPENING) == shape_of(b, OPENING));
+    size_t compared = is_nearby ? OPENING - 1 : OPENING;
+    if (memcmp(a->steps, b->steps, compared * sizeof a->steps[0]) == 0) {
+        return true;
+    }
+    return is_nearby && shape_of(a, OPENING) == shape_of(b, OPENING);
 }
 
 /* Whether two transactions hold different modes on one item within the first `count` steps, which are all granted. */
 static bool mixes_modes(const struct exercise *exercise, int count) {
-    bool found = false;
     for (int i = 0; i < count; i++) {
-        for (const struct exercise_step *a = exercise->steps, *b = a + i; a < b; a++) {
-            found |= a->item == b->item && a->action != b->action &&
-                     exercise_find_step(exercise, (struct exercise_step){ACT_COMMIT, a->txn, 0}) > i;
+        const struct exercise_step *later = &exercise->steps[i];
+        for (const struct exercise_step *earlier = exercise->steps; earlier < later; earlier++) {
+            bool has_other_mode = earlier->item == later->item && earlier->action != later->action;
+            struct exercise_step commit = {.action = ACT_COMMIT, .txn = earlier->txn};
+            if (has_other_mode && exercise_find_step(exercise, commit) > i) {
+                return true;
+            }
         }
     }
-    return found;
+    return false;
 }
 
 static bool is_new(const struct drawing *drawing, const struct exercise *exercise) {
     uint64_t shape = shape_of(exercise, exercise->count);
     for (size_t i = 0; i < drawing->shapes.count; i++) {
-        if (drawing->shapes.items[i] == shape ||
-            (exercise_has_requests(exercise) && begin_alike(&drawing->sheet->items[i], exercise))) {
+        if (drawing->shapes.items[i] == shape) {
+            return false;
+        }
+        if (exercise_has_requests(exercise) && begin_alike(&drawing->sheet->items[i], exercise)) {
             return false;
         }
     }
@@ -227,28 +289,53 @@ static bool is_late(const struct exercise *exercise, int step) {
     return false;
 }
 
+/* Whether an edge leads to a transaction that started earlier. */
+static bool has_backward_edge(const struct exercise *exercise, const struct exercise_solution *solution) {
+    for (int from = 1; from <= EXERCISE_TXNS_MAX; from++) {
+        for (int to = 1; to <= EXERCISE_TXNS_MAX; to++) {
+            bool has_edge = solution->edges[from][to][0] != '\0';
+            if (has_edge && exercise_start_of(exercise, from) > exercise_start_of(exercise, to)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Tests rules 3 to 5 at the top of this file. */
+static bool is_trivial(const struct exercise *exercise, const struct exercise_solution *solution) {
+    if (exercise_questions[exercise->kind].if_no == EVIDENCE_CYCLE) {
+        return !has_backward_edge(exercise, solution);
+    }
+    if (exercise->kind == ASK_INTENTION) {
+        int granted = solution->yes ? exercise->count : solution->step;
+        return !mixes_modes(exercise, granted);
+    }
+    bool needs_wait =
+        exercise->kind == ASK_DEADLOCK || exercise->kind == ASK_WAIT_DIE || exercise->kind == ASK_WOUND_WAIT;
+    return needs_wait && !solution->has_wait;
+}
+
 static bool is_worth_asking(const struct drawing *drawing, const struct exercise *exercise) {
     if (!all_overlap(exercise, drawing->request->txns) || !is_new(drawing, exercise)) {
         return false;
     }
+
     struct exercise_solution solution;
     exercise_solve(exercise, &solution);
     text_free(&solution.reason);
-    bool has_backward_edge = false;
-    for (int from = 1; from <= EXERCISE_TXNS_MAX; from++) {
-        for (int to = 1; to <= EXERCISE_TXNS_MAX; to++) {
-            if (solution.edges[from][to][0] != '\0') {
-                has_backward_edge |= exercise_start_of(exercise, from) > exercise_start_of(exercise, to);
-            }
-        }
+    if (solution.is_unfit || solution.yes != drawing->wants_yes) {
+        return false;
     }
-    bool needs_wait =
-        exercise->kind == ASK_DEADLOCK || exercise->kind == ASK_WAIT_DIE || exercise->kind == ASK_WOUND_WAIT;
-    return !solution.is_unfit && solution.yes == drawing->wants_yes &&
-           (!drawing->wants_late_lock || is_late(exercise, solution.step)) && (solution.has_wait || !needs_wait) &&
-           (exercise->kind != ASK_INTENTION || mixes_modes(exercise, solution.yes ? exercise->count : solution.step)) &&
-           (has_backward_edge || exercise_questions[exercise->kind].if_no != EVIDENCE_CYCLE) &&
-           (solution.evidence != EVIDENCE_CYCLE || !drawing->wants_long_cycle || solution.txns.count > 2);
+
+    if (drawing->wants_late_lock && !is_late(exercise, solution.step)) {
+        return false;
+    }
+    bool has_short_cycle = solution.evidence == EVIDENCE_CYCLE && solution.txns.count <= 2;
+    if (drawing->wants_long_cycle && has_short_cycle) {
+        return false;
+    }
+    return !is_trivial(exercise, &solution);
 }
 
 /* ---- The walk ---- */
@@ -259,29 +346,38 @@ struct exercise_move {
 };
 
 static void draw_move(struct drawing *drawing, const struct exercise *exercise, int count, struct exercise_move *move) {
-    move->count = count < MOVE_MAX ? count : MOVE_MAX;
+    move->count = MIN(count, MOVE_MAX);
     for (int i = 0; i < move->count; i++) {
         move->places[i] = (uint8_t)below(drawing, exercise->count - 1);
     }
 }
 
-/* Returns the schedule after the first `count` exchanges. Within a transaction, only a lock or an unlock changes its
- * place, and it passes only steps on other items. */
+/* Within a transaction, only a lock or an unlock changes its place, and it passes only steps on other items. */
+static inline bool can_exchange(enum exercise_kind kind, struct exercise_step a, struct exercise_step b) {
+    if (a.txn != b.txn) {
+        return true;
+    }
+    bool has_lock_step = a.action >= ACT_SHARE || b.action >= ACT_SHARE;
+    return kind == ASK_TWO_PHASE && has_lock_step && a.item != b.item;
+}
+
+/* Returns the schedule after the first `count` exchanges. */
 static struct exercise moved(const struct exercise *start, const struct exercise_move *move, int count) {
     struct exercise exercise = *start;
     for (int i = 0; i < count; i++) {
-        struct exercise_step *pair = &exercise.steps[move->places[i]], a = pair[0], b = pair[1];
-        if (a.txn != b.txn ||
-            (start->kind == ASK_TWO_PHASE && a.item != b.item && (a.action >= ACT_SHARE || b.action >= ACT_SHARE))) {
-            pair[0] = b;
-            pair[1] = a;
+        struct exercise_step *pair = &exercise.steps[move->places[i]];
+        if (can_exchange(start->kind, pair[0], pair[1])) {
+            struct exercise_step first = pair[0];
+            pair[0] = pair[1];
+            pair[1] = first;
         }
     }
     return exercise;
 }
 
 static bool is_harmless(const struct exercise *exercise) {
-    return exercise_is_yes(exercise) != (exercise->kind == ASK_DEADLOCK);
+    bool yes = exercise_is_yes(exercise);
+    return exercise->kind == ASK_DEADLOCK ? !yes : yes;
 }
 
 /* `move` makes the harmless `exercise` harmful. Changes the exercise to the schedule with the wanted answer. */
@@ -290,9 +386,15 @@ static bool go_to_border(struct drawing *drawing, struct exercise *exercise, con
     while (high - low > 1) {
         int middle = (low + high) / 2;
         struct exercise probe = moved(exercise, move, middle);
-        *(is_harmless(&probe) ? &low : &high) = middle;
+        if (is_harmless(&probe)) {
+            low = middle;
+        } else {
+            high = middle;
+        }
     }
-    struct exercise harmless = moved(exercise, move, low), harmful = moved(exercise, move, high);
+    struct exercise harmless = moved(exercise, move, low);
+    struct exercise harmful = moved(exercise, move, high);
+
     if (exercise->kind == ASK_DEADLOCK) {
         *exercise = drawing->wants_yes ? harmful : harmless;
         return exercise_is_fit(drawing->wants_yes ? &harmless : &harmful);
@@ -301,6 +403,7 @@ static bool go_to_border(struct drawing *drawing, struct exercise *exercise, con
         *exercise = harmless;
         return !exercise_has_requests(exercise) || exercise_is_fit(&harmful);
     }
+
     /* Without a further move, the two steps that do the harm would always be neighbours. */
     struct exercise_move further;
     draw_move(drawing, exercise, 3 * exercise->count, &further);
@@ -313,6 +416,7 @@ static bool search(struct drawing *drawing, struct exercise *exercise) {
     do {
         draw_serial(drawing, exercise);
     } while (!all_conflict(exercise, drawing->request->txns));
+
     struct exercise_move move;
     int length = 2 * exercise->count * exercise->count;
     for (int i = 0; i < MOVES; i++) {
@@ -333,8 +437,15 @@ static bool search(struct drawing *drawing, struct exercise *exercise) {
 static bool draw_one(struct drawing *drawing, struct exercise *exercise) {
     const struct exercise_question *question = &exercise_questions[exercise->kind];
     bool has_cycle = question->if_yes == EVIDENCE_CYCLE || question->if_no == EVIDENCE_CYCLE;
-    bool is_choosy = has_cycle && drawing->request->txns > 2 && below(drawing, 2) == 0;
-    bool prefers_late_lock = exercise->kind == ASK_TWO_PHASE && !drawing->wants_yes && below(drawing, 2) == 0;
+    bool is_choosy = false;
+    if (has_cycle && drawing->request->txns > 2) {
+        is_choosy = below(drawing, 2) == 0;
+    }
+    bool prefers_late_lock = false;
+    if (exercise->kind == ASK_TWO_PHASE && !drawing->wants_yes) {
+        prefers_late_lock = below(drawing, 2) == 0;
+    }
+
     for (int i = 0; i < SEARCHES; i++) {
         drawing->wants_late_lock = prefers_late_lock && i < CHOOSY_SEARCHES;
         drawing->wants_long_cycle = is_choosy && i < CHOOSY_SEARCHES;
@@ -356,13 +467,46 @@ static enum exercise_kind next_kind(enum exercise_topic topic, int kind) {
     return (enum exercise_kind)kind;
 }
 
+static bool deal_answer(struct drawing *drawing) {
+    bool yes = below(drawing, drawing->cards) < drawing->yes_cards;
+    drawing->cards--;
+    if (yes) {
+        drawing->yes_cards--;
+    }
+    return yes;
+}
+
+/* Adds up to `count` exercises on the topic, and returns how many it found. */
+static int draw_topic(struct drawing *drawing, enum exercise_topic topic, int count, struct exercise_sheet *sheet) {
+    /* Start at a random question. A topic has one, two or three, so all are equally likely. */
+    struct exercise exercise = {.kind = next_kind(topic, 0)};
+    for (int rounds = below(drawing, 6); rounds > 0; rounds--) {
+        exercise.kind = next_kind(topic, (int)exercise.kind);
+    }
+
+    for (int i = 0; i < count; i++) {
+        exercise.kind = next_kind(topic, (int)exercise.kind);
+        exercise.number = (int)sheet->count + 1;
+        drawing->wants_yes = deal_answer(drawing);
+        if (!draw_one(drawing, &exercise)) {
+            return i;
+        }
+        vector_push(sheet, exercise);
+    }
+    return count;
+}
+
 bool exercise_draw(const struct exercise_request *request, struct exercise_sheet *sheet, struct text *error) {
     struct drawing drawing = {.request = request, .sheet = sheet};
     stream_open(&drawing.stream, &(struct stream_key){.seed = request->seed, .purpose = STREAM_PROGRAM});
+
     /* The answers are dealt from a deck with equally many yes and no. Some cards stay in the deck, so that counting
      * does not reveal the last answer. */
-    int cards = (request->count + 3) / 2 * 2, yes_cards = cards / 2;
-    int topics = __builtin_popcount(request->topics), left = request->count;
+    drawing.yes_cards = (request->count + 3) / 2;
+    drawing.cards = 2 * drawing.yes_cards;
+
+    int topics = __builtin_popcount(request->topics);
+    int left = request->count;
     for (int topic = 0; topic < EXERCISE_TOPICS && error->length == 0; topic++) {
         if ((request->topics >> topic & 1) == 0) {
             continue;
@@ -370,23 +514,14 @@ bool exercise_draw(const struct exercise_request *request, struct exercise_sheet
         int share = (left + topics - 1) / topics;
         left -= share;
         topics--;
-        struct exercise exercise = {.kind = next_kind((enum exercise_topic)topic, 0)};
-        for (int rounds = below(&drawing, 6); rounds > 0; rounds--) {
-            exercise.kind = next_kind((enum exercise_topic)topic, (int)exercise.kind);
-        }
-        for (int i = 0; i < share && error->length == 0; i++) {
-            exercise.kind = next_kind((enum exercise_topic)topic, (int)exercise.kind);
-            exercise.number = (int)sheet->count + 1;
-            drawing.wants_yes = below(&drawing, cards--) < yes_cards;
-            yes_cards -= drawing.wants_yes;
-            if (draw_one(&drawing, &exercise)) {
-                vector_push(sheet, exercise);
-            } else {
-                text_add(error, "found only %d of %d different exercises on %s with %d transactions and %d steps", i,
-                         share, exercise_topics[topic].name, request->txns, request->accesses);
-            }
+
+        int found = draw_topic(&drawing, (enum exercise_topic)topic, share, sheet);
+        if (found < share) {
+            text_add(error, "found only %d of %d different exercises on %s with %d transactions and %d steps", found,
+                     share, exercise_topics[topic].name, request->txns, request->accesses);
         }
     }
+
     vector_free(&drawing.shapes);
     return error->length == 0;
 }

@@ -5,7 +5,6 @@
  *     no aborts           T1 waits for T2, T3 dies
  *
  * Any word could reverse the meaning, so a sentence with an unknown word is left to exercise_answer.c. */
-#include <ctype.h>
 #include <string.h>
 
 #include "sim/schedules/homework/exercise_answer.h"
@@ -22,25 +21,45 @@ struct fates {
 };
 
 static enum fate fate_of(enum exercise_kind kind, const char *word, size_t length) {
-    bool is_about_steps = kind == ASK_TIMESTAMPS || kind == ASK_INTENTION;
-    const char *passes =
-        is_about_steps ? " accepted granted " : " commit commits committed succeed succeeds survive survives ";
-    const char *fails = kind == ASK_INTENTION ? " wait waits blocked "
-                        : is_about_steps
-                            ? " rejected "
-                            : " abort aborts aborted die dies died fail fails wounded rolled rollback rollbacks ";
-    return exercise_is_among(word, length, passes)  ? FATE_PASSES
-           : exercise_is_among(word, length, fails) ? FATE_FAILS
-                                                    : FATE_UNKNOWN;
+    bool passes, fails;
+    if (kind == ASK_INTENTION) {
+        passes = exercise_is_among(word, length, WORDS("accepted", "granted"));
+        fails = exercise_is_among(word, length, WORDS("wait", "waits", "blocked"));
+    } else if (kind == ASK_TIMESTAMPS) {
+        passes = exercise_is_among(word, length, WORDS("accepted", "granted"));
+        fails = exercise_is_among(word, length, WORDS("rejected"));
+    } else {
+        passes = exercise_is_among(
+            word, length, WORDS("commit", "commits", "committed", "succeed", "succeeds", "survive", "survives"));
+        fails = exercise_is_among(word, length,
+                                  WORDS("abort", "aborts", "aborted", "die", "dies", "died", "fail", "fails", "wounded",
+                                        "rolled", "rollback", "rollbacks"));
+    }
+
+    if (passes) {
+        return FATE_PASSES;
+    }
+    return fails ? FATE_FAILS : FATE_UNKNOWN;
 }
+
+static enum fate opposite(enum fate fate) { return fate == FATE_FAILS ? FATE_PASSES : FATE_FAILS; }
+
+static unsigned settled_txns(const struct fates *fates) { return fates->known[FATE_PASSES] | fates->known[FATE_FAILS]; }
 
 /* Records the fate, such as a commit, for the transactions in `subject`. Returns false if there are none. */
 static bool settle(struct fates *fates, enum fate fate) {
-    bool fails = (fate == FATE_FAILS) != fates->is_negated, has_subject = fates->subject != 0;
-    fates->known[fails] |= fates->subject;
-    fates->known[!fails] |= fates->is_only ? fates->all & ~fates->subject : 0;
+    if (fates->is_negated) {
+        fate = opposite(fate);
+    }
+    fates->known[fate] |= fates->subject;
+    if (fates->is_only) {
+        fates->known[opposite(fate)] |= fates->all & ~fates->subject;
+    }
+
+    bool has_subject = fates->subject != 0;
     fates->subject = 0;
-    fates->is_negated = fates->is_only = false;
+    fates->is_negated = false;
+    fates->is_only = false;
     return has_subject;
 }
 
@@ -50,49 +69,85 @@ static bool take_verb(struct fates *fates, enum fate verb) {
         return settle(fates, verb);
     }
     fates->label = verb;
-    return label == FATE_UNKNOWN || settle(fates, label);
+    if (label == FATE_UNKNOWN) {
+        return true;
+    }
+    return settle(fates, label);
 }
 
-/* Takes a word that is no verb. */
-static bool take_word(struct fates *fates, const char *word, size_t length) {
-    const char *next = word + length + strspn(word + length, " ");
-    bool is_no = exercise_is_among(word, length, " no ");
-    if (length == 2 && word[0] == 't' && isdigit((unsigned char)word[1])) {
-        fates->subject |= 1U << (word[1] - '0');
-    } else if (exercise_is_among(word, length, " none nobody nothing neither ") ||
-               (is_no && exercise_is_among(
-                             next, strcspn(next, " .,!\""),
-                             " one transaction transactions step request abort aborts rollback rollbacks waits "))) {
-        fates->subject = fates->all;
-        fates->is_negated = true;
-        return strpbrk(next, "123456789") == NULL; /* "no transaction T2 aborts" lacks a comma */
-    } else if (exercise_is_among(word, length, " all both every everyone everything others rest ")) {
-        bool is_subject = fates->subject == 0 && (next[0] != 't' || !isdigit((unsigned char)next[1]));
-        fates->subject |= is_subject ? fates->all & ~fates->known[FATE_PASSES] & ~fates->known[FATE_FAILS] : 0;
-        return word[0] != 'b' || !is_subject || __builtin_popcount(fates->subject) == 2;
-    } else if (exercise_is_among(word, length, " not cannot ")) {
-        fates->is_negated = true;
-        return fates->subject != 0 && fates->subject != fates->all && fates->label == FATE_UNKNOWN;
-    } else if (exercise_is_among(word, length, " wounds ") && fates->label == FATE_UNKNOWN) {
-        fates->subject = 0;
-        fates->label = FATE_FAILS;
-    } else if (exercise_is_among(word, length, " except ") && fates->known[FATE_PASSES] == fates->all) {
-        fates->known[FATE_PASSES] = 0;
-        fates->label = FATE_FAILS;
-    } else {
-        fates->says_no |= is_no;
-        fates->says_yes |= exercise_is_among(word, length, " yes ");
-        fates->is_only |= exercise_is_among(word, length, " only ");
-        return (fates->subject == 0 && exercise_is_among(word, length, " yes no only but while so answer ")) ||
-               exercise_is_among(
-                   word, length,
-                   " and is are gets will must can be do does the of them they other one three four "
-                   "transaction transactions step steps request requests back successfully at once there occur occurs ");
+/* `next` is the word after `word`. */
+static bool means_nobody(const char *word, size_t length, const char *next) {
+    if (exercise_is_among(word, length, WORDS("no"))) {
+        return exercise_is_among(next, strcspn(next, " .,!\""),
+                                 WORDS("one", "transaction", "transactions", "step", "request", "abort", "aborts",
+                                       "rollback", "rollbacks", "waits"));
+    }
+    return exercise_is_among(word, length, WORDS("none", "nobody", "nothing", "neither"));
+}
+
+/* Takes a word such as "all". It is the subject, unless the transactions are named too, as in "both T1 and T2". */
+static bool take_everybody(struct fates *fates, const char *word, size_t length, const char *next) {
+    if (fates->subject != 0 || exercise_begins_with_txn(next)) {
+        return true;
+    }
+
+    fates->subject = fates->all & ~settled_txns(fates);
+    if (exercise_is_among(word, length, WORDS("both"))) {
+        return __builtin_popcount(fates->subject) == 2;
     }
     return true;
 }
 
-static bool begins_with_txn(const char *at) { return at[0] == 't' && isdigit((unsigned char)at[1]); }
+/* Takes a word that opens a clause or has no meaning here. */
+static bool take_minor_word(struct fates *fates, const char *word, size_t length) {
+    fates->says_no |= exercise_is_among(word, length, WORDS("no"));
+    fates->says_yes |= exercise_is_among(word, length, WORDS("yes"));
+    fates->is_only |= exercise_is_among(word, length, WORDS("only"));
+
+    if (exercise_is_among(word, length, WORDS("yes", "no", "only", "but", "while", "so", "answer"))) {
+        return fates->subject == 0;
+    }
+    return exercise_is_among(word, length,
+                             WORDS("and", "is", "are", "gets", "will", "must", "can", "be", "do", "does", "the", "of",
+                                   "them", "they", "other", "one", "three", "four", "transaction", "transactions",
+                                   "step", "steps", "request", "requests", "back", "successfully", "at", "once",
+                                   "there", "occur", "occurs"));
+}
+
+/* Takes a word that is no verb. Returns false if it makes the sentence unclear. */
+static bool take_word(struct fates *fates, const char *word, size_t length) {
+    const char *next = word + length + strspn(word + length, " ");
+    if (length == strlen("t1") && exercise_begins_with_txn(word)) {
+        fates->subject |= 1U << (word[1] - '0');
+        return true;
+    }
+    if (means_nobody(word, length, next)) {
+        fates->subject = fates->all;
+        fates->is_negated = true;
+        return strpbrk(next, "123456789") == NULL; /* "no transaction T2 aborts" lacks a comma */
+    }
+    if (exercise_is_among(word, length, WORDS("all", "both", "every", "everyone", "everything", "others", "rest"))) {
+        return take_everybody(fates, word, length, next);
+    }
+
+    if (exercise_is_among(word, length, WORDS("not", "cannot"))) {
+        fates->is_negated = true;
+        return fates->subject != 0 && fates->subject != fates->all && fates->label == FATE_UNKNOWN;
+    }
+
+    /* The transactions after these two words fail. */
+    if (exercise_is_among(word, length, WORDS("wounds")) && fates->label == FATE_UNKNOWN) {
+        fates->subject = 0;
+        fates->label = FATE_FAILS;
+        return true;
+    }
+    if (exercise_is_among(word, length, WORDS("except")) && fates->known[FATE_PASSES] == fates->all) {
+        fates->known[FATE_PASSES] = 0;
+        fates->label = FATE_FAILS;
+        return true;
+    }
+    return take_minor_word(fates, word, length);
+}
 
 /* A wait does not say how a transaction ends. Takes "waits" or "waits for T2", and returns its length. Returns 0 if
  * the clause does not clearly end there. */
@@ -104,14 +159,74 @@ static size_t take_wait(struct fates *fates, const char *word, size_t length) {
     fates->is_negated = false;
 
     const char *rest = word + length;
-    if (strncmp(rest, " for ", strlen(" for ")) != 0 || !begins_with_txn(rest + strlen(" for "))) {
+    if (strncmp(rest, " for ", strlen(" for ")) != 0 || !exercise_begins_with_txn(rest + strlen(" for "))) {
         return length;
     }
     rest += strlen(" for t2");
 
     const char *next = rest + strspn(rest, ", ");
-    bool may_list_holders = *rest == ' ' || (begins_with_txn(next) && next[strlen("t3")] == ',');
+    bool may_list_holders = *rest == ' ' || (exercise_begins_with_txn(next) && next[strlen("t3")] == ',');
     return may_list_holders ? 0 : (size_t)(rest - word);
+}
+
+/* Takes the word, phrase or sign at `at`, where a word has `length` bytes. Returns the bytes taken, or 0 if the
+ * sentence becomes unclear. */
+static size_t take_token(struct fates *fates, enum exercise_kind kind, const char *at, size_t length) {
+    if (length == 0) {
+        bool answer_follows = *at == '?' || strcmp(at, ":") == 0;
+        return answer_follows ? 0 : 1;
+    }
+    if (strncmp(at, "by ", strlen("by ")) == 0 && exercise_begins_with_txn(at + strlen("by "))) {
+        return strlen("by t1");
+    }
+    bool wants_aborted = exercise_questions[kind].if_no == EVIDENCE_ABORTED;
+    if (wants_aborted && exercise_is_among(at, length, WORDS("wait", "waits", "waited"))) {
+        return take_wait(fates, at, length);
+    }
+
+    enum fate verb = fate_of(kind, at, length);
+    bool is_clear;
+    if (verb != FATE_UNKNOWN) {
+        is_clear = take_verb(fates, verb);
+    } else {
+        is_clear = take_word(fates, at, length);
+    }
+    return is_clear ? length : 0;
+}
+
+/* Returns false if the sentence is unclear. */
+static bool read_sentence(struct fates *fates, enum exercise_kind kind, const char *line) {
+    for (const char *at = line; *at != '\0';) {
+        size_t length = strspn(at, "abcdefghijklmnopqrstuvwxyz0123456789");
+        if (settled_txns(fates) == fates->all && exercise_is_among(at, length, WORDS("because", "since", "as"))) {
+            break;
+        }
+        size_t taken = take_token(fates, kind, at, length);
+        if (taken == 0) {
+            return false;
+        }
+        at += taken;
+    }
+
+    if (fates->label != FATE_UNKNOWN) {
+        return settle(fates, fates->label);
+    }
+    return fates->subject == 0;
+}
+
+/* Whether the fates answer the question, and agree with each other and with the yes or no. */
+static bool is_consistent(const struct fates *fates, bool wants_aborted) {
+    unsigned passed = fates->known[FATE_PASSES];
+    unsigned failed = fates->known[FATE_FAILS];
+    bool has_unknown_txn = (settled_txns(fates) & ~fates->all) != 0;
+    if (has_unknown_txn || (passed & failed) != 0) {
+        return false;
+    }
+
+    if (failed == 0) {
+        return passed == fates->all && !fates->says_no;
+    }
+    return wants_aborted && !fates->says_yes;
 }
 
 bool exercise_fates_read(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
@@ -120,37 +235,22 @@ bool exercise_fates_read(const struct exercise *exercise, const char *line, stru
                           .says_yes = answer->says_yes,
                           .says_no = answer->says_no};
     bool wants_aborted = exercise_questions[exercise->kind].if_no == EVIDENCE_ABORTED;
-    bool is_clear = wants_aborted || exercise->kind == ASK_TIMESTAMPS || exercise->kind == ASK_INTENTION;
-    for (const char *at = line; is_clear && *at != '\0';) {
-        size_t length = strspn(at, "abcdefghijklmnopqrstuvwxyz0123456789");
-        enum fate verb = fate_of(exercise->kind, at, length);
-        if (exercise_is_among(at, length, " because since as ") &&
-            (fates.known[FATE_PASSES] | fates.known[FATE_FAILS]) == fates.all) {
-            break;
-        }
-        if (strncmp(at, "by t", strlen("by t")) == 0 && isdigit((unsigned char)at[strlen("by t")])) {
-            length = strlen("by t1");
-        } else if (wants_aborted && exercise_is_among(at, length, " wait waits waited ")) {
-            length = take_wait(&fates, at, length);
-            is_clear = length > 0;
-        } else if (length > 0) {
-            is_clear = verb != FATE_UNKNOWN ? take_verb(&fates, verb) : take_word(&fates, at, length);
-        }
-        is_clear &= *at != '?' && strcmp(at, ":") != 0; /* the answer follows on the next line */
-        at += length > 0 ? length : 1;
+    bool has_fates = wants_aborted || exercise->kind == ASK_TIMESTAMPS || exercise->kind == ASK_INTENTION;
+    if (!has_fates) {
+        return false;
     }
-    is_clear &= fates.label != FATE_UNKNOWN ? settle(&fates, fates.label) : fates.subject == 0;
-    unsigned passed = fates.known[FATE_PASSES], failed = fates.known[FATE_FAILS];
-    if (!is_clear || (passed & failed) != 0 || ((passed | failed) & ~fates.all) != 0 ||
-        (failed == 0 ? passed != fates.all || fates.says_no : !wants_aborted || fates.says_yes)) {
+    if (!read_sentence(&fates, exercise->kind, line) || !is_consistent(&fates, wants_aborted)) {
         return false;
     }
 
+    unsigned failed = fates.known[FATE_FAILS];
     answer->says_yes = failed == 0;
     answer->denies_fault = failed == 0 && !fates.says_yes;
     answer->says_no = fates.says_no;
-    for (; failed != 0; failed &= failed - 1) {
-        answer->txns.items[answer->txns.count++] = __builtin_ctz(failed);
+    for (int txn = 1; txn <= EXERCISE_TXNS_MAX; txn++) {
+        if ((failed & (1U << txn)) != 0) {
+            answer->txns.items[answer->txns.count++] = txn;
+        }
     }
     return true;
 }

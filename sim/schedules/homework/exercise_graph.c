@@ -21,32 +21,59 @@ static struct graph_point place_of(int txn, int txns) {
 }
 
 static bool is_in_cycle(const struct exercise_solution *solution, int from, int to) {
-    const struct exercise_txns *cycle = &solution->txns;
-    bool found = false;
-    for (int i = 0; solution->evidence == EVIDENCE_CYCLE && i < cycle->count; i++) {
-        found |= cycle->items[i] == from && cycle->items[(i + 1) % cycle->count] == to;
+    if (solution->evidence != EVIDENCE_CYCLE) {
+        return false;
     }
-    return found;
+
+    const struct exercise_txns *cycle = &solution->txns;
+    for (int i = 0; i < cycle->count; i++) {
+        if (cycle->items[i] == from && cycle->items[(i + 1) % cycle->count] == to) {
+            return true;
+        }
+    }
+    return false;
 }
 
-/* Opposite edges run side by side. A label stands on the outer side, and avoids the middle, where diagonals cross. */
+/* A cause names steps such as r1(x), or only an item. */
+static const char *item_in(const char *cause) {
+    const char *bracket = strchr(cause, '(');
+    return bracket != NULL ? bracket + 1 : cause;
+}
+
 static void add_edge(const struct exercise_solution *solution, int from, int to, int txns, bool is_svg,
                      struct text *out) {
-    struct graph_point a = place_of(from, txns), b = place_of(to, txns);
+    /* For 2 to 6 corners: the distances from a corner to the following ones. */
     static const double lengths[][EXERCISE_TXNS_MAX] = {
         {80}, {80, 80}, {80, 113, 80}, {80, 129, 129, 80}, {80, 139, 160, 139, 80}};
-    int ahead = (to - from + txns) % txns;
-    double dx = b.x - a.x, dy = b.y - a.y, length = lengths[txns - 2][ahead - 1];
+    int ahead = (to - from + txns) % txns; /* the corners from `from` to `to`, clockwise */
+    double length = lengths[txns - 2][ahead - 1];
+    struct graph_point start = place_of(from, txns);
+    struct graph_point end = place_of(to, txns);
+    double dx = end.x - start.x, dy = end.y - start.y;
+
+    /* The first side is level, and an edge turns by 180 / txns degrees for each corner that one of its ends advances. */
+    int advances = 2 * (from - 1) + (ahead - 1);
+    double degrees = 180.0 * advances / txns;
+    double half = length / 2 - NODE_RADIUS - 1;
+    double width = is_in_cycle(solution, from, to) ? 1.8 : 0.6;
+
+    /* Opposite edges run side by side. (dy, -dx) points to the left of the edge. */
+    bool is_pair = solution->edges[to][from][0] != '\0';
+    double shift = is_pair ? PAIR_DISTANCE / length : 0;
+    struct graph_point middle = {start.x + dx / 2 + dy * shift, start.y + dy / 2 - dx * shift};
+
+    /* A label stands on the outer side, and avoids the middle of a square, where the diagonals cross. */
     bool is_diagonal = ahead != 1 && ahead != txns - 1;
-    bool is_pair = solution->edges[to][from][0] != '\0', is_thick = is_in_cycle(solution, from, to);
-    double shift = is_pair ? PAIR_DISTANCE / length : 0, along = is_diagonal && txns == 4 ? 0.28 : 0.5;
-    double aside = shift + (is_pair || 2 * ahead <= txns ? LABEL_DISTANCE : -LABEL_DISTANCE) / length;
-    struct graph_point middle = {a.x + dx / 2 + dy * shift, a.y + dy / 2 - dx * shift};
-    struct graph_point label = {a.x + dx * along + dy * aside, a.y + dy * along - dx * aside};
-    double half = length / 2 - NODE_RADIUS - 1, degrees = 180.0 * (2 * from + ahead - 3) / txns,
-           width = is_thick ? 1.8 : 0.6;
-    const char *cause = solution->edges[from][to], *item = strchr(cause, '(') != NULL ? strchr(cause, '(') + 1 : cause;
-    item = is_diagonal && txns > 5 ? " " : item; /* there is no room, and the table names the item */
+    bool is_left_outside = is_pair || 2 * ahead <= txns;
+    int distance = is_left_outside ? LABEL_DISTANCE : -LABEL_DISTANCE;
+    double aside = shift + distance / length;
+    double along = is_diagonal && txns == 4 ? 0.28 : 0.5;
+    struct graph_point label = {start.x + dx * along + dy * aside, start.y + dy * along - dx * aside};
+    const char *item = item_in(solution->edges[from][to]);
+    if (is_diagonal && txns > 5) {
+        item = " "; /* there is no room, and the table names the item */
+    }
+
     if (is_svg) {
         text_add(
             out,
@@ -63,13 +90,16 @@ void exercise_graph_add(const struct exercise *exercise, const struct exercise_s
                         enum exercise_format format, struct text *out) {
     int txns = __builtin_popcount(exercise_txn_set(exercise));
     bool is_svg = format == EXERCISE_HTML;
-    double width = place_of(1, txns).x + place_of(2, txns).x, height = place_of((txns + 3) / 2, txns).y + MARGIN;
+    int lowest_txn = (txns + 3) / 2;
+    double width = place_of(1, txns).x + place_of(2, txns).x; /* T1 and T2 are equally far from the middle */
+    double height = place_of(lowest_txn, txns).y + MARGIN;
     if (is_svg) {
         text_add(out, "<svg role=\"img\" aria-label=\"The graph\" width=\"%.0fpt\" viewBox=\"0 0 %.0f %.0f\">\n", width,
                  width, height);
     } else {
         text_add(out, "\\graph{%.0f}{%.0f}{\n", width, height);
     }
+
     for (int from = 1; from <= txns; from++) {
         struct graph_point at = place_of(from, txns);
         if (is_svg) {
@@ -87,5 +117,6 @@ void exercise_graph_add(const struct exercise *exercise, const struct exercise_s
             }
         }
     }
+
     text_add(out, is_svg ? "</svg>\n" : "}\n");
 }

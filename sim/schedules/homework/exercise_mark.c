@@ -22,46 +22,58 @@ static bool is_closed(const struct exercise_txns *txns) {
 /* These functions add a reason to `why` if the evidence is wrong. */
 
 static void check_names(const struct exercise *exercise, const struct exercise_txns *txns, struct text *why) {
-    for (int i = 0; i < txns->count && why->length == 0; i++) {
+    for (int i = 0; i < txns->count; i++) {
         if (exercise_start_of(exercise, txns->items[i]) < 0) {
             text_add(why, "The schedule has no T%d.", txns->items[i]);
+            return;
         }
     }
 }
 
 static void check_order(const struct exercise_solution *solution, const struct exercise_txns *txns, struct text *why) {
-    for (int i = 0; i < solution->txns.count && why->length == 0; i++) {
+    for (int i = 0; i < solution->txns.count; i++) {
         if (place_of(txns, solution->txns.items[i]) < 0) {
             text_add(why, "The order lacks T%d.", solution->txns.items[i]);
-        }
-    }
-    for (int i = 0; i < txns->count && why->length == 0; i++) {
-        if (place_of(txns, txns->items[i]) != i) {
-            text_add(why, "The order has T%d twice.", txns->items[i]);
+            return;
         }
     }
     for (int i = 0; i < txns->count; i++) {
-        for (int k = i + 1; k < txns->count && why->length == 0; k++) {
-            int early = txns->items[i], late = txns->items[k];
+        if (place_of(txns, txns->items[i]) != i) {
+            text_add(why, "The order has T%d twice.", txns->items[i]);
+            return;
+        }
+    }
+
+    for (int i = 0; i < txns->count; i++) {
+        for (int k = i + 1; k < txns->count; k++) {
+            int early = txns->items[i];
+            int late = txns->items[k];
             if (solution->evidence == EVIDENCE_ORDER && solution->edges[late][early][0] != '\0') {
                 text_add(why, "T%d must come before T%d: %s.", late, early, solution->edges[late][early]);
-            } else if (solution->evidence == EVIDENCE_COMMITS &&
-                       place_of(&solution->txns, late) < place_of(&solution->txns, early)) {
+                return;
+            }
+            if (solution->evidence == EVIDENCE_COMMITS &&
+                place_of(&solution->txns, late) < place_of(&solution->txns, early)) {
                 text_add(why, "T%d commits before T%d.", late, early);
+                return;
             }
         }
     }
 }
 
 static void check_cycle(const struct exercise_solution *solution, const struct exercise_txns *txns, struct text *why) {
-    int count = txns->count - is_closed(txns);
+    int count = is_closed(txns) ? txns->count - 1 : txns->count;
     if (count < 2) {
         text_add(why, "A cycle has at least two transactions.");
+        return;
     }
-    for (int i = 0; i < count && why->length == 0; i++) {
-        int from = txns->items[i], to = txns->items[(i + 1) % count];
+
+    for (int i = 0; i < count; i++) {
+        int from = txns->items[i];
+        int to = txns->items[(i + 1) % count];
         if (solution->edges[from][to][0] == '\0') {
             text_add(why, "The graph has no edge T%d -> T%d.", from, to);
+            return;
         }
     }
 }
@@ -82,10 +94,12 @@ static bool has_cycle_order(const struct exercise_solution *solution, struct exe
 
 static void check_aborted(const struct exercise_solution *solution, const struct exercise_txns *txns,
                           struct text *why) {
-    for (int txn = 1; txn <= EXERCISE_TXNS_MAX && why->length == 0; txn++) {
+    for (int txn = 1; txn <= EXERCISE_TXNS_MAX; txn++) {
         bool aborts = place_of(&solution->txns, txn) >= 0;
-        if (aborts != (place_of(txns, txn) >= 0)) {
+        bool is_listed = place_of(txns, txn) >= 0;
+        if (aborts != is_listed) {
             text_add(why, "T%d %s.", txn, aborts ? "aborts" : "commits");
+            return;
         }
     }
 }
@@ -93,12 +107,19 @@ static void check_aborted(const struct exercise_solution *solution, const struct
 static void check_step(const struct exercise *exercise, const struct exercise_solution *solution,
                        struct exercise_step step, struct text *why) {
     int index = exercise_find_step(exercise, step);
-    if (index != solution->step) {
-        exercise_add_step(step, why);
-        text_add(why, index < 0                         ? " is not in the schedule."
-                      : exercise->kind == ASK_INTENTION ? " is not the first request that waits."
-                      : index < solution->step          ? " breaks no rule."
-                                                        : " comes after the first step that breaks a rule.");
+    if (index == solution->step) {
+        return;
+    }
+
+    exercise_add_step(step, why);
+    if (index < 0) {
+        text_add(why, " is not in the schedule.");
+    } else if (exercise->kind == ASK_INTENTION) {
+        text_add(why, " is not the first request that waits.");
+    } else if (index < solution->step) {
+        text_add(why, " breaks no rule.");
+    } else {
+        text_add(why, " comes after the first step that breaks a rule.");
     }
 }
 
@@ -109,10 +130,12 @@ static void check_evidence(const struct exercise *exercise, const struct exercis
                                         [EVIDENCE_STEP] = "step",
                                         [EVIDENCE_COMMITS] = "order of commits",
                                         [EVIDENCE_ABORTED] = "list of aborted transactions"};
+
     if (solution->evidence == EVIDENCE_NONE) {
         return;
     }
-    if (solution->evidence == EVIDENCE_STEP ? !answer->has_step : answer->txns.count == 0) {
+    bool is_given = solution->evidence == EVIDENCE_STEP ? answer->has_step : answer->txns.count > 0;
+    if (!is_given) {
         text_add(why, "The %s is missing.", names[solution->evidence]);
         return;
     }
@@ -120,14 +143,18 @@ static void check_evidence(const struct exercise *exercise, const struct exercis
         check_step(exercise, solution, answer->step, why);
         return;
     }
+
     check_names(exercise, &answer->txns, why);
     if (why->length > 0) {
         return;
     }
-    bool is_set = answer->is_unordered && !is_closed(&answer->txns) && answer->txns.count > 2 &&
-                  answer->txns.count <= EXERCISE_TXNS_MAX;
+
+    bool can_be_reordered = answer->txns.count > 2 && answer->txns.count <= EXERCISE_TXNS_MAX;
+    bool is_set = answer->is_unordered && can_be_reordered && !is_closed(&answer->txns);
     if (solution->evidence == EVIDENCE_CYCLE && is_set) {
-        text_add(why, "%s", has_cycle_order(solution, answer->txns, 1) ? "" : "These transactions form no cycle.");
+        if (!has_cycle_order(solution, answer->txns, 1)) {
+            text_add(why, "These transactions form no cycle.");
+        }
     } else if (solution->evidence == EVIDENCE_CYCLE) {
         check_cycle(solution, &answer->txns, why);
     } else if (solution->evidence == EVIDENCE_ABORTED) {
@@ -142,8 +169,13 @@ static bool means_yes(const struct exercise_question *question, const struct exe
     if (answer->says_yes || answer->says_no) {
         return answer->says_yes;
     }
-    if (question->if_yes == EVIDENCE_CYCLE || question->if_no == EVIDENCE_CYCLE) {
-        return (answer->says_cycle || is_closed(&answer->txns)) == (question->if_yes == EVIDENCE_CYCLE);
+
+    bool gives_cycle = answer->says_cycle || is_closed(&answer->txns);
+    if (question->if_yes == EVIDENCE_CYCLE) {
+        return gives_cycle;
+    }
+    if (question->if_no == EVIDENCE_CYCLE) {
+        return !gives_cycle;
     }
     return question->if_yes == EVIDENCE_ORDER && !answer->has_step;
 }
@@ -153,13 +185,16 @@ static const char *doubt_about(const struct exercise *exercise, const struct exe
     if (answer->says_yes && answer->says_no) {
         return "it says both yes and no";
     }
-    if (!answer->says_yes && !answer->says_no && !answer->has_step && answer->txns.count == 0) {
+    bool has_evidence = answer->has_step || answer->txns.count > 0;
+    if (!answer->says_yes && !answer->says_no && !has_evidence) {
         return "it has no yes, no, transaction or step";
     }
-    if (answer->says_no_cycle && !answer->says_yes && !is_closed(&answer->txns) && exercise->kind != ASK_DEADLOCK) {
+
+    bool is_no_cycle_clear = answer->says_yes || is_closed(&answer->txns) || exercise->kind == ASK_DEADLOCK;
+    if (answer->says_no_cycle && !is_no_cycle_clear) {
         return "`no cycle' can mean yes or no";
     }
-    if (answer->denies_fault && !answer->says_yes && !answer->has_step && answer->txns.count == 0) {
+    if (answer->denies_fault && !answer->says_yes && !has_evidence) {
         return "its `no' may mean that nothing goes wrong";
     }
     if (answer->has_more_steps && !solution->yes && exercise_find_step(exercise, answer->step) != solution->step) {
@@ -176,7 +211,10 @@ static bool may_conclude_later(const struct exercise_answer *answer, bool yes, e
     if (answer->says_yes || answer->says_no) {
         return mark == MARK_PARTLY && answer->has_later_evidence;
     }
-    return (yes ? answer->later_no : answer->later_yes) || (mark != MARK_RIGHT && answer->has_later_evidence);
+
+    bool contradicts_later = yes ? answer->later_no : answer->later_yes;
+    bool may_correct_later = mark != MARK_RIGHT && answer->has_later_evidence;
+    return contradicts_later || may_correct_later;
 }
 
 enum exercise_mark exercise_mark(const struct exercise *exercise, const struct exercise_solution *solution,
@@ -184,6 +222,7 @@ enum exercise_mark exercise_mark(const struct exercise *exercise, const struct e
     if (answer->line == 0) {
         return MARK_MISSING;
     }
+
     bool yes = means_yes(&exercise_questions[exercise->kind], answer);
     bool has_verdict = answer->says_yes || answer->says_no;
     const char *doubt = doubt_about(exercise, solution, answer);
@@ -191,11 +230,16 @@ enum exercise_mark exercise_mark(const struct exercise *exercise, const struct e
     enum exercise_mark mark = MARK_WRONG;
     if (doubt == NULL && yes == solution->yes) {
         check_evidence(exercise, solution, answer, &fault);
-        mark = fault.length == 0 ? MARK_RIGHT : has_verdict ? MARK_PARTLY : MARK_WRONG;
+        if (fault.length == 0) {
+            mark = MARK_RIGHT;
+        } else if (has_verdict) {
+            mark = MARK_PARTLY;
+        }
     }
     if (doubt == NULL && may_conclude_later(answer, yes, mark)) {
         doubt = "its conclusion may follow its first list or step";
     }
+
     if (doubt != NULL) {
         mark = MARK_UNCLEAR;
         text_add(why, "Read line %d yourself: %s. ", answer->line, doubt);

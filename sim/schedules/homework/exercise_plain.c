@@ -9,22 +9,36 @@
 #include "sim/core/base/text/spelling.h"
 #include "sim/schedules/homework/exercise_sheet.h"
 
-bool exercise_is_among(const char *word, size_t length, const char *words) {
-    for (const char *at = words; at[1] != '\0'; at = strchr(at + 1, ' ')) {
-        if (strncmp(at + 1, word, length) == 0 && at[1 + length] == ' ') {
+bool exercise_is_among(const char *word, size_t length, const char *const *words) {
+    for (; *words != NULL; words++) {
+        if (strncmp(*words, word, length) == 0 && strlen(*words) == length) {
             return true;
         }
     }
     return false;
 }
 
+static bool begins_with_exponent(const char *at) {
+    if (at[0] != 'e') {
+        return false;
+    }
+    const char *digits = at[1] == '+' ? at + 2 : at + 1;
+    return isdigit((unsigned char)*digits);
+}
+
 size_t exercise_read_number(const char *text, long *number) {
     enum { DIGITS_MAX = 6 };
-    size_t whole = strspn(text, "0123456789"), length = whole, shift = 0;
-    const char *fraction = text + whole + (text[whole] == '.' || text[whole] == ',');
+    size_t whole = strspn(text, "0123456789");
+    const char *fraction = text + whole;
+    if (*fraction == '.' || *fraction == ',') {
+        fraction++;
+    }
     size_t places = strspn(fraction, "0123456789");
     const char *after = places > 0 ? fraction + places : text + whole;
-    if (after[0] == 'e' && isdigit((unsigned char)after[after[1] == '+' ? 2 : 1])) {
+
+    size_t length = whole;
+    size_t shift = 0; /* the exponent */
+    if (begins_with_exponent(after)) {
         char *end;
         shift = strtoul(after + 1, &end, 10);
         length = (size_t)(end - text);
@@ -33,48 +47,70 @@ size_t exercise_read_number(const char *text, long *number) {
     } else {
         places = 0; /* as in `1.2 1 3', which answers exercise 1 */
     }
-    if (whole == 0 || shift > DIGITS_MAX || whole + shift > DIGITS_MAX ||
-        (places > shift && strspn(fraction + shift, "0") < places - shift)) {
+
+    bool is_too_large = shift > DIGITS_MAX || whole + shift > DIGITS_MAX;
+    bool keeps_fraction = places > shift && strspn(fraction + shift, "0") < places - shift;
+    if (whole == 0 || is_too_large || keeps_fraction) {
         return 0;
     }
+
     *number = strtol(text, NULL, 10);
     for (size_t i = 0; i < shift; i++) {
-        *number = 10 * *number + (i < places ? fraction[i] - '0' : 0);
+        int digit = i < places ? fraction[i] - '0' : 0;
+        *number = 10 * *number + digit;
     }
     return length;
 }
 
 /* {T1, T2} and {1, 2} are sets. The braces of T_{1} and \textbf{T1, T2} are markup. */
 static bool opens_set(const char *text, const char *at) {
-    if (*at != '{' || (at > text && (at[-1] == '_' || isalpha((unsigned char)at[-1])))) {
+    bool is_argument = at > text && (at[-1] == '_' || isalpha((unsigned char)at[-1]));
+    if (*at != '{' || is_argument) {
         return false;
     }
     at += 1 + strspn(at + 1, " $");
     return *at == 'T' || *at == 't' || (isdigit((unsigned char)*at) && at[1] == ',');
 }
 
+/* Adds the ASCII form of a UTF-8 character of three bytes. Returns false if `at` has no character with such a form. */
+static bool add_ascii_form(const char *at, struct text *out) {
+    if (strnlen(at, 3) < 3) {
+        return false;
+    }
+
+    int offset = (unsigned char)at[2] - 0x80; /* among the 64 characters with the same first two bytes */
+    bool is_subscript = strncmp(at, "\xe2\x82", 2) == 0 && offset >= 0 && offset <= 9;
+    bool is_left_arrow = strncmp(at, "\xe2\x86\x90", 3) == 0;
+    bool is_full_width = strncmp(at, "\xef\xbc", 2) == 0 && offset > 0 && offset < 64; /* a digit, sign or capital */
+    if (is_subscript) {
+        text_add(out, "%d", offset);
+    } else if (is_left_arrow) {
+        text_add(out, "<-");
+    } else if (is_full_width) {
+        text_add(out, "%c", ' ' + offset);
+    } else if (encoding_break_length(at, 3) > 0) {
+        text_add(out, "\n");
+    } else {
+        return false;
+    }
+    return true;
+}
+
 /* Returns the text in lower-case ASCII as far as possible, without markup, and with \n at the end of each line. */
 static char *simplified(const char *text) {
     SCOPED_TEXT(plain);
     for (const char *at = text; *at != '\0'; at++) {
-        if (strncmp(at, "\xe2\x82", 2) == 0 && (unsigned char)at[2] >= 0x80 && (unsigned char)at[2] <= 0x89) {
-            text_add(&plain, "%d", (unsigned char)at[2] - 0x80); /* a subscript */
-            at += 2;
-        } else if (strncmp(at, "\xe2\x86\x90", 3) == 0) {
-            text_add(&plain, "<-");
-            at += 2;
-        } else if (strncmp(at, "\xef\xbc", 2) == 0 && (unsigned char)at[2] > 0x80 && (unsigned char)at[2] < 0xc0) {
-            text_add(&plain, "%c", (unsigned char)at[2] - 0x80 + ' '); /* a full-width digit, sign or capital */
-            at += 2;
-        } else if (encoding_break_length(at, strnlen(at, 3)) > 0) {
-            text_add(&plain, "\n");
-            at += 2;
+        if (add_ascii_form(at, &plain)) {
+            at += 2; /* the rest of the character */
         } else if (*at == '\r') {
-            text_add_bytes(&plain, "\n", at[1] != '\n');
+            if (at[1] != '\n') {
+                text_add(&plain, "\n");
+            }
         } else if (strchr("$_{}*`", *at) == NULL || opens_set(text, at)) {
             text_add_bytes(&plain, at, 1);
         }
     }
+
     char *ascii = spelling_ascii(text_string(&plain));
     spelling_lower(ascii, strlen(ascii));
     return ascii;
@@ -94,16 +130,19 @@ static char *passage_end(char *text, const char *passage) {
         while (*text != '\0' && !is_alphanumeric(*text)) {
             text++;
         }
-        if (*text++ != *passage) {
+        if (*text != *passage) {
             return NULL;
         }
+        text++;
     }
     return text;
 }
 
 static void blank_out(char *from, const char *end) {
     for (; from < end; from++) {
-        *from = *from == '\n' ? '\n' : ' ';
+        if (*from != '\n') {
+            *from = ' ';
+        }
     }
 }
 
@@ -112,28 +151,44 @@ static void remove_passage(char *text, const char *start, const char *rest) {
     SCOPED_TEXT(passage);
     text_add(&passage, "%s%s", start, rest);
     spelling_lower(passage.bytes, passage.length);
-    for (char *at = text; (at = strchr(at, passage.bytes[0])) != NULL; at++) {
+
+    char first = passage.bytes[0];
+    for (char *at = strchr(text, first); at != NULL; at = strchr(at + 1, first)) {
         const char *end = passage_end(at, passage.bytes);
-        blank_out(at, end != NULL ? end : at);
+        if (end != NULL) {
+            blank_out(at, end);
+        }
+    }
+}
+
+static void remove_html_comments(char *text) {
+    char *start = strstr(text, "<!--");
+    while (start != NULL) {
+        char *end = strstr(start, "-->");
+        if (end == NULL) {
+            return;
+        }
+        blank_out(start, end);
+        start = strstr(end, "<!--");
     }
 }
 
 /* The "If not" of a question and the steps of a schedule would otherwise count as an answer. */
 static void remove_sheet(const struct exercise_sheet *sheet, char *text) {
-    for (char *at = text, *end; (at = strstr(at, "<!--")) != NULL && (end = strstr(at, "-->")) != NULL; at = end) {
-        blank_out(at, end);
-    }
+    remove_html_comments(text);
     remove_passage(text, exercise_sheet_instructions, exercise_sheet_example);
     for (int topic = 0; topic < EXERCISE_TOPICS; topic++) {
         remove_passage(text, exercise_topics[topic].title, exercise_topics[topic].conventions);
         remove_passage(text, exercise_topics[topic].conventions, "");
     }
+
     for (int kind = 0; kind < ASK_KINDS; kind++) {
         remove_passage(text, exercise_questions[kind].label, exercise_questions[kind].words);
     }
     for (int kind = 0; kind < ASK_KINDS; kind++) {
         remove_passage(text, exercise_questions[kind].words, "");
     }
+
     for (size_t i = 0; i < sheet->count; i++) {
         SCOPED_TEXT(steps);
         exercise_add_steps(&sheet->items[i], sheet->items[i].count, &steps);
@@ -153,10 +208,21 @@ struct answer_table {
 /* Returns the length of the first cell. A separator between quotes belongs to the cell. */
 static size_t cell_length(const char *cell, char separator) {
     size_t length = 0;
-    for (bool is_quoted = false; cell[length] != '\0' && (is_quoted || cell[length] != separator); length++) {
-        is_quoted ^= cell[length] == '"';
+    bool is_quoted = false;
+    for (; cell[length] != '\0'; length++) {
+        if (cell[length] == separator && !is_quoted) {
+            break;
+        }
+        if (cell[length] == '"') {
+            is_quoted = !is_quoted;
+        }
     }
     return length;
+}
+
+static const char *next_cell(const char *cell, char separator) {
+    const char *end = cell + cell_length(cell, separator);
+    return *end == '\0' ? end : end + 1;
 }
 
 /* A header has several titles and no digit, and one title begins with a word such as "exercise". */
@@ -165,20 +231,25 @@ static void read_header(const char *line, struct answer_table *table) {
     if (separator == NULL || strpbrk(line, "0123456789") != NULL) {
         return;
     }
+
     struct answer_table found = {.separator = *separator, .number_column = -1};
     for (int column = 0; column < COLUMNS_MAX && *line != '\0'; column++) {
         const char *title = line + strspn(line, " \"");
         size_t length = strspn(title, "abcdefghijklmnopqrstuvwxyz#");
         if (found.number_column < 0 &&
-            exercise_is_among(title, length, " exercise question problem task number nr # ")) {
+            exercise_is_among(title, length, WORDS("exercise", "question", "problem", "task", "number", "nr", "#"))) {
             found.number_column = column;
         }
-        found.is_ignored[column] = (column == 0 && length == 0) || /* the index that pandas and R write */
-                                   exercise_is_among(title, length, " name student id email date time timestamp ");
-        line += cell_length(line, found.separator);
-        line += *line != '\0';
+        bool is_index = column == 0 && length == 0; /* as pandas and R write it */
+        found.is_ignored[column] =
+            is_index ||
+            exercise_is_among(title, length, WORDS("name", "student", "id", "email", "date", "time", "timestamp"));
+        line = next_cell(line, found.separator);
     }
-    *table = found.number_column >= 0 ? found : *table;
+
+    if (found.number_column >= 0) {
+        *table = found;
+    }
 }
 
 /* Adds the number and then the answer's cells. A line without a number in its column stays as it is. */
@@ -186,15 +257,16 @@ static void add_row(const struct answer_table *table, const char *line, struct t
     SCOPED_TEXT(rest);
     const char *number = "";
     const char *cell = line;
-    for (int column = 0; table->separator != 0 && *cell != '\0'; column++) {
+    for (int column = 0; *cell != '\0'; column++) {
         size_t width = cell_length(cell, table->separator);
         if (column == table->number_column) {
             number = cell + strspn(cell, " \"");
         } else if (column >= COLUMNS_MAX || !table->is_ignored[column]) {
             text_add(&rest, ",%.*s", (int)width, cell);
         }
-        cell += width + (cell[width] != '\0');
+        cell = next_cell(cell, table->separator);
     }
+
     long value;
     size_t length = exercise_read_number(number, &value);
     const char *after = number + length + strspn(number + length, ". ");
@@ -208,13 +280,16 @@ static void add_row(const struct answer_table *table, const char *line, struct t
 char *exercise_plain(const struct exercise_sheet *sheet, const char *text) {
     char *simple = simplified(text);
     remove_sheet(sheet, simple);
+
     struct answer_table table = {0};
     struct text plain = {0};
     for (char *rest = simple; rest != NULL;) {
         const char *line = strsep(&rest, "\n");
-        add_row(&table, line, &plain);
         if (table.separator == 0) {
+            text_add(&plain, "%s", line);
             read_header(line, &table);
+        } else {
+            add_row(&table, line, &plain);
         }
         text_add(&plain, "\n");
     }

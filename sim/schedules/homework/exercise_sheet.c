@@ -146,29 +146,49 @@ struct exercise_writer {
     struct text *out, words;
 };
 
+/* Returns the length of the transaction or step at `at`, or 0. */
+static size_t name_length(const char *at) {
+    if (at[0] == 'T' && isdigit((unsigned char)at[1])) {
+        return strlen("T1");
+    }
+    struct exercise_step step;
+    return exercise_read_step(at, &step);
+}
+
+/* Typesets a transaction or a step, with its number as a subscript. */
+static void add_name(const struct exercise_style *style, const char *name, size_t length, struct text *out) {
+    int letters = (int)strcspn(name, "123456789");
+    const char *item = name + letters + 1;
+
+    /* LaTeX would typeset a lock mode such as SIX as a product of three variables. */
+    bool is_mode = style == &styles[EXERCISE_LATEX] && isupper((unsigned char)name[1]);
+    text_add(out, is_mode ? "%s\\mathit{%.*s}" : "%s%.*s", style->name[0], letters, name);
+    text_add(out, "%s%c%s", style->name[1], name[letters], style->name[2]);
+    text_add(out, "%.*s%s", (int)(name + length - item), item, style->name_end);
+}
+
 static void add_words(const struct exercise_style *style, const char *words, struct text *out) {
+    static const char signs[] = SIGNS;
     for (const char *at = words; *at != '\0';) {
-        struct exercise_step step;
         bool starts_word = at == words || !isalnum((unsigned char)at[-1]);
-        size_t length = at[0] == 'T' && isdigit((unsigned char)at[1]) ? 2 : exercise_read_step(at, &step);
+        size_t length = name_length(at);
+        const char *sign = strchr(signs, *at);
+
         if (starts_word && length > 0) {
-            int letters = (int)strcspn(at, "123456789");
-            /* LaTeX would typeset a lock mode such as SIX as a product of three variables. */
-            bool is_mode = style == &styles[EXERCISE_LATEX] && isupper((unsigned char)at[1]);
-            text_add(out, is_mode ? "%s\\mathit{%.*s}" : "%s%.*s", style->name[0], letters, at);
-            text_add(out, "%s%c%s%.*s%s", style->name[1], at[letters], style->name[2], (int)length - letters - 1,
-                     at + letters + 1, style->name_end);
+            add_name(style, at, length, out);
             at += length;
-        } else if (strncmp(at, " -> ", 4) == 0) {
+        } else if (strncmp(at, " -> ", strlen(" -> ")) == 0) {
             text_add(out, "%s", style->arrow);
-            at += 4;
-        } else if (strchr(SIGNS, *at) != NULL) {
-            text_add(out, "%s", style->signs[strcspn(SIGNS, (char[]){*at++, '\0'})]);
+            at += strlen(" -> ");
+        } else if (sign != NULL) {
+            text_add(out, "%s", style->signs[sign - signs]);
+            at++;
         } else if (*at == '\'') {
             text_add(out, "%s", style->apostrophe);
             at++;
         } else {
-            text_add_bytes(out, at++, 1);
+            text_add_bytes(out, at, 1);
+            at++;
         }
     }
 }
@@ -189,9 +209,12 @@ static void flush(struct exercise_writer *writer, enum element element) {
     text_clear(&writer->words);
 }
 
-/* The title has a code that a sheet shares with its solutions. */
-static struct exercise_writer begin(const struct exercise_sheet *sheet, enum exercise_format format, bool has_solutions,
-                                    struct text *out) {
+enum document { DOCUMENT_EXERCISES, DOCUMENT_SOLUTIONS };
+
+/* The title has a code of four digits that a sheet shares with its solutions. */
+static struct exercise_writer begin(const struct exercise_sheet *sheet, enum exercise_format format,
+                                    enum document document, struct text *out) {
+    bool has_solutions = document == DOCUMENT_SOLUTIONS;
     struct exercise_writer writer = {.style = &styles[format], .out = out};
     for (size_t i = 0; i < sheet->count; i++) {
         exercise_add_steps(&sheet->items[i], sheet->items[i].count, &writer.words);
@@ -199,7 +222,12 @@ static struct exercise_writer begin(const struct exercise_sheet *sheet, enum exe
     unsigned code = (unsigned)(text_digest(0, text_string(&writer.words)) % 9000 + 1000);
     text_clear(&writer.words);
     text_add(&writer.words, "Concurrency control: %s (sheet %u)", has_solutions ? "solutions" : "exercises", code);
-    text_add(out, "%s%s%s", writer.style->head, has_solutions ? writer.style->figures : "", writer.style->body);
+
+    text_add(out, "%s", writer.style->head);
+    if (has_solutions) {
+        text_add(out, "%s", writer.style->figures);
+    }
+    text_add(out, "%s", writer.style->body);
     if (format == EXERCISE_HTML) {
         text_add(out, "<title>%s</title>\n", writer.words.bytes);
     }
@@ -215,7 +243,8 @@ static void end(struct exercise_writer *writer) {
 /* Returns the topic if exercise `i` is its first, otherwise NULL. */
 static const struct exercise_topic_text *new_topic(const struct exercise_sheet *sheet, size_t i) {
     enum exercise_topic topic = exercise_questions[sheet->items[i].kind].topic;
-    return i == 0 || exercise_questions[sheet->items[i - 1].kind].topic != topic ? &exercise_topics[topic] : NULL;
+    bool is_first = i == 0 || exercise_questions[sheet->items[i - 1].kind].topic != topic;
+    return is_first ? &exercise_topics[topic] : NULL;
 }
 
 static void put_steps(struct exercise_writer *writer, const struct exercise *exercise) {
@@ -224,12 +253,13 @@ static void put_steps(struct exercise_writer *writer, const struct exercise *exe
 }
 
 void exercise_sheet_write(const struct exercise_sheet *sheet, enum exercise_format format, struct text *out) {
-    struct exercise_writer writer = begin(sheet, format, false, out);
+    struct exercise_writer writer = begin(sheet, format, DOCUMENT_EXERCISES, out);
     put(&writer, ELEMENT_PLAIN,
         "A schedule lists steps in the order of time. In r1(x), transaction T1 reads the item x. In w1(x), it writes "
         "x, and in c1 it commits.");
     put(&writer, ELEMENT_PLAIN, exercise_sheet_instructions);
     put(&writer, ELEMENT_CODE, exercise_sheet_example);
+
     for (size_t i = 0; i < sheet->count; i++) {
         const struct exercise *exercise = &sheet->items[i];
         const struct exercise_topic_text *topic = new_topic(sheet, i);
@@ -237,6 +267,7 @@ void exercise_sheet_write(const struct exercise_sheet *sheet, enum exercise_form
             put(&writer, ELEMENT_TOPIC, topic->title);
             put(&writer, ELEMENT_RULES, topic->conventions);
         }
+
         text_add(out, "%s", writer.style->block[0]);
         text_add(&writer.words, "Exercise %d (%s).", exercise->number, exercise_questions[exercise->kind].label);
         flush(&writer, ELEMENT_LEAD);
@@ -253,30 +284,59 @@ static void add_near_miss(const struct exercise *exercise, bool yes, struct text
         struct exercise other = *exercise;
         other.steps[i] = exercise->steps[i + 1];
         other.steps[i + 1] = exercise->steps[i];
-        if (other.steps[i].txn != other.steps[i + 1].txn && exercise_is_yes(&other) != yes &&
-            (!exercise_has_requests(exercise) || exercise_is_fit(&other))) {
-            text_add(out, "%sWith ", out->length > 0 ? " " : "");
-            exercise_add_step(other.steps[i], out);
-            text_add(out, " before ");
-            exercise_add_step(other.steps[i + 1], out);
-            text_add(out, ", the answer would be %s.", yes ? "no" : "yes");
-            return;
+        if (other.steps[i].txn == other.steps[i + 1].txn || exercise_is_yes(&other) == yes) {
+            continue;
         }
+        if (exercise_has_requests(exercise) && !exercise_is_fit(&other)) {
+            continue;
+        }
+
+        if (out->length > 0) {
+            text_add(out, " ");
+        }
+        text_add(out, "With ");
+        exercise_add_step(other.steps[i], out);
+        text_add(out, " before ");
+        exercise_add_step(other.steps[i + 1], out);
+        text_add(out, ", the answer would be %s.", yes ? "no" : "yes");
+        return;
     }
 }
 
-static void put_table(struct exercise_writer *writer, bool is_html, struct exercise_table *table) {
-    if (is_html) {
-        text_add(writer->out, "<table%s>\n<thead><tr>", table->items > 0 ? " class=\"wide\"" : "");
+static void add_html_table_head(int items, char *titles, struct text *out) {
+    text_add(out, items > 0 ? "<table class=\"wide\">\n" : "<table>\n");
+    text_add(out, "<thead><tr>");
+    while (titles != NULL) {
+        text_add(out, "<th>%s", strsep(&titles, "|"));
+    }
+    text_add(out, "<tbody>\n");
+}
+
+static void add_latex_table_head(int items, char *titles, struct text *out) {
+    if (items > 0) {
+        text_add(out, "\\states{%d}{\\row{", items);
     } else {
-        text_add(writer->out, table->items > 0 ? "\\states{%d}{\\row{" : "\\edges{\\row{", table->items);
+        text_add(out, "\\edges{\\row{");
     }
+
+    while (titles != NULL) {
+        text_add(out, "\\textit{%s}", strsep(&titles, "|"));
+        if (titles != NULL) {
+            text_add(out, " & ");
+        }
+    }
+    text_add(out, "}\\hrule\n");
+}
+
+static void put_table(struct exercise_writer *writer, bool is_html, struct exercise_table *table) {
     char *rows = table->rows.bytes;
-    for (char *titles = strsep(&rows, "\n"); titles != NULL;) {
-        text_add(writer->out, is_html ? "<th>%s" : "\\textit{%s}", strsep(&titles, "|"));
-        text_add(writer->out, "%s", !is_html && titles != NULL ? " & " : "");
+    char *titles = strsep(&rows, "\n");
+    if (is_html) {
+        add_html_table_head(table->items, titles, writer->out);
+    } else {
+        add_latex_table_head(table->items, titles, writer->out);
     }
-    text_add(writer->out, is_html ? "<tbody>\n" : "}\\hrule\n");
+
     while (rows != NULL && *rows != '\0') {
         put(writer, ELEMENT_ROW, strsep(&rows, "\n"));
     }
@@ -293,20 +353,28 @@ static void put_illustrated(struct exercise_writer *writer, enum exercise_format
                                         [EVIDENCE_COMMITS] = ", they commit in the order ",
                                         [EVIDENCE_ABORTED] = ". Aborted: "};
     const char *question = exercise_questions[exercise->kind].words;
-    bool has_cycle = solution->evidence == EVIDENCE_CYCLE,
-         has_graph = has_cycle || solution->evidence == EVIDENCE_ORDER;
-    text_add(writer->out, "%s", format == EXERCISE_HTML ? "<section>\n" : "");
+    bool has_cycle = solution->evidence == EVIDENCE_CYCLE;
+    bool has_graph = has_cycle || solution->evidence == EVIDENCE_ORDER;
+
+    if (format == EXERCISE_HTML) {
+        text_add(writer->out, "<section>\n");
+    }
     text_add(&writer->words, "%d. %.*s?", exercise->number, (int)strcspn(question, "?"), question);
     flush(writer, ELEMENT_QUESTION);
     put_steps(writer, exercise);
+
     text_add(&writer->words, "%s%s", solution->yes ? "Yes" : "No", leads[solution->evidence]);
     exercise_add_evidence(exercise, solution, &writer->words);
     text_add(&writer->words, ".");
     flush(writer, ELEMENT_LEAD);
-    put(writer, ELEMENT_REST,
-        has_cycle   ? "Its edges are drawn thick."
-        : has_graph ? "Every order that follows the edges is right."
-                    : text_string(&solution->reason));
+    if (has_cycle) {
+        put(writer, ELEMENT_REST, "Its edges are drawn thick.");
+    } else if (has_graph) {
+        put(writer, ELEMENT_REST, "Every order that follows the edges is right.");
+    } else {
+        put(writer, ELEMENT_REST, text_string(&solution->reason));
+    }
+
     struct exercise_table table = exercise_table_of(exercise, solution);
     if (table.rows.length > 0) {
         text_add(writer->out, "%s", writer->style->elements[ELEMENT_FIGURE][0]);
@@ -319,24 +387,27 @@ static void put_illustrated(struct exercise_writer *writer, enum exercise_format
     if (table.legend != NULL) {
         put(writer, ELEMENT_PLAIN, table.legend);
     }
+
     text_add(writer->out, format == EXERCISE_HTML ? "</section>\n" : "\\par\\filbreak\\medskip\n\n");
     text_free(&table.rows);
 }
 
 void exercise_sheet_write_solutions(const struct exercise_sheet *sheet, enum exercise_format format,
                                     const char *command, struct text *out) {
-    struct exercise_writer writer = begin(sheet, format, true, out);
+    struct exercise_writer writer = begin(sheet, format, DOCUMENT_SOLUTIONS, out);
     for (size_t i = 0; i < sheet->count; i++) {
         const struct exercise *exercise = &sheet->items[i];
         const struct exercise_topic_text *topic = new_topic(sheet, i);
         if (topic != NULL) {
             put(&writer, ELEMENT_TOPIC, topic->title);
         }
+
         struct exercise_solution solution;
         exercise_solve(exercise, &solution);
         if (solution.evidence == EVIDENCE_NONE) {
             add_near_miss(exercise, solution.yes, &solution.reason);
         }
+
         if (format == EXERCISE_MARKDOWN) {
             text_add(&writer.words, "%d. ", exercise->number);
             exercise_add_answer(exercise, &solution, &writer.words);
@@ -349,6 +420,7 @@ void exercise_sheet_write_solutions(const struct exercise_sheet *sheet, enum exe
         }
         text_free(&solution.reason);
     }
+
     put(&writer, ELEMENT_TOPIC, "The command that wrote this sheet");
     put(&writer, ELEMENT_CODE, command);
     end(&writer);

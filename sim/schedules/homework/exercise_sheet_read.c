@@ -11,15 +11,16 @@ static const char *take_plain_line(const char *at, struct text *line) {
     text_clear(line);
     for (; *at != '\0' && *at != '\n'; at++) {
         size_t tag = strcspn(at, ">\n");
+        bool is_indentation = line->length == 0 && (*at == ' ' || *at == '\t');
         if (*at == '<' && at[tag] == '>') {
             at += tag;
         } else if (*at == '\\') {
             at += strspn(at + 1, "abcdefghijklmnopqrstuvwxyz");
-        } else if (strchr("${}_*`#\r", *at) == NULL && (line->length > 0 || (*at != ' ' && *at != '\t'))) {
+        } else if (strchr("${}_*`#\r", *at) == NULL && !is_indentation) {
             text_add_bytes(line, at, 1);
         }
     }
-    return at + (*at == '\n');
+    return *at == '\n' ? at + 1 : at;
 }
 
 static bool read_heading(const char *line, struct exercise *exercise) {
@@ -32,10 +33,12 @@ static bool read_heading(const char *line, struct exercise *exercise) {
     if (number < 1 || number > EXERCISE_COUNT_MAX || strncmp(rest, " (", 2) != 0) {
         return false;
     }
+
     *exercise = (struct exercise){.kind = ASK_KINDS, .number = (int)number};
+    const char *label = rest + strlen(" (");
     for (int kind = 0; kind < ASK_KINDS; kind++) {
         size_t length = strlen(exercise_questions[kind].label);
-        if (strncmp(rest + 2, exercise_questions[kind].label, length) == 0 && rest[2 + length] == ')') {
+        if (strncmp(label, exercise_questions[kind].label, length) == 0 && label[length] == ')') {
             exercise->kind = (enum exercise_kind)kind;
         }
     }
@@ -48,6 +51,7 @@ static const char *read_steps(const char *line, struct exercise *exercise) {
     if (exercise_read_step(line, &step) == 0) {
         return NULL;
     }
+
     for (const char *at = line; *at != '\0'; at += strspn(at, " \t,;")) {
         size_t length = exercise_read_step(at, &step);
         if (length == 0) {
@@ -62,23 +66,49 @@ static const char *read_steps(const char *line, struct exercise *exercise) {
     return NULL;
 }
 
+static bool allows_action(const struct exercise *exercise, int action) {
+    if (action == ACT_COMMIT) {
+        return exercise_questions[exercise->kind].has_commits;
+    }
+    if (exercise->kind == ASK_INTENTION) {
+        return action >= ACT_S;
+    }
+    if (exercise->kind == ASK_TWO_PHASE) {
+        return action <= ACT_UNLOCK;
+    }
+    if (exercise_has_requests(exercise)) {
+        return action == ACT_S || action == ACT_X;
+    }
+    return action == ACT_READ || action == ACT_WRITE;
+}
+
+/* No transaction may read its own write. For write skew, each item may also be written only once. */
+static bool follows_forbidden_write(const struct exercise *exercise, int index) {
+    struct exercise_step step = exercise->steps[index];
+    for (int i = 0; i < index; i++) {
+        struct exercise_step earlier = exercise->steps[i];
+        if (earlier.action != ACT_WRITE || earlier.item != step.item) {
+            continue;
+        }
+        if (step.action == ACT_READ && step.txn == earlier.txn) {
+            return true;
+        }
+        if (step.action == ACT_WRITE && exercise->kind == ASK_WRITE_SKEW) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether the steps have the form that the conventions assume. An edited sheet may have any steps. */
 static bool suits_question(const struct exercise *exercise) {
     bool has_commits = exercise_questions[exercise->kind].has_commits;
-    int first = exercise_has_requests(exercise) ? ACT_S : ACT_READ;
-    int last = exercise->kind == ASK_INTENTION ? ACT_SIX : exercise->kind == ASK_TWO_PHASE ? ACT_UNLOCK : first + 1;
     for (int i = 0; i < exercise->count; i++) {
         struct exercise_step step = exercise->steps[i];
-        int commit = exercise_find_step(exercise, (struct exercise_step){ACT_COMMIT, step.txn, 0});
-        int write = exercise_find_step(exercise, (struct exercise_step){ACT_WRITE, step.txn, step.item});
-        if ((has_commits ? commit < i : commit >= 0) || (step.action == ACT_READ && write >= 0 && write < i) ||
-            (step.action != ACT_COMMIT && (step.action < first || step.action > last))) {
+        int commit = exercise_find_step(exercise, (struct exercise_step){.action = ACT_COMMIT, .txn = step.txn});
+        bool lacks_later_commit = has_commits && commit < i;
+        if (lacks_later_commit || !allows_action(exercise, step.action) || follows_forbidden_write(exercise, i)) {
             return false;
-        }
-        for (int k = 0; exercise->kind == ASK_WRITE_SKEW && step.action == ACT_WRITE && k < i; k++) {
-            if (exercise->steps[k].action == ACT_WRITE && exercise->steps[k].item == step.item) {
-                return false;
-            }
         }
     }
     return exercise_is_fit(exercise);
@@ -92,10 +122,17 @@ static const char *check_last(const struct exercise_sheet *sheet) {
             return "has the number of an earlier exercise";
         }
     }
-    return exercise->kind == ASK_KINDS ? "has an unknown label in brackets"
-           : exercise->count == 0      ? "has no schedule"
-           : !suits_question(exercise) ? "has a schedule that the conventions of its question do not cover"
-                                       : NULL;
+
+    if (exercise->kind == ASK_KINDS) {
+        return "has an unknown label in brackets";
+    }
+    if (exercise->count == 0) {
+        return "has no schedule";
+    }
+    if (!suits_question(exercise)) {
+        return "has a schedule that the conventions of its question do not cover";
+    }
+    return NULL;
 }
 
 bool exercise_sheet_read(struct exercise_sheet *sheet, const char *source, const char *text, struct text *error) {
@@ -106,7 +143,9 @@ bool exercise_sheet_read(struct exercise_sheet *sheet, const char *source, const
         text = take_plain_line(text, &line);
         struct exercise next;
         if (read_heading(text_string(&line), &next)) {
-            problem = sheet->count > 0 ? check_last(sheet) : NULL;
+            if (sheet->count > 0) {
+                problem = check_last(sheet);
+            }
             if (problem == NULL) {
                 vector_push(sheet, next);
                 heading_line = number;
@@ -115,10 +154,16 @@ bool exercise_sheet_read(struct exercise_sheet *sheet, const char *source, const
             problem = read_steps(text_string(&line), &sheet->items[sheet->count - 1]);
         }
     }
+
     if (sheet->count == 0) {
         text_add(error, "%s:1: found no exercise. --mark takes the sheet, such as exercises.html, and then the answers",
                  source);
-    } else if (problem != NULL || (problem = check_last(sheet)) != NULL) {
+        return false;
+    }
+    if (problem == NULL) {
+        problem = check_last(sheet);
+    }
+    if (problem != NULL) {
         text_add(error, "%s:%d: exercise %d %s", source, heading_line, sheet->items[sheet->count - 1].number, problem);
     }
     return error->length == 0;

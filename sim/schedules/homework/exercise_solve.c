@@ -35,25 +35,43 @@ static const struct exercise_method {
     [ASK_INTENTION] = {.algorithm = "2pl", .if_yes = "Each request is compatible with the locks that are held"},
 };
 
+/* Begins the transactions in the order of their numbers. Returns their count. */
+static int add_begins(const struct exercise *exercise, struct text *out) {
+    int added = 0;
+    for (int txn = 1; txn <= EXERCISE_TXNS_MAX; txn++) {
+        if (exercise_start_of(exercise, txn) >= 0) {
+            text_add(out, "b%d ", txn);
+            added++;
+        }
+    }
+    return added;
+}
+
+/* Gives each transaction its number as its timestamp. */
+static void add_timestamp_line(const struct exercise *exercise, struct text *out) {
+    text_add(out, "ts");
+    for (int txn = 1; txn <= EXERCISE_TXNS_MAX; txn++) {
+        if (exercise_start_of(exercise, txn) >= 0) {
+            text_add(out, " T%d=%d", txn, txn);
+        }
+    }
+    text_add(out, "\n");
+}
+
 /* Parses the first `count` steps. Returns the number of steps that it puts before them. */
 static int parse(const struct exercise *exercise, int count, bool judges_locks, struct schedule_book *book) {
     SCOPED_TEXT(text);
     int added = 0;
-    for (int txn = 1; exercise->kind == ASK_TIMESTAMPS && txn <= EXERCISE_TXNS_MAX; txn++) {
-        if (exercise_start_of(exercise, txn) >= 0) {
-            text_add(&text, "b%d ", txn);
-            added++;
-        }
-    }
-    for (unsigned left = exercise_has_requests(exercise) ? exercise_txn_set(exercise) : 0; left != 0;) {
-        int txn = __builtin_ctz(left);
-        left &= left - 1;
-        text_add(&text, "%s T%d=%d%s", text.length == 0 ? "ts" : "", txn, txn, left == 0 ? "\n" : "");
+    if (exercise->kind == ASK_TIMESTAMPS) {
+        added = add_begins(exercise, &text);
+    } else if (exercise_has_requests(exercise)) {
+        add_timestamp_line(exercise, &text);
     }
     exercise_add_steps(exercise, count, &text);
     if (count < exercise->count) {
         text_add(&text, " b9 a9"); /* the judge would add commits to a schedule in which nothing ends */
     }
+
     struct schedule_header header = {.is_judged = judges_locks};
     schedule_parse(book, "exercise", text.bytes, text.length, &header);
     return added;
@@ -69,21 +87,36 @@ static void take_order(const struct verdict *verdict, struct exercise_solution *
     }
 }
 
-/* Lists the edges of the cycle, or else all edges. */
-static void explain_edges(struct exercise_solution *solution) {
+static void explain_cycle(struct exercise_solution *solution) {
     const struct exercise_txns *cycle = &solution->txns;
-    for (int i = 0; solution->evidence == EVIDENCE_CYCLE && i < cycle->count; i++) {
-        int from = cycle->items[i], to = cycle->items[(i + 1) % cycle->count];
-        text_add(&solution->reason, "%sT%d -> T%d: %s", i > 0 ? "; " : "", from, to, solution->edges[from][to]);
+    for (int i = 0; i < cycle->count; i++) {
+        int from = cycle->items[i];
+        int to = cycle->items[(i + 1) % cycle->count];
+        if (i > 0) {
+            text_add(&solution->reason, "; ");
+        }
+        text_add(&solution->reason, "T%d -> T%d: %s", from, to, solution->edges[from][to]);
     }
-    for (int from = 1; solution->evidence == EVIDENCE_ORDER && from <= EXERCISE_TXNS_MAX; from++) {
+}
+
+static void explain_order(struct exercise_solution *solution) {
+    struct text *reason = &solution->reason;
+    for (int from = 1; from <= EXERCISE_TXNS_MAX; from++) {
         for (int to = 1; to <= EXERCISE_TXNS_MAX; to++) {
             if (solution->edges[from][to][0] != '\0') {
-                text_add(&solution->reason, "%sT%d -> T%d: %s",
-                         solution->reason.length > 0 ? "; " : "Every order that follows these edges is right. ", from,
-                         to, solution->edges[from][to]);
+                text_add(reason, reason->length > 0 ? "; " : "Every order that follows these edges is right. ");
+                text_add(reason, "T%d -> T%d: %s", from, to, solution->edges[from][to]);
             }
         }
+    }
+}
+
+/* Lists the edges of the cycle, or else all edges. */
+static void explain_edges(struct exercise_solution *solution) {
+    if (solution->evidence == EVIDENCE_CYCLE) {
+        explain_cycle(solution);
+    } else if (solution->evidence == EVIDENCE_ORDER) {
+        explain_order(solution);
     }
 }
 
@@ -115,6 +148,7 @@ static bool has_property(const struct exercise *exercise, int count, struct text
     struct verdict verdict;
     parse(exercise, count, false, &book);
     CHECK(book.mistake_count == 0 && judge(&verdict, &book.schedules[0]));
+
     enum judge_property property = methods[exercise->kind].property;
     bool holds = verdict.properties[property] == JUDGE_YES;
     if (reason != NULL) {
@@ -161,10 +195,15 @@ static void explain_early_commit(const struct exercise *exercise, struct exercis
 
 static void solve_recovery(const struct exercise *exercise, struct exercise_solution *solution) {
     answer(exercise, has_property(exercise, exercise->count, &solution->reason), solution);
-    while (!solution->yes && has_property(exercise, solution->step + 1, NULL)) {
+    if (solution->yes) {
+        return;
+    }
+
+    /* The offending step ends the shortest prefix that lacks the property. */
+    while (has_property(exercise, solution->step + 1, NULL)) {
         solution->step++;
     }
-    if (!solution->yes && exercise->kind == ASK_RECOVERABLE) {
+    if (exercise->kind == ASK_RECOVERABLE) {
         explain_early_commit(exercise, solution);
     }
 }
@@ -173,9 +212,11 @@ static void solve_locks(const struct exercise *exercise, const struct schedule *
                         struct exercise_solution *solution) {
     struct lock_verdict verdict = {0};
     lock_steps_judge(&verdict, schedule);
-    uint32_t conflict = verdict.broken_at[LOCK_RULE_NO_CONFLICT], late = verdict.broken_at[LOCK_RULE_TWO_PHASE];
-    enum lock_rule first =
-        conflict != 0 && (late == 0 || conflict < late) ? LOCK_RULE_NO_CONFLICT : LOCK_RULE_TWO_PHASE;
+    uint32_t conflict = verdict.broken_at[LOCK_RULE_NO_CONFLICT];
+    uint32_t late = verdict.broken_at[LOCK_RULE_TWO_PHASE];
+    bool conflicts_first = conflict != 0 && (late == 0 || conflict < late);
+    enum lock_rule first = conflicts_first ? LOCK_RULE_NO_CONFLICT : LOCK_RULE_TWO_PHASE;
+
     solution->is_unfit = verdict.broken_at[LOCK_RULE_WELL_FORMED] != 0;
     answer(exercise, conflict == 0 && late == 0, solution);
     if (!solution->yes) {
@@ -190,12 +231,16 @@ static void solve_locks(const struct exercise *exercise, const struct schedule *
 static void play_with(const struct exercise_method *method, const struct schedule *schedule, unsigned records,
                       struct play *play) {
     const struct cc_ops *algorithm = cc_find(method->algorithm);
-    void *options = method->settings[0][0] != NULL ? options_new(algorithm->options, NULL) : NULL;
+    void *options = NULL;
+    if (method->settings[0][0] != NULL) {
+        options = options_new(algorithm->options, NULL);
+    }
     for (size_t i = 0; i < 2 && method->settings[i][0] != NULL; i++) {
         struct text error = {0};
         CHECK(option_parse(option_find(algorithm->options, method->settings[i][0]), method->settings[i][1], options,
                            &error));
     }
+
     play_record(play, schedule, algorithm, options, records);
     mem_free(options);
 }
@@ -203,8 +248,10 @@ static void play_with(const struct exercise_method *method, const struct schedul
 int exercise_play(const struct exercise *exercise, struct schedule_book *book, struct play *play) {
     int added = parse(exercise, exercise->count, false, book);
     CHECK(book->mistake_count == 0);
-    play_with(&methods[exercise->kind == ASK_TWO_PHASE ? ASK_DEADLOCK : exercise->kind], &book->schedules[0],
-              PLAY_RECORD_STORY, play);
+
+    /* The judge answers the question on two phases, so it has no algorithm of its own. */
+    enum exercise_kind kind = exercise->kind == ASK_TWO_PHASE ? ASK_DEADLOCK : exercise->kind;
+    play_with(&methods[kind], &book->schedules[0], PLAY_RECORD_STORY, play);
     return added;
 }
 
@@ -212,7 +259,8 @@ static void take_aborts(const struct exercise *exercise, const struct play *play
                         struct exercise_solution *solution) {
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
-        if (event->outcome != PLAY_ABORT || (solution->txns.count > 0 && exercise->kind == ASK_TIMESTAMPS)) {
+        bool has_first_rejection = exercise->kind == ASK_TIMESTAMPS && solution->txns.count > 0;
+        if (event->outcome != PLAY_ABORT || has_first_rejection) {
             continue;
         }
         solution->step = (int)event->step - added;
@@ -221,12 +269,15 @@ static void take_aborts(const struct exercise *exercise, const struct play *play
 
         const struct play_grounds *grounds = &event->grounds;
         if (event->reason == REASON_TS_LATE) { /* the player's cause speaks of the added begin steps */
-            text_add(&solution->reason, "T%d wants to %s %c, which T%d %s with a larger timestamp", step.txn,
-                     step.action == ACT_WRITE ? "write" : "read", step.item, (int)grounds->rival,
-                     grounds->rival_wrote ? "wrote" : "read");
+            const char *wanted = step.action == ACT_WRITE ? "write" : "read";
+            const char *done = grounds->rival_wrote ? "wrote" : "read";
+            text_add(&solution->reason, "T%d wants to %s %c, which T%d %s with a larger timestamp", step.txn, wanted,
+                     step.item, (int)grounds->rival, done);
         } else {
-            text_add(&solution->reason, "%s%.*sT%d aborts.", solution->reason.length > 0 ? " " : "",
-                     (int)grounds->length, text_string(&event->cause), step.txn);
+            if (solution->reason.length > 0) {
+                text_add(&solution->reason, " ");
+            }
+            text_add(&solution->reason, "%.*sT%d aborts.", (int)grounds->length, text_string(&event->cause), step.txn);
         }
     }
     answer(exercise, solution->txns.count == 0, solution);
@@ -237,13 +288,49 @@ static void take_dependencies(const struct exercise *exercise, const struct play
     answer(exercise, play->verdict.properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES, solution);
     take_order(&play->verdict, solution);
     solution->is_unfit = play->verdict.committed != play->schedule->txn_count;
+
     for (size_t i = 0; i < play->conflicts.count; i++) {
         const struct judge_conflict *edge = &play->conflicts.items[i];
-        bool sees = strcmp(edge->kind, "wr") == 0;
-        snprintf(solution->edges[edge->from][edge->to], sizeof solution->edges[0][0], "%s %s %s",
-                 text_string(&edge->ops[sees]), sees ? "sees" : "does not see", text_string(&edge->ops[!sees]));
+        const char *first = text_string(&edge->ops[0]);
+        const char *second = text_string(&edge->ops[1]);
+        char *cause = solution->edges[edge->from][edge->to];
+        if (strcmp(edge->kind, "wr") == 0) {
+            snprintf(cause, sizeof solution->edges[0][0], "%s sees %s", second, first);
+        } else {
+            snprintf(cause, sizeof solution->edges[0][0], "%s does not see %s", first, second);
+        }
     }
     explain_edges(solution);
+}
+
+/* Adds a wait to the reason and to the wait-for graph. */
+static void add_wait(struct exercise_step step, const struct play_numbers *holders,
+                     struct exercise_solution *solution) {
+    if (solution->has_wait) {
+        text_add(&solution->reason, "; ");
+    }
+    solution->has_wait = true;
+    exercise_add_step(step, &solution->reason);
+    text_add(&solution->reason, " waits for ");
+    play_add_numbers(holders, &solution->reason);
+
+    for (size_t i = 0; i < holders->count; i++) {
+        snprintf(solution->edges[step.txn][holders->items[i]], sizeof solution->edges[0][0], "%c", step.item);
+    }
+}
+
+/* Replaces `txns` with the cycle of the first deadlock, if there is one. */
+static void take_first_deadlock(const struct play *play, struct exercise_txns *txns) {
+    for (size_t i = 0; i < play->events.count; i++) {
+        const struct play_event *event = &play->events.items[i];
+        if (event->kind == PLAY_DEADLOCK) {
+            txns->count = 0;
+            for (uint32_t k = 0; k < event->count; k++) {
+                push(txns, play->schedule->txns[play->cycles.items[event->first + k]]);
+            }
+            return;
+        }
+    }
 }
 
 /* Textbooks differ on the order of a lock's queue, and on the order in which transactions resume. A schedule is unfit
@@ -257,17 +344,10 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
         if (event->kind == PLAY_WAITS || event->kind == PLAY_LATE_WAITS) {
             solution->is_unfit |= memchr(awaited, step.item, sizeof awaited) != NULL;
             awaited[step.txn] = step.item;
-            text_add(&solution->reason, "%s", solution->has_wait ? "; " : "");
-            solution->has_wait = true;
-            exercise_add_step(step, &solution->reason);
-            text_add(&solution->reason, " waits for ");
-            play_add_numbers(&event->waits_for, &solution->reason);
-            for (size_t k = 0; k < event->waits_for.count; k++) {
-                snprintf(solution->edges[step.txn][event->waits_for.items[k]], sizeof solution->edges[0][0], "%c",
-                         step.item);
-            }
+            add_wait(step, &event->waits_for, solution);
         } else if (event->kind == PLAY_RESUMED) {
-            solution->is_unfit |= ++resumed > 1;
+            resumed++;
+            solution->is_unfit |= resumed > 1;
             awaited[step.txn] = 0;
             memset(solution->edges[step.txn], 0, sizeof solution->edges[0]);
         } else if (event->kind != PLAY_PUT_OFF && step.action == ACT_COMMIT) {
@@ -278,20 +358,12 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
             push(&solution->txns, step.txn);
         }
     }
+
     answer(exercise, play->cycles.count > 0, solution);
     if (!solution->yes && solution->has_wait) {
         text_add(&solution->reason, ". The waits form no cycle, and the transactions commit in the order given");
     }
-    for (size_t i = 0; i < play->events.count; i++) {
-        const struct play_event *event = &play->events.items[i];
-        if (event->kind == PLAY_DEADLOCK) {
-            solution->txns.count = 0;
-            for (uint32_t k = 0; k < event->count; k++) {
-                push(&solution->txns, play->schedule->txns[play->cycles.items[event->first + k]]);
-            }
-            break;
-        }
-    }
+    take_first_deadlock(play, &solution->txns);
 }
 
 /* Textbooks differ on whether a waiter blocks later requests. A schedule is unfit if it requests an awaited item. */
@@ -311,9 +383,12 @@ static void take_victims(const struct exercise *exercise, const struct play *pla
                 solution->has_wait |= event->waits_for.count > 0;
             }
         }
+
         if (event->outcome == PLAY_ABORT) {
-            text_add(&solution->reason, "%sT%d %s ", solution->txns.count > 0 ? "; " : "", txn,
-                     txn == request.txn ? "dies at" : "is wounded by");
+            if (solution->txns.count > 0) {
+                text_add(&solution->reason, "; ");
+            }
+            text_add(&solution->reason, "T%d %s ", txn, txn == request.txn ? "dies at" : "is wounded by");
             exercise_add_step(request, &solution->reason);
             push(&solution->txns, txn);
         }
@@ -323,7 +398,7 @@ static void take_victims(const struct exercise *exercise, const struct play *pla
 
 static void take_first_wait(const struct exercise *exercise, const struct play *play,
                             struct exercise_solution *solution) {
-    for (size_t i = 0; i < play->events.count && !solution->has_wait; i++) {
+    for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
         if (event->kind == PLAY_WAITS) {
             solution->has_wait = true;
@@ -332,6 +407,7 @@ static void take_first_wait(const struct exercise *exercise, const struct play *
             text_add(&solution->reason, "T%d cannot lock %c, which is held in an incompatible mode by ", step.txn,
                      step.item);
             play_add_numbers(&event->waits_for, &solution->reason);
+            break;
         }
     }
     answer(exercise, !solution->has_wait, solution);
@@ -340,8 +416,9 @@ static void take_first_wait(const struct exercise *exercise, const struct play *
 static void solve_by_play(const struct exercise *exercise, const struct schedule *schedule, int added, bool explains,
                           struct exercise_solution *solution) {
     struct play play;
-    play_with(&methods[exercise->kind], schedule, explains && exercise->kind == ASK_WRITE_SKEW ? PLAY_RECORD_STORY : 0,
-              &play);
+    bool needs_story = explains && exercise->kind == ASK_WRITE_SKEW;
+    play_with(&methods[exercise->kind], schedule, needs_story ? PLAY_RECORD_STORY : 0, &play);
+
     if (exercise->kind == ASK_DEADLOCK) {
         take_waits(exercise, &play, solution);
     } else if (exercise->kind == ASK_WRITE_SKEW) {
@@ -353,6 +430,7 @@ static void solve_by_play(const struct exercise *exercise, const struct schedule
     } else {
         take_aborts(exercise, &play, added, solution);
     }
+
     if (solution->evidence == EVIDENCE_NONE) {
         text_add(&solution->reason, "%s", methods[exercise->kind].if_yes);
     }
@@ -364,7 +442,9 @@ static void solve_by_play(const struct exercise *exercise, const struct schedule
 static void solve(const struct exercise *exercise, bool explains, struct exercise_solution *solution) {
     *solution = (struct exercise_solution){0};
     struct schedule_book book = {0};
-    int added = parse(exercise, exercise->count, exercise->kind == ASK_TWO_PHASE, &book);
+    bool judges_locks = exercise->kind == ASK_TWO_PHASE;
+    int added = parse(exercise, exercise->count, judges_locks, &book);
+
     if (book.mistake_count > 0) {
         solution->is_unfit = true;
     } else if (methods[exercise->kind].algorithm != NULL) {
@@ -413,7 +493,10 @@ void exercise_solve(const struct exercise *exercise, struct exercise_solution *s
 }
 
 void exercise_add_answer(const struct exercise *exercise, const struct exercise_solution *solution, struct text *out) {
-    text_add(out, "%s%s", solution->yes ? "yes" : "no", solution->evidence != EVIDENCE_NONE ? ", " : "");
+    text_add(out, solution->yes ? "yes" : "no");
+    if (solution->evidence != EVIDENCE_NONE) {
+        text_add(out, ", ");
+    }
     exercise_add_evidence(exercise, solution, out);
 }
 
@@ -423,8 +506,18 @@ void exercise_add_evidence(const struct exercise *exercise, const struct exercis
         exercise_add_step(exercise->steps[solution->step], out);
         return;
     }
+    if (solution->evidence == EVIDENCE_NONE) {
+        return;
+    }
+
     bool is_cycle = solution->evidence == EVIDENCE_CYCLE;
-    for (int i = 0; solution->evidence != EVIDENCE_NONE && i < solution->txns.count + is_cycle; i++) {
-        text_add(out, "%sT%d", i == 0 ? "" : is_cycle ? " -> " : " ", solution->txns.items[i % solution->txns.count]);
+    for (int i = 0; i < solution->txns.count; i++) {
+        if (i > 0) {
+            text_add(out, is_cycle ? " -> " : " ");
+        }
+        text_add(out, "T%d", solution->txns.items[i]);
+    }
+    if (is_cycle) {
+        text_add(out, " -> T%d", solution->txns.items[0]);
     }
 }

@@ -1,5 +1,6 @@
 /* exercise_table.c - the table of a solution. Locks and timestamps come from the player's record. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/schedules/homework/exercise_figure.h"
 #include "sim/schedules/player/player.h"
@@ -35,7 +36,9 @@ static int oldest_holder(const struct play *play, size_t event, char item) {
         int txn = (int)play->schedule->txns[spans->items[i].lock.txn];
         bool holds =
             play_span_holds(&spans->items[i], (int32_t)event) && item_of(play, spans->items[i].lock.row) == item;
-        oldest = holds && txn < oldest ? txn : oldest;
+        if (holds) {
+            oldest = MIN(oldest, txn);
+        }
     }
     return oldest;
 }
@@ -50,35 +53,47 @@ static struct play_stamps stamps_of(const struct play *play, const struct play_e
 }
 
 static void add_stamps(const struct play *play, const struct play_event *event, char item, struct text *out) {
-    struct play_stamps now = stamps_of(play, event, item), before = stamps_of(play, event - 1, item);
-    text_add(out,
-             now.read != before.read     ? "<%d> / %d"
-             : now.write != before.write ? "%d / <%d>"
-                                         : "%d / %d",
-             (int)now.read, (int)now.write);
+    struct play_stamps now = stamps_of(play, event, item);
+    struct play_stamps before = stamps_of(play, event - 1, item);
+    if (now.read != before.read) {
+        text_add(out, "<%d> / %d", (int)now.read, (int)now.write);
+    } else if (now.write != before.write) {
+        text_add(out, "%d / <%d>", (int)now.read, (int)now.write);
+    } else {
+        text_add(out, "%d / %d", (int)now.read, (int)now.write);
+    }
 }
 
 static void add_wait(enum exercise_kind kind, const struct play_event *event, struct text *out) {
-    struct play_numbers awaited = event->waits_for, victims = event->wounds;
+    struct play_numbers awaited = event->waits_for;
+    struct play_numbers victims = event->wounds;
     if (victims.count > 0) {
         text_add(out, "<wounds> the younger ");
         play_add_numbers(&victims, out);
     }
-    if (awaited.count > 0) {
-        text_add(out, "%s%s %s", victims.count > 0 ? "; " : "",
-                 kind == ASK_TWO_PHASE ? "<conflicts> with" : "<waits> for",
-                 kind == ASK_WAIT_DIE     ? "the younger "
-                 : kind == ASK_WOUND_WAIT ? "the older "
-                                          : "");
-        play_add_numbers(&awaited, out);
+    if (awaited.count == 0) {
+        return;
     }
+
+    if (victims.count > 0) {
+        text_add(out, "; ");
+    }
+    switch (kind) {
+    case ASK_TWO_PHASE: text_add(out, "<conflicts> with "); break;
+    case ASK_WAIT_DIE: text_add(out, "<waits> for the younger "); break;
+    case ASK_WOUND_WAIT: text_add(out, "<waits> for the older "); break;
+    default: text_add(out, "<waits> for "); break;
+    }
+    play_add_numbers(&awaited, out);
 }
 
 static void add_outcome(enum exercise_kind kind, struct exercise_step step, const struct play *play, size_t index,
                         struct text *out) {
     const struct play_event *event = &play->events.items[index];
-    if (event->kind == PLAY_PUT_OFF || event->outcome == PLAY_SKIP) {
-        text_add(out, event->kind == PLAY_PUT_OFF ? "postponed" : "skipped");
+    if (event->kind == PLAY_PUT_OFF) {
+        text_add(out, "postponed");
+    } else if (event->outcome == PLAY_SKIP) {
+        text_add(out, "skipped");
     } else if (event->outcome == PLAY_WAIT) {
         add_wait(kind, event, out);
     } else if (event->outcome == PLAY_ABORT && kind == ASK_TIMESTAMPS) {
@@ -86,11 +101,12 @@ static void add_outcome(enum exercise_kind kind, struct exercise_step step, cons
                  stamps_of(play, event, step.item).write > step.txn ? "W-TS" : "R-TS");
     } else if (event->outcome == PLAY_ABORT) {
         text_add(out, "<dies>: T%d is younger than T%d", step.txn, oldest_holder(play, index - 1, step.item));
+    } else if (step.action == ACT_COMMIT) {
+        text_add(out, "commits");
+    } else if (step.action == ACT_UNLOCK) {
+        text_add(out, "released");
     } else {
-        text_add(out, step.action == ACT_COMMIT   ? "commits"
-                      : step.action == ACT_UNLOCK ? "released"
-                      : kind == ASK_TIMESTAMPS    ? "accepted"
-                                                  : "granted");
+        text_add(out, kind == ASK_TIMESTAMPS ? "accepted" : "granted");
     }
 }
 
@@ -107,29 +123,43 @@ static size_t add_grants(const struct exercise *exercise, const struct play *pla
     return index;
 }
 
+/* Lists the items of the schedule in the order of ASCII, and returns their count. */
+static int list_items(const struct play *play, char *items) {
+    int count = 0;
+    for (int item = 'A'; item <= 'z'; item++) {
+        for (uint32_t row = 0; row < play->schedule->row_count; row++) {
+            if (item_of(play, row) == item) {
+                items[count++] = (char)item;
+            }
+        }
+    }
+    return count;
+}
+
 /* A row for each time that a step is tried, up to step `last`. `added` begin steps stand before the exercise's. */
 static void add_steps(const struct exercise *exercise, const struct play *play, int added, int last,
                       struct exercise_table *table) {
     struct text *out = &table->rows;
     bool has_stamps = exercise->kind == ASK_TIMESTAMPS;
-    char items['z'];
+    char items['z' - 'A' + 1];
+    table->items = list_items(play, items);
+
+    bool has_short_titles = has_stamps || play->schedule->row_count > 4;
     text_add(out, "|request|answer");
-    for (int item = 'A'; item <= 'z'; item++) {
-        for (uint32_t row = 0; row < play->schedule->row_count; row++) {
-            if (item_of(play, row) == item) {
-                items[table->items++] = (char)item;
-                text_add(out, has_stamps || play->schedule->row_count > 4 ? "|%c" : "|locks on %c", item);
-            }
-        }
+    for (int k = 0; k < table->items; k++) {
+        text_add(out, has_short_titles ? "|%c" : "|locks on %c", items[k]);
     }
-    for (size_t i = (size_t)added; i < play->events.count && play->events.items[i].kind != PLAY_TIMER &&
-                                   (int)play->events.items[i].during - added <= last;
-         i++) {
+
+    for (size_t i = (size_t)added; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
+        if (event->kind == PLAY_TIMER || (int)event->during - added > last) {
+            break;
+        }
         int index = (int)event->step - added;
-        if (exercise->kind == ASK_TWO_PHASE && exercise->steps[index].action <= ACT_WRITE) {
+        if (exercise->kind == ASK_TWO_PHASE && exercise->steps[index].action <= ACT_WRITE) { /* a read or a write */
             continue;
         }
+
         text_add(out, "\n%d|", index + 1);
         exercise_add_step(exercise->steps[index], out);
         text_add(out, "|");
@@ -139,11 +169,17 @@ static void add_steps(const struct exercise *exercise, const struct play *play, 
             add_outcome(exercise->kind, exercise->steps[index], play, i, out);
         }
         i = add_grants(exercise, play, i, out);
+
         for (int k = 0; k < table->items; k++) {
             text_add(out, "|");
-            has_stamps ? add_stamps(play, event, items[k], out) : add_locks(play, i, items[k], out);
+            if (has_stamps) {
+                add_stamps(play, event, items[k], out);
+            } else {
+                add_locks(play, i, items[k], out);
+            }
         }
     }
+
     text_add(out, "\n");
     table->legend = has_stamps ? "Each line shows R-TS / W-TS after its step. A new value is bold."
                                : "[granted] {waiting} Each line shows the locks after its step.";
@@ -159,8 +195,8 @@ struct exercise_table exercise_table_of(const struct exercise *exercise, const s
         struct schedule_book book = {0};
         struct play play;
         int added = exercise_play(exercise, &book, &play);
-        add_steps(exercise, &play, added, solution->evidence == EVIDENCE_STEP ? solution->step : exercise->count - 1,
-                  &table);
+        int last = solution->evidence == EVIDENCE_STEP ? solution->step : exercise->count - 1;
+        add_steps(exercise, &play, added, last, &table);
         play_free(&play);
         schedule_book_free(&book);
     }
