@@ -28,7 +28,7 @@ enum {
     SEARCHES = 1000,     /* the most searches for one exercise */
     OPENING = 3,         /* the number of first steps in which exercises must differ */
     NEARBY = 14,         /* the number of exercises that a reader sees together */
-    CHOOSY_SEARCHES = 40 /* walks that insist on a cycle of three or more transactions, or on a late lock */
+    STRICT_SEARCHES = 40 /* walks that insist on a cycle of three or more transactions, or on a late lock */
 };
 
 struct drawing {
@@ -41,7 +41,9 @@ struct drawing {
     int first_item;       /* rotates the names of the items */
 };
 
-static int below(struct drawing *drawing, int bound) { return (int)stream_below(&drawing->stream, (uint64_t)bound); }
+static int draw_below(struct drawing *drawing, int bound) {
+    return (int)stream_below(&drawing->stream, (uint64_t)bound);
+}
 
 /* ---- The serial schedule ---- */
 
@@ -49,7 +51,7 @@ static void append(struct exercise *exercise, enum exercise_action action, int t
     exercise->steps[exercise->count++] = (struct exercise_step){(uint8_t)action, (uint8_t)txn, item};
 }
 
-static bool has(const struct exercise *exercise, enum exercise_action action, int txn, char item) {
+static bool has_step(const struct exercise *exercise, enum exercise_action action, int txn, char item) {
     return exercise_find_step(exercise, (struct exercise_step){(uint8_t)action, (uint8_t)txn, item}) >= 0;
 }
 
@@ -68,12 +70,12 @@ static void draw_accesses(struct drawing *drawing, struct exercise *program, int
     bool is_skew = program->kind == ASK_WRITE_SKEW;
 
     while (program->count < count) {
-        bool writes = below(drawing, 2) == 0;
+        bool writes = draw_below(drawing, 2) == 0;
         int index;
         if (is_skew && writes) {
             index = place;
         } else {
-            index = below(drawing, items);
+            index = draw_below(drawing, items);
         }
         if (place < ring && program->count == 0) {
             index = (place + 1) % ring;
@@ -86,8 +88,8 @@ static void draw_accesses(struct drawing *drawing, struct exercise *program, int
         }
 
         char item = item_names[(index + drawing->first_item) % items];
-        bool repeats_read = !writes && has(program, read, txn, item);
-        if (repeats_read || has(program, write, txn, item)) {
+        bool repeats_read = !writes && has_step(program, read, txn, item);
+        if (repeats_read || has_step(program, write, txn, item)) {
             program->count = 0; /* start over */
         } else {
             append(program, writes ? write : read, txn, item);
@@ -101,15 +103,15 @@ static void draw_table_locks(struct drawing *drawing, struct exercise *program, 
     static const char table_names[] = {'A', 'B'};
     static const char row_names[][2] = {{'K', 'L'}, {'M', 'N'}};
 
-    enum exercise_action mode = modes[below(drawing, sizeof modes / sizeof modes[0])];
+    enum exercise_action mode = modes[draw_below(drawing, sizeof modes / sizeof modes[0])];
     append(program, mode, txn, table_names[table]);
 
     bool is_intention = mode >= ACT_IS;
     bool locks_both_rows = false;
     if (is_intention) {
-        locks_both_rows = below(drawing, 4) == 0;
+        locks_both_rows = draw_below(drawing, 4) == 0;
     }
-    int row = below(drawing, 2);
+    int row = draw_below(drawing, 2);
     if (is_intention) {
         append(program, mode == ACT_IS ? ACT_S : ACT_X, txn, row_names[table][row]);
     }
@@ -122,7 +124,7 @@ static void draw_table_locks(struct drawing *drawing, struct exercise *program, 
 static void draw_intentions(struct drawing *drawing, struct exercise *program, int txn, int count) {
     while (program->count != count) {
         program->count = 0;
-        int table = below(drawing, 2);
+        int table = draw_below(drawing, 2);
         draw_table_locks(drawing, program, txn, table);
         if (program->count < count) {
             draw_table_locks(drawing, program, txn, 1 - table);
@@ -134,15 +136,15 @@ static void append_program(struct exercise *exercise, const struct exercise *pro
     bool locks = exercise->kind == ASK_TWO_PHASE;
     for (int i = 0; i < program->count; i++) {
         char item = program->steps[i].item;
-        enum exercise_action lock = has(program, ACT_WRITE, txn, item) ? ACT_EXCLUDE : ACT_SHARE;
-        if (locks && !has(exercise, lock, txn, item)) {
+        enum exercise_action lock = has_step(program, ACT_WRITE, txn, item) ? ACT_EXCLUDE : ACT_SHARE;
+        if (locks && !has_step(exercise, lock, txn, item)) {
             append(exercise, lock, txn, item);
         }
         exercise->steps[exercise->count++] = program->steps[i];
     }
 
     for (int i = 0; i < program->count; i++) {
-        if (locks && !has(exercise, ACT_UNLOCK, txn, program->steps[i].item)) {
+        if (locks && !has_step(exercise, ACT_UNLOCK, txn, program->steps[i].item)) {
             append(exercise, ACT_UNLOCK, txn, program->steps[i].item);
         }
     }
@@ -155,7 +157,7 @@ static void draw_serial(struct drawing *drawing, struct exercise *exercise) {
     int txns = drawing->request->txns;
     int extra[EXERCISE_TXNS_MAX] = {0}; /* each transaction's accesses beyond the minimum */
     for (int left = drawing->request->accesses - txns * EXERCISE_ACCESSES_MIN; left > 0;) {
-        int *chosen = &extra[below(drawing, txns)];
+        int *chosen = &extra[draw_below(drawing, txns)];
         if (EXERCISE_ACCESSES_MIN + *chosen < EXERCISE_ACCESSES_MAX) {
             ++*chosen;
             left--;
@@ -165,12 +167,12 @@ static void draw_serial(struct drawing *drawing, struct exercise *exercise) {
     int ring = 0;
     if (drawing->wants_long_cycle) {
         int ring_sizes = txns > 3 ? 2 : 1; /* three transactions, or four if there are enough */
-        ring = 3 + below(drawing, ring_sizes);
+        ring = 3 + draw_below(drawing, ring_sizes);
     } else if (exercise->kind == ASK_DEADLOCK) {
         ring = 2;
     }
     uint64_t order[EXERCISE_TXNS_MAX], places[EXERCISE_TXNS_MAX];
-    drawing->first_item = below(drawing, txns);
+    drawing->first_item = draw_below(drawing, txns);
     stream_distinct(&drawing->stream, (uint64_t)txns, places, (uint64_t)txns);
     stream_distinct(&drawing->stream, (uint64_t)txns, order, (uint64_t)txns);
 
@@ -348,7 +350,7 @@ struct exercise_move {
 static void draw_move(struct drawing *drawing, const struct exercise *exercise, int count, struct exercise_move *move) {
     move->count = MIN(count, MOVE_MAX);
     for (int i = 0; i < move->count; i++) {
-        move->places[i] = (uint8_t)below(drawing, exercise->count - 1);
+        move->places[i] = (uint8_t)draw_below(drawing, exercise->count - 1);
     }
 }
 
@@ -381,7 +383,7 @@ static bool is_harmless(const struct exercise *exercise) {
 }
 
 /* `move` makes the harmless `exercise` harmful. Changes the exercise to the schedule with the wanted answer. */
-static bool go_to_border(struct drawing *drawing, struct exercise *exercise, const struct exercise_move *move) {
+static bool bisect_move(struct drawing *drawing, struct exercise *exercise, const struct exercise_move *move) {
     int low = 0, high = move->count;
     while (high - low > 1) {
         int middle = (low + high) / 2;
@@ -428,7 +430,7 @@ static bool search(struct drawing *drawing, struct exercise *exercise) {
         } else if (i < MIXING_MOVES || !all_overlap(exercise, drawing->request->txns)) {
             length = move.count / 2 + 1;
         } else {
-            return go_to_border(drawing, exercise, &move) && is_worth_asking(drawing, exercise);
+            return bisect_move(drawing, exercise, &move) && is_worth_asking(drawing, exercise);
         }
     }
     return false;
@@ -437,18 +439,18 @@ static bool search(struct drawing *drawing, struct exercise *exercise) {
 static bool draw_one(struct drawing *drawing, struct exercise *exercise) {
     const struct exercise_question *question = &exercise_questions[exercise->kind];
     bool has_cycle = question->if_yes == EVIDENCE_CYCLE || question->if_no == EVIDENCE_CYCLE;
-    bool is_choosy = false;
+    bool prefers_long_cycle = false;
     if (has_cycle && drawing->request->txns > 2) {
-        is_choosy = below(drawing, 2) == 0;
+        prefers_long_cycle = draw_below(drawing, 2) == 0;
     }
     bool prefers_late_lock = false;
     if (exercise->kind == ASK_TWO_PHASE && !drawing->wants_yes) {
-        prefers_late_lock = below(drawing, 2) == 0;
+        prefers_late_lock = draw_below(drawing, 2) == 0;
     }
 
     for (int i = 0; i < SEARCHES; i++) {
-        drawing->wants_late_lock = prefers_late_lock && i < CHOOSY_SEARCHES;
-        drawing->wants_long_cycle = is_choosy && i < CHOOSY_SEARCHES;
+        drawing->wants_late_lock = prefers_late_lock && i < STRICT_SEARCHES;
+        drawing->wants_long_cycle = prefers_long_cycle && i < STRICT_SEARCHES;
         if (search(drawing, exercise)) {
             vector_push(&drawing->shapes, shape_of(exercise, exercise->count));
             return true;
@@ -468,7 +470,7 @@ static enum exercise_kind next_kind(enum exercise_topic topic, int kind) {
 }
 
 static bool deal_answer(struct drawing *drawing) {
-    bool yes = below(drawing, drawing->cards) < drawing->yes_cards;
+    bool yes = draw_below(drawing, drawing->cards) < drawing->yes_cards;
     drawing->cards--;
     if (yes) {
         drawing->yes_cards--;
@@ -480,7 +482,7 @@ static bool deal_answer(struct drawing *drawing) {
 static int draw_topic(struct drawing *drawing, enum exercise_topic topic, int count, struct exercise_sheet *sheet) {
     /* Start at a random question. A topic has one, two or three, so all are equally likely. */
     struct exercise exercise = {.kind = next_kind(topic, 0)};
-    for (int rounds = below(drawing, 6); rounds > 0; rounds--) {
+    for (int rounds = draw_below(drawing, 6); rounds > 0; rounds--) {
         exercise.kind = next_kind(topic, (int)exercise.kind);
     }
 

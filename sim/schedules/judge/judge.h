@@ -80,13 +80,13 @@ enum anomaly_name verdict_lock_breach(const struct verdict *verdict, enum judge_
 bool verdict_has_order(const struct verdict *verdict, const int64_t *numbers, size_t count);
 bool verdict_has_cycle(const struct verdict *verdict, const int64_t *numbers, size_t count);
 
-/* Lists the first `most` equivalent serial orders, in lexicographic order. A schedule with a cycle has none. */
+/* Lists the first `count_max` equivalent serial orders, in lexicographic order. A schedule with a cycle has none. */
 struct judge_orders {
     VECTOR(int64_t) numbers; /* order i begins at i * verdict.committed */
     size_t count;
     bool has_more;
 };
-void verdict_list_orders(const struct verdict *verdict, size_t most, struct judge_orders *orders);
+void verdict_list_orders(const struct verdict *verdict, size_t count_max, struct judge_orders *orders);
 
 /* Fills the verdict. Returns false if the schedule's predicates visit too many rows (OPERATIONS_MAX). */
 bool judge(struct verdict *verdict, const struct schedule *schedule);

@@ -69,7 +69,7 @@ static bool close_cycle(struct judge_search *search, uint32_t edge, size_t longe
 }
 
 /* Reverses the edges from close_cycle, and rotates the cycle so that it begins at the lowest transaction number. */
-static void straighten(const struct judge_graph *graph, struct judge_cycle *cycle) {
+static void normalize_cycle(const struct judge_graph *graph, struct judge_cycle *cycle) {
     size_t count = cycle->count, first = 0;
     uint32_t *items = mem_new(count, sizeof *items);
     for (size_t i = 0; i < count; i++) {
@@ -207,7 +207,7 @@ bool judge_cycle_find(const struct judge_graph *graph, unsigned need, unsigned p
 
     close_search(&search);
     if (cycle->count > 0) {
-        straighten(graph, cycle);
+        normalize_cycle(graph, cycle);
     }
     return cycle->count > 0;
 }

@@ -79,7 +79,7 @@ static void grow_known(struct building *building) {
 }
 
 /* Registers an edge. Returns false if the two nodes already have an edge of this kind. */
-static bool is_new(struct building *building, uint64_t from, uint64_t to, uint64_t kind) {
+static bool register_edge(struct building *building, uint64_t from, uint64_t to, uint64_t kind) {
     if (building->known_count * 2 >= building->known_size) {
         grow_known(building);
     }
@@ -99,7 +99,7 @@ static void add_edge(struct building *building, uint32_t first, uint32_t second,
     const struct operations *history = building->history;
     uint32_t from = graph->nodes[history->ops[first].life];
     uint32_t to = graph->nodes[history->ops[second].life];
-    if (from == to || !is_new(building, from, to, kind)) {
+    if (from == to || !register_edge(building, from, to, kind)) {
         return;
     }
 
@@ -130,7 +130,7 @@ static bool lasts(const struct building *building, uint32_t predicate, const str
                               history->ops[version->write].after);
 }
 
-static void change(struct building *building, uint32_t predicate, uint32_t index) {
+static void add_change_edges(struct building *building, uint32_t predicate, uint32_t index) {
     const struct operation *op = &building->history->ops[index];
     struct predicate_now *now = &building->predicates[predicate];
     struct judge_change *changed = &now->changes[op->row];
@@ -156,7 +156,7 @@ static void follow_change(struct building *building, uint32_t index) {
     struct operations_image before = operations_image_of(history, op->row, building->rows[op->row].write);
     for (size_t i = 0; i < building->scanned_count; i++) {
         if (operations_changes(history, building->scanned[i], op->row, before, op->after)) {
-            change(building, building->scanned[i], index);
+            add_change_edges(building, building->scanned[i], index);
         }
     }
 }

@@ -118,7 +118,7 @@ static void remove_member(struct order_search *search, size_t member) {
 }
 
 /* Backtracks. Without a cycle every prefix can be completed, so each order takes at most quadratic time. */
-void verdict_list_orders(const struct verdict *verdict, size_t most, struct judge_orders *orders) {
+void verdict_list_orders(const struct verdict *verdict, size_t count_max, struct judge_orders *orders) {
     size_t count = verdict->committed;
     *orders = (struct judge_orders){0};
     if (verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] != JUDGE_YES || count == 0) {
@@ -148,7 +148,7 @@ void verdict_list_orders(const struct verdict *verdict, size_t most, struct judg
             continue;
         }
 
-        if (orders->count == most) {
+        if (orders->count == count_max) {
             orders->has_more = true;
             break;
         }

@@ -35,7 +35,7 @@ struct skew {
     uint32_t *met;             /* for each life: 1 + the last life that was compared with it */
 };
 
-static bool kept(const struct operations *history, const struct operation *op) {
+static bool is_kept(const struct operations *history, const struct operation *op) {
     return op->gone == OPERATIONS_NONE || history->ops[op->gone].kind == OPERATION_END;
 }
 
@@ -54,9 +54,9 @@ static bool can_skew(const struct skew *skew, const struct operation *op) {
 
 enum skew_filter { SKEW_ALL, SKEW_CANDIDATES };
 
-static bool listed(const struct skew *skew, const struct operation *op, enum operation_kind kind,
-                   enum skew_filter filter) {
-    if (op->kind != kind || !kept(skew->history, op)) {
+static bool is_listed(const struct skew *skew, const struct operation *op, enum operation_kind kind,
+                      enum skew_filter filter) {
+    if (op->kind != kind || !is_kept(skew->history, op)) {
         return false;
     }
     return filter == SKEW_ALL || can_skew(skew, op);
@@ -70,7 +70,7 @@ static void collect(const struct skew *skew, enum operation_kind kind, enum skew
     rows->begin = mem_new(count + 2, sizeof *rows->begin);
     for (size_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
-        if (listed(skew, op, kind, filter)) {
+        if (is_listed(skew, op, kind, filter)) {
             rows->begin[op->row + 2]++;
         }
     }
@@ -81,7 +81,7 @@ static void collect(const struct skew *skew, enum operation_kind kind, enum skew
     rows->ops = mem_new(rows->begin[count + 1], sizeof *rows->ops);
     for (uint32_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
-        if (listed(skew, op, kind, filter)) {
+        if (is_listed(skew, op, kind, filter)) {
             size_t place = rows->begin[op->row + 1]++;
             rows->ops[place] = i;
         }
@@ -102,7 +102,7 @@ static void find_spans(struct skew *skew) {
                 span->first_read = i;
             }
             span->last_read = i;
-        } else if (op->kind == OPERATION_WRITE && kept(history, op)) {
+        } else if (op->kind == OPERATION_WRITE && is_kept(history, op)) {
             skew->spans[op->touch].last_write = i;
         }
     }
@@ -230,14 +230,14 @@ static void select_life(struct skew *skew, uint32_t life, bool on) {
 }
 
 /* Notes the pair, and returns whether it still has to be compared. */
-static bool meet(struct skew *skew, uint32_t life, uint32_t second) {
+static bool claim_pair(struct skew *skew, uint32_t life, uint32_t second) {
     bool is_new = skew->met[second] != life + 1;
     skew->met[second] = life + 1;
     return is_new && second != life && committed(skew->history, second);
 }
 
 /* Returns the selected life's span on the row of `touch`, or NULL if it never accessed that row. */
-static const struct skew_span *span_opposite(const struct skew *skew, uint32_t touch) {
+static const struct skew_span *selected_span(const struct skew *skew, uint32_t touch) {
     uint32_t object = skew->history->touches[touch].object;
     bool is_row = object < skew->history->schedule->row_count;
     if (!is_row || skew->touch_of[object] == OPERATIONS_NONE) {
@@ -246,7 +246,7 @@ static const struct skew_span *span_opposite(const struct skew *skew, uint32_t t
     return &skew->spans[skew->touch_of[object]];
 }
 
-static bool both(uint32_t a, uint32_t b) { return a != OPERATIONS_NONE && b != OPERATIONS_NONE; }
+static bool both_exist(uint32_t a, uint32_t b) { return a != OPERATIONS_NONE && b != OPERATIONS_NONE; }
 
 /* Among the rows that `second` wrote after the selected life had read them, finds the two that were read first.
  * `earliest` receives touches of `second`, or OPERATIONS_NONE. */
@@ -256,9 +256,9 @@ static void find_overwritten_reads(const struct skew *skew, uint32_t second, uin
     earliest[0] = earliest[1] = OPERATIONS_NONE;
 
     for (uint32_t t = history->lives[second].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
-        const struct skew_span *mine = span_opposite(skew, t);
+        const struct skew_span *mine = selected_span(skew, t);
         uint32_t write = skew->spans[t].last_write;
-        if (mine == NULL || !both(mine->first_read, write) || mine->first_read >= write) {
+        if (mine == NULL || !both_exist(mine->first_read, write) || mine->first_read >= write) {
             continue;
         }
 
@@ -283,15 +283,16 @@ static bool read_skew(struct skew *skew, uint32_t second) {
     find_overwritten_reads(skew, second, earliest);
 
     for (uint32_t t = history->lives[second].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
-        const struct skew_span *mine = span_opposite(skew, t);
+        const struct skew_span *mine = selected_span(skew, t);
         const struct skew_span *its = &skew->spans[t];
-        bool reads_after_commit = mine != NULL && both(mine->last_read, its->last_write) && mine->last_read >= end;
+        bool reads_after_commit =
+            mine != NULL && both_exist(mine->last_read, its->last_write) && mine->last_read >= end;
         uint32_t other = earliest[0] == t ? earliest[1] : earliest[0];
         if (!reads_after_commit || other == OPERATIONS_NONE) {
             continue;
         }
 
-        const struct skew_span *x = span_opposite(skew, other);
+        const struct skew_span *x = selected_span(skew, other);
         if (x->first_read < its->last_write) {
             judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_A5A], x->first_read, its->last_write,
                              "%T read %R (%S), then %T wrote it (%S) and %R (%S) and committed, then %T read that (%S)",
@@ -327,7 +328,7 @@ static void find_read_skews(struct skew *skew, uint32_t life) {
         size_t end = skew->writes.begin[row + 1];
         for (size_t at = place_after(&skew->writes, row, first); at < end && skew->writes.ops[at] < last; at++) {
             uint32_t second = history->ops[skew->writes.ops[at]].life;
-            if (history->lives[second].end >= last || !meet(skew, life, second)) {
+            if (history->lives[second].end >= last || !claim_pair(skew, life, second)) {
                 continue;
             }
             if (read_skew(skew, second)) {
@@ -341,16 +342,17 @@ static void find_read_skews(struct skew *skew, uint32_t life) {
  * touch of T2. */
 static bool write_skew_on(struct skew *skew, uint32_t second, uint32_t y) {
     const struct operations *history = skew->history;
-    const struct skew_span *mine_y = span_opposite(skew, y);
+    const struct skew_span *mine_y = selected_span(skew, y);
     const struct skew_span *its_y = &skew->spans[y];
-    if (mine_y == NULL || !both(mine_y->last_write, its_y->first_read) || mine_y->last_write < its_y->first_read) {
+    if (mine_y == NULL || !both_exist(mine_y->last_write, its_y->first_read) ||
+        mine_y->last_write < its_y->first_read) {
         return false;
     }
 
     for (uint32_t x = history->lives[second].touches; x != OPERATIONS_NONE; x = history->touches[x].next_of_life) {
-        const struct skew_span *mine = span_opposite(skew, x);
+        const struct skew_span *mine = selected_span(skew, x);
         const struct skew_span *its = &skew->spans[x];
-        if (x == y || mine == NULL || !both(mine->first_read, its->last_write)) {
+        if (x == y || mine == NULL || !both_exist(mine->first_read, its->last_write)) {
             continue;
         }
 
@@ -394,7 +396,7 @@ static void find_write_skews(struct skew *skew, uint32_t life) {
         size_t end = skew->reads.begin[row + 1];
         for (size_t at = begin; at < end && skew->reads.ops[at] < last; at++) {
             uint32_t second = history->ops[skew->reads.ops[at]].life;
-            if (meet(skew, life, second) && write_skew(skew, second)) {
+            if (claim_pair(skew, life, second) && write_skew(skew, second)) {
                 return;
             }
         }

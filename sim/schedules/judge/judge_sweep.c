@@ -67,7 +67,7 @@ static void drop(struct sweep *sweep, uint32_t *head, uint32_t touch, enum sweep
 }
 
 /* Returns a touch of another life from the list, or OPERATIONS_NONE. */
-static uint32_t other(const struct sweep *sweep, uint32_t head, uint32_t life, enum sweep_list list) {
+static uint32_t find_other(const struct sweep *sweep, uint32_t head, uint32_t life, enum sweep_list list) {
     if (head == OPERATIONS_NONE || sweep->history->touches[head].life != life) {
         return head;
     }
@@ -75,8 +75,8 @@ static uint32_t other(const struct sweep *sweep, uint32_t head, uint32_t life, e
 }
 
 /* Records the first breach of a property. `a` to `d` are the operations for the placeholders of judge_say. */
-static void deny(struct sweep *sweep, enum judge_property property, const char *format, uint32_t a, uint32_t b,
-                 uint32_t c, uint32_t d) {
+static void record_breach(struct sweep *sweep, enum judge_property property, const char *format, uint32_t a, uint32_t b,
+                          uint32_t c, uint32_t d) {
     struct verdict *verdict = sweep->verdict;
     if (verdict->properties[property] != JUDGE_NO) {
         verdict->properties[property] = JUDGE_NO;
@@ -98,8 +98,8 @@ static void judge_source(struct sweep *sweep, uint32_t index) {
     const struct operations_life *reader = &history->lives[op->life];
     const struct operations_life *writer = &history->lives[write->life];
     if (writer->end > index) {
-        deny(sweep, JUDGE_CASCADELESS, "%T read %R from %T, which had not committed (%S)", index, index, op->seen,
-             index);
+        record_breach(sweep, JUDGE_CASCADELESS, "%T read %R from %T, which had not committed (%S)", index, index,
+                      op->seen, index);
     }
 
     if (reader->state != OPERATIONS_COMMITTED) {
@@ -107,37 +107,37 @@ static void judge_source(struct sweep *sweep, uint32_t index) {
     }
     if (write->gone != OPERATIONS_NONE) {
         bool whole = history->ops[write->gone].kind == OPERATION_END;
-        deny(sweep, JUDGE_RECOVERABLE,
-             whole ? "%T read %R from %T and committed, but %T was rolled back"
-                   : "%T read %R from %T and committed, but %T undid that write",
-             index, index, op->seen, op->seen);
+        record_breach(sweep, JUDGE_RECOVERABLE,
+                      whole ? "%T read %R from %T and committed, but %T was rolled back"
+                            : "%T read %R from %T and committed, but %T undid that write",
+                      index, index, op->seen, op->seen);
         judge_found(history, sweep->verdict, ANOMALY_G1A,
                     "%T committed after reading %R (%S) as written by %T (%S), a write that was rolled back", index,
                     index, index, op->seen, op->seen);
     } else if (writer->state == OPERATIONS_ACTIVE) {
-        deny(sweep, JUDGE_RECOVERABLE, "%T read %R from %T and committed, but %T never did", index, index, op->seen,
-             op->seen);
+        record_breach(sweep, JUDGE_RECOVERABLE, "%T read %R from %T and committed, but %T never did", index, index,
+                      op->seen, op->seen);
         judge_found(history, sweep->verdict, ANOMALY_G1A,
                     "%T committed after reading %R (%S) as written by %T (%S), which never ended and is taken as "
                     "rolled back",
                     index, index, index, op->seen, op->seen);
     } else if (writer->end > reader->end) {
-        deny(sweep, JUDGE_RECOVERABLE, "%T read %R from %T and committed before %T did", index, index, op->seen,
-             op->seen);
+        record_breach(sweep, JUDGE_RECOVERABLE, "%T read %R from %T and committed before %T did", index, index,
+                      op->seen, op->seen);
     }
 }
 
 static void judge_read(struct sweep *sweep, uint32_t index) {
     const struct operation *op = &sweep->history->ops[index];
     struct object *object = &sweep->objects[op->row];
-    uint32_t writer = other(sweep, object->writers, op->life, SWEEP_WRITERS);
+    uint32_t writer = find_other(sweep, object->writers, op->life, SWEEP_WRITERS);
     if (writer != OPERATIONS_NONE) {
         uint32_t write = sweep->marks[writer].first_write;
         judge_found(sweep->history, sweep->verdict, ANOMALY_P1,
                     "%T read %R (%S) while %T, which had written it (%S), was unfinished", index, index, index, write,
                     write);
-        deny(sweep, JUDGE_STRICT, "%T read %R, which %T had written and not yet committed (%S)", index, index, write,
-             index);
+        record_breach(sweep, JUDGE_STRICT, "%T read %R, which %T had written and not yet committed (%S)", index, index,
+                      write, index);
     }
 
     if (!sweep->marks[op->touch].reading.in) {
@@ -152,8 +152,8 @@ static void judge_miss(struct sweep *sweep, uint32_t index) {
     judge_found(sweep->history, sweep->verdict, ANOMALY_P1,
                 "%T did not find %R (%S) while %T, which had changed it (%S), was unfinished", index, index, index,
                 op->seen, op->seen);
-    deny(sweep, JUDGE_STRICT, "%T did not find %R because of an uncommitted write of %T (%S)", index, index, op->seen,
-         index);
+    record_breach(sweep, JUDGE_STRICT, "%T did not find %R because of an uncommitted write of %T (%S)", index, index,
+                  op->seen, index);
     judge_source(sweep, index);
 }
 
@@ -176,7 +176,7 @@ static void judge_phantom(struct sweep *sweep, uint32_t index) {
     for (size_t i = 0; i < sweep->scanned_count && !sweep->verdict->anomalies[ANOMALY_P3].found; i++) {
         uint32_t predicate = sweep->scanned[i];
         uint32_t head = sweep->objects[history->schedule->row_count + predicate].readers;
-        uint32_t scanner = other(sweep, head, op->life, SWEEP_READERS);
+        uint32_t scanner = find_other(sweep, head, op->life, SWEEP_READERS);
         if (scanner == OPERATIONS_NONE) {
             continue;
         }
@@ -196,23 +196,24 @@ static void judge_write(struct sweep *sweep, uint32_t index) {
     const struct operation *op = &sweep->history->ops[index];
     struct object *object = &sweep->objects[op->row];
     struct judge_mark *mark = &sweep->marks[op->touch];
-    uint32_t writer = other(sweep, object->writers, op->life, SWEEP_WRITERS);
-    uint32_t reader = other(sweep, object->readers, op->life, SWEEP_READERS);
+    uint32_t writer = find_other(sweep, object->writers, op->life, SWEEP_WRITERS);
+    uint32_t reader = find_other(sweep, object->readers, op->life, SWEEP_READERS);
 
     if (writer != OPERATIONS_NONE) {
         uint32_t write = sweep->marks[writer].first_write;
         judge_found(sweep->history, sweep->verdict, ANOMALY_P0,
                     "%T wrote %R (%S) while %T, which had written it (%S), was unfinished", index, index, index, write,
                     write);
-        deny(sweep, JUDGE_STRICT, "%T overwrote %R, which %T had written and not yet committed (%S)", index, index,
-             write, index);
+        record_breach(sweep, JUDGE_STRICT, "%T overwrote %R, which %T had written and not yet committed (%S)", index,
+                      index, write, index);
     }
     if (reader != OPERATIONS_NONE) {
         uint32_t read = sweep->marks[reader].first_read;
         judge_found(sweep->history, sweep->verdict, ANOMALY_P2,
                     "%T wrote %R (%S) while %T, which had read it (%S), was unfinished", index, index, index, read,
                     read);
-        deny(sweep, JUDGE_RIGOROUS, "%T wrote %R, which the unfinished %T had read (%S)", index, index, read, index);
+        record_breach(sweep, JUDGE_RIGOROUS, "%T wrote %R, which the unfinished %T had read (%S)", index, index, read,
+                      index);
     }
     judge_phantom(sweep, index);
 
@@ -301,7 +302,7 @@ static void find_scanned(struct sweep *sweep) {
     mem_free(seen);
 }
 
-static void imply(struct verdict *verdict) {
+static void finish_properties(struct verdict *verdict) {
     struct text *reasons = verdict->reasons;
     if (verdict->properties[JUDGE_STRICT] == JUDGE_NO && verdict->properties[JUDGE_RIGOROUS] != JUDGE_NO) {
         verdict->properties[JUDGE_RIGOROUS] = JUDGE_NO;
@@ -341,7 +342,7 @@ void judge_sweep(const struct operations *history, struct verdict *verdict) {
         judge_op(&sweep, i);
     }
     judge_intermediate(&sweep);
-    imply(verdict);
+    finish_properties(verdict);
 
     mem_free(sweep.marks);
     mem_free(sweep.objects);

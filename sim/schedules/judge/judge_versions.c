@@ -108,7 +108,7 @@ static void build_chains(struct versions *versions) {
 }
 
 /* Whether the row's version at `place` matches the predicate of the scan. Place 0 is the initial row. */
-static bool belongs(const struct versions *versions, const struct versions_op *scan, uint32_t place) {
+static bool version_matches(const struct versions *versions, const struct versions_op *scan, uint32_t place) {
     const struct schedule *schedule = versions->input->schedule;
     const struct schedule_row *start = &schedule->rows[scan->row];
     bool present = start->present;
@@ -153,7 +153,7 @@ static void add_edge(struct versions *versions, uint32_t first, uint32_t second,
 }
 
 /* Adds an rw edge from the reader to the next other transaction that wrote the row. */
-static void overwritten(struct versions *versions, uint32_t read) {
+static void add_rw_edge(struct versions *versions, uint32_t read) {
     const struct versions_op *op = op_at(versions, read);
     const struct chain *chain = &versions->chains[op->row];
     for (size_t i = versions->places[read]; i < chain->count; i++) {
@@ -166,18 +166,18 @@ static void overwritten(struct versions *versions, uint32_t read) {
 
 /* For a row that did not match a scan: adds a wr edge from the writer that took it out of the predicate, and an rw
  * edge to the next writer that makes it match. */
-static void passed_by(struct versions *versions, uint32_t read) {
+static void add_predicate_edges(struct versions *versions, uint32_t read) {
     const struct versions_op *op = op_at(versions, read);
     const struct chain *chain = &versions->chains[op->row];
     for (uint32_t place = versions->places[read]; place > 0; place--) {
-        if (belongs(versions, op, place - 1)) {
+        if (version_matches(versions, op, place - 1)) {
             add_edge(versions, chain->items[place - 1], read, JUDGE_WR);
             break;
         }
     }
 
     for (uint32_t place = versions->places[read]; place < chain->count; place++) {
-        if (op_at(versions, chain->items[place])->life != op->life && belongs(versions, op, place + 1)) {
+        if (op_at(versions, chain->items[place])->life != op->life && version_matches(versions, op, place + 1)) {
             add_edge(versions, read, chain->items[place], JUDGE_PREDICATE_RW);
             return;
         }
@@ -190,13 +190,13 @@ static void follow_read(struct versions *versions, uint32_t read) {
         return;
     }
     if (op->predicate != VERSIONS_NONE && !op->matched) {
-        passed_by(versions, read);
+        add_predicate_edges(versions, read);
         return;
     }
     if (versions->places[read] > 0) {
         add_edge(versions, versions->chains[op->row].items[versions->places[read] - 1], read, JUDGE_WR);
     }
-    overwritten(versions, read);
+    add_rw_edge(versions, read);
 }
 
 static int by_operations(const void *a, const void *b) {
@@ -282,7 +282,8 @@ static void build_history(struct versions *versions) {
 /* ---- Dirty reads ---- */
 
 /* Sets the answer and its reason. The first "no" stays. */
-static void set(struct versions *versions, enum judge_property property, enum judge_answer answer, const char *why) {
+static void set_answer(struct versions *versions, enum judge_property property, enum judge_answer answer,
+                       const char *why) {
     struct verdict *verdict = versions->verdict;
     bool is_denied = verdict->properties[property] == JUDGE_NO && verdict->reasons[property].length > 0;
     if (!is_denied) {
@@ -301,14 +302,14 @@ static void judge_source(struct versions *versions, uint32_t read) {
     SCOPED_TEXT(words);
     if (!writer->committed || writer->end > read) {
         judge_say(&versions->history, &words, "%T saw a version of %R (%S) that was not committed", read, read, read);
-        set(versions, JUDGE_CASCADELESS, JUDGE_NO, text_string(&words));
+        set_answer(versions, JUDGE_CASCADELESS, JUDGE_NO, text_string(&words));
     }
     if (!reader->committed) {
         return;
     }
     if (!writer->committed || writer->end > reader->end) {
         text_add(&words, ", and committed before its writer did");
-        set(versions, JUDGE_RECOVERABLE, JUDGE_NO, text_string(&words));
+        set_answer(versions, JUDGE_RECOVERABLE, JUDGE_NO, text_string(&words));
     }
 
     if (!writer->committed) {
@@ -326,8 +327,9 @@ static void judge_source(struct versions *versions, uint32_t read) {
 }
 
 static void judge_dirty_reads(struct versions *versions) {
-    set(versions, JUDGE_RECOVERABLE, JUDGE_YES, "no transaction committed before a writer that it had read from");
-    set(versions, JUDGE_CASCADELESS, JUDGE_YES, "every read saw a committed version");
+    set_answer(versions, JUDGE_RECOVERABLE, JUDGE_YES,
+               "no transaction committed before a writer that it had read from");
+    set_answer(versions, JUDGE_CASCADELESS, JUDGE_YES, "every read saw a committed version");
     for (uint32_t i = 0; i < versions->input->op_count; i++) {
         const struct versions_op *op = op_at(versions, i);
         if (!op->write && op->other != VERSIONS_NONE) {
@@ -336,8 +338,8 @@ static void judge_dirty_reads(struct versions *versions) {
     }
 
     const char *why = "defined only for one version of each row, but this history has several";
-    set(versions, JUDGE_STRICT, JUDGE_OPEN, why);
-    set(versions, JUDGE_RIGOROUS, JUDGE_OPEN, why);
+    set_answer(versions, JUDGE_STRICT, JUDGE_OPEN, why);
+    set_answer(versions, JUDGE_RIGOROUS, JUDGE_OPEN, why);
 }
 
 /* ---- Lost update and skews ---- */
@@ -511,7 +513,7 @@ static bool read_fits(const struct view *view, uint32_t read) {
     uint32_t now = view->now[op->row];
     uint32_t seen = view->versions->places[read];
     if (op->predicate != VERSIONS_NONE && !op->matched) {
-        return !belongs(view->versions, op, now);
+        return !version_matches(view->versions, op, now);
     }
     return now == seen;
 }

@@ -32,7 +32,7 @@ struct view_search {
     bool possible;
 };
 
-static void need(struct view_search *view, uint32_t member, struct need wanted) {
+static void add_need(struct view_search *view, uint32_t member, struct need wanted) {
     struct view_member *of = &view->members[member];
     if (of->needs.count > 0 && memcmp(&of->needs.items[of->needs.count - 1], &wanted, sizeof wanted) == 0) {
         return;
@@ -53,7 +53,7 @@ static void collect_read(struct view_search *view, const struct operation *op, u
     if (own != OPERATIONS_NONE) {
         view->possible = view->possible && same_writer(view->history, own, seen);
     } else {
-        need(view, member, (struct need){.row = op->row, .seen = seen, .predicate = SCHEDULE_NONE});
+        add_need(view, member, (struct need){.row = op->row, .seen = seen, .predicate = SCHEDULE_NONE});
     }
 }
 
@@ -78,7 +78,7 @@ static void collect_scan(struct view_search *view, const struct operation *op, u
         if (own[row] != OPERATIONS_NONE) {
             view->possible = view->possible && fits(view, row, op->predicate, view->now[row], own[row]);
         } else {
-            need(view, member, (struct need){.row = row, .seen = view->now[row], .predicate = op->predicate});
+            add_need(view, member, (struct need){.row = row, .seen = view->now[row], .predicate = op->predicate});
         }
     }
 }

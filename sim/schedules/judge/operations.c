@@ -112,8 +112,8 @@ static uint32_t touch(struct builder *builder, uint32_t life, uint32_t object) {
 
 /* --- operations --- */
 
-static uint32_t add(struct builder *builder, enum operation_kind kind, uint32_t life, uint32_t row,
-                    uint32_t predicate) {
+static uint32_t add_operation(struct builder *builder, enum operation_kind kind, uint32_t life, uint32_t row,
+                              uint32_t predicate) {
     struct operations *history = builder->history;
     if (history->op_count == history->op_capacity) {
         history->ops = mem_vector_grow(history->ops, &history->op_capacity, sizeof *history->ops);
@@ -147,7 +147,7 @@ static uint32_t top_of(struct builder *builder, uint32_t row) {
     return *top;
 }
 
-static struct operations_image current(struct builder *builder, uint32_t row) {
+static struct operations_image current_image(struct builder *builder, uint32_t row) {
     return operations_image_of(builder->history, row, top_of(builder, row));
 }
 
@@ -158,7 +158,7 @@ static struct operations_image read_row(struct builder *builder, uint32_t life, 
                                         enum read_purpose purpose) {
     struct operations *history = builder->history;
     uint32_t top = top_of(builder, row);
-    uint32_t op = add(builder, OPERATION_READ, life, row, predicate);
+    uint32_t op = add_operation(builder, OPERATION_READ, life, row, predicate);
     uint32_t index = touch(builder, life, row);
     history->ops[op].seen = top;
     history->ops[op].touch = index;
@@ -174,7 +174,7 @@ static void write_row(struct builder *builder, uint32_t life, uint32_t row, uint
                       struct operations_image after) {
     struct operations *history = builder->history;
     uint32_t top = top_of(builder, row);
-    uint32_t op = add(builder, OPERATION_WRITE, life, row, predicate);
+    uint32_t op = add_operation(builder, OPERATION_WRITE, life, row, predicate);
     uint32_t index = touch(builder, life, row);
     struct operations_life *owner = &history->lives[life];
     history->ops[op].seen = top;
@@ -186,7 +186,7 @@ static void write_row(struct builder *builder, uint32_t life, uint32_t row, uint
 }
 
 /* Undoes the attempt's writes from `first_step` on. `op` is the rollback operation. */
-static void take_back(struct builder *builder, uint32_t life, uint32_t op, uint32_t first_step) {
+static void undo_writes(struct builder *builder, uint32_t life, uint32_t op, uint32_t first_step) {
     struct operations *history = builder->history;
     struct operations_life *owner = &history->lives[life];
     uint32_t list = OPERATIONS_NONE;
@@ -259,7 +259,7 @@ static struct operations_image value_of(struct builder *builder, uint32_t life, 
     const struct schedule_value *value = &step->value;
     switch (value->form) {
     case SCHEDULE_CONSTANT: return (struct operations_image){.value = value->constant, .present = true, .known = true};
-    case SCHEDULE_ADD: return sum(current(builder, row), value->constant);
+    case SCHEDULE_ADD: return sum(current_image(builder, row), value->constant);
     case SCHEDULE_INSIDE:
         return sum(read_row(builder, life, value->row, SCHEDULE_NONE, READ_FOR_STATEMENT), value->constant);
     case SCHEDULE_LAST_READ: {
@@ -281,7 +281,7 @@ static void change_row(struct builder *builder, uint32_t life, const struct sche
         if (step->predicate == SCHEDULE_NONE) { /* a scan has already read the row */
             read_row(builder, life, row, SCHEDULE_NONE, READ_FOR_STATEMENT);
         }
-        struct operations_image now = current(builder, row);
+        struct operations_image now = current_image(builder, row);
         bool has_expected_value = now.present && now.value == step->expected;
         if (step->conditional && now.known && !has_expected_value) {
             return;
@@ -377,7 +377,7 @@ static bool is_whole(struct builder *builder, uint32_t life, const struct schedu
             passed++;
         }
 
-        bool match = operations_match(history, step->predicate, row, current(builder, row)) != OPERATIONS_NO;
+        bool match = operations_match(history, step->predicate, row, current_image(builder, row)) != OPERATIONS_NO;
         if (is_skipped(builder, life, step, row) && (match || is_missed(builder, life, step->predicate, row))) {
             if (step->skip) {
                 omit(builder, life, CAVEAT_SKIPPED_ROWS);
@@ -406,7 +406,7 @@ static void scan(struct builder *builder, uint32_t life, const struct schedule_s
     bool may_omit_rows = step->limit > 0 || step->skip || step->nowait;
     bool whole = !may_omit_rows || is_whole(builder, life, step);
     if (whole) {
-        uint32_t op = add(builder, OPERATION_SCAN, life, SCHEDULE_NONE, step->predicate);
+        uint32_t op = add_operation(builder, OPERATION_SCAN, life, SCHEDULE_NONE, step->predicate);
         uint32_t index = touch(builder, life, (uint32_t)history->schedule->row_count + step->predicate);
         history->ops[op].touch = index;
     }
@@ -418,12 +418,12 @@ static void scan(struct builder *builder, uint32_t life, const struct schedule_s
             break;
         }
         uint32_t row = history->by_id[i];
-        if (operations_match(history, step->predicate, row, current(builder, row)) != OPERATIONS_NO) {
+        if (operations_match(history, step->predicate, row, current_image(builder, row)) != OPERATIONS_NO) {
             if (visit(builder, life, step, row)) {
                 obtained++;
             }
         } else if (whole && is_missed(builder, life, step->predicate, row)) {
-            uint32_t op = add(builder, OPERATION_MISS, life, row, step->predicate);
+            uint32_t op = add_operation(builder, OPERATION_MISS, life, row, step->predicate);
             history->ops[op].seen = top_of(builder, row);
         }
     }
@@ -452,12 +452,12 @@ static uint32_t open_life(struct builder *builder, uint32_t txn) {
 
 static void end_life(struct builder *builder, uint32_t life, enum operations_state state) {
     struct operations *history = builder->history;
-    uint32_t op = add(builder, OPERATION_END, life, SCHEDULE_NONE, SCHEDULE_NONE);
+    uint32_t op = add_operation(builder, OPERATION_END, life, SCHEDULE_NONE, SCHEDULE_NONE);
     history->lives[life].end = op;
     history->lives[life].state = state;
     builder->lives_now[history->lives[life].txn] = OPERATIONS_NONE;
     if (state == OPERATIONS_ABORTED) {
-        take_back(builder, life, op, 0);
+        undo_writes(builder, life, op, 0);
     }
 }
 
@@ -474,8 +474,8 @@ static void build_step(struct builder *builder, const struct schedule_step *step
     case SCHEDULE_COMMIT: end_life(builder, life, OPERATIONS_COMMITTED); return;
     case SCHEDULE_ROLLBACK: end_life(builder, life, OPERATIONS_ABORTED); return;
     case SCHEDULE_ROLLBACK_TO: {
-        uint32_t op = add(builder, OPERATION_UNDO, life, SCHEDULE_NONE, SCHEDULE_NONE);
-        take_back(builder, life, op, step->target + 1);
+        uint32_t op = add_operation(builder, OPERATION_UNDO, life, SCHEDULE_NONE, SCHEDULE_NONE);
+        undo_writes(builder, life, op, step->target + 1);
         return;
     }
     default: break;

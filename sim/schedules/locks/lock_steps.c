@@ -108,8 +108,8 @@ static void add_step(const struct schedule_step *step, struct text *out) {
 
 /* Records the first offence against a rule as "T1 VERB ROW (step)REST". Returns the sentence, or NULL if an earlier
  * step broke the rule. */
-static struct text *offend(struct lock_replay *replay, enum lock_rule rule, const char *verb, uint32_t row,
-                           const char *rest) {
+static struct text *record_offence(struct lock_replay *replay, enum lock_rule rule, const char *verb, uint32_t row,
+                                   const char *rest) {
     struct text *reason = &replay->verdict->reasons[rule];
     if (replay->verdict->broken_at[rule] != 0) {
         return NULL;
@@ -141,7 +141,7 @@ static void check_conflict(struct lock_replay *replay, const struct lock_claim *
     if (!is_blocked(replay, claim, wanted)) {
         return;
     }
-    struct text *reason = offend(replay, LOCK_RULE_NO_CONFLICT, "locks", claim->row, "while");
+    struct text *reason = record_offence(replay, LOCK_RULE_NO_CONFLICT, "locks", claim->row, "while");
     if (reason == NULL) {
         return;
     }
@@ -169,7 +169,7 @@ static void check_parent(struct lock_replay *replay, const struct lock_claim *cl
         return;
     }
 
-    struct text *reason = offend(replay, LOCK_RULE_HIERARCHY, "locks", claim->row, "without");
+    struct text *reason = record_offence(replay, LOCK_RULE_HIERARCHY, "locks", claim->row, "without");
     if (reason != NULL) {
         text_add(reason, " %s on its parent %s", lock_intention(wanted) == MODE_IS ? "a lock" : "IX, SIX or X",
                  replay->schedule->rows[parent->row].name);
@@ -181,7 +181,8 @@ static void check_phase(struct lock_replay *replay, struct lock_owner *owner, co
         return;
     }
 
-    struct text *reason = offend(replay, LOCK_RULE_TWO_PHASE, "locks", claim->row, "after it has released a lock");
+    struct text *reason =
+        record_offence(replay, LOCK_RULE_TWO_PHASE, "locks", claim->row, "after it has released a lock");
     if (reason != NULL) {
         add_step(owner->first_release, reason);
     }
@@ -194,11 +195,11 @@ static void check_phase(struct lock_replay *replay, struct lock_owner *owner, co
 static void acquire(struct lock_replay *replay, struct lock_claim *claim, enum lock_mode mode) {
     struct lock_owner *owner = &replay->owners[claim->txn];
     if (owner->has_ended) {
-        offend(replay, LOCK_RULE_WELL_FORMED, "locks", claim->row, "after it has ended");
+        record_offence(replay, LOCK_RULE_WELL_FORMED, "locks", claim->row, "after it has ended");
     } else if (claim->held[mode] != NULL) {
-        offend(replay, LOCK_RULE_WELL_FORMED, "locks", claim->row, "although it already holds that lock");
+        record_offence(replay, LOCK_RULE_WELL_FORMED, "locks", claim->row, "although it already holds that lock");
     } else if (replay->step->lock == SCHEDULE_UPGRADE && mode_of(claim) == MODE_NONE) {
-        offend(replay, LOCK_RULE_WELL_FORMED, "upgrades", claim->row, "without holding a lock on it");
+        record_offence(replay, LOCK_RULE_WELL_FORMED, "upgrades", claim->row, "without holding a lock on it");
     }
 
     check_conflict(replay, claim, mode);
@@ -222,11 +223,11 @@ static void release(struct lock_replay *replay, struct lock_claim *claim, unsign
         }
 
         if (!owner->has_ended) {
-            offend(replay, LOCK_RULE_RIGOROUS, "releases its lock on", claim->row, "before it ends");
+            record_offence(replay, LOCK_RULE_RIGOROUS, "releases its lock on", claim->row, "before it ends");
             owner->has_released[LOCK_RULE_RIGOROUS] = true;
         }
         if (!owner->has_ended && mode == MODE_X) {
-            offend(replay, LOCK_RULE_STRICT, "releases its exclusive lock on", claim->row, "before it ends");
+            record_offence(replay, LOCK_RULE_STRICT, "releases its exclusive lock on", claim->row, "before it ends");
             owner->has_released[LOCK_RULE_STRICT] = true;
         }
     }
@@ -262,7 +263,7 @@ static void unlock(struct lock_replay *replay, struct lock_claim *claim) {
     const char *missing = missing_lock(claim, lock);
     if (missing != NULL) {
         const char *verb = lock == SCHEDULE_DOWNGRADE ? "downgrades" : "unlocks";
-        offend(replay, LOCK_RULE_WELL_FORMED, verb, claim->row, missing);
+        record_offence(replay, LOCK_RULE_WELL_FORMED, verb, claim->row, missing);
         return;
     }
 
@@ -278,7 +279,8 @@ static void unlock(struct lock_replay *replay, struct lock_claim *claim) {
         needed = MODE_IS;
     }
     if (!lock_covers(mode_of(claim), needed)) {
-        offend(replay, LOCK_RULE_HIERARCHY, "releases its lock on", claim->row, "before it unlocks the children");
+        record_offence(replay, LOCK_RULE_HIERARCHY, "releases its lock on", claim->row,
+                       "before it unlocks the children");
     }
 }
 
@@ -290,10 +292,10 @@ static void check_access(struct lock_replay *replay, uint32_t row, bool writes) 
     }
 
     if (writes && mode != MODE_X) {
-        offend(replay, LOCK_RULE_WELL_FORMED, "writes", row, "without an exclusive lock on it");
+        record_offence(replay, LOCK_RULE_WELL_FORMED, "writes", row, "without an exclusive lock on it");
     } else if (lock_direct(mode) == MODE_NONE) {
-        offend(replay, LOCK_RULE_WELL_FORMED, "reads", row,
-               mode == MODE_NONE ? "without a lock on it" : "with only an intention lock");
+        record_offence(replay, LOCK_RULE_WELL_FORMED, "reads", row,
+                       mode == MODE_NONE ? "without a lock on it" : "with only an intention lock");
     }
 
     for (int rule = LOCK_RULE_STRICT; rule < LOCK_RULES; rule++) {

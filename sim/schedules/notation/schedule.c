@@ -315,7 +315,7 @@ static struct schedule_marks *marks_of(struct schedule_parser *parser, uint32_t 
 }
 
 /* Resolves a rollback to the newest savepoint with the step's name, and discards later savepoints. */
-static void go_back(struct schedule_parser *parser, struct schedule_marks *marks, struct schedule_step *step) {
+static void resolve_rollback(struct schedule_parser *parser, struct schedule_marks *marks, struct schedule_step *step) {
     for (size_t i = marks->count; i-- > 0;) {
         if (marks->items[i].name == step->savepoint) {
             step->target = marks->items[i].step;
@@ -347,7 +347,7 @@ static void follow_savepoints(struct schedule_parser *parser, uint32_t index) {
     case SCHEDULE_SAVEPOINT:
         vector_push(marks, ((struct schedule_mark){.name = step->savepoint, .step = index}));
         break;
-    case SCHEDULE_ROLLBACK_TO: go_back(parser, marks, step); break;
+    case SCHEDULE_ROLLBACK_TO: resolve_rollback(parser, marks, step); break;
     default: break;
     }
 }
