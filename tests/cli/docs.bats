@@ -116,11 +116,13 @@ SQL
 }
 
 @test "docs/how-to/plan-capacity.md: every command gives an answer" {
-    [ "$(commands "$root/docs/how-to/plan-capacity.md" | wc -l)" -ge 12 ]
+    commands docs/how-to/plan-capacity.md >questions
+    sed -n 's/^|.*| `\(ccsim plan [^`]*\)` |.*/\1/p' docs/how-to/plan-capacity.md >>questions
+    [ "$(wc -l <questions)" -ge 12 ]
     while IFS= read -r command; do
         bash -c "$command --quiet --json" >answer </dev/null || { echo "$command" && false; }
         jq -e '.answers[0].metrics.throughput_tps > 0 and (.sentence | endswith("."))' answer || { echo "$command" && false; }
-    done < <(commands "$root/docs/how-to/plan-capacity.md")
+    done <questions
 }
 
 @test "every picture of the gallery is there, and a config draws it" {
