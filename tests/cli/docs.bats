@@ -175,6 +175,7 @@ copy_sources() {
 @test "docs/tutorials/new-algorithm.md: the commands of ccsim, with a similar algorithm" {
     ln -s build build-dev
     sed -E '/^scripts\/new_|ccsim_tests/d; s/ cautious/ wait-depth/' docs/tutorials/new-algorithm.md >page.md
+    write_configs docs/tutorials/first-experiment.md
     run_all page.md
     grep -q wait-depth results/cautious/throughput.svg
 }
@@ -210,6 +211,7 @@ copy_sources() {
         grep -qi depth $file
     done
     sed -i '/^scripts\/new_/d' page.md
+    write_configs docs/tutorials/first-experiment.md
     run_all page.md
     grep -q 'page.*example' results/page_example/throughput.svg
     # Each line has a name, a skeleton, a sed script that makes the mistake, and flags of storm.
