@@ -2,7 +2,7 @@
 # Measures the speed of the simulator: tests/bench/bench.sh [BUILD [PART...]]
 #
 # Each row has a guard against getting slower, and says MISSED if its ratio is on the wrong side of the guard.
-# docs/explanation/performance.md explains the method. RUNS (11) sets the largest number of pairs for a row. RELEASE names
+# tests/bench/README.md explains the method. RUNS (11) sets the largest number of pairs for a row. RELEASE names
 # the commit to compare with (0.3.0). BENCHMARKS selects files of tests/bench/sql, and POSTGRES_SECONDS (5) is the length of
 # a run of pgbench. The parts are listed at the end of this file. Without a name, all run but `experiments`.
 set -euo pipefail

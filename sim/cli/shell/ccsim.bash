@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Completion of ccsim for bash. The program supplies the candidates (docs/how-to/install.md).
+# Completion of ccsim for bash. The program supplies the candidates (sim/cli/README.md).
 
 _ccsim() {
     local line=${COMP_LINE:0:COMP_POINT} tail=${2//\\/} program=${1/#\~/$HOME} kind typed word

@@ -1,4 +1,4 @@
-# Completion of ccsim for fish. The program supplies the candidates (docs/how-to/install.md).
+# Completion of ccsim for fish. The program supplies the candidates (sim/cli/README.md).
 
 function __ccsim_ask
     set -l program (string replace -r '^~' -- $HOME (commandline -opc)[1])

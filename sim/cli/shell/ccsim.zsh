@@ -1,5 +1,5 @@
 #compdef ccsim
-# Completion of ccsim for zsh. The program supplies the candidates (docs/how-to/install.md).
+# Completion of ccsim for zsh. The program supplies the candidates (sim/cli/README.md).
 
 local program=${(Q)words[1]/#\~/$HOME} line word entry result=1
 local -a lines whole partial

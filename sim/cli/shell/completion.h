@@ -1,5 +1,5 @@
 /* completion.h - finds the candidates for the last word of a command line. The scripts in this folder pass them to the
- * shell. All candidates come from the tables that the commands use. docs/how-to/install.md describes the output. */
+ * shell. All candidates come from the tables that the commands use. sim/cli/README.md describes the output. */
 #ifndef CCSIM_CLI_SHELL_COMPLETION_H
 #define CCSIM_CLI_SHELL_COMPLETION_H
 

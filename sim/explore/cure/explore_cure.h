@@ -1,7 +1,7 @@
 /* explore_cure.h - tries the usual cures on transactions that are unsafe, and searches each result again.
  *
  * A *cure* is a changed text of the user's file, another default level, or both. It keeps what the
- * serial orders do, and changes equal code alike. docs/reference/cures.md has the order in which cures are tried. */
+ * serial orders do, and changes equal code alike. docs/reference/explore.md has the order in which cures are tried. */
 #ifndef CCSIM_EXPLORE_CURE_EXPLORE_CURE_H
 #define CCSIM_EXPLORE_CURE_EXPLORE_CURE_H
 
