@@ -1,5 +1,7 @@
 #include "sim/schedules/driver/driver.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/services.h"
 #include "sim/core/exec/walker/walker.h"
@@ -11,14 +13,18 @@ bool driver_is_woken(const struct txn *txn) {
 }
 
 static void note_woken(struct driver *driver, struct actor *actor) {
-    driver->resume_at[0] = driver->resume_at[1] = NULL;
-    while (driver->is_listed.count <= actor->txn.slot) {
+    driver->search_from = NULL;
+    driver->search_back_from = NULL;
+
+    uint32_t slot = actor->txn.slot;
+    while (driver->is_listed.count <= slot) {
         vector_push(&driver->is_listed, false);
         vector_push(&driver->woken_at, 0);
     }
-    driver->woken_at.items[actor->txn.slot] = ++driver->wakes;
-    if (!driver->is_listed.items[actor->txn.slot]) {
-        driver->is_listed.items[actor->txn.slot] = true;
+
+    driver->woken_at.items[slot] = ++driver->wakes;
+    if (!driver->is_listed.items[slot]) {
+        driver->is_listed.items[slot] = true;
         vector_push(&driver->woken, actor);
     }
 }
@@ -37,17 +43,48 @@ static uint32_t count_woken(struct driver *driver, uint32_t most) {
     return count;
 }
 
-/* The first woken transaction in the order of the waits, or the last one. A woken transaction that must wait again keeps
- * its place, so the next search continues behind it. */
-static struct txn *find_woken(struct driver *driver, bool is_last) {
-    struct txn **resume = &driver->resume_at[is_last], *txn = *resume;
-    if (txn == NULL || txn->state != TXN_WAITING || driver->world.sites != NULL) { /* a message can reorder the waits */
-        txn = is_last ? driver->world.cc.waiting_last : driver->world.cc.waiting_first;
+/* A woken transaction that must wait again keeps its place, so the next search can continue where the last one ended.
+ * With several sites it cannot, because a message can reorder the waits. */
+static bool can_search_from(const struct driver *driver, const struct txn *txn) {
+    return txn != NULL && txn->state == TXN_WAITING && driver->world.sites == NULL;
+}
+
+/* The first woken transaction in the order of the waits. There must be one. */
+static struct txn *first_woken_waiter(struct driver *driver) {
+    struct txn *txn = driver->search_from;
+    if (!can_search_from(driver, txn)) {
+        txn = driver->world.cc.waiting_first;
     }
-    *resume = NULL;
+
+    driver->search_from = NULL;
     while (!driver_is_woken(txn)) {
-        *resume = txn;
-        txn = is_last ? txn->wait_previous : txn->wait_next;
+        driver->search_from = txn;
+        txn = txn->wait_next;
+    }
+    return txn;
+}
+
+static struct txn *last_woken_waiter(struct driver *driver) {
+    struct txn *txn = driver->search_back_from;
+    if (!can_search_from(driver, txn)) {
+        txn = driver->world.cc.waiting_last;
+    }
+
+    driver->search_back_from = NULL;
+    while (!driver_is_woken(txn)) {
+        driver->search_back_from = txn;
+        txn = txn->wait_previous;
+    }
+    return txn;
+}
+
+/* `place` counts the woken transactions from 0, in the order of the waits. */
+static struct txn *woken_waiter_at(struct driver *driver, uint32_t place) {
+    struct txn *txn = first_woken_waiter(driver);
+    for (uint32_t i = 0; i < place; i++) {
+        do {
+            txn = txn->wait_next;
+        } while (!driver_is_woken(txn));
     }
     return txn;
 }
@@ -57,7 +94,10 @@ static struct actor *first_woken(const struct driver *driver) {
     struct actor *first = NULL;
     for (size_t i = 0; i < driver->woken.count; i++) {
         struct actor *actor = driver->woken.items[i];
-        if (driver_is_woken(&actor->txn) && (first == NULL || woken_at[actor->txn.slot] < woken_at[first->txn.slot])) {
+        if (!driver_is_woken(&actor->txn)) {
+            continue;
+        }
+        if (first == NULL || woken_at[actor->txn.slot] < woken_at[first->txn.slot]) {
             first = actor;
         }
     }
@@ -65,28 +105,33 @@ static struct actor *first_woken(const struct driver *driver) {
 }
 
 static struct actor *next_woken(struct driver *driver) {
+    uint32_t count = count_woken(driver, DRIVER_PLACES_MAX);
+    if (count == 0) {
+        return NULL;
+    }
+    if (count == 1) {
+        return driver->woken.items[0];
+    }
+
     const struct driver_assumption *assumption = &driver->assumption;
-    bool is_engine = driver->world.ops->engine != NULL;
-    bool applies = assumption->only_race == 0 || assumption->only_race == driver->races + 1;
-    uint32_t place = applies && is_engine ? assumption->place : 0, count = 0;
-    uint32_t most = count_woken(driver, DRIVER_PLACES_MAX);
-    if (most <= 1) {
-        return most == 1 ? driver->woken.items[0] : NULL;
-    }
+    bool is_race = driver->world.ops->engine != NULL;
+    bool place_applies = assumption->only_race == 0 || assumption->only_race == driver->races + 1;
+    uint32_t place = is_race && place_applies ? assumption->place : 0;
     if (place >= DRIVER_PLACES_MAX) {
-        return actor_of(find_woken(driver, true));
+        return actor_of(last_woken_waiter(driver));
     }
-    most = is_engine ? most : 1;
-    driver->races += most > 1;
-    driver->width = most > driver->width ? most : driver->width;
+
+    uint32_t candidates = 1;
+    if (is_race) {
+        candidates = count;
+        driver->races++;
+    }
+    driver->width = MAX(driver->width, candidates);
+
     if (assumption->follows_wakes && place == 0) {
         return first_woken(driver);
     }
-    struct txn *txn = find_woken(driver, false);
-    while (!driver_is_woken(txn) || (count++ < place && count < most)) {
-        txn = txn->wait_next;
-    }
-    return actor_of(txn);
+    return actor_of(woken_waiter_at(driver, MIN(place, candidates - 1)));
 }
 
 struct actor *driver_next_doomed(struct driver *driver) {
@@ -96,13 +141,18 @@ struct actor *driver_next_doomed(struct driver *driver) {
             return actor;
         }
     }
-    driver->doomed.count = driver->next_doomed = 0;
+
+    driver->doomed.count = 0;
+    driver->next_doomed = 0;
     return NULL;
 }
 
 struct actor *driver_next(struct driver *driver) {
     struct actor *doomed = driver_next_doomed(driver);
-    return doomed != NULL || driver->holds_woken ? doomed : next_woken(driver);
+    if (doomed != NULL || driver->holds_woken) {
+        return doomed;
+    }
+    return next_woken(driver);
 }
 
 bool driver_has_next(struct driver *driver) { return driver->doomed.count > 0 || count_woken(driver, 1) > 0; }
@@ -132,6 +182,7 @@ static bool harness_doom(void *context, struct txn *txn, int reason) {
     if (txn->state == TXN_IDLE || txn->state == TXN_SEALED) {
         return false;
     }
+
     if (!txn->doomed) {
         waits_check_victim(&driver->world, txn, (enum reason)reason);
         if (txn->family != NULL) {
@@ -151,8 +202,10 @@ static void harness_back(void *context, struct txn *txn, uint32_t mark) {
 /* ---- Settling and timers ---- */
 
 void driver_wake_pollers(struct driver *driver) {
-    for (struct txn *txn = driver->world.cc.waiting_first; txn != NULL && driver->world.engine.polls;
-         txn = txn->wait_next) {
+    if (!driver->world.engine.polls) {
+        return;
+    }
+    for (struct txn *txn = driver->world.cc.waiting_first; txn != NULL; txn = txn->wait_next) {
         txn_wake(&driver->world.cc, txn);
     }
 }
@@ -171,24 +224,45 @@ static bool wakes_when_idle(struct driver *driver) {
     if (driver->world.engine.idle != NULL && driver->assumption.purge != PURGE_LATE) {
         driver->world.engine.idle(&driver->world.cc);
     }
-    return driver->holds_woken ? driver->doomed.count > 0 : driver_has_next(driver);
+    if (driver->holds_woken) {
+        return driver->doomed.count > 0;
+    }
+    return driver_has_next(driver);
 }
 
 void driver_settle(struct driver *driver) {
     const struct driver_ops *ops = driver->ops;
-    for (bool moved = true; moved;) {
+    for (;;) {
         if (driver->assumption.purge == PURGE_AT_ONCE) {
             (void)wakes_when_idle(driver);
         }
         (void)ops->resume(driver);
-        moved = poll_waiters(driver);
+        bool poll_succeeded = poll_waiters(driver);
+
         /* A deadlock search that is due runs before the next step. */
         if (driver->world.engine.waiters_race && driver_fire_timer(driver, driver->world.agenda.now_ns)) {
-            moved = true;
-        } else {
-            moved = (ops->run_postponed != NULL && ops->run_postponed(driver)) || moved || wakes_when_idle(driver);
+            continue;
+        }
+        if (ops->run_postponed != NULL && ops->run_postponed(driver)) {
+            continue;
+        }
+        if (poll_succeeded) {
+            continue;
+        }
+
+        if (!wakes_when_idle(driver)) {
+            return;
         }
     }
+}
+
+static bool has_waiter_with_timer(const struct world *world) {
+    for (struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
+        if (actor_of(txn)->wait_event == EVENT_TIMER) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool driver_fire_timer(struct driver *driver, int64_t until_ns) {
@@ -200,19 +274,20 @@ bool driver_fire_timer(struct driver *driver, int64_t until_ns) {
     if (slot == AGENDA_NONE) {
         return false;
     }
+
     if (slot != SLOT_ALGORITHM) {
-        walker_event(world, world->actors.items[slot - SLOT_ACTORS]);
-        note_woken(driver, world->actors.items[slot - SLOT_ACTORS]); /* the event may have begun a poll */
+        struct actor *actor = world->actors.items[slot - SLOT_ACTORS];
+        walker_event(world, actor);
+        note_woken(driver, actor); /* the event may have begun a poll */
         return true;
     }
+
     agenda_take_out(&world->agenda, slot);
     services_run_timer(world);
     driver->timer_work += world->tally.blocked;
-    bool only_itself = !driver_has_next(driver);
-    for (struct txn *txn = world->cc.waiting_first; txn != NULL && only_itself; txn = txn->wait_next) {
-        only_itself = actor_of(txn)->wait_event != EVENT_TIMER;
-    }
-    return !only_itself; /* a periodic deadlock search that found nothing would repeat forever */
+
+    /* Without this test, a periodic deadlock search that finds nothing would repeat forever. */
+    return driver_has_next(driver) || has_waiter_with_timer(world);
 }
 
 void driver_check_wakes(struct driver *driver, bool is_last) {
@@ -228,10 +303,13 @@ void driver_check_wakes(struct driver *driver, bool is_last) {
 
 void driver_open_spec(struct spec *spec, const struct cc_ops *algorithm) {
     struct text error = {0};
-    bool good =
-        spec_open(spec, algorithm->name, "idle") && spec_set(spec, "cost.cpu_access=0 restart.delay=1s", &error);
-    CHECK(good);
-    spec->run.certify = spec->run.timeless = true;
+    bool is_open = spec_open(spec, algorithm->name, "idle");
+    CHECK(is_open);
+    bool is_set = spec_set(spec, "cost.cpu_access=0 restart.delay=1s", &error);
+    CHECK(is_set);
+
+    spec->run.certify = true;
+    spec->run.timeless = true;
 }
 
 void driver_open(struct driver *driver, struct spec *spec, const struct driver_ops *ops) {

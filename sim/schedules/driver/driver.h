@@ -49,9 +49,10 @@ struct driver {
     VECTOR(struct actor *) woken; /* the woken transactions; an entry may be outdated, and is tested when it is used */
     VECTOR(uint64_t) woken_at;    /* for each slot: the value of `wakes` at its latest wake-up */
     uint64_t wakes;
-    VECTOR(bool) is_listed;   /* for each slot: whether its actor is in `woken` */
-    struct txn *resume_at[2]; /* no waiter before [0] or behind [1] is woken; NULL: not known */
-    int64_t check_credit;     /* the number of waiters that the next check for lost wake-ups may visit */
+    VECTOR(bool) is_listed;       /* for each slot: whether its actor is in `woken` */
+    struct txn *search_from;      /* no waiter before this one is woken; NULL: not known */
+    struct txn *search_back_from; /* no waiter behind this one is woken; NULL: not known */
+    int64_t check_credit;         /* the number of waiters that the next check for lost wake-ups may visit */
 };
 
 /* Opens a certified spec without costs. The caller then sets its algorithm and its workload. */
