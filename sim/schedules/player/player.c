@@ -44,10 +44,12 @@ static struct play_step *close_step(struct player *player, uint32_t number, enum
         step->resumed_after = player->now;
         event = PLAY_RESUMED;
     }
+
     note(player, event, txn->current, number);
     for (size_t i = 0; i < step->rows.count; i++) {
         vector_push(&last_event(player)->rows, step->rows.items[i]);
     }
+
     txn->current = PLAY_NONE;
     player_note_ready(player, number);
     return step;
@@ -58,6 +60,7 @@ static void note_refusal(struct player *player, uint32_t number, enum play_outco
     struct text cause = {0};
     struct play_grounds grounds = player_cause_add(player, number, reason, outcome == PLAY_ABORT, &cause);
     text_add(&cause, ".");
+
     if (player->txns[number].current != PLAY_NONE) {
         close_step(player, number, outcome)->reason = (uint8_t)reason;
     } else {
@@ -65,6 +68,7 @@ static void note_refusal(struct player *player, uint32_t number, enum play_outco
         vector_push(&player->play->killed, kill);
         note(player, PLAY_KILLED, PLAY_NONE, number);
     }
+
     struct play_event *event = last_event(player);
     event->outcome = outcome;
     event->reason = (uint32_t)reason;
@@ -86,7 +90,8 @@ size_t player_last_read_at(const struct player_txn *txn, uint32_t row) {
 }
 
 static void remember_read(struct player_txn *txn, struct play_row read) {
-    size_t at = player_last_read_at(txn, read.row), later = txn->last_reads.count - at;
+    size_t at = player_last_read_at(txn, read.row);
+    size_t later = txn->last_reads.count - at;
     if (later == 0 || txn->last_reads.items[at].row != read.row) {
         vector_push(&txn->last_reads, read);
         memmove(&txn->last_reads.items[at + 1], &txn->last_reads.items[at], later * sizeof read);
@@ -95,30 +100,46 @@ static void remember_read(struct player_txn *txn, struct play_row read) {
 }
 
 static bool names_key(const struct step *step, int64_t key) {
-    for (int64_t i = 0; step->extra != NULL && step->extra->keys != NULL && i < step->extra->key_count; i++) {
-        if (step->extra->keys[i] == key) {
-            return true;
+    if (step->extra != NULL && step->extra->keys != NULL) {
+        for (int64_t i = 0; i < step->extra->key_count; i++) {
+            if (step->extra->keys[i] == key) {
+                return true;
+            }
         }
     }
     return step->first <= key && key <= step->last;
 }
 
-static void take_second_rows(struct player *player, struct actor *actor, struct play_step *step) {
-    uint32_t first = 0, end = actor->txn.rows.count;
-    if (!actor->step.scan && actor->step.extra->key_count == 1) {
-        const struct row *only = txn_find_row(&actor->txn, actor->step.table, actor->step.first);
-        first = only != NULL ? txn_row_number(&actor->txn, only) : 0;
-        end = first + (only != NULL);
+/* An engine can show a second row under the same key (engine.second_row). Adds it if the statement selects it. */
+static void take_second_row(struct player *player, struct actor *actor, const struct row *row, struct play_step *step) {
+    struct world *world = &player->driver.world;
+    const struct version *second = world->engine.second_row(&world->cc, &actor->txn, row);
+    if (second == NULL || row->table != actor->step.table) {
+        return;
     }
-    for (uint32_t i = first; i < end && actor->step.limit == 0; i++) {
-        const struct row *row = &actor->txn.rows.items[i];
-        const struct version *second =
-            player->driver.world.engine.second_row(&player->driver.world.cc, &actor->txn, row);
-        if (second != NULL && row->table == actor->step.table && names_key(&actor->step, row->key) &&
-            statement_matches(&actor->step, row, second)) {
-            struct play_row read = {.row = player_row(player, row->table, row->key), .value = second->value};
-            vector_push(&step->rows, read);
+
+    if (names_key(&actor->step, row->key) && statement_matches(&actor->step, row, second)) {
+        struct play_row read = {.row = player_row(player, row->table, row->key), .value = second->value};
+        vector_push(&step->rows, read);
+    }
+}
+
+static void take_second_rows(struct player *player, struct actor *actor, struct play_step *step) {
+    if (actor->step.limit != 0) {
+        return;
+    }
+
+    bool reads_one_key = !actor->step.scan && actor->step.extra->key_count == 1;
+    if (reads_one_key) {
+        const struct row *row = txn_find_row(&actor->txn, actor->step.table, actor->step.first);
+        if (row != NULL) {
+            take_second_row(player, actor, row, step);
         }
+        return;
+    }
+
+    for (uint32_t i = 0; i < actor->txn.rows.count; i++) {
+        take_second_row(player, actor, &actor->txn.rows.items[i], step);
     }
 }
 
@@ -128,6 +149,7 @@ static void take_rows(struct player *player, uint32_t number, struct play_step *
     if (player->driver.world.engine.second_row != NULL) {
         take_second_rows(player, player->txns[number].actor, step);
     }
+
     for (int64_t i = 0; i < reply->count; i++) {
         struct play_row row = {.row = player_row(player, table, reply->rows[i].key), .value = reply->rows[i].value};
         vector_push(&step->rows, row);
@@ -135,15 +157,19 @@ static void take_rows(struct player *player, uint32_t number, struct play_step *
             remember_read(&player->txns[number], row);
         }
     }
+
     if (player->schedule->values.are_computed) {
         player_note_read(player, player->txns[number].current);
     }
 }
 
 static void take_writes(struct player *player, const struct txn *txn, struct play_step *step) {
-    uint32_t index = player->txns[player_number(actor_seen(txn))].current;
     const struct player_fragment *fragment = player_fragment(player, txn);
-    for (size_t i = fragment->writes_from; fragment->step == index && i < txn->writes.count; i++) {
+    if (fragment->step != player_current_step(player, txn)) {
+        return; /* the step has not visited this site */
+    }
+
+    for (size_t i = fragment->writes_from; i < txn->writes.count; i++) {
         const struct write *write = &txn->writes.items[i];
         const struct row *row = &txn->rows.items[write->row];
         if (table_is_value_index(row->table)) {
@@ -165,17 +191,20 @@ static void take_count(struct player *player, uint32_t number, struct play_step 
 }
 
 void player_step_over(struct player *player, uint32_t number, const struct reply *reply) {
-    uint32_t index = player->txns[number].current;
-    if (player->txns[number].early_write != PLAY_NONE) {
-        take_count(player, number, &player->play->steps[player->txns[number].early_write], reply);
+    struct player_txn *txn = &player->txns[number];
+    if (txn->early_write != PLAY_NONE) { /* the validation that has made this write goes on */
+        take_count(player, number, &player->play->steps[txn->early_write], reply);
         return;
     }
-    player_sift_sources(player, player->txns[number].actor);
+
+    player_sift_sources(player, txn->actor);
     if (reply->status == REPLY_ERROR) {
         note_refusal(player, number, PLAY_ERROR, (enum reason)reply->reason);
         return;
     }
-    player_note_limit(player, player->txns[number].actor);
+    player_note_limit(player, txn->actor);
+
+    uint32_t index = txn->current;
     struct play_step *step = &player->play->steps[index];
     switch (kind_of(player, index)) {
     case SCHEDULE_READ:
@@ -186,13 +215,13 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
     case SCHEDULE_INSERT:
     case SCHEDULE_DELETE: take_count(player, number, step, reply); break;
     case SCHEDULE_ROLLBACK_TO:
-        player->txns[number].savepoint = player_find_savepoint(player, number, index);
-        player->txns[number].has_failed = false;
-        player_undo_reads(player, &player->txns[number].actor->txn, index);
+        txn->savepoint = player_find_savepoint(player, number, index);
+        txn->has_failed = false;
+        player_undo_reads(player, &txn->actor->txn, index);
         break;
     case SCHEDULE_SAVEPOINT:
-        player->marks[index].statement = player->txns[number].actor->savepoints[0];
-        player->txns[number].savepoint = index;
+        player->marks[index].statement = txn->actor->savepoints[0];
+        txn->savepoint = index;
         break;
     default: break;
     }
@@ -203,15 +232,38 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
 static void reset_step(struct player *player, uint32_t index) {
     struct play_step *step = &player->play->steps[index];
     step->outcome = PLAY_WAIT;
-    step->reason = 0;
-    step->waited = step->has_rows = step->has_count = false;
-    step->waits_for.count = step->rows.count = 0;
+    step->reason = REASON_NONE;
+    step->waited = false;
+    step->has_rows = false;
+    step->has_count = false;
+    step->waits_for.count = 0;
+    step->rows.count = 0;
     step->resumed_after = PLAY_NONE;
     step->ran_after = player->now;
-    for (size_t i = player->play->events.count; i-- > 0 && player->play->events.items[i].during >= index;) {
+
+    for (size_t i = player->play->events.count; i-- > 0;) {
         struct play_event *event = &player->play->events.items[i];
+        if (event->during < index) {
+            break;
+        }
         if (event->step == index && event->kind != PLAY_BACK && event->kind != PLAY_PUT_OFF) {
             event->undone = true;
+        }
+    }
+}
+
+/* Rebuilds txn->last_reads from the attempt's steps before step `index`. */
+static void restore_last_reads(struct player *player, struct player_txn *txn, uint32_t index) {
+    txn->last_reads.count = 0;
+    for (uint32_t i = txn->first_step; i < index; i = player->links[i].next) {
+        const struct play_step *step = &player->play->steps[i];
+        if (!step->has_rows) {
+            continue;
+        }
+        for (size_t k = 0; k < step->rows.count; k++) {
+            if (player->is_referenced[step->rows.items[k].row]) {
+                remember_read(txn, step->rows.items[k]);
+            }
         }
     }
 }
@@ -223,19 +275,13 @@ void player_sent_back(struct player *player, uint32_t number, uint32_t index) {
     for (uint32_t i = index; i <= txn->current; i = player->links[i].next) {
         reset_step(player, i);
     }
+
     txn->put_off = index;
     txn->current = PLAY_NONE;
     player_note_ready(player, number);
+
     txn->savepoint = player->marks[index].outer;
-    txn->last_reads.count = 0;
-    for (uint32_t i = txn->first_step; i < index; i = player->links[i].next) {
-        const struct play_step *step = &player->play->steps[i];
-        for (size_t k = 0; k < step->rows.count && step->has_rows; k++) {
-            if (player->is_referenced[step->rows.items[k].row]) {
-                remember_read(txn, step->rows.items[k]);
-            }
-        }
-    }
+    restore_last_reads(player, txn, index);
 }
 
 static void end(struct player *player, uint32_t number, enum play_end_kind kind) {
@@ -253,13 +299,16 @@ static void note_abort(struct player *player, uint32_t number) {
     struct player_txn *txn = &player->txns[number];
     enum reason reason = (enum reason)txn->actor->txn.reason;
     agenda_cancel(&player->driver.world.agenda, txn->actor->txn.slot); /* only a `b` step restarts it */
+
     if (txn->current != PLAY_NONE && kind_of(player, txn->current) != SCHEDULE_COMMIT) {
         player->play->steps[txn->current].in_savepoint = txn->savepoint != PLAY_NONE;
     }
     note_refusal(player, number, PLAY_ABORT, reason);
     end(player, number, PLAY_ABORTED);
+
     txn->state = PLAYER_DEAD;
-    txn->given = txn->early_write = PLAY_NONE;
+    txn->given = PLAY_NONE;
+    txn->early_write = PLAY_NONE;
     txn->last_reads.count = 0;
 }
 
@@ -282,15 +331,21 @@ static void note_wait(struct player *player, uint32_t number) {
     if (step->waited) {
         return;
     }
+
     step->waited = true;
     step->outcome = PLAY_WAIT;
     player_list_blockers(player, &txn->actor->txn, player->lists_few_blockers, &step->waits_for);
+
     note(player, step->ran_after != PLAY_NONE ? PLAY_LATE_WAITS : PLAY_WAITS, txn->current, number);
-    last_event(player)->waits_for.is_cut = step->waits_for.is_cut;
+    struct play_event *event = last_event(player);
+    event->waits_for.is_cut = step->waits_for.is_cut;
     for (size_t i = 0; i < step->waits_for.count; i++) {
-        bool wounds = !step->waits_for.is_cut && is_wounded(player, step->waits_for.items[i]);
-        struct play_numbers *list = wounds ? &last_event(player)->wounds : &last_event(player)->waits_for;
-        vector_push(list, step->waits_for.items[i]);
+        uint32_t blocker = step->waits_for.items[i];
+        if (!step->waits_for.is_cut && is_wounded(player, blocker)) {
+            vector_push(&event->wounds, blocker);
+        } else {
+            vector_push(&event->waits_for, blocker);
+        }
     }
     player_states_note(player);
 }
@@ -302,6 +357,7 @@ static void note_state(struct player *player, uint32_t number) {
     if (txn->state != PLAYER_LIVE) {
         return;
     }
+
     if (player_waits(&actor->txn)) {
         if (!family_is_doomed(&actor->txn) && !player->driver.world.engine.waiters_race) {
             note_wait(player, number);
@@ -341,7 +397,10 @@ static void begin(struct player *player, uint32_t number) {
 
 static bool is_skipped(const struct player *player, uint32_t number, uint32_t index) {
     enum player_state state = player->txns[number].state;
-    return state == PLAYER_OVER || (state == PLAYER_DEAD && kind_of(player, index) != SCHEDULE_BEGIN);
+    if (state == PLAYER_DEAD) {
+        return kind_of(player, index) != SCHEDULE_BEGIN;
+    }
+    return state == PLAYER_OVER;
 }
 
 /* Whether the step has nothing to do: it is a `b` of a running transaction, or a write that the validation has made. */
@@ -361,7 +420,8 @@ static bool lacks_table_locks(const struct player *player, uint32_t index) {
     return kind_of(player, index) == SCHEDULE_LOCK_TABLE && player->driver.world.engine.lock_table == NULL;
 }
 
-static void run_step(struct player *player, uint32_t index, bool late) {
+/* `ran_after` is the latest issued step if step `index` was postponed, and PLAY_NONE otherwise. */
+static void run_step(struct player *player, uint32_t index, uint32_t ran_after) {
     uint32_t number = player->play->step_txns[index];
     struct player_txn *txn = &player->txns[number];
     struct play_step *step = &player->play->steps[index];
@@ -371,23 +431,27 @@ static void run_step(struct player *player, uint32_t index, bool late) {
         note(player, PLAY_DONE, index, number);
         return;
     }
-    step->ran_after = late ? player->now : PLAY_NONE;
+
+    step->ran_after = ran_after;
     txn->current = index;
     if (is_idle(player, number, index)) {
         close_step(player, number, PLAY_OK);
         return;
     }
-    enum reason error = txn->state == PLAYER_LIVE ? player_error_at_once(player, number) : REASON_NONE;
-    if (error != REASON_NONE) {
-        player_choose_value(player, number);
-        note_refusal(player, number, PLAY_ERROR, error);
-        return;
-    }
-    if (txn->state != PLAYER_LIVE) {
+
+    if (txn->state == PLAYER_LIVE) {
+        enum reason error = player_error_at_once(player, number);
+        if (error != REASON_NONE) {
+            player_choose_value(player, number);
+            note_refusal(player, number, PLAY_ERROR, error);
+            return;
+        }
+    } else {
         step->begins = true;
         step->restarts = txn->state == PLAYER_DEAD;
         begin(player, number);
     }
+
     if (index < player->schedule->step_count) {
         player->marks[index].outer = txn->savepoint;
     }
@@ -399,20 +463,23 @@ static void run_step(struct player *player, uint32_t index, bool late) {
 
 static bool resume_all(void *context) {
     struct player *player = context;
-    size_t first_end = player->play->ends.count, events = player->play->events.count;
-    for (struct actor *actor; (actor = driver_next(&player->driver)) != NULL;) {
+    size_t first_end = player->play->ends.count;
+    size_t events = player->play->events.count;
+    for (struct actor *actor = driver_next(&player->driver); actor != NULL; actor = driver_next(&player->driver)) {
         walk(player, actor);
     }
     player_sort_ends(player, first_end, player->play->ends.count);
     return player->play->events.count > events;
 }
 
-static bool run_one_put_off(void *player) {
+static bool run_one_put_off(void *context) {
+    struct player *player = context;
     uint32_t index = player_take_put_off(player);
-    if (index != PLAY_NONE) {
-        run_step(player, index, true);
+    if (index == PLAY_NONE) {
+        return false;
     }
-    return index != PLAY_NONE;
+    run_step(player, index, player->now);
+    return true;
 }
 
 const struct driver_ops player_driver_ops = {.resume = resume_all, .run_postponed = run_one_put_off};
@@ -421,12 +488,12 @@ const struct driver_ops player_driver_ops = {.resume = resume_all, .run_postpone
 static void note_new_waits(struct player *player) {
     struct txn *first = NULL;
     for (struct txn *txn = player->driver.world.cc.waiting_last; txn != NULL; txn = txn->wait_previous) {
-        if (!player->play->has_sites &&
-            player->play->steps[player->txns[player_number(actor_of(txn))].current].waited) {
+        if (!player->play->has_sites && player->play->steps[player_current_step(player, txn)].waited) {
             break;
         }
         first = txn;
     }
+
     for (struct txn *txn = first; txn != NULL; txn = txn->wait_next) {
         note_wait(player, player_number(actor_of(txn)));
     }
@@ -444,18 +511,27 @@ static void settle(struct player *player) {
 
 /* ---- Timers ---- */
 
+/* Fires timers while transactions wait and no step can run. */
 static void let_time_pass(struct player *player) {
-    int64_t until_ns =
-        player->ops.engine != NULL ? player->driver.world.agenda.now_ns + DRIVER_PATIENCE_NS : INT64_MAX - 1;
-    for (bool fired = true; fired && player->driver.world.cc.waiting_first != NULL && !player_can_go_on(player);) {
-        size_t events = player->play->events.count;
+    struct driver *driver = &player->driver;
+    int64_t until_ns = INT64_MAX - 1;
+    if (player->ops.engine != NULL) {
+        until_ns = driver->world.agenda.now_ns + DRIVER_PATIENCE_NS;
+    }
+
+    while (driver->world.cc.waiting_first != NULL && !player_can_go_on(player)) {
         note(player, PLAY_TIMER, PLAY_NONE, PLAY_NONE);
-        fired = driver_fire_timer(&player->driver, until_ns);
-        if (driver_has_next(&player->driver)) {
+        size_t events = player->play->events.count;
+        bool fired = driver_fire_timer(driver, until_ns);
+        if (driver_has_next(driver)) {
             settle(player);
         }
-        if (player->play->events.count == events + 1) { /* the timer changed nothing */
-            player->play->events.count = events;
+
+        if (player->play->events.count == events) {
+            player->play->events.count--; /* a timer that changed nothing is not shown */
+        }
+        if (!fired) {
+            return;
         }
     }
 }
@@ -477,20 +553,24 @@ static void give(struct player *player, uint32_t index) {
     uint32_t number = player->play->step_txns[index];
     player->now = index;
     if (player_is_waiting(player, number)) {
-        uint32_t *first = &player->txns[number].put_off;
-        *first = *first == PLAY_NONE ? index : *first;
+        if (player->txns[number].put_off == PLAY_NONE) {
+            player->txns[number].put_off = index;
+        }
         player->play->steps[index].outcome = PLAY_WAIT;
         note(player, PLAY_PUT_OFF, index, number);
     } else {
-        run_step(player, index, false);
+        run_step(player, index, PLAY_NONE);
     }
     settle(player);
-    if (!player->schedule->has_lock_steps || index + 1 == player->play->step_count) {
+
+    bool is_last = index + 1 == player->play->step_count;
+    if (!player->schedule->has_lock_steps || is_last) {
         let_time_pass(player);
     }
-    if (index + 1 < player->play->step_count) {
+    if (!is_last) {
         pause_between_steps(player);
     }
+
     player_states_note(player); /* waiters may have moved without an event */
     player_display_note(player);
     if (player->play->has_locks) {
@@ -501,9 +581,12 @@ static void give(struct player *player, uint32_t index) {
 struct player_choices player_play(struct play *play, const struct schedule *schedule, const struct cc_ops *algorithm,
                                   const void *options, unsigned records, const struct player_assumption *assumption) {
     /* The waits and locks are the only result of a schedule without reads and writes. */
-    records |= schedule->has_only_locks ? PLAY_RECORD_STORY : 0;
+    if (schedule->has_only_locks) {
+        records |= PLAY_RECORD_STORY;
+    }
     *play =
         (struct play){.schedule = schedule, .algorithm = algorithm, .has_story = (records & PLAY_RECORD_STORY) != 0};
+
     struct player *player = mem_new(1, sizeof *player);
     struct spec spec;
     player->schedule = schedule;
@@ -512,15 +595,20 @@ struct player_choices player_play(struct play *play, const struct schedule *sche
     player->pause_ns = assumption->pause_ns;
     player->driver.assumption = assumption->driver;
     player_open(player, &spec, options);
-    play->has_locks = (records & PLAY_RECORD_MOMENTS) != 0 &&
-                      (player_has_lock_table(player) || player->driver.world.engine.each_lock != NULL);
+
+    bool can_list_locks = player_has_lock_table(player) || player->driver.world.engine.each_lock != NULL;
+    play->has_locks = (records & PLAY_RECORD_MOMENTS) != 0 && can_list_locks;
     player_display_open(player, (records & (PLAY_RECORD_DISPLAY | PLAY_RECORD_STORY)) != 0);
     player_states_open(player);
+
     uint32_t calm_steps = 0;
     for (uint32_t i = 0; i < play->step_count; i++) {
         give(player, i);
-        calm_steps += player->driver.races == 0;
+        if (player->driver.races == 0) {
+            calm_steps++;
+        }
     }
+
     player_states_close(player);
     player_display_close(player);
     player_final(player);
@@ -528,7 +616,11 @@ struct player_choices player_play(struct play *play, const struct schedule *sche
     if (assumption->verdict != PLAYER_NO_VERDICT) {
         player_judge(player, assumption->verdict == PLAYER_BRIEF_VERDICT);
     }
-    struct player_choices met = {player->has_timer, player->driver.races, player->driver.width, calm_steps};
+
+    struct player_choices met = {.has_timer = player->has_timer,
+                                 .races = player->driver.races,
+                                 .width = player->driver.width,
+                                 .calm_steps = calm_steps};
     player_close(player, &spec);
     mem_free(player);
     return met;

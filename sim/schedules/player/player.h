@@ -114,8 +114,8 @@ enum play_event_kind {
 /* What led to a refusal, for a caller that words the refusal itself. */
 struct play_grounds {
     size_t length; /* of the part of the cause before its conclusion, such as "T1 is refused" */
-    int64_t
-        rival; /* for REASON_TS_LATE: the number of the transaction that has accessed the row first, if it is known */
+    /* For REASON_TS_LATE: the number of the transaction that has accessed the row first, if it is known. */
+    int64_t rival;
     bool rival_wrote;
 };
 
@@ -151,13 +151,16 @@ struct play_stamps {
     int64_t read, write;
 };
 
+/* What a lock covers. The numbers are the levels of cc_ops.granule. */
+enum play_granule { PLAY_ON_ROW, PLAY_ON_PAGE, PLAY_ON_TABLE, PLAY_ON_DATABASE };
+
 /* One line of the lock table after a step. */
 struct play_lock {
     uint32_t row; /* index into schedule->rows, or PLAY_NONE for the gap after the last row */
     uint32_t txn;
     const char *mode; /* S, U or X; for a page, table or database also IS, IX or SIX; or an engine's mode */
     bool waits, gap;
-    uint8_t level; /* 0: the row, 1: its page, 2: the table, 3: the database */
+    uint8_t level; /* enum play_granule */
     uint8_t table; /* index into schedule->tables */
     uint8_t site;  /* index into schedule->sites */
     int64_t page;

@@ -20,16 +20,26 @@ static struct cause_txn *notes_of(const struct player *player, uint64_t id) {
 
 /* ---- The calls of the algorithm ---- */
 
+/* Whether the transaction is reading the y of w1(x,@y). At another site, that read is a SELECT of its own. */
+static bool is_reading_source(const struct player *player, const struct txn *txn) {
+    const struct actor *actor = actor_seen(txn);
+    if (actor->phase == PHASE_SOURCE) {
+        return true;
+    }
+    uint32_t step = player_current_step(player, txn);
+    return actor->step.kind == STEP_SELECT && player->schedule->steps[step].value.form == SCHEDULE_INSIDE;
+}
+
 static struct cause_txn *note_access(struct player *player, const struct txn *txn, const struct row *row) {
     struct cause_txn *notes = notes_of(player, txn->id);
     if (txn->family != NULL && txn->family->doomed) {
         return notes; /* keeps the access at the site that refused */
     }
-    notes->step = player->txns[player_number(actor_seen(txn))].current;
+
+    notes->step = player_current_step(player, txn);
     notes->row = player_find_row(player, row->table, row->key);
-    notes->at_source =
-        actor_seen(txn)->phase == PHASE_SOURCE || (actor_seen(txn)->step.kind == STEP_SELECT &&
-                                                   player->schedule->steps[notes->step].value.form == SCHEDULE_INSIDE);
+    notes->at_source = is_reading_source(player, txn);
+
     const struct version *version = row->record->newest;
     while (version != NULL && version->stamp == 0) {
         version = version->older;
@@ -70,12 +80,16 @@ static void on_timer(struct cc *cc, struct txn *txn, int tag) {
 /* ---- The harness ---- */
 
 static bool can_be_refused(const struct txn *txn) {
-    return txn != NULL && !family_is_doomed(txn) && (txn->state == TXN_ACTIVE || txn->state == TXN_WAITING);
+    if (txn == NULL || family_is_doomed(txn)) {
+        return false;
+    }
+    return txn->state == TXN_ACTIVE || txn->state == TXN_WAITING;
 }
 
 static void note_waits(struct player *player, const struct txn *victim, enum reason reason) {
     struct cause_txn *notes = notes_of(player, victim->id);
-    if (notes->locks.length == 0 && (reason != REASON_DEADLOCK || notes->cycle.length == 0)) {
+    bool has_cycle = reason == REASON_DEADLOCK && notes->cycle.length > 0;
+    if (notes->locks.length == 0 && !has_cycle) {
         cause_add_waits(player, victim, reason, &notes->locks);
     }
 }
@@ -114,14 +128,25 @@ static struct diagnosis diagnosis_of(const struct player *player, const struct c
                                   .pivot = player_life_of(cause->pivot),
                                   .out = player_life_of(cause->out),
                                   .commit = cause->commit};
+
     if (cause->row != NULL) {
         diagnosis.row = player_find_row(player, cause->row->table, cause->row->key);
     } else if (cause->table != NULL) {
         diagnosis.row = player_find_row(player, cause->table, cause->key);
     } else {
-        diagnosis.row = notes_of(player, cause->kind == CAUSE_EDGE ? cause->other : cause->txn)->row;
+        uint64_t accessor = cause->kind == CAUSE_EDGE ? cause->other : cause->txn;
+        diagnosis.row = notes_of(player, accessor)->row;
     }
     return diagnosis;
+}
+
+/* The former lock of a committed transaction does not count. */
+static bool is_lock_conflict(const struct player *player, const struct cause *cause) {
+    if (cause->kind == CAUSE_LOCKED) {
+        uint32_t holder = player_life_of(cause->other);
+        return holder == PLAY_NONE || !player->lives.items[holder].committed;
+    }
+    return cause->kind == CAUSE_REQUEST || cause->kind == CAUSE_GAP_WANTED || cause->kind == CAUSE_WOUND;
 }
 
 static void on_cause(void *context, const struct cause *cause) {
@@ -130,17 +155,16 @@ static void on_cause(void *context, const struct cause *cause) {
         vector_push(&player->causes->edges, diagnosis_of(player, cause));
         return;
     }
+
     const struct txn *victim = txn_find(&player->driver.world.cc, cause->txn);
     if (!can_be_refused(victim)) {
         return;
     }
+
     struct cause_txn *notes = notes_of(player, cause->txn);
-    uint32_t other = player_life_of(cause->other);
-    bool is_past_lock = cause->kind == CAUSE_LOCKED && other != PLAY_NONE && player->lives.items[other].committed;
     if (cause->kind == CAUSE_QUEUED) {
         note_waits(player, victim, (enum reason)victim->reason);
-    } else if (cause->kind == CAUSE_REQUEST || cause->kind == CAUSE_GAP_WANTED || cause->kind == CAUSE_WOUND ||
-               (cause->kind == CAUSE_LOCKED && !is_past_lock)) {
+    } else if (is_lock_conflict(player, cause)) {
         cause_add_request(player, cause, &notes->locks);
     } else {
         notes->diagnosis = diagnosis_of(player, cause);
@@ -165,6 +189,7 @@ struct play_grounds player_cause_add(struct player *player, uint32_t number, enu
     uint32_t life = player_life_of(player->txns[number].actor->txn.id);
     struct cause_name name = cause_name(player, life);
     size_t start = out->length;
+
     /* SSI marks a pivot long before it refuses it. Other errors can come between. */
     bool is_pivot = notes->has_diagnosis && notes->diagnosis.kind == CAUSE_PIVOT;
     bool is_for_later = is_pivot && reason != REASON_SSI_PIVOT;
@@ -188,6 +213,7 @@ struct play_grounds player_cause_add(struct player *player, uint32_t number, enu
     }
 
     text_add(out, aborted ? "%s is refused" : "the statement of %s fails", name.text);
+
     notes->has_diagnosis = is_pivot && !aborted;
     text_clear(&notes->locks);
     text_clear(&notes->cycle);
@@ -198,15 +224,20 @@ struct play_grounds player_cause_add(struct player *player, uint32_t number, enu
 /* ---- Opening and closing ---- */
 
 void player_cause_open(struct player *player) {
-    struct player_causes *causes = player->causes = mem_new(1, sizeof *causes);
+    struct player_causes *causes = mem_new(1, sizeof *causes);
+    player->causes = causes;
     causes->txns = mem_new(player->schedule->txn_count, sizeof *causes->txns);
     for (size_t i = 0; i < player->schedule->txn_count; i++) {
-        causes->txns[i].step = causes->txns[i].row = PLAY_NONE;
+        causes->txns[i].step = PLAY_NONE;
+        causes->txns[i].row = PLAY_NONE;
     }
+
     causes->ops = player->ops;
     player->ops.read = on_read;
     player->ops.claim = on_claim;
-    player->ops.timer = player->ops.timer != NULL ? on_timer : NULL;
+    if (player->ops.timer != NULL) {
+        player->ops.timer = on_timer;
+    }
 }
 
 void player_cause_listen(struct player *player) {

@@ -46,24 +46,42 @@ static void compare_lock(void *context, const struct lock *lock) {
     if (lock->owner == conflict->txn || lock->gap != conflict->place.gap) {
         return;
     }
+
+    bool is_strict_waiter = lock->waits && !lock->relaxed;
     bool blocks = lock->gap || lock_conflict(conflict->mode, (enum lock_mode)lock->mode);
-    if (conflict->other == NULL && (blocks || (lock->waits && !lock->relaxed))) {
+    bool conflicts = blocks || is_strict_waiter;
+    if (conflict->other == NULL && conflicts) {
         conflict->other = lock->owner;
     }
-    if (is_same(lock->owner, conflict->other)) {
-        conflict->other_holds |= blocks && !lock->waits;
-        conflict->other_waits |= lock->waits;
+    if (!is_same(lock->owner, conflict->other)) {
+        return;
     }
+
+    if (lock->waits) {
+        conflict->other_waits = true;
+    } else if (blocks) {
+        conflict->other_holds = true;
+    }
+}
+
+static bool is_same_place(const struct engine_lock *a, const struct engine_lock *b) {
+    if (a->table != b->table || a->whole_table != b->whole_table || a->gap != b->gap) {
+        return false;
+    }
+    return a->whole_table || a->key == b->key;
 }
 
 static void compare_engine_lock(void *context, const struct engine_lock *lock) {
     struct conflict *conflict = context;
-    const struct engine_lock *place = &conflict->place;
     bool is_mark = strncmp(lock->mode, "SIREAD", strlen("SIREAD")) == 0;
-    if (!is_mark && lock->table == place->table && lock->whole_table == place->whole_table && lock->gap == place->gap &&
-        (lock->whole_table || lock->key == place->key)) {
-        conflict->other_holds |= !lock->waits;
-        conflict->other_waits |= lock->waits;
+    if (is_mark || !is_same_place(lock, &conflict->place)) {
+        return;
+    }
+
+    if (lock->waits) {
+        conflict->other_waits = true;
+    } else {
+        conflict->other_holds = true;
     }
 }
 
@@ -79,25 +97,40 @@ static void examine(struct player *player, struct conflict *conflict) {
 
 static void add_table(const struct player *player, int64_t index, struct text *out) {
     const char *name = player->schedule->tables[index];
-    text_add(out, "%s%s", name != NULL ? "table " : "the table", name != NULL ? name : "");
+    if (name != NULL) {
+        text_add(out, "table %s", name);
+    } else {
+        text_add(out, "the table");
+    }
 }
 
 static void add_place(const struct player *player, const struct conflict *conflict, struct text *out) {
     const struct engine_lock *place = &conflict->place;
     uint32_t row = player_find_row(player, place->table, place->key);
-    enum granule level = conflict->row != NULL && row == PLAY_NONE ? granule_level(conflict->row) : GRANULE_ROW;
+    enum granule level = GRANULE_ROW;
+    if (conflict->row != NULL && row == PLAY_NONE) {
+        level = granule_level(conflict->row);
+    }
     bool in_index = place->mode != NULL && strncmp(place->mode, "index", strlen("index")) == 0;
+
     if (place->table == NULL || level == GRANULE_DATABASE) {
         text_add(out, "the database");
-    } else if (place->whole_table || level == GRANULE_TABLE) {
-        add_table(player, place->whole_table ? place->table->index : place->key, out);
+    } else if (place->whole_table) {
+        add_table(player, place->table->index, out);
+    } else if (level == GRANULE_TABLE) {
+        add_table(player, place->key, out);
     } else if (level == GRANULE_PAGE) {
         text_add(out, "page %" PRId64, place->key);
     } else if (row == PLAY_NONE) {
         text_add(out, "the gap after the last %s", in_index ? "index entry" : "row");
     } else {
-        text_add(out, "%s%s%s", place->gap ? "the gap before " : "", in_index ? "the index entry of " : "",
-                 player->schedule->rows[row].name);
+        if (place->gap) {
+            text_add(out, "the gap before ");
+        }
+        if (in_index) {
+            text_add(out, "the index entry of ");
+        }
+        text_add(out, "%s", player->schedule->rows[row].name);
     }
 }
 
@@ -117,39 +150,58 @@ static void add_conflict(const struct player *player, const struct conflict *con
 static void add_predicate_wait(const struct player *player, const struct txn *txn, const struct txn *other,
                                struct text *out) {
     bool changes = txn->predicates.queued->is_change;
-    const struct predicate_lock *change = (changes ? txn : other)->predicates.queued;
+    const struct predicate_lock *change = changes ? txn->predicates.queued : other->predicates.queued;
     const char *row = player->schedule->rows[player_row(player, change->table, change->first)].name;
-    text_add(out,
-             changes ? "%s wants to change %s, which a predicate lock of %s covers; "
-                     : "%s needs a predicate lock that covers %s, which %s waits to change; ",
-             name_of(player, txn).text, row, name_of(player, other).text);
+
+    struct cause_name waiter = name_of(player, txn);
+    struct cause_name blocker = name_of(player, other);
+    if (changes) {
+        text_add(out, "%s wants to change %s, which a predicate lock of %s covers; ", waiter.text, row, blocker.text);
+    } else {
+        text_add(out, "%s needs a predicate lock that covers %s, which %s waits to change; ", waiter.text, row,
+                 blocker.text);
+    }
+}
+
+/* Sets the place of the conflict to the lock that conflict->txn waits for, if that lock is known. */
+static void find_request(struct world *world, struct conflict *conflict) {
+    const struct txn *txn = conflict->txn;
+    const struct lock *request = txn->locks.queued;
+    if (request != NULL) {
+        set_row(conflict, lock_row(request), (enum lock_mode)request->mode, request->gap);
+        return;
+    }
+    if (world->engine.each_lock == NULL) {
+        return;
+    }
+
+    world->engine.each_lock(&world->cc, txn, take_request, conflict);
+    /* PostgreSQL can find a deadlock before it queues the request for a table. */
+    if (txn->state == TXN_ACTIVE) {
+        struct engine_lock on_table = {.table = actor_seen(txn)->step.table, .whole_table = true, .waits = true};
+        take_request(conflict, &on_table);
+    }
 }
 
 static void add_wait(struct player *player, const struct txn *txn, const struct txn *other, const char *verb,
                      struct text *out) {
-    struct conflict conflict = {.txn = txn, .other = other};
-    const struct lock *request = txn->locks.queued;
     if (txn->predicates.queued != NULL) {
         add_predicate_wait(player, txn, other, out);
         return;
     }
-    if (request != NULL) {
-        set_row(&conflict, lock_row(request), (enum lock_mode)request->mode, request->gap);
-    } else if (player->driver.world.engine.each_lock != NULL) {
-        player->driver.world.engine.each_lock(&player->driver.world.cc, txn, take_request, &conflict);
-        /* PostgreSQL can find a deadlock before it queues the request for a table. */
-        take_request(&conflict, &(struct engine_lock){.table = actor_seen(txn)->step.table,
-                                                      .whole_table = true,
-                                                      .waits = txn->state == TXN_ACTIVE});
-    }
+
+    struct conflict conflict = {.txn = txn, .other = other};
+    find_request(&player->driver.world, &conflict);
     examine(player, &conflict);
     if (conflict.other_holds || conflict.other_waits) {
         add_conflict(player, &conflict, verb, out);
         return;
     }
+
+    /* No lock explains the wait, so the clause names the row of the step's latest access. */
     const struct cause_txn *notes = &player->causes->txns[player_number(actor_seen(txn))];
     text_add(out, "%s waits for %s", name_of(player, txn).text, name_of(player, other).text);
-    if (notes->row != PLAY_NONE && notes->step == player->txns[player_number(actor_seen(txn))].current) {
+    if (notes->row != PLAY_NONE && notes->step == player_current_step(player, txn)) {
         text_add(out, " at %s", player->schedule->rows[notes->row].name);
     }
     text_add(out, "; ");
@@ -161,12 +213,16 @@ static void add_ages(const struct player *player, const struct txn *older, const
 }
 
 void cause_add_cycle(struct player *player, struct txn *const *cycle, size_t count, struct text *out) {
-    for (size_t i = count; i-- > 0 && count - i <= CAUSE_CLAUSES_MAX;) {
-        add_wait(player, cycle[i], cycle[(i + count - 1) % count], "waits for", out);
+    /* Each transaction waits for the one before it, so the clauses begin at the end. */
+    for (size_t i = 0; i < count && i < CAUSE_CLAUSES_MAX; i++) {
+        size_t waiter = count - 1 - i;
+        size_t blocker = waiter > 0 ? waiter - 1 : count - 1;
+        add_wait(player, cycle[waiter], cycle[blocker], "waits for", out);
     }
     if (count > CAUSE_CLAUSES_MAX) {
         text_add(out, "the waits continue in a cycle of %zu transactions; ", count);
     }
+
     bool is_global = false;
     for (size_t i = 1; i < count; i++) {
         is_global |= cycle[i]->site != cycle[0]->site;
@@ -180,7 +236,8 @@ static const char wound_rule[] = "an older transaction aborts a younger one that
 
 static void find_older_insert(void *context, const struct lock *lock) {
     struct conflict *conflict = context;
-    if (lock->gap && lock->waits && !lock->owner->doomed && lock->owner->age < conflict->txn->age) {
+    bool is_waiting_insert = lock->gap && lock->waits;
+    if (is_waiting_insert && !lock->owner->doomed && lock->owner->age < conflict->txn->age) {
         conflict->other = lock->owner;
     }
 }
@@ -188,11 +245,27 @@ static void find_older_insert(void *context, const struct lock *lock) {
 /* Why a request for the database does not wait, or waits no longer. */
 static void add_busy(const struct player *player, const struct txn *txn, struct text *out) {
     bool upgrades = txn->snapshot.stamp != 0 && actor_seen(txn)->phase != PHASE_PREPARE;
-    text_add(out,
-             txn->state == TXN_WAITING ? "the busy timeout of %s expires; "
-             : upgrades                ? "%s has already read, so it is not allowed to wait; "
-                                       : "%s is not allowed to wait; ",
-             name_of(player, txn).text);
+    struct cause_name name = name_of(player, txn);
+    if (txn->state == TXN_WAITING) {
+        text_add(out, "the busy timeout of %s expires; ", name.text);
+    } else if (upgrades) {
+        text_add(out, "%s has already read, so it is not allowed to wait; ", name.text);
+    } else {
+        text_add(out, "%s is not allowed to wait; ", name.text);
+    }
+}
+
+/* The lock that a report of CAUSE_LOCKED names. */
+static struct engine_lock locked_place(const struct cause *cause) {
+    struct engine_lock place = {.table = cause->table, .key = cause->key, .whole_table = cause->scope == SCOPE_TABLE};
+    if (cause->row != NULL) {
+        place.table = cause->row->table;
+        place.key = cause->row->key;
+    }
+    if (cause->scope == SCOPE_INDEX) {
+        place.mode = "index";
+    }
+    return place;
 }
 
 void cause_add_request(struct player *player, const struct cause *cause, struct text *out) {
@@ -207,20 +280,23 @@ void cause_add_request(struct player *player, const struct cause *cause, struct 
         add_ages(player, wound.txn, wound.other, wound_rule, out);
         return;
     }
-    if (cause->kind != CAUSE_LOCKED) {
-        set_row(&conflict, row, cause->mode, cause->mode == MODE_NONE);
-        lock_each(cc, row->record, cause->kind == CAUSE_REQUEST ? compare_lock : find_older_insert, &conflict);
+
+    if (cause->kind == CAUSE_LOCKED) {
+        conflict.place = locked_place(cause);
     } else {
-        conflict.place = (struct engine_lock){.table = row != NULL ? row->table : cause->table,
-                                              .key = row != NULL ? row->key : cause->key,
-                                              .mode = cause->scope == SCOPE_INDEX ? "index" : NULL,
-                                              .whole_table = cause->scope == SCOPE_TABLE};
+        bool is_gap = cause->mode == MODE_NONE;
+        set_row(&conflict, row, cause->mode, is_gap);
+        lock_each(cc, row->record, cause->kind == CAUSE_REQUEST ? compare_lock : find_older_insert, &conflict);
     }
     if (conflict.other == NULL) {
         return;
     }
+
     examine(player, &conflict);
-    conflict.other_holds &= cause->kind != CAUSE_GAP_WANTED;
+    if (cause->kind == CAUSE_GAP_WANTED) {
+        conflict.other_holds = false; /* the cause is the waiting insert, whatever else its transaction holds */
+    }
+
     add_conflict(player, &conflict, "needs", out);
     if (cause->kind == CAUSE_GAP_WANTED) {
         add_ages(player, conflict.other, conflict.txn, wound_rule, out);
@@ -231,6 +307,10 @@ void cause_add_request(struct player *player, const struct cause *cause, struct 
 
 /* ---- Queued requests ---- */
 
+/* Values of `age` for find_blocker. */
+#define ANY_AGE     UINT64_MAX
+#define ONLY_WANTED 0
+
 /* Returns `wanted` if it blocks `txn`. Otherwise returns the first blocker with an age below `age`, or NULL. */
 static const struct txn *find_blocker(struct player *player, const struct txn *txn, const struct txn *wanted,
                                       uint64_t age) {
@@ -239,8 +319,10 @@ static const struct txn *find_blocker(struct player *player, const struct txn *t
     if (txn->state == TXN_WAITING || locking_is_queued(txn)) {
         cc_blockers(&player->ops, &player->driver.world.cc, txn, &list, SIZE_MAX);
     }
+
     for (size_t i = 0; i < list.count; i++) {
-        if (is_same(list.items[i], wanted) || (found == NULL && list.items[i]->age < age)) {
+        bool is_first_older = found == NULL && list.items[i]->age < age;
+        if (is_first_older || is_same(list.items[i], wanted)) {
             found = list.items[i];
         }
     }
@@ -252,15 +334,16 @@ static bool is_queued(const struct txn *txn) { return !txn->doomed && locking_is
 
 /* Returns a queued branch of the transaction at another site, or else `txn`. */
 static const struct txn *queued_branch(const struct txn *txn) {
-    const struct txn *branch = family_first(txn);
-    while (branch != NULL && (branch == txn || !is_queued(branch))) {
-        branch = branch->sibling;
+    for (const struct txn *branch = family_first(txn); branch != NULL; branch = branch->sibling) {
+        if (branch != txn && is_queued(branch)) {
+            return branch;
+        }
     }
-    return branch != NULL ? branch : txn;
+    return txn;
 }
 
 static bool add_wound(struct player *player, const struct txn *waiter, const struct txn *victim, struct text *out) {
-    if (waiter->doomed || waiter->age >= victim->age || find_blocker(player, waiter, victim, 0) == NULL) {
+    if (waiter->doomed || waiter->age >= victim->age || find_blocker(player, waiter, victim, ONLY_WANTED) == NULL) {
         return false;
     }
     add_wait(player, waiter, victim, "needs", out);
@@ -268,47 +351,80 @@ static bool add_wound(struct player *player, const struct txn *waiter, const str
     return true;
 }
 
-/* Adds a chain of two waits that starts at `first` and includes the victim, if there is one. If the victim is
- * last, the same request may just have doomed `first`. */
+/* Adds the chain "first waits for middle, which waits too", if it includes the victim. If the victim is at its end, the
+ * same request may just have doomed `first`. */
+static bool add_chain_through(struct player *player, const struct txn *first, const struct txn *middle,
+                              const struct txn *victim, struct text *out) {
+    if (!is_queued(middle)) {
+        return false;
+    }
+
+    bool victim_waits = is_same(first, victim) || is_same(middle, victim);
+    bool may_end_anywhere = victim_waits && !first->doomed;
+    const struct txn *last = find_blocker(player, middle, victim, may_end_anywhere ? ANY_AGE : ONLY_WANTED);
+    if (last == NULL && !may_end_anywhere) {
+        return false;
+    }
+
+    add_wait(player, first, middle, "needs", out);
+    if (last != NULL) {
+        add_wait(player, middle, last, "needs", out);
+    } else {
+        text_add(out, "%s has not yet resumed from its own wait; ", name_of(player, middle).text);
+    }
+    text_add(out, "a chain of two waits is not allowed; ");
+    return true;
+}
+
+/* Adds a chain of two waits that starts at `first` and includes the victim, if there is one. */
 static bool add_chain(struct player *player, const struct txn *first, const struct txn *victim, struct text *out) {
     struct txn_list holders = {0};
-    bool found = false;
     locking_holders(first, &holders);
-    for (size_t i = 0; i < holders.count && !found; i++) {
-        const struct txn *middle = queued_branch(holders.items[i]);
-        uint64_t age = !first->doomed && (is_same(first, victim) || is_same(middle, victim)) ? UINT64_MAX : 0;
-        const struct txn *last = is_queued(middle) ? find_blocker(player, middle, victim, age) : NULL;
-        if (last != NULL || (is_queued(middle) && age != 0)) {
-            add_wait(player, first, middle, "needs", out);
-            if (last != NULL) {
-                add_wait(player, middle, last, "needs", out);
-            } else {
-                text_add(out, "%s has not yet resumed from its own wait; ", name_of(player, middle).text);
-            }
-            text_add(out, "a chain of two waits is not allowed; ");
+
+    bool found = false;
+    for (size_t i = 0; i < holders.count; i++) {
+        if (add_chain_through(player, first, queued_branch(holders.items[i]), victim, out)) {
             found = true;
+            break;
         }
     }
     vector_free(&holders);
     return found;
 }
 
-void cause_add_waits(struct player *player, const struct txn *victim, enum reason reason, struct text *out) {
-    for (size_t i = 0; i < player->schedule->txn_count && (reason == REASON_WOUNDED || reason == REASON_DEPTH); i++) {
-        const struct player_txn *other = &player->txns[i];
-        const struct txn *txn = other->state == PLAYER_LIVE ? family_first(&other->actor->txn) : NULL;
-        for (; txn != NULL; txn = txn->sibling) {
-            if (locking_is_queued(txn) &&
-                (reason == REASON_WOUNDED ? add_wound : add_chain)(player, txn, victim, out)) {
-                return;
+/* Adds clauses and returns true if the waiter's request explains why the victim is refused. */
+typedef bool explain_by_waiter(struct player *player, const struct txn *waiter, const struct txn *victim,
+                               struct text *out);
+
+static bool try_each_waiter(struct player *player, explain_by_waiter *explain, const struct txn *victim,
+                            struct text *out) {
+    for (size_t i = 0; i < player->schedule->txn_count; i++) {
+        if (player->txns[i].state != PLAYER_LIVE) {
+            continue;
+        }
+        for (const struct txn *txn = family_first(&player->txns[i].actor->txn); txn != NULL; txn = txn->sibling) {
+            if (locking_is_queued(txn) && explain(player, txn, victim, out)) {
+                return true;
             }
         }
     }
-    const struct txn *blocker =
-        find_blocker(player, victim, NULL, reason == REASON_WAIT_DIE ? victim->age : UINT64_MAX);
+    return false;
+}
+
+void cause_add_waits(struct player *player, const struct txn *victim, enum reason reason, struct text *out) {
+    if (reason == REASON_WOUNDED && try_each_waiter(player, add_wound, victim, out)) {
+        return;
+    }
+    if (reason == REASON_DEPTH && try_each_waiter(player, add_chain, victim, out)) {
+        return;
+    }
+
+    uint64_t age_limit = reason == REASON_WAIT_DIE ? victim->age : ANY_AGE;
+    const struct txn *blocker = find_blocker(player, victim, NULL, age_limit);
     if (blocker == NULL) {
         return;
     }
+
     add_wait(player, victim, blocker, reason == REASON_TIMEOUT ? "waits for" : "needs", out);
     if (reason == REASON_WAIT_DIE) {
         add_ages(player, blocker, victim, "a younger transaction may not wait for an older one", out);

@@ -14,10 +14,14 @@ static const struct history_event *find_event(const struct player *player, enum 
     if (life >= player->lives.count) {
         return NULL;
     }
+
+    /* The links lead backwards, so the last match is the first event. */
     size_t i = row == PLAY_NONE ? player->lives.items[life].latest : player_latest_on_row(player, life, row);
     while (i != SIZE_MAX) {
         const struct history_event *event = &player->history.items[i];
-        found = event->kind == kind ? event : found;
+        if (event->kind == kind) {
+            found = event;
+        }
         i = row == PLAY_NONE ? event->earlier : event->earlier_on_row;
     }
     return found;
@@ -36,28 +40,40 @@ static const struct history_event *find_change(const struct player *player, uint
     bool absent = !player->schedule->rows[row].present;
     for (size_t i = player_first_install(player, row); i != SIZE_MAX; i = player->history.items[i].next_install) {
         const struct history_event *event = &player->history.items[i];
-        if (!of_presence || event->absent != absent) {
-            *verb = event->absent ? "deleted" : absent ? "inserted" : "wrote";
-            absent = event->absent;
-            found = event;
+        if (of_presence && event->absent == absent) {
+            continue;
         }
+
+        if (event->absent) {
+            *verb = "deleted";
+        } else {
+            *verb = absent ? "inserted" : "wrote";
+        }
+        absent = event->absent;
+        found = event;
     }
     return found;
 }
 
 /* The position of the life's commit in the history, or SIZE_MAX. */
 static size_t commit_of(const struct player *player, uint32_t life) {
-    return player->lives.items[life].committed
-               ? (size_t)(find_event(player, HISTORY_END, life, PLAY_NONE) - player->history.items)
-               : SIZE_MAX;
+    if (!player->lives.items[life].committed) {
+        return SIZE_MAX;
+    }
+    return (size_t)(find_event(player, HISTORY_END, life, PLAY_NONE) - player->history.items);
 }
 
+/* `number` counts the commits from 1. That commit must have happened. */
 static uint32_t life_of_commit(const struct player *player, uint64_t number) {
-    const struct history_event *event = player->history.items;
-    while (event->kind != HISTORY_END || !event->committed || --number > 0) {
-        event++;
+    uint64_t commits = 0;
+    for (const struct history_event *event = player->history.items;; event++) {
+        if (event->kind == HISTORY_END && event->committed) {
+            commits++;
+            if (commits == number) {
+                return event->life;
+            }
+        }
     }
-    return event->life;
 }
 
 /* ---- Verbs ---- */
@@ -69,7 +85,8 @@ static bool is_ending(const struct player *player, uint32_t life) {
 
 /* What the current step does with its row. */
 static const char *wish_of(const struct player *player, uint32_t life) {
-    uint32_t number = player->lives.items[life].txn, step = player->txns[number].current;
+    uint32_t number = player->lives.items[life].txn;
+    uint32_t step = player->txns[number].current;
     const struct cause_txn *notes = &player->causes->txns[number];
     if (is_ending(player, life)) {
         return "used";
@@ -80,6 +97,7 @@ static const char *wish_of(const struct player *player, uint32_t life) {
     if (player->schedule->steps[step].predicate != SCHEDULE_NONE) {
         return "scans rows and reaches";
     }
+
     switch (player->schedule->steps[step].kind) {
     case SCHEDULE_WRITE: return "wants to write";
     case SCHEDULE_INSERT: return "wants to insert";
@@ -99,7 +117,13 @@ static const char *verb_of_read(const struct history_event *read, enum cause_sco
                                         [SCOPE_TABLE] = "left a read mark on the whole table of",
                                         [SCOPE_INDEX_PAGE] = "left a read mark on the whole index page for",
                                         [SCOPE_INDEX] = "left a read mark on the whole index for"};
-    return read == NULL ? verbs[scope] : read->matched ? "read" : verbs[read->scan ? SCOPE_RANGE : SCOPE_ROW];
+    if (read == NULL) {
+        return verbs[scope];
+    }
+    if (read->matched) {
+        return "read";
+    }
+    return verbs[read->scan ? SCOPE_RANGE : SCOPE_ROW];
 }
 
 static const char *verb_of_write(const struct player *player, uint32_t life, uint32_t row) {
@@ -107,8 +131,11 @@ static const char *verb_of_write(const struct player *player, uint32_t life, uin
     if (write == NULL) {
         return "tried to write";
     }
-    enum schedule_kind kind = player->schedule->steps[write->step].kind;
-    return kind == SCHEDULE_INSERT ? "inserted" : kind == SCHEDULE_DELETE ? "deleted" : "wrote";
+    switch (player->schedule->steps[write->step].kind) {
+    case SCHEDULE_INSERT: return "inserted";
+    case SCHEDULE_DELETE: return "deleted";
+    default: return "wrote";
+    }
 }
 
 /* Adds "T1 read x, which T2 wrote", and leaves the clause open. */
@@ -126,30 +153,45 @@ static const struct diagnosis *find_edge(const struct player *player, uint32_t r
     const struct diagnosis *found = NULL;
     for (size_t i = 0; i < player->causes->edges.count; i++) {
         const struct diagnosis *edge = &player->causes->edges.items[i];
-        if ((reader == PLAY_NONE || edge->life == reader) && (writer == PLAY_NONE || edge->other == writer) &&
-            (found == NULL || commit_of(player, edge->other) < commit_of(player, found->other))) {
+        bool has_reader = reader == PLAY_NONE || edge->life == reader;
+        bool has_writer = writer == PLAY_NONE || edge->other == writer;
+        if (!has_reader || !has_writer) {
+            continue;
+        }
+        if (found == NULL || commit_of(player, edge->other) < commit_of(player, found->other)) {
             found = edge;
         }
     }
     return found;
 }
 
+/* An edge leads from the reader edge->life to the writer edge->other. */
+static void add_edge(const struct player *player, const struct diagnosis *edge, struct text *out) {
+    add_pair(player, edge->life, edge->other, edge, out);
+    text_add(out, "; ");
+}
+
 static void add_pivot(const struct player *player, const struct diagnosis *diagnosis, struct text *out) {
-    const struct diagnosis *edges[] = {find_edge(player, diagnosis->other, diagnosis->pivot),
-                                       find_edge(player, diagnosis->pivot, diagnosis->out)};
-    if (edges[0] == NULL || edges[1] == NULL) {
+    uint32_t pivot = diagnosis->pivot;
+    const struct diagnosis *incoming = find_edge(player, diagnosis->other, pivot);
+    const struct diagnosis *outgoing = find_edge(player, pivot, diagnosis->out);
+    if (incoming == NULL || outgoing == NULL) {
         return;
     }
-    for (size_t i = 0; i < 2; i++) {
-        add_pair(player, edges[i]->life, edges[i]->other, edges[i], out);
-        text_add(out, "; ");
+    add_edge(player, incoming, out);
+    add_edge(player, outgoing, out);
+
+    uint32_t first = incoming->life;
+    uint32_t last = outgoing->other;
+    text_add(out, "neither reader saw the change, so a serial order needs %s before %s and %s before %s", NAME(first),
+             NAME(pivot), NAME(pivot), NAME(last));
+    if (first == last) {
+        text_add(out, ", which is impossible");
     }
-    uint32_t first = edges[0]->life, last = edges[1]->other;
-    text_add(out, "neither reader saw the change, so a serial order needs %s before %s and %s before %s%s; ",
-             NAME(first), NAME(diagnosis->pivot), NAME(diagnosis->pivot), NAME(last),
-             first == last ? ", which is impossible" : "");
-    size_t commit = commit_of(player, edges[1]->other);
-    if (commit < commit_of(player, diagnosis->pivot) && commit <= commit_of(player, edges[0]->life)) {
+    text_add(out, "; ");
+
+    size_t commit = commit_of(player, last);
+    if (commit < commit_of(player, pivot) && commit <= commit_of(player, first)) {
         text_add(out, "%s committed first; ", NAME(last));
     }
     if (first != last) {
@@ -158,22 +200,39 @@ static void add_pivot(const struct player *player, const struct diagnosis *diagn
     }
 }
 
-/* Under SSN a transaction reports at most one edge, which leads to an earlier commit. */
-static void add_exclusion(const struct player *player, const struct diagnosis *diagnosis, struct text *out) {
-    uint32_t before = life_of_commit(player, diagnosis->commit), after = diagnosis->life;
+/* Adds the chain of edges from `start`, up to `goal` at most, and returns the attempt at its end. Under SSN a transaction
+ * reports at most one edge, which leads to an earlier commit. */
+static uint32_t add_edge_chain(const struct player *player, uint32_t start, uint32_t goal, struct text *out) {
+    uint32_t end = start;
     size_t length = 0;
-    for (const struct diagnosis *edge; after != before && (edge = find_edge(player, after, PLAY_NONE)) != NULL;
-         after = edge->other) {
-        if (length++ < CAUSE_CLAUSES_MAX) {
-            add_pair(player, after, edge->other, edge, out);
-            text_add(out, "; ");
+    while (end != goal) {
+        const struct diagnosis *edge = find_edge(player, end, PLAY_NONE);
+        if (edge == NULL) {
+            break;
         }
+        if (length < CAUSE_CLAUSES_MAX) {
+            add_edge(player, edge, out);
+        }
+        length++;
+        end = edge->other;
     }
-    text_add(out, "%s did not see %s, so %s must come before %s; ", length > 1 ? "the readers" : NAME(diagnosis->life),
-             length > CAUSE_CLAUSES_MAX ? "these and further changes"
-             : length > 1               ? "these changes"
-                                        : "that change",
-             NAME(diagnosis->life), NAME(after));
+
+    if (length > CAUSE_CLAUSES_MAX) {
+        text_add(out, "the readers did not see these and further changes");
+    } else if (length > 1) {
+        text_add(out, "the readers did not see these changes");
+    } else {
+        text_add(out, "%s did not see that change", NAME(start));
+    }
+    text_add(out, ", so %s must come before %s; ", NAME(start), NAME(end));
+    return end;
+}
+
+/* SSN has found no place for the transaction between its predecessor `before` and its successor `after`. */
+static void add_exclusion(const struct player *player, const struct diagnosis *diagnosis, struct text *out) {
+    uint32_t before = life_of_commit(player, diagnosis->commit);
+    uint32_t after = add_edge_chain(player, diagnosis->life, before, out);
+
     if (diagnosis->kind == CAUSE_AFTER_WRITER) {
         text_add(out, "%s saw the change of %s by %s", NAME(diagnosis->life), ROW(diagnosis->row), NAME(before));
     } else if (diagnosis->kind == CAUSE_AFTER_READER) {
@@ -182,6 +241,7 @@ static void add_exclusion(const struct player *player, const struct diagnosis *d
         text_add(out, "SSN no longer knows which rows %s searched or deleted", NAME(before));
     }
     text_add(out, ", so %s must come after %s; ", NAME(diagnosis->life), NAME(before));
+
     if (after != before) {
         text_add(out, "%s committed before %s, so there may be no serial order; ", NAME(after), NAME(before));
     }
@@ -197,6 +257,7 @@ static void add_batch(const struct player *player, const struct diagnosis *diagn
         add_pair(player, diagnosis->life, diagnosis->other, diagnosis, out);
     }
     text_add(out, "; %s comes before %s in the batch; ", NAME(diagnosis->other), NAME(diagnosis->life));
+
     if (diagnosis->out != PLAY_NONE) {
         add_pair(player, diagnosis->out, diagnosis->life, find_edge(player, diagnosis->out, diagnosis->life), out);
         text_add(out, "; that read keeps %s from moving to the front of the batch; ", NAME(diagnosis->life));
@@ -207,6 +268,7 @@ static void add_bounds(const struct player *player, const struct diagnosis *diag
     add_pair(player, diagnosis->life, diagnosis->out, find_edge(player, diagnosis->life, diagnosis->out), out);
     text_add(out, "; %s did not see that change, so %s must come before %s; ", NAME(diagnosis->life),
              NAME(diagnosis->life), NAME(diagnosis->out));
+
     if (diagnosis->other != PLAY_NONE) {
         if (diagnosis->kind == CAUSE_BOUND_WRITER) {
             text_add(out, "%s needs %s, which %s wrote", NAME(diagnosis->life), ROW(diagnosis->row),
@@ -218,67 +280,99 @@ static void add_bounds(const struct player *player, const struct diagnosis *diag
         }
         text_add(out, ", so %s must come after %s; ", NAME(diagnosis->life), NAME(diagnosis->other));
     }
+
     text_add(out, "no commit timestamp is left for %s; ", NAME(diagnosis->life));
 }
 
 /* ---- Conflicts on one row ---- */
 
+/* Another transaction has committed a change of a row that the refused transaction used. */
 static void add_change(const struct player *player, const struct diagnosis *diagnosis, enum reason reason,
                        struct text *out) {
-    const char *verb = NULL, *use, *since = "after that";
-    const struct history_event *read = find_read(player, diagnosis->life, diagnosis->row);
-    const struct history_event *change =
-        diagnosis->row != PLAY_NONE ? find_change(player, diagnosis->row, diagnosis->kind == CAUSE_PRESENCE, &verb)
-                                    : NULL;
+    uint32_t life = diagnosis->life;
+    uint32_t row = diagnosis->row;
+    if (row == PLAY_NONE) {
+        return;
+    }
+    bool of_presence = diagnosis->kind == CAUSE_PRESENCE;
+    const char *verb = NULL;
+    const struct history_event *change = find_change(player, row, of_presence, &verb);
     if (change == NULL) {
         return;
     }
+
+    const char *use;
+    SCOPED_TEXT(when);
     if (reason == REASON_WRITE_CONFLICT) {
-        bool wrote = find_event(player, HISTORY_WRITE, diagnosis->life, diagnosis->row) != NULL;
-        text_add(out, "%s %s %s; %s %s %s and committed after %s took its snapshot; ", NAME(diagnosis->life),
-                 wrote ? verb_of_write(player, diagnosis->life, diagnosis->row) : wish_of(player, diagnosis->life),
-                 ROW(diagnosis->row), NAME(change->life), verb, ROW(diagnosis->row), NAME(diagnosis->life));
-        return;
-    }
-    if (diagnosis->kind == CAUSE_PRESENCE) {
+        bool wrote = find_event(player, HISTORY_WRITE, life, row) != NULL;
+        use = wrote ? verb_of_write(player, life, row) : wish_of(player, life);
+        text_add(&when, "after %s took its snapshot", NAME(life));
+    } else if (of_presence) {
         use = change->absent ? "relied on the existence of" : "relied on the absence of";
+        text_add(&when, "after that");
     } else {
+        const struct history_event *read = find_read(player, life, row);
+        bool read_came_first = read != NULL && read < change;
         use = verb_of_read(read, diagnosis->scope);
-        since = read != NULL && read < change ? since : "while both were running, which counts as a conflict";
+        text_add(&when, read_came_first ? "after that" : "while both were running, which counts as a conflict");
     }
-    text_add(out, "%s %s %s; %s %s %s and committed %s; ", NAME(diagnosis->life), use, ROW(diagnosis->row),
-             NAME(change->life), verb, ROW(diagnosis->row), since);
+
+    text_add(out, "%s %s %s; ", NAME(life), use, ROW(row));
+    text_add(out, "%s %s %s and committed %s; ", NAME(change->life), verb, ROW(row), text_string(&when));
     if (reason == REASON_VALIDATION) {
-        text_add(out, "the validation of %s fails; ", NAME(diagnosis->life));
+        text_add(out, "the validation of %s fails; ", NAME(life));
     }
 }
 
+/* What the other transaction did with the row. */
+static const char *verb_of_other(const struct player *player, const struct diagnosis *diagnosis) {
+    if (diagnosis->kind == CAUSE_WROTE) {
+        return "wrote";
+    }
+    const struct history_event *read = find_read(player, diagnosis->other, diagnosis->row);
+    return read != NULL && !read->absent ? "read" : "looked for";
+}
+
+/* Another transaction has accessed the row first. Adds both accesses, and then the rule that forbids the later one. */
 static void add_deed(const struct player *player, const struct diagnosis *diagnosis, enum reason reason,
                      struct text *out) {
-    const struct history_event *read = find_read(player, diagnosis->other, diagnosis->row);
-    bool is_late_commit = reason == REASON_TS_LATE && is_ending(player, diagnosis->life);
-    const char *wish = is_late_commit ? "wants to commit its change of" : wish_of(player, diagnosis->life);
-    text_add(out, "%s %s %s", NAME(diagnosis->life), diagnosis->kind == CAUSE_SCANNED ? "wants to insert" : wish,
-             ROW(diagnosis->row));
+    uint32_t life = diagnosis->life;
+    uint32_t other = diagnosis->other;
+    bool is_late_commit = reason == REASON_TS_LATE && is_ending(player, life);
     if (diagnosis->kind == CAUSE_SCANNED) {
-        text_add(out, " into a gap that %s scanned; ", NAME(diagnosis->other));
+        text_add(out, "%s wants to insert %s into a gap that %s scanned; ", NAME(life), ROW(diagnosis->row),
+                 NAME(other));
     } else {
-        text_add(out, ", which %s %s; ", NAME(diagnosis->other),
-                 diagnosis->kind == CAUSE_WROTE  ? "wrote"
-                 : read != NULL && !read->absent ? "read"
-                                                 : "looked for");
+        const char *wish = is_late_commit ? "wants to commit its change of" : wish_of(player, life);
+        text_add(out, "%s %s %s", NAME(life), wish, ROW(diagnosis->row));
+        text_add(out, ", which %s %s; ", NAME(other), verb_of_other(player, diagnosis));
     }
-    if (reason == REASON_TS_LATE && diagnosis->other > diagnosis->life) {
-        text_add(out, "%s %s %s, so it would have had to %s first; ", NAME(diagnosis->life),
-                 player->schedule->timestamps != NULL ? "is older than" : "began before", NAME(diagnosis->other),
-                 is_late_commit ? "commit" : "make this access");
-    } else if (reason == REASON_WRITE_CONFLICT && !player->lives.items[diagnosis->other].committed) {
-        text_add(out, "%s is still running, and the first writer wins; ", NAME(diagnosis->other));
+
+    bool is_older = life < other;
+    if (reason == REASON_TS_LATE && is_older) {
+        const char *precedes = player->schedule->timestamps != NULL ? "is older than" : "began before";
+        const char *action = is_late_commit ? "commit" : "make this access";
+        text_add(out, "%s %s %s, so it would have had to %s first; ", NAME(life), precedes, NAME(other), action);
+    } else if (reason == REASON_WRITE_CONFLICT && !player->lives.items[other].committed) {
+        text_add(out, "%s is still running, and the first writer wins; ", NAME(other));
     } else if (reason == REASON_WRITE_TOO_OLD || reason == REASON_RETRY_SERIALIZABLE) {
-        text_add(out, "%s must move to a later timestamp, but cannot repeat its statement; ", NAME(diagnosis->life));
+        text_add(out, "%s must move to a later timestamp, but cannot repeat its statement; ", NAME(life));
     } else if (reason == REASON_NOWAIT) {
-        text_add(out, "%s is not allowed to wait for the end of %s; ", NAME(diagnosis->life), NAME(diagnosis->other));
+        text_add(out, "%s is not allowed to wait for the end of %s; ", NAME(life), NAME(other));
     }
+}
+
+static void add_validated(const struct player *player, const struct diagnosis *diagnosis, struct text *out) {
+    const char *use = "writes";
+    if (diagnosis->scope == SCOPE_RANGE) {
+        use = verb_of_read(NULL, SCOPE_RANGE);
+    } else if (find_read(player, diagnosis->life, diagnosis->row) != NULL) {
+        use = "read";
+    }
+
+    text_add(out, "%s %s %s, which %s writes; ", NAME(diagnosis->life), use, ROW(diagnosis->row),
+             NAME(diagnosis->other));
+    text_add(out, "%s has passed its validation, but has not finished its writes; ", NAME(diagnosis->other));
 }
 
 static void add_outdated(const struct player *player, const struct diagnosis *diagnosis, struct text *out) {
@@ -307,14 +401,7 @@ void cause_add_diagnosis(const struct player *player, const struct diagnosis *di
         add_pair(player, diagnosis->other, diagnosis->life, diagnosis, out);
         text_add(out, "; %s is still running, and the commit would outdate what it saw; ", NAME(diagnosis->other));
         break;
-    case CAUSE_VALIDATED:
-        text_add(out, "%s %s %s, which %s writes; %s has passed its validation, but has not finished its writes; ",
-                 NAME(diagnosis->life),
-                 diagnosis->scope == SCOPE_RANGE                              ? verb_of_read(NULL, SCOPE_RANGE)
-                 : find_read(player, diagnosis->life, diagnosis->row) != NULL ? "read"
-                                                                              : "writes",
-                 ROW(diagnosis->row), NAME(diagnosis->other), NAME(diagnosis->other));
-        break;
+    case CAUSE_VALIDATED: add_validated(player, diagnosis, out); break;
     case CAUSE_REFRESH:
         add_pair(player, diagnosis->life, diagnosis->other, diagnosis, out);
         text_add(out, "; %s must move to a later timestamp, at which that change is visible; ", NAME(diagnosis->life));
@@ -352,7 +439,8 @@ static void add_last_use(const struct player *player, uint32_t life, uint32_t ro
     text_add(out, "%s %s %s", NAME(life), wish_of(player, life), ROW(row));
     for (size_t i = player->history.count; i-- > 0;) {
         const struct history_event *event = &player->history.items[i];
-        if (event->row == row && event->life != life && (event->kind == HISTORY_READ || event->kind == HISTORY_WRITE)) {
+        bool is_access = event->kind == HISTORY_READ || event->kind == HISTORY_WRITE;
+        if (is_access && event->row == row && event->life != life) {
             text_add(out, ", which %s %s", NAME(event->life), event->kind == HISTORY_READ ? "read" : "wrote");
             break;
         }
@@ -364,6 +452,7 @@ void cause_add_access(const struct player *player, uint32_t life, enum reason re
     uint32_t number = player->lives.items[life].txn;
     const struct cause_txn *notes = &player->causes->txns[number];
     bool has_row = notes->row != PLAY_NONE && notes->step == player->txns[number].current;
+
     size_t start = out->length;
     if (has_row && reason == REASON_DUPLICATE) {
         text_add(out, "%s wants to insert %s, but finds that it already exists; ", NAME(life), ROW(notes->row));
@@ -371,11 +460,13 @@ void cause_add_access(const struct player *player, uint32_t life, enum reason re
             text_add(out, "%s wrote %s; ", NAME(notes->writer), ROW(notes->row));
         }
     } else if (has_row && reason == REASON_WRITE_CONFLICT && notes->is_outdated) {
-        add_change(player, &(struct diagnosis){.kind = CAUSE_CHANGED, .life = life, .row = notes->row}, reason, out);
+        struct diagnosis changed = {.kind = CAUSE_CHANGED, .life = life, .row = notes->row};
+        add_change(player, &changed, reason, out);
     }
     if (out->length > start) {
         return;
     }
+
     if (has_row) {
         add_last_use(player, life, notes->row, out);
     }

@@ -10,6 +10,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/option/option.h"
 #include "sim/schedules/player/player_private.h"
@@ -42,16 +43,23 @@ struct contrast {
     size_t count;
 };
 
+static void add_clause(struct text *list, const struct text *clause) {
+    if (list->length > 0) {
+        text_add(list, " and ");
+    }
+    text_add(list, "%s", text_string(clause));
+}
+
 /* Keeps the two clauses if they differ, and frees them. */
 static void compare_clauses(struct contrast *contrast, struct text clauses[2]) {
-    bool is_kept =
-        strcmp(text_string(&clauses[0]), text_string(&clauses[1])) != 0 && contrast->count++ < DIFFERENCES_MAX;
-    for (size_t side = 0; side < 2; side++) {
-        if (is_kept) {
-            text_add(&contrast->lists[side], "%s%s", contrast->count > 1 ? " and " : "", text_string(&clauses[side]));
-        }
-        text_free(&clauses[side]);
+    bool differ = strcmp(text_string(&clauses[0]), text_string(&clauses[1])) != 0;
+    if (differ && contrast->count < DIFFERENCES_MAX) {
+        add_clause(&contrast->lists[0], &clauses[0]);
+        add_clause(&contrast->lists[1], &clauses[1]);
+        contrast->count++;
     }
+    text_free(&clauses[0]);
+    text_free(&clauses[1]);
 }
 
 /* Returns a clause for each transaction, about its last end. */
@@ -60,6 +68,7 @@ static struct text *describe_ends(const struct play *play) {
     struct text *clauses = mem_new(count, sizeof *clauses);
     const struct play_end **ends = mem_new(count, sizeof(const struct play_end *));
     uint32_t *reasons = mem_new(count, sizeof *reasons);
+
     for (size_t i = 0; i < play->ends.count; i++) {
         ends[play->ends.items[i].txn] = &play->ends.items[i];
     }
@@ -69,6 +78,7 @@ static struct text *describe_ends(const struct play *play) {
             reasons[event->txn] = event->reason;
         }
     }
+
     for (size_t i = 0; i < count; i++) {
         text_add(&clauses[i], "T%" PRId64 " %s", play->schedule->txns[i],
                  ends[i] != NULL ? play_end_verbs[ends[i]->kind] : "never ends");
@@ -76,6 +86,7 @@ static struct text *describe_ends(const struct play *play) {
             text_add(&clauses[i], " (%s)", reason_texts[reasons[i]].name);
         }
     }
+
     mem_free(ends);
     mem_free(reasons);
     return clauses;
@@ -94,6 +105,7 @@ static void describe_step(const struct play *play, size_t index, struct text *ou
     const struct play_step *step = &play->steps[index];
     const struct schedule_step *written = &play->schedule->steps[index];
     text_add(out, "%.*s ", (int)written->length, written->text);
+
     if (step->outcome == PLAY_ABORT || step->outcome == PLAY_ERROR) {
         text_add(out, "fails (%s)", reason_texts[step->reason].name);
     } else if (step->outcome != PLAY_OK) {
@@ -105,7 +117,7 @@ static void describe_step(const struct play *play, size_t index, struct text *ou
                      step->rows.items[i].value);
         }
     } else if (step->has_count) {
-        text_add(out, "changes %" PRId64 " row%s", step->count, step->count == 1 ? "" : "s");
+        text_add(out, "changes %" PRId64 " row%s", step->count, text_plural((uint64_t)step->count));
     } else {
         text_add(out, "succeeds");
     }
@@ -162,10 +174,11 @@ static bool is_like_detect_wait(const struct replay *replay, const struct play *
     if (detect == NULL || !replay->is_short) {
         return false;
     }
+
     void *options = options_new(table, replay->options);
     SCOPED_TEXT(error);
-    bool is_like = option_parse(detect, "wait", options, &error);
-    if (is_like) {
+    bool is_like = false;
+    if (option_parse(detect, "wait", options, &error)) {
         struct play play;
         (void)player_play(&play, slow->schedule, slow->algorithm, options, 0, &(struct player_assumption){0});
         struct contrast contrast = contrast_of(slow, &play);
@@ -181,11 +194,14 @@ static void add_condition(const struct replay *replay, const struct play *other,
                           struct text *out) {
     if (assumption.pause_ns > 0) {
         char number[32];
-        text_add(out, "the steps are %s s apart%s", text_number(number, (double)assumption.pause_ns / 1e9),
-                 is_like_detect_wait(replay, other) ? " (like --set detect=wait)" : "");
-    } else if (assumption.driver.purge != PURGE_AFTER_STEP) {
-        text_add(out,
-                 assumption.driver.purge == PURGE_LATE ? "purge falls behind" : "purge runs before the waiters wake");
+        text_add(out, "the steps are %s s apart", text_number(number, (double)assumption.pause_ns / 1e9));
+        if (is_like_detect_wait(replay, other)) {
+            text_add(out, " (like --set detect=wait)");
+        }
+    } else if (assumption.driver.purge == PURGE_LATE) {
+        text_add(out, "purge falls behind");
+    } else if (assumption.driver.purge == PURGE_AT_ONCE) {
+        text_add(out, "purge runs before the waiters wake");
     } else {
         text_add(out, "a later waiter runs first");
     }
@@ -201,6 +217,7 @@ static void try_assumption(const struct replay *replay, enum play_chance chance,
     if (out->length > 0) {
         return;
     }
+
     (void)player_play(&other, replay->first->schedule, replay->first->algorithm, replay->options,
                       PLAY_RECORD_FEW_BLOCKERS, &assumption);
     struct contrast contrast = contrast_of(replay->first, &other);
@@ -210,6 +227,7 @@ static void try_assumption(const struct replay *replay, enum play_chance chance,
         add_condition(replay, &other, assumption, out);
         text_add(out, ", %s", text_string(&contrast.lists[1]));
     }
+
     contrast_free(&contrast);
     play_free(&other);
 }
@@ -218,14 +236,22 @@ static void try_assumption(const struct replay *replay, enum play_chance chance,
 static int64_t chosen_timeout_ns(const struct replay *replay) {
     static const char *const names[] = {"lock_timeout", "busy_timeout", "for_update_wait"};
     const struct option_table *table = replay->first->algorithm->options;
+    if (table == NULL || replay->options == NULL) {
+        return 0;
+    }
+
     int64_t longest_ns = 0;
-    for (size_t i = 0; i < sizeof names / sizeof names[0] && table != NULL && replay->options != NULL; i++) {
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         const struct option *option = option_find(table, names[i]);
-        if (option != NULL && option->type == OPTION_DURATION &&
-            !option_is(table, replay->options, names[i], option->fallback)) {
-            int64_t timeout_ns;
-            memcpy(&timeout_ns, (const char *)replay->options + option->offset, sizeof timeout_ns);
-            longest_ns = timeout_ns > longest_ns && timeout_ns <= HOUR_NS ? timeout_ns : longest_ns;
+        if (option == NULL || option->type != OPTION_DURATION) {
+            continue;
+        }
+
+        int64_t timeout_ns;
+        memcpy(&timeout_ns, (const char *)replay->options + option->offset, sizeof timeout_ns);
+        bool is_default = option_is(table, replay->options, names[i], option->fallback);
+        if (!is_default && timeout_ns <= HOUR_NS) {
+            longest_ns = MAX(longest_ns, timeout_ns);
         }
     }
     return longest_ns;
@@ -234,8 +260,10 @@ static int64_t chosen_timeout_ns(const struct replay *replay) {
 /* Whether the time between steps can change the outcome. For an algorithm that models no real engine, it can do so only
  * if waits time out. */
 static bool has_pace(const struct cc_ops *algorithm) {
-    return algorithm->engine != NULL || algorithm->distributed != NULL ||
-           (algorithm->options != NULL && option_find(algorithm->options, "lock_timeout") != NULL);
+    if (algorithm->engine != NULL || algorithm->distributed != NULL) {
+        return true;
+    }
+    return algorithm->options != NULL && option_find(algorithm->options, "lock_timeout") != NULL;
 }
 
 static void try_paces(const struct replay *replay) {
@@ -257,7 +285,11 @@ bool player_has_purge(const struct schedule *schedule, const struct cc_ops *algo
 
 static void try_wake_orders(const struct replay *replay, struct player_choices met) {
     try_assumption(replay, PLAY_WAKE_ORDER, (struct player_assumption){.driver.place = UINT32_MAX});
-    for (uint32_t race = 1; replay->is_short && race <= met.races && race <= RACES_MAX; race++) {
+    if (!replay->is_short) {
+        return;
+    }
+
+    for (uint32_t race = 1; race <= met.races && race <= RACES_MAX; race++) {
         for (uint32_t place = 1; place < met.width; place++) {
             try_assumption(replay, PLAY_WAKE_ORDER,
                            (struct player_assumption){.driver.place = place, .driver.only_race = race});
@@ -273,6 +305,7 @@ void play_record(struct play *play, const struct schedule *schedule, const struc
     if ((records & PLAY_RECORD_CHANCES) == 0 || play->lost_wake.length > 0) {
         return;
     }
+
     if (met.has_timer && has_pace(algorithm)) {
         try_paces(&replay);
     }

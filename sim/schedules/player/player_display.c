@@ -29,7 +29,9 @@ static int64_t number_of(const struct player *player, uint32_t txn) { return pla
 static uint32_t rank_of(const struct schedule *schedule, uint32_t txn) {
     uint32_t rank = 0;
     for (size_t i = 0; i < schedule->txn_count; i++) {
-        rank += schedule->timestamps[i] < schedule->timestamps[txn];
+        if (schedule->timestamps[i] < schedule->timestamps[txn]) {
+            rank++;
+        }
     }
     return rank;
 }
@@ -41,8 +43,10 @@ static void begin_all(struct player *player) {
     for (uint32_t i = 0; i < count; i++) {
         order[rank_of(player->schedule, i)] = i;
     }
+
     for (size_t i = 0; i < count; i++) {
-        struct actor *actor = player->txns[order[i]].actor = driver_new_actor(&player->driver);
+        struct actor *actor = driver_new_actor(&player->driver);
+        player->txns[order[i]].actor = actor;
         actor->number = order[i];
         walker_run(&player->driver.world, actor);
     }
@@ -52,12 +56,16 @@ static void begin_all(struct player *player) {
 static void add_timestamp(struct player *player, uint32_t txn, bool restarts) {
     struct play *play = player->play;
     size_t at = play->timestamps.count;
-    bool is_given = player->schedule->timestamps != NULL && !restarts;
-    int64_t next = at > 0 ? play->timestamps.items[at - 1].value + 1 : 1;
-    struct play_timestamp timestamp = {.txn = txn,
-                                       .event = is_given ? 0 : (uint32_t)play->events.count,
-                                       .value = is_given ? player->schedule->timestamps[txn] : next,
-                                       .restarts = restarts};
+    struct play_timestamp timestamp = {.txn = txn, .restarts = restarts};
+    if (player->schedule->timestamps != NULL && !restarts) {
+        timestamp.value = player->schedule->timestamps[txn];
+    } else {
+        int64_t largest = at > 0 ? play->timestamps.items[at - 1].value : 0;
+        timestamp.value = largest + 1;
+        timestamp.event = (uint32_t)play->events.count;
+    }
+
+    /* The list stays sorted by value. */
     vector_push(&play->timestamps, timestamp);
     for (; at > 0 && play->timestamps.items[at - 1].value > timestamp.value; at--) {
         play->timestamps.items[at] = play->timestamps.items[at - 1];
@@ -68,12 +76,19 @@ static void add_timestamp(struct player *player, uint32_t txn, bool restarts) {
 void player_display_begin(struct player *player, struct txn *txn) {
     enum display_timestamp kind = player->ops.display != NULL ? player->ops.display->timestamp : DISPLAY_NO_TIMESTAMP;
     uint32_t number = player_number(actor_seen(txn));
-    bool is_given = player->schedule->timestamps != NULL, restarts = player->txns[number].attempts > 1;
+    bool is_given = player->schedule->timestamps != NULL;
     if (kind == DISPLAY_AGE && is_given) {
         txn->age = 1 + rank_of(player->schedule, number);
     }
-    if (player->display != NULL && kind != DISPLAY_NO_TIMESTAMP && !txn_is_branch(txn) &&
-        (restarts ? kind == DISPLAY_ATTEMPT : !is_given)) {
+    if (player->display == NULL || kind == DISPLAY_NO_TIMESTAMP || txn_is_branch(txn)) {
+        return;
+    }
+
+    /* The given timestamps are listed already, and a restart keeps its age. */
+    bool restarts = player->txns[number].attempts > 1;
+    bool needs_first = !restarts && !is_given;
+    bool needs_another = restarts && kind == DISPLAY_ATTEMPT;
+    if (needs_first || needs_another) {
         add_timestamp(player, number, restarts);
     }
 }
@@ -87,29 +102,41 @@ static int64_t timestamp_of(const struct player *player, uint64_t id) {
 
 static bool shows_each_version(const struct player *player) { return (player->ops.flags & CC_KEEPS_VERSIONS) != 0; }
 
+static void reverse_stamps(struct play_stamps *stamps, size_t first, size_t end) {
+    for (; first + 1 < end; first++, end--) {
+        struct play_stamps swapped = stamps[first];
+        stamps[first] = stamps[end - 1];
+        stamps[end - 1] = swapped;
+    }
+}
+
+/* Appends R-TS and W-TS of the row, or of each of its versions from the oldest on. */
 static void list_stamps(struct player *player, uint32_t index) {
     struct play *play = player->play;
     struct store *store = &player->driver.world.store;
     const struct schedule_row *row = &player->schedule->rows[index];
     struct table *table = player->tables[row->table];
     struct record *record = store_record(store, table, row->id);
+
     size_t first = play->stamps.count;
     for (struct version *version = store_newest(store, table, row->id, record); version != NULL;
-         version = shows_each_version(player) ? version->older : NULL) {
+         version = version->older) {
         struct play_stamps stamps = {.row = index,
                                      .read = timestamp_of(player, player->ops.display->read_stamp(record, version)),
                                      .write = timestamp_of(player, version->writer)};
-        struct play_stamps *newer = play->stamps.count > first ? &play->stamps.items[play->stamps.count - 1] : NULL;
-        if (newer == NULL || newer->write != stamps.write) { /* a transaction can write a row twice */
+        /* A transaction can write a row twice. */
+        size_t count = play->stamps.count;
+        bool repeats_writer = count > first && play->stamps.items[count - 1].write == stamps.write;
+        if (!repeats_writer) {
             vector_push(&play->stamps, stamps);
         }
+        if (!shows_each_version(player)) {
+            break;
+        }
     }
+
     store_release(store, table, row->id, record);
-    for (size_t end = play->stamps.count; first + 1 < end; first++, end--) {
-        struct play_stamps newer = play->stamps.items[first];
-        play->stamps.items[first] = play->stamps.items[end - 1];
-        play->stamps.items[end - 1] = newer;
-    }
+    reverse_stamps(play->stamps.items, first, play->stamps.count);
 }
 
 static void add_comparison(const struct player *player, const struct txn *txn, const char *stamp, const char *row,
@@ -134,36 +161,48 @@ void player_display_access(struct player *player, const struct txn *txn, const s
     if (player->display == NULL || player->ops.display->read_stamp == NULL) {
         return;
     }
+
     struct text *out = &player->display->txns[player_number(actor_seen(txn))].remarks;
     const char *name = player->schedule->rows[player_row(player, row->table, row->key)].name;
-    struct version *newest = store_newest(&player->driver.world.store, row->table, row->key, row->record),
-                   *base = newest;
+    struct version *newest = store_newest(&player->driver.world.store, row->table, row->key, row->record);
+    struct version *base = newest;
     while (shows_each_version(player) && base->writer > txn->id) {
         base = base->older;
     }
-    uint64_t reader = writes ? player->ops.display->read_stamp(row->record, base) : 0;
-    if (status == CC_ABORT && (reader > txn->id || base->writer > txn->id)) {
-        text_add(out, "The %s comes too late: ", writes ? "write" : "read");
-        add_comparison(player, txn, reader > txn->id ? "R-TS" : "W-TS", name, base,
-                       reader > txn->id ? reader : base->writer, out);
-        text_add(out, ".\n");
-    } else if (writes && (status == CC_OK || status == CC_SKIP) && newest->writer > txn->id &&
-               (player->ops.flags & CC_SKIPS_OBSOLETE) != 0) {
-        add_obsolete(player, txn, name, newest, status == CC_SKIP, out);
-    } else if (!writes && status == CC_OK && row->own != NULL &&
-               player->ops.display->read_stamp(row->record, base) < txn->id) {
+    uint64_t reader = player->ops.display->read_stamp(row->record, base);
+
+    if (status == CC_ABORT) {
+        if (writes && reader > txn->id) {
+            text_add(out, "The write comes too late: ");
+            add_comparison(player, txn, "R-TS", name, base, reader, out);
+            text_add(out, ".\n");
+        } else if (base->writer > txn->id) {
+            text_add(out, "The %s comes too late: ", writes ? "write" : "read");
+            add_comparison(player, txn, "W-TS", name, base, base->writer, out);
+            text_add(out, ".\n");
+        }
+    } else if (writes) {
+        bool is_accepted = status == CC_OK || status == CC_SKIP;
+        bool has_thomas_rule = (player->ops.flags & CC_SKIPS_OBSOLETE) != 0;
+        if (is_accepted && has_thomas_rule && newest->writer > txn->id) {
+            add_obsolete(player, txn, name, newest, status == CC_SKIP, out);
+        }
+    } else if (status == CC_OK && row->own != NULL && reader < txn->id) {
         text_add(out, "A read of the transaction's own write does not change R-TS(%s).\n", name);
     }
 }
 
 /* ---- Validation ---- */
 
-static uint32_t set_of(const struct player *player, const struct txn *txn, bool writes) {
+enum row_set { READ_SET, WRITE_SET };
+
+static uint32_t set_of(const struct player *player, const struct txn *txn, enum row_set kind) {
     uint32_t set = 0;
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
         uint32_t index = player_find_row(player, row->table, row->key);
-        if (index != PLAY_NONE && (writes ? row->own != NULL : row->read_statement != 0)) {
+        bool is_member = kind == WRITE_SET ? row->own != NULL : row->read_statement != 0;
+        if (index != PLAY_NONE && is_member) {
             set |= 1u << index;
         }
     }
@@ -171,10 +210,12 @@ static uint32_t set_of(const struct player *player, const struct txn *txn, bool 
 }
 
 static void add_rows(const struct player *player, uint32_t set, struct text *out) {
+    const char *separator = "";
     text_add(out, "{");
     for (uint32_t i = 0; i < player->schedule->row_count; i++) {
         if ((set & 1u << i) != 0) {
-            text_add(out, "%s%s", player->schedule->rows[i].name, set >> i > 1 ? ", " : "");
+            text_add(out, "%s%s", separator, player->schedule->rows[i].name);
+            separator = ", ";
         }
     }
     text_add(out, "}");
@@ -185,37 +226,51 @@ static void add_set(const struct player *player, const char *name, uint32_t txn,
     add_rows(player, set, out);
 }
 
-/* Compares the set `mine` of T`txn` with the opposite set of T`other`. */
-static void add_overlap(const struct player *player, bool is_backward, uint32_t txn, uint32_t mine, uint32_t other,
-                        uint32_t theirs) {
-    struct text *out = &player->display->txns[txn].remarks;
-    text_add(out, "T%" PRId64 " %s: ", number_of(player, other), is_backward ? "committed meanwhile" : "is running");
-    add_set(player, is_backward ? "WS" : "RS", other, theirs, out);
-    text_add(out, " and %s(T%" PRId64 ") %s", is_backward ? "RS" : "WS", number_of(player, txn),
-             (mine & theirs) != 0 ? "share " : "are disjoint");
-    if ((mine & theirs) != 0) {
-        add_rows(player, mine & theirs, out);
+/* Ends a sentence about another transaction's set. `shared` is its overlap with the set `name` of `txn`. */
+static void add_overlap(const struct player *player, const char *name, uint32_t txn, uint32_t shared,
+                        struct text *out) {
+    text_add(out, " and %s(T%" PRId64 ") ", name, number_of(player, txn));
+    if (shared != 0) {
+        text_add(out, "share ");
+        add_rows(player, shared, out);
+    } else {
+        text_add(out, "are disjoint");
     }
     text_add(out, ".\n");
 }
 
 static void compare_backward(const struct player *player, const struct txn *txn, uint32_t reads) {
+    uint32_t number = player_number(actor_seen(txn));
+    struct text *out = &player->display->txns[number].remarks;
+
     bool has_started = false;
     for (size_t i = 0; i < player->history.count; i++) {
         const struct history_event *event = &player->history.items[i];
         uint32_t other = player->lives.items[event->life].txn;
-        has_started |= event->life == attempt_serial(txn->id) - 1;
+        if (event->life == player_life_of(txn->id)) {
+            has_started = true;
+        }
         if (has_started && event->kind == HISTORY_END && event->committed) {
-            add_overlap(player, true, player_number(actor_seen(txn)), reads, other,
-                        player->display->txns[other].validated);
+            uint32_t writes = player->display->txns[other].validated;
+            text_add(out, "T%" PRId64 " committed meanwhile: ", number_of(player, other));
+            add_set(player, "WS", other, writes, out);
+            add_overlap(player, "RS", number, reads & writes, out);
         }
     }
 }
 
 static void compare_forward(const struct player *player, uint32_t number, uint32_t writes) {
-    for (uint32_t i = 0; i < player->schedule->txn_count && writes != 0; i++) {
+    if (writes == 0) {
+        return;
+    }
+
+    struct text *out = &player->display->txns[number].remarks;
+    for (uint32_t i = 0; i < player->schedule->txn_count; i++) {
         if (i != number && player->txns[i].state == PLAYER_LIVE && player->txns[i].actor->txn.state != TXN_SEALED) {
-            add_overlap(player, false, number, writes, i, set_of(player, &player->txns[i].actor->txn, false));
+            uint32_t reads = set_of(player, &player->txns[i].actor->txn, READ_SET);
+            text_add(out, "T%" PRId64 " is running: ", number_of(player, i));
+            add_set(player, "RS", i, reads, out);
+            add_overlap(player, "WS", number, reads & writes, out);
         }
     }
 }
@@ -224,14 +279,18 @@ void player_display_validation(struct player *player, const struct txn *txn) {
     if (player->display == NULL || player->ops.display->validation == NULL) {
         return;
     }
-    uint32_t number = player_number(actor_seen(txn)), reads = set_of(player, txn, false);
+
+    uint32_t number = player_number(actor_seen(txn));
+    uint32_t reads = set_of(player, txn, READ_SET);
     struct display_txn *own = &player->display->txns[number];
-    own->validated = set_of(player, txn, true);
+    own->validated = set_of(player, txn, WRITE_SET);
+
     text_add(&own->remarks, "T%" PRId64 " is validated with ", number_of(player, number));
     add_set(player, "RS", number, reads, &own->remarks);
     text_add(&own->remarks, " and ");
     add_set(player, "WS", number, own->validated, &own->remarks);
     text_add(&own->remarks, ".\n");
+
     switch (player->ops.display->validation(player->driver.world.cc.options)) {
     case DISPLAY_BACKWARD: compare_backward(player, txn, reads); break;
     case DISPLAY_FORWARD: compare_forward(player, number, own->validated); break;
@@ -247,10 +306,14 @@ void player_display_note(struct player *player) {
     if (display == NULL || display->noted >= play->events.count) {
         return;
     }
+
     uint32_t first = (uint32_t)play->stamps.count;
-    for (uint32_t i = 0; i < player->schedule->row_count && player->ops.display->read_stamp != NULL; i++) {
-        list_stamps(player, i);
+    if (player->ops.display->read_stamp != NULL) {
+        for (uint32_t i = 0; i < player->schedule->row_count; i++) {
+            list_stamps(player, i);
+        }
     }
+
     for (; display->noted < play->events.count; display->noted++) {
         struct play_event *event = &play->events.items[display->noted];
         event->first_stamp = first;
@@ -268,17 +331,19 @@ void player_display_open(struct player *player, bool records) {
     if (display == NULL) {
         return;
     }
-    player->play->is_too_large_to_display =
-        records && (schedule->step_count > PLAY_DISPLAY_STEPS_MAX || schedule->row_count > PLAY_DISPLAY_ROWS_MAX);
-    if (records && !player->play->is_too_large_to_display) {
+
+    bool is_too_large = schedule->step_count > PLAY_DISPLAY_STEPS_MAX || schedule->row_count > PLAY_DISPLAY_ROWS_MAX;
+    player->play->is_too_large_to_display = records && is_too_large;
+    if (records && !is_too_large) {
         player->display = mem_new(1, sizeof *player->display);
         player->display->txns = mem_new(schedule->txn_count, sizeof *player->display->txns);
-        for (uint32_t i = 0;
-             schedule->timestamps != NULL && display->timestamp != DISPLAY_NO_TIMESTAMP && i < schedule->txn_count;
-             i++) {
-            add_timestamp(player, i, false);
+        if (schedule->timestamps != NULL && display->timestamp != DISPLAY_NO_TIMESTAMP) {
+            for (uint32_t i = 0; i < schedule->txn_count; i++) {
+                add_timestamp(player, i, /*restarts=*/false);
+            }
         }
     }
+
     if (schedule->timestamps != NULL && display->timestamp == DISPLAY_ATTEMPT) {
         begin_all(player);
     }

@@ -9,7 +9,7 @@ struct ranked_end {
 
 static int by_number(const void *a, const void *b) {
     const struct ranked_end *left = a, *right = b;
-    return (left->number > right->number) - (left->number < right->number);
+    return sort_by_int64(&left->number, &right->number);
 }
 
 void player_sort_ends(struct player *player, size_t first, size_t end) {
@@ -17,6 +17,7 @@ void player_sort_ends(struct player *player, size_t first, size_t end) {
     if (end - first < 2) {
         return;
     }
+
     struct ranked_end *ranked = mem_new(end - first, sizeof *ranked);
     for (size_t i = first; i < end; i++) {
         ranked[i - first] = (struct ranked_end){player->schedule->txns[ends[i].txn], ends[i]};
@@ -31,11 +32,12 @@ void player_sort_ends(struct player *player, size_t first, size_t end) {
 void player_sort_aborts(struct player *player, size_t first) {
     const struct play_end *ends = player->play->ends.items;
     size_t count = player->play->ends.count;
-    for (size_t end; first < count; first = end + 1) {
-        end = first;
+    while (first < count) {
+        size_t end = first;
         while (end < count && ends[end].kind == PLAY_ABORTED) {
             end++;
         }
         player_sort_ends(player, first, end);
+        first = end + 1;
     }
 }

@@ -52,7 +52,11 @@ enum reason player_error_at_once(const struct player *player, uint32_t number) {
 static bool will_recover(const struct player *player, uint32_t number) {
     const struct schedule *schedule = player->schedule;
     const struct player_txn *txn = &player->txns[number];
-    for (size_t i = txn->current; txn->savepoint != PLAY_NONE && i < schedule->step_count; i++) {
+    if (txn->savepoint == PLAY_NONE) {
+        return false;
+    }
+
+    for (size_t i = txn->current; i < schedule->step_count; i++) {
         enum schedule_kind kind = schedule->steps[i].kind;
         if (schedule->steps[i].txn != number) {
             continue;
@@ -73,14 +77,17 @@ bool player_abort_or_fail(struct world *world, struct actor *actor) {
     if (!will_recover(player, number)) {
         return walker_phases[PHASE_ABORT](world, actor);
     }
+
     enum reason reason = (enum reason)actor->txn.reason;
     walker_end_wait(world, actor);
     actor->txn.doomed = false;
     actor->txn.reason = REASON_NONE;
     statement_undo(world, actor);
-    actor->step.savepoint = 0;
+
+    actor->step.savepoint = 0; /* all savepoints share slot 0 */
     actor->savepoints[0] = player->marks[player->txns[number].savepoint].statement;
     bool continues = walker_phases[PHASE_ROLLBACK_TO](world, actor);
+
     actor->reply = (struct reply){.status = REPLY_ERROR, .reason = (uint8_t)reason};
     player->txns[number].has_failed = true;
     return continues;

@@ -1,5 +1,6 @@
 /* player_future.c - looks ahead in the schedule: does a transaction use a row again, and which lock is its last? */
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "sim/schedules/player/player_private.h"
 
@@ -40,11 +41,19 @@ static bool is_statement(const struct schedule_step *step) {
 
 static int by_mention(const void *a, const void *b) {
     const struct future_mention *left = a, *right = b;
-    int64_t order = left->txn != right->txn         ? (int64_t)left->txn - right->txn
-                    : left->row != right->row       ? (int64_t)left->row - right->row
-                    : left->writes != right->writes ? left->writes - right->writes
-                                                    : (int64_t)left->step - right->step;
-    return (order > 0) - (order < 0);
+    if (left->txn != right->txn) {
+        return left->txn < right->txn ? -1 : 1;
+    }
+    if (left->row != right->row) {
+        return left->row < right->row ? -1 : 1;
+    }
+    if (left->writes != right->writes) {
+        return right->writes ? -1 : 1;
+    }
+    if (left->step != right->step) {
+        return left->step < right->step ? -1 : 1;
+    }
+    return 0;
 }
 
 static void add_mentions(struct player *player, uint32_t index) {
@@ -53,11 +62,13 @@ static void add_mentions(struct player *player, uint32_t index) {
     if (step->value.form == SCHEDULE_INSIDE) {
         vector_push(&player->future->mentions, mention);
     }
+
     for (uint32_t i = 0; i < step->row_count; i++) {
         mention.row = player->schedule->row_list[step->first_row + i];
-        int mentions = use_of(step) == USE_WRITE ? 2 : 1;
-        for (int writes = 0; writes < mentions; writes++) {
-            mention.writes = writes;
+        mention.writes = false;
+        vector_push(&player->future->mentions, mention);
+        if (use_of(step) == USE_WRITE) {
+            mention.writes = true;
             vector_push(&player->future->mentions, mention);
         }
     }
@@ -65,20 +76,24 @@ static void add_mentions(struct player *player, uint32_t index) {
 
 void player_future_open(struct player *player) {
     const struct schedule *schedule = player->schedule;
-    struct player_future *future = player->future = mem_new(1, sizeof *future);
+    struct player_future *future = mem_new(1, sizeof *future);
+    player->future = future;
     future->holds = mem_new(schedule->row_count, sizeof *future->holds);
     future->ends = mem_new(schedule->step_count, sizeof *future->ends);
+
     for (uint32_t i = (uint32_t)schedule->step_count; i-- > 0;) {
         uint32_t next = player->links[i].next;
         future->ends[i] = PLAY_NONE;
         if (next < schedule->step_count) {
             enum schedule_kind kind = schedule->steps[next].kind;
-            future->ends[i] = kind == SCHEDULE_COMMIT || kind == SCHEDULE_ROLLBACK ? next : future->ends[next];
+            bool next_is_end = kind == SCHEDULE_COMMIT || kind == SCHEDULE_ROLLBACK;
+            future->ends[i] = next_is_end ? next : future->ends[next];
         }
         if (use_of(&schedule->steps[i]) != USE_NONE) {
             add_mentions(player, i);
         }
     }
+
     if (future->mentions.count > 0) {
         qsort(future->mentions.items, future->mentions.count, sizeof *future->mentions.items, by_mention);
     }
@@ -91,23 +106,30 @@ void player_future_close(struct player *player) {
     mem_free(player->future);
 }
 
-bool player_is_named_later(const struct player *player, uint32_t index, uint32_t row, bool writes) {
-    const struct player_future *future = player->future;
-    if (index >= player->schedule->step_count) {
-        return false;
-    }
-    struct future_mention wanted = {player->play->step_txns[index], row, writes, index + 1};
+static size_t count_mentions_before(const struct player_future *future, const struct future_mention *bound) {
     size_t low = 0, high = future->mentions.count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        if (by_mention(&future->mentions.items[middle], &wanted) < 0) {
+        if (by_mention(&future->mentions.items[middle], bound) < 0) {
             low = middle + 1;
         } else {
             high = middle;
         }
     }
-    wanted.step = future->ends[index];
-    return low < future->mentions.count && by_mention(&future->mentions.items[low], &wanted) < 0;
+    return low;
+}
+
+bool player_is_named_later(const struct player *player, uint32_t index, uint32_t row, bool writes) {
+    const struct player_future *future = player->future;
+    if (index >= player->schedule->step_count) {
+        return false;
+    }
+
+    uint32_t txn = player->play->step_txns[index];
+    struct future_mention from = {.txn = txn, .row = row, .writes = writes, .step = index + 1};
+    struct future_mention until = {.txn = txn, .row = row, .writes = writes, .step = future->ends[index]};
+    size_t next = count_mentions_before(future, &from);
+    return next < future->mentions.count && by_mention(&future->mentions.items[next], &until) < 0;
 }
 
 /* ---- The lock point ---- */
@@ -115,7 +137,8 @@ bool player_is_named_later(const struct player *player, uint32_t index, uint32_t
 /* Returns whether the use is stronger than the earlier uses of the row. SKIP LOCKED may leave the row unlocked. */
 static bool take(struct player_future *future, const struct schedule_step *step, uint32_t row, enum use use) {
     struct future_hold *hold = &future->holds[row];
-    bool is_new = use > (hold->look == future->look ? hold->use : USE_NONE);
+    enum use strongest = hold->look == future->look ? hold->use : USE_NONE;
+    bool is_new = use > strongest;
     if (is_new && !step->skip) {
         *hold = (struct future_hold){future->look, use};
     }
@@ -128,25 +151,38 @@ static bool take_rows(struct player *player, const struct schedule_step *step) {
     for (uint32_t i = 0; i < step->row_count; i++) {
         is_new |= take(player->future, step, player->schedule->row_list[step->first_row + i], use_of(step));
     }
-    return (step->value.form == SCHEDULE_INSIDE && take(player->future, step, step->value.row, USE_READ)) || is_new;
+    if (step->value.form == SCHEDULE_INSIDE) {
+        is_new |= take(player->future, step, step->value.row, USE_READ);
+    }
+    return is_new;
 }
 
 /* Looks at the steps between the two rollbacks to savepoints that surround step `index`. Such a rollback may release
  * any lock, so the first statement after it needs a new one. A statement that READ ONLY forbids takes no lock. */
 static struct player_outlook look_ahead(struct player *player, const struct player_txn *txn, uint32_t index) {
     const struct schedule_step *steps = player->schedule->steps;
-    uint32_t at = index, end = player->future->ends[index];
+    uint32_t at = index;
+    uint32_t end = player->future->ends[index];
     while (at > txn->first_step && steps[at].kind != SCHEDULE_ROLLBACK_TO) {
         at = player->links[at].previous;
     }
+
     struct player_outlook outlook = {.from = index, .until = end};
-    player->future->look++;
-    for (; at < end && at < player->schedule->step_count && outlook.last_lock <= outlook.until;
-         at = player->links[at].next) {
-        if (at > index && at < outlook.until && steps[at].kind == SCHEDULE_ROLLBACK_TO) {
-            outlook.until = at;
-        } else if (is_statement(&steps[at]) && !player_breaks_read_only(player, txn, at) &&
-                   (take_rows(player, &steps[at]) || at > outlook.until)) {
+    player->future->look++; /* invalidates all holds */
+    for (; at < end && at < player->schedule->step_count; at = player->links[at].next) {
+        if (steps[at].kind == SCHEDULE_ROLLBACK_TO && at > index) {
+            outlook.until = MIN(outlook.until, at);
+        }
+        if (!is_statement(&steps[at]) || player_breaks_read_only(player, txn, at)) {
+            continue;
+        }
+
+        bool follows_rollback = at > outlook.until;
+        if (follows_rollback) {
+            outlook.last_lock = at;
+            break;
+        }
+        if (take_rows(player, &steps[at])) {
             outlook.last_lock = at;
         }
     }

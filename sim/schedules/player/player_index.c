@@ -19,7 +19,8 @@ struct history_index {
 };
 
 void player_index_open(struct player *player) {
-    struct history_index *index = player->history_index = mem_new(1, sizeof *index);
+    struct history_index *index = mem_new(1, sizeof *index);
+    player->history_index = index;
     pool_init(&index->pool, sizeof(struct history_access));
     index->installs = mem_new(player->schedule->row_count, sizeof *index->installs);
     for (size_t row = 0; row < player->schedule->row_count; row++) {
@@ -56,16 +57,23 @@ static struct history_access *access_of(struct history_index *index, uint64_t ke
 void player_append(struct player *player, struct history_event event) {
     size_t at = player->history.count;
     event.earlier = player->lives.items[event.life].latest;
-    event.earlier_on_row = event.next_install = SIZE_MAX;
+    event.earlier_on_row = SIZE_MAX;
+    event.next_install = SIZE_MAX;
     player->lives.items[event.life].latest = at;
-    if (event.kind <= HISTORY_INSTALL) {
+
+    if (history_is_read(&event) || event.kind == HISTORY_WRITE || event.kind == HISTORY_INSTALL) {
         struct history_access *access = access_of(player->history_index, key_of(event.life, event.row));
         event.earlier_on_row = access->latest;
         access->latest = at;
     }
+
     if (event.kind == HISTORY_INSTALL) {
         struct history_installs *installs = &player->history_index->installs[event.row];
-        *(installs->first == SIZE_MAX ? &installs->first : &player->history.items[installs->last].next_install) = at;
+        if (installs->first == SIZE_MAX) {
+            installs->first = at;
+        } else {
+            player->history.items[installs->last].next_install = at;
+        }
         installs->last = at;
     }
     vector_push(&player->history, event);

@@ -29,11 +29,13 @@ void player_list_blockers(struct player *player, const struct txn *waiting, bool
                         is_brief ? PLAY_FEW_BLOCKERS + 1 : SIZE_MAX);
         }
     }
+
     out->is_cut = is_brief && list.count > PLAY_FEW_BLOCKERS;
     for (size_t i = 0; i < list.count; i++) {
         vector_push(out, (uint32_t)player->schedule->txns[player_number(actor_of(list.items[i]))]);
     }
     vector_free(&list);
+
     if (out->count > 0) {
         qsort(out->items, out->count, sizeof *out->items, by_number);
     }
@@ -74,7 +76,7 @@ static void show_lock(void *context, const struct lock *lock) {
 
 /* Records the locks on the database, each table and each page, in this order. */
 static void note_granules(struct player *player, uint32_t site) {
-    for (uint8_t level = 3; level > 0; level--) {
+    for (uint8_t level = PLAY_ON_DATABASE; level > PLAY_ON_ROW; level--) {
         const struct record *last = NULL;
         struct lock_view view = {.player = player};
         for (size_t i = 0; i < player->schedule->row_count; i++) {
@@ -82,6 +84,7 @@ static void note_granules(struct player *player, uint32_t site) {
             if (player_site(player, player->play->by_id[i]) != site) {
                 continue;
             }
+
             view.shown = (struct play_lock){.row = player->play->by_id[i], .table = row->table, .level = level};
             const struct record *record = player->ops.granule(&player->driver.world.cc, player->tables[row->table],
                                                               row->id, level, &view.shown.page);
@@ -94,7 +97,7 @@ static void note_granules(struct player *player, uint32_t site) {
 }
 
 static void note_row_locks(struct player *player, struct table *table) {
-    struct lock_view view = {player, {.table = (uint8_t)table->index}, 0};
+    struct lock_view view = {.player = player, .shown = {.table = (uint8_t)table->index}};
     size_t end = player_position(player, table, INT64_MAX);
     for (size_t i = player_position(player, table, INT64_MIN); i < end; i++) {
         int64_t id = player->schedule->rows[player->play->by_id[i]].id;
@@ -103,6 +106,7 @@ static void note_row_locks(struct player *player, struct table *table) {
         lock_each(&player->driver.world.cc, record, show_lock, &view);
         store_release(&player->driver.world.store, table, id, record);
     }
+
     view.shown.row = PLAY_NONE;
     for (uint32_t site = 0; site < player->driver.world.cc.sites; site++) {
         lock_each(&player->driver.world.cc, place_end(table, site), show_lock, &view);
@@ -118,9 +122,25 @@ static bool is_before(const struct schedule *schedule, const struct play_lock *a
         return a->table < b->table;
     }
     if (a->row != b->row) {
-        return b->row == PLAY_NONE || (a->row != PLAY_NONE && schedule->rows[a->row].id < schedule->rows[b->row].id);
+        if (a->row == PLAY_NONE || b->row == PLAY_NONE) { /* the end of the table comes last */
+            return b->row == PLAY_NONE;
+        }
+        return schedule->rows[a->row].id < schedule->rows[b->row].id;
     }
-    return a->gap != b->gap ? b->gap : b->waits && !a->waits;
+    if (a->gap != b->gap) {
+        return b->gap;
+    }
+    return b->waits && !a->waits;
+}
+
+/* Keeps play->locks in the order of display from index `first` on. */
+static void insert_sorted(struct play *play, size_t first, struct play_lock lock) {
+    size_t at = play->locks.count;
+    vector_push(&play->locks, lock);
+    for (; at > first && is_before(play->schedule, &lock, &play->locks.items[at - 1]); at--) {
+        play->locks.items[at] = play->locks.items[at - 1];
+    }
+    play->locks.items[at] = lock;
 }
 
 /* Inserts the lock into the current lock table if it is of the wanted kind: held or awaited. */
@@ -131,18 +151,21 @@ static void show_engine_lock(void *context, const struct engine_lock *lock) {
     if (lock->waits != shown.waits) {
         return;
     }
+
     shown.mode = lock->mode;
     shown.gap = lock->gap;
-    shown.level = lock->table == NULL ? 3 : lock->whole_table ? 2 : 0;
-    shown.table = (uint8_t)(lock->table != NULL ? lock->table->index : 0);
-    shown.row =
-        shown.level > 0 || lock->key == INT64_MAX ? PLAY_NONE : player_row(view->player, lock->table, lock->key);
-    size_t at = play->locks.count, first = view->first;
-    vector_push(&play->locks, shown);
-    for (; at > first && is_before(play->schedule, &shown, &play->locks.items[at - 1]); at--) {
-        play->locks.items[at] = play->locks.items[at - 1];
+    shown.row = PLAY_NONE;
+    if (lock->table == NULL) {
+        shown.level = PLAY_ON_DATABASE;
+    } else {
+        shown.level = lock->whole_table ? PLAY_ON_TABLE : PLAY_ON_ROW;
+        shown.table = (uint8_t)lock->table->index;
+        bool is_end_of_table = lock->key == INT64_MAX;
+        if (!lock->whole_table && !is_end_of_table) {
+            shown.row = player_row(view->player, lock->table, lock->key);
+        }
     }
-    play->locks.items[at] = shown;
+    insert_sorted(play, view->first, shown);
 }
 
 /* Waiters are listed in the order in which they began to wait. */
@@ -154,6 +177,7 @@ static void note_engine_locks(struct player *player, size_t first) {
             world->engine.each_lock(&world->cc, &player->txns[i].actor->txn, show_engine_lock, &view);
         }
     }
+
     for (struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
         struct lock_view view = {player, {.txn = player_number(actor_of(txn)), .waits = true}, first};
         world->engine.each_lock(&world->cc, txn, show_engine_lock, &view);
@@ -169,19 +193,31 @@ static void show_age_lock(struct player *player, size_t first, const struct txn 
 /* `row` has the first entry of its list. */
 static void note_age_list(struct player *player, size_t first, const struct row *row) {
     for (const struct age_entry *entry = row->entry; entry != NULL; entry = entry->next) {
-        show_age_lock(player, first, entry->txn, row, entry->owns ? "X" : entry->owned != 0 ? "retired" : "S", false);
+        const char *mode = "S";
+        if (entry->owns) {
+            mode = "X";
+        } else if (entry->owned != 0) {
+            mode = "retired";
+        }
+        show_age_lock(player, first, entry->txn, row, mode, /*waits=*/false);
     }
+
     for (const struct txn *waiter = row->entry->lock->last->queue.first; waiter != NULL;) {
         const struct age_lock_txn *request = waiter->tail;
-        show_age_lock(player, first, waiter, row, request->wants_to_own ? "X" : "S", true);
+        show_age_lock(player, first, waiter, row, request->wants_to_own ? "X" : "S", /*waits=*/true);
         waiter = request->next;
     }
 }
 
 static void note_age_locks(struct player *player, size_t first) {
     for (uint32_t i = 0; i < player->schedule->txn_count; i++) {
-        for (size_t k = 0; player->txns[i].state == PLAYER_LIVE && k < player->txns[i].actor->txn.rows.count; k++) {
-            const struct row *row = &player->txns[i].actor->txn.rows.items[k];
+        if (player->txns[i].state != PLAYER_LIVE) {
+            continue;
+        }
+
+        const struct txn *txn = &player->txns[i].actor->txn;
+        for (size_t k = 0; k < txn->rows.count; k++) {
+            const struct row *row = &txn->rows.items[k];
             if (row->entry != NULL && row->entry->previous == NULL) {
                 note_age_list(player, first, row);
             }
@@ -196,11 +232,15 @@ bool player_has_lock_table(const struct player *player) { return has_fifo_locks(
 
 void player_list_locks(struct player *player) {
     size_t first = player->play->locks.count;
-    for (uint32_t site = 0; site < player->driver.world.cc.sites && player->ops.granule != NULL; site++) {
-        note_granules(player, site);
+    if (player->ops.granule != NULL) {
+        for (uint32_t site = 0; site < player->driver.world.cc.sites; site++) {
+            note_granules(player, site);
+        }
     }
-    for (size_t i = 0; i < player->schedule->table_count && has_fifo_locks(player); i++) {
-        note_row_locks(player, player->tables[i]);
+    if (has_fifo_locks(player)) {
+        for (size_t i = 0; i < player->schedule->table_count; i++) {
+            note_row_locks(player, player->tables[i]);
+        }
     }
     if (has_age_locks(player)) {
         note_age_locks(player, first);

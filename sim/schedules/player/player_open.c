@@ -1,6 +1,7 @@
 /* player_open.c - creates and frees the player and its harness. */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/sort.h"
@@ -18,13 +19,16 @@ static void harness_deadlock(void *context, struct txn *const *cycle, size_t cou
                                .closing = PLAY_NONE,
                                .first = (uint32_t)play->cycles.count,
                                .count = (uint32_t)count};
+
     for (size_t i = count; i-- > 0;) { /* each waits for the next */
-        uint32_t number = player_number(actor_of(cycle[i])), step = player->txns[number].current;
+        uint32_t number = player_number(actor_of(cycle[i]));
+        uint32_t step = player->txns[number].current;
         vector_push(&play->cycles, number);
         if (step != PLAY_NONE && !play->steps[step].waited) {
             event.closing = step;
         }
     }
+
     vector_push(&play->events, event);
     player_states_note_deadlock(player, cycle, count);
 }
@@ -32,7 +36,10 @@ static void harness_deadlock(void *context, struct txn *const *cycle, size_t cou
 /* ---- Rows ---- */
 
 static int compare_rows(const struct schedule_row *left, const struct schedule_row *right) {
-    return left->table != right->table ? left->table - right->table : (left->id > right->id) - (left->id < right->id);
+    if (left->table != right->table) {
+        return left->table - right->table;
+    }
+    return sort_by_int64(&left->id, &right->id);
 }
 
 size_t player_position(const struct player *player, const struct table *table, int64_t id) {
@@ -50,12 +57,17 @@ size_t player_position(const struct player *player, const struct table *table, i
 }
 
 uint32_t player_find_row(const struct player *player, const struct table *table, int64_t key) {
-    size_t at = table != NULL ? player_position(player, table, key) : SIZE_MAX;
+    if (table == NULL) {
+        return PLAY_NONE;
+    }
+    size_t at = player_position(player, table, key);
     if (at >= player->schedule->row_count) {
         return PLAY_NONE;
     }
+
     const struct schedule_row *row = &player->schedule->rows[player->play->by_id[at]];
-    return row->id == key && player->tables[row->table] == table ? player->play->by_id[at] : PLAY_NONE;
+    bool is_found = row->id == key && player->tables[row->table] == table;
+    return is_found ? player->play->by_id[at] : PLAY_NONE;
 }
 
 uint32_t player_row(const struct player *player, const struct table *table, int64_t id) {
@@ -81,15 +93,17 @@ static void sort_rows(struct player *player) {
 static void open_rows(struct player *player) {
     const struct schedule *schedule = player->schedule;
     sort_rows(player);
+
     player->is_referenced = mem_new(schedule->row_count, sizeof *player->is_referenced);
     size_t listed = 0;
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
-        listed = step->first_row + step->row_count > listed ? step->first_row + step->row_count : listed;
+        listed = MAX(listed, step->first_row + step->row_count);
         if (step->value.form == SCHEDULE_LAST_READ) {
             player->is_referenced[step->value.row] = true;
         }
     }
+
     player->reads = mem_new(listed, sizeof *player->reads);
     player->keys = mem_new(listed, sizeof *player->keys);
     for (size_t i = 0; i < schedule->step_count; i++) {
@@ -114,34 +128,53 @@ static void add_step(struct player *player, uint32_t index, uint32_t number) {
     txn->last_step = index;
 }
 
-/* Lists the written steps. If the schedule has no commit or rollback, appends a commit for each transaction, in the
- * order of their last steps. */
+/* A schedule without any commit or rollback gets commits, unless it has only lock steps. */
+static bool needs_commits(const struct schedule *schedule) {
+    for (size_t i = 0; i < schedule->step_count; i++) {
+        if (schedule->steps[i].kind == SCHEDULE_COMMIT || schedule->steps[i].kind == SCHEDULE_ROLLBACK) {
+            return false;
+        }
+    }
+    return !schedule->has_only_locks;
+}
+
+/* The transactions commit in the order of their last steps. */
+static void append_commits(struct player *player) {
+    for (uint32_t i = 0; i < player->schedule->step_count; i++) {
+        const struct schedule_step *step = &player->schedule->steps[i];
+        if (player->txns[step->txn].last_step == i && !step->commits) {
+            add_step(player, (uint32_t)player->play->step_count, step->txn);
+            player->play->step_count++;
+        }
+    }
+}
+
 static void open_steps(struct player *player) {
     const struct schedule *schedule = player->schedule;
     struct play *play = player->play;
-    size_t most = schedule->step_count + schedule->txn_count;
-    bool ends = schedule->has_only_locks;
-    play->steps = mem_new(most, sizeof *play->steps);
-    play->step_txns = mem_new(most, sizeof *play->step_txns);
-    player->links = mem_new(most, sizeof *player->links);
-    player->reliances = mem_new(most, sizeof *player->reliances);
-    play->moments = mem_new(most, sizeof *play->moments);
-    play->written_count = play->step_count = schedule->step_count;
-    for (size_t i = 0; i < most; i++) {
-        play->steps[i].resumed_after = play->steps[i].ran_after = PLAY_NONE;
+    size_t capacity = schedule->step_count + schedule->txn_count; /* with room for the appended commits */
+    play->steps = mem_new(capacity, sizeof *play->steps);
+    play->step_txns = mem_new(capacity, sizeof *play->step_txns);
+    player->links = mem_new(capacity, sizeof *player->links);
+    player->reliances = mem_new(capacity, sizeof *player->reliances);
+    play->moments = mem_new(capacity, sizeof *play->moments);
+    for (size_t i = 0; i < capacity; i++) {
+        play->steps[i].resumed_after = PLAY_NONE;
+        play->steps[i].ran_after = PLAY_NONE;
     }
+
+    play->written_count = schedule->step_count;
+    play->step_count = schedule->step_count;
     for (uint32_t i = 0; i < schedule->step_count; i++) {
-        enum schedule_kind kind = schedule->steps[i].kind;
-        ends = ends || kind == SCHEDULE_COMMIT || kind == SCHEDULE_ROLLBACK;
-        add_step(player, i, schedule->steps[i].txn);
-        struct player_txn *txn = &player->txns[schedule->steps[i].txn];
-        txn->last_begin = kind == SCHEDULE_BEGIN ? i : txn->last_begin;
-    }
-    for (uint32_t i = 0; i < schedule->step_count && !ends; i++) {
-        struct player_txn *txn = &player->txns[schedule->steps[i].txn];
-        if (txn->last_step == i && !schedule->steps[i].commits) {
-            add_step(player, (uint32_t)play->step_count++, schedule->steps[i].txn);
+        const struct schedule_step *step = &schedule->steps[i];
+        add_step(player, i, step->txn);
+        if (step->kind == SCHEDULE_BEGIN) {
+            player->txns[step->txn].last_begin = i;
         }
+    }
+
+    if (needs_commits(schedule)) {
+        append_commits(player);
     }
 }
 
@@ -170,9 +203,45 @@ static void adapt_algorithm(const struct schedule *schedule, struct cc_ops *ops)
     }
     /* Exam questions assume that each row has one value, so reads return the newest version. The algorithm `none` would
      * return a transaction's own write even after another transaction has overwritten it. */
-    if (schedule->has_lock_steps || (schedule->values.are_computed && (ops->flags & CC_NO_CERTIFICATE) != 0)) {
+    bool computes_without_control = schedule->values.are_computed && (ops->flags & CC_NO_CERTIFICATE) != 0;
+    if (schedule->has_lock_steps || computes_without_control) {
         ops->read = read_newest;
     }
+}
+
+static void open_txns(struct player *player) {
+    const struct schedule *schedule = player->schedule;
+    player->txns = mem_new(schedule->txn_count, sizeof *player->txns);
+    player->extras = mem_new(schedule->txn_count, sizeof *player->extras);
+    player->marks = mem_new(schedule->step_count, sizeof *player->marks);
+
+    for (size_t i = 0; i < schedule->txn_count; i++) {
+        player->txns[i] = (struct player_txn){.given = PLAY_NONE,
+                                              .current = PLAY_NONE,
+                                              .early_write = PLAY_NONE,
+                                              .last_step = PLAY_NONE,
+                                              .last_begin = PLAY_NONE,
+                                              .put_off = PLAY_NONE,
+                                              .savepoint = PLAY_NONE};
+    }
+}
+
+static void install_hooks(struct player *player) {
+    struct world *world = &player->driver.world;
+    if (world->engine.errors_abort) {
+        world->phases[PHASE_ABORT] = player_abort_or_fail;
+    }
+    if (player->schedule->has_lock_steps) {
+        world->phases[PHASE_LOCK_TABLE] = player_lock_phase;
+    }
+    if ((player->ops.flags & CC_VALIDATION_STEPS) != 0) {
+        world->phases[PHASE_PREPARE] = player_prepare_phase;
+    }
+
+    world->waits.on_lost_wake = player_lost_wake;
+    world->harness.deadlock = harness_deadlock;
+    player->publishing = world->harness.publishing;
+    world->harness.publishing = player_publishing;
 }
 
 void player_open(struct player *player, struct spec *spec, const void *options) {
@@ -182,14 +251,8 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     spec->run.workload_options = &player;
     spec->run.algorithm = &player->ops;
     spec->run.algorithm_options = options != NULL ? options : spec->algorithm_options;
-    player->txns = mem_new(schedule->txn_count, sizeof *player->txns);
-    player->extras = mem_new(schedule->txn_count, sizeof *player->extras);
-    player->marks = mem_new(schedule->step_count, sizeof *player->marks);
-    for (size_t i = 0; i < schedule->txn_count; i++) {
-        struct player_txn *txn = &player->txns[i];
-        txn->given = txn->current = txn->last_step = txn->last_begin = txn->savepoint = txn->put_off = PLAY_NONE;
-        txn->early_write = PLAY_NONE;
-    }
+    open_txns(player);
+
     player->play->algorithm = cc_variant(player->play->algorithm, spec->run.algorithm_options);
     player->inner = *player->play->algorithm;
     adapt_algorithm(schedule, &player->inner);
@@ -197,27 +260,17 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     player->play->options = options_new(player->ops.options, spec->run.algorithm_options);
     player_watch(player);
     player_cause_open(player);
+
     open_rows(player);
     open_steps(player);
     player_postponed_open(player);
     player_future_open(player);
     player_index_open(player);
     player_sites_open(player, spec);
+
     driver_open(&player->driver, spec, &player_driver_ops);
     describe_algorithm(player->play, &player->driver.world);
-    if (player->driver.world.engine.errors_abort) {
-        player->driver.world.phases[PHASE_ABORT] = player_abort_or_fail;
-    }
-    if (schedule->has_lock_steps) {
-        player->driver.world.phases[PHASE_LOCK_TABLE] = player_lock_phase;
-    }
-    if ((player->ops.flags & CC_VALIDATION_STEPS) != 0) {
-        player->driver.world.phases[PHASE_PREPARE] = player_prepare_phase;
-    }
-    player->driver.world.waits.on_lost_wake = player_lost_wake;
-    player->driver.world.harness.deadlock = harness_deadlock;
-    player->publishing = player->driver.world.harness.publishing;
-    player->driver.world.harness.publishing = player_publishing;
+    install_hooks(player);
     player_cause_listen(player);
 }
 
@@ -229,6 +282,7 @@ void player_close(struct player *player, struct spec *spec) {
     player_postponed_close(player);
     player_future_close(player);
     player_index_close(player);
+
     mem_free(player->links);
     mem_free(player->reliances);
     mem_free(player->txns);
@@ -240,6 +294,7 @@ void player_close(struct player *player, struct spec *spec) {
     mem_free(player->reads);
     vector_free(&player->history);
     vector_free(&player->lives);
+
     driver_close(&player->driver);
     spec_close(spec);
 }
@@ -259,6 +314,7 @@ void play_free(struct play *play) {
     for (enum play_topic topic = 0; topic < PLAY_TOPICS; topic++) {
         vector_free(&play->spans[topic]);
     }
+
     judge_conflicts_free(&play->conflicts);
     mem_free(play->options);
     mem_free(play->by_id);
@@ -266,6 +322,7 @@ void play_free(struct play *play) {
     mem_free(play->step_txns);
     mem_free(play->moments);
     mem_free(play->final);
+
     text_free(&play->heading);
     text_free(&play->ran);
     vector_free(&play->ran_steps);
@@ -274,6 +331,7 @@ void play_free(struct play *play) {
     for (enum play_chance chance = 0; chance < PLAY_CHANCES; chance++) {
         text_free(&play->depends_on[chance]);
     }
+
     vector_free(&play->ends);
     vector_free(&play->killed);
     vector_free(&play->events);

@@ -21,24 +21,39 @@ void player_note_ready(struct player *player, uint32_t number) {
     if (step == PLAY_NONE) {
         return;
     }
+
     size_t at = player->postponed->ready.count;
     vector_push(&player->postponed->ready, step);
     uint32_t *heap = player->postponed->ready.items;
-    for (; at > 0 && heap[(at - 1) / 2] > step; at = (at - 1) / 2) {
-        heap[at] = heap[(at - 1) / 2];
+    while (at > 0) {
+        size_t parent = (at - 1) / 2;
+        if (heap[parent] <= step) {
+            break;
+        }
+        heap[at] = heap[parent];
+        at = parent;
     }
     heap[at] = step;
 }
 
 static uint32_t take_least(struct player_postponed *postponed) {
-    uint32_t *heap = postponed->ready.items, least = heap[0], last = heap[--postponed->ready.count];
+    uint32_t *heap = postponed->ready.items;
+    uint32_t least = heap[0];
+    size_t count = --postponed->ready.count;
+    uint32_t last = heap[count];
+
+    /* The last entry sinks from the root to its place. */
     size_t at = 0;
-    for (size_t child = 1; child < postponed->ready.count; at = child, child = 2 * at + 1) {
-        child += child + 1 < postponed->ready.count && heap[child + 1] < heap[child];
+    while (2 * at + 1 < count) {
+        size_t child = 2 * at + 1;
+        if (child + 1 < count && heap[child + 1] < heap[child]) {
+            child++;
+        }
         if (heap[child] >= last) {
             break;
         }
         heap[at] = heap[child];
+        at = child;
     }
     heap[at] = last;
     return least;
@@ -46,7 +61,8 @@ static uint32_t take_least(struct player_postponed *postponed) {
 
 uint32_t player_take_put_off(struct player *player) {
     while (player->postponed->ready.count > 0) {
-        uint32_t step = take_least(player->postponed), number = player->play->step_txns[step];
+        uint32_t step = take_least(player->postponed);
+        uint32_t number = player->play->step_txns[step];
         if (player->txns[number].put_off == step && !player_is_waiting(player, number)) {
             uint32_t next = player->links[step].next;
             player->txns[number].put_off = next <= player->now ? next : PLAY_NONE;
@@ -62,17 +78,21 @@ uint32_t player_take_put_off(struct player *player) {
 static bool has_step_to_run(const struct player *player, uint32_t number) {
     const struct player_txn *txn = &player->txns[number];
     uint32_t last = txn->state == PLAYER_DEAD ? txn->last_begin : txn->last_step;
-    return last != PLAY_NONE && last > player->now && txn->state != PLAYER_OVER && !player_is_waiting(player, number);
+    bool has_later_step = last != PLAY_NONE && last > player->now;
+    return has_later_step && txn->state != PLAYER_OVER && !player_is_waiting(player, number);
 }
 
 bool player_can_go_on(struct player *player) {
-    uint32_t count = (uint32_t)player->schedule->txn_count, *number = &player->postponed->running;
-    if (player->now + 1 < player->play->step_count &&
-        has_step_to_run(player, player->play->step_txns[player->now + 1])) {
+    uint32_t next = player->now + 1;
+    if (next < player->play->step_count && has_step_to_run(player, player->play->step_txns[next])) {
         return true;
     }
-    for (uint32_t tried = 0; tried < count; tried++, *number = (*number + 1) % count) {
-        if (has_step_to_run(player, *number)) {
+
+    uint32_t count = (uint32_t)player->schedule->txn_count;
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t number = (player->postponed->running + i) % count;
+        if (has_step_to_run(player, number)) {
+            player->postponed->running = number;
             return true;
         }
     }

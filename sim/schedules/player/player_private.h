@@ -38,6 +38,12 @@ struct history_event {
     size_t earlier, earlier_on_row;
     size_t next_install; /* for an install: the index of the row's next install, or SIZE_MAX */
 };
+
+static inline bool history_is_read(const struct history_event *event) {
+    return event->kind == HISTORY_READ || event->kind == HISTORY_OWN;
+}
+
+/* A *life* is one attempt of a transaction. Events refer to it by its index in player->lives. */
 struct history_life {
     size_t latest; /* the index of the attempt's latest event, or SIZE_MAX */
     uint32_t txn;
@@ -148,6 +154,10 @@ void player_open(struct player *player, struct spec *spec, const void *options);
 void player_close(struct player *player, struct spec *spec);
 /* Returns the index of the actor's transaction in schedule->txns. */
 static inline uint32_t player_number(const struct actor *actor) { return (uint32_t)actor->number - 1; }
+/* The step that the attempt or branch is running or waiting in, or PLAY_NONE. */
+static inline uint32_t player_current_step(const struct player *player, const struct txn *txn) {
+    return player->txns[player_number(actor_seen(txn))].current;
+}
 /* Returns the index in schedule->rows of the row with this id. */
 uint32_t player_row(const struct player *player, const struct table *table, int64_t id);
 /* Returns the position in player->play->by_id of the first row that is not before this id of this table. */

@@ -27,6 +27,7 @@ void player_sites_open(struct player *player, struct spec *spec) {
         CHECK(good);
         spec->run.sites.count = (int64_t)schedule->site_count;
     }
+
     player->places = (struct place_list){site_of_key, player};
     player->fragments = mem_new(schedule->txn_count * schedule->site_count, sizeof *player->fragments);
 }

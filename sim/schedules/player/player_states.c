@@ -5,6 +5,7 @@
  * behind its predecessor in the current state. The spans of any one event are thus in display order. */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/schedules/player/player_private.h"
 
@@ -64,17 +65,17 @@ static void list_cycle(struct player_states *states) {
 static bool is_blocked(const struct player *player, const struct txn *txn) {
     const struct actor *actor = actor_seen(txn);
     bool is_woken = actor->wait_event == EVENT_WAKE && !player->driver.world.engine.polls;
-    return !family_is_doomed(txn) && !is_woken &&
-           player->play->steps[player->txns[player_number(actor)].current].waited;
+    return !family_is_doomed(txn) && !is_woken && player->play->steps[player_current_step(player, txn)].waited;
 }
 
 /* A transaction that waits at several sites is listed once. */
 static bool is_first_blocked(const struct player *player, const struct txn *txn) {
-    const struct txn *branch = family_first(txn);
-    while (branch != NULL && (branch->state != TXN_WAITING || !is_blocked(player, branch))) {
-        branch = branch->sibling;
+    for (const struct txn *branch = family_first(txn); branch != NULL; branch = branch->sibling) {
+        if (branch->state == TXN_WAITING && is_blocked(player, branch)) {
+            return branch == txn;
+        }
     }
-    return branch == txn;
+    return false;
 }
 
 static void list_waits(struct player *player) {
@@ -84,8 +85,9 @@ static void list_waits(struct player *player) {
         if (!is_first_blocked(player, txn)) {
             continue;
         }
+
         blockers.count = 0;
-        player_list_blockers(player, txn, false, &blockers);
+        player_list_blockers(player, txn, /*is_brief=*/false, &blockers);
         for (size_t i = 0; i < blockers.count; i++) {
             if (i == 0 || blockers.items[i] != blockers.items[i - 1]) {
                 add_wait(player->states, number_of(player, player_number(actor_of(txn))), blockers.items[i]);
@@ -93,6 +95,7 @@ static void list_waits(struct player *player) {
         }
     }
     vector_free(&blockers);
+
     if (play->events.count > 0 && play->events.items[play->events.count - 1].kind == PLAY_DEADLOCK) {
         list_cycle(player->states);
     }
@@ -126,6 +129,14 @@ static void list_private_versions(struct player *player, const struct txn *txn) 
     }
 }
 
+static void reverse_spans(struct play_span *spans, size_t first, size_t end) {
+    for (; first + 1 < end; first++, end--) {
+        struct play_span swapped = spans[first];
+        spans[first] = spans[end - 1];
+        spans[end - 1] = swapped;
+    }
+}
+
 /* Lists the row's linked versions, oldest first. */
 static void list_chain(struct player *player, uint32_t index) {
     struct play_spans *out = &player->states->current;
@@ -133,19 +144,18 @@ static void list_chain(struct player *player, uint32_t index) {
     const struct schedule_row *row = &player->schedule->rows[index];
     struct table *table = player->tables[row->table];
     struct record *record = store_record(store, table, row->id);
+
     size_t first = out->count;
     for (const struct version *version = store_newest(store, table, row->id, record); version != NULL;
          version = version->older) {
-        if (version->writer != 0 || !version->absent) {
+        bool is_placeholder = version->writer == 0 && version->absent;
+        if (!is_placeholder) {
             vector_push(out, span_of(player, index, version, version->stamp != 0 ? PLAY_COMMITTED : PLAY_UNCOMMITTED));
         }
     }
+
     store_release(store, table, row->id, record);
-    for (size_t end = out->count; first + 1 < end; first++, end--) {
-        struct play_span newer = out->items[first];
-        out->items[first] = out->items[end - 1];
-        out->items[end - 1] = newer;
-    }
+    reverse_spans(out->items, first, out->count);
 }
 
 static void list_versions(struct player *player) {
@@ -159,6 +169,7 @@ static void list_versions(struct player *player) {
             }
         }
     }
+
     for (uint32_t row = 0; row < player->schedule->row_count && states->work <= WORK_MAX; row++) {
         states->work += VISIT_WORK + states->private_versions.count;
         list_chain(player, row);
@@ -203,17 +214,22 @@ static void merge(struct player_states *states, enum play_topic name, int32_t ev
     struct indices old = topic->open;
     topic->open = states->spare;
     topic->open.count = 0;
+
+    /* Every old span ends here, unless it is found again below. */
     for (size_t i = 0; i < old.count; i++) {
         topic->links.items[old.items[i]].span.until = event;
     }
-    uint32_t link = 0;
-    for (size_t i = 0, first = 0; i < states->current.count && states->work <= WORK_MAX; i++) {
+
+    uint32_t link = 0; /* the link of the previous span, or the head of the list */
+    size_t first = 0;  /* the place in `old` behind the latest match */
+    for (size_t i = 0; i < states->current.count && states->work <= WORK_MAX; i++) {
         const struct play_span *span = &states->current.items[i];
         size_t at = first;
         while (at < old.count && !is_same(name, span, &topic->links.items[old.items[at]].span)) {
             at++;
         }
         states->work += VISIT_WORK + at - first;
+
         if (at < old.count) {
             link = old.items[at];
             first = at + 1;
@@ -231,11 +247,12 @@ static void merge(struct player_states *states, enum play_topic name, int32_t ev
 static void finish(struct player *player, int32_t end) {
     struct player_states *states = player->states;
     player->play->recorded_events = end > 0 ? (size_t)end : 0;
+
     for (enum play_topic name = 0; name < PLAY_TOPICS; name++) {
         struct topic *topic = &states->topics[name];
         for (uint32_t i = topic->links.items[0].next; i != 0; i = topic->links.items[i].next) {
             struct play_span span = topic->links.items[i].span;
-            span.until = span.until < end ? span.until : end;
+            span.until = MIN(span.until, end);
             if (span.from < span.until) {
                 vector_push(&player->play->spans[name], span);
             }
@@ -243,6 +260,7 @@ static void finish(struct player *player, int32_t end) {
         vector_free(&topic->links);
         vector_free(&topic->open);
     }
+
     vector_free(&states->current);
     vector_free(&states->private_versions);
     vector_free(&states->deadlocked);
@@ -268,12 +286,14 @@ void player_states_note(struct player *player) {
     if (states == NULL) {
         return;
     }
+
     for (enum play_topic name = 0; name < PLAY_TOPICS; name++) {
         states->current.count = 0;
         list[name](player);
         merge(states, name, follows_unnoted_commit(player, event) ? event - 1 : event);
     }
     states->noted = event;
+
     if (states->work > WORK_MAX || states->span_count > SPANS_MAX) {
         finish(player, event);
     }
@@ -300,14 +320,16 @@ void player_states_note_deadlock(struct player *player, struct txn *const *cycle
         struct txn_list blockers = {0};
         cc_blockers(world->ops, &world->cc, cycle[i], &blockers, SIZE_MAX);
         /* PostgreSQL can find a cycle before it queues the request, which then has no blockers. */
-        vector_push(&blockers, cycle[(i + count - 1) % count]);
+        size_t previous = i > 0 ? i - 1 : count - 1;
+        vector_push(&blockers, cycle[previous]);
 
+        size_t first = waits->count;
         uint32_t waiter = number_of(player, player_number(actor_of(cycle[i])));
         for (size_t k = 0; k < blockers.count; k++) {
             uint32_t blocker = number_of(player, player_number(actor_of(blockers.items[k])));
             vector_push(waits, ((struct play_span){.wait = {waiter, blocker}}));
         }
-        qsort(waits->items + waits->count - blockers.count, blockers.count, sizeof *waits->items, by_blocker);
+        qsort(&waits->items[first], blockers.count, sizeof *waits->items, by_blocker);
         vector_free(&blockers);
     }
     player_states_note(player);

@@ -10,7 +10,9 @@ uint32_t player_advance_validation(struct player *player, uint32_t index) {
     if (!is_validation(player, index)) {
         return index;
     }
-    uint32_t next = player->links[txn->early_write != PLAY_NONE ? txn->early_write : index].next;
+
+    uint32_t latest = txn->early_write != PLAY_NONE ? txn->early_write : index;
+    uint32_t next = player->links[latest].next;
     bool writes = next < player->schedule->step_count && player->schedule->steps[next].is_validated;
     txn->early_write = writes ? next : PLAY_NONE;
     return writes ? next : index;
@@ -25,6 +27,7 @@ bool player_prepare_phase(struct world *world, struct actor *actor) {
     if (!is_validation(player, player->txns[player_number(actor)].current)) {
         return walker_phases[PHASE_PREPARE](world, actor);
     }
+
     if (!walker_passes(world, actor, cc_prepare(world->ops, &world->cc, &actor->txn))) {
         return walker_goes_on(actor);
     }

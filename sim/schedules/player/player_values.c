@@ -18,15 +18,27 @@ void player_note_read(struct player *player, uint32_t index) {
 }
 
 void play_add_fraction(struct fraction value, struct text *out) {
-    text_add(out, "%s", value.numerator < 0 ? "-" : "");
-    int64_t rest = imaxabs(value.numerator);
-    if (SCHEDULE_CONSTANT_MAX % value.denominator != 0) { /* it has no short decimal form */
-        text_add(out, "%" PRId64 "/%" PRId64, rest, value.denominator);
+    if (value.numerator < 0) {
+        text_add(out, "-");
+    }
+    int64_t numerator = imaxabs(value.numerator);
+
+    /* SCHEDULE_CONSTANT_MAX is a power of ten. */
+    bool has_short_decimal_form = SCHEDULE_CONSTANT_MAX % value.denominator == 0;
+    if (!has_short_decimal_form) {
+        text_add(out, "%" PRId64 "/%" PRId64, numerator, value.denominator);
         return;
     }
-    text_add(out, "%" PRId64 "%s", rest / value.denominator, value.denominator > 1 ? "." : "");
-    while ((rest = rest % value.denominator * 10) != 0) {
+
+    text_add(out, "%" PRId64, numerator / value.denominator);
+    if (value.denominator > 1) {
+        text_add(out, ".");
+    }
+    int64_t rest = numerator % value.denominator;
+    while (rest != 0) {
+        rest *= 10;
         text_add(out, "%" PRId64, rest / value.denominator);
+        rest %= value.denominator;
     }
 }
 
@@ -64,6 +76,17 @@ static bool precedes(const struct play *play, uint32_t step, const struct schedu
            play->schedule->steps[step].place < print->place;
 }
 
+/* Whether a step above the print in its column has never finished. */
+static bool waits_before(const struct play *play, const struct schedule_print *print) {
+    for (uint32_t i = 0; i < play->written_count; i++) {
+        bool is_own = play->schedule->txns[play->step_txns[i]] == print->txn;
+        if (is_own && precedes(play, i, print) && play->steps[i].outcome == PLAY_WAIT) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A print runs at its written place, or later when the step above it in its column has finished. Returns the event
  * after which it runs, or PLAY_NONE if its transaction never gets there. */
 static uint32_t event_of(const struct play *play, const struct schedule_print *print) {
@@ -75,18 +98,22 @@ static uint32_t event_of(const struct play *play, const struct schedule_print *p
         if (is_own && precedes(play, event->step, print)) {
             uint8_t outcome = play->steps[event->step].outcome;
             bool is_late_unlock = outcome == PLAY_SKIP && play->schedule->steps[event->step].kind == SCHEDULE_LOCK_STEP;
-            is_reached = is_late_unlock ? is_reached : outcome == PLAY_OK || outcome == PLAY_ERROR;
+            if (!is_late_unlock) {
+                is_reached = outcome == PLAY_OK || outcome == PLAY_ERROR;
+            }
             found = i;
         } else if (i == found + 1 && precedes(play, event->during, print)) {
-            is_reached &= !is_own || event->kind != PLAY_KILLED;
+            if (is_own && event->kind == PLAY_KILLED) {
+                is_reached = false;
+            }
             found = i;
         }
     }
-    for (uint32_t i = 0; i < play->written_count; i++) {
-        bool is_own = play->schedule->txns[play->step_txns[i]] == print->txn;
-        is_reached &= !is_own || !precedes(play, i, print) || play->steps[i].outcome != PLAY_WAIT;
+
+    if (!is_reached || waits_before(play, print)) {
+        return PLAY_NONE;
     }
-    return is_reached ? found : PLAY_NONE;
+    return found;
 }
 
 static int by_event(const void *a, const void *b) {
@@ -100,13 +127,18 @@ void player_list_prints(struct player *player) {
     for (size_t i = 0; i < values->prints.count; i++) {
         const struct schedule_print *written = &values->prints.items[i];
         struct play_print print = {.written = written, .event = event_of(play, written)};
+        if (print.event == PLAY_NONE) {
+            continue;
+        }
+
         const char *problem = formula_compute(values->formulas.items, written->formula, player->reads, &print.value);
-        if (print.event != PLAY_NONE && problem == NULL) {
+        if (problem == NULL) {
             vector_push(&play->printed, print);
-        } else if (print.event != PLAY_NONE && play->bad_value.length == 0) {
+        } else if (play->bad_value.length == 0) {
             text_add(&play->bad_value, "%s %s, so it prints nothing", written->text, problem);
         }
     }
+
     if (play->printed.count > 1) {
         sort_stable(play->printed.items, play->printed.count, sizeof *play->printed.items, by_event);
     }

@@ -45,7 +45,10 @@ static bool is_source(const struct schedule *schedule, const struct history_even
     if (form == SCHEDULE_LAST_READ) {
         return judge_returns_rows(&schedule->steps[read->step]) && read->matched;
     }
-    return form != SCHEDULE_ANY && read->step == writer && read->source == (form == SCHEDULE_INSIDE);
+    if (form == SCHEDULE_ANY || read->step != writer) {
+        return false;
+    }
+    return form == SCHEDULE_INSIDE ? read->source : !read->source;
 }
 
 bool player_is_undone(const struct player *player, uint32_t write, uint32_t until) {
@@ -61,21 +64,28 @@ bool player_is_undone(const struct player *player, uint32_t write, uint32_t unti
 
 /* Whether the installed value was computed from the version that it follows, possibly in several steps. */
 static bool builds_on_predecessor(const struct player *player, size_t index) {
-    const struct history_event *history = player->history.items, *install = &history[index];
+    const struct history_event *history = player->history.items;
+    const struct history_event *install = &history[index];
     uint32_t writer = install->step; /* the step whose source is sought; PLAY_NONE: the attempt's previous write */
     for (size_t i = install->earlier_on_row; i != SIZE_MAX; i = history[i].earlier_on_row) {
         const struct history_event *event = &history[i];
-        if (writer != PLAY_NONE && judge_source_of(&player->schedule->steps[writer], install->row) == SCHEDULE_ANY) {
+        if (writer == PLAY_NONE) {
+            if (event->kind == HISTORY_WRITE && !player_is_undone(player, event->step, install->step)) {
+                writer = event->step;
+            }
+            continue;
+        }
+
+        bool ignores_old_value = judge_source_of(&player->schedule->steps[writer], install->row) == SCHEDULE_ANY;
+        if (ignores_old_value) {
             return false;
         }
-        if (writer == PLAY_NONE) {
-            bool is_kept = event->kind == HISTORY_WRITE && !player_is_undone(player, event->step, install->step);
-            writer = is_kept ? event->step : PLAY_NONE;
-        } else if (event->kind <= HISTORY_OWN && event->step <= writer && is_source(player->schedule, event, writer)) {
+
+        if (history_is_read(event) && event->step <= writer && is_source(player->schedule, event, writer)) {
             if (event->kind == HISTORY_READ) {
                 return event->other == install->other;
             }
-            writer = PLAY_NONE;
+            writer = PLAY_NONE; /* the source is the attempt's own version */
         }
     }
     return false;
@@ -87,22 +97,31 @@ static void judge_history(const struct player *player, bool without_skews, struc
     uint32_t count = 0;
     for (size_t i = 0; i < player->lives.count; i++) {
         const struct history_life *life = &player->lives.items[i];
-        lives[i] = (struct versions_life){.txn = life->txn, .attempt = life->attempt, .committed = life->committed};
-        lives[i].first = lives[i].last = lives[i].end = VERSIONS_NONE;
+        lives[i] = (struct versions_life){.txn = life->txn,
+                                          .attempt = life->attempt,
+                                          .committed = life->committed,
+                                          .first = VERSIONS_NONE,
+                                          .last = VERSIONS_NONE,
+                                          .end = VERSIONS_NONE};
     }
+
     for (size_t i = 0; i < player->history.count; i++) {
         const struct history_event *event = &player->history.items[i];
         struct versions_life *life = &lives[event->life];
         if (counts(player->play, event)) {
-            life->first = life->first == VERSIONS_NONE ? count : life->first;
+            if (life->first == VERSIONS_NONE) {
+                life->first = count;
+            }
             life->last = count;
             ops[count] = op_of(player->schedule, event);
-            ops[count++].builds = event->kind == HISTORY_INSTALL && builds_on_predecessor(player, i);
+            ops[count].builds = event->kind == HISTORY_INSTALL && builds_on_predecessor(player, i);
+            count++;
         } else if (event->kind == HISTORY_END) {
             life->ended = true;
             life->end = count;
         }
     }
+
     struct versions_history history = {.schedule = player->schedule,
                                        .lives = lives,
                                        .life_count = player->lives.count,
@@ -119,9 +138,14 @@ static void judge_history(const struct player *player, bool without_skews, struc
 
 /* Header lines declare all rows and predicates, so that each name keeps its meaning and scans see every row. */
 static void add_names(const struct schedule *played, struct text *out) {
-    for (size_t i = 0; i < played->row_count; i++) {
-        text_add(out, "%s %s=0%s", i == 0 ? "init" : "", played->rows[i].name, i + 1 == played->row_count ? "\n" : "");
+    if (played->row_count > 0) {
+        text_add(out, "init");
+        for (size_t i = 0; i < played->row_count; i++) {
+            text_add(out, " %s=0", played->rows[i].name);
+        }
+        text_add(out, "\n");
     }
+
     for (size_t i = 0; i < played->predicate_count; i++) {
         text_add(out, "pred %s: true\n", played->predicates[i].name);
     }
@@ -139,6 +163,7 @@ static void equip(const struct schedule *played, struct schedule *schedule) {
         schedule->rows[i].present = played->rows[i].present;
         schedule->rows[i].value = played->rows[i].value;
     }
+
     for (size_t i = 0; i < schedule->predicate_count; i++) {
         size_t k = 0;
         while (strcmp(played->predicates[k].name, schedule->predicates[i].name) != 0) {
@@ -166,12 +191,15 @@ static bool judge_order(const struct play *play, struct verdict *verdict, struct
         return false;
     }
     CHECK(book.mistake_count == 0 && book.count == 1);
+
     equip(play->schedule, &book.schedules[0]);
     book.schedules[0].has_lock_steps = play->schedule->has_lock_steps; /* the sentences then use these numbers */
     for (size_t i = 0; i < play->ran_steps.count; i++) {
         book.schedules[0].steps[i].number = play->ran_steps.items[i] + 1;
     }
-    bool judged = judge_with_conflicts(verdict, &book.schedules[0], play->step_count > play->written_count, conflicts);
+
+    bool has_added_commits = play->step_count > play->written_count;
+    bool judged = judge_with_conflicts(verdict, &book.schedules[0], has_added_commits, conflicts);
     caveats_free(&verdict->caveats); /* they describe play->ran, not the schedule that was played */
     schedule_book_free(&book);
     return judged;
@@ -185,10 +213,12 @@ static void swap_findings(struct judge_finding *a, struct judge_finding *b) {
 
 /* Replaces the phenomena and the properties from "recoverable" on with those of play->ran. */
 static bool take_from_order(struct play *play) {
-    struct verdict order, *verdict = &play->verdict;
+    struct verdict order;
+    struct verdict *verdict = &play->verdict;
     if (!judge_order(play, &order, NULL)) {
         return false;
     }
+
     for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
         verdict->properties[p] = order.properties[p];
         text_clear(&verdict->reasons[p]);
@@ -196,16 +226,19 @@ static bool take_from_order(struct play *play) {
         verdict->otherwise[p] = order.otherwise[p];
         order.otherwise[p] = (struct text){0};
     }
+
     /* play->ran shows a private write as a constant. Only the versions tell whether it built on the old value. */
     bool shows_sources = (play->algorithm->flags & CC_PRIVATE_WRITES) == 0;
     for (enum anomaly_name name = ANOMALY_P0; name < ANOMALY_G0; name++) {
-        if (name != ANOMALY_P4 || shows_sources || verdict->anomalies[name].found) {
+        bool is_ruled_out = name == ANOMALY_P4 && !shows_sources && !verdict->anomalies[name].found;
+        if (!is_ruled_out) {
             swap_findings(&verdict->anomalies[name], &order.anomalies[name]);
         }
     }
     if (shows_sources) {
         swap_findings(&verdict->stale_read, &order.stale_read);
     }
+
     verdict_free(&order);
     return true;
 }
@@ -215,7 +248,10 @@ static bool take_from_order(struct play *play) {
 static bool is_overtaken(const struct player *player, size_t first, size_t before, size_t after) {
     const struct history_event *history = player->history.items;
     for (size_t i = before + 1; i < after; i++) {
-        for (size_t k = first; k <= before && history[i].kind == HISTORY_WRITE; k++) {
+        if (history[i].kind != HISTORY_WRITE) {
+            continue;
+        }
+        for (size_t k = first; k <= before; k++) {
             if (history[k].life == history[before].life && history[k].kind == HISTORY_READ &&
                 history[k].row == history[i].row) {
                 return true;
@@ -231,26 +267,35 @@ static bool is_same_statement(const struct player *player, const struct history_
     return player->play->has_sites ? a->step == b->step : a->statement == b->statement;
 }
 
-/* Was a row that a step had read changed before the step was over? */
+/* The first and the last event so far of an attempt's latest statement. */
+struct statement_events {
+    bool exists;
+    size_t first, last;
+};
+
+/* Whether a row that a step had read was changed before the step was over. */
 static bool has_overtaken_step(const struct player *player) {
-    struct span {
-        size_t first, last; /* 1 + the indices of the first and last event of the life's latest statement */
-    } *spans = mem_new(player->lives.count, sizeof *spans);
+    const struct history_event *history = player->history.items;
+    struct statement_events *statements = mem_new(player->lives.count, sizeof *statements);
     bool found = false;
-    for (size_t i = 0; i < player->history.count && !found; i++) {
-        const struct history_event *event = &player->history.items[i];
-        if (event->kind > HISTORY_WRITE) {
+    for (size_t i = 0; i < player->history.count; i++) {
+        const struct history_event *event = &history[i];
+        if (!history_is_read(event) && event->kind != HISTORY_WRITE) {
             continue;
         }
-        struct span *span = &spans[event->life];
-        if (span->last == 0 || !is_same_statement(player, &player->history.items[span->last - 1], event)) {
-            span->first = i + 1;
-        } else if (span->last < i) {
-            found = is_overtaken(player, span->first - 1, span->last - 1, i);
+
+        struct statement_events *statement = &statements[event->life];
+        bool continues = statement->exists && is_same_statement(player, &history[statement->last], event);
+        if (!continues) {
+            *statement = (struct statement_events){.exists = true, .first = i};
+        } else if (is_overtaken(player, statement->first, statement->last, i)) {
+            found = true;
+            break;
         }
-        span->last = i + 1;
+        statement->last = i;
     }
-    mem_free(spans);
+
+    mem_free(statements);
     return found;
 }
 
@@ -261,7 +306,7 @@ static void note_unfinished(struct player *player, uint32_t number) {
     SCOPED_TEXT(names);
     if (player_waits(txn)) {
         struct play_numbers blockers = {0};
-        player_list_blockers(player, txn, true, &blockers);
+        player_list_blockers(player, txn, /*is_brief=*/true, &blockers);
         play_add_numbers(&blockers, &names);
         vector_free(&blockers);
     }
@@ -276,6 +321,7 @@ static void note_caveats(struct player *player) {
             caveats_note_step(&play->verdict.caveats, event->caveat, play->schedule, event->step);
         }
     }
+
     if (play->step_count > play->written_count) {
         caveats_note_assumed_commits(&play->verdict.caveats);
     }
@@ -284,6 +330,7 @@ static void note_caveats(struct player *player) {
             note_unfinished(player, i);
         }
     }
+
     if (play->bad_value.length > 0) {
         struct text *sentence = caveats_note(&play->verdict.caveats, CAVEAT_UNSPECIFIED_VALUE, 0);
         text_add(sentence, "%s", text_string(&play->bad_value));
@@ -297,40 +344,54 @@ static void note_caveats(struct player *player) {
 
 /* Copies the certifier's witness, and replaces its attempt ids with the schedule's transaction numbers. */
 static void add_witness(const struct player *player, const char *at, struct text *out) {
-    for (char *rest; *at != '\0'; at = rest) {
-        rest = (char *)(uintptr_t)at + 1;
-        if (at[0] == 'T' && at[1] >= '1' && at[1] <= '9') {
+    while (*at != '\0') {
+        bool is_attempt = at[0] == 'T' && at[1] >= '1' && at[1] <= '9';
+        if (is_attempt) {
+            char *rest;
             uint64_t serial = strtoull(at + 1, &rest, 10);
             text_add(out, "T%" PRId64, player->schedule->txns[player->lives.items[serial - 1].txn]);
+            at = rest;
         } else {
             text_add_bytes(out, at, 1);
+            at++;
         }
     }
 }
 
-static void take_certificate(struct player *player) {
-    certify_close(&player->driver.world);
+static bool has_mixed_levels(const struct player *player) {
+    const struct world *world = &player->driver.world;
     for (size_t i = 0; i < player->schedule->step_count; i++) {
         const struct schedule_step *step = &player->schedule->steps[i];
-        player->play->mixed |=
-            step->level != 0 && player->driver.world.promises[step->level - 1] != player->driver.world.level;
+        if (step->level != 0 && world->promises[step->level - 1] != world->level) {
+            return true;
+        }
     }
-    player->play->promise_broken = player->driver.result.promise_broken;
-    player->play->promise_waived = player->driver.result.promise_waived;
-    if (player->driver.result.waivers != 0) {
-        waivers_describe(player->driver.result.waivers,
-                         caveats_note(&player->play->verdict.caveats, CAVEAT_WAIVED_LEVEL, 0));
-    }
-    if (player->driver.result.differences != 0) {
-        differences_describe(player->driver.result.differences,
-                             caveats_note(&player->play->verdict.caveats, CAVEAT_MODEL_DIFFERENCE, 0));
-    }
-    player->play->levels_broken = player->driver.result.levels_broken > 0;
-    player->play->false_positives = player->driver.result.false_positives;
+    return false;
+}
+
+static void take_certificate(struct player *player) {
+    struct play *play = player->play;
+    const struct run_result *result = &player->driver.result;
+    certify_close(&player->driver.world);
+
+    play->mixed = has_mixed_levels(player);
+    play->promise_broken = result->promise_broken;
+    play->promise_waived = result->promise_waived;
+    play->levels_broken = result->levels_broken > 0;
+    play->false_positives = result->false_positives;
     for (unsigned flaw = 0; flaw < FLAW_COUNT; flaw++) {
-        player->play->flaws |= player->driver.result.anomalies_by_name[flaw] > 0 ? 1u << flaw : 0;
+        if (result->anomalies_by_name[flaw] > 0) {
+            play->flaws |= 1u << flaw;
+        }
     }
-    add_witness(player, text_string(&player->driver.result.witness), &player->play->witness);
+    add_witness(player, text_string(&result->witness), &play->witness);
+
+    if (result->waivers != 0) {
+        waivers_describe(result->waivers, caveats_note(&play->verdict.caveats, CAVEAT_WAIVED_LEVEL, 0));
+    }
+    if (result->differences != 0) {
+        differences_describe(result->differences, caveats_note(&play->verdict.caveats, CAVEAT_MODEL_DIFFERENCE, 0));
+    }
 }
 
 /* ---- The whole verdict ---- */
@@ -351,19 +412,25 @@ static bool judge_play(const struct player *player, bool is_brief) {
     if ((player->ops.flags & CC_NO_CERTIFICATE) != 0) {
         return judge_order(play, &play->verdict, wanted_conflicts(play));
     }
+
     bool has_order = !play->is_multiversion && !player->read_below_write && !has_overtaken_step(player);
     judge_history(player, has_order, &play->verdict);
     bool is_serializable = play->verdict.properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
     if (is_serializable && (player->ops.flags & CC_SKIPS_OBSOLETE) != 0) {
         order_by_timestamps(player, &play->verdict);
     }
-    return !has_order || is_brief || take_from_order(play);
+
+    if (has_order && !is_brief) {
+        return take_from_order(play);
+    }
+    return true;
 }
 
 void player_judge(struct player *player, bool is_brief) {
     player_account(player);
-    player->play->judged =
-        player->play->ran.length > 0 && !player->schedule->has_only_locks && judge_play(player, is_brief);
+    if (player->play->ran.length > 0 && !player->schedule->has_only_locks) {
+        player->play->judged = judge_play(player, is_brief);
+    }
     note_caveats(player);
     take_certificate(player);
 }

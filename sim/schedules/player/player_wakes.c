@@ -10,7 +10,9 @@ void player_lost_wake(struct world *world, const struct actor *actor) {
     if (out->length > 0) {
         return;
     }
-    uint32_t number = player_number(actor), index = player->txns[number].current;
+
+    uint32_t number = player_number(actor);
+    uint32_t index = player->txns[number].current;
     const struct play_step *step = &player->play->steps[index];
     text_add(out, "lost wake-up: T%" PRId64 " waits at ", schedule->txns[number]);
     if (index < schedule->step_count) {
@@ -18,6 +20,7 @@ void player_lost_wake(struct world *world, const struct actor *actor) {
     } else {
         text_add(out, "its commit");
     }
+
     for (size_t i = 0; i < step->waits_for.count; i++) {
         text_add(out, "%sT%" PRIu32, i == 0 ? " for " : ", ", step->waits_for.items[i]);
     }

@@ -16,32 +16,41 @@ struct player_registers {
 
 static struct player *player_of(const void *state) { return *(struct player *const *)state; }
 
+static uint32_t txn_of(const struct player_arguments *arguments) { return arguments->txn; }
+
 /* ---- The tables ---- */
 
+/* The number of bits that hold every id in two's complement, including the sign. */
 static uint8_t bits_of_ids(const struct schedule *schedule) {
     uint64_t all = 1;
     for (size_t i = 0; i < schedule->row_count; i++) {
-        all |= (uint64_t)(schedule->rows[i].id < 0 ? ~schedule->rows[i].id : schedule->rows[i].id);
+        int64_t id = schedule->rows[i].id;
+        all |= (uint64_t)(id < 0 ? ~id : id);
     }
-    return (uint8_t)(65 - __builtin_clzll(all));
+    int magnitude_bits = 64 - __builtin_clzll(all);
+    return (uint8_t)(magnitude_bits + 1);
 }
 
 static void load(void *state, const void *options, struct store *store, struct stream *stream) {
     (void)stream;
-    struct player *player = *(struct player *const *)options;
+    struct player *player = player_of(options);
     *(struct player **)state = player;
+
     _Static_assert((int)SCHEDULE_TABLES_MAX <= (int)STORE_TABLES_MAX, "the store must hold the tables of a schedule");
     uint8_t key_bits = bits_of_ids(player->schedule);
     for (size_t i = 0; i < player->schedule->table_count; i++) {
-        player->tables[i] = store_add_table(store, i == 0 ? "rows" : player->schedule->tables[i], 1, 0, 0, true);
+        const char *name = i == 0 ? "rows" : player->schedule->tables[i];
+        player->tables[i] =
+            store_add_table(store, name, /*first_key=*/1, /*rows=*/0, /*initial_value=*/0, /*absent=*/true);
         player->tables[i]->listed_sites = &player->places;
         player->tables[i]->has_value_index = player->schedule->has_value_index;
         player->tables[i]->key_bits = key_bits;
     }
+
     for (size_t i = 0; i < player->schedule->row_count; i++) {
         const struct schedule_row *row = &player->schedule->rows[i];
         if (row->present) {
-            store_set_initial(store, player->tables[row->table], row->id, row->value, false);
+            store_set_initial(store, player->tables[row->table], row->id, row->value, /*absent=*/false);
         }
     }
 }
@@ -55,7 +64,22 @@ static void draw(void *state, const struct draw *draw, void *arguments) {
 
 static int64_t last_read(const struct player_txn *txn, uint32_t row) {
     size_t at = player_last_read_at(txn, row);
-    return at < txn->last_reads.count && txn->last_reads.items[at].row == row ? txn->last_reads.items[at].value : 0;
+    bool was_read = at < txn->last_reads.count && txn->last_reads.items[at].row == row;
+    return was_read ? txn->last_reads.items[at].value : 0;
+}
+
+/* A write without a value writes the result of its formula. Otherwise T1 writes 101, 102, and so on. */
+static void choose_any_value(struct player *player, uint32_t number, uint32_t index) {
+    const struct schedule_step *written = &player->schedule->steps[index];
+    struct play_step *played = &player->play->steps[index];
+    if (written->value.formula != FORMULA_UNKNOWN && player_compute_write(player, written, &played->any_value)) {
+        return;
+    }
+
+    if (played->any_value == 0) { /* a repeated step keeps its value */
+        player->txns[number].any_writes++;
+        played->any_value = 100 * player->schedule->txns[number] + player->txns[number].any_writes;
+    }
 }
 
 static void set_value(struct player *player, uint32_t number, uint32_t index, struct step *step) {
@@ -64,16 +88,12 @@ static void set_value(struct player *player, uint32_t number, uint32_t index, st
     struct player_txn *txn = &player->txns[number];
     step->value = value->form == SCHEDULE_ADD ? VALUE_ADD : VALUE_SET;
     step->operand = value->constant;
+
     switch (value->form) {
-    case SCHEDULE_ANY: {
-        bool is_computed = value->formula != FORMULA_UNKNOWN &&
-                           player_compute_write(player, &player->schedule->steps[index], &played->any_value);
-        if (!is_computed && played->any_value == 0) { /* a repeated step keeps its value */
-            played->any_value = 100 * player->schedule->txns[number] + ++txn->any_writes;
-        }
+    case SCHEDULE_ANY:
+        choose_any_value(player, number, index);
         step->operand = played->any_value;
         break;
-    }
     case SCHEDULE_LAST_READ: step->operand += last_read(txn, value->row); break;
     case SCHEDULE_INSIDE:
         player->extras[number].reads_source = true;
@@ -89,6 +109,7 @@ static void set_rows(struct player *player, uint32_t number, const struct schedu
     struct step_extra *extra = &player->extras[number];
     struct condition expected = {.operator= CONDITION_EQ, .constant = written->expected};
     step->limit = (int32_t)written->limit;
+
     if (written->predicate != SCHEDULE_NONE) {
         const struct schedule_predicate *predicate = &player->schedule->predicates[written->predicate];
         step->scan = true;
@@ -98,6 +119,7 @@ static void set_rows(struct player *player, uint32_t number, const struct schedu
         extra->also = written->conditional ? expected : predicate->also; /* if= replaces at most a bound */
         return;
     }
+
     if (written->conditional) {
         step->condition = expected;
     }
@@ -131,7 +153,7 @@ static const struct {
 static bool is_named_later(const void *state, const void *arguments, const struct table *table, int64_t key,
                            bool writes) {
     const struct player *player = player_of(state);
-    uint32_t current = player->txns[((const struct player_arguments *)arguments)->txn].current;
+    uint32_t current = player->txns[txn_of(arguments)].current;
     return player_is_named_later(player, current, player_row(player, table, key), writes);
 }
 
@@ -153,6 +175,7 @@ static void set_step(struct player *player, uint32_t number, uint32_t index, str
         *step = (struct step){.kind = STEP_COMMIT};
         return;
     }
+
     const struct schedule_step *written = &player->schedule->steps[index];
     *step = (struct step){.kind = forms[written->kind].kind, .locking = forms[written->kind].locking};
     if (step->kind == STEP_ROLLBACK_TO) { /* all savepoints share slot 0; player->marks has their values */
@@ -163,14 +186,22 @@ static void set_step(struct player *player, uint32_t number, uint32_t index, str
     if (step->kind == STEP_LOCK_TABLE) {
         step->operand = written->table_mode;
     }
-    if (step->kind > STEP_INSERT) {
+    bool accesses_rows = step->kind <= STEP_INSERT;
+    if (!accesses_rows) {
         return;
     }
+
     player->extras[number] = (struct step_extra){.weak_lock = written->weak_lock, .holds_range = written->holds_range};
     step->extra = &player->extras[number];
-    step->patience = written->nowait ? PATIENCE_NOWAIT : written->skip ? PATIENCE_SKIP_LOCKED : PATIENCE_BLOCK;
+    step->patience = PATIENCE_BLOCK;
+    if (written->nowait) {
+        step->patience = PATIENCE_NOWAIT;
+    } else if (written->skip) {
+        step->patience = PATIENCE_SKIP_LOCKED;
+    }
     step->last_lock = player_is_last_lock(player, index);
     set_rows(player, number, written, step);
+
     if (step->kind == STEP_UPDATE || step->kind == STEP_INSERT) {
         set_value(player, number, index, step);
         player->play->steps[index].has_operand = true;
@@ -189,9 +220,10 @@ static bool is_begin(const struct player *player, uint32_t step) {
 
 static void next(void *state, const void *arguments, void *memory, const struct reply *reply, struct step *step) {
     struct player *player = player_of(state);
-    uint32_t number = ((const struct player_arguments *)arguments)->txn;
+    uint32_t number = txn_of(arguments);
     struct player_txn *txn = &player->txns[number];
     struct player_registers *registers = memory;
+
     if (registers->in_hand || is_begin(player, txn->current)) {
         registers->in_hand = false;
         player_step_over(player, number, reply);
@@ -200,28 +232,38 @@ static void next(void *state, const void *arguments, void *memory, const struct 
         *step = (struct step){.kind = STEP_HOLD};
         return;
     }
+
     set_step(player, number, player_advance_validation(player, txn->given), step);
     registers->step = txn->given;
-    txn->given = txn->early_write != PLAY_NONE ? txn->given : PLAY_NONE;
+    if (txn->early_write == PLAY_NONE) { /* a validation stays issued until it has made all its writes */
+        txn->given = PLAY_NONE;
+    }
     registers->in_hand = true;
 }
 
 static void restored(void *state, const void *arguments, void *memory, struct step *step) {
     struct player_registers *registers = memory;
-    player_sent_back(player_of(state), ((const struct player_arguments *)arguments)->txn, registers->step);
+    player_sent_back(player_of(state), txn_of(arguments), registers->step);
     registers->in_hand = false;
     *step = (struct step){.kind = STEP_HOLD};
 }
 
 static enum declaration declares(const void *state, const void *arguments) {
     const struct player *player = player_of(state);
-    uint32_t number = ((const struct player_arguments *)arguments)->txn;
+    uint32_t number = txn_of(arguments);
     uint32_t current = player->txns[number].current;
     if (!is_begin(player, current)) {
         return DECLARES_NOTHING;
     }
+
     const struct schedule_step *step = &player->schedule->steps[current];
-    int said = (step->immediate ? DECLARES_IMMEDIATE : 0) | (step->snapshot ? DECLARES_SNAPSHOT : 0);
+    int said = 0;
+    if (step->immediate) {
+        said |= DECLARES_IMMEDIATE;
+    }
+    if (step->snapshot) {
+        said |= DECLARES_SNAPSHOT;
+    }
     if (step->read_only) {
         said |= step->deferrable ? DECLARES_DEFERRABLE : DECLARES_READ_ONLY;
     }
@@ -231,17 +273,23 @@ static enum declaration declares(const void *state, const void *arguments) {
 /* A level that the algorithm does not support falls back to its default. play_refusal_of detects such requests. */
 static int isolation(const void *state, const void *arguments) {
     const struct player *player = player_of(state);
-    uint32_t current = player->txns[((const struct player_arguments *)arguments)->txn].current;
-    int level = is_begin(player, current) ? player->schedule->steps[current].level - 1 : LEVEL_OWN;
-    return level >= 0 && (cc_levels(&player->ops, player->driver.world.cc.options) & 1u << level) != 0 ? level
-                                                                                                       : LEVEL_OWN;
+    uint32_t current = player->txns[txn_of(arguments)].current;
+    if (!is_begin(player, current) || player->schedule->steps[current].level == 0) {
+        return LEVEL_OWN;
+    }
+
+    int level = player->schedule->steps[current].level - 1;
+    bool is_supported = (cc_levels(&player->ops, player->driver.world.cc.options) & 1u << level) != 0;
+    return is_supported ? level : LEVEL_OWN;
 }
 
 static unsigned asked_levels(const void *options) {
     const struct schedule *schedule = player_of(options)->schedule;
     unsigned asked = 0;
     for (size_t i = 0; i < schedule->step_count; i++) {
-        asked |= schedule->steps[i].level != 0 ? 1u << (schedule->steps[i].level - 1) : 0;
+        if (schedule->steps[i].level != 0) {
+            asked |= 1u << (schedule->steps[i].level - 1);
+        }
     }
     return asked;
 }
@@ -249,7 +297,7 @@ static unsigned asked_levels(const void *options) {
 /* A restart that names no site keeps the client's site. */
 static int client_site(const void *state, const void *arguments) {
     const struct player *player = player_of(state);
-    struct player_txn *txn = &player->txns[((const struct player_arguments *)arguments)->txn];
+    struct player_txn *txn = &player->txns[txn_of(arguments)];
     if (is_begin(player, txn->current) && player->schedule->steps[txn->current].site != 0) {
         txn->site = (uint8_t)(player->schedule->steps[txn->current].site - 1);
     }
@@ -261,7 +309,7 @@ static uint64_t remaining(const void *state, const void *arguments, const void *
     (void)registers;
     const struct player *player = player_of(state);
     const struct schedule *schedule = player->schedule;
-    uint32_t number = ((const struct player_arguments *)arguments)->txn;
+    uint32_t number = txn_of(arguments);
     uint32_t from = player->txns[number].current;
     uint64_t count = 0;
     for (size_t i = from; i < schedule->step_count; i = player->links[i].next) {
@@ -287,6 +335,7 @@ static void add_to_footprint(const struct player *player, const struct schedule_
         const struct schedule_row *source = &schedule->rows[written->value.row];
         footprint_add_row(out, player->tables[source->table], source->id, FOOTPRINT_READ);
     }
+
     if (written->predicate != SCHEDULE_NONE) {
         const struct schedule_predicate *predicate = &schedule->predicates[written->predicate];
         struct footprint_item item = {.table = player->tables[written->table],
@@ -297,6 +346,7 @@ static void add_to_footprint(const struct player *player, const struct schedule_
                                       .last = predicate->last};
         footprint_add(out, item);
     }
+
     for (uint32_t i = 0; i < written->row_count; i++) {
         footprint_add_row(out, player->tables[written->table], player->keys[written->first_row + i], use_of(written));
     }
@@ -306,8 +356,9 @@ static void add_to_footprint(const struct player *player, const struct schedule_
 static size_t list_footprint(const void *state, const void *arguments, struct footprint_item *out, size_t most) {
     const struct player *player = player_of(state);
     const struct schedule *schedule = player->schedule;
-    uint32_t number = ((const struct player_arguments *)arguments)->txn;
+    uint32_t number = txn_of(arguments);
     size_t from = player->txns[number].current;
+
     struct footprint footprint = {.items = out, .capacity = most};
     for (size_t i = from; i < schedule->step_count; i = player->links[i].next) {
         const struct schedule_step *step = &schedule->steps[i];
@@ -321,7 +372,7 @@ static size_t list_footprint(const void *state, const void *arguments, struct fo
 
 static void committed(void *state, const void *arguments, const void *registers) {
     (void)registers;
-    player_committed(player_of(state), ((const struct player_arguments *)arguments)->txn);
+    player_committed(player_of(state), txn_of(arguments));
 }
 
 static void audit(const void *state, const struct store *store, struct workload_audit *result) {
