@@ -43,6 +43,7 @@ static void add_step(const struct play *play, uint32_t index, struct text *out) 
     if (step->ran_after != PLAY_NONE) {
         text_add(out, "%" PRIu32 " runs after %" PRIu32 "\n", number, step->ran_after + 1);
     }
+
     if (step->has_rows) {
         text_add(out, "%" PRIu32 " reads", number);
         add_rows(play, step, out);
@@ -51,8 +52,18 @@ static void add_step(const struct play *play, uint32_t index, struct text *out) 
         text_add(out, "%" PRIu32 " changes %" PRId64 "\n", number, step->count);
     }
     add_outcome(step, number, out);
+
     text_add(out, "after %" PRIu32 ": ", number);
     play_add_locks(play, &play->moments[index], out);
+    text_add(out, "\n");
+}
+
+static void add_deadlock(const struct play *play, const struct play_event *event, struct text *out) {
+    const uint32_t *cycle = &play->cycles.items[event->first];
+    text_add(out, "deadlock");
+    for (uint32_t i = 0; i < event->count; i++) {
+        text_add(out, " T%" PRId64, play->schedule->txns[cycle[i]]);
+    }
     text_add(out, "\n");
 }
 
@@ -61,10 +72,13 @@ static void add_ends(const struct play *play, struct text *out) {
     for (uint32_t i = 0; i < play->schedule->txn_count; i++) {
         const char *verb = "is unfinished";
         for (size_t k = 0; k < play->ends.count; k++) {
-            verb = play->ends.items[k].txn == i ? play_end_verbs[play->ends.items[k].kind] : verb;
+            if (play->ends.items[k].txn == i) {
+                verb = play_end_verbs[play->ends.items[k].kind];
+            }
         }
         text_add(out, "T%" PRId64 " %s\n", txns[i], verb);
     }
+
     text_add(out, "ends");
     for (size_t i = 0; i < play->ends.count; i++) {
         text_add(out, " T%" PRId64, txns[play->ends.items[i].txn]);
@@ -72,6 +86,7 @@ static void add_ends(const struct play *play, struct text *out) {
     text_add(out, "\nfinal ");
     play_add_final(play, out);
     text_add(out, "\n");
+
     for (size_t i = 0; i < play->killed.count; i++) {
         const struct play_kill *kill = &play->killed.items[i];
         text_add(out, "T%" PRId64 " is killed by %" PRIu32 ": %s\n", txns[kill->txn], kill->step + 1,
@@ -79,9 +94,8 @@ static void add_ends(const struct play *play, struct text *out) {
     }
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
-        for (uint32_t k = 0; event->kind == PLAY_DEADLOCK && k < event->count; k++) {
-            text_add(out, "%s T%" PRId64 "%s", k == 0 ? "deadlock" : "", txns[play->cycles.items[event->first + k]],
-                     k + 1 == event->count ? "\n" : "");
+        if (event->kind == PLAY_DEADLOCK) {
+            add_deadlock(play, event, out);
         }
     }
 }
@@ -93,6 +107,7 @@ static void add_verdict(const struct play *play, struct text *out) {
         text_add(out, "not judged\n");
         return;
     }
+
     text_add(out, good ? "serial order" : "not serializable:");
     for (size_t i = 0; i < verdict->order_count; i++) {
         text_add(out, " T%" PRId64, verdict->order[i]);
@@ -101,6 +116,7 @@ static void add_verdict(const struct play *play, struct text *out) {
     if (!good && verdict->properties[JUDGE_VIEW_SERIALIZABLE] == JUDGE_YES) {
         text_add(out, "not serializable but view-serializable\n");
     }
+
     for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
         text_add(out, "%s%s\n", verdict->properties[p] == JUDGE_YES ? "" : "not ", judge_property_keys[p]);
     }
@@ -117,16 +133,27 @@ void facts_add(const struct play *play, struct text *out) {
     add_verdict(play, out);
 }
 
+/* Whether `numbers` lists the cycle of the deadlock, beginning with its member `start`. */
+static bool is_cycle_from(const struct play *play, const struct play_event *deadlock, size_t start,
+                          const int64_t *numbers) {
+    const uint32_t *cycle = &play->cycles.items[deadlock->first];
+    for (size_t i = 0; i < deadlock->count; i++) {
+        uint32_t member = cycle[(start + i) % deadlock->count];
+        if (play->schedule->txns[member] != numbers[i]) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool has_deadlock(const struct play *play, const int64_t *numbers, size_t count) {
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
-        for (size_t start = 0; event->kind == PLAY_DEADLOCK && event->count == count && start < count; start++) {
-            size_t k = 0;
-            while (k < count &&
-                   play->schedule->txns[play->cycles.items[event->first + (start + k) % count]] == numbers[k]) {
-                k++;
-            }
-            if (k == count) {
+        if (event->kind != PLAY_DEADLOCK || event->count != count) {
+            continue;
+        }
+        for (size_t start = 0; start < count; start++) {
+            if (is_cycle_from(play, event, start, numbers)) {
                 return true;
             }
         }
@@ -145,10 +172,13 @@ static bool parse_list(const char *fact, const char *head, struct fact_numbers *
     if (strncmp(fact, head, strlen(head)) != 0) {
         return false;
     }
+
     const char *at = fact + strlen(head);
-    for (char *end; at[0] == ' ' && at[1] == 'T' && at[2] >= '0' && at[2] <= '9'; at = end) {
+    while (strncmp(at, " T", 2) == 0 && at[2] >= '0' && at[2] <= '9') {
+        char *end;
         int64_t number = strtoll(at + 2, &end, 10);
         vector_push(numbers, number);
+        at = end;
     }
     return *at == '\0';
 }

@@ -20,11 +20,17 @@ struct lesson_reader {
 /* Returns the rest of the line if it begins with the key, or else NULL. */
 static const char *after_key(const char *line, const char *key) {
     size_t length = strlen(key);
-    return strncasecmp(line, key, length) == 0 ? line + length + strspn(line + length, " ") : NULL;
+    if (strncasecmp(line, key, length) != 0) {
+        return NULL;
+    }
+    return line + length + strspn(line + length, " ");
 }
 
 static void append(struct text *text, const char *gap, const char *words) {
-    text_add(text, "%s%s", text->length > 0 ? gap : "", words);
+    if (text->length > 0) {
+        text_add(text, "%s", gap);
+    }
+    text_add(text, "%s", words);
 }
 
 /* The first key makes the file a lesson. The paragraphs before it describe the situation. */
@@ -39,50 +45,96 @@ static void begin_section(struct lesson_reader *reader, struct text *target, con
     append(target, gap, words);
 }
 
+static bool has_key(const char *line, const char *key, const char **rest) {
+    *rest = after_key(line, key);
+    return *rest != NULL;
+}
+
+static void add_choice(struct lesson_reader *reader, const char *words) {
+    reader->choices++;
+    begin_section(reader, &reader->lesson->question, "\n", "");
+    text_add(&reader->lesson->question, "  (%u) %s", reader->choices, words);
+}
+
+/* Returns false if the line begins with no key. */
 static bool read_key(struct lesson_reader *reader, const char *line) {
     struct lesson *lesson = reader->lesson;
-    const char *rest, *answer = after_key(line, "answer:");
-    if ((rest = after_key(line, "algorithms:")) != NULL) {
+    const char *rest;
+    if (has_key(line, "algorithms:", &rest)) {
         begin_section(reader, &lesson->algorithms, " ", rest);
         spelling_lower(lesson->algorithms.bytes, lesson->algorithms.length);
         lesson->algorithms_line = reader->line;
-    } else if ((rest = after_key(line, "predict:")) != NULL) {
+    } else if (has_key(line, "predict:", &rest)) {
         begin_section(reader, &lesson->question, "\n\n", rest);
-    } else if ((rest = after_key(line, "goal:")) != NULL || (rest = after_key(line, "reached:")) != NULL ||
-               (rest = after_key(line, "live:")) != NULL) {
+    } else if (has_key(line, "goal:", &rest) || has_key(line, "reached:", &rest) || has_key(line, "live:", &rest)) {
         begin_section(reader, &reader->for_page, " ", rest);
-    } else if ((rest = after_key(line, "explanation:")) != NULL) {
+    } else if (has_key(line, "explanation:", &rest)) {
         begin_section(reader, &lesson->explanation, "\n\n", rest);
         reader->is_explaining = true;
-    } else if ((rest = answer != NULL ? answer : after_key(line, "choice:")) != NULL) {
-        begin_section(reader, &lesson->question, "\n", "");
-        text_add(&lesson->question, "  (%u) %s", ++reader->choices, rest);
-        if (answer != NULL) {
-            append(&lesson->explanation, "\n", "The answer is ");
-            text_add(&lesson->explanation, "(%u).", reader->choices);
-        }
+    } else if (has_key(line, "choice:", &rest)) {
+        add_choice(reader, rest);
+    } else if (has_key(line, "answer:", &rest)) {
+        add_choice(reader, rest);
+        append(&lesson->explanation, "\n", "The answer is ");
+        text_add(&lesson->explanation, "(%u).", reader->choices);
+    } else {
+        return false;
     }
-    return rest != NULL;
+    return true;
+}
+
+/* Returns the separator before this comment, and sets the one behind it. An indented comment, often a command, stays a
+ * line of its own. */
+static const char *advance_gap(struct lesson_reader *reader, const char *words, bool is_indented) {
+    const char *gap = reader->gap;
+    if (is_indented && strcmp(gap, " ") == 0) {
+        gap = "\n";
+    }
+
+    if (words[0] == '\0') {
+        reader->gap = "\n\n";
+    } else {
+        reader->gap = is_indented ? "\n" : " ";
+    }
+    return gap;
+}
+
+/* Returns false if the comment is no expectation. In the heading, "expect" without a colon is prose. */
+static bool read_expectation(struct lesson_reader *reader, const char *words) {
+    const char *expected = after_key(words, "expect ");
+    if (expected == NULL) {
+        return false;
+    }
+    if (reader->in_heading && strchr(expected, ':') == NULL) {
+        return false;
+    }
+
+    size_t above = reader->next > 0 ? reader->next - 1 : 0;
+    struct lesson_expectation expectation = {.line = reader->line, .schedule = above, .words = mem_string(expected)};
+    vector_push(&reader->lesson->expectations, expectation);
+    return true;
 }
 
 static void read_comment(struct lesson_reader *reader, char *comment) {
     struct lesson *lesson = reader->lesson;
-    bool is_indented = strspn(comment, " ") > 2; /* such a line, often a command, stays a line of its own */
-    const char *words = text_trim(comment), *expected = after_key(words, "expect ");
-    const char *gap = is_indented && reader->gap[0] == ' ' ? "\n" : reader->gap;
-    reader->gap = words[0] == '\0' ? "\n\n" : is_indented ? "\n" : " ";
-    if (expected != NULL && (!reader->in_heading || strchr(expected, ':') != NULL)) {
-        struct lesson_expectation expectation = {reader->line, reader->next > 0 ? reader->next - 1 : 0,
-                                                 mem_string(expected)};
-        vector_push(&lesson->expectations, expectation);
-    } else if (after_key(words, "ccsim checksum ") != NULL) {
-        return; /* the seal of a saved example */
-    } else if (words[0] == '\0') {
+    bool is_indented = strspn(comment, " ") > 2;
+    const char *words = text_trim(comment);
+    const char *gap = advance_gap(reader, words, is_indented);
+    if (read_expectation(reader, words)) {
+        return;
+    }
+    if (after_key(words, "ccsim checksum ") != NULL) {
+        return; /* a saved example has this line */
+    }
+
+    if (words[0] == '\0') {
         if (lesson->question.length > 0 && !reader->is_explaining) {
             reader->target = reader->is_lesson ? &lesson->question : &lesson->explanation;
         }
     } else if (!reader->in_heading) {
-        append(reader->next < lesson->book->count ? &lesson->remarks[reader->next] : &lesson->explanation, gap, words);
+        bool precedes_schedule = reader->next < lesson->book->count;
+        struct text *target = precedes_schedule ? &lesson->remarks[reader->next] : &lesson->explanation;
+        append(target, gap, words);
     } else if (reader->is_explaining || !read_key(reader, words)) {
         append(reader->target, gap, words);
     }
@@ -105,23 +157,37 @@ static bool is_among_steps(const struct lesson_reader *reader) {
     return schedule->step_count > 0 && reader->line < schedule->steps[schedule->step_count - 1].line;
 }
 
+static void read_line(struct lesson_reader *reader, char *line) {
+    if (line[0] != '#') {
+        bool is_leading_blank = line[0] == '\0' && reader->lesson->question.length == 0;
+        if (!is_leading_blank) {
+            reader->in_heading = false;
+        }
+        reader->gap = "\n\n";
+        return;
+    }
+
+    bool is_expectation = after_key(line + strspn(line, "# "), "expect ") != NULL;
+    if (is_expectation || !is_among_steps(reader)) {
+        read_comment(reader, line + strspn(line, "#"));
+    }
+}
+
 void lesson_read(struct lesson *lesson, const struct schedule_book *book) {
     *lesson = (struct lesson){.book = book, .remarks = mem_new(book->count, sizeof *lesson->remarks)};
     struct lesson_reader reader = {.lesson = lesson, .target = &lesson->question, .gap = " ", .in_heading = true};
-    char *copy = mem_string(book->texts[0]), *rest = copy, *line;
-    for (reader.line = 1; (line = strsep(&rest, "\n")) != NULL; reader.line++) {
+
+    char *copy = mem_string(book->texts[0]);
+    char *rest = copy;
+    for (reader.line = 1; rest != NULL; reader.line++) {
         while (reader.next < book->count && book->schedules[reader.next].line <= reader.line) {
             reader.next++;
         }
+        char *line = strsep(&rest, "\n");
         blank_controls(line);
-        line = text_trim(line);
-        if (line[0] != '#') {
-            reader.in_heading = reader.in_heading && line[0] == '\0' && lesson->question.length == 0;
-            reader.gap = "\n\n";
-        } else if (!is_among_steps(&reader) || after_key(line + strspn(line, "# "), "expect ") != NULL) {
-            read_comment(&reader, line + strspn(line, "#"));
-        }
+        read_line(&reader, text_trim(line));
     }
+
     text_free(&reader.for_page);
     mem_free(copy);
 }

@@ -34,15 +34,18 @@ static char *squeeze(char *words) {
 }
 
 static bool set_options(const struct cc_ops *algorithm, char *settings, void *options, struct text *error) {
-    enum option_assignment result = OPTION_ASSIGNED;
-    for (char *word; result == OPTION_ASSIGNED && (word = strsep(&settings, " ")) != NULL;) {
-        result = option_assign(algorithm->options, NULL, word, options, error);
+    while (settings != NULL) {
+        char *word = strsep(&settings, " ");
+        enum option_assignment result = option_assign(algorithm->options, NULL, word, options, error);
         if (result == OPTION_NO_VALUE || result == OPTION_UNKNOWN_KEY) {
             text_add(error, "`%s' sets no option of %s. Write KEY=VALUE without blanks", strsep(&word, "="),
                      algorithm->name);
         }
+        if (result != OPTION_ASSIGNED) {
+            return false;
+        }
     }
-    return result == OPTION_ASSIGNED;
+    return true;
 }
 
 static size_t common_length(const char *a, const char *b) {
@@ -55,11 +58,15 @@ static size_t common_length(const char *a, const char *b) {
 
 /* Adds the true fact that begins most like the wrong one, if they share their first word. */
 static void add_nearest(const struct text *facts, const char *wrong, struct text *out) {
-    const char *nearest = NULL;
-    size_t longest = strcspn(wrong, " ");
     /* A fact about another anomaly would be no useful suggestion. */
     bool is_finding = strncmp(wrong, "no", 2) == 0 || strncmp(wrong, "found", 5) == 0;
-    for (const char *line = text_string(facts); *line != '\0' && !is_finding; line = strchr(line, '\n') + 1) {
+    if (is_finding) {
+        return;
+    }
+
+    const char *nearest = NULL;
+    size_t longest = strcspn(wrong, " ");
+    for (const char *line = text_string(facts); *line != '\0'; line = strchr(line, '\n') + 1) {
         if (common_length(line, wrong) > longest) {
             longest = common_length(line, wrong);
             nearest = line;
@@ -73,8 +80,9 @@ static void add_nearest(const struct text *facts, const char *wrong, struct text
 static void check_facts(struct checker *checker, const struct play *play, char *list) {
     SCOPED_TEXT(facts);
     facts_add(play, &facts);
-    for (char *fact; (fact = strsep(&list, ";")) != NULL;) {
-        fact = squeeze(fact);
+
+    while (list != NULL) {
+        const char *fact = squeeze(strsep(&list, ";"));
         if (facts_have(play, &facts, fact)) {
             checker->score.held++;
         } else if (fact[0] != '\0') {
@@ -93,6 +101,7 @@ static void check_line(struct checker *checker, const struct schedule *schedule,
     char *name = strsep(&settings, " ");
     spelling_lower(name, strlen(name));
     const struct cc_ops *algorithm = cc_find(name);
+
     if (words == NULL || text_trim(words)[0] == '\0') {
         text_add(error, "write it as `# expect ALGORITHM: FACT; FACT'");
         return;
@@ -101,13 +110,15 @@ static void check_line(struct checker *checker, const struct schedule *schedule,
         text_add(error, "there is no algorithm `%s'. `ccsim list algorithms' prints the names", name);
         return;
     }
+
     void *options = options_new(algorithm->options, NULL);
     if (set_options(algorithm, settings, options, error)) {
         *error = play_refusal_of(schedule, algorithm, options).sentence;
     }
     if (error->length == 0) {
         struct play play;
-        play_record(&play, schedule, algorithm, options, strstr(words, "after") != NULL ? PLAY_RECORD_MOMENTS : 0);
+        bool may_ask_for_locks = strstr(words, "after") != NULL; /* as in "after 4: x: T1 S" */
+        play_record(&play, schedule, algorithm, options, may_ask_for_locks ? PLAY_RECORD_MOMENTS : 0);
         check_facts(checker, &play, words);
         play_free(&play);
     }

@@ -46,6 +46,8 @@ void play_add_granule(const struct play *play, const struct play_lock *lock, str
 void play_add_locks(const struct play *play, const struct play_moment *moment, struct text *out);
 /* Adds the lock table after an event, or nothing if it is empty. */
 void play_add_locks_after(const struct play *play, int32_t event, struct text *out);
+/* Like play_add_locks_after, but with `separator` between the resources. */
+void play_join_locks_after(const struct play *play, int32_t event, const char *separator, struct text *out);
 /* Adds the name of what is locked, such as "x", "gap before y" or "table". */
 void play_add_resource(const struct play *play, const struct play_lock *lock, struct text *out);
 
@@ -72,6 +74,8 @@ bool play_add_wounds(const struct play_event *event, struct text *out);
 void play_add_sentence(const struct play *play, const struct play_event *event, struct text *out);
 /* Adds a sentence for each print that follows the event. `before` precedes each, and `after` follows it. */
 void play_add_prints(const struct play *play, size_t event, const char *before, const char *after, struct text *out);
+/* Whether a committed transaction read a value that was never committed (G1a or G1b). */
+bool play_read_uncommitted_value(const struct play *play);
 /* Adds the verdict in whole sentences. */
 void play_add_conclusion(const struct play *play, struct text *out);
 
@@ -86,8 +90,8 @@ void play_display_add_table(const struct play *play, size_t width, struct text *
 
 /* Adds the event's sentence. The waits, the locks and the versions follow if the event changed them. */
 void play_story_event(const struct play *play, int32_t index, bool sql, size_t width, struct text *out);
-/* Adds the waits after an event to an empty text: "T1 for T2, T3 | T3 for T4". */
-void play_add_waits_after(const struct play *play, int32_t event, struct text *out);
+/* Adds the waits after an event. Each waiter has an entry such as "T1 for T2, T3". */
+void play_join_waits_after(const struct play *play, int32_t event, const char *separator, struct text *out);
 void play_story_end(const struct play *play, size_t width, struct text *out);
 
 #endif

@@ -37,6 +37,7 @@ bool play_columns_fit(struct play_column *columns, size_t count, size_t width) {
     if (row_width(columns, count, NARROWEST) > width) {
         return false;
     }
+
     size_t cap = width;
     while (row_width(columns, count, cap) > width) {
         cap--;
@@ -50,16 +51,23 @@ bool play_columns_fit(struct play_column *columns, size_t count, size_t width) {
 /* Adds the next line of each cell and advances `rests`. Returns whether any cell has more lines. */
 static bool add_line(const struct play_column *columns, const char **rests, size_t count, struct text *out) {
     bool more = false;
-    size_t start = out->length;
+    size_t start = out->length; /* the offset in `out` at which the next cell begins */
     for (size_t i = 0; i < count; i++) {
         size_t length = strcspn(rests[i], "\n");
         if (length > 0) {
-            text_add(out, "%*s%.*s", (int)(start - out->length), "", (int)length, rests[i]);
-            start = start + length - encoding_width(rests[i], length);
+            int padding = (int)(start - out->length);
+            text_add(out, "%*s%.*s", padding, "", (int)length, rests[i]);
+            start += length - encoding_width(rests[i], length); /* a character can have more bytes than columns */
         }
-        rests[i] += length + (rests[i][length] == '\n');
-        more = more || *rests[i] != '\0';
         start += columns[i].width + GUTTER;
+
+        rests[i] += length;
+        if (*rests[i] == '\n') {
+            rests[i]++;
+        }
+        if (*rests[i] != '\0') {
+            more = true;
+        }
     }
     text_add(out, "\n");
     return more;
@@ -72,9 +80,11 @@ void play_columns_add_row(const struct play_column *columns, const struct text *
         terminal_add_wrapped(&wrapped[i], text_string(&cells[i]), HANG, columns[i].width);
         rests[i] = text_string(&wrapped[i]);
     }
+
     for (bool more = true; more;) {
         more = add_line(columns, rests, count, out);
     }
+
     for (size_t i = 0; i < count; i++) {
         text_free(&wrapped[i]);
     }
@@ -98,6 +108,7 @@ void play_columns_add_grid(const struct text *cells, size_t rows, size_t count, 
     for (size_t i = 0; i < rows * count; i++) {
         play_column_measure(&columns[i % count], text_string(&cells[i]));
     }
+
     size_t width = terminal_width(stdout);
     bool fits = play_columns_fit(columns, count, width);
     for (size_t row = 0; row < rows; row++) {

@@ -11,12 +11,17 @@ static void add_ending(const struct play *play, uint32_t txn, struct text *out) 
     const struct play_end *end = NULL;
     uint32_t reason = REASON_NONE;
     for (size_t i = 0; i < play->ends.count; i++) {
-        end = play->ends.items[i].txn == txn ? &play->ends.items[i] : end;
+        if (play->ends.items[i].txn == txn) {
+            end = &play->ends.items[i];
+        }
     }
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
-        reason = event->txn == txn && event->outcome == PLAY_ABORT ? event->reason : reason;
+        if (event->txn == txn && event->outcome == PLAY_ABORT) {
+            reason = event->reason;
+        }
     }
+
     text_add(out, "%s", end != NULL ? play_end_names[end->kind] : "unfinished");
     if (end != NULL && end->kind == PLAY_ABORTED) {
         text_add(out, " (%s)", reason_texts[reason].name);
@@ -26,11 +31,15 @@ static void add_ending(const struct play *play, uint32_t txn, struct text *out) 
 static void add_waits(const struct play *play, struct text *out) {
     size_t waits = 0;
     for (size_t i = 0; i < play->step_count; i++) {
-        waits += play->steps[i].waited;
+        if (play->steps[i].waited) {
+            waits++;
+        }
     }
     for (size_t i = 0; i < play->events.count; i++) { /* a step that wounds all its blockers is not shown as waiting */
         const struct play_event *event = &play->events.items[i];
-        waits -= !event->undone && event->wounds.count > 0 && event->waits_for.count == 0;
+        if (!event->undone && event->wounds.count > 0 && event->waits_for.count == 0) {
+            waits--;
+        }
     }
     text_add(out, "%zu", waits);
 }
@@ -44,6 +53,7 @@ static void add_chances(const struct play *plays, size_t count, struct text *out
                 text_add(&line, "%s%s", line.length > 0 ? ", " : "", plays[i].algorithm->name);
             }
         }
+
         if (line.length > 0) {
             SCOPED_TEXT(sentence);
             text_add(&sentence, "depends on:      %s, under %s (see above)\n", play_chance_titles[chance],
@@ -55,25 +65,32 @@ static void add_chances(const struct play *plays, size_t count, struct text *out
 
 void play_comparison(const struct play *plays, size_t count, struct text *out) {
     const struct schedule *schedule = plays[0].schedule;
-    size_t columns = schedule->txn_count + 4, cell_count = columns * (count + 1);
+    size_t waits_column = 1 + schedule->txn_count;
+    size_t final_column = waits_column + 1;
+    size_t serial_column = final_column + 1;
+    size_t columns = serial_column + 1;
+    size_t cell_count = columns * (count + 1);
     struct text *cells = mem_new(cell_count, sizeof *cells);
+
     text_add(&cells[0], "algorithm");
     for (size_t i = 0; i < schedule->txn_count; i++) {
         text_add(&cells[1 + i], "T%" PRId64, schedule->txns[i]);
     }
-    text_add(&cells[columns - 3], "waits");
-    text_add(&cells[columns - 2], "final state");
-    text_add(&cells[columns - 1], "serializable");
+    text_add(&cells[waits_column], "waits");
+    text_add(&cells[final_column], "final state");
+    text_add(&cells[serial_column], "serializable");
+
     for (size_t i = 0; i < count; i++) {
         struct text *row = &cells[(i + 1) * columns];
         text_add(&row[0], "%s", plays[i].algorithm->name);
         for (uint32_t k = 0; k < schedule->txn_count; k++) {
             add_ending(&plays[i], k, &row[1 + k]);
         }
-        add_waits(&plays[i], &row[columns - 3]);
-        play_add_final(&plays[i], &row[columns - 2]);
-        play_add_serial(&plays[i], &row[columns - 1]);
+        add_waits(&plays[i], &row[waits_column]);
+        play_add_final(&plays[i], &row[final_column]);
+        play_add_serial(&plays[i], &row[serial_column]);
     }
+
     play_columns_add_grid(cells, count + 1, columns, out);
     add_chances(plays, count, out);
     for (size_t i = 0; i < cell_count; i++) {

@@ -31,20 +31,23 @@ static json_t *json_rows(const struct play *play, const struct play_row *rows, s
 }
 
 static json_t *json_lock(const struct play *play, const struct play_lock *lock) {
-    json_t *object = json_object(), *row = json_null();
-    if (lock->level > 0) {
+    json_t *object = json_object();
+    json_t *row = json_null();
+    if (lock->level != PLAY_ON_ROW) {
         SCOPED_TEXT(granule);
         play_add_granule(play, lock, &granule);
         json_object_set_new(object, "granule", json_string(text_string(&granule)));
     } else if (lock->row != PLAY_NONE) {
         row = json_string(play->schedule->rows[lock->row].name);
     }
-    if (lock->table > 0 && lock->level < 3) {
+
+    if (lock->table > 0 && lock->level != PLAY_ON_DATABASE) {
         json_object_set_new(object, "table", json_string(play->schedule->tables[lock->table]));
     }
     if (play->has_sites) {
         json_object_set_new(object, "site", json_string(play->schedule->sites[lock->site]));
     }
+
     json_object_set_new(object, "row", row);
     json_object_set_new(object, "gap", json_boolean(lock->gap));
     json_object_set_new(object, "transaction", number_of(play, lock->txn));
@@ -68,6 +71,7 @@ static json_t *json_step(const struct play *play, uint32_t index, bool locks) {
     play_add_op(play, index, &op);
     json_object_set_new(object, "op", json_string(text_string(&op)));
     json_object_set_new(object, "outcome", json_string(play_outcome_names[step->outcome]));
+
     if (step->waited) {
         json_t *list = json_array();
         for (size_t i = 0; i < step->waits_for.count; i++) {
@@ -83,6 +87,7 @@ static json_t *json_step(const struct play *play, uint32_t index, bool locks) {
     if (step->ran_after != PLAY_NONE) {
         json_object_set_new(object, "ran_after", json_integer((json_int_t)step->ran_after));
     }
+
     if (step->reason != REASON_NONE) {
         json_object_set_new(object, "reason", reason_name(step->reason));
     }
@@ -137,9 +142,11 @@ static json_t *json_printed(const struct play *play) {
         struct fraction value = play->printed.items[i].value;
         json_t *pair = json_array();
         json_array_append_new(pair, json_integer(play->printed.items[i].written->txn));
-        json_array_append_new(pair, value.denominator == 1
-                                        ? json_integer(value.numerator)
-                                        : json_real((double)value.numerator / (double)value.denominator));
+        if (value.denominator == 1) {
+            json_array_append_new(pair, json_integer(value.numerator));
+        } else {
+            json_array_append_new(pair, json_real((double)value.numerator / (double)value.denominator));
+        }
         json_array_append_new(list, pair);
     }
     return list;
@@ -182,15 +189,19 @@ static json_t *json_verdict(const struct play *play) {
     if (!play->judged) {
         return json_null();
     }
-    json_t *object = json_object(), *order = json_array();
+
+    json_t *object = json_object();
+    json_t *order = json_array();
     for (enum judge_property p = 0; p < JUDGE_PROPERTIES; p++) {
         json_object_set_new(object, judge_property_keys[p], play_json_answer(verdict_answer(verdict, p)));
     }
+
     enum judge_answer serializable = verdict_answer(verdict, JUDGE_CONFLICT_SERIALIZABLE);
-    if (serializable == JUDGE_YES && (verdict->anomalies[ANOMALY_G1A].found || verdict->anomalies[ANOMALY_G1B].found)) {
+    if (serializable == JUDGE_YES && play_read_uncommitted_value(play)) {
         serializable = JUDGE_NO; /* the conflict graph does not show reads of values that were never committed */
     }
     json_object_set_new(object, "serializable", play_json_answer(serializable));
+
     for (size_t i = 0; i < verdict->order_count; i++) {
         json_array_append_new(order, json_integer(verdict->order[i]));
     }
@@ -258,6 +269,7 @@ static void set_outcome(const struct play *play, const struct play_event *event,
     if (event->reason != REASON_NONE) {
         json_object_set_new(object, "reason", reason_name(event->reason));
     }
+
     if (event->outcome == PLAY_ABORT) {
         json_object_set_new(object, "ends", json_string(play_end_names[PLAY_ABORTED]));
     } else if (event->outcome == PLAY_OK && play_step_commits(play, event->step)) {
@@ -265,6 +277,7 @@ static void set_outcome(const struct play *play, const struct play_event *event,
     } else if (event->outcome == PLAY_OK && play_step_kind(play, event->step) == SCHEDULE_ROLLBACK) {
         json_object_set_new(object, "ends", json_string(play_end_names[PLAY_ROLLBACK]));
     }
+
     if (play_event_writes(play, event)) {
         json_object_set_new(object, "wrote", json_rows(play, event->rows.items, event->rows.count));
     }
@@ -276,12 +289,14 @@ static json_t *json_event(const struct play *play, const struct play_event *even
         [PLAY_RESUMED] = "resumed", [PLAY_LATE] = "late",   [PLAY_LATE_WAITS] = "late_waits",
         [PLAY_KILLED] = "killed",   [PLAY_BACK] = "back",   [PLAY_DEADLOCK] = "deadlock",
         [PLAY_TIMER] = "timer"};
+
     json_t *object = json_object();
     json_object_set_new(object, "kind", json_string(kinds[event->kind]));
     json_object_set_new(object, "during", json_integer(event->during));
     if (event->step != PLAY_NONE) {
         json_object_set_new(object, "step", json_integer(event->step));
     }
+
     if (event->txn != PLAY_NONE) {
         json_object_set_new(object, "transaction", number_of(play, event->txn));
         if (event->kind != PLAY_BACK) {
@@ -290,6 +305,7 @@ static json_t *json_event(const struct play *play, const struct play_event *even
         play_add_result(play, event, words);
         move_text(object, "result", words);
     }
+
     if (event->kind == PLAY_DEADLOCK) {
         json_t *cycle = json_array();
         for (uint32_t i = 0; i < event->count; i++) {
@@ -297,6 +313,7 @@ static json_t *json_event(const struct play *play, const struct play_event *even
         }
         json_object_set_new(object, "cycle", cycle);
     }
+
     play_add_sentence(play, event, words);
     move_text(object, "sentence", words);
     return object;
@@ -318,6 +335,7 @@ static json_t *json_span(const struct play *play, enum play_topic topic, const s
         json_object_set_new(object, "writer", version->txn == PLAY_NONE ? json_null() : number_of(play, version->txn));
         json_object_set_new(object, "state", json_string(play_version_state_names[version->state]));
     }
+
     json_object_set_new(object, "from", json_integer(span->from));
     json_object_set_new(object, "until", json_integer(span->until));
     return object;
@@ -341,7 +359,8 @@ static json_t *json_conflicts(const struct play *play) {
     json_t *list = json_array();
     for (size_t i = 0; i < play->conflicts.count; i++) {
         const struct judge_conflict *conflict = &play->conflicts.items[i];
-        json_t *object = json_object(), *ops = json_array();
+        json_t *object = json_object();
+        json_t *ops = json_array();
         json_object_set_new(object, "from", json_integer(conflict->from));
         json_object_set_new(object, "to", json_integer(conflict->to));
         json_object_set_new(object, "kind", json_string(conflict->kind));
@@ -380,6 +399,7 @@ static void set_story(const struct play *play, json_t *object) {
         set_display(play, i, event, &words);
         json_array_append_new(events, event);
     }
+
     json_object_set_new(object, "program", json_program(play, &words));
     json_object_set_new(object, "events", events);
     json_object_set_new(object, "states", json_states(play, &words));
@@ -391,12 +411,14 @@ static void set_story(const struct play *play, json_t *object) {
 /* ---- The whole play ---- */
 
 json_t *play_json(const struct play *play, bool locks) {
-    json_t *object = json_object(), *steps = json_array();
+    json_t *object = json_object();
+    json_t *steps = json_array();
     json_object_set_new(object, "algorithm", json_string(play->algorithm->name));
     for (uint32_t i = 0; i < play->written_count; i++) {
         json_array_append_new(steps, json_step(play, i, locks));
     }
     json_object_set_new(object, "steps", steps);
+
     json_object_set_new(object, "product", play->product != NULL ? json_string(play->product) : json_null());
     json_object_set_new(object, "level",
                         play->algorithm->product != NULL ? json_string(level_sql_names[play->level]) : json_null());
@@ -408,6 +430,7 @@ json_t *play_json(const struct play *play, bool locks) {
     json_object_set_new(object, "verdict", json_verdict(play));
     json_object_set_new(object, "caveats", json_caveats(play));
     json_object_set_new(object, "depends_on", json_chances(play));
+
     if (play->has_sites) {
         json_object_set_new(object, "sites", json_sites(play->schedule));
     }
@@ -424,6 +447,7 @@ void play_json_add_sql(const struct play *play, json_t *object) {
     SCOPED_TEXT(sql);
     play_sql_add_setup(play, &sql);
     json_object_set_new(object, "sql_setup", json_string(text_string(&sql)));
+
     for (uint32_t i = 0; i < play->written_count; i++) {
         json_t *step = json_array_get(json_object_get(object, "steps"), i);
         const struct engine_error *error = play_sql_error(play, i, play->steps[i].reason);
@@ -438,8 +462,12 @@ void play_json_add_sql(const struct play *play, json_t *object) {
             json_object_set_new(step, "error_text", json_string(error->text));
         }
     }
+
+    if (!play->has_story) {
+        return;
+    }
     text_clear(&sql);
-    for (uint32_t i = 0; i < play->step_count && play->has_story; i++) {
+    for (uint32_t i = 0; i < play->step_count; i++) {
         play_sql_add_step(play, i, &sql);
         move_text(json_array_get(json_object_get(object, "program"), i), "sql", &sql);
     }

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/core/base/text/encoding.h"
 #include "sim/core/cc/cc.h"
 
 struct play_sql_writer {
@@ -21,43 +22,80 @@ struct play_sql_writer {
 static struct play_sql_writer writer_of(const struct play *play, struct text *out) {
     enum sql_dialect dialect =
         play->algorithm->engine != NULL ? product_dialect(play->algorithm, play->options) : SQL_POSTGRES;
-    const char *quotes = sql_is_innodb(dialect) ? "``" : dialect == SQL_SQLSERVER ? "[]" : "\"\"";
-    return (struct play_sql_writer){play, play->algorithm, dialect, quotes, play->schedule, .out = out};
+    const char *quotes = "\"\"";
+    if (sql_is_innodb(dialect)) {
+        quotes = "``";
+    } else if (dialect == SQL_SQLSERVER) {
+        quotes = "[]";
+    }
+
+    return (struct play_sql_writer){.play = play,
+                                    .algorithm = play->algorithm,
+                                    .dialect = dialect,
+                                    .quotes = quotes,
+                                    .schedule = play->schedule,
+                                    .out = out};
 }
 
 static bool has_option(const struct play *play, const char *name, const char *value) {
     const struct option_table *table = play->algorithm->options;
-    return play->algorithm->engine != NULL && table != NULL && option_find(table, name) != NULL &&
-           option_is(table, play->options, name, value);
+    if (play->algorithm->engine == NULL || table == NULL) {
+        return false;
+    }
+    return option_find(table, name) != NULL && option_is(table, play->options, name, value);
 }
 
-/* Whether the latest change of the step's rows by another transaction is a delete. With a predicate, all rows count. */
+/* Whether the step names one of the event's rows. With a predicate, all rows count. */
+static bool shares_row(const struct schedule *schedule, const struct schedule_step *step,
+                       const struct play_event *event) {
+    if (step->row_count == 0) {
+        return event->rows.count > 0;
+    }
+
+    for (size_t i = 0; i < event->rows.count; i++) {
+        for (uint32_t k = 0; k < step->row_count; k++) {
+            if (schedule->row_list[step->first_row + k] == event->rows.items[i].row) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool updates_or_deletes(const struct schedule_step *step) {
+    return step->kind == SCHEDULE_WRITE || step->kind == SCHEDULE_DELETE;
+}
+
+/* Whether the latest change of the step's rows by another transaction is a delete. */
 static bool meets_deletion(const struct play *play, uint32_t index) {
     const struct schedule *schedule = play->schedule;
+    if (index >= schedule->step_count || !updates_or_deletes(&schedule->steps[index])) {
+        return false;
+    }
+
     const struct schedule_step *step = &schedule->steps[index];
     bool is_deleted = false;
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
-        if (event->step == index && event->reason != REASON_NONE) {
+        bool step_fails_here = event->step == index && event->reason != REASON_NONE;
+        if (step_fails_here) {
             break;
         }
-        const struct schedule_step *other = event->step < schedule->step_count ? &schedule->steps[event->step] : step;
-        bool changes = other->txn != step->txn && (other->kind == SCHEDULE_WRITE || other->kind == SCHEDULE_DELETE);
-        for (size_t k = 0; changes && k < event->rows.count; k++) {
-            bool is_met = step->row_count == 0;
-            for (uint32_t n = 0; n < step->row_count; n++) {
-                is_met |= schedule->row_list[step->first_row + n] == event->rows.items[k].row;
-            }
-            is_deleted = is_met ? other->kind == SCHEDULE_DELETE : is_deleted;
+        if (event->step >= schedule->step_count) {
+            continue;
+        }
+
+        const struct schedule_step *other = &schedule->steps[event->step];
+        if (other->txn != step->txn && updates_or_deletes(other) && shares_row(schedule, step, event)) {
+            is_deleted = other->kind == SCHEDULE_DELETE;
         }
     }
-    return is_deleted && (step->kind == SCHEDULE_WRITE || step->kind == SCHEDULE_DELETE);
+    return is_deleted;
 }
 
 const struct engine_error *play_sql_error(const struct play *play, uint32_t index, unsigned reason) {
     enum sql_dialect dialect = product_dialect(play->algorithm, play->options);
-    if (reason == REASON_WRITE_CONFLICT && dialect == SQL_POSTGRES && index < play->schedule->step_count &&
-        meets_deletion(play, index)) {
+    if (reason == REASON_WRITE_CONFLICT && dialect == SQL_POSTGRES && meets_deletion(play, index)) {
         return &dialect_postgres_deleted;
     }
     return dialect_error(dialect, (enum reason)reason);
@@ -70,28 +108,38 @@ enum { NAME_BYTES = 24 }; /* with a number after it, such a name is short enough
 /* Whether the server may take the name for another one, although it is quoted. Servers cut long names. Some ignore the
  * case, and some also ignore accents. */
 static bool is_ambiguous(const struct play_sql_writer *writer, const char *const *names, size_t index) {
-    bool folds = writer->dialect != SQL_POSTGRES && writer->dialect != SQL_ORACLE;
-    bool found = strlen(names[index]) > (writer->dialect == SQL_SQLSERVER ? 32 : 63);
-    for (const char *at = names[index]; folds && *at != '\0'; at++) {
-        found |= (unsigned char)*at >= 0x80;
+    size_t length_max = writer->dialect == SQL_SQLSERVER ? 32 : 63;
+    if (strlen(names[index]) > length_max) {
+        return true;
     }
-    for (size_t i = 0; folds && !found && i < index; i++) {
-        found = names[i] != NULL && strcasecmp(names[i], names[index]) == 0;
+    bool compares_exactly = writer->dialect == SQL_POSTGRES || writer->dialect == SQL_ORACLE;
+    if (compares_exactly) {
+        return false;
     }
-    return found;
+
+    for (const char *at = names[index]; *at != '\0'; at++) {
+        bool is_ascii = (unsigned char)*at < 0x80;
+        if (!is_ascii) {
+            return true;
+        }
+    }
+    for (size_t i = 0; i < index; i++) {
+        if (names[i] != NULL && strcasecmp(names[i], names[index]) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Adds names[index] in quotes. An ambiguous name gets its number. */
 static void add_name(const struct play_sql_writer *writer, const char *before, const char *const *names, size_t index) {
-    const char *quotes = writer->quotes, *name = names[index];
+    const char *quotes = writer->quotes;
+    const char *name = names[index];
     if (!is_ambiguous(writer, names, index)) {
         text_add(writer->out, "%s%c%s%c", before, quotes[0], name, quotes[1]);
         return;
     }
-    size_t length = strnlen(name, NAME_BYTES);
-    while (((unsigned char)name[length] & 0xc0) == 0x80) {
-        length--;
-    }
+    size_t length = encoding_prefix_length(name, strlen(name), NAME_BYTES);
     text_add(writer->out, "%s%c%.*s %zu%c", before, quotes[0], (int)length, name, index + 1, quotes[1]);
 }
 
@@ -102,6 +150,7 @@ static void add_table(const struct play_sql_writer *writer, const char *before, 
         add_name(writer, before, writer->schedule->tables, table);
         return;
     }
+
     for (size_t i = 1; i < writer->schedule->table_count; i++) {
         if (strcasecmp(writer->schedule->tables[i], "t") == 0) {
             text_add(writer->out, "%s%ct 0%c", before, quotes[0], quotes[1]);
@@ -118,10 +167,14 @@ static bool searches_index(const struct play_sql_writer *writer) {
 /* InnoDB locks what it scans, and its optimizer may scan all of a small table. So the SQL names the model's index. */
 static bool needs_index_hint(const struct play_sql_writer *writer) {
     const struct schedule_step *step = writer->step;
-    if (!sql_is_innodb(writer->dialect) || step->predicate == SCHEDULE_NONE) {
-        return sql_is_innodb(writer->dialect) &&
-               (step->row_count > 1 || (step->conditional && writer->schedule->has_value_index));
+    if (!sql_is_innodb(writer->dialect)) {
+        return false;
     }
+    if (step->predicate == SCHEDULE_NONE) {
+        bool tests_indexed_value = step->conditional && writer->schedule->has_value_index;
+        return step->row_count > 1 || tests_indexed_value;
+    }
+
     const struct schedule_predicate *predicate = &writer->schedule->predicates[step->predicate];
     return writer->schedule->has_value_index || predicate->first != SCHEDULE_ALL_ROWS.first ||
            predicate->last != SCHEDULE_ALL_ROWS.last;
@@ -145,14 +198,17 @@ static void add_target(const struct play_sql_writer *writer, const char *before)
 
 /* Whether an id or a value can be negative. The remainder of such a number is negative in SQL, but not in a schedule. */
 static bool has_negatives(const struct schedule *schedule) {
-    bool found = false;
-    for (size_t i = 0; i < schedule->row_count && !found; i++) {
-        found = schedule->rows[i].id < 0 || schedule->rows[i].value < 0;
+    for (size_t i = 0; i < schedule->row_count; i++) {
+        if (schedule->rows[i].id < 0 || schedule->rows[i].value < 0) {
+            return true;
+        }
     }
-    for (size_t i = 0; i < schedule->step_count && !found; i++) {
-        found = schedule->steps[i].value.constant < 0;
+    for (size_t i = 0; i < schedule->step_count; i++) {
+        if (schedule->steps[i].value.constant < 0) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 static void add_remainder(const struct play_sql_writer *writer, const char *column, int64_t modulus) {
@@ -173,6 +229,7 @@ static void add_test(const struct play_sql_writer *writer, const char **joint, s
     if (test.operator== CONDITION_TRUE) {
         return;
     }
+
     if (test.modulus == 0) {
         text_add(writer->out, " %s %s", *joint, column);
     } else {
@@ -183,18 +240,27 @@ static void add_test(const struct play_sql_writer *writer, const char **joint, s
     *joint = "AND";
 }
 
-/* Adds a bound of the predicate's range, unless one of its two tests excludes the id beyond the bound. */
-static void add_bound(const struct play_sql_writer *writer, const char **joint,
-                      const struct schedule_predicate *predicate, bool upper) {
+/* Whether one of the predicate's two tests is a bound on the id that excludes `id`. */
+static bool tests_exclude(const struct schedule_predicate *predicate, int64_t id) {
     const struct condition *tests[] = {&predicate->condition, &predicate->also};
-    int64_t bound = upper ? predicate->last : predicate->first;
-    bool needed = bound != (upper ? SCHEDULE_ALL_ROWS.last : SCHEDULE_ALL_ROWS.first);
-    for (size_t i = 0; i < 2 && needed; i++) {
-        needed = schedule_is_filter(tests[i]) || condition_holds(tests[i], upper ? bound + 1 : bound - 1, 0);
+    for (size_t i = 0; i < 2; i++) {
+        if (!schedule_is_filter(tests[i]) && !condition_holds(tests[i], id, 0)) {
+            return true;
+        }
     }
-    if (needed) {
-        add_test(writer, joint,
-                 (struct condition){.operator= upper ? CONDITION_LE : CONDITION_GE, .of_id = true, .constant = bound});
+    return false;
+}
+
+/* Adds the bounds of the predicate's range that its two tests do not state. */
+static void add_bounds(const struct play_sql_writer *writer, const char **joint,
+                       const struct schedule_predicate *predicate) {
+    if (predicate->first != SCHEDULE_ALL_ROWS.first && !tests_exclude(predicate, predicate->first - 1)) {
+        struct condition lower = {.operator= CONDITION_GE, .of_id = true, .constant = predicate->first};
+        add_test(writer, joint, lower);
+    }
+    if (predicate->last != SCHEDULE_ALL_ROWS.last && !tests_exclude(predicate, predicate->last + 1)) {
+        struct condition upper = {.operator= CONDITION_LE, .of_id = true, .constant = predicate->last};
+        add_test(writer, joint, upper);
     }
 }
 
@@ -204,13 +270,12 @@ static int64_t id_at(const struct play_sql_writer *writer, uint32_t position) {
 
 static void add_where(const struct play_sql_writer *writer) {
     const struct schedule_step *step = writer->step;
-    const char *joint = step->predicate != SCHEDULE_NONE ? "WHERE" : "AND";
+    const char *joint = step->predicate != SCHEDULE_NONE ? "WHERE" : "AND"; /* the word before the next test */
     if (step->predicate != SCHEDULE_NONE) {
         const struct schedule_predicate *predicate = &writer->schedule->predicates[step->predicate];
         add_test(writer, &joint, predicate->condition);
         add_test(writer, &joint, predicate->also);
-        add_bound(writer, &joint, predicate, false);
-        add_bound(writer, &joint, predicate, true);
+        add_bounds(writer, &joint, predicate);
     } else if (step->row_count == 1) {
         text_add(writer->out, " WHERE id = %" PRId64, id_at(writer, 0));
     } else {
@@ -219,6 +284,7 @@ static void add_where(const struct play_sql_writer *writer) {
         }
         text_add(writer->out, ")");
     }
+
     if (step->conditional) {
         add_test(writer, &joint, (struct condition){.operator= CONDITION_EQ, .constant = step->expected});
     }
@@ -226,10 +292,13 @@ static void add_where(const struct play_sql_writer *writer) {
 
 /* MySQL reads the table that a statement changes only through a derived table. */
 static void add_subquery(const struct play_sql_writer *writer, const struct schedule_row *source) {
-    bool derived = writer->dialect == SQL_MYSQL && source->table == writer->step->table;
-    text_add(writer->out, "COALESCE((%s", derived ? "SELECT v FROM (" : "");
-    add_table(writer, "SELECT v FROM ", source->table);
-    text_add(writer->out, " WHERE id = %" PRId64 "%s), 0)", source->id, derived ? ") AS s" : "");
+    if (writer->dialect == SQL_MYSQL && source->table == writer->step->table) {
+        add_table(writer, "COALESCE((SELECT v FROM (SELECT v FROM ", source->table);
+        text_add(writer->out, " WHERE id = %" PRId64 ") AS s), 0)", source->id);
+    } else {
+        add_table(writer, "COALESCE((SELECT v FROM ", source->table);
+        text_add(writer->out, " WHERE id = %" PRId64 "), 0)", source->id);
+    }
 }
 
 /* A value that the application computes is a constant, or a parameter if the step never ran. */
@@ -248,6 +317,7 @@ static void add_value(const struct play_sql_writer *writer) {
     case SCHEDULE_ADD: text_add(writer->out, "v"); break;
     case SCHEDULE_INSIDE: add_subquery(writer, &writer->schedule->rows[value->row]); break;
     }
+
     if (value->constant != 0) {
         text_add(writer->out, " %c %jd", value->constant < 0 ? '-' : '+', imaxabs(value->constant));
     }
@@ -265,6 +335,7 @@ static void add_hints(const struct play_sql_writer *writer) {
                  {step->holds_range, "HOLDLOCK"},
                  {step->skip, "READPAST"},
                  {step->nowait, "NOWAIT"}};
+
     bool any = false;
     for (size_t i = 0; i < sizeof hints / sizeof hints[0]; i++) {
         if (hints[i].applies) {
@@ -272,7 +343,9 @@ static void add_hints(const struct play_sql_writer *writer) {
             any = true;
         }
     }
-    text_add(writer->out, "%s", any ? ")" : "");
+    if (any) {
+        text_add(writer->out, ")");
+    }
 }
 
 static void add_locking_clause(const struct play_sql_writer *writer) {
@@ -285,7 +358,13 @@ static void add_locking_clause(const struct play_sql_writer *writer) {
     } else {
         text_add(writer->out, weak ? " FOR KEY SHARE" : " FOR SHARE");
     }
-    text_add(writer->out, "%s%s", step->nowait ? " NOWAIT" : "", step->skip ? " SKIP LOCKED" : "");
+
+    if (step->nowait) {
+        text_add(writer->out, " NOWAIT");
+    }
+    if (step->skip) {
+        text_add(writer->out, " SKIP LOCKED");
+    }
 }
 
 static void add_limit(const struct play_sql_writer *writer, bool locks) {
@@ -306,6 +385,7 @@ static void add_select(const struct play_sql_writer *writer) {
         add_table(writer, "UPDATE ", step->table);
         text_add(writer->out, " SET v = v WHERE 0; ");
     }
+
     text_add(writer->out, "SELECT ");
     if (writer->dialect == SQL_SQLSERVER && step->limit > 0) {
         text_add(writer->out, "TOP (%" PRIu32 ") ", step->limit);
@@ -314,6 +394,7 @@ static void add_select(const struct play_sql_writer *writer) {
     if (writer->dialect == SQL_SQLSERVER) {
         add_hints(writer);
     }
+
     add_where(writer);
     if (step->limit > 0) {
         add_limit(writer, locks);
@@ -329,28 +410,41 @@ static void add_select(const struct play_sql_writer *writer) {
  * level that the engine really provides may differ. */
 static const char *variant_of(const struct cc_ops *algorithm) {
     const char *dash = strrchr(algorithm->name, '-');
-    return (algorithm->engine != NULL || algorithm->distributed != NULL) && dash != NULL ? dash + 1 : "";
+    bool models_database = algorithm->engine != NULL || algorithm->distributed != NULL;
+    return models_database && dash != NULL ? dash + 1 : "";
+}
+
+/* The level that the transaction sets, in the form of a variant: "rc". */
+static const char *short_level_of(const struct play_sql_writer *writer) {
+    static const char *const snapshots[SQL_DIALECTS] = {
+        [SQL_POSTGRES] = "rr", [SQL_MYSQL] = "rr",           [SQL_MARIADB] = "rr",
+        [SQL_SQLITE] = "ser",  [SQL_SQLSERVER] = "snapshot", [SQL_ORACLE] = "ser"};
+    bool asks_for_level = writer->step->level != 0;
+    int level = writer->step->level - 1;
+
+    if (writer->algorithm->product == NULL) {
+        const char *variant = variant_of(writer->algorithm);
+        bool asks_for_variant = variant[0] != '\0' && level == (int)writer->algorithm->level;
+        if (!asks_for_level || asks_for_variant) {
+            return variant;
+        }
+    } else if (!asks_for_level) {
+        level = (int)product_default_level(writer->algorithm, writer->play->options);
+    }
+    return level == LEVEL_SI ? snapshots[writer->dialect] : judge_level_names[level];
 }
 
 /* Returns NULL if the transaction sets no level. */
 static const char *level_of(const struct play_sql_writer *writer) {
-    static const char *const levels[][2] = {{"ru", "READ UNCOMMITTED"}, {"rc", "READ COMMITTED"},
-                                            {"rcsi", "READ COMMITTED"}, {"rr", "REPEATABLE READ"},
-                                            {"snapshot", "SNAPSHOT"},   {"ser", "SERIALIZABLE"}};
-    static const char *const snapshots[SQL_DIALECTS] = {
-        [SQL_POSTGRES] = "rr", [SQL_MYSQL] = "rr",           [SQL_MARIADB] = "rr",
-        [SQL_SQLITE] = "ser",  [SQL_SQLSERVER] = "snapshot", [SQL_ORACLE] = "ser"};
-    const char *name = variant_of(writer->algorithm);
-    int asked = writer->step->level - 1;
-    if (writer->algorithm->product != NULL) { /* a product takes its levels by its own names */
-        asked = asked >= 0 ? asked : (int)product_default_level(writer->algorithm, writer->play->options);
-        name = asked == LEVEL_SI ? snapshots[writer->dialect] : judge_level_names[asked];
-    } else if (asked >= 0 && (name[0] == '\0' || asked != (int)writer->algorithm->level)) {
-        name = asked == LEVEL_SI ? snapshots[writer->dialect] : judge_level_names[asked];
-    }
+    static const struct {
+        const char *name, *sql;
+    } levels[] = {{"ru", "READ UNCOMMITTED"}, {"rc", "READ COMMITTED"}, {"rcsi", "READ COMMITTED"},
+                  {"rr", "REPEATABLE READ"},  {"snapshot", "SNAPSHOT"}, {"ser", "SERIALIZABLE"}};
+
+    const char *name = short_level_of(writer);
     for (size_t i = 0; i < sizeof levels / sizeof levels[0]; i++) {
-        if (strcmp(name, levels[i][0]) == 0) {
-            return levels[i][1];
+        if (strcmp(name, levels[i].name) == 0) {
+            return levels[i].sql;
         }
     }
     return NULL;
@@ -362,9 +456,14 @@ static int64_t changed_duration_ms(const struct play *play, const char *name) {
     if (option == NULL || has_option(play, name, option->fallback)) {
         return -1;
     }
+
     int64_t value_ns;
     memcpy(&value_ns, (const char *)play->options + option->offset, sizeof value_ns);
-    return value_ns / 1000000 < INT32_MAX ? (value_ns + 999999) / 1000000 : INT32_MAX;
+    const int64_t ns_per_ms = 1000000;
+    if (value_ns / ns_per_ms >= INT32_MAX) {
+        return INT32_MAX;
+    }
+    return (value_ns + ns_per_ms - 1) / ns_per_ms;
 }
 
 /* Adds the settings of the connection that stand for the algorithm's options. */
@@ -377,6 +476,7 @@ static void add_session(const struct play_sql_writer *writer) {
                                 [SQL_MARIADB] = {"lock_timeout", "SET innodb_lock_wait_timeout =", 1000},
                                 [SQL_SQLITE] = {"busy_timeout", "PRAGMA busy_timeout =", 1},
                                 [SQL_SQLSERVER] = {"lock_timeout", "SET LOCK_TIMEOUT", 1}};
+
     const char *option = timeouts[writer->dialect].option;
     int64_t timeout_ms = option != NULL ? changed_duration_ms(writer->play, option) : -1;
     int64_t unit_ms = timeouts[writer->dialect].unit_ms;
@@ -384,6 +484,7 @@ static void add_session(const struct play_sql_writer *writer) {
         text_add(writer->out, "%s %" PRId64 "; ", timeouts[writer->dialect].statement,
                  (timeout_ms + unit_ms - 1) / unit_ms);
     }
+
     if (has_option(writer->play, "snapshot_isolation", "yes") && sql_is_innodb(writer->dialect)) {
         text_add(writer->out, "SET innodb_snapshot_isolation = ON; ");
     }
@@ -395,41 +496,68 @@ static void add_sqlite_begin(const struct play_sql_writer *writer) {
     if (step->read_only || writer->played->restarts) {
         text_add(writer->out, "PRAGMA query_only = %s; ", step->read_only ? "ON" : "OFF");
     }
-    bool immediate = step->immediate || (!step->read_only && has_option(writer->play, "begin", "immediate"));
+    bool is_immediate_by_option = !step->read_only && has_option(writer->play, "begin", "immediate");
+    bool immediate = step->immediate || is_immediate_by_option;
     text_add(writer->out, immediate ? "BEGIN IMMEDIATE" : "BEGIN");
 }
 
+static void add_with_level(const struct play_sql_writer *writer, const char *command) {
+    const char *level = level_of(writer);
+    text_add(writer->out, "%s", command);
+    if (level != NULL) {
+        text_add(writer->out, " ISOLATION LEVEL %s", level);
+    }
+}
+
+static void add_postgres_begin(const struct play_sql_writer *writer) {
+    add_with_level(writer, "BEGIN");
+    if (writer->step->read_only) {
+        text_add(writer->out, " READ ONLY");
+    }
+    if (writer->step->deferrable) {
+        text_add(writer->out, " DEFERRABLE");
+    }
+}
+
+static void add_innodb_begin(const struct play_sql_writer *writer) {
+    add_with_level(writer, "SET TRANSACTION");
+    text_add(writer->out, "; START TRANSACTION");
+
+    const char *separator = " ";
+    if (writer->step->read_only) {
+        text_add(writer->out, " READ ONLY");
+        separator = ", ";
+    }
+    if (writer->step->snapshot) {
+        text_add(writer->out, "%sWITH CONSISTENT SNAPSHOT", separator);
+    }
+}
+
 static void add_begin(const struct play_sql_writer *writer) {
-    const struct schedule_step *step = writer->step;
-    const char *level = level_of(writer), *read_only = step->read_only ? " READ ONLY" : "";
     struct text *out = writer->out;
     if (writer->played->outcome == PLAY_OK && !writer->played->begins) { /* a second BEGIN would commit under InnoDB */
         text_add(out, writer->dialect == SQL_POSTGRES ? "BEGIN" : "/* the transaction is running already */");
         return;
     }
+
     if (writer->played->restarts && writer->dialect == SQL_POSTGRES) { /* the other engines have rolled back */
         text_add(out, "ROLLBACK; ");
     }
     add_session(writer);
+
     if (writer->dialect == SQL_SQLITE) {
         add_sqlite_begin(writer);
-        return;
-    }
-    if (writer->dialect == SQL_ORACLE && step->read_only) { /* it cannot be combined with a level */
-        text_add(out, "SET TRANSACTION READ ONLY");
-        return;
-    }
-    text_add(out, writer->dialect == SQL_POSTGRES ? "BEGIN" : "SET TRANSACTION");
-    if (level != NULL) {
-        text_add(out, " ISOLATION LEVEL %s", level);
-    }
-    if (writer->dialect == SQL_POSTGRES) {
-        text_add(out, "%s%s", read_only, step->deferrable ? " DEFERRABLE" : "");
+    } else if (writer->dialect == SQL_POSTGRES) {
+        add_postgres_begin(writer);
     } else if (sql_is_innodb(writer->dialect)) {
-        text_add(out, "; START TRANSACTION%s%s%s", read_only, step->read_only && step->snapshot ? "," : "",
-                 step->snapshot ? " WITH CONSISTENT SNAPSHOT" : "");
+        add_innodb_begin(writer);
     } else if (writer->dialect == SQL_SQLSERVER) {
+        add_with_level(writer, "SET TRANSACTION");
         text_add(out, "; BEGIN TRANSACTION");
+    } else if (writer->dialect == SQL_ORACLE && writer->step->read_only) { /* it cannot be combined with a level */
+        text_add(out, "SET TRANSACTION READ ONLY");
+    } else {
+        add_with_level(writer, "SET TRANSACTION");
     }
 }
 
@@ -494,6 +622,7 @@ void play_sql_add_step(const struct play *play, uint32_t index, struct text *out
     struct play_sql_writer writer = writer_of(play, out);
     writer.step = index < play->written_count ? &play->schedule->steps[index] : &implied_commit;
     writer.played = &play->steps[index];
+
     if (writer.played->begins && writer.step->kind != SCHEDULE_BEGIN) {
         add_begin(&writer);
         text_add(out, "; ");
@@ -515,11 +644,12 @@ const char *play_sql_after(const struct play *play, uint32_t index) {
 /* ---- The setup ---- */
 
 static bool asks_for_snapshot(const struct play *play) {
-    bool found = product_default_level(play->algorithm, play->options) == LEVEL_SI;
-    for (size_t i = 0; i < play->written_count && !found; i++) {
-        found = play->schedule->steps[i].level - 1 == LEVEL_SI;
+    for (size_t i = 0; i < play->written_count; i++) {
+        if (play->schedule->steps[i].level - 1 == LEVEL_SI) {
+            return true;
+        }
     }
-    return found;
+    return product_default_level(play->algorithm, play->options) == LEVEL_SI;
 }
 
 static void add_settings(const struct play_sql_writer *writer) {
@@ -540,6 +670,7 @@ void play_sql_add_setup(const struct play *play, struct text *out) {
     struct play_sql_writer writer = writer_of(play, out);
     const char *integer = writer.dialect == SQL_SQLITE || writer.dialect == SQL_ORACLE ? "INTEGER" : "BIGINT";
     add_settings(&writer);
+
     for (size_t i = 0; i < schedule->table_count; i++) {
         add_table(&writer, "CREATE TABLE ", i);
         text_add(out, " (id %s PRIMARY KEY, v %s);\n", integer, integer);
@@ -549,6 +680,7 @@ void play_sql_add_setup(const struct play *play, struct text *out) {
             text_add(out, " (v);\n");
         }
     }
+
     for (size_t i = 0; i < schedule->row_count; i++) { /* PostgreSQL scans the rows in the order of their inserts */
         const struct schedule_row *row = &schedule->rows[play->by_id[i]];
         if (row->present) {
@@ -556,5 +688,7 @@ void play_sql_add_setup(const struct play *play, struct text *out) {
             text_add(out, " VALUES (%" PRId64 ", %" PRId64 ") /* %s */;\n", row->id, row->value, row->name);
         }
     }
-    text_add(out, "%s", writer.dialect == SQL_ORACLE ? "COMMIT;\n" : "");
+    if (writer.dialect == SQL_ORACLE) {
+        text_add(out, "COMMIT;\n");
+    }
 }

@@ -7,8 +7,13 @@
 
 enum { SENTENCE_INDENT = 6, DETAIL_INDENT = 18, SUMMARY_INDENT = 17 };
 
-static bool changes_at(const struct play_span *span, int32_t event) {
-    return span->from == event || span->until == event;
+static bool changes_at(const struct play_spans *spans, int32_t event) {
+    for (size_t i = 0; i < spans->count; i++) {
+        if (spans->items[i].from == event || spans->items[i].until == event) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Adds a line below a sentence, and clears `words`. */
@@ -19,26 +24,38 @@ static void add_detail(const char *label, struct text *words, size_t width, stru
     text_clear(words);
 }
 
-void play_add_waits_after(const struct play *play, int32_t event, struct text *out) {
+static void add_waiter(uint32_t waiter, const struct play_numbers *blockers, struct text *out) {
+    text_add(out, "T%" PRIu32 " for ", waiter);
+    play_add_numbers(blockers, out);
+}
+
+void play_join_waits_after(const struct play *play, int32_t event, const char *separator, struct text *out) {
     const struct play_spans *spans = &play->spans[PLAY_TOPIC_WAITS];
-    struct play_numbers blockers = {0};
     uint32_t waiter = 0;
-    for (size_t i = 0; i <= spans->count; i++) {
-        const struct play_span *span = i < spans->count ? &spans->items[i] : NULL;
-        if (span != NULL && !play_span_holds(span, event)) {
+    struct play_numbers blockers = {0};
+    for (size_t i = 0; i < spans->count; i++) {
+        const struct play_span *span = &spans->items[i];
+        if (!play_span_holds(span, event)) {
             continue;
         }
-        if (blockers.count > 0 && (span == NULL || span->wait.waiter != waiter)) {
-            text_add(out, "%sT%" PRIu32 " for ", out->length > 0 ? " | " : "", waiter);
-            play_add_numbers(&blockers, out);
+
+        if (blockers.count > 0 && span->wait.waiter != waiter) {
+            add_waiter(waiter, &blockers, out);
+            text_add(out, "%s", separator);
             blockers.count = 0;
         }
-        if (span != NULL) {
-            waiter = span->wait.waiter;
-            vector_push(&blockers, span->wait.blocker);
-        }
+        waiter = span->wait.waiter;
+        vector_push(&blockers, span->wait.blocker);
+    }
+
+    if (blockers.count > 0) {
+        add_waiter(waiter, &blockers, out);
     }
     vector_free(&blockers);
+}
+
+static void add_waits(const struct play *play, int32_t event, struct text *out) {
+    play_join_waits_after(play, event, " | ", out);
 }
 
 static void add_version(const struct play *play, const struct play_version *version, struct text *out) {
@@ -61,6 +78,7 @@ static void add_versions(const struct play *play, int32_t event, struct text *ou
         if (!play_span_holds(&spans->items[i], event)) {
             continue;
         }
+
         if (version->content.row == row) {
             text_add(out, ", ");
         } else {
@@ -75,15 +93,11 @@ static void add_state(const struct play *play, int32_t event, size_t width, stru
     static const struct {
         const char *label;
         void (*add)(const struct play *play, int32_t event, struct text *out);
-    } topics[PLAY_TOPICS] = {
-        {"waits:", play_add_waits_after}, {"locks:", play_add_locks_after}, {"versions:", add_versions}};
+    } topics[PLAY_TOPICS] = {{"waits:", add_waits}, {"locks:", play_add_locks_after}, {"versions:", add_versions}};
+
     SCOPED_TEXT(words);
     for (enum play_topic topic = 0; topic < PLAY_TOPICS; topic++) {
-        bool changed = false;
-        for (size_t i = 0; i < play->spans[topic].count && !changed; i++) {
-            changed = changes_at(&play->spans[topic].items[i], event);
-        }
-        if (changed) {
+        if (changes_at(&play->spans[topic], event)) {
             topics[topic].add(play, event, &words);
             add_detail(topics[topic].label, &words, width, out);
         }
@@ -92,9 +106,10 @@ static void add_state(const struct play *play, int32_t event, size_t width, stru
 
 static void add_lines(const char *label, const struct text *lines, size_t width, struct text *out) {
     SCOPED_TEXT(words);
-    for (const char *line = text_string(lines); *line != '\0'; line = strchr(line, '\n') + 1, label = "") {
+    for (const char *line = text_string(lines); *line != '\0'; line = strchr(line, '\n') + 1) {
         text_add_bytes(&words, line, strcspn(line, "\n"));
         add_detail(label, &words, width, out);
+        label = "";
     }
 }
 
@@ -118,10 +133,12 @@ void play_story_event(const struct play *play, int32_t index, bool sql, size_t w
         text_add(&words, "%" PRIu32, event->step + 1);
     }
     text_add(out, "%4s  ", text_string(&words));
+
     text_clear(&words);
     play_add_sentence(play, event, &words);
     terminal_add_wrapped(out, text_string(&words), SENTENCE_INDENT, width);
     text_add(out, "\n");
+
     text_clear(&words);
     if (sql) {
         play_add_sql(play, event, " ", &words);
@@ -129,6 +146,7 @@ void play_story_event(const struct play *play, int32_t index, bool sql, size_t w
     if (words.length > 0) {
         add_detail("SQL:", &words, width, out);
     }
+
     add_display(play, (size_t)index, width, out);
     if ((size_t)index < play->recorded_events) {
         add_state(play, index, width, out);
@@ -142,6 +160,7 @@ void play_story_end(const struct play *play, size_t width, struct text *out) {
     SCOPED_TEXT(lines);
     text_add(out, "\n");
     play_add_summary(play, width, out);
+
     for (size_t i = 0; i < play->conflicts.count; i++) {
         const struct judge_conflict *conflict = &play->conflicts.items[i];
         text_add(&lines, "%-*sT%" PRId64 " -%s-> T%" PRId64 ": %s\n", SUMMARY_INDENT, i == 0 ? "conflicts:" : "",

@@ -41,28 +41,23 @@ static size_t count_untimed(const struct play *play) {
     return count;
 }
 
-/* Adds the parts of `list`, which " | " separates, one on each line. Frees the list. */
-static void add_list(const char *label, struct text *list, struct text *out) {
-    for (const char *at = list->length > 0 ? list->bytes : "none"; at != NULL; label = "") {
-        const char *end = strstr(at, " | ");
-        text_add(out, "%-*s%.*s\n", LABEL_WIDTH, label, end != NULL ? (int)(end - at) : (int)strlen(at), at);
-        at = end != NULL ? end + strlen(" | ") : NULL;
-    }
-    text_free(list);
-}
-
 static void add_waits_and_locks(const struct play *play, struct text *out) {
     size_t count = count_untimed(play);
-    struct text waits = {0}, locks = {0};
     if (count > play->recorded_events) {
         text_add(out, "note:            the schedule is too large to show its waits and locks\n");
         return;
     }
-    play_add_waits_after(play, (int32_t)count - 1, &waits);
-    play_add_locks_after(play, (int32_t)count - 1, &locks);
+
+    SCOPED_TEXT(next_line);
+    SCOPED_TEXT(waits);
+    SCOPED_TEXT(locks);
+    text_add(&next_line, "\n%*s", LABEL_WIDTH, "");
+    play_join_waits_after(play, (int32_t)count - 1, text_string(&next_line), &waits);
+    play_join_locks_after(play, (int32_t)count - 1, text_string(&next_line), &locks);
+
     text_add(out, count < play->events.count ? "\nAfter the last step, before time passes:\n" : "\nAt the end:\n");
-    add_list("waits:", &waits, out);
-    add_list("locks:", &locks, out);
+    text_add(out, "%-*s%s\n", LABEL_WIDTH, "waits:", waits.length > 0 ? text_string(&waits) : "none");
+    text_add(out, "%-*s%s\n", LABEL_WIDTH, "locks:", locks.length > 0 ? text_string(&locks) : "none");
 }
 
 static void add_deadlock_advice(const struct play *play, struct text *out) {
@@ -79,81 +74,123 @@ static void add_deadlock_advice(const struct play *play, struct text *out) {
 
 /* ---- The verdict ---- */
 
+static void add_cycle(const struct verdict *verdict, struct text *out) {
+    for (size_t i = 0; i < verdict->order_count; i++) {
+        text_add(out, "T%" PRId64 " -> ", verdict->order[i]);
+    }
+    text_add(out, "T%" PRId64, verdict->order[0]);
+    if (verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE) == JUDGE_YES) {
+        text_add(out, " (but view-serializable)");
+    }
+}
+
 void play_add_serial(const struct play *play, struct text *out) {
     const struct verdict *verdict = &play->verdict;
     if (!play->judged || verdict_answer(verdict, JUDGE_CONFLICT_SERIALIZABLE) == JUDGE_OPEN) {
         text_add(out, "not judged");
         return;
     }
-    bool good = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
-    if (good && caveats_add_assumption(&verdict->caveats, out)) {
-        text_add(out, ": ");
-    }
-    if (good && (verdict->anomalies[ANOMALY_G1A].found || verdict->anomalies[ANOMALY_G1B].found)) {
-        text_add(out, "no: a value was read that was never committed (%s)",
-                 anomaly_texts[verdict->anomalies[ANOMALY_G1A].found ? ANOMALY_G1A : ANOMALY_G1B].name);
+    if (verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] != JUDGE_YES) {
+        text_add(out, "no: ");
+        add_cycle(verdict, out);
         return;
     }
-    text_add(out, good ? "yes" : "no:");
-    for (size_t i = 0; i < verdict->order_count; i++) {
-        text_add(out, "%sT%" PRId64, i == 0 ? (good ? ", as " : " ") : (good ? " " : " -> "), verdict->order[i]);
+
+    if (caveats_add_assumption(&verdict->caveats, out)) {
+        text_add(out, ": ");
     }
-    if (!good) {
-        text_add(out, " -> T%" PRId64, verdict->order[0]);
-        text_add(out, verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE) == JUDGE_YES ? " (but view-serializable)" : "");
+    if (play_read_uncommitted_value(play)) {
+        enum anomaly_name anomaly = verdict->anomalies[ANOMALY_G1A].found ? ANOMALY_G1A : ANOMALY_G1B;
+        text_add(out, "no: a value was read that was never committed (%s)", anomaly_texts[anomaly].name);
+        return;
+    }
+
+    text_add(out, verdict->order_count > 0 ? "yes, as" : "yes");
+    for (size_t i = 0; i < verdict->order_count; i++) {
+        text_add(out, " T%" PRId64, verdict->order[i]);
+    }
+}
+
+static bool depends_on_commits(const struct verdict *verdict) {
+    for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
+        if (verdict->properties[p] == JUDGE_NO) {
+            return true;
+        }
+    }
+    return verdict->otherwise[JUDGE_RECOVERABLE].length > 0;
+}
+
+/* Adds the remarks in verdict->otherwise. Neighbours with the same remark share a line: "strict, rigorous: ...". */
+static void add_other_answers(const struct verdict *verdict, struct text *out) {
+    for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
+        const char *words = text_string(&verdict->otherwise[p]);
+        if (words[0] == '\0') {
+            continue;
+        }
+
+        bool is_like_previous = strcmp(words, text_string(&verdict->otherwise[p - 1])) == 0;
+        bool is_like_next = p + 1 < JUDGE_PROPERTIES && strcmp(words, text_string(&verdict->otherwise[p + 1])) == 0;
+        if (!is_like_previous) {
+            text_add(out, "\n%*s", LABEL_WIDTH, "");
+        }
+        if (is_like_next) {
+            text_add(out, "%s, ", judge_property_keys[p]);
+        } else {
+            text_add(out, "%s: %s", judge_property_keys[p], words);
+        }
     }
 }
 
 static void add_properties(const struct play *play, struct text *out) {
     const struct verdict *verdict = &play->verdict;
     const char *before = "";
-    bool depends = verdict->otherwise[JUDGE_RECOVERABLE].length > 0;
-    for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
-        depends = depends || verdict->properties[p] == JUDGE_NO;
-    }
-    if (depends && caveats_have_added_commits(&verdict->caveats)) {
+    if (depends_on_commits(verdict) && caveats_have_added_commits(&verdict->caveats)) {
         before = "assuming that the commits come last: ";
     }
+
     for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
-        if (play->verdict.properties[p] != JUDGE_OPEN) {
-            text_add(out, "%s%s%s", before, play->verdict.properties[p] == JUDGE_NO ? "not " : "",
-                     judge_property_keys[p]);
+        if (verdict->properties[p] != JUDGE_OPEN) {
+            const char *negation = verdict->properties[p] == JUDGE_NO ? "not " : "";
+            text_add(out, "%s%s%s", before, negation, judge_property_keys[p]);
             before = ", ";
         }
     }
-    for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
-        const char *words = text_string(&verdict->otherwise[p]);
-        bool continues = p + 1 < JUDGE_PROPERTIES && strcmp(words, text_string(&verdict->otherwise[p + 1])) == 0;
-        if (words[0] != '\0') {
-            bool begins = strcmp(words, text_string(&verdict->otherwise[p - 1])) != 0;
-            text_add(out, "%s%*s%s%s%s", begins ? "\n" : "", begins ? LABEL_WIDTH : 0, "", judge_property_keys[p],
-                     continues ? ", " : ": ", continues ? "" : words);
-        }
-    }
+    add_other_answers(verdict, out);
 }
 
 static void add_findings(const struct verdict *verdict, struct text *out) {
     SCOPED_TEXT(lines);
     findings_add_anomalies(verdict, &lines);
     findings_add_phenomena(verdict, &lines);
+
     const char *label = "found:";
-    for (char *rest = lines.bytes, *line; (line = strsep(&rest, "\n")) != NULL && line[0] != '\0'; label = "") {
+    char *rest = lines.bytes;
+    while (rest != NULL) {
+        const char *line = strsep(&rest, "\n");
+        if (line[0] == '\0') {
+            break;
+        }
         text_add(out, "%-*s%s\n", LABEL_WIDTH, label, line);
+        label = "";
     }
 }
 
-/* The certifier's witness begins with "G2: a cycle ... (nickname); T1 closed it". Adds the words, then the code. Returns
- * the rest of the witness. */
-static const char *add_broken(const char *witness, struct text *out) {
-    size_t code = strcspn(witness, ":\n"), length = strcspn(witness, "\n");
-    if (witness[0] == 'G' && code < length) {
-        const char *words = witness + code + strlen(": ");
-        size_t count = strcspn(words, "(;\n");
-        text_add(out, "broken: %.*s (%.*s)\n", (int)(count - (words[count] == '(')), words, (int)code, witness);
-    } else {
-        text_add(out, "broken: %.*s\n", (int)length, witness);
+/* Adds the certifier's witness: a title, and indented details. Steps take no time, so the times are left out. */
+static void add_broken(const char *witness, struct text *out) {
+    enum { WITNESS_INDENT = 2 };
+    char *copy = mem_string(witness);
+    char *rest = copy;
+    const char *title = strsep(&rest, "\n");
+    text_add(out, "broken: %s\n", title);
+
+    while (rest != NULL) {
+        const char *line = strsep(&rest, "\n");
+        bool states_time = strstr(line, " began at ") != NULL;
+        if (!states_time) {
+            text_add(out, "%*s%s\n", LABEL_WIDTH - WITNESS_INDENT, "", line);
+        }
     }
-    return witness + length + (witness[length] == '\n');
+    mem_free(copy);
 }
 
 /* For schedules with mixed isolation levels: reports whether each transaction got its level. */
@@ -166,13 +203,7 @@ static void add_levels(const struct play *play, struct text *out) {
         text_add(out, "each transaction got the level that it asked for\n");
         return;
     }
-    for (const char *line = add_broken(text_string(&play->witness), out); *line != '\0';) {
-        size_t length = strcspn(line, "\n");
-        if (memmem(line, length, " began at ", strlen(" began at ")) == NULL) { /* omit times: steps take no time */
-            text_add(out, "%*s%.*s\n", LABEL_WIDTH - 2, "", (int)length, line);
-        }
-        line += length + (line[length] == '\n');
-    }
+    add_broken(text_string(&play->witness), out);
 }
 
 static void add_verdict(const struct play *play, struct text *out) {
@@ -180,14 +211,16 @@ static void add_verdict(const struct play *play, struct text *out) {
     text_add(out, "as it ran:       %s\nserializable:    ", text_string(&play->ran));
     play_add_serial(play, out);
     text_add(out, "\n");
+
     SCOPED_TEXT(name);
-    if (play->judged && verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO &&
-        !findings_name_cycle(verdict, &name)) {
+    bool has_cycle = play->judged && verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO;
+    if (has_cycle && !findings_name_cycle(verdict, &name)) {
         text_add(out, "                 %s\n", text_string(&verdict->reasons[JUDGE_CONFLICT_SERIALIZABLE]));
     }
     for (size_t i = 0; i < verdict->caveats.count; i++) {
         text_add(out, "%-*s%s\n", LABEL_WIDTH, i == 0 ? "note:" : "", text_string(&verdict->caveats.items[i].sentence));
     }
+
     if (!play->judged) {
         return;
     }

@@ -5,6 +5,7 @@
  * are the step's number, its outcome and its SQL. */
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
@@ -51,7 +52,7 @@ static void add_done(const struct play *play, uint32_t index, struct text *out) 
     if (step->has_rows) {
         add_rows(play, step, out);
     } else if (step->has_count) {
-        text_add(out, "%" PRId64 " row%s", step->count, step->count == 1 ? "" : "s");
+        text_add(out, "%" PRId64 " row%s", step->count, text_plural((uint64_t)step->count));
     } else {
         text_add(out, "%s", play_step_result(play, index, "ok"));
     }
@@ -78,49 +79,69 @@ static void add_written(const struct play *play, const struct play_event *event,
     }
 }
 
+static void add_wait(const struct play_event *event, struct text *out) {
+    bool must_wait = play_add_wounds(event, out);
+    if (must_wait) {
+        text_add(out, "waits");
+    }
+    if (event->waits_for.count > 0) {
+        text_add(out, " for ");
+        play_add_numbers(&event->waits_for, out);
+    }
+}
+
 /* Adds the text for the event's cell in the transaction's column. */
 static void add_cell(const struct play *play, const struct play_event *event, struct text *out) {
     if (event->kind == PLAY_KILLED) {
         text_add(out, "ABORTED (%s)", reason_texts[event->reason].name);
         return;
     }
-    text_add(out, "%s", event->kind == PLAY_BACK ? "BACK to " : "");
-    play_add_op(play, event->step, out);
-    if (event->kind == PLAY_BACK || event->undone) {
-        text_add(out, "%s", event->undone ? " (undone)" : "");
+    if (event->kind == PLAY_BACK) {
+        text_add(out, "BACK to ");
+        play_add_op(play, event->step, out);
         return;
     }
-    switch (event->kind) {
-    case PLAY_RESUMED: text_add(out, " resumes"); break;
-    case PLAY_LATE:
-    case PLAY_LATE_WAITS: text_add(out, " now"); break;
-    default: break;
+
+    play_add_op(play, event->step, out);
+    if (event->undone) {
+        text_add(out, " (undone)");
+        return;
     }
+    if (event->kind == PLAY_RESUMED) {
+        text_add(out, " resumes");
+    } else if (event->kind == PLAY_LATE || event->kind == PLAY_LATE_WAITS) {
+        text_add(out, " now");
+    }
+
     text_add(out, " -> ");
     if (event->kind == PLAY_WAITS || event->kind == PLAY_LATE_WAITS) {
-        const struct play_numbers *blockers = &event->waits_for;
-        text_add(out, "%s%s", play_add_wounds(event, out) ? "waits" : "", blockers->count > 0 ? " for " : "");
-        if (blockers->count > 0) {
-            play_add_numbers(blockers, out);
-        }
+        add_wait(event, out);
     } else if (event->kind == PLAY_PUT_OFF) {
         text_add(out, "put off");
     } else {
         add_outcome(play, event->step, out);
         add_written(play, event, out);
-        text_add(out, play_event_writes(play, event) && play_step_commits(play, event->step) ? ", committed" : "");
+        if (play_event_writes(play, event) && play_step_commits(play, event->step)) {
+            text_add(out, ", committed");
+        }
     }
 }
 
 void play_add_sql(const struct play *play, const struct play_event *event, const char *gap, struct text *out) {
-    if (!event->undone && (event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_LATE ||
-                           event->kind == PLAY_LATE_WAITS)) {
-        text_add(out, "%s", play->steps[event->step].outcome == PLAY_SKIP ? "-- not sent: " : "");
+    bool starts_at_once = event->kind == PLAY_DONE || event->kind == PLAY_WAITS;
+    bool starts_late = event->kind == PLAY_LATE || event->kind == PLAY_LATE_WAITS;
+    bool starts_step = starts_at_once || starts_late;
+    if (starts_step && !event->undone) {
+        if (play->steps[event->step].outcome == PLAY_SKIP) {
+            text_add(out, "-- not sent: ");
+        }
         play_sql_add_step(play, event->step, out);
     }
+
     if (event->outcome == PLAY_ABORT && event->step != PLAY_NONE && play_sql_after(play, event->step) != NULL) {
         text_add(out, "%s%s", out->length > 0 ? gap : "", play_sql_after(play, event->step));
     }
+
     const struct engine_error *error = play_sql_error(play, event->step, event->reason);
     if (error != NULL) {
         text_add(out, "%s-- %s: %s", out->length > 0 ? gap : "", error->code, error->text);
@@ -132,17 +153,22 @@ void play_add_sql(const struct play *play, const struct play_event *event, const
 void play_add_granule(const struct play *play, const struct play_lock *lock, struct text *out) {
     static const char *const levels[] = {"the end", "page", "table", "database"};
     text_add(out, "%s", levels[lock->level]);
-    if (lock->level == 1) {
+    if (lock->level == PLAY_ON_PAGE) {
         text_add(out, " %" PRId64, lock->page);
     }
-    if (lock->table > 0 && lock->level < 3) {
-        text_add(out, " %s%s", lock->level < 2 ? "of " : "", play->schedule->tables[lock->table]);
+    if (lock->table > 0 && lock->level != PLAY_ON_DATABASE) {
+        if (lock->level != PLAY_ON_TABLE) {
+            text_add(out, " of");
+        }
+        text_add(out, " %s", play->schedule->tables[lock->table]);
     }
 }
 
 void play_add_resource(const struct play *play, const struct play_lock *lock, struct text *out) {
-    text_add(out, "%s", lock->gap ? "gap before " : "");
-    if (lock->level > 0 || lock->row == PLAY_NONE) {
+    if (lock->gap) {
+        text_add(out, "gap before ");
+    }
+    if (lock->level != PLAY_ON_ROW || lock->row == PLAY_NONE) {
         play_add_granule(play, lock, out);
     } else {
         text_add(out, "%s", play->schedule->rows[lock->row].name);
@@ -152,21 +178,39 @@ void play_add_resource(const struct play *play, const struct play_lock *lock, st
     }
 }
 
-/* Adds one lock or request to the line of a lock table. `last` is the previous entry, or NULL. */
-static void add_lock(const struct play *play, const struct play_lock *lock, const struct play_lock *last,
-                     struct text *out) {
-    bool same = last != NULL && last->row == lock->row && last->gap == lock->gap && last->level == lock->level &&
-                last->table == lock->table && last->site == lock->site;
-    bool queue = lock->waits && (!same || !last->waits);
-    if (last != NULL && last->waits && (!same || !lock->waits)) {
+static bool is_same_resource(const struct play_lock *a, const struct play_lock *b) {
+    return a->row == b->row && a->gap == b->gap && a->level == b->level && a->table == b->table && a->site == b->site;
+}
+
+static void close_queue(const struct play_lock *last, struct text *out) {
+    if (last != NULL && last->waits) {
         text_add(out, ")");
     }
-    if (!same) {
-        text_add(out, "%s", last != NULL ? " | " : "");
+}
+
+/* Adds one lock or request to the line of a lock table. `last` is the previous entry, or NULL. */
+static void add_lock(const struct play *play, const struct play_lock *lock, const struct play_lock *last,
+                     const char *separator, struct text *out) {
+    bool continues_resource = last != NULL && is_same_resource(last, lock);
+    bool continues_queue = continues_resource && last->waits && lock->waits;
+    if (!continues_queue) {
+        close_queue(last, out);
+    }
+
+    if (!continues_resource) {
+        if (last != NULL) {
+            text_add(out, "%s", separator);
+        }
         play_add_resource(play, lock, out);
         text_add(out, ":");
     }
-    text_add(out, "%s T%" PRId64, queue ? " (queue:" : same ? "," : "", play->schedule->txns[lock->txn]);
+    if (lock->waits && !continues_queue) {
+        text_add(out, " (queue:");
+    } else if (continues_resource) {
+        text_add(out, ",");
+    }
+
+    text_add(out, " T%" PRId64, play->schedule->txns[lock->txn]);
     if (!lock->gap || play->algorithm->engine != NULL) {
         text_add(out, " %s", lock->mode);
     }
@@ -175,27 +219,35 @@ static void add_lock(const struct play *play, const struct play_lock *lock, cons
 void play_add_locks(const struct play *play, const struct play_moment *moment, struct text *out) {
     const struct play_lock *last = NULL;
     for (size_t i = moment->first_lock; i < moment->first_lock + moment->lock_count; i++) {
-        add_lock(play, &play->locks.items[i], last, out);
+        add_lock(play, &play->locks.items[i], last, " | ", out);
         last = &play->locks.items[i];
     }
-    text_add(out, "%s", last == NULL ? "no locks" : last->waits ? ")" : "");
+    close_queue(last, out);
+    if (last == NULL) {
+        text_add(out, "no locks");
+    }
 }
 
-void play_add_locks_after(const struct play *play, int32_t event, struct text *out) {
+void play_join_locks_after(const struct play *play, int32_t event, const char *separator, struct text *out) {
     const struct play_spans *spans = &play->spans[PLAY_TOPIC_LOCKS];
     const struct play_lock *last = NULL;
     for (size_t i = 0; i < spans->count; i++) {
         if (play_span_holds(&spans->items[i], event)) {
-            add_lock(play, &spans->items[i].lock, last, out);
+            add_lock(play, &spans->items[i].lock, last, separator, out);
             last = &spans->items[i].lock;
         }
     }
-    text_add(out, "%s", last != NULL && last->waits ? ")" : "");
+    close_queue(last, out);
+}
+
+void play_add_locks_after(const struct play *play, int32_t event, struct text *out) {
+    play_join_locks_after(play, event, " | ", out);
 }
 
 /* ---- The table ---- */
 
-enum { TXN_COLUMNS_MAX = 12, SQL_COLUMNS = 3, NOTE_INDENT = 8 };
+enum { TXN_COLUMNS_MAX = 12, NOTE_INDENT = 8 };
+enum { NUMBER_COLUMN, OUTCOME_COLUMN, STATEMENT_COLUMN, SQL_COLUMNS }; /* of a table with SQL */
 
 struct play_chart {
     const struct play *play;
@@ -210,10 +262,10 @@ struct play_chart {
 /* Fills the cells of an event's row with SQL, except the step's number. */
 static void fill_sql_row(const struct play *play, const struct play_event *event, struct text *cells) {
     if (event->kind == PLAY_KILLED) {
-        text_add(&cells[1], "T%" PRId64 " ", play->schedule->txns[event->txn]);
+        text_add(&cells[OUTCOME_COLUMN], "T%" PRId64 " ", play->schedule->txns[event->txn]);
     }
-    add_cell(play, event, &cells[1]);
-    play_add_sql(play, event, "\n", &cells[2]);
+    add_cell(play, event, &cells[OUTCOME_COLUMN]);
+    play_add_sql(play, event, "\n", &cells[STATEMENT_COLUMN]);
 }
 
 static void measure_sql(struct play_chart *chart) {
@@ -223,7 +275,7 @@ static void measure_sql(struct play_chart *chart) {
         if (play->events.items[i].txn != PLAY_NONE) {
             fill_sql_row(play, &play->events.items[i], cells);
         }
-        for (size_t k = 1; k < SQL_COLUMNS; k++) {
+        for (size_t k = OUTCOME_COLUMN; k < SQL_COLUMNS; k++) {
             play_column_measure(&chart->columns[k], text_string(&cells[k]));
             text_free(&cells[k]);
         }
@@ -233,14 +285,19 @@ static void measure_sql(struct play_chart *chart) {
 
 static void add_sql_row(const struct play_chart *chart, const char *head, const struct play_event *event) {
     struct text cells[SQL_COLUMNS] = {0};
-    text_add(&cells[0], "%*s", chart->step_width, head);
+    text_add(&cells[NUMBER_COLUMN], "%*s", chart->step_width, head);
     fill_sql_row(chart->play, event, cells);
+
     if (chart->is_list) {
-        text_add(chart->out, "%s  %s%s%s\n", text_string(&cells[0]), text_string(&cells[1]),
-                 cells[2].length > 0 ? ": " : "", text_string(&cells[2]));
+        text_add(chart->out, "%s  %s", text_string(&cells[NUMBER_COLUMN]), text_string(&cells[OUTCOME_COLUMN]));
+        if (cells[STATEMENT_COLUMN].length > 0) {
+            text_add(chart->out, ": %s", text_string(&cells[STATEMENT_COLUMN]));
+        }
+        text_add(chart->out, "\n");
     } else {
         play_columns_add_row(chart->columns, cells, SQL_COLUMNS, chart->out);
     }
+
     for (size_t i = 0; i < SQL_COLUMNS; i++) {
         text_free(&cells[i]);
     }
@@ -250,7 +307,9 @@ static void add_sql_row(const struct play_chart *chart, const char *head, const 
 static size_t column_of(const struct schedule *schedule, uint32_t txn) {
     size_t column = 1;
     for (size_t i = 0; i < schedule->txn_count; i++) {
-        column += schedule->txns[i] < schedule->txns[txn];
+        if (schedule->txns[i] < schedule->txns[txn]) {
+            column++;
+        }
     }
     return column;
 }
@@ -260,16 +319,22 @@ static void measure(struct play_chart *chart) {
     size_t count = play->schedule->txn_count;
     SCOPED_TEXT(cell);
     chart->step_width = snprintf(NULL, 0, "%4zu", play->step_count);
-    chart->columns[0].least = (size_t)chart->step_width;
+    chart->columns[NUMBER_COLUMN].least = (size_t)chart->step_width;
     if (chart->sql) {
         measure_sql(chart);
         return;
     }
+
     for (size_t i = 0; i < count; i++) {
         int length = snprintf(NULL, 0, "T%" PRId64, play->schedule->txns[i]);
-        chart->txn_width = length > chart->txn_width ? length : chart->txn_width;
+        chart->txn_width = MAX(chart->txn_width, length);
     }
-    for (size_t i = 0; i < play->events.count && count <= TXN_COLUMNS_MAX; i++) {
+    if (count > TXN_COLUMNS_MAX) {
+        chart->is_list = true;
+        return;
+    }
+
+    for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
         if (event->txn != PLAY_NONE) {
             text_clear(&cell);
@@ -277,21 +342,25 @@ static void measure(struct play_chart *chart) {
             play_column_measure(&chart->columns[column_of(play->schedule, event->txn)], text_string(&cell));
         }
     }
-    chart->is_list = count > TXN_COLUMNS_MAX || !play_columns_fit(chart->columns, 1 + count, chart->width);
+    chart->is_list = !play_columns_fit(chart->columns, 1 + count, chart->width);
 }
 
 /* Adds the row with `cell` in the column of `txn`, or the titles if `txn` is PLAY_NONE. */
 static void add_row(const struct play_chart *chart, const char *head, uint32_t txn, const char *cell) {
     const struct schedule *schedule = chart->play->schedule;
     struct text cells[1 + TXN_COLUMNS_MAX] = {0};
-    text_add(&cells[0], "%*s", chart->step_width, head);
+    text_add(&cells[NUMBER_COLUMN], "%*s", chart->step_width, head);
     for (uint32_t i = 0; i < schedule->txn_count; i++) {
+        struct text *target = &cells[column_of(schedule, i)];
         if (txn == PLAY_NONE) {
-            text_add(&cells[column_of(schedule, i)], "T%" PRId64, schedule->txns[i]);
-        } else {
-            text_add(&cells[column_of(schedule, i)], "%s", i == txn ? cell : chart->waiting[i] ? ":" : "");
+            text_add(target, "T%" PRId64, schedule->txns[i]);
+        } else if (i == txn) {
+            text_add(target, "%s", cell);
+        } else if (chart->waiting[i]) {
+            text_add(target, ":");
         }
     }
+
     play_columns_add_row(chart->columns, cells, 1 + schedule->txn_count, chart->out);
     for (size_t i = 0; i <= schedule->txn_count; i++) {
         text_free(&cells[i]);
@@ -319,6 +388,18 @@ static void add_deadlock(const struct play_chart *chart, const struct play_event
     text_add(chart->out, "\n");
 }
 
+/* The step whose number begins the event's line, or PLAY_NONE. */
+static uint32_t numbered_step(const struct play *play, const struct play_event *event) {
+    bool is_issued_now = event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_PUT_OFF;
+    if (is_issued_now || event->undone) {
+        return event->step;
+    }
+    if (event->kind == PLAY_BACK && play->step_txns[event->during] == event->txn) {
+        return event->during; /* the step that caused the rollback */
+    }
+    return PLAY_NONE;
+}
+
 static void add_event(struct play_chart *chart, const struct play_event *event) {
     if (event->kind == PLAY_DEADLOCK) {
         add_deadlock(chart, event);
@@ -328,21 +409,21 @@ static void add_event(struct play_chart *chart, const struct play_event *event) 
         text_add(chart->out, "%*s  (no step can run: time passes)\n", chart->step_width, "");
         return;
     }
+
     char head[16] = "";
-    bool given = event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_PUT_OFF || event->undone;
-    SCOPED_TEXT(cell);
-    if (given) {
-        snprintf(head, sizeof head, "%" PRIu32, event->step + 1);
-    } else if (event->kind == PLAY_BACK && chart->play->step_txns[event->during] == event->txn) {
-        snprintf(head, sizeof head, "%" PRIu32, event->during + 1); /* the step that caused the rollback */
+    uint32_t step = numbered_step(chart->play, event);
+    if (step != PLAY_NONE) {
+        snprintf(head, sizeof head, "%" PRIu32, step + 1);
     }
     if (chart->sql) {
         add_sql_row(chart, head, event);
         return;
     }
+
     if (event->kind == PLAY_RESUMED || event->kind == PLAY_KILLED || event->kind == PLAY_BACK) {
         chart->waiting[event->txn] = false;
     }
+    SCOPED_TEXT(cell);
     add_cell(chart->play, event, &cell);
     add_line(chart, head, event->txn, text_string(&cell));
     if (event->kind == PLAY_WAITS || event->kind == PLAY_LATE_WAITS) {
@@ -354,7 +435,8 @@ static void add_titles(const struct play_chart *chart) {
     if (chart->is_list) {
         text_add(chart->out, "%*s  transaction and outcome\n", chart->step_width, "step");
     } else if (chart->sql) {
-        text_add(chart->out, "%*s  %-*s  SQL\n", chart->step_width, "step", (int)chart->columns[1].width, "outcome");
+        text_add(chart->out, "%*s  %-*s  SQL\n", chart->step_width, "step", (int)chart->columns[OUTCOME_COLUMN].width,
+                 "outcome");
     } else {
         add_row(chart, "step", PLAY_NONE, "");
     }
@@ -386,7 +468,11 @@ static void add_initial_rows(const struct play *play, struct text *out) {
 }
 
 void play_add_sites(const struct schedule *schedule, const char *prefix, struct text *out) {
-    for (size_t site = 0; site < schedule->site_count && schedule->site_count > 1; site++) {
+    if (schedule->site_count <= 1) {
+        return;
+    }
+
+    for (size_t site = 0; site < schedule->site_count; site++) {
         text_add(out, "%ssite %s:", prefix, schedule->sites[site]);
         size_t empty = out->length;
         for (size_t i = 0; i < schedule->row_count; i++) {
@@ -419,43 +505,58 @@ void play_add_start(const struct play *play, bool sql, size_t width, struct text
     terminal_add_wrapped(out, text_string(&lines), NOTE_INDENT, width);
 }
 
+/* Adds the lines below an event: the algorithm's remarks, the cause of a refusal, and the prints. */
+static void add_notes(const struct play_chart *chart, size_t index) {
+    const struct play_event *event = &chart->play->events.items[index];
+    for (const char *line = text_string(&event->remarks); *line != '\0'; line = strchr(line, '\n') + 1) {
+        text_add(chart->out, "%*s  %.*s\n", chart->step_width, "", (int)strcspn(line, "\n"), line);
+    }
+    if (event->cause.length > 0) {
+        text_add(chart->out, "%*s  why: %s\n", chart->step_width, "", text_string(&event->cause));
+    }
+    play_add_prints(chart->play, index, "      ", "\n", chart->out);
+}
+
+static void add_events(struct play_chart *chart, bool locks) {
+    const struct play *play = chart->play;
+    const struct play_event *deferred = NULL; /* a deadlock is printed after the step during which it was found */
+    for (size_t i = 0; i < play->events.count; i++) {
+        const struct play_event *event = &play->events.items[i];
+        bool is_last_of_step = i + 1 == play->events.count || play->events.items[i + 1].during != event->during;
+        bool step_closes_cycle = event->kind == PLAY_DEADLOCK && event->closing != PLAY_NONE;
+        if (step_closes_cycle && deferred == NULL && !is_last_of_step) {
+            deferred = event;
+            continue;
+        }
+
+        add_event(chart, event);
+        if (deferred != NULL) {
+            add_event(chart, deferred);
+            deferred = NULL;
+        }
+
+        add_notes(chart, i);
+        if (locks && is_last_of_step) {
+            add_moment(chart, event->during);
+        }
+    }
+}
+
 void play_table(const struct play *play, bool locks, bool sql, struct text *out) {
-    size_t count = play->schedule->txn_count;
     SCOPED_TEXT(lines);
     struct play_chart chart = {.play = play,
                                .sql = sql,
                                .width = terminal_width(stdout),
-                               .waiting = mem_new(count, sizeof *chart.waiting),
+                               .waiting = mem_new(play->schedule->txn_count, sizeof *chart.waiting),
                                .out = &lines};
     play_add_start(play, sql, chart.width, out);
+
     measure(&chart);
     add_titles(&chart);
-    const struct play_event *held = NULL; /* a deadlock is printed after the step during which it was found */
-    for (size_t i = 0; i < play->events.count; i++) {
-        const struct play_event *event = &play->events.items[i];
-        bool last = i + 1 == play->events.count || play->events.items[i + 1].during != event->during;
-        if (event->kind == PLAY_DEADLOCK && held == NULL && !last && event->closing != PLAY_NONE) {
-            held = event;
-            continue;
-        }
-        add_event(&chart, event);
-        if (held != NULL) {
-            add_event(&chart, held);
-            held = NULL;
-        }
-        for (const char *line = text_string(&event->remarks); *line != '\0'; line = strchr(line, '\n') + 1) {
-            text_add(&lines, "%*s  %.*s\n", chart.step_width, "", (int)strcspn(line, "\n"), line);
-        }
-        if (event->cause.length > 0) {
-            text_add(&lines, "%*s  why: %s\n", chart.step_width, "", text_string(&event->cause));
-        }
-        play_add_prints(play, i, "      ", "\n", &lines);
-        if (locks && last) {
-            add_moment(&chart, event->during);
-        }
-    }
+    add_events(&chart, locks);
     terminal_add_wrapped(out, text_string(&lines), NOTE_INDENT, chart.width);
     text_add(out, "\n");
+
     play_display_add_table(play, chart.width, out);
     play_add_summary(play, chart.width, out);
     mem_free(chart.waiting);

@@ -25,11 +25,15 @@ const char *play_step_result(const struct play *play, uint32_t step, const char 
     case SCHEDULE_LOCK_STEP: break;
     default: return otherwise;
     }
+
     uint8_t lock = play->schedule->steps[step].lock;
     if (schedule_lock_modes[lock] != MODE_NONE) {
         return "granted";
     }
-    return !play->steps[step].has_released ? "no effect" : lock == SCHEDULE_DOWNGRADE ? "downgraded" : "released";
+    if (!play->steps[step].has_released) {
+        return "no effect";
+    }
+    return lock == SCHEDULE_DOWNGRADE ? "downgraded" : "released";
 }
 
 static bool is_write(enum schedule_kind kind) {
@@ -55,9 +59,7 @@ static bool continue_list(size_t index, size_t count, const char *last_separator
         text_add(out, " and %zu more", count - index);
         return false;
     }
-    if (index > 0) {
-        text_add(out, "%s", index + 1 == count ? last_separator : ", ");
-    }
+    text_add(out, "%s", text_separator(index, count, last_separator));
     return true;
 }
 
@@ -70,6 +72,7 @@ static void add_target(const struct schedule *schedule, const struct schedule_st
         }
         return;
     }
+
     const struct schedule_predicate *predicate = &schedule->predicates[step->predicate];
     if (step->limit > 1) {
         text_add(out, "the first %" PRIu32 " rows", step->limit);
@@ -102,7 +105,14 @@ static void add_write(const struct schedule *schedule, const struct schedule_ste
         add_target(schedule, step, out);
         return;
     }
-    text_add(out, "%s%s ", inserts ? "insert" : value->form == SCHEDULE_ANY ? "write" : "set", ending);
+
+    const char *verb = "set";
+    if (inserts) {
+        verb = "insert";
+    } else if (value->form == SCHEDULE_ANY) {
+        verb = "write";
+    }
+    text_add(out, "%s%s ", verb, ending);
     add_target(schedule, step, out);
     if (value->form != SCHEDULE_ANY) {
         text_add(out, inserts ? " = " : " to ");
@@ -113,11 +123,14 @@ static void add_write(const struct schedule *schedule, const struct schedule_ste
 static void add_lock_step(const struct schedule *schedule, const struct schedule_step *step, const char *ending,
                           struct text *out) {
     enum lock_mode mode = schedule_lock_modes[step->lock];
-    text_add(out, "%s%s ",
-             mode != MODE_NONE                  ? "lock"
-             : step->lock == SCHEDULE_DOWNGRADE ? "downgrade"
-                                                : "unlock",
-             ending);
+    const char *verb = "unlock";
+    if (mode != MODE_NONE) {
+        verb = "lock";
+    } else if (step->lock == SCHEDULE_DOWNGRADE) {
+        verb = "downgrade";
+    }
+
+    text_add(out, "%s%s ", verb, ending);
     add_target(schedule, step, out);
     if (mode != MODE_NONE) {
         text_add(out, " in mode %s", lock_mode_names[mode]);
@@ -125,8 +138,6 @@ static void add_lock_step(const struct schedule *schedule, const struct schedule
 }
 
 static void add_modifiers(const struct schedule_step *step, struct text *out) {
-    static const char *const levels[LEVEL_COUNT] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SNAPSHOT",
-                                                    "SERIALIZABLE"};
     const struct {
         bool applies;
         const char *words;
@@ -141,13 +152,14 @@ static void add_modifiers(const struct schedule_step *step, struct text *out) {
         {step->immediate, " as a writer"},
         {step->snapshot, " with a snapshot"},
     };
+
     for (size_t i = 0; i < sizeof modifiers / sizeof modifiers[0]; i++) {
         if (modifiers[i].applies) {
             text_add(out, "%s", modifiers[i].words);
         }
     }
     if (step->level != 0) {
-        text_add(out, " at %s", levels[step->level - 1]);
+        text_add(out, " at %s", level_sql_names[step->level - 1]);
     }
     if (step->conditional) {
         text_add(out, " if its value is %" PRId64, step->expected);
@@ -159,6 +171,7 @@ static void add_step(const struct play *play, uint32_t index, const char *ending
         text_add(out, "commit%s", ending);
         return;
     }
+
     const struct schedule *schedule = play->schedule;
     const struct schedule_step *step = &schedule->steps[index];
     switch (step->kind) {
@@ -171,8 +184,11 @@ static void add_step(const struct play *play, uint32_t index, const char *ending
     case SCHEDULE_VALIDATE: text_add(out, "validate%s", ending); break;
     case SCHEDULE_LOCK_STEP: add_lock_step(schedule, step, ending, out); break;
     case SCHEDULE_LOCK_TABLE:
-        text_add(out, "lock%s the table%s%s in %s mode", ending, step->table > 0 ? " " : "",
-                 step->table > 0 ? schedule->tables[step->table] : "", table_mode_sql[step->table_mode]);
+        text_add(out, "lock%s the table", ending);
+        if (step->table > 0) {
+            text_add(out, " %s", schedule->tables[step->table]);
+        }
+        text_add(out, " in %s mode", table_mode_sql[step->table_mode]);
         break;
     case SCHEDULE_WRITE:
     case SCHEDULE_INSERT: add_write(schedule, step, ending, out); break;
@@ -184,6 +200,7 @@ static void add_step(const struct play *play, uint32_t index, const char *ending
         text_add(out, "%s%s ", step->kind == SCHEDULE_DELETE ? "delete" : "read", ending);
         add_target(schedule, step, out);
     }
+
     add_modifiers(step, out);
     if (step->commits) {
         text_add(out, " and commit%s", ending);
@@ -228,7 +245,9 @@ bool play_add_wounds(const struct play_event *event, struct text *out) {
     }
     text_add(out, "wounds ");
     play_add_numbers(&event->wounds, out);
-    text_add(out, event->waits_for.count > 0 ? ", and " : "");
+    if (event->waits_for.count > 0) {
+        text_add(out, ", and ");
+    }
     return event->waits_for.count > 0;
 }
 
@@ -239,7 +258,9 @@ void play_add_result(const struct play *play, const struct play_event *event, st
     if (event->kind == PLAY_BACK || event->kind == PLAY_PUT_OFF) {
         text_add(out, event->kind == PLAY_BACK ? "undone" : "put off");
     } else if (event->outcome != PLAY_OK) {
-        text_add(out, "%s", play_add_wounds(event, out) ? words[event->outcome] : "");
+        if (play_add_wounds(event, out)) {
+            text_add(out, "%s", words[event->outcome]);
+        }
         add_blockers(event, out);
     } else if (is_read(kind) || is_write(kind)) {
         play_add_values(play, event, " = ", out);
@@ -270,7 +291,10 @@ static void add_deadlock(const struct play *play, const struct play_event *event
 }
 
 bool play_step_names_values(const struct schedule_step *step) {
-    return step->predicate == SCHEDULE_NONE && (step->kind == SCHEDULE_DELETE || step->value.form == SCHEDULE_CONSTANT);
+    if (step->predicate != SCHEDULE_NONE) {
+        return false;
+    }
+    return step->kind == SCHEDULE_DELETE || step->value.form == SCHEDULE_CONSTANT;
 }
 
 static void add_success(const struct play *play, const struct play_event *event, struct text *out) {
@@ -280,15 +304,24 @@ static void add_success(const struct play *play, const struct play_event *event,
                     ", but no row changes.", out);
         return;
     }
-    text_add(out, "T%" PRId64 " %s", play->schedule->txns[event->txn],
-             event->kind == PLAY_RESUMED ? "resumes. It "
-             : event->kind == PLAY_LATE  ? "now "
-                                         : "");
+
+    text_add(out, "T%" PRId64 " ", play->schedule->txns[event->txn]);
+    if (event->kind == PLAY_RESUMED) {
+        text_add(out, "resumes. It ");
+    } else if (event->kind == PLAY_LATE) {
+        text_add(out, "now ");
+    }
     play_add_words(play, event->step, out);
-    if (is_read(kind) || (is_write(kind) && (!play_step_names_values(&play->schedule->steps[event->step]) ||
-                                             play->schedule->steps[event->step].conditional))) {
-        text_add(out, is_read(kind) ? ". It sees " : ": ");
+
+    if (is_read(kind)) {
+        text_add(out, ". It sees ");
         play_add_values(play, event, " = ", out);
+    } else if (is_write(kind)) {
+        const struct schedule_step *step = &play->schedule->steps[event->step];
+        if (!play_step_names_values(step) || step->conditional) {
+            text_add(out, ": ");
+            play_add_values(play, event, " = ", out);
+        }
     }
     text_add(out, ".");
 }
@@ -298,7 +331,9 @@ static void add_outcome(const struct play *play, const struct play_event *event,
         add_success(play, event, out);
     } else if (event->outcome == PLAY_WAIT) {
         add_attempt(play, "wants to", event->step, event->wounds.count > 0 ? ". It " : ", but ", out);
-        text_add(out, play_add_wounds(event, out) ? "must wait" : "");
+        if (play_add_wounds(event, out)) {
+            text_add(out, "must wait");
+        }
         add_blockers(event, out);
         text_add(out, ".");
     } else if (event->outcome == PLAY_SKIP) {
@@ -318,6 +353,7 @@ static void add_new_blockers(const struct play *play, const struct play_event *e
     if (event->txn == PLAY_NONE || (size_t)index >= play->recorded_events) {
         return;
     }
+
     for (size_t i = 0, count = 0; i < waits->count && count < SENTENCES_MAX; i++) {
         const struct play_span *span = &waits->items[i];
         if (span->from == index && span->wait.waiter != play->schedule->txns[event->txn]) {
@@ -368,6 +404,7 @@ static void add_aborted(const struct play *play, struct text *out) {
             vector_push(&numbers, play->schedule->txns[i]);
         }
     }
+
     if (numbers.count > 0) {
         for (size_t i = 0; continue_list(i, numbers.count, " and ", out); i++) {
             text_add(out, "T%" PRId64, numbers.items[i]);
@@ -386,6 +423,7 @@ static void add_cycle(const struct verdict *verdict, struct text *out) {
         text_add(out, "T%" PRId64 "%s before T%" PRId64, verdict->order[i], i == 0 ? " would have to run" : "",
                  verdict->order[(i + 1) % verdict->order_count]);
     }
+
     SCOPED_TEXT(name);
     if (findings_name_cycle(verdict, &name)) {
         text_add(out, ". The anomaly: %s", text_string(&name));
@@ -395,8 +433,11 @@ static void add_cycle(const struct verdict *verdict, struct text *out) {
 static void add_waiting_count(const struct play *play, struct text *out) {
     size_t count = 0;
     for (size_t i = 0; i < play->step_count; i++) {
-        count += play->steps[i].waited && play->steps[i].outcome == PLAY_WAIT;
+        if (play->steps[i].waited && play->steps[i].outcome == PLAY_WAIT) {
+            count++;
+        }
     }
+
     if (count == 0) {
         text_add(out, "No request waits");
     } else {
@@ -404,29 +445,42 @@ static void add_waiting_count(const struct play *play, struct text *out) {
     }
 }
 
+static void add_serial_order(const struct verdict *verdict, struct text *out) {
+    text_add(out, "The result is serializable: it equals running ");
+    for (size_t i = 0; continue_list(i, verdict->order_count, ", then ", out); i++) {
+        text_add(out, "T%" PRId64, verdict->order[i]);
+    }
+    if (verdict->order_count == 1) {
+        text_add(out, " alone");
+    }
+
+    SCOPED_TEXT(assumption);
+    if (caveats_add_assumption(&verdict->caveats, &assumption)) {
+        text_add(out, ", %s", text_string(&assumption));
+    }
+}
+
+bool play_read_uncommitted_value(const struct play *play) {
+    return play->verdict.anomalies[ANOMALY_G1A].found || play->verdict.anomalies[ANOMALY_G1B].found;
+}
+
 void play_add_conclusion(const struct play *play, struct text *out) {
     const struct verdict *verdict = &play->verdict;
     enum judge_answer answer = play->judged ? verdict_answer(verdict, JUDGE_CONFLICT_SERIALIZABLE) : JUDGE_OPEN;
     add_aborted(play, out);
+
     if (play->schedule->has_only_locks) {
         add_waiting_count(play, out);
     } else if (answer == JUDGE_OPEN) {
         text_add(out, "Serializability is not judged");
     } else if (answer == JUDGE_NO) {
         add_cycle(verdict, out);
-    } else if (verdict->anomalies[ANOMALY_G1A].found || verdict->anomalies[ANOMALY_G1B].found) {
+    } else if (play_read_uncommitted_value(play)) {
         text_add(out, "The result is not serializable: a transaction read a value that was never committed");
     } else if (verdict->order_count == 0) {
         text_add(out, "No transaction committed");
     } else {
-        text_add(out, "The result is serializable: it equals running ");
-        for (size_t i = 0; continue_list(i, verdict->order_count, ", then ", out); i++) {
-            text_add(out, "T%" PRId64 "%s", verdict->order[i], verdict->order_count == 1 ? " alone" : "");
-        }
-        SCOPED_TEXT(assumption);
-        if (caveats_add_assumption(&verdict->caveats, &assumption)) {
-            text_add(out, ", %s", text_string(&assumption));
-        }
+        add_serial_order(verdict, out);
     }
     text_add(out, ".");
 }
