@@ -10,11 +10,14 @@ int ini_parse_stream(ini_reader reader, void *stream, ini_handler handler, void 
     char line[INI_MAX_LINE];
     bool has_key = false;
     while (reader(line, sizeof line, stream) != NULL) {
-        char *text = text_trim(line), *separator = strpbrk(text, "=:");
+        char *text = text_trim(line);
+        char *separator = strpbrk(text, "=:");
         if (*text == '\0') {
             continue;
         }
-        if (text > line && has_key) {
+
+        bool is_indented = text > line;
+        if (is_indented && has_key) {
             handler(user, "", "", text);
         } else if (*text == '[') {
             has_key = false;

@@ -39,7 +39,8 @@ static void add_quoted(struct text *out, const char *text) {
         text_add_bytes(out, text, plain);
         text += plain;
         if (*text != '\0') {
-            text_add(out, "\\u%04x", (unsigned)*text++);
+            text_add(out, "\\u%04x", (unsigned)*text);
+            text++;
         }
     }
     text_add_bytes(out, "\"", 1);
@@ -81,16 +82,25 @@ json_t *json_string(const char *value) {
 json_t *json_stringn(const char *value, size_t len) {
     SCOPED_TEXT(copy);
     text_add_bytes(&copy, value, len);
-    json_t *json = json_string(text_string(&copy));
-    return json;
+    return json_string(text_string(&copy));
 }
 
 /* Undoes add_quoted. */
 const char *json_string_value(const json_t *string) {
     struct json_node *node = node_of(string);
     text_clear(&node->plain);
-    for (const char *at = node->literal.bytes + 1; *at != '"'; at += *at == '\\' ? 6 : 1) {
-        char byte = *at == '\\' ? (char)strtol((char[]){at[4], at[5], '\0'}, NULL, 16) : *at;
+
+    const char *at = node->literal.bytes + 1;
+    while (*at != '"') {
+        char byte = *at;
+        if (byte == '\\') {
+            const char *digits = at + strlen("\\u00");
+            char hex[] = {digits[0], digits[1], '\0'};
+            byte = (char)strtol(hex, NULL, 16);
+            at = digits + 2;
+        } else {
+            at++;
+        }
         text_add_bytes(&node->plain, &byte, 1);
     }
     return text_string(&node->plain);
@@ -105,7 +115,10 @@ int json_array_append_new(json_t *array, json_t *value) {
 }
 
 json_t *json_array_get(const json_t *array, size_t index) {
-    return array != NULL && index < node_of(array)->members.count ? node_of(array)->members.items[index].value : NULL;
+    if (array == NULL || index >= node_of(array)->members.count) {
+        return NULL;
+    }
+    return node_of(array)->members.items[index].value;
 }
 
 /* A repeated key is stored twice. json_object_get and JavaScript's JSON.parse both take its last value. */
@@ -119,7 +132,10 @@ int json_object_set_new(json_t *object, const char *key, json_t *value) {
 }
 
 json_t *json_object_get(const json_t *object, const char *key) {
-    for (size_t i = object != NULL ? node_of(object)->members.count : 0; i-- > 0;) {
+    if (object == NULL) {
+        return NULL;
+    }
+    for (size_t i = node_of(object)->members.count; i-- > 0;) {
         const struct json_member *member = &node_of(object)->members.items[i];
         if (strcmp(member->key, key) == 0) {
             return member->value;
@@ -162,9 +178,12 @@ static void add_value(struct text *out, const json_t *json) {
         text_add_bytes(out, node->literal.bytes, node->literal.length);
         return;
     }
+
     text_add_bytes(out, json->type == JSON_OBJECT ? "{" : "[", 1);
     for (size_t i = 0; i < node->members.count; i++) {
-        text_add_bytes(out, ",", i > 0);
+        if (i > 0) {
+            text_add_bytes(out, ",", 1);
+        }
         if (json->type == JSON_OBJECT) {
             add_quoted(out, node->members.items[i].key);
             text_add_bytes(out, ":", 1);

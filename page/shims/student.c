@@ -2,15 +2,25 @@
  * a finite series (Abramowitz and Stegun, 26.7.3 and 26.7.4), which Newton's method inverts. */
 #include <gsl/gsl_cdf.h>
 #include <math.h>
+#include <stdbool.h>
 
 /* The probability of |T| < t. */
 static double within(double t, int n) {
-    double angle = atan(t / sqrt(n)), c2 = 1 / (1 + t * t / n), sum = 0, term = n % 2 == 0 ? 1 : sqrt(c2);
-    for (int k = n % 2 == 0 ? 2 : 3; k <= n; k += 2) {
+    double angle = atan(t / sqrt(n));
+    double cos_squared = 1 / (1 + t * t / n);
+    bool is_even = n % 2 == 0;
+
+    double sum = 0;
+    double term = is_even ? 1 : sqrt(cos_squared);
+    for (int k = is_even ? 2 : 3; k <= n; k += 2) {
         sum += term;
-        term *= c2 * (k - 1) / k;
+        term *= cos_squared * (k - 1) / k;
     }
-    return n % 2 == 0 ? sin(angle) * sum : 2 / M_PI * (angle + sin(angle) * sum);
+
+    if (is_even) {
+        return sin(angle) * sum;
+    }
+    return 2 / M_PI * (angle + sin(angle) * sum);
 }
 
 static double density(double t, int n) {

@@ -26,18 +26,25 @@ static void keep_notes(const char *lines) { text_add(&loaded.notes, "%s", lines)
 /* Returns NULL if the config has mistakes. */
 static const struct experiment *load(const char *config) {
     static const char *const files[] = {"experiment.ini"};
-    if (loaded.config == NULL || strcmp(loaded.config, config) != 0) {
-        experiment_free(loaded.experiment);
-        mem_free(loaded.config);
-        text_clear(&loaded.errors);
-        text_clear(&loaded.notes);
-        loaded.config = mem_string(config);
-        /* wasi-libc cannot open an empty text as a stream. */
-        struct experiment_request request = {
-            .files = files, .file_count = 1, .text = *config != '\0' ? loaded.config : "\n", .note = keep_notes};
-        loaded.experiment = experiment_load(&request, &loaded.errors);
+    if (loaded.config != NULL && strcmp(loaded.config, config) == 0) {
+        return loaded.experiment;
     }
+
+    experiment_free(loaded.experiment);
+    mem_free(loaded.config);
+    text_clear(&loaded.errors);
+    text_clear(&loaded.notes);
+    loaded.config = mem_string(config);
+
+    /* wasi-libc cannot open an empty text as a stream. */
+    struct experiment_request request = {
+        .files = files, .file_count = 1, .text = *config != '\0' ? loaded.config : "\n", .note = keep_notes};
+    loaded.experiment = experiment_load(&request, &loaded.errors);
     return loaded.experiment;
+}
+
+static void set_string(json_t *object, const char *key, const char *value) {
+    json_object_set_new(object, key, value != NULL ? json_string(value) : json_null());
 }
 
 static json_t *describe_figure(const struct figure *figure) {
@@ -46,12 +53,29 @@ static json_t *describe_figure(const struct figure *figure) {
         const struct figure_variant *at = &figure->variants[i];
         json_array_append_new(variants, json_pack("{s:s, s:s}", "name", at->name, "type", at->type->name));
     }
-    return json_pack("{ss ss ss ss ss ss? ss? ss? sb sb sb ss? ss? ss? ss? ss? ss? so}", "kind",
-                     figure->kind == FIGURE_MAP ? "map" : "curves", "name", figure->name, "title", figure->title,
-                     "source", figure_sources[figure->source], "x", figure->x, "y", figure->y, "group", figure->group,
-                     "value", figure->value, "lowest", figure->lowest, "log_x", figure->log_x, "log_y", figure->log_y,
-                     "x_label", figure->x_label, "y_label", figure->y_label, "only", figure->only, "names",
-                     figure->names, "finding", figure->finding, "caption", figure->caption, "variants", variants);
+
+    json_t *object = json_object();
+    set_string(object, "kind", figure->kind == FIGURE_MAP ? "map" : "curves");
+    json_object_set_new(object, "name", json_string(figure->name));
+    json_object_set_new(object, "title", json_string(figure->title));
+    json_object_set_new(object, "source", json_string(figure_sources[figure->source]));
+
+    json_object_set_new(object, "x", json_string(figure->x));
+    set_string(object, "y", figure->y);
+    set_string(object, "group", figure->group);
+    set_string(object, "value", figure->value);
+    json_object_set_new(object, "lowest", json_boolean(figure->lowest));
+    json_object_set_new(object, "log_x", json_boolean(figure->log_x));
+    json_object_set_new(object, "log_y", json_boolean(figure->log_y));
+
+    set_string(object, "x_label", figure->x_label);
+    set_string(object, "y_label", figure->y_label);
+    set_string(object, "only", figure->only);
+    set_string(object, "names", figure->names);
+    set_string(object, "finding", figure->finding);
+    set_string(object, "caption", figure->caption);
+    json_object_set_new(object, "variants", variants);
+    return object;
 }
 
 static json_t *list_colours(void) {
@@ -71,7 +95,11 @@ static json_t *header_of(const struct experiment *experiment, results_header *wr
 
 static json_t *describe_experiment(const struct experiment *experiment) {
     const struct experiment_facts *facts = experiment_facts(experiment);
-    json_t *axes = json_array(), *workloads = json_array(), *figures = json_array(), *headers = json_object();
+    json_t *axes = json_array();
+    json_t *workloads = json_array();
+    json_t *figures = json_array();
+    json_t *headers = json_object();
+
     for (size_t i = 0; i < facts->axes; i++) {
         json_array_append_new(axes, json_string(experiment_axis(experiment, i)));
     }
@@ -81,10 +109,12 @@ static json_t *describe_experiment(const struct experiment *experiment) {
     for (size_t i = 0; i < facts->figure_count; i++) {
         json_array_append_new(figures, describe_figure(&facts->figures[i]));
     }
+
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         json_object_set_new(headers, results_table_names[i], header_of(experiment, results_table_headers[i]));
     }
     json_object_set_new(headers, "summary.csv", header_of(experiment, rows_summary_header));
+
     return json_pack("{s:s, s:o, s:o, s:o, s:i, s:i, s:o, s:o}", "title", facts->title, "axes", axes, "workloads",
                      workloads, "figures", figures, "points", (int)facts->points, "replications",
                      (int)facts->replications, "headers", headers, "colours", list_colours());
@@ -117,22 +147,31 @@ char *page_select(char *summary, uint32_t width, const char *only, const char *f
         vector_push(&cells, strsep(&summary, "\n"));
     }
     struct cells all = {.cells = cells.items, .width = width, .rows = cells.count / width};
+
     struct selection selection = {0};
     SCOPED_TEXT(reason);
     json_t *rows = json_array();
     selection_add(&selection, &all, only, &reason);
     for (size_t row = 0; row < all.rows; row++) {
-        bool is_kept = row == 0 || selection_has(&selection, &all, row);
-        for (size_t column = 0; is_kept && column < width; column++) {
+        bool is_header = row == 0;
+        if (!is_header && !selection_has(&selection, &all, row)) {
+            continue;
+        }
+        for (size_t column = 0; column < width; column++) {
             vector_push(&kept, cells.items[row * width + column]);
         }
-        if (is_kept && row > 0) {
+        if (!is_header) {
             json_array_append_new(rows, json_integer((int)row - 1));
         }
     }
+
     struct cells drawn = {.cells = kept.items, .width = width, .rows = kept.count / width};
-    char *sentence = *finding != '\0' && drawn.rows > 1 ? finding_fill(finding, &drawn, &reason) : NULL;
+    char *sentence = NULL;
+    if (*finding != '\0' && drawn.rows > 1) {
+        sentence = finding_fill(finding, &drawn, &reason);
+    }
     json_t *answer = json_pack("{s:o, s:s?}", "rows", rows, "finding", sentence);
+
     mem_free(sentence);
     vector_free(&selection.terms);
     vector_free(&kept);
@@ -163,23 +202,26 @@ char *page_run(const char *config, uint32_t number, uint32_t replication, int64_
     const struct experiment *experiment = load(config);
     CHECK(experiment != NULL && number < experiment_facts(experiment)->points);
     struct point point;
-    struct run_result result;
-    struct outcome outcome;
-    SCOPED_TEXT(encoded);
-    struct text warmup = {0};
-    struct text problem = {0};
     experiment_point(experiment, number, &point);
     point.spec.replication = replication;
     point.spec.warmup_ns = warmup_ns >= 0 ? warmup_ns : pilot_warmup_ns(&point.spec);
+
+    struct run_result result;
+    struct outcome outcome;
+    SCOPED_TEXT(encoded);
     run_simulate(&point.spec, &result);
     runner_add_outcome(&point, &result, experiment_facts(experiment)->histograms, &encoded);
     CHECK(outcome_read(encoded.bytes, encoded.length, &outcome));
+
+    struct text problem = {0};
     if (outcome.refused || outcome.broken) {
         text_add(&problem, "Run with");
         experiment_tell(experiment, number, &problem);
         text_add(&problem, " replication=%" PRIu32 ": %.*s", replication, (int)outcome.sentence.length,
                  outcome.sentence.bytes);
     }
+
+    struct text warmup = {0};
     text_add(&warmup, "%" PRId64, point.spec.warmup_ns);
     json_t *answer = json_pack("{s:o, s:o, s:o}", "rows", rows_of(&point, replication, &outcome), "warmup",
                                page_string(&warmup), "problem", page_string(&problem));
@@ -196,8 +238,11 @@ static struct rows_batches read_batches(const struct experiment *experiment, uin
     struct rows_batches batches = {0};
     experiment_point(experiment, number, &point);
     add_place(&point, 1, &place);
+
     while (*rows != '\0') {
-        text_add(&lines, "%s\n", strsep(&rows, "\n") + place.length + 1);
+        const char *row = strsep(&rows, "\n");
+        const char *behind_place = row + place.length + strlen(",");
+        text_add(&lines, "%s\n", behind_place);
     }
     rows_batches_read(lines.bytes, lines.length, &batches);
     point_free(&point);
@@ -219,6 +264,7 @@ char *page_summary(const char *config, uint32_t number, uint32_t planned, char *
     const struct experiment *experiment = load(config);
     CHECK(experiment != NULL);
     const struct experiment_facts *facts = experiment_facts(experiment);
+
     char **rows = mem_new(planned, sizeof *rows);
     size_t count = 0;
     while (*runs != '\0' && count < planned) {
@@ -226,12 +272,14 @@ char *page_summary(const char *config, uint32_t number, uint32_t planned, char *
         text_add(&line, "%s\n", strsep(&runs, "\n"));
         rows[count++] = line.bytes;
     }
+
     struct rows_batches means = {0};
     if (*batches != '\0' && planned == 1) {
         means = read_batches(experiment, number, batches);
     }
     struct text row = {0}, starvation = {0};
     rows_summary_row((const char *const *)rows, count, means.count > 0 ? &means : NULL, &row);
+
     struct csv summary = results_split(experiment, rows_summary_header, &row.bytes, 1);
     struct csv each = results_split(experiment, rows_runs_header, rows, count);
     struct csv each_type = results_split(experiment, rows_types_header, &types, 1);
@@ -240,7 +288,12 @@ char *page_summary(const char *config, uint32_t number, uint32_t planned, char *
     rows_summary_mark(&point.starvation, &row);
     starvation_add_sentence(&point.starvation, &starvation);
     csv_free(&each_type);
-    uint32_t wanted = facts->precision > 0 ? replications_wanted(facts, &each.cells, planned) : planned;
+
+    uint32_t wanted = planned;
+    if (facts->precision > 0) {
+        wanted = replications_wanted(facts, &each.cells, planned);
+    }
+
     csv_free(&summary);
     csv_free(&each);
     for (size_t i = 0; i < count; i++) {

@@ -20,14 +20,14 @@ json_t *page_ledger_value(const struct sql_values *values, int64_t value, enum s
     } else {
         sql_value_add(values, value, kind, &words);
     }
-    json_t *string = sql_show_string(text_string(&words));
-    return string;
+    return sql_show_string(text_string(&words));
 }
 
 /* The relation whose rows are in the table. NULL for an index, and for a dropped table. */
 static const struct sql_relation *relation_of(const struct page_ledger *ledger, const struct table *table) {
     const struct sql_index *index = sql_index_of(ledger->player->play->schema, table);
-    return index != NULL && index == index->relation->indexes.items[0] ? index->relation : NULL;
+    bool is_primary = index != NULL && index == index->relation->indexes.items[0];
+    return is_primary ? index->relation : NULL;
 }
 
 static json_t *cells_of(const struct page_ledger *ledger, const struct page_entry *row,
@@ -37,6 +37,7 @@ static json_t *cells_of(const struct page_ledger *ledger, const struct page_entr
     if (version->absent) {
         return json_null();
     }
+
     int64_t columns[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX];
     json_t *cells = json_array();
     sql_row_unpack(values, relation, row->key, version->value, columns);
@@ -51,7 +52,8 @@ static json_t *cells_of(const struct page_ledger *ledger, const struct page_entr
 static void drop_version(struct page_entry *row, size_t number) {
     struct page_version *version = &row->versions.items[number];
     vector_free(&version->readers);
-    memmove(version, version + 1, (--row->versions.count - number) * sizeof *version);
+    row->versions.count--;
+    memmove(version, version + 1, (row->versions.count - number) * sizeof *version);
 }
 
 static bool is_same(const struct page_version *known, const struct version *version) {
@@ -65,6 +67,11 @@ static bool is_replaced(const struct page_version *known, const struct version *
     return !(known->absent && newest->absent) && !is_same(known, newest);
 }
 
+/* `txn` is the serial number of an attempt, from 1. */
+static const struct sql_client *client_of(const struct sql_player *player, uint64_t txn) {
+    return &player->clients[player->attempts.items[txn - 1].session];
+}
+
 /* Returns the version's index in the row's list. Appends the version unless the list has it at index `first` or
  * later. */
 static size_t keep_version(struct page_ledger *ledger, struct page_entry *row, size_t first,
@@ -74,9 +81,10 @@ static size_t keep_version(struct page_ledger *ledger, struct page_entry *row, s
             return i;
         }
     }
+
     struct page_actor writer = {attempt_serial(version->writer), SQL_PLAY_NONE};
     if (writer.txn > 0) {
-        writer.statement = ledger->player->clients[ledger->player->attempts.items[writer.txn - 1].session].latest;
+        writer.statement = client_of(ledger->player, writer.txn)->latest;
     }
     struct page_version kept = {.writer = writer, .value = version->value, .absent = version->absent};
     vector_push(&row->versions, kept);
@@ -98,9 +106,9 @@ static void note_undone(struct page_ledger *ledger, const struct page_entry *row
     }
 }
 
-static void update_row(struct page_ledger *ledger, struct page_entry *row) {
-    struct sql_player *player = ledger->player;
-    struct store *store = player->server.store;
+/* Puts a newly committed version behind the row's other committed versions. */
+static void note_committed(struct page_ledger *ledger, struct page_entry *row) {
+    struct store *store = ledger->player->server.store;
     struct record *record = store_record(store, row->table, row->key);
     const struct version *newest = store_committed(store, row->table, row->key, record);
     if (row->committed == 0 || is_replaced(&row->versions.items[row->committed - 1], newest)) {
@@ -110,14 +118,22 @@ static void update_row(struct page_ledger *ledger, struct page_entry *row) {
         row->versions.items[row->committed++] = committed;
     }
     store_release(store, row->table, row->key, record);
+}
+
+static void update_row(struct page_ledger *ledger, struct page_entry *row) {
+    struct sql_player *player = ledger->player;
+    note_committed(ledger, row);
+
+    /* An uncommitted version that its writer no longer has was rolled back or overwritten. */
     for (size_t i = row->versions.count; i-- > row->committed;) {
         const struct page_version *draft = &row->versions.items[i];
-        if (!is_same(draft,
-                     own_version(&player->clients[player->attempts.items[draft->writer.txn - 1].session], row))) {
+        const struct sql_client *writer = client_of(player, draft->writer.txn);
+        if (!is_same(draft, own_version(writer, row))) {
             note_undone(ledger, row, draft);
             drop_version(row, i);
         }
     }
+
     for (size_t i = 0; i < player->client_count; i++) {
         const struct version *own = own_version(&player->clients[i], row);
         if (own != NULL && own->stamp == 0) {
@@ -126,15 +142,23 @@ static void update_row(struct page_ledger *ledger, struct page_entry *row) {
     }
 }
 
+static bool is_before(const struct page_entry *row, const struct table *table, int64_t key) {
+    if (row->table != table) {
+        return row->table->index < table->index;
+    }
+    return row->key < key;
+}
+
 /* Returns the row in its present state, or NULL if the ledger is full. */
 static struct page_entry *meet(struct page_ledger *ledger, struct table *table, int64_t key) {
     size_t at = 0;
     const struct page_entry *rows = ledger->rows.items;
-    while (at < ledger->rows.count &&
-           (rows[at].table != table ? rows[at].table->index < table->index : rows[at].key < key)) {
+    while (at < ledger->rows.count && is_before(&rows[at], table, key)) {
         at++;
     }
-    if (at == ledger->rows.count || rows[at].table != table || rows[at].key != key) {
+
+    bool is_known = at < ledger->rows.count && rows[at].table == table && rows[at].key == key;
+    if (!is_known) {
         if (ledger->rows.count == ROWS_MAX) {
             return NULL;
         }
@@ -142,6 +166,7 @@ static struct page_entry *meet(struct page_ledger *ledger, struct table *table, 
         memmove(&ledger->rows.items[at + 1], &ledger->rows.items[at], (ledger->rows.count - 1 - at) * sizeof *rows);
         ledger->rows.items[at] = (struct page_entry){.table = table, .key = key};
     }
+
     update_row(ledger, &ledger->rows.items[at]);
     return &ledger->rows.items[at];
 }
@@ -150,23 +175,28 @@ static struct page_entry *meet(struct page_ledger *ledger, struct table *table, 
 
 static void on_step(void *context, struct sql_client *client) {
     const struct step *step = &client->session.step;
-    if (step->kind != STEP_SELECT && step->kind <= STEP_INSERT && !step->scan) {
+    bool writes = step->kind == STEP_UPDATE || step->kind == STEP_DELETE || step->kind == STEP_INSERT;
+    if (writes && !step->scan) {
         (void)meet(context, step->table, step->first);
     }
 }
 
-/* A statement may find a row first, and then lock or change it. Only its last access counts. Returns `row`. */
-static struct page_entry *forget_read(struct page_entry *row, uint32_t statement) {
-    for (size_t i = 0; row != NULL && i < row->versions.count; i++) {
+/* A statement may find a row first, and then lock or change it. Only its last access counts. `row` may be NULL. */
+static void forget_read(struct page_entry *row, uint32_t statement) {
+    if (row == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < row->versions.count; i++) {
         struct page_version *version = &row->versions.items[i];
         size_t kept = 0;
         for (size_t k = 0; k < version->readers.count; k++) {
-            version->readers.items[kept] = version->readers.items[k];
-            kept += version->readers.items[k].statement != statement;
+            if (version->readers.items[k].statement != statement) {
+                version->readers.items[kept++] = version->readers.items[k];
+            }
         }
         version->readers.count = kept;
     }
-    return row;
 }
 
 /* Records which version a statement has read. The reply holds only the value. If several versions have that value, the
@@ -176,7 +206,9 @@ static void note_read(struct page_entry *row, struct page_actor reader, int64_t 
     for (size_t i = 0; i < row->versions.count; i++) {
         struct page_version *version = &row->versions.items[i];
         bool is_likelier = seen == NULL || i < row->committed || version->writer.txn == reader.txn;
-        seen = is_likelier && !version->absent && version->value == value ? version : seen;
+        if (is_likelier && !version->absent && version->value == value) {
+            seen = version;
+        }
     }
     if (seen != NULL) {
         vector_push(&seen->readers, reader);
@@ -186,19 +218,26 @@ static void note_read(struct page_entry *row, struct page_actor reader, int64_t 
 static void on_reply(void *context, struct sql_client *client, const struct reply *reply) {
     struct page_ledger *ledger = context;
     const struct step *step = &client->session.step;
-    if (step->kind > STEP_INSERT || reply->status != REPLY_OK) {
+    bool accesses_rows = step->kind <= STEP_INSERT;
+    if (!accesses_rows || reply->status != REPLY_OK) {
         return;
     }
+
     struct page_actor reader = {attempt_serial(client->actor->txn.id), client->current};
     if (!step->scan) {
-        (void)forget_read(meet(ledger, step->table, step->first), reader.statement);
+        forget_read(meet(ledger, step->table, step->first), reader.statement);
     }
-    for (int64_t i = 0; step->kind != STEP_INSERT && reply->rows != NULL && i < reply->count; i++) {
-        struct page_entry *row = forget_read(meet(ledger, step->table, reply->rows[i].key), reader.statement);
+
+    bool has_rows = step->kind != STEP_INSERT && reply->rows != NULL;
+    int64_t count = has_rows ? reply->count : 0;
+    for (int64_t i = 0; i < count; i++) {
+        struct page_entry *row = meet(ledger, step->table, reply->rows[i].key);
+        forget_read(row, reader.statement);
         if (row != NULL && step->kind == STEP_SELECT) {
             note_read(row, reader, reply->rows[i].value);
         }
     }
+
     if (step->kind == STEP_SELECT) {
         vector_push(&ledger->searches, ((struct page_search){reader, step->table, step->first, step->last}));
     }
@@ -241,11 +280,15 @@ static json_t *lock_json(const struct sql_play *play, const struct sql_play_lock
                      "waits", lock->waits);
 }
 
+/* The absence of a row before its insert is not shown as a version. */
+static size_t first_shown_version(const struct page_entry *row) { return row->versions.items[0].absent ? 1 : 0; }
+
 /* Takes the locks on the row out of play->locks, by clearing their sessions. */
 static json_t *row_json(const struct page_ledger *ledger, const struct page_entry *row) {
     struct sql_play *play = ledger->player->play;
-    json_t *versions = json_array(), *locks = json_array();
-    for (size_t i = row->versions.items[0].absent; i < row->versions.count; i++) {
+    json_t *versions = json_array();
+    json_t *locks = json_array();
+    for (size_t i = first_shown_version(row); i < row->versions.count; i++) {
         const struct page_version *version = &row->versions.items[i];
         json_t *readers = json_array();
         for (size_t k = 0; k < version->readers.count; k++) {
@@ -255,10 +298,11 @@ static json_t *row_json(const struct page_ledger *ledger, const struct page_entr
                                                   statement_json(version->writer.statement), "committed",
                                                   i < row->committed, "readers", readers));
     }
+
     for (struct sql_play_lock *lock = play->locks.items; lock < play->locks.items + play->locks.count; lock++) {
         const struct sql_play_target *target = &lock->target;
-        if (target->scope == SQL_PLAY_ON_KEY && !lock->gap && target->index->table == row->table &&
-            target->key == row->key) {
+        bool is_row_lock = target->scope == SQL_PLAY_ON_KEY && !lock->gap;
+        if (is_row_lock && target->index->table == row->table && target->key == row->key) {
             json_array_append_new(locks, lock_json(play, lock));
             lock->session = -1;
         }
@@ -268,18 +312,30 @@ static json_t *row_json(const struct page_ledger *ledger, const struct page_entr
 
 static json_t *table_json(struct page_ledger *ledger, const struct sql_relation *relation) {
     struct table *table = relation->indexes.items[0]->table;
-    json_t *columns = json_array(), *rows = json_array();
-    int64_t key = INT64_MIN + 1, value, omitted = table->committed_rows;
+    json_t *columns = json_array();
+    json_t *rows = json_array();
     for (size_t i = 0; i < relation->shown.count; i++) {
         json_array_append_new(columns, sql_show_string(relation->columns.items[relation->shown.items[i]].name));
     }
-    for (int i = 0; i < FIRST_ROWS && sql_audit_next(ledger->player->server.store, table, &key, &value); i++) {
-        (void)meet(ledger, table, key++);
+
+    int64_t key = INT64_MIN + 1;
+    for (int i = 0; i < FIRST_ROWS; i++) {
+        int64_t value;
+        if (!sql_audit_next(ledger->player->server.store, table, &key, &value)) {
+            break;
+        }
+        (void)meet(ledger, table, key);
+        key++;
     }
+
+    int64_t omitted = table->committed_rows;
     for (const struct page_entry *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
-        if (row->table == table && row->versions.count > row->versions.items[0].absent) {
+        if (row->table == table && row->versions.count > first_shown_version(row)) {
             json_array_append_new(rows, row_json(ledger, row));
-            omitted -= !row->versions.items[row->committed - 1].absent;
+            const struct page_version *newest_committed = &row->versions.items[row->committed - 1];
+            if (!newest_committed->absent) {
+                omitted--;
+            }
         }
     }
     return json_pack("{so so so sI}", "name", sql_show_string(relation->name), "columns", columns, "rows", rows,
@@ -294,6 +350,7 @@ json_t *page_ledger_tables(struct page_ledger *ledger, json_t *locks) {
             json_array_append_new(tables, table_json(ledger, play->schema->relations.items[i]));
         }
     }
+
     for (size_t i = 0; i < play->locks.count; i++) {
         if (play->locks.items[i].session >= 0) {
             json_array_append_new(locks, lock_json(play, &play->locks.items[i]));
@@ -324,11 +381,16 @@ static bool has_read(const struct page_entry *row, struct page_actor reader) {
 
 /* A search that has missed a new row precedes the insert, if the row would have matched its condition. */
 static void add_misses(const struct page_ledger *ledger, const struct page_entry *row, json_t *list) {
-    for (size_t i = 0; i < ledger->searches.count && row->versions.items[0].absent && row->versions.count > 1; i++) {
+    bool is_inserted = row->versions.items[0].absent && row->versions.count > 1;
+    if (!is_inserted) {
+        return;
+    }
+
+    for (size_t i = 0; i < ledger->searches.count; i++) {
         const struct page_search *search = &ledger->searches.items[i];
-        if (search->table == row->table && search->first <= row->key && row->key <= search->last &&
-            !has_read(row, search->reader)) {
-            add_conflict(list, search->reader, row->versions.items[1].writer, true);
+        bool covers_row = search->table == row->table && search->first <= row->key && row->key <= search->last;
+        if (covers_row && !has_read(row, search->reader)) {
+            add_conflict(list, search->reader, row->versions.items[1].writer, /*is_range=*/true);
         }
     }
 }
@@ -336,7 +398,8 @@ static void add_misses(const struct page_ledger *ledger, const struct page_entry
 /* Adds the conflicts of the readers. If consecutive versions have the same value, a reader may have seen any of them.
  * The added conflicts hold whichever version it saw. */
 static void add_readers(const struct page_entry *row, size_t number, json_t *list) {
-    const struct page_version *versions = row->versions.items, *seen = &versions[number];
+    const struct page_version *versions = row->versions.items;
+    const struct page_version *seen = &versions[number];
     size_t first = number, next = number + 1;
     while (first > 0 && !versions[first - 1].absent && versions[first - 1].value == seen->value) {
         first--;
@@ -344,10 +407,11 @@ static void add_readers(const struct page_entry *row, size_t number, json_t *lis
     while (next < row->versions.count && !versions[next].absent && versions[next].value == seen->value) {
         next++;
     }
+
     for (size_t i = 0; i < seen->readers.count; i++) {
-        add_conflict(list, versions[first].writer, seen->readers.items[i], false);
+        add_conflict(list, versions[first].writer, seen->readers.items[i], /*is_range=*/false);
         if (next < row->versions.count) {
-            add_conflict(list, seen->readers.items[i], versions[next].writer, false);
+            add_conflict(list, seen->readers.items[i], versions[next].writer, /*is_range=*/false);
         }
     }
 }
@@ -356,10 +420,15 @@ json_t *page_ledger_conflicts(const struct page_ledger *ledger) {
     json_t *list = json_array();
     for (const struct page_entry *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
         add_misses(ledger, row, list);
-        for (size_t i = 0; i < row->versions.count && relation_of(ledger, row->table) != NULL; i++) {
+        if (relation_of(ledger, row->table) == NULL) {
+            continue;
+        }
+
+        for (size_t i = 0; i < row->versions.count; i++) {
             add_readers(row, i, list);
             if (i > 0) {
-                add_conflict(list, row->versions.items[i - 1].writer, row->versions.items[i].writer, false);
+                add_conflict(list, row->versions.items[i - 1].writer, row->versions.items[i].writer,
+                             /*is_range=*/false);
             }
         }
     }

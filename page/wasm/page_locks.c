@@ -63,18 +63,24 @@ json_t *page_locks_deadlock(struct sql_player *player, const struct sql_play_eve
 
 /* Whether the picture of the index shows this lock. It omits a granted insert intention, which blocks nothing. */
 static bool is_drawn(const struct sql_play_lock *lock) {
-    return lock->target.scope == SQL_PLAY_ON_KEY && (lock->waits || strcmp(lock->mode, "insert") != 0);
+    if (lock->target.scope != SQL_PLAY_ON_KEY) {
+        return false;
+    }
+    return lock->waits || strcmp(lock->mode, "insert") != 0;
 }
 
 /* The values of the index's columns in `row`, or their names if `row` is NULL. The first column replaces a row id. */
 static json_t *key_json(const struct sql_play *play, const struct sql_index *index, const int64_t *row) {
     json_t *list = json_array();
-    for (size_t i = 0; i < (index->is_internal ? 1 : index->declared); i++) {
+    size_t count = index->is_internal ? 1 : index->declared;
+    for (size_t i = 0; i < count; i++) {
         int number = index->is_internal ? 0 : index->columns.items[i];
         const struct sql_column *column = &index->relation->columns.items[number];
-        json_array_append_new(list, row != NULL
-                                        ? page_ledger_value(&play->script->values, row[number], column->type.kind)
-                                        : sql_show_string(column->name));
+        if (row != NULL) {
+            json_array_append_new(list, page_ledger_value(&play->script->values, row[number], column->type.kind));
+        } else {
+            json_array_append_new(list, sql_show_string(column->name));
+        }
     }
     return list;
 }
@@ -89,8 +95,12 @@ static json_t *entry_json(struct sql_player *player, const struct sql_index *ind
 static json_t *new_key_json(const struct sql_player *player, const struct sql_play_lock *lock) {
     const struct sql_play *play = player->play;
     uint32_t number = player->clients[lock->session].wait;
-    const struct sql_play_wait *wait = lock->waits && number != SQL_PLAY_NONE ? &play->waits.items[number] : NULL;
-    if (wait == NULL || !wait->lock.gap || wait->kind != STEP_INSERT || wait->row == SQL_NULL) {
+    if (!lock->waits || number == SQL_PLAY_NONE) {
+        return json_null();
+    }
+
+    const struct sql_play_wait *wait = &play->waits.items[number];
+    if (!wait->lock.gap || wait->kind != STEP_INSERT || wait->row == SQL_NULL) {
         return json_null();
     }
     size_t width;
@@ -100,19 +110,29 @@ static json_t *new_key_json(const struct sql_player *player, const struct sql_pl
 /* `keys` has the keys of all entries, and then INT64_MAX. */
 static json_t *list_locks(struct sql_player *player, const struct sql_index *index, const int64_t *keys) {
     json_t *list = json_array();
-    for (size_t i = 0, place = 0; i < player->play->locks.count; i++) {
+    size_t place = 0;
+    for (size_t i = 0; i < player->play->locks.count; i++) {
         const struct sql_play_lock *lock = &player->play->locks.items[i];
         if (!is_drawn(lock) || lock->target.index != index) {
             continue;
         }
-        /* The locks of each session are sorted by key. */
-        for (place = keys[place] > lock->target.key ? 0 : place; keys[place] < lock->target.key; place++) {}
+
+        /* The locks of each session are sorted by key, so the search can usually go on from the last place. */
+        if (keys[place] > lock->target.key) {
+            place = 0;
+        }
+        while (keys[place] < lock->target.key) {
+            place++;
+        }
+
         if (lock->gap || keys[place] == lock->target.key) {
-            json_array_append_new(list, json_pack("{si si sb sb so so so}", "session", lock->session, "place",
-                                                  (int)place, "gap", lock->gap, "waits", lock->waits, "entry",
-                                                  entry_json(player, index, keys[place]), "before",
-                                                  entry_json(player, index, keys[place > 0 ? place - 1 : 0]), "inserts",
-                                                  new_key_json(player, lock)));
+            size_t previous = place > 0 ? place - 1 : 0;
+            json_t *object = json_pack("{si si sb sb}", "session", lock->session, "place", (int)place, "gap", lock->gap,
+                                       "waits", lock->waits);
+            json_object_set_new(object, "entry", entry_json(player, index, keys[place]));
+            json_object_set_new(object, "before", entry_json(player, index, keys[previous]));
+            json_object_set_new(object, "inserts", new_key_json(player, lock));
+            json_array_append_new(list, object);
         }
     }
     return list;
@@ -123,20 +143,25 @@ json_t *page_locks_index(struct sql_player *player) {
     const struct sql_index *index = NULL;
     for (size_t i = 0; i < play->locks.count; i++) {
         const struct sql_play_lock *lock = &play->locks.items[i];
-        index = lock->gap && is_drawn(lock) && (index == NULL || lock->waits) ? lock->target.index : index;
+        bool is_preferred = index == NULL || lock->waits;
+        if (lock->gap && is_drawn(lock) && is_preferred) {
+            index = lock->target.index;
+        }
     }
     if (index == NULL) {
         return json_null();
     }
+
     VECTOR(int64_t) keys = {0};
     int64_t key = INT64_MIN;
     do {
         (void)store_next(player->server.store, index->table, key + 1, player->driver.world.ops->bounds_gap, &key);
         vector_push(&keys, key);
     } while (key != INT64_MAX);
-    json_t *object = json_pack("{so so si so}", "table", sql_show_string(index->relation->name), "columns",
-                               index->is_internal ? json_array() : key_json(play, index, NULL), "size",
-                               (int)keys.count - 1, "locks", list_locks(player, index, keys.items));
+
+    json_t *columns = index->is_internal ? json_array() : key_json(play, index, NULL);
+    json_t *object = json_pack("{so so si so}", "table", sql_show_string(index->relation->name), "columns", columns,
+                               "size", (int)keys.count - 1, "locks", list_locks(player, index, keys.items));
     vector_free(&keys);
     return object;
 }

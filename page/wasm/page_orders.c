@@ -2,6 +2,7 @@
  *
  * A search ends after a number of playouts, not after a time. So its answer is the same on every computer. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "page/wasm/page.h"
 #include "sim/core/base/assertion.h"
@@ -29,6 +30,7 @@ static char *answer_with(json_t *(*work)(struct page_exploration *), const char 
                          uint32_t playouts) {
     struct page_request request = {0};
     page_request_read(&request, algorithms, options);
+
     char *answer;
     if (request.error.length > 0 || request.choices.count == 0) {
         answer = page_answer(json_pack("{s:o}", "error", sql_show_string(text_string(&request.error))));
@@ -39,6 +41,7 @@ static char *answer_with(json_t *(*work)(struct page_exploration *), const char 
                                           .input = {text, strlen(text), choice->algorithm, choice->options, 0}};
         answer = page_answer(work(&search));
     }
+
     page_request_free(&request);
     return answer;
 }
@@ -73,12 +76,14 @@ static json_t *result_json(const struct explore_result *result) {
 /* ---- The map ---- */
 
 static json_t *tile_json(const struct explore_tile *tile, bool needs_file) {
-    json_t *kinds = json_array(), *turns = json_array();
+    json_t *kinds = json_array();
+    json_t *turns = json_array();
     for (enum explore_kind kind = 0; kind <= EXPLORE_RETRY; kind++) {
         if ((tile->kinds >> kind & 1) != 0) {
             json_array_append_new(kinds, json_string(explore_show_kind(kind)));
         }
     }
+
     for (size_t i = 0; i < tile->turns.count; i++) {
         const struct explore_turn *turn = &tile->turns.items[i];
         json_array_append_new(turns,
@@ -109,11 +114,13 @@ static json_t *why_json(const struct explore_result *result) {
 /* Describes the search at one level, and frees the result. For a schedule, each tile includes its order as a file,
  * because another order of the steps is another schedule. */
 static json_t *level_json(const struct page_exploration *search, struct explore_result *result, bool is_main) {
-    json_t *object = result_json(result), *tiles = json_array();
+    json_t *object = result_json(result);
+    json_t *tiles = json_array();
+    bool needs_file = !search->is_sql || result->subject->has_values;
     for (size_t i = 0; i < result->answer.map.count; i++) {
-        json_array_append_new(tiles,
-                              tile_json(&result->answer.map.items[i], !search->is_sql || result->subject->has_values));
+        json_array_append_new(tiles, tile_json(&result->answer.map.items[i], needs_file));
     }
+
     json_object_set_new(object, "why", is_main && search->is_sql ? why_json(result) : json_null());
     json_object_set_new(object, "stopped", json_boolean(!result->answer.has_all_stages));
     json_object_set_new(object, "tiles", tiles);
@@ -128,16 +135,17 @@ static json_t *map_json(struct page_exploration *search) {
     struct explore_result first = result_of(search, &search->input, request, search->playouts);
     unsigned others = explore_level_others(&first.input, first.subject);
     enum level own = others != 0 ? product_default_level(first.input.algorithm, first.input.options) : 0;
+
     json_t *levels = json_array();
     for (enum level level = 0; level < LEVEL_COUNT; level++) {
         if (level == own) {
-            json_array_append_new(levels, level_json(search, &first, true));
+            json_array_append_new(levels, level_json(search, &first, /*is_main=*/true));
         } else if ((others >> level & 1) != 0) {
             struct explore_input input = search->input;
             void *options = explore_level_options(&input, level_names[level]);
             input.options = options;
             struct explore_result other = result_of(search, &input, request, search->playouts);
-            json_array_append_new(levels, level_json(search, &other, false));
+            json_array_append_new(levels, level_json(search, &other, /*is_main=*/false));
             mem_free(options);
         }
     }
@@ -156,7 +164,7 @@ static bool search_cure(void *context, const struct explore_input *input, struct
     struct explore_result result = result_of(search, input, request, search->playouts + 1);
     bool is_accepted = !explore_show_is_refused(&result);
     *answer = result.answer;
-    search->playouts -= answer->playouts < search->playouts ? answer->playouts : search->playouts;
+    search->playouts -= MIN(answer->playouts, search->playouts);
     result.subject->free(result.subject);
     return is_accepted;
 }
@@ -165,6 +173,7 @@ static json_t *cures_json(struct page_exploration *search) {
     struct explore_result result = result_of(search, &search->input, (struct explore_request){0}, search->playouts);
     struct explore_cures cures = {0};
     struct explore_config config = {0};
+
     search->playouts *= CURE_BUDGETS;
     if (explore_needs_cure(&result.answer)) {
         explore_cures_find(&result.input, search->is_sql, result.request, &result.answer, search_cure, search, &cures);
@@ -174,6 +183,7 @@ static json_t *cures_json(struct page_exploration *search) {
         CHECK(explore_config_load(&config, &result.input, NULL, NULL, &error));
         explore_config_measure(&config, result.input, &cures);
     }
+
     json_t *object = result_json(&result);
     explore_show_cures_add_json(&cures, text_string(&config.sentence), object);
     explore_config_free(&config);

@@ -17,9 +17,14 @@ enum { STEPS_MAX = 500, TXNS_MAX = 50, ALL_STEPS_MAX = 2000 };
 static json_t *list_levels(const struct cc_ops *ops) {
     const struct option *option = ops->product != NULL ? option_find(ops->options, "level") : NULL;
     json_t *list = json_array();
-    for (size_t i = 0; option != NULL && option->choices[i] != NULL; i++) {
-        if (strcmp(option->choices[i], "read_uncommitted") != 0 ||
-            product_promise(ops, NULL, LEVEL_RU) != product_promise(ops, NULL, LEVEL_RC)) {
+    if (option == NULL) {
+        return list;
+    }
+
+    for (size_t i = 0; option->choices[i] != NULL; i++) {
+        bool is_alias = strcmp(option->choices[i], "read_uncommitted") == 0 &&
+                        product_promise(ops, NULL, LEVEL_RU) == product_promise(ops, NULL, LEVEL_RC);
+        if (!is_alias) {
             json_array_append_new(list, json_string(option->choices[i]));
         }
     }
@@ -28,7 +33,10 @@ static json_t *list_levels(const struct cc_ops *ops) {
 
 static json_t *list_options(const struct cc_ops *ops) {
     json_t *list = json_array();
-    for (size_t i = 0; ops->options != NULL && i < ops->options->count; i++) {
+    if (ops->options == NULL) {
+        return list;
+    }
+    for (size_t i = 0; i < ops->options->count; i++) {
         json_array_append_new(list, json_string(ops->options->options[i].name));
     }
     return list;
@@ -62,6 +70,7 @@ static void choose_algorithm(struct page_request *request, char *name) {
         mem_free(names);
         return;
     }
+
     choice.options = options_new(choice.algorithm->options, NULL);
     vector_push(&request->choices, choice);
 }
@@ -73,9 +82,13 @@ static void set_option(struct page_request *request, char *setting) {
     for (size_t i = 0; i < request->choices.count && problem.length == 0; i++) {
         const struct cc_ops *algorithm = request->choices.items[i].algorithm;
         void *values = request->choices.items[i].options;
-        known |= option_assign(algorithm->options, algorithm->name, setting, values, &problem) == OPTION_ASSIGNED;
+        if (option_assign(algorithm->options, algorithm->name, setting, values, &problem) == OPTION_ASSIGNED) {
+            known = true;
+        }
     }
-    const char *key = text_trim(strsep(&setting, "=")), *dot = strchr(key, '.');
+
+    const char *key = text_trim(strsep(&setting, "="));
+    const char *dot = strchr(key, '.');
     if (setting == NULL) {
         text_add(&request->error, "the option `%s` has no value. Write KEY=VALUE", key);
     } else if (problem.length > 0) {
@@ -109,7 +122,11 @@ void page_request_free(struct page_request *request) {
 
 json_t *page_victim_rule(const struct page_choice *choice) {
     const struct option *option = choice->options != NULL ? option_find(choice->algorithm->options, "victim") : NULL;
-    for (size_t i = 0; option != NULL && option->choices[i] != NULL; i++) {
+    if (option == NULL) {
+        return json_null();
+    }
+
+    for (size_t i = 0; option->choices[i] != NULL; i++) {
         if (option_is(choice->algorithm->options, choice->options, "victim", option->choices[i])) {
             return json_string(option->choices[i]);
         }
@@ -151,9 +168,36 @@ static json_t *list_mistakes(const struct schedule_mistake *items, size_t count)
     return list;
 }
 
+/* Whether the player must choose the value that the step writes. */
+static bool invents_value(const struct schedule *schedule, const struct schedule_step *step) {
+    bool writes_value = step->kind == SCHEDULE_INSERT || step->kind == SCHEDULE_WRITE;
+    bool is_computed = schedule->values.are_computed && step->value.formula != FORMULA_UNKNOWN;
+    return writes_value && step->value.form == SCHEDULE_ANY && !is_computed;
+}
+
+static bool depends_on_values(const struct schedule *schedule, const struct schedule_step *step) {
+    if (step->conditional || step->predicate != SCHEDULE_NONE) {
+        return true;
+    }
+    if (step->kind == SCHEDULE_WRITE) {
+        return !invents_value(schedule, step);
+    }
+    return step->kind == SCHEDULE_INSERT || step->kind == SCHEDULE_DELETE || step->kind == SCHEDULE_ROLLBACK_TO;
+}
+
+static json_t *outline_step(const struct schedule *schedule, const struct schedule_step *step) {
+    const char *level = step->level != 0 ? level_sql_names[step->level - 1] : NULL;
+    const char *row = step->row_count == 1 ? schedule->rows[schedule->row_list[step->first_row]].name : NULL;
+    enum lock_mode mode = schedule_lock_modes[step->lock];
+    const char *mode_name = mode != MODE_NONE ? lock_mode_names[mode] : NULL;
+    return json_pack("{ss? sb sb ss? ss?}", "level", level, "invents", invents_value(schedule, step), "inserts",
+                     step->kind == SCHEDULE_INSERT, "row", row, "mode", mode_name);
+}
+
 /* Returns the facts about the schedule that the pictures need and that `ccsim play --json` lacks. */
 static json_t *outline_of(const struct schedule *schedule) {
-    json_t *rows = json_array(), *steps = json_array();
+    json_t *rows = json_array();
+    json_t *steps = json_array();
     bool has_values = schedule->values.are_computed;
     for (size_t i = 0; i < schedule->row_count; i++) {
         const struct schedule_row *row = &schedule->rows[i];
@@ -162,26 +206,20 @@ static json_t *outline_of(const struct schedule *schedule) {
                                         schedule->tables[row->table], "site", schedule->sites[row->site], "parent",
                                         row->parent != SCHEDULE_NONE ? schedule->rows[row->parent].name : NULL));
     }
+
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
-        bool inserts = step->kind == SCHEDULE_INSERT, puts = inserts || step->kind == SCHEDULE_WRITE;
-        bool invents = puts && step->value.form == SCHEDULE_ANY &&
-                       (!schedule->values.are_computed || step->value.formula == FORMULA_UNKNOWN);
-        const char *row = step->row_count == 1 ? schedule->rows[schedule->row_list[step->first_row]].name : NULL;
-        enum lock_mode mode = schedule_lock_modes[step->lock];
-        has_values |= (puts && !invents) || inserts || step->conditional || step->kind == SCHEDULE_DELETE ||
-                      step->kind == SCHEDULE_ROLLBACK_TO || step->predicate != SCHEDULE_NONE;
-        const char *level = step->level != 0 ? level_sql_names[step->level - 1] : NULL;
-        json_array_append_new(steps,
-                              json_pack("{ss? sb sb ss? ss?}", "level", level, "invents", invents, "inserts", inserts,
-                                        "row", row, "mode", mode != MODE_NONE ? lock_mode_names[mode] : NULL));
+        has_values |= depends_on_values(schedule, step);
+        json_array_append_new(steps, outline_step(schedule, step));
     }
+
     return json_pack("{so so sb sb sb}", "rows", rows, "steps", steps, "hasValues", has_values, "hasLocks",
                      schedule->has_lock_steps, "hasValidation", schedule->has_validation);
 }
 
 static json_t *play_all(const struct page_request *request, const struct schedule *schedule) {
-    json_t *plays = json_array(), *unsupported = json_array();
+    json_t *plays = json_array();
+    json_t *unsupported = json_array();
     for (size_t i = 0; i < request->choices.count; i++) {
         const struct page_choice *choice = &request->choices.items[i];
         struct play_refusal refusal = play_refusal_of(schedule, choice->algorithm, choice->options);
@@ -191,16 +229,51 @@ static json_t *play_all(const struct page_request *request, const struct schedul
             json_array_append_new(unsupported, mistake);
             continue;
         }
+
         struct play play;
         play_record(&play, schedule, choice->algorithm, choice->options, PLAY_RECORD_STORY | PLAY_RECORD_CHANCES);
-        json_t *object = play_json(&play, false);
+        json_t *object = play_json(&play, /*locks=*/false);
         play_json_add_sql(&play, object);
         json_array_append_new(plays, object);
         play_free(&play);
     }
+
     return json_pack("{si so so so so}", "line", (int)schedule->line, "plays", plays, "unsupported", unsupported,
                      "outline", outline_of(schedule), "victimRule",
                      request->choices.count > 0 ? page_victim_rule(request->choices.items) : json_null());
+}
+
+/* Returns the index of the transaction with this number, or else that of the last transaction. */
+static uint32_t find_txn(const struct schedule *schedule, size_t number) {
+    uint32_t txn = 0;
+    while (txn + 1 < schedule->txn_count && schedule->txns[txn] != (int64_t)number) {
+        txn++;
+    }
+    return txn;
+}
+
+/* Returns the transaction's first step that has no place yet, and gives it `place`. Returns a commit if there is none. */
+static struct schedule_step take_next_step(const struct schedule *written, uint32_t txn, uint32_t *places,
+                                           uint32_t place) {
+    for (size_t i = 0; i < written->step_count; i++) {
+        if (written->steps[i].txn != txn || places[i] > 0) {
+            continue;
+        }
+
+        struct schedule_step step = written->steps[i];
+        if (step.kind == SCHEDULE_ROLLBACK_TO) {
+            step.target = places[step.target] - 1; /* its savepoint has moved too */
+        }
+        places[i] = place;
+        return step;
+    }
+
+    return (struct schedule_step){.kind = SCHEDULE_COMMIT,
+                                  .txn = txn,
+                                  .predicate = SCHEDULE_NONE,
+                                  .text = "commit",
+                                  .length = (uint32_t)strlen("commit"),
+                                  .line = written->line};
 }
 
 /* `order` has the number of a transaction for each step. A transaction without a further step commits. */
@@ -209,25 +282,13 @@ static json_t *play_in_order(const struct page_request *request, const struct sc
     VECTOR(struct schedule_step) steps = {0};
     /* For each written step: its place in the new order, from 1. */
     uint32_t *places = mem_new(written->step_count + 1, sizeof *places);
-    for (size_t number; page_next_number(&order, &number);) {
-        struct schedule_step step = {.kind = SCHEDULE_COMMIT, .predicate = SCHEDULE_NONE, .line = written->line};
-        while (step.txn + 1 < written->txn_count && written->txns[step.txn] != (int64_t)number) {
-            step.txn++;
-        }
-        size_t at = 0;
-        while (at < written->step_count && (places[at] > 0 || written->steps[at].txn != step.txn)) {
-            at++;
-        }
-        if (at < written->step_count) {
-            step = written->steps[at];
-            step.target = step.kind == SCHEDULE_ROLLBACK_TO ? places[step.target] - 1 : step.target;
-            places[at] = (uint32_t)steps.count + 1;
-        } else {
-            step.text = "commit";
-            step.length = (uint32_t)strlen(step.text);
-        }
+    size_t number;
+    while (page_next_number(&order, &number)) {
+        uint32_t place = (uint32_t)steps.count + 1;
+        struct schedule_step step = take_next_step(written, find_txn(written, number), places, place);
         vector_push(&steps, step);
     }
+
     schedule.steps = steps.items;
     schedule.step_count = steps.count;
     json_t *plays = play_all(request, steps.count > 0 ? &schedule : written);
@@ -242,17 +303,23 @@ char *page_play(const char *text, char *algorithms, char *options, int only, con
     page_request_read(&request, algorithms, options);
     schedule_parse(&book, "editor", text, strlen(text), NULL);
     check_size(&request, &book);
+
     bool good = book.mistake_count == 0 && request.error.length == 0;
-    json_t *mistakes = list_mistakes(book.mistakes, book.mistake_count), *schedules = json_array();
+    json_t *mistakes = list_mistakes(book.mistakes, book.mistake_count);
+    json_t *schedules = json_array();
     json_t *warnings = list_mistakes(book.warnings.items, good ? book.warnings.count : 0);
     if (request.error.length > 0) {
         json_array_append_new(mistakes, page_mistake(0, 0, page_string(&request.error)));
     }
-    for (size_t i = 0; good && i < book.count; i++) {
-        if (only < 0 || i == (size_t)only) {
-            json_array_append_new(schedules, play_in_order(&request, &book.schedules[i], order));
+
+    if (good) {
+        for (size_t i = 0; i < book.count; i++) {
+            if (only < 0 || i == (size_t)only) {
+                json_array_append_new(schedules, play_in_order(&request, &book.schedules[i], order));
+            }
         }
     }
+
     schedule_book_free(&book);
     page_request_free(&request);
     return page_answer(

@@ -36,14 +36,21 @@ static bool has_lines(const struct page_game *game, size_t session) {
 
 /* Returns whether the line ends a turn. */
 static bool send_line(struct page_game *game, size_t session) {
-    const struct explore_line *line = &game->participants.roles[session].lines.items[game->sent[session]++];
+    const struct explore_line *line = &game->participants.roles[session].lines.items[game->sent[session]];
+    game->sent[session]++;
     sql_player_send(&game->player, line->step);
     return line->ends_turn;
 }
 
 static void send_clicks(struct page_game *game, const char *order) {
-    for (size_t session; page_next_number(&order, &session) && session < game->script.sessions.count;) {
-        while (!game->mistake.found && has_lines(game, session) && !send_line(game, session)) {}
+    size_t session;
+    while (page_next_number(&order, &session) && session < game->script.sessions.count) {
+        while (!game->mistake.found && has_lines(game, session)) {
+            bool ends_turn = send_line(game, session);
+            if (ends_turn) {
+                break;
+            }
+        }
     }
 }
 
@@ -55,17 +62,26 @@ static void send_written(struct page_game *game, const char *order) {
         sql_player_become_paced(&game->player);
         game->player.written = script->paces;
     }
-    for (size_t i = 0, unused; page_next_number(&order, &unused);) {
-        for (bool is_over = false; !is_over && i < script->steps.count && !game->mistake.found;) {
-            is_over = send_line(game, (size_t)script->steps.items[i++]->session);
-            sql_player_obey_paces(&game->player, i);
+
+    /* Each click sends the next turn of the file, whichever session it names. */
+    size_t sent = 0;
+    size_t clicked_session;
+    while (page_next_number(&order, &clicked_session)) {
+        while (sent < script->steps.count && !game->mistake.found) {
+            bool ends_turn = send_line(game, (size_t)script->steps.items[sent]->session);
+            sent++;
+            sql_player_obey_paces(&game->player, sent);
+            if (ends_turn) {
+                break;
+            }
         }
     }
 }
 
 static bool can_run(const struct page_game *game) {
     for (size_t i = 0; i < game->player.client_count; i++) {
-        if (has_lines(game, i) && (game->player.is_paced || game->player.clients[i].current == SQL_PLAY_NONE)) {
+        bool accepts_line = game->player.is_paced || game->player.clients[i].current == SQL_PLAY_NONE;
+        if (has_lines(game, i) && accepts_line) {
             return true;
         }
     }
@@ -84,21 +100,24 @@ static const char *verb_of(const struct sql_statement *statement) {
     }
 }
 
+static void add_statements(const struct explore_line *line, json_t *list) {
+    for (size_t i = 0; i < line->step.count; i++) {
+        const struct sql_statement *statement = line->step.statements[i];
+        bool ends_turn = line->ends_turn && i + 1 == line->step.count;
+        json_t *object =
+            json_pack("{so ss si si sb}", "text", sql_show_string(statement->text), "verb", verb_of(statement), "line",
+                      (int)statement->place.line, "column", (int)statement->place.column, "last", ends_turn);
+        json_array_append_new(list, object);
+    }
+}
+
 static json_t *sessions_json(const struct page_game *game) {
     json_t *sessions = json_array();
     for (size_t i = 0; i < game->script.sessions.count; i++) {
         const struct explore_role *role = &game->participants.roles[i];
         json_t *statements = json_array();
-        for (const struct explore_line *line = role->lines.items; line < role->lines.items + role->lines.count;
-             line++) {
-            for (size_t k = 0; k < line->step.count; k++) {
-                const struct sql_statement *statement = line->step.statements[k];
-                json_array_append_new(statements,
-                                      json_pack("{so ss si si sb}", "text", sql_show_string(statement->text), "verb",
-                                                verb_of(statement), "line", (int)statement->place.line, "column",
-                                                (int)statement->place.column, "last",
-                                                line->ends_turn && k + 1 == line->step.count));
-            }
+        for (size_t k = 0; k < role->lines.count; k++) {
+            add_statements(&role->lines.items[k], statements);
         }
         json_array_append_new(sessions,
                               json_pack("{so so}", "name", sql_show_string(game->script.sessions.items[i].name),
@@ -107,19 +126,26 @@ static json_t *sessions_json(const struct page_game *game) {
     return sessions;
 }
 
+static json_t *first_row_json(const struct sql_play *play, const struct sql_play_rows *rows) {
+    json_t *cells = json_array();
+    if (rows->count == 0) {
+        return cells;
+    }
+    for (size_t i = 0; i < rows->columns.count; i++) {
+        enum sql_kind kind = rows->columns.items[i].type.kind;
+        json_array_append_new(cells, page_ledger_value(&play->script->values, rows->values[i], kind));
+    }
+    return cells;
+}
+
 /* What `ccsim play --json` does not say about each statement. */
 static json_t *details_json(const struct sql_play *play) {
     json_t *list = json_array();
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
-        const struct sql_play_rows *rows = &record->rows;
-        json_t *first = json_array();
-        for (size_t k = 0; k < rows->columns.count && rows->count > 0; k++) {
-            json_array_append_new(
-                first, page_ledger_value(&play->script->values, rows->values[k], rows->columns.items[k].type.kind));
-        }
-        bool is_failed = record->outcome == SQL_PLAY_FAILED;
-        bool is_ignored = record->is_dropped || (is_failed && record->failure.reason == REASON_EARLIER_ERROR);
+        json_t *first = first_row_json(play, &record->rows);
+        bool follows_error = record->outcome == SQL_PLAY_FAILED && record->failure.reason == REASON_EARLIER_ERROR;
+        bool is_ignored = record->is_dropped || follows_error;
         json_array_append_new(list, json_pack("{so sb sb sb ss}", "first", first, "ignored", is_ignored, "rollsBack",
                                               record->rolls_back, "staysOpen", record->stays_open, "verb",
                                               verb_of(record->statement)));
@@ -128,17 +154,21 @@ static json_t *details_json(const struct sql_play *play) {
 }
 
 static void add_state(struct page_game *game, json_t *answer) {
-    json_t *locks = json_array(), *rules = json_array();
+    json_t *locks = json_array();
+    json_t *rules = json_array();
     for (size_t i = 0; i < game->script.invariants.count; i++) {
         const struct sql_invariant *rule = &game->script.invariants.items[i];
         json_array_append_new(rules, json_pack("{so so si}", "name", sql_show_string(rule->name), "query",
                                                sql_show_string(rule->statement->text), "line",
                                                (int)rule->statement->place.line));
     }
+
+    /* Noting a moment fills play->locks, which the pictures need. The moment itself is not kept. */
     struct sql_play *play = &game->play;
     play->moments = sql_arena_new(&play->arena, play->step_count + 1, sizeof *play->moments);
     sql_player_note_moment(&game->player);
     play->moments = NULL;
+
     json_object_set_new(answer, "index", page_locks_index(&game->player));
     json_object_set_new(answer, "waits", page_locks_waits(&game->player));
     json_object_set_new(answer, "invariants", rules);
@@ -161,10 +191,14 @@ static json_t *levels_json(const struct sql_play *play) {
 static void add_record(const struct sql_play *play, json_t *answer) {
     struct text verdict = {0};
     json_t *cycle = json_array();
-    for (size_t i = 0; i < play->cycle.count && (play->flaws & (1u << FLAW_G1A | 1u << FLAW_G1B)) == 0; i++) {
-        json_array_append_new(cycle, json_integer(play->cycle.items[i]));
+    bool read_uncommitted_value = (play->flaws & (1u << FLAW_G1A | 1u << FLAW_G1B)) != 0;
+    if (!read_uncommitted_value) {
+        for (size_t i = 0; i < play->cycle.count; i++) {
+            json_array_append_new(cycle, json_integer(play->cycle.items[i]));
+        }
     }
     json_object_set_new(answer, "cycle", cycle);
+
     sql_words_add_verdict(play, &verdict);
     json_object_set_new(answer, "play", sql_show_json(play));
     json_object_set_new(answer, "details", details_json(play));
@@ -181,26 +215,33 @@ static void play_game(struct page_game *game, const struct page_choice *choice, 
                       json_t *answer) {
     struct sql_watcher watcher = page_ledger_watcher(&game->ledger);
     watcher.deadlocks = on_deadlock;
-    is_written = is_written && !game->script.is_spec && game->participants.types.count == 0;
+    bool follows_file = is_written && !game->script.is_spec && game->participants.types.count == 0;
     struct sql_play_request request = {.script = &game->script,
                                        .algorithm = choice->algorithm,
                                        .options = choice->options,
                                        .watcher = &watcher,
                                        .purges = game->script.purges,
-                                       .gives_up = !is_written};
+                                       .gives_up = !follows_file};
+
     game->ledger.player = &game->player;
     game->ledger.undone = json_array();
     game->ledger.deadlocks = json_array();
     json_object_set_new(answer, "deadlocks", game->ledger.deadlocks);
     json_object_set_new(answer, "victimRule", page_victim_rule(choice));
     json_object_set_new(answer, "undone", game->ledger.undone);
+
     if (sql_player_begin(&game->player, &game->play, &request, &game->mistake)) {
-        (is_written ? send_written : send_clicks)(game, order);
+        if (follows_file) {
+            send_written(game, order);
+        } else {
+            send_clicks(game, order);
+        }
     }
     if (!game->mistake.found && !can_run(game)) {
-        driver_check_wakes(&game->player.driver, true);
+        driver_check_wakes(&game->player.driver, /*is_last=*/true);
         sql_player_finish_paces(&game->player);
     }
+
     if (!game->mistake.found) {
         add_state(game, answer);
     }
@@ -228,7 +269,8 @@ static void read_game(struct page_game *game, const struct page_choice *choice, 
 }
 
 char *page_sql(const char *text, char *algorithm, char *options, const char *order, bool is_written) {
-    struct page_game state = {0}, *game = &state;
+    struct page_game state = {0};
+    struct page_game *game = &state;
     struct page_request request = {0};
     json_t *answer = json_object();
     page_request_read(&request, algorithm, options);
@@ -237,6 +279,7 @@ char *page_sql(const char *text, char *algorithm, char *options, const char *ord
     } else {
         read_game(game, request.choices.items, text);
     }
+
     if (!game->mistake.found) {
         play_game(game, request.choices.items, order, is_written, answer);
     }
@@ -245,6 +288,7 @@ char *page_sql(const char *text, char *algorithm, char *options, const char *ord
                             page_mistake(game->mistake.place.line, game->mistake.place.column,
                                          sql_show_string(text_string(&game->mistake.message))));
     }
+
     explore_participants_free(&game->participants);
     sql_script_free(&game->script);
     text_free(&game->mistake.message);
