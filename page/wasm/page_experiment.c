@@ -43,7 +43,7 @@ static const struct experiment *load(const char *config) {
     return loaded.experiment;
 }
 
-static void set_string(json_t *object, const char *key, const char *value) {
+static void set_string_or_null(json_t *object, const char *key, const char *value) {
     json_object_set_new(object, key, value != NULL ? json_string(value) : json_null());
 }
 
@@ -55,25 +55,25 @@ static json_t *describe_figure(const struct figure *figure) {
     }
 
     json_t *object = json_object();
-    set_string(object, "kind", figure->kind == FIGURE_MAP ? "map" : "curves");
+    set_string_or_null(object, "kind", figure->kind == FIGURE_MAP ? "map" : "curves");
     json_object_set_new(object, "name", json_string(figure->name));
     json_object_set_new(object, "title", json_string(figure->title));
     json_object_set_new(object, "source", json_string(figure_sources[figure->source]));
 
     json_object_set_new(object, "x", json_string(figure->x));
-    set_string(object, "y", figure->y);
-    set_string(object, "group", figure->group);
-    set_string(object, "value", figure->value);
+    set_string_or_null(object, "y", figure->y);
+    set_string_or_null(object, "group", figure->group);
+    set_string_or_null(object, "value", figure->value);
     json_object_set_new(object, "lowest", json_boolean(figure->lowest));
     json_object_set_new(object, "log_x", json_boolean(figure->log_x));
     json_object_set_new(object, "log_y", json_boolean(figure->log_y));
 
-    set_string(object, "x_label", figure->x_label);
-    set_string(object, "y_label", figure->y_label);
-    set_string(object, "only", figure->only);
-    set_string(object, "names", figure->names);
-    set_string(object, "finding", figure->finding);
-    set_string(object, "caption", figure->caption);
+    set_string_or_null(object, "x_label", figure->x_label);
+    set_string_or_null(object, "y_label", figure->y_label);
+    set_string_or_null(object, "only", figure->only);
+    set_string_or_null(object, "names", figure->names);
+    set_string_or_null(object, "finding", figure->finding);
+    set_string_or_null(object, "caption", figure->caption);
     json_object_set_new(object, "variants", variants);
     return object;
 }

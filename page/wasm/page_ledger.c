@@ -150,7 +150,7 @@ static bool is_before(const struct page_entry *row, const struct table *table, i
 }
 
 /* Returns the row in its present state, or NULL if the ledger is full. */
-static struct page_entry *meet(struct page_ledger *ledger, struct table *table, int64_t key) {
+static struct page_entry *track_row(struct page_ledger *ledger, struct table *table, int64_t key) {
     size_t at = 0;
     const struct page_entry *rows = ledger->rows.items;
     while (at < ledger->rows.count && is_before(&rows[at], table, key)) {
@@ -177,7 +177,7 @@ static void on_step(void *context, struct sql_client *client) {
     const struct step *step = &client->session.step;
     bool writes = step->kind == STEP_UPDATE || step->kind == STEP_DELETE || step->kind == STEP_INSERT;
     if (writes && !step->scan) {
-        (void)meet(context, step->table, step->first);
+        (void)track_row(context, step->table, step->first);
     }
 }
 
@@ -225,13 +225,13 @@ static void on_reply(void *context, struct sql_client *client, const struct repl
 
     struct page_actor reader = {attempt_serial(client->actor->txn.id), client->current};
     if (!step->scan) {
-        forget_read(meet(ledger, step->table, step->first), reader.statement);
+        forget_read(track_row(ledger, step->table, step->first), reader.statement);
     }
 
     bool has_rows = step->kind != STEP_INSERT && reply->rows != NULL;
     int64_t count = has_rows ? reply->count : 0;
     for (int64_t i = 0; i < count; i++) {
-        struct page_entry *row = meet(ledger, step->table, reply->rows[i].key);
+        struct page_entry *row = track_row(ledger, step->table, reply->rows[i].key);
         forget_read(row, reader.statement);
         if (row != NULL && step->kind == STEP_SELECT) {
             note_read(row, reader, reply->rows[i].value);
@@ -324,7 +324,7 @@ static json_t *table_json(struct page_ledger *ledger, const struct sql_relation 
         if (!sql_audit_next(ledger->player->server.store, table, &key, &value)) {
             break;
         }
-        (void)meet(ledger, table, key);
+        (void)track_row(ledger, table, key);
         key++;
     }
 

@@ -304,15 +304,15 @@ char *page_play(const char *text, char *algorithms, char *options, int only, con
     schedule_parse(&book, "editor", text, strlen(text), NULL);
     check_size(&request, &book);
 
-    bool good = book.mistake_count == 0 && request.error.length == 0;
+    bool can_play = book.mistake_count == 0 && request.error.length == 0;
     json_t *mistakes = list_mistakes(book.mistakes, book.mistake_count);
     json_t *schedules = json_array();
-    json_t *warnings = list_mistakes(book.warnings.items, good ? book.warnings.count : 0);
+    json_t *warnings = list_mistakes(book.warnings.items, can_play ? book.warnings.count : 0);
     if (request.error.length > 0) {
         json_array_append_new(mistakes, page_mistake(0, 0, page_string(&request.error)));
     }
 
-    if (good) {
+    if (can_play) {
         for (size_t i = 0; i < book.count; i++) {
             if (only < 0 || i == (size_t)only) {
                 json_array_append_new(schedules, play_in_order(&request, &book.schedules[i], order));

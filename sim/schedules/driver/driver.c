@@ -29,10 +29,10 @@ static void note_woken(struct driver *driver, struct actor *actor) {
     }
 }
 
-/* Counts the woken transactions up to `most`, and drops the outdated entries on the way. */
-static uint32_t count_woken(struct driver *driver, uint32_t most) {
+/* Counts the woken transactions up to `max`, and drops the outdated entries on the way. */
+static uint32_t count_woken(struct driver *driver, uint32_t max) {
     uint32_t count = 0;
-    for (size_t i = driver->woken.count; i-- > 0 && count < most;) {
+    for (size_t i = driver->woken.count; i-- > 0 && count < max;) {
         if (driver_is_woken(&driver->woken.items[i]->txn)) {
             count++;
         } else {
@@ -170,7 +170,7 @@ static void harness_wake(void *context, struct txn *txn) {
     agenda_cancel(&driver->world.agenda, txn->slot); /* cancels the timer; it is set again if the wait continues */
 }
 
-static void condemn(struct driver *driver, struct txn *txn, enum phase phase) {
+static void mark_doomed(struct driver *driver, struct txn *txn, enum phase phase) {
     txn->doomed = true;
     actor_of(txn)->phase = (uint8_t)phase;
     agenda_cancel(&driver->world.agenda, txn->slot);
@@ -189,14 +189,14 @@ static bool harness_doom(void *context, struct txn *txn, int reason) {
             txn->family->doomed = true;
         }
         txn->reason = (uint8_t)reason;
-        condemn(driver, txn, PHASE_ABORT);
+        mark_doomed(driver, txn, PHASE_ABORT);
     }
     return true;
 }
 
 static void harness_back(void *context, struct txn *txn, uint32_t mark) {
     txn->back_to = mark;
-    condemn(context, txn, PHASE_BACK);
+    mark_doomed(context, txn, PHASE_BACK);
 }
 
 /* ---- Settling and timers ---- */

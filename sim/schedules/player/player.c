@@ -197,7 +197,7 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
         return;
     }
 
-    player_sift_sources(player, txn->actor);
+    player_drop_unused_sources(player, txn->actor);
     if (reply->status == REPLY_ERROR) {
         note_refusal(player, number, PLAY_ERROR, (enum reason)reply->reason);
         return;
@@ -549,7 +549,7 @@ static void pause_between_steps(struct player *player) {
 
 /* ---- The whole schedule ---- */
 
-static void give(struct player *player, uint32_t index) {
+static void issue_step(struct player *player, uint32_t index) {
     uint32_t number = player->play->step_txns[index];
     player->now = index;
     if (player_is_waiting(player, number)) {
@@ -603,7 +603,7 @@ struct player_choices player_play(struct play *play, const struct schedule *sche
 
     uint32_t calm_steps = 0;
     for (uint32_t i = 0; i < play->step_count; i++) {
-        give(player, i);
+        issue_step(player, i);
         if (player->driver.races == 0) {
             calm_steps++;
         }

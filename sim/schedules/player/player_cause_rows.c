@@ -84,7 +84,7 @@ static bool is_ending(const struct player *player, uint32_t life) {
 }
 
 /* What the current step does with its row. */
-static const char *wish_of(const struct player *player, uint32_t life) {
+static const char *verb_of_step(const struct player *player, uint32_t life) {
     uint32_t number = player->lives.items[life].txn;
     uint32_t step = player->txns[number].current;
     const struct cause_txn *notes = &player->causes->txns[number];
@@ -305,7 +305,7 @@ static void add_change(const struct player *player, const struct diagnosis *diag
     SCOPED_TEXT(when);
     if (reason == REASON_WRITE_CONFLICT) {
         bool wrote = find_event(player, HISTORY_WRITE, life, row) != NULL;
-        use = wrote ? verb_of_write(player, life, row) : wish_of(player, life);
+        use = wrote ? verb_of_write(player, life, row) : verb_of_step(player, life);
         text_add(&when, "after %s took its snapshot", NAME(life));
     } else if (of_presence) {
         use = change->absent ? "relied on the existence of" : "relied on the absence of";
@@ -334,8 +334,8 @@ static const char *verb_of_other(const struct player *player, const struct diagn
 }
 
 /* Another transaction has accessed the row first. Adds both accesses, and then the rule that forbids the later one. */
-static void add_deed(const struct player *player, const struct diagnosis *diagnosis, enum reason reason,
-                     struct text *out) {
+static void add_earlier_access(const struct player *player, const struct diagnosis *diagnosis, enum reason reason,
+                               struct text *out) {
     uint32_t life = diagnosis->life;
     uint32_t other = diagnosis->other;
     bool is_late_commit = reason == REASON_TS_LATE && is_ending(player, life);
@@ -343,8 +343,8 @@ static void add_deed(const struct player *player, const struct diagnosis *diagno
         text_add(out, "%s wants to insert %s into a gap that %s scanned; ", NAME(life), ROW(diagnosis->row),
                  NAME(other));
     } else {
-        const char *wish = is_late_commit ? "wants to commit its change of" : wish_of(player, life);
-        text_add(out, "%s %s %s", NAME(life), wish, ROW(diagnosis->row));
+        const char *verb = is_late_commit ? "wants to commit its change of" : verb_of_step(player, life);
+        text_add(out, "%s %s %s", NAME(life), verb, ROW(diagnosis->row));
         text_add(out, ", which %s %s; ", NAME(other), verb_of_other(player, diagnosis));
     }
 
@@ -427,7 +427,7 @@ void cause_add_diagnosis(const struct player *player, const struct diagnosis *di
     case CAUSE_AFTER_UNKNOWN: add_exclusion(player, diagnosis, out); break;
     default:
         if (diagnosis->other != PLAY_NONE) {
-            add_deed(player, diagnosis, reason, out);
+            add_earlier_access(player, diagnosis, reason, out);
         }
     }
 }
@@ -436,7 +436,7 @@ void cause_add_diagnosis(const struct player *player, const struct diagnosis *di
 
 /* Names the latest other transaction that used the row. It need not be the cause. */
 static void add_last_use(const struct player *player, uint32_t life, uint32_t row, struct text *out) {
-    text_add(out, "%s %s %s", NAME(life), wish_of(player, life), ROW(row));
+    text_add(out, "%s %s %s", NAME(life), verb_of_step(player, life), ROW(row));
     for (size_t i = player->history.count; i-- > 0;) {
         const struct history_event *event = &player->history.items[i];
         bool is_access = event->kind == HISTORY_READ || event->kind == HISTORY_WRITE;

@@ -36,9 +36,9 @@ void player_note_ready(struct player *player, uint32_t number) {
     heap[at] = step;
 }
 
-static uint32_t take_least(struct player_postponed *postponed) {
+static uint32_t pop_min(struct player_postponed *postponed) {
     uint32_t *heap = postponed->ready.items;
-    uint32_t least = heap[0];
+    uint32_t min = heap[0];
     size_t count = --postponed->ready.count;
     uint32_t last = heap[count];
 
@@ -56,12 +56,12 @@ static uint32_t take_least(struct player_postponed *postponed) {
         at = child;
     }
     heap[at] = last;
-    return least;
+    return min;
 }
 
 uint32_t player_take_put_off(struct player *player) {
     while (player->postponed->ready.count > 0) {
-        uint32_t step = take_least(player->postponed);
+        uint32_t step = pop_min(player->postponed);
         uint32_t number = player->play->step_txns[step];
         if (player->txns[number].put_off == step && !player_is_waiting(player, number)) {
             uint32_t next = player->links[step].next;

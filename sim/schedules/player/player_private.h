@@ -285,7 +285,7 @@ void player_undo_reads(struct player *player, const struct txn *txn, uint32_t st
 /* With several sites: notes whether the merged reply of a scan has reached its limit. */
 void player_note_limit(struct player *player, const struct actor *coordinator);
 /* With several sites: drops the reads of y that the finished step w1(x,@y) has not used. */
-void player_sift_sources(struct player *player, const struct actor *coordinator);
+void player_drop_unused_sources(struct player *player, const struct actor *coordinator);
 /* Converts an attempt's id to its index in player->lives. Id 0, the initial load, becomes PLAY_NONE. */
 static inline uint32_t player_life_of(uint64_t id) { return id == 0 ? PLAY_NONE : (uint32_t)attempt_serial(id) - 1; }
 

@@ -155,7 +155,7 @@ static void add_names(const struct schedule *played, struct text *out) {
 }
 
 /* Copies the tables, ids, initial values and conditions from the schedule that was played. */
-static void equip(const struct schedule *played, struct schedule *schedule) {
+static void copy_declarations(const struct schedule *played, struct schedule *schedule) {
     for (size_t i = 0; i < schedule->row_count; i++) {
         CHECK(strcmp(played->rows[i].name, schedule->rows[i].name) == 0);
         schedule->rows[i].table = played->rows[i].table;
@@ -192,7 +192,7 @@ static bool judge_order(const struct play *play, struct verdict *verdict, struct
     }
     CHECK(book.mistake_count == 0 && book.count == 1);
 
-    equip(play->schedule, &book.schedules[0]);
+    copy_declarations(play->schedule, &book.schedules[0]);
     book.schedules[0].has_lock_steps = play->schedule->has_lock_steps; /* the sentences then use these numbers */
     for (size_t i = 0; i < play->ran_steps.count; i++) {
         book.schedules[0].steps[i].number = play->ran_steps.items[i] + 1;

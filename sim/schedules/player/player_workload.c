@@ -10,8 +10,8 @@ struct player_arguments {
     uint32_t txn;
 };
 struct player_registers {
-    bool in_hand;  /* the walker is executing a step of this program */
-    uint32_t step; /* the index of the step that the program returned last */
+    bool is_executing; /* the walker is executing a step of this program */
+    uint32_t step;     /* the index of the step that the program returned last */
 };
 
 static struct player *player_of(const void *state) { return *(struct player *const *)state; }
@@ -224,8 +224,8 @@ static void next(void *state, const void *arguments, void *memory, const struct 
     struct player_txn *txn = &player->txns[number];
     struct player_registers *registers = memory;
 
-    if (registers->in_hand || is_begin(player, txn->current)) {
-        registers->in_hand = false;
+    if (registers->is_executing || is_begin(player, txn->current)) {
+        registers->is_executing = false;
         player_step_over(player, number, reply);
     }
     if (txn->given == PLAY_NONE) {
@@ -238,13 +238,13 @@ static void next(void *state, const void *arguments, void *memory, const struct 
     if (txn->early_write == PLAY_NONE) { /* a validation stays issued until it has made all its writes */
         txn->given = PLAY_NONE;
     }
-    registers->in_hand = true;
+    registers->is_executing = true;
 }
 
 static void restored(void *state, const void *arguments, void *memory, struct step *step) {
     struct player_registers *registers = memory;
     player_sent_back(player_of(state), txn_of(arguments), registers->step);
-    registers->in_hand = false;
+    registers->is_executing = false;
     *step = (struct step){.kind = STEP_HOLD};
 }
 
@@ -257,17 +257,17 @@ static enum declaration declares(const void *state, const void *arguments) {
     }
 
     const struct schedule_step *step = &player->schedule->steps[current];
-    int said = 0;
+    int declaration = 0;
     if (step->immediate) {
-        said |= DECLARES_IMMEDIATE;
+        declaration |= DECLARES_IMMEDIATE;
     }
     if (step->snapshot) {
-        said |= DECLARES_SNAPSHOT;
+        declaration |= DECLARES_SNAPSHOT;
     }
     if (step->read_only) {
-        said |= step->deferrable ? DECLARES_DEFERRABLE : DECLARES_READ_ONLY;
+        declaration |= step->deferrable ? DECLARES_DEFERRABLE : DECLARES_READ_ONLY;
     }
-    return (enum declaration)said;
+    return (enum declaration)declaration;
 }
 
 /* A level that the algorithm does not support falls back to its default. play_refusal_of detects such requests. */
@@ -353,13 +353,13 @@ static void add_to_footprint(const struct player *player, const struct schedule_
 }
 
 /* Lists the transaction's future accesses from the written schedule. */
-static size_t list_footprint(const void *state, const void *arguments, struct footprint_item *out, size_t most) {
+static size_t list_footprint(const void *state, const void *arguments, struct footprint_item *out, size_t capacity) {
     const struct player *player = player_of(state);
     const struct schedule *schedule = player->schedule;
     uint32_t number = txn_of(arguments);
     size_t from = player->txns[number].current;
 
-    struct footprint footprint = {.items = out, .capacity = most};
+    struct footprint footprint = {.items = out, .capacity = capacity};
     for (size_t i = from; i < schedule->step_count; i = player->links[i].next) {
         const struct schedule_step *step = &schedule->steps[i];
         if (step->kind == SCHEDULE_COMMIT || step->kind == SCHEDULE_ROLLBACK) {

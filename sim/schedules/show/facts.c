@@ -102,18 +102,18 @@ static void add_ends(const struct play *play, struct text *out) {
 
 static void add_verdict(const struct play *play, struct text *out) {
     const struct verdict *verdict = &play->verdict;
-    bool good = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
+    bool is_serializable = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
     if (!play->judged) {
         text_add(out, "not judged\n");
         return;
     }
 
-    text_add(out, good ? "serial order" : "not serializable:");
+    text_add(out, is_serializable ? "serial order" : "not serializable:");
     for (size_t i = 0; i < verdict->order_count; i++) {
         text_add(out, " T%" PRId64, verdict->order[i]);
     }
     text_add(out, "\n");
-    if (!good && verdict->properties[JUDGE_VIEW_SERIALIZABLE] == JUDGE_YES) {
+    if (!is_serializable && verdict->properties[JUDGE_VIEW_SERIALIZABLE] == JUDGE_YES) {
         text_add(out, "not serializable but view-serializable\n");
     }
 

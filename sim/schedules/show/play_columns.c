@@ -15,13 +15,13 @@ void play_column_measure(struct play_column *column, const char *cell) {
     column->width = MAX(column->width, strlen(cell));
     for (const char *word = cell; *word != '\0'; word += strspn(word, " ")) {
         size_t length = strcspn(word, " ");
-        column->least = MAX(column->least, length + (word > cell ? HANG : 0));
+        column->min_width = MAX(column->min_width, length + (word > cell ? HANG : 0));
         word += length;
     }
 }
 
 static size_t capped(const struct play_column *column, size_t cap) {
-    return MAX(column->least, MIN(column->width, cap));
+    return MAX(column->min_width, MIN(column->width, cap));
 }
 
 static size_t row_width(const struct play_column *columns, size_t count, size_t cap) {

@@ -7,7 +7,7 @@
 /* {0} is a column without cells. */
 struct play_column {
     size_t width;
-    size_t least; /* the narrowest width at which no word is split */
+    size_t min_width; /* the narrowest width at which no word is split */
 };
 
 /* Widens the column to hold `cell`. */

@@ -205,8 +205,8 @@ static json_t *json_verdict(const struct play *play) {
     for (size_t i = 0; i < verdict->order_count; i++) {
         json_array_append_new(order, json_integer(verdict->order[i]));
     }
-    bool good = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
-    json_object_set_new(object, good ? "serial_order" : "cycle", order);
+    bool has_serial_order = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
+    json_object_set_new(object, has_serial_order ? "serial_order" : "cycle", order);
     json_object_set_new(object, "witnesses", play_json_add_findings(verdict, object));
     return object;
 }

@@ -588,7 +588,7 @@ static void add_delete(const struct play_sql_writer *writer) {
 static void add_statement(const struct play_sql_writer *writer) {
     const struct schedule_step *step = writer->step;
     const char *const *savepoints = (const char *const *)writer->schedule->savepoints;
-    bool server = writer->dialect == SQL_SQLSERVER;
+    bool is_sqlserver = writer->dialect == SQL_SQLSERVER;
     switch (step->kind) {
     case SCHEDULE_BEGIN: add_begin(writer); break;
     case SCHEDULE_WRITE:
@@ -605,10 +605,11 @@ static void add_statement(const struct play_sql_writer *writer) {
         break;
     case SCHEDULE_DELETE: add_delete(writer); break;
     case SCHEDULE_SAVEPOINT:
-        add_name(writer, server ? "SAVE TRANSACTION " : "SAVEPOINT ", savepoints, step->savepoint);
+        add_name(writer, is_sqlserver ? "SAVE TRANSACTION " : "SAVEPOINT ", savepoints, step->savepoint);
         break;
     case SCHEDULE_ROLLBACK_TO:
-        add_name(writer, server ? "ROLLBACK TRANSACTION " : "ROLLBACK TO SAVEPOINT ", savepoints, step->savepoint);
+        add_name(writer, is_sqlserver ? "ROLLBACK TRANSACTION " : "ROLLBACK TO SAVEPOINT ", savepoints,
+                 step->savepoint);
         break;
     case SCHEDULE_COMMIT: text_add(writer->out, "COMMIT"); break;
     case SCHEDULE_ROLLBACK: text_add(writer->out, "ROLLBACK"); break;

@@ -319,7 +319,7 @@ static void measure(struct play_chart *chart) {
     size_t count = play->schedule->txn_count;
     SCOPED_TEXT(cell);
     chart->step_width = snprintf(NULL, 0, "%4zu", play->step_count);
-    chart->columns[NUMBER_COLUMN].least = (size_t)chart->step_width;
+    chart->columns[NUMBER_COLUMN].min_width = (size_t)chart->step_width;
     if (chart->sql) {
         measure_sql(chart);
         return;
