@@ -55,6 +55,15 @@ mix() {
     says 'same value' simulate in.ini
 }
 
+@test "SQLite: a locking read in a schedule" {
+    for step in 'u2(y)' 's2(y)' 'u2(y):skip' 'u2(y):nowait'; do
+        says 'no locking clauses' "$ccsim" play -a sqlite "r1(x) $step c1 c2"
+    done
+    says 'no locking clauses' "$ccsim" play -a sqlite-wal 'u1(x) u2(y) c1 c2' --json
+    omits 'no locking clauses' "$ccsim" play -a sqlite 'r1(x) w2(y) c1 c2'
+    omits 'no locking clauses' "$ccsim" play -a postgres 'u1(x) u2(y) c1 c2'
+}
+
 @test "MySQL: a heavier waiter overtakes a long waiter" {
     waits=$(for t in 5 6 7 8; do printf 'w%s(z) w1%s(z) c%s c1%s ' $t $t $t $t; done)
     says 'long waiters' "$ccsim" play -a mysql "w1(x) w2(x) $waits w3(y) w4(y) w3(x) c1 c2 c3 c4"

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "sim/core/base/assertion.h"
+#include "sim/core/cc/product.h"
 #include "sim/core/exec/walker/certify.h"
 #include "sim/schedules/judge/judge_versions.h"
 #include "sim/schedules/player/player_private.h"
@@ -313,6 +314,24 @@ static void note_unfinished(struct player *player, uint32_t number) {
     caveats_note_unfinished(&player->play->verdict.caveats, player->schedule->txns[number], names.bytes);
 }
 
+/* NOWAIT and SKIP LOCKED are flags of such reads. */
+static bool has_locking_read(const struct schedule *schedule) {
+    for (size_t i = 0; i < schedule->step_count; i++) {
+        if (schedule->steps[i].kind == SCHEDULE_UPDATE_LOCK || schedule->steps[i].kind == SCHEDULE_SHARE_LOCK) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void note_locking_clauses(struct play *play) {
+    if (product_dialect(play->algorithm, play->options) == SQL_SQLITE && has_locking_read(play->schedule)) {
+        text_add(caveats_note(&play->verdict.caveats, CAVEAT_MODEL_DIFFERENCE, 0),
+                 "the real SQLite has no locking clauses. In the model, FOR UPDATE locks like a write, "
+                 "and FOR SHARE like a read");
+    }
+}
+
 static void note_caveats(struct player *player) {
     struct play *play = player->play;
     for (size_t i = 0; i < player->history.count; i++) {
@@ -432,5 +451,6 @@ void player_judge(struct player *player, bool is_brief) {
         player->play->judged = judge_play(player, is_brief);
     }
     note_caveats(player);
+    note_locking_clauses(player->play);
     take_certificate(player);
 }
