@@ -15,8 +15,11 @@ static uint8_t session_after(const struct explore_graph *graph, struct explore_b
 
 static uint8_t switches_after(const struct explore_graph *graph, struct explore_branch branch) {
     const struct explore_node *node = &graph->nodes.items[branch.node];
-    bool switches = session_after(graph, branch) != node->session && node->switches < EXPLORE_QUEUES - 1;
-    return (uint8_t)(node->switches + switches);
+    bool is_switch = session_after(graph, branch) != node->session;
+    if (is_switch && node->switches < EXPLORE_QUEUES - 1) {
+        return (uint8_t)(node->switches + 1);
+    }
+    return node->switches;
 }
 
 /* ---- Nodes ---- */
@@ -39,19 +42,24 @@ static void grow_slots(struct explore_graph *graph) {
 }
 
 static uint32_t add_node(struct explore_graph *graph, struct explore_node node, const uint32_t *facts) {
-    uint32_t number = (uint32_t)graph->nodes.count;
     if (2 * graph->nodes.count >= graph->slot_count) {
         grow_slots(graph);
     }
+
+    uint32_t number = (uint32_t)graph->nodes.count;
+    bool is_leaf = explore_node_is_leaf(&node);
     node.first = (uint32_t)graph->links.count;
-    node.count = node.options != 0 ? (uint32_t)__builtin_popcountll(node.options) : node.count;
+    if (!is_leaf) {
+        node.count = (uint32_t)__builtin_popcountll(node.options);
+    }
     vector_push(&graph->nodes, node);
     *slot_of(graph, node.state) = number;
+
     for (uint32_t i = 0; i < node.count; i++) {
-        vector_push(&graph->links, node.options != 0 ? 0 : facts[i]);
+        vector_push(&graph->links, is_leaf ? facts[i] : 0);
     }
     for (uint64_t left = node.options; left != 0; left &= left - 1) {
-        explore_graph_queue(graph, (struct explore_branch){number, (uint8_t)__builtin_ctzll(left)});
+        explore_graph_queue(graph, (struct explore_branch){.node = number, .choice = (uint8_t)__builtin_ctzll(left)});
         graph->branch_count++;
     }
     return number;
@@ -85,6 +93,7 @@ uint32_t explore_graph_link(struct explore_graph *graph, struct explore_branch f
     }
     /* Equal states must offer equal options (law 2 in explore_subject.h). */
     CHECK(graph->nodes.items[number].options == point.options);
+
     if (*link_of(graph, from) == 0) {
         *link_of(graph, from) = number;
         graph->branch_count--;

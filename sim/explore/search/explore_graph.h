@@ -38,6 +38,8 @@ struct explore_node {
     bool is_value;                /* the node chooses among values, not among sessions */
 };
 
+static inline bool explore_node_is_leaf(const struct explore_node *node) { return node->options == 0; }
+
 struct explore_graph {
     VECTOR(struct explore_node) nodes;
     VECTOR(uint32_t) links;

@@ -23,7 +23,7 @@ static void add_tile(struct explore *search, const struct explore_path *path, un
 /* Adds the orders that begin with `path`, which leads to the node `number`. The lowest options come first. */
 static void list_orders(struct explore *search, uint32_t number, struct explore_path *path) {
     const struct explore_node *node = &search->graph.nodes.items[number];
-    if (node->options == 0) {
+    if (explore_node_is_leaf(node)) {
         add_tile(search, path, kinds_of(search, node), 1);
     }
     uint32_t link = node->first;
@@ -37,24 +37,27 @@ static void list_orders(struct explore *search, uint32_t number, struct explore_
 static void list_groups(struct explore *search, const uint32_t *sorted, struct explore_path *path) {
     const struct explore_graph *graph = &search->graph;
     const struct explore_node *nodes = graph->nodes.items;
-    uint64_t *paths = explore_paths_count(graph, sorted), orders[KIND_SETS] = {0};
-    bool *is_member = mem_new(graph->nodes.count, sizeof *is_member);
+    uint64_t *paths = explore_paths_count(graph, sorted);
+    uint64_t orders[KIND_SETS] = {0};
     for (size_t i = 0; i < graph->nodes.count; i++) {
-        if (nodes[i].options == 0) {
+        if (explore_node_is_leaf(&nodes[i])) {
             unsigned kinds = kinds_of(search, &nodes[i]);
             orders[kinds] = explore_paths_add(orders[kinds], paths[i]);
         }
     }
+
+    bool *is_member = mem_new(graph->nodes.count, sizeof *is_member);
     for (unsigned kinds = 0; kinds < KIND_SETS; kinds++) {
         if (orders[kinds] == 0) {
             continue;
         }
         for (size_t i = 0; i < graph->nodes.count; i++) {
-            is_member[i] = nodes[i].options == 0 && kinds_of(search, &nodes[i]) == kinds;
+            is_member[i] = explore_node_is_leaf(&nodes[i]) && kinds_of(search, &nodes[i]) == kinds;
         }
         (void)explore_paths_simplest(graph, sorted, is_member, path);
         add_tile(search, path, kinds, orders[kinds]);
     }
+
     mem_free(is_member);
     mem_free(paths);
 }

@@ -6,30 +6,39 @@
 static uint32_t exits_of(const struct explore_node *node) { return node->options != 0 ? node->count : 0; }
 
 uint32_t *explore_paths_sort(const struct explore_graph *graph) {
-    uint32_t *sorted = mem_new(graph->nodes.count, sizeof *sorted);
-    uint32_t *entries = mem_new(graph->nodes.count, sizeof *entries);
-    for (const struct explore_node *node = graph->nodes.items; node < graph->nodes.items + graph->nodes.count; node++) {
+    uint32_t *in_degree = mem_new(graph->nodes.count, sizeof *in_degree);
+    for (size_t at = 0; at < graph->nodes.count; at++) {
+        const struct explore_node *node = &graph->nodes.items[at];
         for (uint32_t i = 0; i < exits_of(node); i++) {
-            entries[graph->links.items[node->first + i]]++;
+            in_degree[graph->links.items[node->first + i]]++;
         }
     }
+
+    /* The root, node 0, comes first. The nodes to which no link leads follow it (invariant 2). */
+    uint32_t *sorted = mem_new(graph->nodes.count, sizeof *sorted);
     size_t count = 1;
     for (uint32_t i = 1; i < graph->nodes.count; i++) {
-        if (entries[i] == 0) {
+        if (in_degree[i] == 0) {
             sorted[count++] = i;
         }
     }
+
     for (size_t at = 0; at < count; at++) {
         const struct explore_node *node = &graph->nodes.items[sorted[at]];
         for (uint32_t i = 0; i < exits_of(node); i++) {
             uint32_t next = graph->links.items[node->first + i];
-            if (next != 0 && --entries[next] == 0) {
+            if (next == 0) { /* an unplayed branch */
+                continue;
+            }
+            in_degree[next]--;
+            if (in_degree[next] == 0) {
                 sorted[count++] = next;
             }
         }
     }
+
     CHECK(count == graph->nodes.count); /* the graph has no cycle (invariant 1) */
-    mem_free(entries);
+    mem_free(in_degree);
     return sorted;
 }
 
@@ -42,7 +51,9 @@ uint64_t *explore_paths_count(const struct explore_graph *graph, const uint32_t 
         const struct explore_node *node = &graph->nodes.items[sorted[at]];
         for (uint32_t i = 0; i < exits_of(node); i++) {
             uint32_t next = graph->links.items[node->first + i];
-            paths[next] = explore_paths_add(paths[next], next != 0 ? paths[sorted[at]] : 0);
+            if (next != 0) {
+                paths[next] = explore_paths_add(paths[next], paths[sorted[at]]);
+            }
         }
     }
     return paths;
@@ -63,10 +74,14 @@ static struct way best_way(const struct explore_node *node, const uint32_t *cost
     struct way best = {.switches = UNREACHABLE};
     uint32_t link = node->first;
     for (uint64_t left = node->options; left != 0; left &= left - 1, link++) {
-        uint8_t choice = (uint8_t)__builtin_ctzll(left), mover = node->is_value ? session : choice;
-        uint32_t switches = costs[link] + (mover != session && session != EXPLORE_NO_SESSION);
+        uint8_t choice = (uint8_t)__builtin_ctzll(left);
+        uint8_t mover = node->is_value ? session : choice;
+        uint32_t switches = costs[link];
+        if (mover != session && session != EXPLORE_NO_SESSION) {
+            switches++;
+        }
         if (switches < best.switches) {
-            best = (struct way){switches, link, choice, mover};
+            best = (struct way){.switches = switches, .link = link, .choice = choice, .session = mover};
         }
     }
     return best;
@@ -82,6 +97,7 @@ static uint32_t cost_of(const struct explore_graph *graph, uint32_t number, cons
 
 uint32_t explore_paths_simplest(const struct explore_graph *graph, const uint32_t *sorted, const bool *is_goal,
                                 struct explore_path *path) {
+    /* From the leaves back to the root: the fewest switches that are needed after each link. */
     uint32_t *costs = mem_new(graph->links.count, sizeof *costs);
     for (size_t at = graph->nodes.count; at-- > 0;) {
         const struct explore_node *node = &graph->nodes.items[sorted[at]];
@@ -93,12 +109,17 @@ uint32_t explore_paths_simplest(const struct explore_graph *graph, const uint32_
     }
     uint32_t switches = costs[0];
     CHECK(switches < UNREACHABLE);
+
     path->count = 0;
-    for (struct way way = {.session = EXPLORE_NO_SESSION};
-         graph->nodes.items[graph->links.items[way.link]].options != 0;) {
-        way = best_way(&graph->nodes.items[graph->links.items[way.link]], costs, way.session);
+    uint8_t session = EXPLORE_NO_SESSION;
+    const struct explore_node *node = &graph->nodes.items[graph->links.items[0]];
+    while (!explore_node_is_leaf(node)) {
+        struct way way = best_way(node, costs, session);
         vector_push(path, way.choice);
+        session = way.session;
+        node = &graph->nodes.items[graph->links.items[way.link]];
     }
+
     mem_free(costs);
     return switches;
 }

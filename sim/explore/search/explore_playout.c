@@ -53,19 +53,35 @@ static void learn_link(struct explore *search, const struct explore_report *repo
     vector_free(&facts);
 }
 
+static void learn_mark(struct explore *search, uint64_t mark) {
+    if (explore_has_mark(search, mark)) {
+        return;
+    }
+
+    struct explore_marker *marker = mem_new(1, sizeof *marker);
+    marker->mark = mark;
+    marker->is_fresh = true;
+    marker->is_of_variant = search->rules.variant != EXPLORE_AS_WRITTEN;
+    HASH_ADD(hh, search->markers, mark, sizeof marker->mark, marker);
+
+    if (mark >= EXPLORE_MARK_FIRST) {
+        search->has_fresh_marks = true;
+    }
+    bool is_restart_highest_bit = mark >= EXPLORE_MARK_RESTARTS && mark < 2 * EXPLORE_MARK_RESTARTS;
+    if (is_restart_highest_bit) {
+        search->must_restart = true;
+    }
+}
+
 static void learn(struct explore *search, struct explore_report report, const char *keys) {
     if (report.kind == REPORT_LINK) {
         learn_link(search, &report, keys);
-    } else if (report.kind == REPORT_MARK && !explore_has_mark(search, report.to)) {
-        struct explore_marker *marker = mem_new(1, sizeof *marker);
-        marker->mark = report.to;
-        marker->is_fresh = true;
-        marker->is_of_variant = search->rules.variant != EXPLORE_AS_WRITTEN;
-        search->has_fresh_marks |= report.to >= EXPLORE_MARK_FIRST;
-        search->must_restart |= report.to / EXPLORE_MARK_RESTARTS == 1;
-        HASH_ADD(hh, search->markers, mark, sizeof marker->mark, marker);
+    } else if (report.kind == REPORT_MARK) {
+        learn_mark(search, report.to);
+    } else if (report.kind == REPORT_PLAYOUT) {
+        search->answer.playouts++;
     }
-    search->answer.playouts += report.kind == REPORT_PLAYOUT;
+
     if (search->transcript != NULL) {
         text_add_bytes(search->transcript, (const char *)&report, sizeof report);
         text_add_bytes(search->transcript, keys, report.facts_length);
@@ -88,7 +104,11 @@ struct explore_chooser {
 static bool arrive(struct explore_chooser *chooser, uint64_t state, uint64_t options, bool is_value) {
     struct explore_report *report = &chooser->report;
     state = digest_add(0, state); /* two small states could otherwise cancel the difference of their options */
-    report->to = digest_add(chooser->search->request.is_plain ? chooser->path_digest : state, options) | 1;
+    if (chooser->search->request.is_plain) {
+        state = chooser->path_digest;
+    }
+
+    report->to = digest_add(state, options) | 1; /* never 0, which is the root */
     report->options = options;
     report->is_value = is_value;
     return explore_graph_find(&chooser->search->graph, report->to) == 0;
@@ -100,6 +120,7 @@ static int choose(struct explore_playout *playout, uint64_t state, uint64_t opti
     struct explore_chooser *chooser = playout->chooser;
     bool repeats = !is_value && chooser->session >= 0 && (options >> chooser->session & 1) != 0;
     int choice = repeats ? chooser->session : __builtin_ctzll(options);
+
     if (chooser->depth < playout->path_count) {
         choice = playout->path[chooser->depth];
         /* A repeated path must offer the same options (laws 1 and 2 in explore_subject.h). */
@@ -107,13 +128,18 @@ static int choose(struct explore_playout *playout, uint64_t state, uint64_t opti
     } else if (playout->example == NULL) {
         bool is_new = arrive(chooser, state, options, is_value);
         learn(chooser->search, chooser->report, "");
-        choice = is_new ? choice : -1;
+        if (!is_new) {
+            choice = -1;
+        }
         chooser->report.from = chooser->report.to;
         chooser->report.choice = (uint8_t)choice;
     }
+
     chooser->depth++;
     chooser->path_digest = digest_add(chooser->path_digest, (uint64_t)choice + 1);
-    chooser->session = is_value ? chooser->session : choice;
+    if (!is_value) {
+        chooser->session = choice;
+    }
     return choice;
 }
 
@@ -141,9 +167,12 @@ bool explore_ends(struct explore_playout *playout, uint64_t state) {
 void explore_note(struct explore_playout *playout, enum explore_kind kind, const char *name) {
     struct text *keys = &playout->chooser->keys;
     size_t start = keys->length;
-    text_add(keys, "%c%s%c%s", 'a' + kind, name != NULL ? name : "", EXPLORE_TYPES_SIGN,
-             kind <= EXPLORE_RETRY && playout->types != NULL ? playout->types : "");
+    bool has_types = kind <= EXPLORE_RETRY && playout->types != NULL;
+    const char *types = has_types ? playout->types : "";
+    text_add(keys, "%c%s%c%s", 'a' + kind, name != NULL ? name : "", EXPLORE_TYPES_SIGN, types);
     text_add_bytes(keys, "", 1);
+
+    /* Take the key back if it is a duplicate. */
     for (size_t at = 0; at < start; at += strlen(keys->bytes + at) + 1) {
         if (strcmp(keys->bytes + at, keys->bytes + start) == 0) {
             keys->length = start;
@@ -153,7 +182,8 @@ void explore_note(struct explore_playout *playout, enum explore_kind kind, const
 
 void explore_note_turn(struct explore_playout *playout, int number, const char *session, const char *statement,
                        size_t length) {
-    struct explore_turn turn = {number, mem_string(session), memcpy(mem_new(length + 1, 1), statement, length)};
+    struct explore_turn turn = {.number = number, .session = mem_string(session), .statement = mem_new(length + 1, 1)};
+    memcpy(turn.statement, statement, length);
     vector_push(playout->turns, turn);
 }
 
@@ -175,6 +205,7 @@ static bool play(struct explore *search, struct explore_branch branch, const str
     struct explore_chooser chooser = {.search = search, .session = -1};
     chooser.report.from = search->graph.nodes.items[branch.node].state;
     chooser.report.choice = branch.choice;
+
     playout->rules = search->rules;
     playout->path = path->items;
     playout->path_count = path->count;
@@ -182,6 +213,7 @@ static bool play(struct explore *search, struct explore_branch branch, const str
     bool good = search->subject->play(search->subject, playout);
     playout->chooser = NULL;
     search->work += PLAYOUT_WORK + playout->steps;
+
     if (good && chooser.has_ended) {
         chooser.report.facts_length = chooser.keys.length;
         learn(search, chooser.report, text_string(&chooser.keys));
@@ -195,9 +227,15 @@ bool explore_playout_branches(struct explore *search, uint64_t playouts) {
     struct explore_path path = {0};
     struct explore_branch branch;
     bool good = true;
-    for (uint64_t i = 0; i < playouts && good && explore_graph_take(&search->graph, &branch); i++) {
+    for (uint64_t i = 0; i < playouts; i++) {
+        if (!explore_graph_take(&search->graph, &branch)) {
+            break;
+        }
         explore_graph_path(&search->graph, branch, &path);
         good = play(search, branch, &path, &(struct explore_playout){0});
+        if (!good) {
+            break;
+        }
     }
     vector_free(&path);
     return good;
@@ -212,18 +250,22 @@ void explore_playout_example(struct explore *search, const struct explore_path *
 void explore_share(struct explore *search, size_t share, size_t shares, uint64_t playouts, struct text *transcript) {
     struct explore_branches *inherited = &search->inherited;
     bool is_first = inherited->count == 0;
+
     /* Empty the queues. The branches that an earlier call has left can be dropped, because the parent learns them from
      * the transcript of that call. */
-    for (struct explore_branch branch; explore_graph_take(&search->graph, &branch);) {
+    struct explore_branch branch;
+    while (explore_graph_take(&search->graph, &branch)) {
         if (is_first) {
             vector_push(inherited, branch);
         }
     }
+
     for (size_t i = inherited->count; i-- > 0;) {
         if (i % shares == share) {
             explore_graph_queue(&search->graph, inherited->items[i]);
         }
     }
+
     search->transcript = transcript;
     (void)explore_playout_branches(search, playouts);
     search->transcript = NULL;

@@ -4,6 +4,8 @@
  * pass with a limit runs in a single process. So the answer is the same on every machine. */
 #include "sim/explore/search/explore_private.h"
 
+#include <sys/param.h>
+
 /* A unit of work is a step of the engine, and takes about a microsecond. */
 #define WORK UINT64_C(250000)
 
@@ -55,18 +57,21 @@ static uint64_t work_of(const struct explore *search, const struct explore_stage
     if (search->request.is_plain || is_unlimited(search, stage)) {
         return UINT64_MAX;
     }
+
     /* After a fault, and in a variant, more work seldom changes the answer. */
-    bool is_extra = stage->rules.variant != EXPLORE_AS_WRITTEN ||
-                    (stage->rules.grain == EXPLORE_STEPS && explore_is_unsafe(&search->answer));
-    uint64_t grown = stage->growth * search->largest_work, most = is_extra ? 8 * WORK : 48 * WORK;
-    grown = grown < most ? grown : most;
-    return grown > stage->work ? grown : stage->work;
+    bool follows_fault = stage->rules.grain == EXPLORE_STEPS && explore_is_unsafe(&search->answer);
+    bool is_extra = stage->rules.variant != EXPLORE_AS_WRITTEN || follows_fault;
+    uint64_t grown_max = is_extra ? 8 * WORK : 48 * WORK;
+    uint64_t grown = MIN(stage->growth * search->largest_work, grown_max);
+    return MAX(grown, stage->work);
 }
 
 static bool is_variant_due(const struct explore *search, struct explore_rules rules) {
     const struct explore_answer *answer = &search->answer;
-    if (explore_is_unsafe(answer) || answer->warnings.count > 0 || search->request.omits_variants ||
-        (rules.grain == EXPLORE_STEPS && !has_steps(search))) {
+    if (explore_is_unsafe(answer) || answer->warnings.count > 0 || search->request.omits_variants) {
+        return false;
+    }
+    if (rules.grain == EXPLORE_STEPS && !has_steps(search)) {
         return false;
     }
     return answer->variants[rules.variant] != EXPLORE_INCOMPLETE &&
@@ -79,42 +84,64 @@ static bool is_due(const struct explore *search, const struct explore_stage *sta
     if (rules.variant != EXPLORE_AS_WRITTEN) {
         return is_variant_due(search, rules);
     }
-    if (stage->work == 0 && work_of(search, stage) < 2 * search->spent_work) {
+
+    /* A stage is repeated only with at least twice the work that was not enough. */
+    bool is_repetition = stage->work == 0;
+    if (is_repetition && work_of(search, stage) < 2 * search->spent_work) {
         return false;
     }
-    if (rules.grain != EXPLORE_STEPS) {
-        return !answer->has_all_orders || (rules.grain == EXPLORE_WAKES && !has_steps(search));
+
+    if (rules.grain == EXPLORE_ORDERS) {
+        return !answer->has_all_orders;
     }
+    if (rules.grain == EXPLORE_WAKES) {
+        return !answer->has_all_orders || !has_steps(search);
+    }
+
     if (!has_steps(search) || search->has_all_switches) {
         return false;
     }
     if (search->request.is_plain || is_unlimited(search, stage)) {
         return rules.bound == 0;
     }
-    return !search->has_given_up && !(stage->work == 0 && (search->request.is_bounded || explore_is_unsafe(answer)));
+    bool needs_no_proof = search->request.is_bounded || explore_is_unsafe(answer);
+    if (is_repetition && needs_no_proof) {
+        return false;
+    }
+    return !search->has_given_up;
+}
+
+static void note_variant_reach(struct explore_answer *answer, struct explore_rules rules, bool is_whole) {
+    enum explore_reach *reach = &answer->variants[rules.variant];
+    if (is_whole) {
+        *reach = rules.grain == EXPLORE_STEPS ? EXPLORE_ONE_SWITCH : EXPLORE_ALL_ORDERS;
+        if (rules.variant == EXPLORE_THREES || rules.variant == EXPLORE_COPY) {
+            answer->has_further_session = true;
+        }
+    } else if (*reach == EXPLORE_NOT_TRIED) {
+        *reach = EXPLORE_INCOMPLETE;
+    }
 }
 
 /* Notes in the answer what the pass has covered. */
 static void note_reach(struct explore *search, bool is_whole) {
     struct explore_answer *answer = &search->answer;
     struct explore_rules rules = search->rules;
+
     if (rules.variant != EXPLORE_AS_WRITTEN) {
-        enum explore_reach *reach = &answer->variants[rules.variant];
-        if (is_whole) {
-            *reach = rules.grain == EXPLORE_STEPS ? EXPLORE_ONE_SWITCH : EXPLORE_ALL_ORDERS;
-        } else if (*reach == EXPLORE_NOT_TRIED) {
-            *reach = EXPLORE_INCOMPLETE;
-        }
-        answer->has_further_session |= is_whole && rules.variant >= EXPLORE_THREES;
+        note_variant_reach(answer, rules, is_whole);
     } else if (rules.grain == EXPLORE_ORDERS) {
         answer->has_all_orders = is_whole;
     } else if (!is_whole) {
         search->has_given_up = rules.grain == EXPLORE_WAKES || rules.bound > 0;
-    } else if (rules.grain == EXPLORE_STEPS || !has_steps(search)) {
-        answer->bound = rules.bound > 0 ? rules.bound : answer->bound;
-        search->has_all_switches = rules.bound == 0 || !explore_has_mark(search, EXPLORE_MARK_BOUNDS + rules.bound);
-    } else {
+    } else if (rules.grain == EXPLORE_WAKES && has_steps(search)) {
         answer->has_all_wakes = true;
+    } else if (rules.bound == 0) {
+        search->has_all_switches = true;
+    } else {
+        bool has_prevented_switch = explore_has_mark(search, EXPLORE_MARK_BOUNDS + rules.bound);
+        answer->bound = rules.bound;
+        search->has_all_switches = !has_prevented_switch;
     }
 }
 
@@ -126,33 +153,53 @@ void explore_stage_begin(struct explore *search) {
     search->work_max = work_of(search, &stages[search->stage]);
 }
 
-bool explore_stage_end(struct explore *search, bool is_whole) {
-    struct explore_rules *rules = &search->rules;
-    bool is_plain_pass = is_whole && rules->variant == EXPLORE_AS_WRITTEN;
-    bool stops = search->request.stops_when_unsafe && explore_is_unsafe(&search->answer);
-    /* Only the work of a single process counts. Several processes repeat some of each other's work, so their total
-     * would depend on -j. */
-    if (is_plain_pass && search->work > search->largest_work) {
-        search->largest_work = search->work < EXPLORE_WORK_ALONE ? search->work : EXPLORE_WORK_ALONE;
-    }
-    if (is_plain_pass && rules->grain != EXPLORE_ORDERS && !rules->purges &&
-        explore_has_mark(search, EXPLORE_MARK_GARBAGE)) {
-        explore_stage_begin(search);
-        rules->purges = true;
-        return !stops;
-    }
-    if (!is_whole && rules->variant == EXPLORE_AS_WRITTEN) {
-        search->spent_work = search->work_max;
-    }
-    note_reach(search, is_whole);
-    while (!stops && ++search->stage < STAGES) {
+/* Returns false if no further stage is due. */
+static bool begin_next_stage(struct explore *search) {
+    for (search->stage++; search->stage < STAGES; search->stage++) {
         if (is_due(search, &stages[search->stage])) {
             explore_stage_begin(search);
             return true;
         }
     }
-    search->answer.is_complete = !stops && search->has_all_switches &&
-                                 (search->answer.has_all_orders || !explore_has_mark(search, EXPLORE_MARK_PUT_OFF));
-    search->answer.has_all_stages = !stops;
+    return false;
+}
+
+bool explore_stage_end(struct explore *search, bool is_whole) {
+    struct explore_answer *answer = &search->answer;
+    struct explore_rules *rules = &search->rules;
+    bool is_as_written = rules->variant == EXPLORE_AS_WRITTEN;
+    bool stops = search->request.stops_when_unsafe && explore_is_unsafe(answer);
+
+    if (is_as_written && is_whole) {
+        /* Only the work of a single process counts. Several processes repeat some of each other's work, so their total
+         * would depend on -j. */
+        if (search->work > search->largest_work) {
+            search->largest_work = MIN(search->work, EXPLORE_WORK_ALONE);
+        }
+
+        bool repeats_with_purge =
+            rules->grain != EXPLORE_ORDERS && !rules->purges && explore_has_mark(search, EXPLORE_MARK_GARBAGE);
+        if (repeats_with_purge) {
+            explore_stage_begin(search);
+            rules->purges = true;
+            return !stops;
+        }
+    } else if (is_as_written) {
+        search->spent_work = search->work_max;
+    }
+
+    note_reach(search, is_whole);
+    if (stops) {
+        answer->is_complete = false;
+        answer->has_all_stages = false;
+        return false;
+    }
+    if (begin_next_stage(search)) {
+        return true;
+    }
+
+    bool lacks_needed_orders = !answer->has_all_orders && explore_has_mark(search, EXPLORE_MARK_PUT_OFF);
+    answer->is_complete = search->has_all_switches && !lacks_needed_orders;
+    answer->has_all_stages = true;
     return false;
 }
