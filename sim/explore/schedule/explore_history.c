@@ -7,15 +7,18 @@
 
 /* Whether steps on different rows can meet at a gap, an index or a table. */
 static bool has_ranges(const struct schedule *schedule) {
-    bool found = schedule->has_value_index || schedule->predicate_count > 0;
     for (size_t i = 0; i < schedule->row_count; i++) {
-        found |= !schedule->rows[i].present;
+        if (!schedule->rows[i].present) {
+            return true;
+        }
     }
     for (size_t i = 0; i < schedule->step_count; i++) {
         enum schedule_kind kind = schedule->steps[i].kind;
-        found |= kind == SCHEDULE_INSERT || kind == SCHEDULE_DELETE || kind == SCHEDULE_LOCK_TABLE;
+        if (kind == SCHEDULE_INSERT || kind == SCHEDULE_DELETE || kind == SCHEDULE_LOCK_TABLE) {
+            return true;
+        }
     }
-    return found;
+    return schedule->has_value_index || schedule->predicate_count > 0;
 }
 
 enum explore_merging explore_history_merging(const struct schedule *schedule, const struct cc_ops *algorithm,
@@ -49,12 +52,17 @@ static uint64_t name_of(const struct history *history, uint32_t step) {
 
 /* Notes that the step names its rows. Returns whether it has rows, and no other transaction has named one of them. */
 static bool claim_rows(struct history *history, const struct schedule_step *step) {
-    uint64_t own = UINT64_C(1) << step->txn, users = 0;
+    uint64_t own = UINT64_C(1) << step->txn;
+    uint64_t users = 0;
     for (uint32_t i = 0; i < step->row_count; i++) {
-        users |= history->users[history->order->schedule.row_list[step->first_row + i]] |= own;
+        size_t row = history->order->schedule.row_list[step->first_row + i];
+        history->users[row] |= own;
+        users |= history->users[row];
     }
+
     if (step->value.form == SCHEDULE_INSIDE) {
-        users |= history->users[step->value.row] |= own;
+        history->users[step->value.row] |= own;
+        users |= history->users[step->value.row];
     }
     return users == own;
 }
@@ -75,9 +83,11 @@ static void update_queue(struct history *history, const struct play_event *event
 /* Adds the events that followed the sending of the step to the hashes of the state. */
 static void take_step(struct history *history, uint32_t step, enum explore_merging merging) {
     const struct play *play = history->play;
-    uint64_t name = name_of(history, step), events = digest_add(history->events + history->private_steps, name);
+    uint64_t name = name_of(history, step);
+    uint64_t events = digest_add(history->events + history->private_steps, name);
     bool is_private = claim_rows(history, &play->schedule->steps[step]) && !play->steps[step].begins;
     bool is_seen = false;
+
     for (; history->next_event < play->events.count; history->next_event++) {
         const struct play_event *event = &play->events.items[history->next_event];
         if (event->during != step) {
@@ -86,10 +96,13 @@ static void take_step(struct history *history, uint32_t step, enum explore_mergi
         update_queue(history, event);
         if (event->kind != PLAY_PUT_OFF && event->outcome != PLAY_SKIP) {
             events = digest_add(digest_add(events, name_of(history, event->step)), event->kind);
-            is_private &= event->kind == PLAY_DONE && event->outcome == PLAY_OK;
+            if (event->kind != PLAY_DONE || event->outcome != PLAY_OK) {
+                is_private = false;
+            }
             is_seen = true;
         }
     }
+
     history->sent += name;
     if (is_seen && is_private && merging == EXPLORE_MERGES_PRIVATE) {
         history->private_steps += name;
@@ -103,11 +116,13 @@ void explore_history_states(const struct explore_order *order, const struct play
                             uint32_t merged_steps, uint64_t *states) {
     struct history history = {.order = order, .play = play, .events = states[0]};
     history.users = mem_new(order->schedule.row_count, sizeof *history.users);
+
     for (uint32_t step = 0; step < play->step_count; step++) {
         if (step >= merged_steps || merging == EXPLORE_MERGES_NOTHING) {
             states[step + 1] = digest_add(states[step], name_of(&history, step));
             continue;
         }
+
         take_step(&history, step, merging);
         uint64_t state = digest_add(history.events + history.private_steps, history.sent);
         for (size_t i = 0; i < history.put_off.count; i++) {
@@ -115,6 +130,7 @@ void explore_history_states(const struct explore_order *order, const struct play
         }
         states[step + 1] = state;
     }
+
     mem_free(history.users);
     vector_free(&history.put_off);
 }

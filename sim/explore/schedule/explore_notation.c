@@ -2,21 +2,35 @@
 
 #include <inttypes.h>
 
+/* By default, the rows x, y and z have the ids 1, 2 and 3. */
+static bool has_default_ids(const struct schedule *schedule) {
+    for (size_t i = 0; i < schedule->row_count; i++) {
+        const struct schedule_row *row = &schedule->rows[i];
+        bool is_xyz = row->name[0] >= 'x' && row->name[0] <= 'z' && row->name[1] == '\0';
+        if (!is_xyz || row->id != row->name[0] - 'x' + 1) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void add_rows(const struct schedule *schedule, struct text *out) {
-    bool has_default_ids = true;
     text_add(out, "init");
     for (size_t i = 0; i < schedule->row_count; i++) {
         const struct schedule_row *row = &schedule->rows[i];
-        has_default_ids &=
-            row->name[0] >= 'x' && row->name[0] <= 'z' && row->name[1] == '\0' && row->id == row->name[0] - 'x' + 1;
         if (row->present) {
             text_add(out, " %s=%" PRId64, row->name, row->value);
         }
     }
-    for (size_t i = 0; i < schedule->row_count && !has_default_ids; i++) {
-        text_add(out, "%s %s=%" PRId64, i == 0 ? "\nid" : "", schedule->rows[i].name, schedule->rows[i].id);
-    }
     text_add(out, "\n");
+
+    if (!has_default_ids(schedule)) {
+        text_add(out, "id");
+        for (size_t i = 0; i < schedule->row_count; i++) {
+            text_add(out, " %s=%" PRId64, schedule->rows[i].name, schedule->rows[i].id);
+        }
+        text_add(out, "\n");
+    }
 }
 
 static void add_test(const struct condition *test, struct text *out) {
@@ -35,13 +49,19 @@ static void add_predicate(const struct schedule_predicate *predicate, struct tex
     const struct condition *tests[] = {&predicate->condition, &predicate->also};
     struct schedule_predicate shown = SCHEDULE_ALL_ROWS;
     text_add(out, "pred %s: ", predicate->name);
-    for (size_t i = 0; i == 0 || (i == 1 && tests[i]->operator!= CONDITION_TRUE); i++) {
-        text_add(out, "%s", i > 0 ? " & " : "");
+
+    size_t count = predicate->also.operator== CONDITION_TRUE ? 1 : 2;
+    for (size_t i = 0; i < count; i++) {
+        if (i > 0) {
+            text_add(out, " & ");
+        }
         add_test(tests[i], out);
         if (tests[i]->of_id) {
             (void)condition_narrow(tests[i], &shown.first, &shown.last);
         }
     }
+
+    /* Add the bounds of the ids that these tests do not imply. */
     if (predicate->first != shown.first) {
         text_add(out, " & id>=%" PRId64, predicate->first);
     }
@@ -88,7 +108,10 @@ void explore_notation_add(const struct play *play, struct text *out) {
     for (size_t site = 1; site < schedule->site_count; site++) {
         add_site(schedule, site, out);
     }
-    text_add(out, "%s", schedule->has_value_index ? "index v\n" : "");
+    if (schedule->has_value_index) {
+        text_add(out, "index v\n");
+    }
+
     for (size_t i = 0; i < schedule->step_count; i++) {
         if (schedule->steps[i].value.formula != FORMULA_UNKNOWN && play->steps[i].has_operand) {
             play_add_chosen_write(play, (uint32_t)i, out);

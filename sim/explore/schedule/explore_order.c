@@ -15,28 +15,45 @@ static void add_commit(struct explore_order *order, uint32_t txn) {
     vector_push(&order->steps, commit);
 }
 
-void explore_order_open(struct explore_order *order, const struct schedule *written) {
-    *order = (struct explore_order){.schedule = *written, .written = written};
-    bool has_ends = false;
-    for (size_t i = 0; i < written->step_count; i++) {
-        has_ends |= written->steps[i].kind == SCHEDULE_COMMIT || written->steps[i].kind == SCHEDULE_ROLLBACK;
+static bool has_commit_or_rollback(const struct schedule *schedule) {
+    for (size_t i = 0; i < schedule->step_count; i++) {
+        if (schedule->steps[i].kind == SCHEDULE_COMMIT || schedule->steps[i].kind == SCHEDULE_ROLLBACK) {
+            return true;
+        }
     }
-    uint32_t *moved = mem_new(written->step_count, sizeof *moved);
+    return false;
+}
+
+static void group_steps_by_txn(struct explore_order *order) {
+    const struct schedule *written = order->written;
+    bool needs_commits = !has_commit_or_rollback(written);
+    uint32_t *new_index = mem_new(written->step_count, sizeof *new_index);
+
     for (uint32_t txn = 0; txn < written->txn_count; txn++) {
         for (size_t i = 0; i < written->step_count; i++) {
             struct schedule_step step = written->steps[i];
-            if (step.txn == txn) {
-                moved[i] = (uint32_t)order->steps.count;
-                step.target = step.kind == SCHEDULE_ROLLBACK_TO ? moved[step.target] : step.target;
-                vector_push(&order->steps, step);
+            if (step.txn != txn) {
+                continue;
             }
+            new_index[i] = (uint32_t)order->steps.count;
+            if (step.kind == SCHEDULE_ROLLBACK_TO) {
+                step.target = new_index[step.target];
+            }
+            vector_push(&order->steps, step);
         }
-        if (!has_ends) {
+
+        if (needs_commits) {
             add_commit(order, txn);
         }
         order->firsts[txn + 1] = (uint32_t)order->steps.count;
     }
-    mem_free(moved);
+    mem_free(new_index);
+}
+
+void explore_order_open(struct explore_order *order, const struct schedule *written) {
+    *order = (struct explore_order){.schedule = *written, .written = written};
+    group_steps_by_txn(order);
+
     order->schedule.steps = mem_new(order->steps.count, sizeof *order->schedule.steps);
     order->schedule.txns = mem_new(written->txn_count, sizeof *order->schedule.txns);
     order->origins = mem_new(order->steps.count, sizeof *order->origins);
@@ -62,31 +79,55 @@ static void append(struct explore_order *order, uint32_t origin) {
     } else {
         step.txn = schedule->steps[order->places[first]].txn;
     }
-    step.target = step.kind == SCHEDULE_ROLLBACK_TO ? order->places[step.target] : step.target;
+    if (step.kind == SCHEDULE_ROLLBACK_TO) {
+        step.target = order->places[step.target];
+    }
+
     order->places[origin] = (uint32_t)schedule->step_count;
     order->origins[schedule->step_count] = origin;
     schedule->steps[schedule->step_count++] = step;
 }
 
-void explore_order_follow(struct explore_order *order, const uint8_t *path, size_t path_count) {
-    uint32_t sent[EXPLORE_ORDER_TXNS_MAX] = {0};
-    uint64_t options = UINT64_MAX >> (64 - order->written->txn_count);
-    order->schedule.step_count = order->schedule.txn_count = order->forks.count = 0;
-    for (int txn = 0; options != 0;) {
-        if ((options >> txn & 1) == 0) {
-            txn = __builtin_ctzll(options);
+/* Appends the transaction's next turn, and counts its steps in `sent`. Returns whether that was its last turn. */
+static bool append_turn(struct explore_order *order, int txn, uint32_t *sent) {
+    for (;;) {
+        uint32_t origin = order->firsts[txn] + sent[txn];
+        append(order, origin);
+        sent[txn]++;
+
+        bool is_last = origin + 1 == order->firsts[txn + 1];
+        if (is_last || order->steps.items[origin].kind != SCHEDULE_BEGIN) {
+            return is_last;
         }
-        if ((options & (options - 1)) != 0) {
-            txn = order->forks.count < path_count ? path[order->forks.count] : txn;
-            struct explore_fork fork = {(uint32_t)order->schedule.step_count, options, txn};
+    }
+}
+
+void explore_order_follow(struct explore_order *order, const uint8_t *path, size_t path_count) {
+    order->schedule.step_count = 0;
+    order->schedule.txn_count = 0;
+    order->forks.count = 0;
+
+    uint32_t sent[EXPLORE_ORDER_TXNS_MAX] = {0};
+    uint64_t unfinished = UINT64_MAX >> (64 - order->written->txn_count); /* a bit for each transaction */
+    int txn = 0;
+    while (unfinished != 0) {
+        if ((unfinished >> txn & 1) == 0) {
+            txn = __builtin_ctzll(unfinished);
+        }
+
+        bool has_several = (unfinished & (unfinished - 1)) != 0;
+        if (has_several) {
+            if (order->forks.count < path_count) {
+                txn = path[order->forks.count];
+            }
+            struct explore_fork fork = {
+                .step = (uint32_t)order->schedule.step_count, .options = unfinished, .choice = txn};
             vector_push(&order->forks, fork);
         }
-        for (bool continues = true; continues;) {
-            uint32_t origin = order->firsts[txn] + sent[txn]++;
-            bool is_last = origin + 1 == order->firsts[txn + 1];
-            append(order, origin);
-            options &= ~((uint64_t)is_last << txn);
-            continues = !is_last && order->steps.items[origin].kind == SCHEDULE_BEGIN;
+
+        bool has_finished = append_turn(order, txn, sent);
+        if (has_finished) {
+            unfinished &= ~(UINT64_C(1) << txn);
         }
     }
 }

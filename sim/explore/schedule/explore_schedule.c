@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/digest.h"
@@ -70,9 +71,11 @@ static void note_events(const struct play *play, struct explore_playout *playout
 
 /* A cycle of blind writes may still be view-serializable. A serial order then gives the same results. */
 static bool is_unserial(const struct verdict *verdict) {
-    return verdict->anomalies[ANOMALY_G1A].found || verdict->anomalies[ANOMALY_G1B].found ||
-           (verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO &&
-            verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE) != JUDGE_YES);
+    if (verdict->anomalies[ANOMALY_G1A].found || verdict->anomalies[ANOMALY_G1B].found) {
+        return true;
+    }
+    return verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO &&
+           verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE) != JUDGE_YES;
 }
 
 /* The unnamed table is called t, unless another table has that name. */
@@ -80,26 +83,33 @@ static const char *table_name(const struct schedule *schedule, size_t table) {
     if (table != 0) {
         return schedule->tables[table];
     }
-    bool is_taken = false;
     for (size_t i = 1; i < schedule->table_count; i++) {
-        is_taken |= strcmp(schedule->tables[i], "t") == 0;
+        if (strcmp(schedule->tables[i], "t") == 0) {
+            return "";
+        }
     }
-    return is_taken ? "" : "t";
+    return "t";
 }
 
 /* Names have only letters, digits and underscores, so they need no escapes. */
 static void add_final(const struct play *play, struct text *out) {
     const struct schedule *schedule = play->schedule;
     text_add(out, "{");
-    for (size_t i = 0; i < schedule->row_count;) {
+
+    size_t i = 0;
+    while (i < schedule->row_count) {
         uint8_t table = schedule->rows[play->by_id[i]].table;
-        text_add(out, "%s\"%s\":[", i > 0 ? "," : "", table_name(schedule, table));
-        for (size_t empty = out->length; i < schedule->row_count && schedule->rows[play->by_id[i]].table == table;
-             i++) {
+        if (i > 0) {
+            text_add(out, ",");
+        }
+        text_add(out, "\"%s\":[", table_name(schedule, table));
+
+        const char *separator = "";
+        for (; i < schedule->row_count && schedule->rows[play->by_id[i]].table == table; i++) {
             uint32_t row = play->by_id[i];
             if (play->final[row].present) {
-                text_add(out, "%s[\"%s\",%" PRId64 "]", out->length > empty ? "," : "", schedule->rows[row].name,
-                         play->final[row].value);
+                text_add(out, "%s[\"%s\",%" PRId64 "]", separator, schedule->rows[row].name, play->final[row].value);
+                separator = ",";
             }
         }
         text_add(out, "]");
@@ -119,6 +129,7 @@ static void note_outcome(const struct play *play, struct explore_playout *playou
     if (play->judged && is_unserial(&play->verdict)) {
         explore_note(playout, EXPLORE_UNSERIAL, "");
     }
+
     if (play->lost_wake.length > 0) {
         explore_note(playout, EXPLORE_BUG, text_string(&play->lost_wake));
     }
@@ -128,6 +139,7 @@ static void note_outcome(const struct play *play, struct explore_playout *playou
         explore_note(playout, EXPLORE_BUG, text_string(&words));
         text_clear(&words);
     }
+
     if (play->bad_value.length == 0) {
         add_final(play, &words);
         explore_note(playout, EXPLORE_FINAL, text_string(&words));
@@ -172,17 +184,22 @@ static bool choose_order(const struct explore_schedule *self, struct explore_pla
  * if the rest of the playout is known. */
 static bool choose_winner(struct explore_playout *playout, struct player_choices met, uint64_t *state,
                           struct driver_assumption *assumption) {
-    int choice = explore_choose_value(playout, *state, 2 + (int)(met.races < RACES_MAX ? met.races : RACES_MAX));
+    enum { FIRST_WINS_ALL, LAST_WINS_ALL, FIRST_SINGLE_RACE };
+    int choice = explore_choose_value(playout, *state, FIRST_SINGLE_RACE + (int)MIN(met.races, RACES_MAX));
     *state = digest_add(*state, (uint64_t)choice);
-    if (choice < 2) {
-        assumption->place = choice == 1 ? UINT32_MAX : 0;
+    if (choice < FIRST_SINGLE_RACE) {
+        assumption->place = choice == LAST_WINS_ALL ? UINT32_MAX : 0;
         return choice >= 0;
     }
-    int later = met.width > 2 ? explore_choose_value(playout, *state, (int)met.width - 1) : 0;
-    *state = digest_add(*state, (uint64_t)later);
-    assumption->only_race = (uint32_t)choice - 1;
-    assumption->place = (uint32_t)later + 1;
-    return later >= 0;
+
+    int later_waiter = 0;
+    if (met.width > 2) {
+        later_waiter = explore_choose_value(playout, *state, (int)met.width - 1);
+    }
+    *state = digest_add(*state, (uint64_t)later_waiter);
+    assumption->only_race = (uint32_t)(choice - FIRST_SINGLE_RACE) + 1;
+    assumption->place = (uint32_t)later_waiter + 1;
+    return later_waiter >= 0;
 }
 
 static void add_example(const struct play *play, struct driver_assumption assumption, struct text *out) {
@@ -201,7 +218,8 @@ static void note_turns(const struct explore_order *order, struct explore_playout
     const struct schedule *schedule = &order->schedule;
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
-        if (step->kind != SCHEDULE_BEGIN || i + 1 == schedule->step_count || step[1].txn != step->txn) {
+        bool goes_with_next = step->kind == SCHEDULE_BEGIN && i + 1 < schedule->step_count && step[1].txn == step->txn;
+        if (!goes_with_next) {
             SCOPED_TEXT(name);
             text_add(&name, "T%" PRId64, schedule->txns[step->txn]);
             explore_note_turn(playout, (int)order->steps.items[order->origins[i]].txn, name.bytes, step->text,
@@ -210,26 +228,47 @@ static void note_turns(const struct explore_order *order, struct explore_playout
     }
 }
 
+/* Reports the states of a played order to the search, which may choose another `assumption`. Returns whether the final
+ * state is new. */
+static bool report_states(struct explore_schedule *self, struct explore_playout *playout, const struct play *play,
+                          struct player_choices met, struct driver_assumption *assumption) {
+    /* If woken waiters race, this play shows only one winner. Orders that are equal here may differ with another
+     * winner. So a pass that tries other winners merges states only before the first race. */
+    bool tries_wakes = playout->rules.grain != EXPLORE_ORDERS;
+    uint32_t merged_steps = tries_wakes ? met.calm_steps : UINT32_MAX;
+    self->states[0] = digest_add(0, assumption->purge);
+    explore_history_states(&self->order, play, self->merging, merged_steps, self->states);
+    if (!choose_order(self, playout)) {
+        return false;
+    }
+
+    uint64_t state = self->states[play->step_count];
+    if (tries_wakes && met.races > 0) {
+        if (!choose_winner(playout, met, &state, assumption)) {
+            return false;
+        }
+    }
+    return explore_ends(playout, state);
+}
+
 static void playout_orders(struct explore_schedule *self, struct explore_playout *playout,
                            struct driver_assumption assumption, size_t choices_made) {
-    bool has_path = playout->path_count > choices_made, tries_wakes = playout->rules.grain != EXPLORE_ORDERS;
-    explore_order_follow(&self->order, has_path ? playout->path + choices_made : NULL,
-                         has_path ? playout->path_count - choices_made : 0);
+    if (playout->path_count > choices_made) {
+        explore_order_follow(&self->order, playout->path + choices_made, playout->path_count - choices_made);
+    } else {
+        explore_order_follow(&self->order, NULL, 0);
+    }
+
     struct play play;
     struct player_choices met = play_order(self, assumption, &play);
     if (met.races > 0) {
         explore_mark(playout, MARK_RACE);
     }
-    /* If woken waiters race, this play shows only one winner. Orders that are equal here may differ with another
-     * winner. So a pass that tries other winners merges states only before the first race. */
-    self->states[0] = digest_add(0, assumption.purge);
-    explore_history_states(&self->order, &play, self->merging, tries_wakes ? met.calm_steps : UINT32_MAX, self->states);
-    uint64_t state = self->states[play.step_count];
-    bool is_new = choose_order(self, playout) &&
-                  (!tries_wakes || met.races == 0 || choose_winner(playout, met, &state, &assumption)) &&
-                  explore_ends(playout, state);
+
+    bool is_new = report_states(self, playout, &play, met, &assumption);
     if (is_new) {
-        if (assumption.place > 0) {
+        bool has_other_winner = assumption.place > 0;
+        if (has_other_winner) {
             play_free(&play);
             (void)play_order(self, assumption, &play);
         }
@@ -240,6 +279,7 @@ static void playout_orders(struct explore_schedule *self, struct explore_playout
             text_add(&self->subject.mistake, "the schedule is too large to judge. Use fewer steps, rows or predicates");
         }
     }
+
     if (playout->example != NULL) {
         add_example(&play, assumption, playout->example);
     }
@@ -254,14 +294,15 @@ static bool play_playout(struct explore_subject *subject, struct explore_playout
     if (self->has_purge) {
         explore_mark(playout, EXPLORE_MARK_GARBAGE);
     }
+
     if (playout->rules.purges && self->has_purge) {
         int choice = explore_choose_value(playout, 0, 2);
         if (choice >= 0) {
-            playout_orders(self, playout, (struct driver_assumption){.purge = choice == 0 ? PURGE_LATE : PURGE_AT_ONCE},
-                           1);
+            struct driver_assumption assumption = {.purge = choice == 0 ? PURGE_LATE : PURGE_AT_ONCE};
+            playout_orders(self, playout, assumption, /*choices_made=*/1);
         }
     } else if (playout->rules.grain == EXPLORE_ORDERS || explore_is_marked(playout, MARK_RACE)) {
-        playout_orders(self, playout, (struct driver_assumption){0}, 0);
+        playout_orders(self, playout, (struct driver_assumption){0}, /*choices_made=*/0);
     } else {
         (void)explore_ends(playout, 0); /* this pass would repeat the first one */
     }
@@ -286,6 +327,7 @@ static void free_subject(struct explore_subject *subject) {
 static struct play_refusal refusal_of(const struct explore_schedule *self) {
     const struct schedule_book *book = &self->book;
     struct play_refusal refusal = {.line = 1, .column = 1};
+
     if (book->mistake_count > 0) {
         refusal = (struct play_refusal){.line = book->mistakes[0].line, .column = book->mistakes[0].column};
         text_add(&refusal.sentence, "%s", book->mistakes[0].sentence);
@@ -318,13 +360,16 @@ static void describe(struct explore_schedule *self, const struct schedule *sched
         has_long_step |= step->row_count > 1 || step->predicate != SCHEDULE_NONE || step->value.form == SCHEDULE_INSIDE;
         leaves_rows_out |= step->skip || step->limit > 0 || step->kind == SCHEDULE_ROLLBACK_TO;
     }
+
     if (has_long_step) {
         text_add(&subject->bounds, "No transaction runs between the rows of one step, unless that step waits.");
     }
     if (leaves_rows_out) {
+        if (has_long_step) {
+            text_add(&subject->bounds, " ");
+        }
         text_add(&subject->bounds,
-                 "%sRows that SKIP LOCKED, a limit or a rollback to a savepoint leaves out may not be judged.",
-                 has_long_step ? " " : "");
+                 "Rows that SKIP LOCKED, a limit or a rollback to a savepoint leaves out may not be judged.");
     }
 
     const struct cc_ops *variant = cc_variant(self->algorithm, self->options);
@@ -337,12 +382,14 @@ struct explore_subject *explore_schedule_new(const struct explore_input *input) 
     self->algorithm = input->algorithm;
     self->options = options_new(input->algorithm->options, input->options);
     schedule_parse(&self->book, SCHEDULE_ARGUMENT, input->bytes, input->length, NULL);
+
     struct play_refusal refusal = refusal_of(self);
     self->subject = (struct explore_subject){.play = play_playout,
                                              .free = free_subject,
                                              .line = refusal.line,
                                              .column = refusal.column,
                                              .mistake = refusal.sentence};
+
     if (refusal.sentence.length == 0) {
         const struct schedule *schedule = &self->book.schedules[0];
         const struct cc_ops *variant = cc_variant(self->algorithm, self->options);
