@@ -8,7 +8,10 @@
 #include "sim/explore/cure/explore_level.h"
 
 static bool is_same_engine(const struct cc_ops *a, const struct cc_ops *b) {
-    return a == b || (a->engine != NULL && b->engine != NULL && a->engine->dialect == b->engine->dialect);
+    if (a->engine == NULL || b->engine == NULL) {
+        return a == b;
+    }
+    return a->engine->dialect == b->engine->dialect;
 }
 
 /* PostgreSQL's deadlock_timeout is the option `detect`. */
@@ -31,6 +34,28 @@ static void take_sql(struct explore_config *config, const struct run_spec *spec)
     }
 }
 
+/* Returns false if no point runs the algorithm's engine. */
+static bool take_first_point(struct explore_config *config, const struct experiment *experiment,
+                             const struct cc_ops *algorithm) {
+    for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        const struct run_spec *spec = &point.spec;
+        if (!is_same_engine(spec->algorithm, algorithm)) {
+            point_free(&point);
+            continue;
+        }
+
+        config->costs.spec = (struct run_spec){
+            .system = spec->system, .cost = spec->cost, .restart = spec->restart, .sites = spec->sites};
+        take_deadlock_timeout(&point, algorithm, config->options);
+        take_sql(config, spec);
+        point_free(&point);
+        return true;
+    }
+    return false;
+}
+
 /* Takes the costs of the algorithm's first point, or adds the reason why the config has none. */
 static void take_costs(struct explore_config *config, const struct experiment *experiment,
                        const struct cc_ops *algorithm, struct text *error) {
@@ -42,21 +67,8 @@ static void take_costs(struct explore_config *config, const struct experiment *e
             return;
         }
     }
-    bool is_found = false;
-    for (size_t i = 0; i < facts->points && !is_found; i++) {
-        struct point point;
-        experiment_point(experiment, i, &point);
-        const struct run_spec *spec = &point.spec;
-        is_found = is_same_engine(spec->algorithm, algorithm);
-        if (is_found) {
-            config->costs.spec = (struct run_spec){
-                .system = spec->system, .cost = spec->cost, .restart = spec->restart, .sites = spec->sites};
-            take_deadlock_timeout(&point, algorithm, config->options);
-            take_sql(config, spec);
-        }
-        point_free(&point);
-    }
-    if (!is_found) {
+
+    if (!take_first_point(config, experiment, algorithm)) {
         text_add(error, "does not run %s, so it has no costs for it", algorithm->name);
     } else if (geography_count(&config->costs.spec) > 1) {
         text_add(error, "has several sites, but SQL runs at one");
@@ -76,12 +88,14 @@ bool explore_config_load(struct explore_config *config, const struct explore_inp
                  input->algorithm->name);
         text_add(&config->sentence, "Assumed costs: %s. --costs CONFIG uses your own.", sweep_sql_default_costs());
     }
+
     struct experiment *experiment =
         experiment_load(&(struct experiment_request){.files = &file, .file_count = 1, .text = defaults.bytes}, error);
     if (experiment != NULL) {
         take_costs(config, experiment, input->algorithm, &problem);
         experiment_free(experiment);
     }
+
     if (problem.length > 0) {
         text_add(error, "ccsim explore: --costs: %s %s\n", file, problem.bytes);
     }
