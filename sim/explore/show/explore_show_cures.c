@@ -22,21 +22,32 @@ static void add_line_numbers(const struct explore_cure_lines *lines, struct text
             numbers[count++] = lines->items[i].number;
         }
     }
+
     if (count > PLACES_MAX) {
         text_add(out, " (from line %" PRIu32 " on)", numbers[0]);
         return;
     }
-    for (size_t i = 0; i < count; i++) {
-        const char *lead = count == 1 ? " (line " : i == 0 ? " (lines " : i + 1 < count ? ", " : " and ";
-        text_add(out, "%s%" PRIu32 "%s", lead, numbers[i], i + 1 == count ? ")" : "");
+    if (count == 0) {
+        return;
     }
+
+    text_add(out, " (line%s ", text_plural(count));
+    for (size_t i = 0; i < count; i++) {
+        text_add(out, "%s%" PRIu32, text_separator(i, count, " and "), numbers[i]);
+    }
+    text_add(out, ")");
 }
 
 /* Adds a line of SQL. A quoted string keeps all its blanks, because the user may copy the line. */
 static void add_sql(const char *line, size_t length, struct text *out) {
-    char *copy = memcpy(mem_new(length + 1, 1), line, length), *start = copy, quote = '\0';
+    char *copy = mem_new(length + 1, 1);
+    memcpy(copy, line, length);
+
+    char *start = copy; /* the first byte that was not added yet */
+    char quote = '\0';
     for (char *at = copy; *at != '\0'; at++) {
-        if (quote != '\0' && (*at == ' ' || *at == '\t')) {
+        bool is_blank = *at == ' ' || *at == '\t';
+        if (quote != '\0' && is_blank) {
             char blank = *at;
             *at = '\0';
             encoding_add_plain(start, out);
@@ -88,18 +99,23 @@ static void add_fault(const struct explore_finding *finding, struct text *out) {
 /* Adds faults of the cured file: with `are_new` the faults that the cure introduces, otherwise those that the user's
  * file has too. */
 static void add_faults(const struct explore_cure *cure, bool are_new, const char *verb, struct text *out) {
-    const char *separator = NULL;
+    const struct explore_finding *findings = cure->answer.findings.items;
+    bool has_verb = false;
     for (size_t i = 0; i < cure->answer.findings.count; i++) {
-        const struct explore_finding *finding = &cure->answer.findings.items[i];
-        bool repeats = i > 0 && finding[-1].kind == finding->kind && strcmp(finding[-1].name, finding->name) == 0;
-        if (!repeats && explore_kind_is_unsafe(finding->kind) && cure->is_new[i] == are_new) {
-            if (separator == NULL) {
-                text_add(out, "%s%s ", out->length > 0 ? ", and " : "", verb);
-            }
-            text_add(out, "%s", separator != NULL ? separator : "");
-            add_fault(finding, out);
-            separator = " and ";
+        bool repeats = i > 0 && explore_findings_are_alike(&findings[i - 1], &findings[i]);
+        if (repeats || !explore_kind_is_unsafe(findings[i].kind) || cure->is_new[i] != are_new) {
+            continue;
         }
+
+        if (has_verb) {
+            text_add(out, " and ");
+        } else if (out->length > 0) {
+            text_add(out, ", and %s ", verb);
+        } else {
+            text_add(out, "%s ", verb);
+        }
+        has_verb = true;
+        add_fault(&findings[i], out);
     }
 }
 
@@ -108,7 +124,9 @@ static void add_proof(const struct explore_answer *answer, struct text *out) {
     if (!answer->is_complete) {
         text_add(out, " with up to %d switches inside statements", answer->bound);
     }
-    text_add(out, "%s", answer->has_further_session ? ", also with one more session" : "");
+    if (answer->has_further_session) {
+        text_add(out, ", also with one more session");
+    }
 }
 
 /* Adds the retry that the cure demands, behind `lead`. Returns false if it demands none. */
@@ -132,8 +150,8 @@ static void add_outcome(const struct explore_cure *cure, struct text *out) {
             out,
             "leaves no deadlock and no error, and the final rows of a serial order; only the result of a read differs");
     } else if (explore_is_unsafe(answer)) {
-        add_faults(cure, false, "leaves", out);
-        add_faults(cure, true, out->length > 0 ? "adds" : "turns the fault into", out);
+        add_faults(cure, /*are_new=*/false, "leaves", out);
+        add_faults(cure, /*are_new=*/true, out->length > 0 ? "adds" : "turns the fault into", out);
     } else if (answer->warnings.count > 0) {
         text_add(out, "with a second copy of a session, leaves ");
         add_fault(&answer->warnings.items[0], out);
@@ -185,6 +203,7 @@ static void add_speed(const struct explore_speed *speed, struct text *out) {
         encoding_add_plain(text_string(&speed->missing), out);
         return;
     }
+
     add_rate(speed->per_second, out);
     text_add(out, " transactions/s");
     if (speed->retry_share > 0) {
@@ -213,17 +232,20 @@ static void add_best(const struct explore_cures *cures, size_t width, struct tex
     add_line_numbers(&cure->change, &words);
     text_add(&words, ".\n");
     flush(&words, 0, width, out);
+
     add_changed_lines(&cure->change, out);
     if (cure->advice.length > 0) {
         encoding_add_plain(cure->advice.bytes, &words);
         text_add(&words, "\n");
     }
+
     add_proof(&cure->answer, &proof);
     if (!add_retry(cure, ". The application must ", &proof)) {
         text_add(&proof, ". No retry is needed");
     }
     add_sentence(proof.bytes, &words);
     text_add(&words, ".\n");
+
     if (explore_speed_is_tried(&cure->speed)) {
         add_speed(&cure->speed, &words);
         if (cure->speed.rounds > 0 && cures->unchanged.rounds > 0) {
@@ -236,8 +258,11 @@ static void add_best(const struct explore_cures *cures, size_t width, struct tex
 }
 
 static void add_other(const struct explore_cure *cure, size_t number, size_t width, struct text *out) {
+    if (number == 2) { /* number 1 is the best cure */
+        text_add(out, "\nAlso safe:\n");
+    }
+
     struct text words = {0};
-    text_add(out, "%s", number == 2 ? "\nAlso safe:\n" : "");
     text_add(&words, "  %zu  ", number);
     add_sentence(text_string(&cure->title), &words);
     (void)add_retry(cure, "; ", &words);
@@ -247,6 +272,7 @@ static void add_other(const struct explore_cure *cure, size_t number, size_t wid
         text_add(&words, " transactions/s");
     }
     text_add(&words, ".");
+
     if (cure->advice.length > 0) {
         text_add(&words, " ");
         encoding_add_plain(cure->advice.bytes, &words);
@@ -258,21 +284,26 @@ static void add_other(const struct explore_cure *cure, size_t number, size_t wid
 /* Adds the first cure whose only remaining fault is a stale read. A cure with a warning is offered too, if no cure is
  * safe or the best cure locks whole tables. */
 static void add_nearly_safe(const struct explore_cures *cures, struct text *out) {
+    if (cures->list.count == 0) {
+        return;
+    }
+    const struct explore_cure *best = &cures->list.items[0];
+    bool lacks_good_cure = !explore_is_cured(&best->answer) || (best->kinds & EXPLORE_CURE_LOCK_TABLES) != 0;
+
     for (size_t i = 0; i < cures->list.count; i++) {
-        const struct explore_cure *best = cures->list.items;
-        const struct explore_answer *answer = &cures->list.items[i].answer;
-        if (explore_is_safe(answer) && answer->warnings.count > 0 && cures->has_fault &&
-            (!explore_is_cured(&best->answer) || (best->kinds & EXPLORE_CURE_LOCK_TABLES) != 0)) {
+        const struct explore_cure *cure = &cures->list.items[i];
+        bool has_only_warnings = explore_is_safe(&cure->answer) && cure->answer.warnings.count > 0;
+        if (has_only_warnings && cures->has_fault && lacks_good_cure) {
             text_add(out, "\nIf no session runs twice at once with the same values: ");
-            encoding_add_plain(text_string(&cures->list.items[i].title), out);
+            encoding_add_plain(text_string(&cure->title), out);
             text_add(out, ".\n");
             return;
         }
-        if (cures->list.items[i].only_reads_differ) {
+        if (cure->only_reads_differ) {
             text_add(out, "\nIf a stale read does no harm: ");
-            encoding_add_plain(text_string(&cures->list.items[i].title), out);
+            encoding_add_plain(text_string(&cure->title), out);
             text_add(out, ". That ");
-            add_outcome(&cures->list.items[i], out);
+            add_outcome(cure, out);
             text_add(out, ".\n");
             return;
         }
@@ -288,6 +319,7 @@ void explore_show_cures(const struct explore_cures *cures, const char *costs, si
         text_add(&words, " is still open at the end, so every cure adds its COMMIT.\n");
         flush(&words, 0, width, out);
     }
+
     if (best == NULL) {
         text_add(&words, "None of ccsim's cures fits these transactions.\n");
     } else if (explore_cure_has_fault(best)) {
@@ -299,10 +331,12 @@ void explore_show_cures(const struct explore_cures *cures, const char *costs, si
     } else {
         add_best(cures, width, out);
     }
-    for (size_t i = 1; best != NULL && i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
+
+    for (size_t i = 1; i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
         add_other(&cures->list.items[i], i + 1, width, out);
     }
     add_nearly_safe(cures, &words);
+
     for (size_t i = 0; i < cures->list.count; i++) {
         const struct explore_speed *speed = &cures->list.items[i].speed;
         if (speed->rounds == 0) {
@@ -347,11 +381,17 @@ static json_t *cure_json(const struct explore_cure *cure) {
     const struct explore_answer *answer = &cure->answer;
     SCOPED_TEXT(outcome);
     add_outcome(cure, &outcome);
-    json_t *object = json_pack(
-        "{s:o, s:b, s:b, s:o, s:I, s:I, s:s?, s:o, s:o}", "title", sql_show_string(text_string(&cure->title)), "safe",
-        explore_is_cured(answer), "unsafe", explore_cure_has_fault(cure), "outcome", sql_show_string(outcome.bytes),
-        "orders", (json_int_t)answer->orders, "retries", (json_int_t)answer->orders_with[EXPLORE_RETRY], "level",
-        cure->level, "change", change, "source", sql_show_string(text_string(&cure->source)));
+
+    json_t *object = json_object();
+    json_object_set_new(object, "title", sql_show_string(text_string(&cure->title)));
+    json_object_set_new(object, "safe", json_boolean(explore_is_cured(answer)));
+    json_object_set_new(object, "unsafe", json_boolean(explore_cure_has_fault(cure)));
+    json_object_set_new(object, "outcome", sql_show_string(outcome.bytes));
+    json_object_set_new(object, "orders", json_integer((json_int_t)answer->orders));
+    json_object_set_new(object, "retries", json_integer((json_int_t)answer->orders_with[EXPLORE_RETRY]));
+    json_object_set_new(object, "level", cure->level != NULL ? json_string(cure->level) : json_null());
+    json_object_set_new(object, "change", change);
+    json_object_set_new(object, "source", sql_show_string(text_string(&cure->source)));
     json_object_set_new(object, "kinds", kinds_json(cure->kinds));
     json_object_set_new(object, "advice", sql_show_string(text_string(&cure->advice)));
     if (explore_speed_is_tried(&cure->speed)) {

@@ -7,7 +7,8 @@ static json_t *string_or_null(const char *words) {
     return words != NULL && words[0] != '\0' ? sql_show_string(words) : json_null();
 }
 
-static json_t *finding_json(const struct explore_answer *answer, const struct explore_finding *finding) {
+/* What the finding needs besides an order of whole statements. */
+static json_t *needs_json(const struct explore_finding *finding) {
     json_t *needs = json_array();
     if (finding->rules.grain != EXPLORE_ORDERS) {
         json_array_append_new(needs, json_string(finding->rules.grain == EXPLORE_STEPS ? "steps" : "wakes"));
@@ -15,16 +16,32 @@ static json_t *finding_json(const struct explore_answer *answer, const struct ex
     if (finding->round > 0) {
         json_array_append_new(needs, json_string("overlap"));
     }
-    static const char *const variants[EXPLORE_VARIANTS] = {"purge", "purge", "plan", "three", "copy"};
-    if (finding->rules.purges || finding->rules.variant != EXPLORE_AS_WRITTEN) {
+
+    static const char *const variants[EXPLORE_VARIANTS] = {
+        [EXPLORE_LATE_PURGE] = "purge",
+        [EXPLORE_OTHER_PLAN] = "plan",
+        [EXPLORE_THREES] = "three",
+        [EXPLORE_COPY] = "copy",
+    };
+    if (finding->rules.variant != EXPLORE_AS_WRITTEN) {
         json_array_append_new(needs, json_string(variants[finding->rules.variant]));
+    } else if (finding->rules.purges) {
+        json_array_append_new(needs, json_string("purge"));
     }
+    return needs;
+}
+
+static json_t *finding_json(const struct explore_answer *answer, const struct explore_finding *finding) {
     SCOPED_TEXT(sentence);
     explore_show_finding(answer, finding, &sentence);
-    json_t *object =
-        json_pack("{ss so sI so so so}", "kind", explore_show_kind(finding->kind), "name",
-                  string_or_null(finding->name), "orders", (json_int_t)finding->orders, "needs", needs, "sentence",
-                  sql_show_string(text_string(&sentence)), "example", sql_show_string(text_string(&finding->example)));
+
+    json_t *object = json_object();
+    json_object_set_new(object, "kind", json_string(explore_show_kind(finding->kind)));
+    json_object_set_new(object, "name", string_or_null(finding->name));
+    json_object_set_new(object, "orders", json_integer((json_int_t)finding->orders));
+    json_object_set_new(object, "needs", needs_json(finding));
+    json_object_set_new(object, "sentence", sql_show_string(text_string(&sentence)));
+    json_object_set_new(object, "example", sql_show_string(text_string(&finding->example)));
     json_object_set_new(object, "types", string_or_null(finding->types));
     json_object_set_new(object, "hint", string_or_null(finding->hints.bytes));
     json_object_set_new(object, "serial", json_boolean(finding->is_serial));
@@ -41,7 +58,9 @@ static json_t *queue_json(const struct explore_result *result, const struct expl
 
 json_t *explore_show_json(const struct explore_result *result) {
     const struct explore_answer *answer = &result->answer;
-    json_t *findings = json_array(), *codes = json_object(), *finals = json_array();
+    json_t *findings = json_array();
+    json_t *codes = json_object();
+    json_t *finals = json_array();
     json_t *warnings = json_array();
     json_t *queues = json_array();
     for (size_t i = 0; i < answer->findings.count; i++) {
@@ -59,20 +78,30 @@ json_t *explore_show_json(const struct explore_result *result) {
     for (size_t i = 0; i < answer->warnings.count; i++) {
         json_array_append_new(warnings, finding_json(answer, &answer->warnings.items[i]));
     }
+
     SCOPED_TEXT(sentence);
     SCOPED_TEXT(note);
     SCOPED_TEXT(bounds);
     explore_show_bounds(result, &bounds);
     explore_show_verdict(result, &sentence);
     explore_show_note(result, &note);
-    json_t *object = json_pack(
-        "{ss so ss so sb sb sb sI sI so so so so so}", "algorithm", result->input.algorithm->name, "level",
-        string_or_null(explore_show_level(&result->input)), "switch",
-        result->request.keeps_statements || !result->subject->has_steps ? "statements" : "steps", "sentence",
-        sql_show_string(text_string(&sentence)), "safe", explore_is_safe(answer), "complete", answer->is_complete,
-        "all_orders", answer->has_all_orders, "orders", (json_int_t)answer->orders, "broken",
-        (json_int_t)answer->orders_with[EXPLORE_BROKEN], "codes", codes, "findings", findings, "bounds",
-        string_or_null(text_string(&bounds)), "note", string_or_null(text_string(&note)), "finals", finals);
+    bool keeps_statements = result->request.keeps_statements || !result->subject->has_steps;
+
+    json_t *object = json_object();
+    json_object_set_new(object, "algorithm", json_string(result->input.algorithm->name));
+    json_object_set_new(object, "level", string_or_null(explore_show_level(&result->input)));
+    json_object_set_new(object, "switch", json_string(keeps_statements ? "statements" : "steps"));
+    json_object_set_new(object, "sentence", sql_show_string(text_string(&sentence)));
+    json_object_set_new(object, "safe", json_boolean(explore_is_safe(answer)));
+    json_object_set_new(object, "complete", json_boolean(answer->is_complete));
+    json_object_set_new(object, "all_orders", json_boolean(answer->has_all_orders));
+    json_object_set_new(object, "orders", json_integer((json_int_t)answer->orders));
+    json_object_set_new(object, "broken", json_integer((json_int_t)answer->orders_with[EXPLORE_BROKEN]));
+    json_object_set_new(object, "codes", codes);
+    json_object_set_new(object, "findings", findings);
+    json_object_set_new(object, "bounds", string_or_null(text_string(&bounds)));
+    json_object_set_new(object, "note", string_or_null(text_string(&note)));
+    json_object_set_new(object, "finals", finals);
     json_object_set_new(object, "warnings", warnings);
     json_object_set_new(object, "queues", queues);
     json_object_set_new(object, "bound", answer->is_complete ? json_null() : json_integer(answer->bound));

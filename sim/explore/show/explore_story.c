@@ -1,6 +1,7 @@
 #include "sim/explore/show/explore_story.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/terminal.h"
@@ -11,7 +12,7 @@
 #include "sim/sql/play/sql_player.h"
 #include "sim/sql/show/sql_words.h"
 
-enum { LINES_MAX = 14, LINE_WIDTH = 120, RESULT_WIDTH = 28, GAPS_WIDTH = 7 };
+enum { LINES_MAX = 14, LINE_WIDTH = 120, RESULT_WIDTH = 28, RESULT_GAP = 3, GAPS_WIDTH = 7 };
 
 struct explore_teller {
     struct sql_script script;
@@ -27,11 +28,15 @@ static void note_write(void *context, struct sql_client *client, const struct re
     struct explore_teller *teller = context;
     const struct step *step = &client->session.step;
     const struct sql_program *program = client->session.result.program;
-    if (step->kind != STEP_UPDATE || reply->count != 1 || program == NULL || program->query->target == NULL ||
-        step->table != sql_rows_of(program->query->target->relation)->table) {
+    bool has_updated_row = step->kind == STEP_UPDATE && reply->count == 1;
+    if (!has_updated_row || program == NULL || program->query->target == NULL) {
         return;
     }
     const struct sql_relation *relation = program->query->target->relation;
+    if (step->table != sql_rows_of(relation)->table) {
+        return;
+    }
+
     struct text *out = &teller->written[client->current];
     int64_t row[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX];
     sql_row_unpack(&teller->script.values, relation, step->first, step->operand, row);
@@ -75,47 +80,93 @@ static bool is_told(const struct sql_play *play, const struct sql_play_event *ev
     return record->outcome == SQL_PLAY_FAILED || (record->outcome == SQL_PLAY_OK && !is_minor);
 }
 
-/* The session, the statement and its result. */
+/* One line of the table of steps. */
 struct explore_cells {
-    struct text texts[3];
+    struct text session, statement, result;
 };
 
-static void add_steps(const struct explore_teller *teller, size_t width, struct text *out) {
+static struct explore_cells cells_of(const struct explore_teller *teller, const struct sql_play_event *event,
+                                     size_t width) {
     const struct sql_play *play = &teller->play;
+    struct explore_cells cells = {0};
+    encoding_add_short(sql_words_session(play, event->session), width / 5, &cells.session);
+
+    if (event->kind == SQL_PLAY_RESUMED) {
+        text_add(&cells.statement, "goes on: ");
+    }
+    text_add(&cells.statement, "%s", sql_words_statement(play, event->statement)->statement->text);
+
+    SCOPED_TEXT(result);
+    add_result(teller, event, &result);
+    encoding_add_short(text_string(&result), MIN(width / 4, RESULT_WIDTH), &cells.result);
+    return cells;
+}
+
+static void widen_column(size_t *column, const struct text *cell) {
+    size_t width = terminal_text_width(text_string(cell));
+    *column = MAX(*column, width);
+}
+
+static void add_padding(const struct text *cell, size_t column, struct text *out) {
+    text_add(out, "%*s", (int)column - (int)terminal_text_width(text_string(cell)), "");
+}
+
+/* Adds the lines in aligned columns, from the last line to the first. Long statements are cut. */
+static void add_table(const struct explore_cells *lines, size_t count, size_t width, struct text *out) {
+    size_t session_width = 0;
+    size_t statement_width = 0;
+    size_t result_width = 0;
+    for (size_t i = 0; i < count; i++) {
+        widen_column(&session_width, &lines[i].session);
+        widen_column(&statement_width, &lines[i].statement);
+        widen_column(&result_width, &lines[i].result);
+    }
+    size_t room = width - session_width - result_width - GAPS_WIDTH;
+    statement_width = MIN(statement_width, room);
+
+    for (size_t i = count; i-- > 0;) {
+        const struct explore_cells *line = &lines[i];
+        text_add(out, "  %s", text_string(&line->session));
+        add_padding(&line->session, session_width, out);
+
+        SCOPED_TEXT(sql);
+        size_t kept = line->statement.length > room ? room - strlen("...") : room;
+        encoding_add_short(line->statement.bytes, kept, &sql);
+        text_add(out, "  %s", text_string(&sql));
+
+        if (line->result.length > 0) {
+            add_padding(&sql, statement_width + RESULT_GAP, out);
+        }
+        text_add(out, "%s\n", text_string(&line->result));
+    }
+}
+
+/* Adds the last LINES_MAX steps up to the fault. */
+static void add_steps(const struct explore_teller *teller, size_t width, struct text *out) {
+    width = MIN(width, LINE_WIDTH);
     struct explore_cells lines[LINES_MAX] = {0};
-    size_t count = 0, widths[3] = {0};
-    width = width < LINE_WIDTH ? width : LINE_WIDTH;
+    size_t count = 0, omitted = 0;
     for (size_t i = teller->end; i-- > 0;) {
-        const struct sql_play_event *event = &play->events.items[i];
-        if (is_told(play, event) && count++ < LINES_MAX) {
-            struct text *texts = lines[count - 1].texts, result = {0};
-            add_result(teller, event, &result);
-            encoding_add_short(sql_words_session(play, event->session), width / 5, &texts[0]);
-            text_add(&texts[1], "%s%s", event->kind == SQL_PLAY_RESUMED ? "goes on: " : "",
-                     sql_words_statement(play, event->statement)->statement->text);
-            encoding_add_short(text_string(&result), width / 4 < RESULT_WIDTH ? width / 4 : RESULT_WIDTH, &texts[2]);
-            text_free(&result);
-            for (size_t k = 0; k < 3; k++) {
-                size_t own = terminal_text_width(text_string(&texts[k]));
-                widths[k] = own > widths[k] ? own : widths[k];
-            }
+        const struct sql_play_event *event = &teller->play.events.items[i];
+        if (!is_told(&teller->play, event)) {
+            continue;
+        }
+        if (count < LINES_MAX) {
+            lines[count++] = cells_of(teller, event, width);
+        } else {
+            omitted++;
         }
     }
-    if (count > LINES_MAX) {
-        text_add(out, "  (%zu earlier step%s)\n", count - LINES_MAX, text_plural(count - LINES_MAX));
+
+    if (omitted > 0) {
+        text_add(out, "  (%zu earlier step%s)\n", omitted, text_plural(omitted));
     }
-    size_t room = width - widths[0] - widths[2] - GAPS_WIDTH, column = widths[1] < room ? widths[1] : room;
-    for (size_t i = count < LINES_MAX ? count : LINES_MAX; i-- > 0;) {
-        struct text *texts = lines[i].texts, sql = {0};
-        encoding_add_short(texts[1].bytes, texts[1].length > room ? room - strlen("...") : room, &sql);
-        int gap = texts[2].length > 0 ? (int)column + 3 - (int)terminal_text_width(text_string(&sql)) : 0;
-        text_add(out, "  %s%*s  %s%*s%s\n", text_string(&texts[0]),
-                 (int)(widths[0] - terminal_text_width(text_string(&texts[0]))), "", text_string(&sql), gap, "",
-                 text_string(&texts[2]));
-        text_free(&sql);
-        for (size_t k = 0; k < 3; k++) {
-            text_free(&texts[k]);
-        }
+    add_table(lines, count, width, out);
+
+    for (size_t i = 0; i < count; i++) {
+        text_free(&lines[i].session);
+        text_free(&lines[i].statement);
+        text_free(&lines[i].result);
     }
 }
 
@@ -124,17 +175,21 @@ static void add_steps(const struct explore_teller *teller, size_t width, struct 
 /* Adds the words as a sentence, and clears them. */
 static void add_sentence(struct text *words, const char *separator, struct text *out) {
     if (words->length > 0) {
-        text_add(out, "%s", out->length > 0 ? separator : "");
+        if (out->length > 0) {
+            text_add(out, "%s", separator);
+        }
         encoding_add_plain(words->bytes, out);
         text_add(out, ".");
     }
     text_free(words);
 }
 
+/* The search begins at the row `likely`, and wraps around. */
 static bool has_row(const struct sql_play_rows *rows, const int64_t *row, size_t likely) {
+    size_t width = rows->columns.count;
     for (size_t i = 0; i < rows->count; i++) {
-        if (memcmp(&rows->values[(likely + i) % rows->count * rows->columns.count], row,
-                   rows->columns.count * sizeof *row) == 0) {
+        size_t number = (likely + i) % rows->count;
+        if (memcmp(&rows->values[number * width], row, width * sizeof *row) == 0) {
             return true;
         }
     }
@@ -227,8 +282,13 @@ static void add_difference(const struct sql_play *serial, const struct sql_play_
     if (rows->count != wrong->count) {
         text_add(out, "%zu row%s in %s, not %zu", rows->count, text_plural(rows->count), table->relation->name,
                  wrong->count);
+        return;
     }
-    for (size_t i = 0; i < rows->count && out->length == 0 && width == wrong->columns.count; i++) {
+    if (width != wrong->columns.count) {
+        return;
+    }
+
+    for (size_t i = 0; i < rows->count && out->length == 0; i++) {
         if (!has_row(wrong, &rows->values[i * width], i)) {
             add_row_difference(serial, table, i, wrong, out);
         }
@@ -239,84 +299,118 @@ static void add_difference(const struct sql_play *serial, const struct sql_play_
 static void add_serial_result(struct explore_teller *teller, int last, struct text *out) {
     const struct sql_statements *statements = &teller->script.steps;
     VECTOR(struct sql_play_step) steps = {0};
-    for (int i = 1, count = (int)teller->script.sessions.count; i <= count; i++) {
+    int count = (int)teller->script.sessions.count;
+    for (int i = 1; i <= count; i++) {
+        int session = (last + i) % count;
         for (size_t k = 0; k < statements->count; k++) {
-            if (statements->items[k]->session == (last + i) % count) {
+            if (statements->items[k]->session == session) {
                 vector_push(&steps, ((struct sql_play_step){&statements->items[k], 1}));
             }
         }
     }
+
     struct sql_play_request request = teller->request;
-    struct sql_play serial;
-    struct sql_mistake mistake = {0};
-    SCOPED_TEXT(difference);
     request.steps = steps.items;
     request.step_count = steps.count;
     request.watcher = NULL;
-    bool is_comparable = sql_play_run(&serial, &request, &mistake) && serial.tables.count == teller->play.tables.count;
-    for (size_t i = 0; is_comparable && i < serial.tables.count && difference.length == 0; i++) {
-        add_difference(&serial, &serial.tables.items[i], &teller->play.tables.items[i].rows, &difference);
+    struct sql_play serial;
+    struct sql_mistake mistake = {0};
+    bool has_run = sql_play_run(&serial, &request, &mistake);
+
+    SCOPED_TEXT(difference);
+    if (has_run && serial.tables.count == teller->play.tables.count) {
+        for (size_t i = 0; i < serial.tables.count && difference.length == 0; i++) {
+            add_difference(&serial, &serial.tables.items[i], &teller->play.tables.items[i].rows, &difference);
+        }
     }
     if (difference.length > 0) {
         text_add(out, ". One after the other, they leave %s", difference.bytes);
     }
+
     sql_play_free(&serial);
     text_free(&mistake.message);
     vector_free(&steps);
 }
 
+static bool ends_statement(const struct sql_play_event *event) {
+    return event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_RESUMED;
+}
+
 /* The number of the event that ends a statement. */
 static size_t end_of(const struct sql_play *play, size_t statement) {
-    size_t at = 0;
-    while (at < play->events.count &&
-           (play->events.items[at].statement != statement ||
-            (play->events.items[at].kind != SQL_PLAY_DONE && play->events.items[at].kind != SQL_PLAY_RESUMED))) {
-        at++;
+    for (size_t i = 0; i < play->events.count; i++) {
+        const struct sql_play_event *event = &play->events.items[i];
+        if (event->statement == statement && ends_statement(event)) {
+            return i;
+        }
     }
-    return at;
+    return play->events.count;
 }
 
 /* The number of the event that ends the statement's transaction. */
 static size_t commit_of(const struct sql_play *play, size_t statement) {
     const struct sql_play_statement *records = play->statements.items;
     int session = records[statement].statement->session;
-    while (statement < play->statements.count &&
-           (records[statement].statement->session != session || records[statement].stays_open)) {
-        statement++;
+    for (size_t i = statement; i < play->statements.count; i++) {
+        if (records[i].statement->session == session && !records[i].stays_open) {
+            return end_of(play, i);
+        }
     }
-    return end_of(play, statement);
+    return play->events.count;
+}
+
+/* The session that commits a change of the read's result before the dependent write commits, or -1. */
+static int find_outdating_session(const struct sql_play *play, size_t read, const struct explore_tie *tie) {
+    if (!tie->is_contested) {
+        return -1;
+    }
+
+    const struct sql_play_statement *records = play->statements.items;
+    for (size_t i = 0; i < play->statements.count; i++) {
+        int other = records[i].statement->session;
+        if (other == records[read].statement->session ||
+            !explore_unit_outdates(&records[i], &records[read], tie->needed)) {
+            continue;
+        }
+        size_t commit = commit_of(play, i);
+        if (end_of(play, read) < commit && commit < commit_of(play, tie->write)) {
+            return other;
+        }
+    }
+    return -1;
 }
 
 /* Names a write that depends on a read which another session's change has outdated. Returns whether it loses an update. */
 static bool add_stale_read(struct explore_teller *teller, struct text *out) {
     const struct sql_play *play = &teller->play;
-    const struct sql_play_statement *records = play->statements.items;
     struct explore_tie *ties = explore_unit_ties(play);
-    bool loses = false;
+    bool loses_update = false;
     for (size_t i = 0; i < play->statements.count; i++) {
-        int session = records[i].statement->session;
-        for (size_t k = 0; k < play->statements.count && ties[i].is_contested && out->length == 0; k++) {
-            int other = records[k].statement->session;
-            if (other != session && explore_unit_outdates(&records[k], &records[i], ties[i].needed) &&
-                end_of(play, i) < commit_of(play, k) && commit_of(play, k) < commit_of(play, ties[i].write)) {
-                loses = ties[i].is_overwritten && (play->flaws == 0 || (play->flaws >> FLAW_LOST_UPDATE & 1) != 0);
-                text_add(out, "%s %s before %s's change", sql_words_session(play, session),
-                         loses ? "writes a value that it chose" : "acts on a result that it read",
-                         sql_words_session(play, other));
-                add_serial_result(teller, session, out);
-            }
+        int other = find_outdating_session(play, i, &ties[i]);
+        if (other < 0) {
+            continue;
         }
+
+        bool has_only_other_flaws = play->flaws != 0 && (play->flaws >> FLAW_LOST_UPDATE & 1) == 0;
+        loses_update = ties[i].is_overwritten && !has_only_other_flaws;
+
+        int session = play->statements.items[i].statement->session;
+        const char *action = loses_update ? "writes a value that it chose" : "acts on a result that it read";
+        text_add(out, "%s %s before %s's change", sql_words_session(play, session), action,
+                 sql_words_session(play, other));
+        add_serial_result(teller, session, out);
+        break;
     }
     mem_free(ties);
-    return loses;
+    return loses_update;
 }
 
 static bool shows(const struct sql_play *play, const struct sql_play_event *event,
                   const struct explore_finding *finding) {
     const struct sql_play_statement *record =
         event->statement != SQL_PLAY_NONE ? sql_words_statement(play, event->statement) : NULL;
-    bool fails =
-        (event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_RESUMED) && record != NULL && record->code != NULL;
+    bool fails = ends_statement(event) && record != NULL && record->code != NULL;
+
     switch (finding->kind) {
     case EXPLORE_DEADLOCK: return fails && record->failure.reason == REASON_DEADLOCK;
     case EXPLORE_HANG: return event->kind == SQL_PLAY_WAITS && record != NULL && record->outcome == SQL_PLAY_HANGS;
@@ -332,12 +426,18 @@ static void find_reason(struct explore_teller *teller, const struct explore_find
                         struct explore_story *story) {
     const struct sql_play *play = &teller->play;
     const struct sql_play_event *fault = NULL, *cycle = NULL;
-    struct text words = {0};
-    while (teller->end < play->events.count && fault == NULL) {
+    while (teller->end < play->events.count) {
         const struct sql_play_event *event = &play->events.items[teller->end++];
-        cycle = event->kind == SQL_PLAY_DEADLOCK ? event : cycle;
-        fault = shows(play, event, finding) ? event : NULL;
+        if (event->kind == SQL_PLAY_DEADLOCK) {
+            cycle = event;
+        }
+        if (shows(play, event, finding)) {
+            fault = event;
+            break;
+        }
     }
+
+    SCOPED_TEXT(words);
     if (finding->kind == EXPLORE_DEADLOCK && cycle != NULL) {
         for (uint32_t i = 0; i < cycle->count; i++) {
             (void)sql_why_add_edge(play, cycle, i, &words);
@@ -348,12 +448,16 @@ static void find_reason(struct explore_teller *teller, const struct explore_find
     } else if (fault != NULL && fault->kind != SQL_PLAY_WAITS) {
         sql_why_add_failure(play, fault->statement, &words);
     }
-    if (words.length + story->why.length == 0 && fault != NULL) {
+
+    bool lacks_reason = words.length == 0 && story->why.length == 0;
+    if (lacks_reason && fault != NULL) {
         sql_why_add_event(play, fault, &words);
-    } else if (words.length + story->why.length == 0 && finding->kind == EXPLORE_UNSERIAL) {
+    } else if (lacks_reason && finding->kind == EXPLORE_UNSERIAL) {
         const char *name = sql_anomaly_name(play);
         text_add(&words, "each session would have to come before another one to get these results");
-        text_add(&words, name != NULL ? " (%s)" : "%s", name != NULL ? name : "");
+        if (name != NULL) {
+            text_add(&words, " (%s)", name);
+        }
     }
     add_sentence(&words, " ", &story->why);
 }
@@ -366,6 +470,7 @@ void explore_story_tell(struct explore_story *story, const struct explore_input 
     *story = (struct explore_story){0};
     teller.request = (struct sql_play_request){
         .script = &teller.script, .algorithm = input->algorithm, .options = input->options, .watcher = &watcher};
+
     bool is_read = sql_script_read(&teller.script, text_string(&finding->example), finding->example.length,
                                    product_dialect(input->algorithm, input->options), &mistake);
     teller.written = mem_new(teller.script.steps.count + 1, sizeof *teller.written);
@@ -374,6 +479,7 @@ void explore_story_tell(struct explore_story *story, const struct explore_input 
         find_reason(&teller, finding, story);
         add_steps(&teller, width, &story->steps);
     }
+
     for (size_t i = 0; i < teller.script.steps.count; i++) {
         text_free(&teller.written[i]);
     }
