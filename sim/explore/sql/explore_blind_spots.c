@@ -75,7 +75,8 @@ static void add_separate_statements(const struct sql_play *play, struct text *ou
         }
 
         uint32_t line = first->statement->place.line;
-        if (target_of(first) != NULL && (has_rival(play, first) || has_rival(play, write))) {
+        bool may_conflict = has_rival(play, first) || has_rival(play, write);
+        if (target_of(first) != NULL && may_conflict) {
             begin_clause(out);
             text_add(out,
                      "only an invariant shows whether another session can do harm between the write in line %" PRIu32

@@ -38,8 +38,8 @@ bool explore_ddl_is_migration(const struct sql_script *script, const struct sql_
 }
 
 bool explore_ddl_gives_up(const struct sql_play *play, const struct sql_play_statement *failed, enum reason reason) {
-    return (reason == REASON_TIMEOUT || reason == REASON_NOWAIT) &&
-           explore_ddl_is_migration(play->script, failed->statement);
+    bool has_stopped_waiting = reason == REASON_TIMEOUT || reason == REASON_NOWAIT;
+    return has_stopped_waiting && explore_ddl_is_migration(play->script, failed->statement);
 }
 
 /* ---- Queues ---- */
@@ -76,7 +76,8 @@ const struct sql_play_wait *explore_ddl_ahead(const struct sql_play *play, const
     const struct sql_play_wait *wait = &play->waits.items[event->first];
     bool hides_blocker = play->server != NULL && wait->blockers.count == 0;
     for (int session = 0; session < (int)play->script->sessions.count; session++) {
-        if (session == wait->session || !(hides_blocker || waits_for(wait, session))) {
+        bool may_block = hides_blocker || waits_for(wait, session);
+        if (session == wait->session || !may_block) {
             continue;
         }
         const struct sql_play_wait *ahead = wait_at(play, event, session);

@@ -47,7 +47,10 @@ static bool takes_name(struct example_file *file, struct example_session *sessio
         }
     }
     text_clear(&session->mark);
-    text_add(&session->mark, "%s%s", is_mark_of(name, name) ? "" : "session ", name);
+    if (!is_mark_of(name, name)) {
+        text_add(&session->mark, "session ");
+    }
+    text_add(&session->mark, "%s", name);
     return is_mark_of(session->mark.bytes, name);
 }
 
@@ -59,7 +62,8 @@ static struct example_session *session_of(struct example_file *file, int number)
         text_add(&session->name, "%s", file->play->script->sessions.items[number].name);
         while (!takes_name(file, session)) {
             text_clear(&session->name);
-            text_add(&session->name, "S%d", ++number);
+            number++;
+            text_add(&session->name, "S%d", number);
         }
     }
     return session;
@@ -71,29 +75,44 @@ static struct sql_lexer lexer_of(const struct example_file *file, const char *te
     return (struct sql_lexer){.at = text, .end = text + strlen(text), .dialect = file->dialect};
 }
 
+static bool is_plain_comment(const struct sql_token *token) {
+    return token->kind == SQL_TOKEN_COMMENT && strncmp(token->start, "/*+", 3) != 0 &&
+           strncmp(token->start, "/*!", 3) != 0;
+}
+
+static void add_with_margin(const char *from, const char *to, const char *margin, struct text *out) {
+    for (const char *at = from; at < to; at++) {
+        text_add(out, "%c", *at);
+        if (*at == '\n') {
+            text_add(out, "%s", margin);
+        }
+    }
+}
+
 /* Adds the text without its comments, which could be mistaken for the names of sessions. Optimizer hints stay. `margin`
  * is added after each line break. */
 static void add_text(const struct example_file *file, const char *text, const char *margin) {
+    /* Blanks would change a string that spans lines, so a token gets only the sign of a comment. */
+    const char *token_margin = *margin == '-' ? "--" : "";
     struct sql_lexer lexer = lexer_of(file, text);
     bool follows_comment = false;
-    for (const char *gap = text;; gap = lexer.at) {
+    for (;;) {
+        const char *gap = lexer.at;
         struct sql_token token = sql_token_next(&lexer);
         if (token.kind == SQL_TOKEN_END) {
             return;
         }
-        if (token.kind == SQL_TOKEN_COMMENT && strncmp(token.start, "/*+", 3) != 0 &&
-            strncmp(token.start, "/*!", 3) != 0) {
+        if (is_plain_comment(&token)) {
             follows_comment = true;
             continue;
         }
-        text_add(file->out, "%s", follows_comment && gap == token.start ? " " : "");
+
+        if (follows_comment && gap == token.start) {
+            text_add(file->out, " ");
+        }
         follows_comment = false;
-        for (; gap < token.start; gap++) {
-            text_add(file->out, "%c%s", *gap, *gap == '\n' ? margin : "");
-        }
-        for (; gap < lexer.at; gap++) {
-            text_add(file->out, "%c%s", *gap, *gap == '\n' && *margin == '-' ? "--" : "");
-        }
+        add_with_margin(gap, token.start, margin, file->out);
+        add_with_margin(token.start, lexer.at, token_margin, file->out);
     }
 }
 
@@ -107,14 +126,17 @@ static bool draws(const struct example_file *file, const struct sql_statement *s
                                             "gen_random_uuid",
                                             "uuid_generate_v4",
                                             "uuid"};
+
     struct sql_lexer lexer = lexer_of(file, statement->text);
-    for (struct sql_token name = sql_token_next(&lexer), next; name.kind != SQL_TOKEN_END; name = next) {
-        next = sql_token_next(&lexer);
+    struct sql_token name = sql_token_next(&lexer);
+    while (name.kind != SQL_TOKEN_END) {
+        struct sql_token next = sql_token_next(&lexer);
         for (size_t i = 0; i < sizeof functions / sizeof *functions; i++) {
             if (sql_token_is(&name, functions[i]) && sql_token_is(&next, "(")) {
                 return true;
             }
         }
+        name = next;
     }
     return false;
 }
@@ -125,13 +147,20 @@ static void add_drawn(const struct example_file *file, const struct sql_play_sta
     for (size_t i = 0; i < record->rows.columns.count; i++) {
         const struct sql_play_column *column = &record->rows.columns.items[i];
         if (statement->command == SQL_ASSIGN) {
-            text_add(file->out, "%s\\set %s ", i > 0 ? " " : "", column->name);
+            if (i > 0) {
+                text_add(file->out, " ");
+            }
+            text_add(file->out, "\\set %s ", column->name);
         } else {
-            text_add(file->out, "%.*s ", (int)strcspn(statement->text, " \t("), statement->text);
+            size_t command_length = strcspn(statement->text, " \t(");
+            text_add(file->out, "%.*s ", (int)command_length, statement->text);
         }
         sql_literal_add(&file->play->script->values, record->rows.values[i], column->type.kind, file->out);
     }
-    text_add(file->out, "%s", statement->command == SQL_SLEEP ? " us" : "");
+
+    if (statement->command == SQL_SLEEP) {
+        text_add(file->out, " us");
+    }
 }
 
 /* Adds the statement with its semicolon or its \gset. */
@@ -153,18 +182,26 @@ static void add_line(struct example_file *file, int session, const char *sql) {
 
 /* Adds the lines of the file behind line `number`, up to the end of the data of a COPY. */
 static void add_data(const char *bytes, size_t length, uint32_t number, struct text *out) {
-    uint32_t line = 1;
     bool has_begun = false;
-    for (size_t at = 0, end; at < length; line++) {
-        for (end = at; end < length && bytes[end] != '\n' && bytes[end] != '\r'; end++) {}
+    size_t at = 0;
+    for (uint32_t line = 1; at < length; line++) {
+        size_t end = at;
+        while (end < length && bytes[end] != '\n' && bytes[end] != '\r') {
+            end++;
+        }
+
         if (has_begun) {
             text_add(out, "%.*s\n", (int)(end - at), bytes + at);
-            if (end - at == 2 && memcmp(bytes + at, "\\.", 2) == 0) {
+            bool ends_data = end - at == 2 && memcmp(bytes + at, "\\.", 2) == 0;
+            if (ends_data) {
                 return;
             }
+        } else if (line >= number && memchr(bytes + at, ';', end - at) != NULL) {
+            has_begun = true;
         }
-        has_begun = has_begun || (line >= number && memchr(bytes + at, ';', end - at) != NULL);
-        at = end + 1 + (end + 1 < length && memcmp(bytes + end, "\r\n", 2) == 0);
+
+        bool has_crlf = end + 1 < length && memcmp(bytes + end, "\r\n", 2) == 0;
+        at = has_crlf ? end + 2 : end + 1;
     }
 }
 
@@ -179,11 +216,16 @@ static void add_setup(const struct example_file *file, const char *bytes, size_t
         }
     }
     text_add(file->out, "\n");
+
     for (size_t i = 0; i < script->invariants.count; i++) {
         const struct sql_invariant *invariant = &script->invariants.items[i];
-        text_add(file->out, "-- invariant %s: ", invariant->name != invariant->statement->text ? invariant->name : "");
+        bool has_own_name = invariant->name != invariant->statement->text;
+        text_add(file->out, "-- invariant %s: ", has_own_name ? invariant->name : "");
         add_text(file, invariant->statement->text, "--  ");
-        text_add(file->out, "\n%s", i + 1 == script->invariants.count ? "\n" : "");
+        text_add(file->out, "\n");
+    }
+    if (script->invariants.count > 0) {
+        text_add(file->out, "\n");
     }
 }
 
@@ -192,12 +234,15 @@ static void add_setup(const struct example_file *file, const char *bytes, size_t
 static void begin_step(struct example_file *file, const struct sql_statement *statement, bool has_sequel) {
     struct example_session *session = session_of(file, statement->session);
     enum sql_dialect dialect = file->play->script->values.dialect;
+    bool has_implicit_blocks = dialect == SQL_POSTGRES || dialect == SQL_STANDARD;
+
     enum sql_command command = statement->command;
     if (command == SQL_BEGIN || command == SQL_COMMIT || command == SQL_ROLLBACK) {
         session->in_block = command == SQL_BEGIN;
         session->is_wrapped = false;
-    } else if (has_sequel && !session->in_block && (dialect == SQL_POSTGRES || dialect == SQL_STANDARD)) {
-        session->in_block = session->is_wrapped = true;
+    } else if (has_sequel && !session->in_block && has_implicit_blocks) {
+        session->in_block = true;
+        session->is_wrapped = true;
         add_line(file, statement->session, "BEGIN;");
     }
 }
@@ -210,6 +255,8 @@ static void end_step(struct example_file *file, int number, size_t pace, size_t 
     if (session->end == NULL) {
         return;
     }
+
+    /* The end comes later if the session is resumed before its next statement. */
     while (position < play->statements.count && play->statements.items[position].statement->session != number) {
         position++;
     }
@@ -218,9 +265,11 @@ static void end_step(struct example_file *file, int number, size_t pace, size_t 
             return;
         }
     }
+
     add_line(file, number, session->end);
     session->end = NULL;
-    session->in_block = session->is_wrapped = false;
+    session->in_block = false;
+    session->is_wrapped = false;
 }
 
 static void add_session_setup(struct example_file *file, int number) {
@@ -245,7 +294,7 @@ static void add_pace(struct example_file *file, const struct sql_pace *pace) {
              pace->goes_on ? "goes on" : "pauses");
     if (pace->steps > 0) {
         text_add(file->out, " %s %" PRIu32 " step%s", pace->goes_on ? "for" : "after", pace->steps,
-                 pace->steps == 1 ? "" : "s");
+                 text_plural(pace->steps));
     }
     text_add(file->out, "\n");
 }
@@ -272,6 +321,7 @@ static void add_statement(struct example_file *file, const struct sql_play_state
         add_line(file, statement->session, "");
         file->sessions[statement->session].lacks_number = false;
     }
+
     if (is_random && sql_command_is_client(statement->command) && record->rows.count == 1) {
         add_drawn(file, record);
     } else {
@@ -281,8 +331,12 @@ static void add_statement(struct example_file *file, const struct sql_play_state
         add_sql(file, statement);
     }
     add_line(file, statement->session, "");
-    file->sessions[statement->session].open_branches += statement->command == SQL_IF;
-    file->sessions[statement->session].open_branches -= statement->command == SQL_ENDIF;
+
+    if (statement->command == SQL_IF) {
+        file->sessions[statement->session].open_branches++;
+    } else if (statement->command == SQL_ENDIF) {
+        file->sessions[statement->session].open_branches--;
+    }
 }
 
 static void add_steps(struct example_file *file) {
@@ -292,21 +346,27 @@ static void add_steps(struct example_file *file) {
         const struct sql_play_statement *record = &play->statements.items[i];
         struct example_session *session = &file->sessions[record->statement->session];
         bool has_sequel = i + 1 < play->statements.count && record[1].step == record->step;
-        size_t own = pace;
+        size_t first_pace = pace;
         pace = add_resumptions(file, pace, i);
+
         /* In a spec, only a failure in the same step skips a statement. */
-        if (record->is_dropped || (play->script->is_spec && record->outcome == SQL_PLAY_SKIPPED)) {
+        bool follows_failure = play->script->is_spec && record->outcome == SQL_PLAY_SKIPPED;
+        if (record->is_dropped || follows_failure) {
             continue;
         }
+
         begin_step(file, record->statement, has_sequel);
-        for (; own < pace; own++) {
-            if (!play->paces.items[own].goes_on) {
-                add_pace(file, &play->paces.items[own]);
+        for (size_t k = first_pace; k < pace; k++) {
+            if (!play->paces.items[k].goes_on) {
+                add_pace(file, &play->paces.items[k]);
             }
         }
         add_statement(file, record);
-        if (session->is_wrapped && (!has_sequel || record->outcome == SQL_PLAY_FAILED)) {
-            session->end = record->outcome == SQL_PLAY_FAILED ? "ROLLBACK;" : "COMMIT;";
+
+        bool has_failed = record->outcome == SQL_PLAY_FAILED;
+        bool ends_step = has_failed || !has_sequel;
+        if (session->is_wrapped && ends_step) {
+            session->end = has_failed ? "ROLLBACK;" : "COMMIT;";
             end_step(file, record->statement->session, pace, i + 1);
         }
     }
@@ -320,8 +380,8 @@ static void add_steps_as_run(struct example_file *file) {
     bool *is_added = mem_new(play->statements.count + 1, sizeof *is_added);
     for (size_t i = 0; i < play->events.count; i++) {
         const struct sql_play_event *event = &play->events.items[i];
-        if (event->statement != SQL_PLAY_NONE && event->kind != SQL_PLAY_POSTPONED && !is_added[event->statement] &&
-            !play->statements.items[event->statement].is_dropped) {
+        bool runs = event->statement != SQL_PLAY_NONE && event->kind != SQL_PLAY_POSTPONED;
+        if (runs && !is_added[event->statement] && !play->statements.items[event->statement].is_dropped) {
             is_added[event->statement] = true;
             add_statement(file, &play->statements.items[event->statement]);
         }
@@ -333,16 +393,25 @@ void explore_example_add(const struct sql_play *play, const char *bytes, size_t 
     const struct sql_script *script = play->script;
     struct example_file file = {
         .play = play, .dialect = script->shown != SQL_STANDARD ? script->shown : script->values.dialect, .out = out};
+
     add_setup(&file, bytes, length);
     if (script->start != NULL) {
         text_add(out, "-- now: %s\n", script->start);
     }
-    text_add(out, "%s", purges ? "-- pace: purge keeps up\n" : "");
+    if (purges) {
+        text_add(out, "-- pace: purge keeps up\n");
+    }
     for (size_t i = 0; i < script->sessions.count; i++) {
         file.sessions[i].lacks_number = sql_script_client_id(script) != SIZE_MAX;
         add_session_setup(&file, (int)i);
     }
-    (play->was_patient && !script->is_spec ? add_steps_as_run : add_steps)(&file);
+
+    if (play->was_patient && !script->is_spec) {
+        add_steps_as_run(&file);
+    } else {
+        add_steps(&file);
+    }
+
     for (size_t i = 0; i < script->sessions.count; i++) {
         for (; file.sessions[i].open_branches > 0; file.sessions[i].open_branches--) {
             add_line(&file, (int)i, "\\endif");

@@ -1,12 +1,24 @@
 #include "sim/explore/sql/explore_fingerprint.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/digest.h"
 
 enum { BLOCK = 32, ANY_PLACE = -1 };
 
-static bool depends(const struct explore_touch *a, const struct explore_touch *b) {
-    return (int)a->mode + (int)b->mode >= EXPLORE_WRITES &&
-           (b->place == ANY_PLACE || (a->place == b->place && a->first <= b->last && b->first <= a->last));
+/* Whether one mode writes, or both share. The modes are 0, 1 and 2, so their sum tells that without a branch. */
+static inline bool modes_conflict(enum explore_mode a, enum explore_mode b) {
+    return (int)a + (int)b >= EXPLORE_WRITES;
+}
+
+static inline bool depends(const struct explore_touch *a, const struct explore_touch *b) {
+    if (!modes_conflict(a->mode, b->mode)) {
+        return false;
+    }
+    if (b->place == ANY_PLACE) {
+        return true;
+    }
+    return a->place == b->place && a->first <= b->last && b->first <= a->last;
 }
 
 void explore_fingerprint_init(struct explore_fingerprint *fingerprint, struct explore_playout *playout, size_t count) {
@@ -20,8 +32,9 @@ void explore_fingerprint_touch(struct explore_fingerprint *fingerprint, int plac
     if (next->count > 0) {
         struct explore_touch *latest = &next->items[next->count - 1];
         bool adjoins = latest->first <= first && (first == INT64_MIN || first - 1 <= latest->last);
-        if (adjoins && latest->place == place && latest->mode == mode && !latest->is_loose) {
-            latest->last = last > latest->last ? last : latest->last;
+        bool is_alike = latest->place == place && latest->mode == mode && !latest->is_loose;
+        if (adjoins && is_alike) {
+            latest->last = MAX(latest->last, last);
             return;
         }
     }
@@ -43,10 +56,12 @@ static void remember(struct explore_past *past, struct explore_touch touch) {
         vector_push(&past->hulls, touch);
     }
     struct explore_touch *hull = &past->hulls.items[past->hulls.count - 1];
-    hull->place = hull->place == touch.place ? touch.place : ANY_PLACE;
-    hull->mode = touch.mode > hull->mode ? touch.mode : hull->mode;
-    hull->first = touch.first < hull->first ? touch.first : hull->first;
-    hull->last = touch.last > hull->last ? touch.last : hull->last;
+    if (hull->place != touch.place) {
+        hull->place = ANY_PLACE;
+    }
+    hull->mode = MAX(hull->mode, touch.mode);
+    hull->first = MIN(hull->first, touch.first);
+    hull->last = MAX(hull->last, touch.last);
     vector_push(&past->touches, touch);
 }
 
@@ -55,7 +70,7 @@ static struct explore_touch *find_before(const struct explore_past *past, const 
                                          size_t end) {
     for (size_t i = end; i-- > 0;) {
         if (!depends(touch, &past->hulls.items[i / BLOCK])) {
-            i -= i % BLOCK;
+            i -= i % BLOCK; /* skip the rest of the block */
         } else if (depends(touch, &past->touches.items[i])) {
             return &past->touches.items[i];
         }
@@ -68,28 +83,66 @@ static struct explore_touch *find_next(const struct explore_past *past, const st
     return find_before(past, touch, found != NULL ? (size_t)(found - past->touches.items) : past->touches.count);
 }
 
+/* Sets the marks of the session's touches that contest `touch`. Returns whether there are any. */
+static inline bool mark_contested(struct explore_playout *playout, const struct explore_past *past,
+                                  const struct explore_touch *touch) {
+    bool is_contested = false;
+    for (struct explore_touch *found = find_next(past, touch, NULL); found != NULL;
+         found = find_next(past, touch, found)) {
+        if (touch->mode != EXPLORE_WRITES && found->mode != EXPLORE_WRITES) {
+            continue;
+        }
+
+        is_contested = true;
+        if (found->mark != 0) {
+            explore_mark(playout, found->mark);
+            found->mark = 0; /* the mark need not be set again */
+        }
+    }
+    return is_contested;
+}
+
 bool explore_fingerprint_contest(struct explore_fingerprint *fingerprint, int session, uint64_t mark, int places) {
-    bool is_contested = false, is_explained = false;
+    bool is_contested = false;
+    bool is_contested_in_places = false;
     for (size_t i = 0; i < fingerprint->next.count; i++) {
-        const struct explore_touch *touch = &fingerprint->next.items[i];
+        struct explore_touch *touch = &fingerprint->next.items[i];
         for (int other = 0; other < (int)fingerprint->count; other++) {
-            struct explore_touch *found = NULL;
-            while (other != session && (found = find_next(&fingerprint->pasts[other], touch, found)) != NULL) {
-                bool contests = touch->mode == EXPLORE_WRITES || found->mode == EXPLORE_WRITES;
-                is_contested |= contests;
-                is_explained |= contests && touch->place < places;
-                if (contests && found->mark != 0) {
-                    explore_mark(fingerprint->playout, found->mark);
-                    found->mark = 0; /* the mark need not be set again */
-                }
+            if (other == session) {
+                continue;
+            }
+            if (mark_contested(fingerprint->playout, &fingerprint->pasts[other], touch)) {
+                is_contested = true;
+                is_contested_in_places |= touch->place < places;
             }
         }
-        fingerprint->next.items[i].mark = mark;
+        touch->mark = mark;
     }
+
     if (is_contested) {
         explore_mark(fingerprint->playout, mark);
     }
-    return is_explained;
+    return is_contested_in_places;
+}
+
+/* The session's latest action on which one of the touches depends, or 0. Loose touches do not count. */
+static inline uint32_t latest_dependency(const struct explore_past *past, const struct explore_touches *touches) {
+    uint32_t latest = 0;
+    for (size_t i = 0; i < touches->count; i++) {
+        const struct explore_touch *touch = &touches->items[i];
+        if (touch->is_loose) {
+            continue;
+        }
+
+        const struct explore_touch *found = NULL;
+        do {
+            found = find_next(past, touch, found);
+        } while (found != NULL && found->is_loose);
+        if (found != NULL) {
+            latest = MAX(latest, found->action);
+        }
+    }
+    return latest;
 }
 
 void explore_fingerprint_add(struct explore_fingerprint *fingerprint, int session, uint64_t label) {
@@ -97,14 +150,10 @@ void explore_fingerprint_add(struct explore_fingerprint *fingerprint, int sessio
     own->digest = digest_add(own->digest, label);
     own->actions++;
     for (const struct explore_past *past = fingerprint->pasts; past < fingerprint->pasts + fingerprint->count; past++) {
-        uint32_t latest = 0;
-        for (size_t i = 0; i < fingerprint->next.count && past != own; i++) {
-            const struct explore_touch *touch = &fingerprint->next.items[i], *found = NULL;
-            while (!touch->is_loose && (found = find_next(past, touch, found)) != NULL && found->is_loose) {}
-            latest = found != NULL && found->action > latest ? found->action : latest;
-        }
+        uint32_t latest = past == own ? 0 : latest_dependency(past, &fingerprint->next);
         own->digest = digest_add(own->digest, latest);
     }
+
     for (size_t i = 0; i < fingerprint->next.count; i++) {
         fingerprint->next.items[i].action = own->actions;
         remember(own, fingerprint->next.items[i]);
@@ -131,7 +180,10 @@ uint64_t explore_fingerprint_digest(const struct explore_fingerprint *fingerprin
     uint64_t digest = fingerprint->barriers;
     for (size_t i = 0; i < fingerprint->count; i++) {
         digest = digest_add(digest, fingerprint->pasts[i].digest);
-        for (size_t k = 0; k < fingerprint->count && fingerprint->pasts[i].has_view; k++) {
+        if (!fingerprint->pasts[i].has_view) {
+            continue;
+        }
+        for (size_t k = 0; k < fingerprint->count; k++) {
             digest = digest_add(digest, fingerprint->pasts[i].view[k]);
         }
     }

@@ -13,23 +13,32 @@ static int choose(struct explore_lineup *lineup, struct explore_playout *playout
     return choice;
 }
 
+/* Chooses two or three types in ascending order. A type's second run takes its twin, and a third the spare session. */
 static bool choose_types(struct explore_lineup *lineup, const struct sql_script *script,
                          struct explore_playout *playout) {
     const struct explore_participants *participants = lineup->participants;
-    int count = playout->rules.variant == EXPLORE_THREES ? 3 : 2, copies = 0;
-    for (int i = 0, at = 0; i < count; i++) {
-        int step = choose(lineup, playout, participants->types.count - (size_t)at);
-        if (step < 0) {
+    size_t count = playout->rules.variant == EXPLORE_THREES ? 3 : 2;
+    size_t at = 0;
+    int runs = 0; /* how often the type at `at` was chosen */
+    for (size_t i = 0; i < count; i++) {
+        int advance = choose(lineup, playout, participants->types.count - at);
+        if (advance < 0) {
             return false;
         }
-        at += step;
-        copies = i > 0 && step == 0 ? copies + 1 : 0;
-        int type = participants->types.items[at], twin = participants->roles[type].twin;
-        lineup->sessions |= UINT64_C(1) << (copies == 0 || twin < 0 ? type : twin);
-        lineup->copied = copies == 2 ? twin : -1;
+        if (advance > 0) {
+            at += (size_t)advance;
+            runs = 0;
+        }
+        runs++;
+
+        int type = participants->types.items[at];
+        int twin = participants->roles[type].twin;
+        int session = runs > 1 && twin >= 0 ? twin : type;
+        lineup->sessions |= UINT64_C(1) << session;
+        lineup->copied = runs == 3 ? twin : -1;
+
         if (participants->types.count > 1) {
-            text_add(&lineup->types, "%s%s", text_separator((size_t)i, (size_t)count, " and "),
-                     script->sessions.items[type].name);
+            text_add(&lineup->types, "%s%s", text_separator(i, count, " and "), script->sessions.items[type].name);
         }
     }
     return true;
@@ -48,28 +57,49 @@ static bool choose_copy(struct explore_lineup *lineup, const struct sql_script *
 
 /* Chooses the statements that use their other query plan: either a single statement, or all of them. */
 static bool choose_plans(struct explore_lineup *lineup, struct explore_playout *playout) {
-    uint64_t choices[EXPLORE_HINTS_MAX + 1], all = 0;
+    uint64_t choices[EXPLORE_HINTS_MAX + 1];
+    uint64_t all = 0;
     size_t count = 0;
     for (size_t i = 0; i < lineup->participants->hints.count; i++) {
         if (explore_is_marked(playout, EXPLORE_MARK_PLANS + i)) {
-            all |= choices[count++] = UINT64_C(1) << i;
+            uint64_t hint = UINT64_C(1) << i;
+            choices[count++] = hint;
+            all |= hint;
         }
     }
-    choices[count] = all;
-    int choice = choose(lineup, playout, count + (count != 1));
-    lineup->plans = choice >= 0 ? choices[choice] : 0;
-    return choice >= 0;
+    if (count != 1) { /* a single hint already equals `all` */
+        choices[count++] = all;
+    }
+
+    int choice = choose(lineup, playout, count);
+    if (choice < 0) {
+        return false;
+    }
+    lineup->plans = choices[choice];
+    return true;
+}
+
+static bool make_choices(struct explore_lineup *lineup, const struct sql_script *script,
+                         struct explore_playout *playout) {
+    if (lineup->participants->types.count > 0 && !choose_types(lineup, script, playout)) {
+        return false;
+    }
+
+    switch (playout->rules.variant) {
+    case EXPLORE_COPY: return choose_copy(lineup, script, playout);
+    case EXPLORE_OTHER_PLAN: return choose_plans(lineup, playout);
+    default: return true;
+    }
 }
 
 bool explore_lineup_choose(struct explore_lineup *lineup, const struct explore_participants *participants,
                            struct sql_script *script, struct explore_playout *playout) {
     *lineup = (struct explore_lineup){.participants = participants, .sessions = participants->sessions, .copied = -1};
-    enum explore_variant variant = playout->rules.variant;
-    bool goes_on = (participants->types.count == 0 || choose_types(lineup, script, playout)) &&
-                   (variant != EXPLORE_COPY || choose_copy(lineup, script, playout)) &&
-                   (variant != EXPLORE_OTHER_PLAN || choose_plans(lineup, playout));
-    script->sessions.count = (size_t)participants->spare + (lineup->copied >= 0);
+    bool goes_on = make_choices(lineup, script, playout);
+
+    script->sessions.count = (size_t)participants->spare;
     if (lineup->copied >= 0) {
+        script->sessions.count++;
         script->sessions.items[participants->spare].name = participants->roles[lineup->copied].spare_name;
         lineup->sessions |= UINT64_C(1) << participants->spare;
     }
@@ -102,9 +132,13 @@ void explore_lineup_offer(const struct explore_lineup *lineup, const struct sql_
     if (participants->originals.count > 0) {
         explore_mark(playout, EXPLORE_MARK_VARIANTS + EXPLORE_COPY);
     }
+
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
-        for (size_t k = 0; k < participants->hints.count && explore_plan_matters(play, record); k++) {
+        if (participants->hints.count == 0 || !explore_plan_matters(play, record)) {
+            continue;
+        }
+        for (size_t k = 0; k < participants->hints.count; k++) {
             if (strcmp(participants->hints.items[k].statement->text, record->statement->text) == 0) {
                 explore_mark(playout, EXPLORE_MARK_PLANS + k);
                 explore_mark(playout, EXPLORE_MARK_VARIANTS + EXPLORE_OTHER_PLAN);
@@ -116,6 +150,9 @@ void explore_lineup_offer(const struct explore_lineup *lineup, const struct sql_
 void explore_lineup_add_hints(const struct explore_lineup *lineup, struct text *out) {
     for (uint64_t left = lineup->plans; left != 0; left &= left - 1) {
         const struct explore_hint *hint = &lineup->participants->hints.items[__builtin_ctzll(left)];
-        text_add(out, "%s%s in line %" PRIu32, out->length > 0 ? ", " : "", hint->words, hint->statement->place.line);
+        if (out->length > 0) {
+            text_add(out, ", ");
+        }
+        text_add(out, "%s in line %" PRIu32, hint->words, hint->statement->place.line);
     }
 }

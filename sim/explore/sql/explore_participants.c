@@ -7,7 +7,8 @@
 /* ---- Turns ---- */
 
 bool explore_participants_reaches_server(const struct sql_statement *statement) {
-    return !sql_command_is_client(statement->command) || (!statement->is_meta && statement->contains.subquery);
+    bool is_set_with_query = !statement->is_meta && statement->contains.subquery;
+    return !sql_command_is_client(statement->command) || is_set_with_query;
 }
 
 static bool goes_with_next(const struct sql_statement *statement) {
@@ -50,17 +51,24 @@ static bool is_migration(const struct explore_role *role) {
     return false;
 }
 
-/* NAME_2, or the next such name that no session has. */
-static const char *new_name(struct sql_script *script, int original) {
-    SCOPED_TEXT(name);
-    for (size_t number = 2, at = 0; at < script->sessions.count; number++) {
-        text_clear(&name);
-        text_add(&name, "%s_%zu", script->sessions.items[original].name, number);
-        for (at = 0; at < script->sessions.count && !sql_same_name(script->sessions.items[at].name, name.bytes); at++) {
+static bool has_session(const struct sql_script *script, const char *name) {
+    for (size_t i = 0; i < script->sessions.count; i++) {
+        if (sql_same_name(script->sessions.items[i].name, name)) {
+            return true;
         }
     }
-    const char *kept = sql_arena_string(&script->arena, name.bytes, name.length);
-    return kept;
+    return false;
+}
+
+/* NAME_2, or the next such name that no session has. */
+static const char *new_name(struct sql_script *script, int original) {
+    for (size_t number = 2;; number++) {
+        SCOPED_TEXT(name);
+        text_add(&name, "%s_%zu", script->sessions.items[original].name, number);
+        if (!has_session(script, name.bytes)) {
+            return sql_arena_string(&script->arena, name.bytes, name.length);
+        }
+    }
 }
 
 static struct explore_lines copy_lines(struct sql_script *script, const struct explore_lines *lines, int session) {
@@ -86,6 +94,7 @@ static void add_twin(struct explore_participants *participants, struct sql_scrip
                    SQL_SESSIONS_MAX);
         return;
     }
+
     struct sql_script_session twin = script->sessions.items[type];
     twin.name = new_name(script, type);
     role->twin = (int)script->sessions.count;
@@ -93,23 +102,40 @@ static void add_twin(struct explore_participants *participants, struct sql_scrip
     participants->roles[role->twin].lines = copy_lines(script, &role->lines, role->twin);
 }
 
+static const char *gset_of(const struct sql_statement *statement) {
+    return statement->gset != NULL ? statement->gset : "";
+}
+
 static bool has_same_lines(const struct explore_role *a, const struct explore_role *b) {
-    bool is_same = a->lines.count == b->lines.count;
-    for (size_t i = 0; is_same && i < a->lines.count; i++) {
-        const struct sql_statement *x = a->lines.items[i].step.statements[0], *y = b->lines.items[i].step.statements[0];
-        is_same = strcmp(x->text, y->text) == 0 &&
-                  strcmp(x->gset != NULL ? x->gset : "", y->gset != NULL ? y->gset : "") == 0;
+    if (a->lines.count != b->lines.count) {
+        return false;
     }
-    return is_same;
+    for (size_t i = 0; i < a->lines.count; i++) {
+        const struct sql_statement *left = a->lines.items[i].step.statements[0];
+        const struct sql_statement *right = b->lines.items[i].step.statements[0];
+        if (strcmp(left->text, right->text) != 0 || strcmp(gset_of(left), gset_of(right)) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool is_named(const struct explore_participants *participants, int session) {
+    return (participants->sessions >> session & 1) != 0;
 }
 
 /* Returns the nearest earlier session with the same lines, or -1. The sessions of an isolation spec never count as
  * equal, because each also has its own set-up. */
 static int equal_of(const struct explore_participants *participants, const struct sql_script *script, int session) {
-    for (int i = session; i-- > 0 && !script->is_spec;) {
-        bool are_fixed = (participants->sessions >> i & participants->sessions >> session & 1) != 0;
-        if ((are_fixed && has_same_lines(&participants->roles[i], &participants->roles[session])) ||
-            (script->sessions.items[i].is_type && participants->roles[i].twin == session)) {
+    if (script->is_spec) {
+        return -1;
+    }
+
+    for (int i = session - 1; i >= 0; i--) {
+        bool are_named = is_named(participants, i) && is_named(participants, session);
+        bool is_same = are_named && has_same_lines(&participants->roles[i], &participants->roles[session]);
+        bool is_twin = script->sessions.items[i].is_type && participants->roles[i].twin == session;
+        if (is_same || is_twin) {
             return i;
         }
     }
@@ -125,8 +151,9 @@ static bool needs_copy(const struct explore_participants *participants, int sess
             return false;
         }
     }
-    return (participants->sessions >> session & 1) != 0 && !is_migration(role) &&
-           (role->equal < 0 || participants->roles[role->equal].equal < 0);
+
+    bool is_third = role->equal >= 0 && participants->roles[role->equal].equal >= 0;
+    return is_named(participants, session) && !is_migration(role) && !is_third;
 }
 
 /* The script keeps room for the spare session, but counts it only in the playouts that use it. */
@@ -134,7 +161,8 @@ static void add_spare(struct explore_participants *participants, struct sql_scri
     for (int i = 0; i < participants->spare; i++) {
         struct explore_role *role = &participants->roles[i];
         role->spare_lines = copy_lines(script, &role->lines, participants->spare);
-        role->spare_name = new_name(script, script->sessions.items[i].is_type && role->equal >= 0 ? role->equal : i);
+        bool is_twin = script->sessions.items[i].is_type && role->equal >= 0;
+        role->spare_name = new_name(script, is_twin ? role->equal : i);
         if (needs_copy(participants, i)) {
             vector_push(&participants->originals, i);
         }
@@ -151,6 +179,7 @@ static void add_hint(struct explore_participants *participants, struct sql_scrip
            strcmp(participants->hints.items[line->hint].statement->text, hint.statement->text) != 0) {
         line->hint++;
     }
+
     if (line->step.count == 1 && line->hint < EXPLORE_HINTS_MAX) {
         line->hinted = explore_plan_other(script, hint.statement, &hint.words);
     }
@@ -165,10 +194,14 @@ void explore_participants_init(struct explore_participants *participants, struct
         add_line(participants, script->spec_steps.items[i].statements.items,
                  script->spec_steps.items[i].statements.count);
     }
-    for (size_t i = 0; i < script->steps.count && !script->is_spec; i++) {
-        add_line(participants, &script->steps.items[i], 1);
+    if (!script->is_spec) {
+        for (size_t i = 0; i < script->steps.count; i++) {
+            add_line(participants, &script->steps.items[i], 1);
+        }
     }
-    for (int i = 0, count = (int)script->sessions.count; i < count; i++) {
+
+    int written_sessions = (int)script->sessions.count; /* add_twin appends further ones */
+    for (int i = 0; i < written_sessions; i++) {
         if (script->sessions.items[i].is_type) {
             vector_push(&participants->types, i);
             add_twin(participants, script, i, mistake);
@@ -176,6 +209,7 @@ void explore_participants_init(struct explore_participants *participants, struct
             participants->sessions |= UINT64_C(1) << i;
         }
     }
+
     for (size_t i = 0; i < script->sessions.count; i++) {
         close_turns(&participants->roles[i]);
         participants->roles[i].equal = equal_of(participants, script, (int)i);
@@ -183,6 +217,7 @@ void explore_participants_init(struct explore_participants *participants, struct
             add_hint(participants, script, &participants->roles[i].lines.items[k]);
         }
     }
+
     participants->numbers_clients = sql_script_client_id(script) != SIZE_MAX;
     participants->spare = (int)script->sessions.count;
     if (!script->is_spec && participants->spare < SQL_SESSIONS_MAX) {
@@ -205,7 +240,8 @@ const struct sql_statement *explore_participants_turn(const struct explore_role 
     for (;; line++) {
         const struct explore_line *own = &role->lines.items[line];
         for (size_t i = 0; i < own->step.count; i++) {
-            if (!goes_with_next(own->step.statements[i]) || (own->ends_turn && i + 1 == own->step.count)) {
+            bool is_last = own->ends_turn && i + 1 == own->step.count;
+            if (is_last || !goes_with_next(own->step.statements[i])) {
                 return own->step.statements[i];
             }
         }

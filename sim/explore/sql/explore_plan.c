@@ -13,69 +13,107 @@ static bool names_table_once(const struct sql_query *query) {
     size_t count = 0;
     sql_uses_list(query, &uses);
     for (size_t i = 0; i < uses.count; i++) {
-        count += sql_same_name(uses.items[i].source->name, query->sources.items[0]->name);
+        if (sql_same_name(uses.items[i].source->name, query->sources.items[0]->name)) {
+            count++;
+        }
     }
     vector_free(&uses);
     return count == 1;
 }
 
-static bool has_choice(const struct sql_statement *statement) {
+static bool has_choice(const struct sql_statement *statement, enum sql_dialect dialect) {
     const struct sql_query *query = statement->query;
-    if (statement->command != SQL_QUERY || query->sources.count == 0 || query->where == NULL ||
-        query->sources.items[0]->query != NULL || query->sources.items[0]->index_hint != NULL) {
+    if (statement->command != SQL_QUERY || query->sources.count == 0 || query->where == NULL) {
         return false;
     }
+
+    bool takes_hint = dialect == SQL_POSTGRES;
+    if (sql_is_innodb(dialect)) {
+        takes_hint = query->sources.count == 1 && query->limit == NULL;
+    }
+    const struct sql_source *source = query->sources.items[0];
+    if (!takes_hint || source->query != NULL || source->index_hint != NULL) {
+        return false;
+    }
+
     bool locks = query->verb == SQL_UPDATE || query->verb == SQL_DELETE || query->locking.strength != SQL_UNLOCKED;
-    return locks && names_table_once(query);
+    if (!locks || !names_table_once(query)) {
+        return false;
+    }
+    bool has_plain_alias = strpbrk(source->alias, "`\"*() ") == NULL;
+    return has_plain_alias;
 }
 
-/* The first of these words outside brackets. */
+/* The first place of the word outside brackets, or the end of the text. */
 static const char *find_word(const char *text, const char *word) {
     struct sql_lexer lexer = {.at = text, .end = text + strlen(text), .dialect = SQL_MYSQL};
-    struct sql_token token;
     int depth = 0;
-    while ((token = sql_token_next(&lexer)).kind != SQL_TOKEN_END && !(depth == 0 && sql_token_is(&token, word))) {
-        depth += sql_token_is(&token, "(") - sql_token_is(&token, ")");
+    for (;;) {
+        struct sql_token token = sql_token_next(&lexer);
+        bool is_found = depth == 0 && sql_token_is(&token, word);
+        if (is_found || token.kind == SQL_TOKEN_END) {
+            return token.start;
+        }
+
+        if (sql_token_is(&token, "(")) {
+            depth++;
+        } else if (sql_token_is(&token, ")")) {
+            depth--;
+        }
     }
-    return token.start;
 }
 
 /* In MySQL, a DELETE takes a hint only in its form for several tables, which has no ORDER BY. */
 static void add_innodb_text(const struct sql_statement *statement, const char *hint, struct text *out) {
     const struct sql_query *query = statement->query;
-    const char *text = statement->text, *behind = find_word(text, query->verb == SQL_UPDATE ? "set" : "where");
+    const char *start = statement->text;
+    const char *hint_at = find_word(start, query->verb == SQL_UPDATE ? "set" : "where");
+    const char *end = strchr(hint_at, '\0');
+
     if (query->verb == SQL_DELETE) {
         text_add(out, "DELETE `%s` ", query->sources.items[0]->alias);
-        text = find_word(text, "from");
+        start = find_word(start, "from");
+        end = find_word(hint_at, "order");
     }
-    const char *end = query->verb == SQL_DELETE ? find_word(behind, "order") : strchr(behind, '\0');
-    text_add(out, "%.*s%s %.*s", (int)(behind - text), text, hint, (int)(end - behind), behind);
+    text_add(out, "%.*s%s %.*s", (int)(hint_at - start), start, hint, (int)(end - hint_at), hint_at);
+}
+
+/* A copy of the query whose first source has the hint. */
+static struct sql_query *hinted_query(struct sql_arena *arena, const struct sql_query *original,
+                                      const char *index_hint) {
+    struct sql_query *query = sql_arena_copy(arena, original, sizeof *query);
+    struct sql_source *source = sql_arena_copy(arena, original->sources.items[0], sizeof *source);
+    source->index_hint = index_hint;
+
+    query->sources = (struct sql_sources){0};
+    sql_push_all(arena, &query->sources, &original->sources);
+    query->sources.items[0] = source;
+    if (original->target == original->sources.items[0]) {
+        query->target = source;
+    }
+    if (query->verb == SQL_DELETE) {
+        query->order.count = 0; /* as in add_innodb_text */
+    }
+    return query;
 }
 
 struct sql_statement *explore_plan_other(struct sql_script *script, const struct sql_statement *statement,
                                          const char **hint) {
-    bool is_innodb = sql_is_innodb(script->values.dialect);
-    if ((!is_innodb && script->values.dialect != SQL_POSTGRES) || !has_choice(statement) ||
-        (is_innodb && (statement->query->sources.count > 1 || statement->query->limit != NULL)) ||
-        strpbrk(statement->query->sources.items[0]->alias, "`\"*() ") != NULL) {
+    if (!has_choice(statement, script->values.dialect)) {
         return NULL;
     }
+
+    bool is_innodb = sql_is_innodb(script->values.dialect);
     struct sql_arena *arena = &script->arena;
     struct sql_statement *copy = sql_arena_copy(arena, statement, sizeof *copy);
-    struct sql_query *query = copy->query = sql_arena_copy(arena, statement->query, sizeof *query);
-    struct sql_source *source = sql_arena_copy(arena, query->sources.items[0], sizeof *source);
-    source->index_hint = is_innodb ? "PRIMARY" : "";
-    query->order.count = query->verb == SQL_DELETE ? 0 : query->order.count;
-    query->target = query->target == query->sources.items[0] ? source : query->target;
-    query->sources = (struct sql_sources){0};
-    sql_push_all(arena, &query->sources, &statement->query->sources);
-    query->sources.items[0] = source;
+    copy->query = hinted_query(arena, statement->query, is_innodb ? "PRIMARY" : "");
+
     SCOPED_TEXT(text);
     if (is_innodb) {
         *hint = "FORCE INDEX (PRIMARY)";
         add_innodb_text(statement, *hint, &text);
     } else {
-        text_add(&text, "/*+ SeqScan(%s) */", source->alias);
+        text_add(&text, "/*+ SeqScan(%s) */", copy->query->sources.items[0]->alias);
         *hint = sql_arena_string(arena, text.bytes, text.length);
         text_add(&text, " %s", statement->text);
     }
@@ -87,21 +125,30 @@ struct sql_statement *explore_plan_other(struct sql_script *script, const struct
  * so only an ORDER BY that the index gives fixes the order of the locks. */
 static bool may_take_primary(const struct sql_query *query, const struct sql_loop *loop) {
     const struct sql_index *index = loop->index;
-    return !index->primary && sql_rows_of(index->relation)->primary && loop->equal.count < index->declared &&
-           (query->order.count == 0 ||
-            !sql_numbers_have(&index->columns, index->declared, query->order.items[0].expr->column));
+    if (index->primary || !sql_rows_of(index->relation)->primary || loop->equal.count >= index->declared) {
+        return false;
+    }
+    return query->order.count == 0 ||
+           !sql_numbers_have(&index->columns, index->declared, query->order.items[0].expr->column);
 }
 
 bool explore_plan_matters(const struct sql_play *play, const struct sql_play_statement *record) {
     const struct sql_program *program = record->program;
     bool has_several = record->count > 1 || record->matched > 1 || record->rows.count > 1;
-    for (size_t i = 0; has_several && program != NULL && i < program->loops.count; i++) {
+    if (!has_several || program == NULL) {
+        return false;
+    }
+
+    const struct sql_query *query = program->query;
+    for (size_t i = 0; i < program->loops.count; i++) {
         const struct sql_loop *loop = program->loops.items[i];
-        const struct sql_index *index = loop->index;
-        if (index != NULL && program->query->sources.count > 0 && loop->source == program->query->sources.items[0]) {
-            return play->script->values.dialect == SQL_POSTGRES ? program->query->order.count == 0
-                                                                : may_take_primary(program->query, loop);
+        if (loop->index == NULL || query->sources.count == 0 || loop->source != query->sources.items[0]) {
+            continue;
         }
+        if (play->script->values.dialect == SQL_POSTGRES) {
+            return query->order.count == 0;
+        }
+        return may_take_primary(query, loop);
     }
     return false;
 }

@@ -53,14 +53,19 @@ static struct sql_buffer read_column(const struct explore_finder *finder, const 
                                      int column) {
     struct table *table = sql_rows_of(relation)->table;
     struct sql_buffer keys = {0};
-    int64_t row[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX], value;
-    for (int64_t key = INT64_MIN + 1;
-         table != NULL && sql_audit_next(finder->player->server.store, table, &key, &value); key++) {
+    if (table == NULL) {
+        return keys;
+    }
+
+    int64_t row[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX];
+    int64_t value;
+    for (int64_t key = INT64_MIN + 1; sql_audit_next(finder->player->server.store, table, &key, &value); key++) {
         sql_row_unpack(&finder->player->play->script->values, relation, key, value, row);
         if (sql_is_integer(row[column]) && finder->range->low <= row[column] && row[column] <= finder->range->high) {
             vector_push(&keys, row[column]);
         }
     }
+
     if (keys.count > 1) {
         qsort(keys.items, keys.count, sizeof *keys.items, sort_by_int64);
     }
@@ -71,7 +76,8 @@ static struct sql_buffer read_column(const struct explore_finder *finder, const 
  * tables share, provided that they share at least two. */
 static void take_column(const struct explore_finder *finder, const struct sql_relation *relation, int column) {
     struct explore_range *range = finder->range;
-    struct sql_buffer all = read_column(finder, relation, column), own = {0}, shared = {0};
+    struct sql_buffer all = read_column(finder, relation, column);
+    struct sql_buffer own = {0}, shared = {0};
     for (size_t i = 0; i < all.count; i++) {
         if (i == 0 || all.items[i] != all.items[i - 1]) {
             vector_push(&own, all.items[i]);
@@ -80,21 +86,29 @@ static void take_column(const struct explore_finder *finder, const struct sql_re
             }
         }
     }
-    const struct sql_buffer *best = shared.count >= 2 ? &shared : own.count > range->keys.count ? &own : NULL;
+
+    const struct sql_buffer *best = NULL;
+    if (shared.count >= 2) {
+        best = &shared;
+    } else if (own.count > range->keys.count) {
+        best = &own;
+    }
     if (best != NULL) {
         range->keys.count = 0;
         sql_buffer_add(&range->keys, best->items, best->count);
     }
     range->is_key = true;
+
     vector_free(&all);
     vector_free(&own);
     vector_free(&shared);
 }
 
 static bool is_drawn(const struct explore_finder *finder, const struct sql_expr *expr) {
-    return expr->op == SQL_CAST
-               ? is_drawn(finder, expr->args.items[0])
-               : expr->op == SQL_VARIABLE && (size_t)expr->value == finder->range->statement->stores.items[0];
+    while (expr->op == SQL_CAST) {
+        expr = expr->args.items[0];
+    }
+    return expr->op == SQL_VARIABLE && (size_t)expr->value == finder->range->statement->stores.items[0];
 }
 
 static const struct sql_relation *relation_of(const struct explore_finder *finder, const struct sql_source *source) {
@@ -103,23 +117,39 @@ static const struct sql_relation *relation_of(const struct explore_finder *finde
 
 static void find_in_query(struct explore_finder finder, const struct sql_query *query);
 
-/* Finds `column = :variable` and `column IN (.., :variable)`. */
-static void find_in_expr(void *context, struct sql_expr *expr) {
-    const struct explore_finder *finder = context;
-    const struct sql_expr *name = NULL;
-    bool compares = false;
-    for (size_t i = 0; i < expr->args.count; i++) {
-        name = expr->args.items[i]->op == SQL_COLUMN ? expr->args.items[i] : name;
-        compares |= (expr->op == SQL_EQ || expr->op == SQL_IN) && is_drawn(finder, expr->args.items[i]);
-        find_in_expr(context, expr->args.items[i]);
-    }
-    for (size_t i = 0; compares && name != NULL && i < finder->query->sources.count; i++) {
+static void take_named_column(const struct explore_finder *finder, const struct sql_expr *name) {
+    for (size_t i = 0; i < finder->query->sources.count; i++) {
         const struct sql_source *source = finder->query->sources.items[i];
         const struct sql_relation *relation = relation_of(finder, source);
         int column = relation != NULL ? sql_column_find(relation, name->name) : -1;
-        if (column >= 0 && (name->table == NULL || sql_same_name(name->table, source->alias))) {
+        if (column < 0) {
+            continue;
+        }
+        if (name->table == NULL || sql_same_name(name->table, source->alias)) {
             take_column(finder, relation, column);
         }
+    }
+}
+
+/* Finds `column = :variable` and `column IN (.., :variable)`. */
+static void find_in_expr(void *context, struct sql_expr *expr) {
+    const struct explore_finder *finder = context;
+    bool is_equality = expr->op == SQL_EQ || expr->op == SQL_IN;
+    const struct sql_expr *column = NULL;
+    bool compares_variable = false;
+    for (size_t i = 0; i < expr->args.count; i++) {
+        struct sql_expr *argument = expr->args.items[i];
+        if (argument->op == SQL_COLUMN) {
+            column = argument;
+        }
+        if (is_equality && is_drawn(finder, argument)) {
+            compares_variable = true;
+        }
+        find_in_expr(context, argument);
+    }
+
+    if (compares_variable && column != NULL) {
+        take_named_column(finder, column);
     }
     find_in_query(*finder, expr->query);
 }
@@ -128,10 +158,20 @@ static void find_in_expr(void *context, struct sql_expr *expr) {
 static void find_in_row(const struct explore_finder *finder, const struct sql_exprs *row) {
     const struct sql_query *insert = finder->query;
     const struct sql_relation *relation = relation_of(finder, insert->target);
-    for (size_t i = 0; relation != NULL && i < row->count && i < relation->shown.count; i++) {
-        int column =
-            i < insert->columns.count ? sql_column_find(relation, insert->columns.items[i]) : relation->shown.items[i];
-        for (size_t k = 0; k < relation->parents.count && is_drawn(finder, row->items[i]); k++) {
+    if (relation == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < row->count && i < relation->shown.count; i++) {
+        if (!is_drawn(finder, row->items[i])) {
+            continue;
+        }
+        int column = relation->shown.items[i];
+        if (i < insert->columns.count) {
+            column = sql_column_find(relation, insert->columns.items[i]);
+        }
+
+        for (size_t k = 0; k < relation->parents.count; k++) {
             const struct sql_reference *reference = relation->parents.items[k];
             if (reference->columns.items[0] == column) {
                 take_column(finder, reference->parent, reference->parent_columns.items[0]);
@@ -144,11 +184,13 @@ static void find_in_query(struct explore_finder finder, const struct sql_query *
     if (query == NULL) {
         return;
     }
+
     finder.query = query;
     if (query->where != NULL) {
         find_in_expr(&finder, query->where);
     }
     sql_query_visit(query, find_in_expr, &finder);
+
     for (size_t i = 0; i < query->with.count; i++) {
         find_in_query(finder, query->with.items[i].query);
     }
@@ -158,25 +200,37 @@ static void find_in_query(struct explore_finder finder, const struct sql_query *
     for (size_t i = 0; i < query->arms.count; i++) {
         find_in_query(finder, query->arms.items[i]);
     }
-    for (size_t i = 0; query->verb == SQL_INSERT && i < query->input->rows.count; i++) {
-        find_in_row(&finder, &query->input->rows.items[i]);
+
+    if (query->verb == SQL_INSERT) {
+        for (size_t i = 0; i < query->input->rows.count; i++) {
+            find_in_row(&finder, &query->input->rows.items[i]);
+        }
     }
     find_in_query(finder, query->input);
 }
 
-void explore_ranges_read_keys(struct explore_ranges *ranges, struct sql_player *player) {
+static void read_keys(struct explore_range *range, struct sql_player *player) {
     const struct sql_statements *steps = &player->play->script->steps;
+    for (size_t i = 0; i < steps->count; i++) {
+        if (steps->items[i]->session == range->statement->session) {
+            find_in_query((struct explore_finder){.player = player, .range = range}, steps->items[i]->query);
+        }
+    }
+
+    if (range->is_key && range->statement->query->items.items[0].expr->op != SQL_FUNCTION) {
+        range->keys.count = 0; /* the key is computed from the random number */
+    }
+}
+
+void explore_ranges_read_keys(struct explore_ranges *ranges, struct sql_player *player) {
     for (size_t i = 0; i < ranges->count; i++) {
         struct explore_range *range = &ranges->items[i];
-        for (size_t k = 0; k < steps->count && range->variable != NULL; k++) {
-            if (steps->items[k]->session == range->statement->session) {
-                find_in_query((struct explore_finder){player, range, NULL}, steps->items[k]->query);
-            }
+        if (range->variable != NULL) {
+            read_keys(range, player);
         }
-        if (range->is_key && range->statement->query->items.items[0].expr->op != SQL_FUNCTION) {
-            range->keys.count = 0; /* the key is computed from the random number */
-        }
-        for (range->absent = range->low; range->absent < range->high && has_key(&range->keys, range->absent);) {
+
+        range->absent = range->low;
+        while (range->absent < range->high && has_key(&range->keys, range->absent)) {
             range->absent++;
         }
         range->has_absent = range->keys.count > 0 && !has_key(&range->keys, range->absent) && ranges->values > 1;
@@ -191,9 +245,11 @@ static int add_value(int64_t *values, int count, int64_t value) {
     while (at < count && values[at] < value) {
         at++;
     }
-    if (count == EXPLORE_VALUES_MAX || (at < count && values[at] == value)) {
+    bool is_known = at < count && values[at] == value;
+    if (is_known || count == EXPLORE_VALUES_MAX) {
         return count;
     }
+
     for (int i = count; i > at; i--) {
         values[i] = values[i - 1];
     }
@@ -212,51 +268,92 @@ static int64_t end_of(const struct explore_range *range, size_t number) {
 }
 
 static bool may_take(const struct explore_range *range, int64_t value) {
-    return range->keys.count > 0 ? has_key(&range->keys, value) : range->low <= value && value <= range->high;
+    if (range->keys.count > 0) {
+        return has_key(&range->keys, value);
+    }
+    return range->low <= value && value <= range->high;
 }
 
-int explore_ranges_values(const struct explore_ranges *ranges, const struct explore_range *range,
-                          int64_t values[EXPLORE_VALUES_MAX]) {
-    int count = range->has_absent ? add_value(values, 0, range->absent) : 0;
-    uint64_t last = range->keys.count > 0 ? range->keys.count - 1 : (uint64_t)range->high - (uint64_t)range->low;
-    for (size_t i = 0; i < (size_t)ranges->values && i <= last; i++) {
-        count = add_value(values, count, end_of(range, i));
+/* Adds the values at which the range can meet the other one. Returns the new count. */
+static int add_shared_values(const struct explore_range *range, const struct explore_range *other, int64_t *values,
+                             int count) {
+    enum { LOWEST, HIGHEST };
+    int64_t other_low = end_of(other, LOWEST);
+    int64_t other_high = end_of(other, HIGHEST);
+    bool are_keys = range->is_key && other->is_key;
+    bool ends_alike = other_high == end_of(range, HIGHEST);
+
+    bool needs_low = are_keys || !ends_alike;
+    if (needs_low && may_take(range, other_low)) {
+        count = add_value(values, count, other_low);
     }
-    for (size_t i = 0; i < ranges->count; i++) {
-        const struct explore_range *other = &ranges->items[i];
-        bool are_keys = range->is_key && other->is_key, ends_alike = end_of(other, 1) == end_of(range, 1);
-        if (may_take(range, end_of(other, 0)) && (!ends_alike || are_keys)) {
-            count = add_value(values, count, end_of(other, 0));
-        }
-        if (may_take(range, end_of(other, 1)) && !ends_alike && are_keys) {
-            count = add_value(values, count, end_of(other, 1));
-        }
-        if (other->has_absent && range->keys.count == 0 && other->low == range->low && other->high == range->high) {
-            count = add_value(values, count, other->absent); /* one type may insert the key that another searches */
-        }
+    bool needs_high = are_keys && !ends_alike;
+    if (needs_high && may_take(range, other_high)) {
+        count = add_value(values, count, other_high);
+    }
+
+    /* One type may insert the key that another searches. */
+    bool has_same_bounds = other->low == range->low && other->high == range->high;
+    if (other->has_absent && range->keys.count == 0 && has_same_bounds) {
+        count = add_value(values, count, other->absent);
     }
     return count;
 }
 
+int explore_ranges_values(const struct explore_ranges *ranges, const struct explore_range *range,
+                          int64_t values[EXPLORE_VALUES_MAX]) {
+    int count = 0;
+    if (range->has_absent) {
+        count = add_value(values, count, range->absent);
+    }
+
+    uint64_t last = (uint64_t)range->high - (uint64_t)range->low;
+    if (range->keys.count > 0) {
+        last = range->keys.count - 1;
+    }
+    for (size_t i = 0; i < (size_t)ranges->values && i <= last; i++) {
+        count = add_value(values, count, end_of(range, i));
+    }
+
+    for (size_t i = 0; i < ranges->count; i++) {
+        count = add_shared_values(range, &ranges->items[i], values, count);
+    }
+    return count;
+}
+
+/* Adds a clause such as " id is 1 or 2;". */
+static void add_clause(const struct explore_ranges *ranges, const struct explore_range *range, struct text *out) {
+    int64_t values[EXPLORE_VALUES_MAX];
+    size_t count = (size_t)explore_ranges_values(ranges, range, values);
+    text_add(out, " %s is ", range->variable != NULL ? range->variable : "a random number");
+    for (size_t i = 0; i < count; i++) {
+        text_add(out, "%s%" PRId64, text_separator(i, count, " or "), values[i]);
+        if (range->has_absent && values[i] == range->absent) {
+            text_add(out, " (no row)");
+        }
+    }
+
+    if (range->fails_if_absent) {
+        text_add(out, " (%" PRId64 " has no row, and fails even alone)", range->absent);
+    }
+    text_add(out, ";");
+}
+
 void explore_ranges_add_bounds(const struct explore_ranges *ranges, struct text *out) {
-    SCOPED_TEXT(all);
-    SCOPED_TEXT(one);
-    for (size_t i = 0; i < ranges->count; i++, text_clear(&one)) {
-        const struct explore_range *range = &ranges->items[i];
-        int64_t values[EXPLORE_VALUES_MAX];
-        int count = explore_ranges_values(ranges, range, values);
-        text_add(&one, " %s is ", range->variable != NULL ? range->variable : "a random number");
-        for (int k = 0; k < count; k++) {
-            text_add(&one, "%s%" PRId64 "%s", text_separator((size_t)k, (size_t)count, " or "), values[k],
-                     range->has_absent && values[k] == range->absent ? " (no row)" : "");
+    SCOPED_TEXT(clauses);
+    for (size_t i = 0; i < ranges->count; i++) {
+        SCOPED_TEXT(clause);
+        add_clause(ranges, &ranges->items[i], &clause);
+        if (strstr(text_string(&clauses), clause.bytes) == NULL) {
+            text_add(&clauses, "%s", clause.bytes);
         }
-        if (range->fails_if_absent) {
-            text_add(&one, " (%" PRId64 " has no row, and fails even alone)", range->absent);
-        }
-        text_add(&one, ";");
-        text_add(&all, "%s", strstr(text_string(&all), one.bytes) == NULL ? one.bytes : "");
     }
-    if (all.length > 0) {
-        text_add(out, "%sValues:%.*s.", out->length > 0 ? " " : "", (int)all.length - 1, all.bytes);
+    if (clauses.length == 0) {
+        return;
     }
+
+    if (out->length > 0) {
+        text_add(out, " ");
+    }
+    text_add(out, "Values:%.*s.", (int)(clauses.length - strlen(";")), clauses.bytes);
 }

@@ -30,13 +30,18 @@ static void play_sessions(struct explore_rehearsal *rehearsal, uint64_t sessions
     struct sql_play_request request = rehearsal->request;
     struct sql_player player;
     request.watcher = &watcher;
-    if (sql_player_begin(&player, play, &request, rehearsal->mistake) && sessions == 0) {
+    bool has_begun = sql_player_begin(&player, play, &request, rehearsal->mistake);
+    if (has_begun && sessions == 0) {
         explore_ranges_read_keys(&rehearsal->participants->ranges, &player);
         rehearsal->knows_keys = true;
     }
+
     for (size_t i = 0; i < request.script->sessions.count; i++) {
+        if ((sessions >> i & 1) == 0) {
+            continue;
+        }
         const struct explore_lines *lines = &rehearsal->participants->roles[i].lines;
-        for (size_t k = 0; k < lines->count && (sessions >> i & 1) != 0 && !rehearsal->mistake->found; k++) {
+        for (size_t k = 0; k < lines->count && !rehearsal->mistake->found; k++) {
             sql_player_send(&player, lines->items[k].step);
         }
     }
@@ -50,8 +55,10 @@ static bool fails(struct explore_rehearsal *rehearsal, uint64_t sessions) {
     play_sessions(rehearsal, sessions, &play);
     for (size_t i = 0; i < play.events.count; i++) {
         const struct sql_play_event *event = &play.events.items[i];
-        has_fault |= event->kind == SQL_PLAY_BROKEN ||
-                     (event->kind == SQL_PLAY_DONE && play.statements.items[event->statement].code != NULL);
+        bool is_failure = event->kind == SQL_PLAY_DONE && play.statements.items[event->statement].code != NULL;
+        if (is_failure || event->kind == SQL_PLAY_BROKEN) {
+            has_fault = true;
+        }
     }
     sql_play_free(&play);
     return has_fault;
@@ -60,10 +67,12 @@ static bool fails(struct explore_rehearsal *rehearsal, uint64_t sessions) {
 /* Decides which variables also take a key without a row. A file has only a few of the rows that its ranges name. If a
  * missing row makes a session fail even alone, that is no fault of concurrency. */
 static void choose_keys(struct explore_rehearsal *rehearsal) {
+    /* High values may lead into branches with further ranges. The play without sessions then reads all their keys. */
     rehearsal->draws_high = true;
     (void)fails(rehearsal, UINT64_MAX);
     rehearsal->draws_high = false;
     (void)fails(rehearsal, 0);
+
     for (size_t i = 0; i < rehearsal->participants->ranges.count; i++) {
         struct explore_range *range = &rehearsal->participants->ranges.items[i];
         uint64_t session = UINT64_C(1) << range->statement->session;
@@ -73,6 +82,12 @@ static void choose_keys(struct explore_rehearsal *rehearsal) {
             range->has_absent = !range->fails_if_absent;
             rehearsal->misses = NULL;
         }
+    }
+}
+
+static void begin_clause(struct text *out) {
+    if (out->length > 0) {
+        text_add(out, "; ");
     }
 }
 
@@ -86,19 +101,23 @@ static void note_missing_commit(const struct sql_play *play, struct text *out) {
         const struct sql_script_session *own = &play->script->sessions.items[session];
         if (record->outcome != SQL_PLAY_SKIPPED && (seen >> session & 1) == 0) {
             seen |= UINT64_C(1) << session;
-            name = record->outcome == SQL_PLAY_OK && record->stays_open && own->teardown.count == 0 ? own->name : name;
+            if (record->outcome == SQL_PLAY_OK && record->stays_open && own->teardown.count == 0) {
+                name = own->name;
+            }
         }
     }
+
     if (name != NULL) {
-        text_add(out, "%s%s ends without COMMIT, so invariants and serial orders ignore its last transaction",
-                 out->length > 0 ? "; " : "", name);
+        begin_clause(out);
+        text_add(out, "%s ends without COMMIT, so invariants and serial orders ignore its last transaction", name);
     }
 }
 
 static void note_false_invariants(const struct sql_play *play, struct text *out) {
     for (size_t i = 0; i < play->script->invariants.count; i++) {
         if (play->truths[i].starts_false) {
-            text_add(out, "%sthe invariant \"%s\" is already false after the set-up", out->length > 0 ? "; " : "",
+            begin_clause(out);
+            text_add(out, "the invariant \"%s\" is already false after the set-up",
                      play->script->invariants.items[i].name);
         }
     }
@@ -114,6 +133,7 @@ void explore_rehearse(struct explore_participants *participants, const struct sq
         choose_keys(&rehearsal);
         play_sessions(&rehearsal, UINT64_MAX, &play);
     }
+
     if (!mistake->found) {
         text_add(&subject->heading, "%s", text_string(&play.heading));
         play.is_rehearsal = true;

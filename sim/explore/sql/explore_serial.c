@@ -83,7 +83,8 @@ static uint64_t digest_tables(const struct sql_play *play) {
 
 /* Hashes the results of a play. The hash does not depend on how the sessions were interleaved. */
 static uint64_t digest_play(const struct sql_play *play) {
-    uint64_t sessions[SQL_SESSIONS_MAX] = {0}, digest = digest_tables(play);
+    uint64_t sessions[SQL_SESSIONS_MAX] = {0};
+    uint64_t digest = digest_tables(play);
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
         uint64_t *own = &sessions[record->statement->session];
@@ -113,27 +114,61 @@ static uint64_t compared_columns(const struct serial_search *search, size_t numb
     if (search->mode == SERIAL_TRANSACTIONS) {
         return ~tie->retested | tie->needed;
     }
-    if (record->statement->query == NULL || explore_unit_has_written(record) ||
-        (search->mode == SERIAL_UNITS && tie->is_ignored)) {
+    if (record->statement->query == NULL || explore_unit_has_written(record)) {
         return UINT64_MAX;
+    }
+    if (search->mode == SERIAL_WRITES) {
+        return 0;
     }
 
     /* A blind write that has missed another transaction's row is no stale read: the row stays unchanged. */
     bool is_blind_miss = record->has_count && record->stays_open && !tie->depends && !search->play->serializable;
-    if (search->mode == SERIAL_UNITS && is_blind_miss) {
+    if (is_blind_miss || tie->is_ignored) {
         return UINT64_MAX;
     }
-    return search->mode == SERIAL_UNITS && tie->is_contested ? tie->needed : 0;
+    return tie->is_contested ? tie->needed : 0;
 }
 
 /* A transaction whose write has found no row has lost under optimistic locking. It counts as rolled back. */
 static void end_segment(struct serial_search *search, int session, struct serial_segment *segment, bool commits) {
-    struct serial_session *own = &search->sessions[session];
-    segment->commits = segment->commits && commits && (segment->has_written || !segment->has_lost);
-    segment->has_turn = segment->has_turn && segment->commits;
-    search->turn_count += segment->has_turn;
-    vector_push(&own->segments, *segment);
+    bool has_only_lost = segment->has_lost && !segment->has_written;
+    if (!commits || has_only_lost) {
+        segment->commits = false;
+    }
+    if (!segment->commits) {
+        segment->has_turn = false;
+    }
+    if (segment->has_turn) {
+        search->turn_count++;
+    }
+
+    vector_push(&search->sessions[session].segments, *segment);
     *segment = (struct serial_segment){.first = segment->last + 1, .last = segment->last, .commits = true};
+}
+
+/* Makes the statement `number` the last one of the segment. */
+static void extend_segment(const struct serial_search *search, struct serial_segment *segment, size_t number) {
+    const struct sql_play_statement *record = &search->play->statements.items[number];
+    enum sql_command command = record->statement->command;
+    segment->last = number;
+    if (record->rolls_back || command == SQL_ROLLBACK) {
+        segment->commits = false;
+    }
+
+    bool is_ddl = command == SQL_TRUNCATE || command == SQL_DEFINE;
+    bool may_use_tables = is_ddl || command == SQL_QUERY || command == SQL_ASSIGN;
+    if (may_use_tables && compared_columns(search, number) != 0) {
+        segment->has_turn = true;
+    }
+
+    const struct explore_tie *tie = &search->ties[number];
+    bool has_written = explore_unit_has_written(record);
+    if (has_written || is_ddl) {
+        segment->has_written = true;
+    }
+    if (!has_written && tie->depends && !tie->is_ignored) {
+        segment->has_lost = true;
+    }
 }
 
 static void find_segments(struct serial_search *search, int session) {
@@ -146,20 +181,18 @@ static void find_segments(struct serial_search *search, int session) {
         if (!has_run(record, session)) {
             continue;
         }
+
+        /* MySQL's BEGIN commits the open transaction. */
         if (is_open && command == SQL_BEGIN && sql_is_innodb(play->script->values.dialect)) {
-            end_segment(search, session, &segment, true);
+            end_segment(search, session, &segment, /*commits=*/true);
         }
-        segment.last = i;
-        segment.commits = segment.commits && !record->rolls_back && command != SQL_ROLLBACK;
-        segment.has_turn |=
-            (command == SQL_QUERY || command == SQL_ASSIGN || command == SQL_TRUNCATE || command == SQL_DEFINE) &&
-            compared_columns(search, i) != 0;
-        segment.has_written |= explore_unit_has_written(record) || command == SQL_TRUNCATE || command == SQL_DEFINE;
-        segment.has_lost |= search->ties[i].depends && !search->ties[i].is_ignored && !explore_unit_has_written(record);
+        extend_segment(search, &segment, i);
+
         is_open = record->stays_open;
         if (!is_open) {
-            end_segment(search, session, &segment,
-                        record->failure.kind == SQL_NO_FAILURE); /* \gset fails after the commit */
+            /* A statement whose \gset fails has still committed, so test `failure` and not `outcome`. */
+            bool commits = record->failure.kind == SQL_NO_FAILURE;
+            end_segment(search, session, &segment, commits);
         }
     }
 }
@@ -167,21 +200,28 @@ static void find_segments(struct serial_search *search, int session) {
 /* Joins the segments from a read to the write that depends on it, so that no other session runs between them. */
 static void join_segments(struct serial_search *search, int session) {
     struct serial_session *own = &search->sessions[session];
-    size_t reach = 0;
+    size_t reach = 0; /* the last write that depends on a contested read so far */
     for (size_t i = 0; i < own->segments.count; i++) {
         struct serial_segment *segment = &own->segments.items[i];
-        for (size_t k = segment->first; k <= segment->last && segment->commits; k++) {
+        if (!segment->commits) {
+            continue;
+        }
+        for (size_t k = segment->first; k <= segment->last; k++) {
             const struct explore_tie *tie = &search->ties[k];
             if (has_run(&search->play->statements.items[k], session) && tie->is_contested && tie->write > reach) {
                 reach = tie->write;
             }
         }
+
+        /* A segment without a turn runs right before the session's next turn. */
         bool has_sequel = false;
         for (size_t k = i + 1; k < own->segments.count && own->segments.items[k].first <= reach; k++) {
             has_sequel |= own->segments.items[k].has_turn;
         }
-        search->turn_count -= segment->has_turn && has_sequel;
-        segment->has_turn &= !has_sequel;
+        if (segment->has_turn && has_sequel) {
+            segment->has_turn = false;
+            search->turn_count--;
+        }
     }
 }
 
@@ -189,7 +229,10 @@ static void join_segments(struct serial_search *search, int session) {
 
 static void copy_variables(const struct sql_play_statement *record, struct sql_session *session) {
     const struct sql_statement *statement = record->statement;
-    for (size_t i = 0; record->rows.count == 1 && i < statement->stores.count && i < record->rows.columns.count; i++) {
+    if (record->rows.count != 1) {
+        return;
+    }
+    for (size_t i = 0; i < statement->stores.count && i < record->rows.columns.count; i++) {
         session->variables[statement->stores.items[i]] = record->rows.values[i];
     }
 }
@@ -200,8 +243,10 @@ static int64_t draw_again(void *context, struct sql_client *client, int64_t low,
     struct sql_place place = client->session.statement->place;
     for (size_t i = 0; i < known->draws.count; i++) {
         struct explore_draw *draw = &known->draws.items[i];
-        if (!draw->is_used && draw->session == client->session.number && draw->place.line == place.line &&
-            draw->place.column == place.column && low <= draw->value && draw->value <= high) {
+        bool is_same_statement = draw->session == client->session.number && draw->place.line == place.line &&
+                                 draw->place.column == place.column;
+        bool is_in_range = low <= draw->value && draw->value <= high;
+        if (!draw->is_used && is_same_statement && is_in_range) {
             draw->is_used = true;
             return draw->value;
         }
@@ -218,7 +263,10 @@ static const struct sql_play_statement *send_one(struct sql_player *player, cons
 }
 
 static void rewind_sequences(const struct explore_numbers *numbers, size_t statement) {
-    for (size_t i = numbers != NULL ? numbers->count : 0; i-- > 0;) {
+    if (numbers == NULL) {
+        return;
+    }
+    for (size_t i = numbers->count; i-- > 0;) {
         if (numbers->items[i].statement == statement) {
             numbers->items[i].sequence->next = numbers->items[i].value;
         }
@@ -240,13 +288,16 @@ static bool repeats(struct sql_player *player, const struct serial_search *searc
             copy_variables(record, session);
             continue;
         }
+
         /* A step of a spec with several statements is one transaction. */
-        if (record->stays_open && !session->transaction.in_block && record->statement->command != SQL_BEGIN &&
-            play->script->is_spec) {
+        bool lacks_begin =
+            record->stays_open && !session->transaction.in_block && record->statement->command != SQL_BEGIN;
+        if (lacks_begin && play->script->is_spec) {
             struct sql_statement begin = {
                 .command = SQL_BEGIN, .text = "BEGIN", .session = number, .traits = {.level = LEVEL_OWN}};
             (void)send_one(player, &begin);
         }
+
         session->clock = record->clock;
         session->keeps_clock = true;
         rewind_sequences(search->known->numbers, i);
@@ -256,31 +307,56 @@ static bool repeats(struct sql_player *player, const struct serial_search *searc
         }
         copy_variables(record, session);
     }
+
+    if (!segment->commits || !session->transaction.in_block) {
+        return true;
+    }
     struct sql_statement commit = {.command = SQL_COMMIT, .text = "COMMIT", .session = number};
-    return !segment->commits || !session->transaction.in_block || send_one(player, &commit) != NULL;
+    return send_one(player, &commit) != NULL;
+}
+
+/* Plays the segments in the search's order, and returns the number of turns before the first difference. */
+static size_t count_repeated_turns(struct sql_player *player, const struct serial_search *search) {
+    size_t next[SQL_SESSIONS_MAX] = {0};
+    size_t turn = 0;
+    while (turn < search->turn_count) {
+        int session = search->order[turn];
+        const struct serial_segment *segment = &search->sessions[session].segments.items[next[session]];
+        if (!repeats(player, search, session, segment)) {
+            break;
+        }
+
+        next[session]++;
+        if (segment->has_turn) {
+            turn++;
+        }
+    }
+    return turn;
 }
 
 /* Returns the number of turns that give the play's results, and one more if the final rows are the same too. */
 static size_t play_order(const struct serial_search *search) {
-    struct sql_player player;
-    struct sql_play serial;
-    struct sql_mistake mistake = {0};
-    size_t next[SQL_SESSIONS_MAX] = {0}, turn = 0;
     for (size_t i = 0; i < search->known->draws.count; i++) {
         search->known->draws.items[i].is_used = false;
     }
-    bool is_same = sql_player_begin(&player, &serial, &search->request, &mistake);
-    while (is_same && turn < search->turn_count) {
-        int session = search->order[turn];
-        const struct serial_segment *segment = &search->sessions[session].segments.items[next[session]++];
-        is_same = repeats(&player, search, session, segment);
-        turn += is_same && segment->has_turn;
+
+    struct sql_player player;
+    struct sql_play serial;
+    struct sql_mistake mistake = {0};
+    size_t reached = 0;
+    bool repeats_all = false;
+    if (sql_player_begin(&player, &serial, &search->request, &mistake)) {
+        reached = count_repeated_turns(&player, search);
+        repeats_all = reached == search->turn_count;
     }
-    sql_player_end(&player, is_same);
-    turn += is_same && digest_tables(&serial) == search->tables;
+    sql_player_end(&player, repeats_all);
+    if (repeats_all && digest_tables(&serial) == search->tables) {
+        reached++;
+    }
+
     sql_play_free(&serial);
     text_free(&mistake.message);
-    return turn;
+    return reached;
 }
 
 /* The earliest next turn of a session that ends at or behind the statement `from`, or NULL. */
@@ -292,9 +368,15 @@ static const struct serial_segment *next_turn(const struct serial_search *search
         while (at < own->segments.count && !own->segments.items[at].has_turn) {
             at++;
         }
-        const struct serial_segment *segment = at < own->segments.count ? &own->segments.items[at] : NULL;
-        first = segment != NULL && segment->last >= from && (first == NULL || segment->last < first->last) ? segment
-                                                                                                           : first;
+        if (at >= own->segments.count) {
+            continue;
+        }
+
+        const struct serial_segment *segment = &own->segments.items[at];
+        bool is_earliest = first == NULL || segment->last < first->last;
+        if (segment->last >= from && is_earliest) {
+            first = segment;
+        }
     }
     return first;
 }
@@ -303,8 +385,13 @@ static const struct serial_segment *next_turn(const struct serial_search *search
  * play_order does. */
 static size_t try_orders(struct serial_search *search, size_t depth) {
     if (depth == search->turn_count) {
-        return search->plays++ < EXPLORE_SERIAL_ORDERS_MAX ? play_order(search) : 0;
+        if (search->plays >= EXPLORE_SERIAL_ORDERS_MAX) {
+            return 0;
+        }
+        search->plays++;
+        return play_order(search);
     }
+
     for (const struct serial_segment *segment = next_turn(search, 0); segment != NULL;
          segment = next_turn(search, segment->last + 1)) {
         search->order[depth] = search->play->statements.items[segment->last].statement->session;
@@ -313,13 +400,17 @@ static size_t try_orders(struct serial_search *search, size_t depth) {
         own->next = (size_t)(segment - own->segments.items) + 1;
         size_t reached = try_orders(search, depth + 1);
         own->next = before;
-        if (reached < depth || reached > search->turn_count) {
+
+        bool differs_earlier = reached < depth;
+        bool fits = reached > search->turn_count;
+        if (differs_earlier || fits) {
             return reached;
         }
     }
     return depth;
 }
 
+/* Whether a serial order gives the play's results. */
 static bool is_given(const struct serial_search *start, enum serial_mode mode) {
     struct serial_search search = *start;
     struct explore_serial *known = search.known;
@@ -327,7 +418,9 @@ static bool is_given(const struct serial_search *start, enum serial_mode mode) {
     search.mode = mode;
     struct sql_watcher watcher = {.context = known, .draws = draw_again};
     search.request.watcher = known->draws.count > 0 ? &watcher : NULL;
-    search.request.gives_up = search.request.records_locks = false;
+    search.request.gives_up = false;
+    search.request.records_locks = false;
+
     for (size_t i = 0; i < play->script->sessions.count; i++) {
         find_segments(&search, (int)i);
         if (mode == SERIAL_UNITS) {
@@ -336,6 +429,7 @@ static bool is_given(const struct serial_search *start, enum serial_mode mode) {
     }
     search.order = mem_new(search.turn_count + 1, sizeof *search.order);
     bool found = try_orders(&search, 0) > search.turn_count;
+
     mem_free(search.order);
     for (size_t i = 0; i < play->script->sessions.count; i++) {
         vector_free(&search.sessions[i].segments);
@@ -347,7 +441,10 @@ static bool is_given(const struct serial_search *start, enum serial_mode mode) {
 static bool has_split_unit(const struct sql_play *play, const struct explore_tie *ties) {
     const struct sql_play_statement *records = play->statements.items;
     for (size_t i = 0; i < play->statements.count; i++) {
-        for (size_t k = i; ties[i].is_contested && k < ties[i].write; k++) {
+        if (!ties[i].is_contested) {
+            continue;
+        }
+        for (size_t k = i; k < ties[i].write; k++) {
             if (has_run(&records[k], records[i].statement->session) && !records[k].stays_open) {
                 return true;
             }
@@ -363,6 +460,7 @@ static enum explore_difference difference_of(struct explore_serial *known, const
     struct explore_tie *ties = explore_unit_ties(play);
     const struct serial_search search = {
         .play = play, .ties = ties, .known = known, .request = *request, .tables = digest_tables(play)};
+
     enum explore_difference difference = EXPLORE_AS_SERIAL;
     if (!play->serializable && !is_given(&search, SERIAL_TRANSACTIONS)) {
         difference = is_given(&search, SERIAL_UNITS) ? EXPLORE_READ_DIFFERS : EXPLORE_WRITE_DIFFERS;
@@ -381,6 +479,7 @@ enum explore_difference explore_serial_compare(struct explore_serial *known, con
         answer.digest +=
             digest_add(digest_add(digest_add(0, (uint64_t)draw->session), draw->place.line), (uint64_t)draw->value);
     }
+
     struct explore_serial_answer *slot = &known->answers[answer.digest % EXPLORE_SERIAL_ANSWERS];
     if (slot->digest != answer.digest) {
         answer.difference = difference_of(known, play, request);

@@ -5,10 +5,16 @@
 #include "sim/core/base/memory.h"
 #include "sim/sql/compile/sql_plan.h"
 
+/* The bit of a result's first column. It also stands for a row count, and for the value of a condition. */
+#define FIRST_ITEM UINT64_C(1)
+
 /* ---- The columns of a table that a statement uses ---- */
 
 static uint64_t columns_in(const struct sql_expr *expr, const struct sql_source *source) {
-    uint64_t columns = expr->op == SQL_REGISTER && expr->source == source ? explore_unit_bit((size_t)expr->column) : 0;
+    uint64_t columns = 0;
+    if (expr->op == SQL_REGISTER && expr->source == source) {
+        columns = explore_unit_bit((size_t)expr->column);
+    }
     for (size_t i = 0; i < expr->args.count; i++) {
         columns |= columns_in(expr->args.items[i], source);
     }
@@ -29,17 +35,25 @@ static struct explore_search search_of(const struct sql_program *program, const 
         if (source->relation != relation) {
             continue;
         }
-        search.is_by_key = loop->way == SQL_BY_KEY && (search.is_by_key || !search.happens);
+
+        bool are_earlier_by_key = !search.happens || search.is_by_key;
+        search.is_by_key = are_earlier_by_key && loop->way == SQL_BY_KEY;
         search.happens = true;
         search.locks |= source->strength == SQL_FOR_SHARE || sql_strength_is_exclusive(source->strength);
+
         for (size_t k = 0; k < loop->conditions.count; k++) {
             search.tested |= columns_in(loop->conditions.items[k], source);
         }
-        for (size_t k = 0; program->query->limit != NULL && k < program->query->order.count; k++) {
-            search.tested |= columns_in(program->query->order.items[k].expr, source);
+        if (program->query->limit != NULL) { /* the order then decides which rows are returned */
+            for (size_t k = 0; k < program->query->order.count; k++) {
+                search.tested |= columns_in(program->query->order.items[k].expr, source);
+            }
         }
+
         for (size_t k = 0; k < relation->columns.count; k++) {
-            search.used |= source->is_read[k] ? explore_unit_bit(k) : 0;
+            if (source->is_read[k]) {
+                search.used |= explore_unit_bit(k);
+            }
         }
     }
     return search;
@@ -51,14 +65,19 @@ static uint64_t computed_items(const struct sql_query *query) {
     for (size_t i = 0; i < query->items.count; i++) {
         const struct sql_expr *expr = query->items.items[i].expr;
         bool is_plain = expr->op == SQL_REGISTER && expr->source != NULL && expr->source->relation != NULL;
-        items |= is_plain ? 0 : explore_unit_bit(i);
+        if (!is_plain) {
+            items |= explore_unit_bit(i);
+        }
     }
     return items;
 }
 
 /* The columns of the result that come from these columns of the table. A computed one may come from any used column. */
 static uint64_t items_from(const struct sql_program *read, const struct sql_relation *relation, uint64_t columns) {
-    uint64_t items = (search_of(read, relation).used & columns) != 0 ? computed_items(read->query) : 0;
+    uint64_t items = 0;
+    if ((search_of(read, relation).used & columns) != 0) {
+        items = computed_items(read->query);
+    }
     for (size_t i = 0; i < read->query->items.count; i++) {
         const struct sql_expr *expr = read->query->items.items[i].expr;
         if (expr->source != NULL && expr->source->relation == relation &&
@@ -84,14 +103,23 @@ static struct explore_change change_of(const struct sql_query *query) {
         const struct sql_assignment *assignment = &query->assignments.items[i];
         uint64_t column = explore_unit_bit((size_t)assignment->column);
         change.assigned |= column;
-        change.constant |= columns_in(assignment->expr, query->target) == 0 && !assignment->expr->waits ? column : 0;
+        if (columns_in(assignment->expr, query->target) == 0 && !assignment->expr->waits) {
+            change.constant |= column;
+        }
     }
+
     for (size_t i = 0; i < relation->columns.count; i++) {
-        change.inserted |= query->verb == SQL_INSERT && query->inserted[i] >= 0 ? explore_unit_bit(i) : 0;
-        change.times |= relation->columns.items[i].type.kind == SQL_TIMESTAMP ? explore_unit_bit(i) : 0;
+        if (query->verb == SQL_INSERT && query->inserted[i] >= 0) {
+            change.inserted |= explore_unit_bit(i);
+        }
+        if (relation->columns.items[i].type.kind == SQL_TIMESTAMP) {
+            change.times |= explore_unit_bit(i);
+        }
     }
+
     if (query->conflict == SQL_CONFLICT_REPLACES) {
-        change.assigned = change.constant = change.inserted;
+        change.assigned = change.inserted;
+        change.constant = change.inserted;
     }
     return change;
 }
@@ -115,21 +143,40 @@ static bool is_read(const struct sql_play_statement *record) {
 
 bool explore_unit_has_written(const struct sql_play_statement *record) {
     const struct sql_query *query = change_at(record, 0);
-    return query != NULL && (record->count > 0 || record->matched > 0 || query != record->program->query ||
-                             (query->conflict == SQL_CONFLICT_UPDATES && query->conditions.count == 0));
+    if (query == NULL) {
+        return false;
+    }
+
+    bool has_found_row = record->count > 0 || record->matched > 0;
+    bool is_in_with = query != record->program->query;
+    bool is_unconditional_upsert = query->conflict == SQL_CONFLICT_UPDATES && query->conditions.count == 0;
+    return has_found_row || is_in_with || is_unconditional_upsert;
+}
+
+static bool change_outdates(const struct sql_query *change, const struct sql_play_statement *read, uint64_t needed) {
+    const struct sql_relation *relation = change->target->relation;
+    struct explore_search search = search_of(read->program, relation);
+    if (!search.happens) {
+        return false;
+    }
+
+    bool has_its_row = search.is_by_key && read->rows.count > 0 && computed_items(read->program->query) == 0;
+    bool may_add_row = change->verb == SQL_INSERT && !has_its_row;
+    if (may_add_row || change->verb == SQL_DELETE) {
+        return true;
+    }
+
+    uint64_t assigned = change_of(change).assigned;
+    return (assigned & search.tested) != 0 || (items_from(read->program, relation, assigned) & needed) != 0;
 }
 
 bool explore_unit_outdates(const struct sql_play_statement *write, const struct sql_play_statement *read,
                            uint64_t needed) {
-    const struct sql_query *query;
-    for (size_t i = 0; explore_unit_has_written(write) && (query = change_at(write, i)) != NULL; i++) {
-        const struct sql_relation *relation = query->target->relation;
-        struct explore_search search = search_of(read->program, relation);
-        uint64_t assigned = change_of(query).assigned;
-        bool has_its_row = search.is_by_key && read->rows.count > 0 && computed_items(read->program->query) == 0;
-        if (search.happens &&
-            (query->verb == SQL_DELETE || (query->verb == SQL_INSERT && !has_its_row) ||
-             (assigned & search.tested) != 0 || (items_from(read->program, relation, assigned) & needed) != 0)) {
+    if (!explore_unit_has_written(write)) {
+        return false;
+    }
+    for (size_t i = 0; change_at(write, i) != NULL; i++) {
+        if (change_outdates(change_at(write, i), read, needed)) {
             return true;
         }
     }
@@ -145,87 +192,171 @@ struct explore_flow {
 
 /* Whether the condition `where` has `conjunct` between its ANDs. Both may be NULL. */
 static bool has_condition(const struct sql_expr *where, const struct sql_expr *conjunct) {
-    bool found = where != NULL && conjunct != NULL && sql_expr_equal(where, conjunct);
-    for (size_t i = 0; where != NULL && where->op == SQL_AND && i < where->args.count; i++) {
-        found |= has_condition(where->args.items[i], conjunct);
+    if (where == NULL || conjunct == NULL) {
+        return false;
     }
-    return found;
+    if (where->op == SQL_AND) {
+        for (size_t i = 0; i < where->args.count; i++) {
+            if (has_condition(where->args.items[i], conjunct)) {
+                return true;
+            }
+        }
+    }
+    return sql_expr_equal(where, conjunct);
 }
 
 /* Whether the session reads the same columns again before the write: with the same condition, or with a lock on the row
  * that it writes. */
 static bool is_read_again(const struct sql_play_statement *read, const struct sql_play_statement *write,
                           const struct sql_relation *relation, uint64_t columns) {
-    const struct sql_expr *where = read->statement->query->where;
     columns &= search_of(read->program, relation).used;
-    for (const struct sql_play_statement *later = read + 1; later < write && columns != 0; later++) {
-        if (later->statement->session == read->statement->session && is_read(later)) {
-            struct explore_search search = search_of(later->program, relation);
-            const struct sql_expr *again = later->statement->query->where;
-            const struct sql_expr *target = write->statement->query->where;
-            bool locks_target =
-                search.locks && (!search.is_by_key || has_condition(target, again) || has_condition(again, target));
-            if ((columns & ~search.used) == 0 && (locks_target || has_condition(where, again))) {
-                return true;
-            }
+    if (columns == 0) {
+        return false;
+    }
+
+    for (const struct sql_play_statement *later = read + 1; later < write; later++) {
+        if (later->statement->session != read->statement->session || !is_read(later)) {
+            continue;
+        }
+        struct explore_search search = search_of(later->program, relation);
+        bool has_all_columns = (columns & ~search.used) == 0;
+        if (!has_all_columns) {
+            continue;
+        }
+
+        const struct sql_expr *again = later->statement->query->where;
+        const struct sql_expr *target = write->statement->query->where;
+        bool covers_target = !search.is_by_key || has_condition(target, again) || has_condition(again, target);
+        bool locks_target = search.locks && covers_target;
+        if (locks_target || has_condition(read->statement->query->where, again)) {
+            return true;
         }
     }
     return false;
 }
 
 static void add_need(struct explore_tie *ties, struct explore_tie *read, uint32_t write, uint64_t needed) {
-    if (needed != 0) {
-        read->needed |= needed;
-        read->write = write;
-        ties[read->miss].is_ignored |= read->miss > 0 && !ties[read->miss].is_heeded;
+    if (needed == 0) {
+        return;
+    }
+    read->needed |= needed;
+    read->write = write;
+    if (read->miss > 0 && !ties[read->miss].is_heeded) {
+        ties[read->miss].is_ignored = true;
     }
 }
 
-static void tie_up(const struct sql_play *play, struct explore_tie *ties, size_t from, uint32_t to,
-                   const struct sql_query *query, struct explore_flow flow) {
-    const struct sql_play_statement *read = &play->statements.items[from], *write = &play->statements.items[to];
+/* How a write relates to an earlier statement of its session, on the table that it changes. */
+struct explore_overlap {
+    const struct sql_play_statement *read, *write;
+    const struct sql_relation *relation;
+    struct explore_search search; /* of the read */
+    struct explore_change change; /* of the write */
+    bool is_upsert;               /* the write is an upsert, and the read has searched by key */
+    /* Sets of the table's columns. */
+    uint64_t tested;   /* by the write */
+    uint64_t decisive; /* they decide the read's result, and the write inserts them or sets them to constants */
+    /* Sets of the columns of the read's result. */
+    uint64_t overwritten; /* the write sets them to constants */
+    uint64_t retested;    /* the write both tests and assigns them */
+};
+
+static struct explore_overlap overlap_of(const struct sql_play_statement *read, const struct sql_play_statement *write,
+                                         const struct sql_query *query, uint64_t claimed) {
     const struct sql_relation *relation = query->target->relation;
     struct explore_search search = search_of(read->program, relation);
     struct explore_change change = change_of(query);
-    struct explore_tie *tie = &ties[from];
-    uint64_t computed = computed_items(read->program->query), tested = search_of(write->program, relation).tested;
-    uint64_t decisive = (change.constant | change.inserted) & (computed != 0 ? search.used : search.tested);
-    bool is_upsert = query->conflict != SQL_CONFLICT_FAILS && search.is_by_key;
+    struct explore_overlap overlap = {.read = read,
+                                      .write = write,
+                                      .relation = relation,
+                                      .search = search,
+                                      .change = change,
+                                      .is_upsert = query->conflict != SQL_CONFLICT_FAILS && search.is_by_key,
+                                      .tested = search_of(write->program, relation).tested};
+
+    uint64_t computed = computed_items(read->program->query);
+    uint64_t deciding = computed != 0 ? search.used : search.tested;
+    overlap.decisive = (change.constant | change.inserted) & deciding;
+
     /* If the read returned a list of candidate rows, the list may shrink without harm. So the columns that the read
      * tested do not count as overwritten. */
-    uint64_t harmless =
-        change.times | tie->claimed | (read->rows.count == 1 && computed == 0 && !is_upsert ? 0 : search.tested);
-    uint64_t overwritten = items_from(read->program, relation, change.constant & ~harmless);
-    if (!is_read(read)) {
-        tie->is_heeded = true;
-        if (explore_unit_has_written(write) && !is_upsert) {
-            add_need(ties, tie, to, explore_unit_has_written(read) ? overwritten & flow.values : search.happens);
+    uint64_t harmless = change.times | claimed;
+    bool is_one_plain_row = read->rows.count == 1 && computed == 0;
+    if (!is_one_plain_row || overlap.is_upsert) {
+        harmless |= search.tested;
+    }
+    overlap.overwritten = items_from(read->program, relation, change.constant & ~harmless);
+
+    if (overlap.is_upsert) {
+        overlap.retested = UINT64_MAX;
+    } else {
+        overlap.retested = items_from(read->program, relation, overlap.tested & change.assigned) & ~computed;
+    }
+    return overlap;
+}
+
+/* Records that the result of the earlier write `from` reaches the write `to`. */
+static void link_to_write(struct explore_tie *ties, size_t from, uint32_t to, const struct explore_overlap *overlap,
+                          struct explore_flow flow) {
+    ties[from].is_heeded = true;
+    if (!explore_unit_has_written(overlap->write) || overlap->is_upsert) {
+        return;
+    }
+
+    if (explore_unit_has_written(overlap->read)) {
+        add_need(ties, &ties[from], to, overlap->overwritten & flow.values);
+    } else if (overlap->search.happens) {
+        add_need(ties, &ties[from], to, FIRST_ITEM);
+    }
+}
+
+/* The columns of the read's result that have decided whether the write runs. */
+static uint64_t deciding_items(const struct explore_overlap *overlap, struct explore_flow flow) {
+    uint64_t items = flow.branches & ~overlap->retested;
+    bool needs_rows = !overlap->is_upsert && (overlap->decisive & ~overlap->tested) != 0;
+    if (needs_rows) { /* the first column tells the rows apart */
+        items |= FIRST_ITEM | items_from(overlap->read->program, overlap->relation, overlap->decisive);
+    }
+    return items;
+}
+
+/* Records what the write `to` needs from the read `from`. */
+static void link_to_read(struct explore_tie *ties, size_t from, uint32_t to, const struct explore_overlap *overlap,
+                         struct explore_flow flow) {
+    struct explore_tie *tie = &ties[from];
+    bool depends = (flow.values | flow.branches | overlap->decisive | overlap->overwritten) != 0;
+    ties[to].depends |= depends;
+    if (overlap->is_upsert) {
+        tie->retested |= overlap->retested;
+    }
+    if (!explore_unit_has_written(overlap->write)) {
+        if (depends) {
+            tie->miss = to;
         }
         return;
     }
-    uint64_t retested =
-        is_upsert ? UINT64_MAX : items_from(read->program, relation, tested & change.assigned) & ~computed;
-    bool depends = (flow.values | flow.branches | decisive | overwritten) != 0;
-    ties[to].depends |= depends;
-    if (!explore_unit_has_written(write)) {
-        tie->retested |= is_upsert ? retested : 0;
-        tie->miss = depends ? to : tie->miss;
-        return;
-    }
+
     /* A session claims a row by changing a column that it has tested, as a worker claims a job. Its further work on
      * that row is no part of the unit. */
-    uint64_t needed = tie->claimed == 0 ? flow.values : 0;
-    if (!is_read_again(read, write, relation, change.assigned | change.inserted)) {
-        bool needs_rows = tie->claimed == 0 && !is_upsert && (decisive & ~tested) != 0;
-        needed |= overwritten | (tie->claimed == 0 ? flow.branches & ~retested : 0);
-        /* The first column tells the rows apart. */
-        needed |= needs_rows ? 1 | items_from(read->program, relation, decisive) : 0;
-        tie->is_overwritten |= overwritten != 0;
+    const struct explore_change *change = &overlap->change;
+    bool is_claimed = tie->claimed != 0;
+    uint64_t needed = is_claimed ? 0 : flow.values;
+    if (!is_read_again(overlap->read, overlap->write, overlap->relation, change->assigned | change->inserted)) {
+        if (!is_claimed) {
+            needed |= deciding_items(overlap, flow);
+        }
+        if (overlap->overwritten != 0) {
+            needed |= overlap->overwritten;
+            tie->is_overwritten = true;
+        }
     }
     add_need(ties, tie, to, needed);
-    tie->retested |= is_upsert ? retested : retested & flow.branches;
-    bool changes_branch = (items_from(read->program, relation, change.assigned) & flow.branches) != 0;
-    tie->claimed |= change.assigned & (changes_branch ? search.used : search.tested);
+    tie->retested |= overlap->retested & flow.branches;
+
+    uint64_t changed_items = items_from(overlap->read->program, overlap->relation, change->assigned);
+    bool changes_branch = (changed_items & flow.branches) != 0;
+    uint64_t claiming = changes_branch ? overlap->search.used : overlap->search.tested;
+    tie->claimed |= change->assigned & claiming;
 }
 
 /* ---- The flow of variables ---- */
@@ -233,65 +364,137 @@ static void tie_up(const struct sql_play *play, struct explore_tie *ties, size_t
 enum { FEEDS_VALUE = 1, FEEDS_BRANCH = 2 };
 
 static void want_inputs(const struct sql_play_statement *record, uint8_t how, uint8_t *wanted) {
-    for (size_t i = 0; record->program != NULL && i < record->program->inputs.count; i++) {
+    if (record->program == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < record->program->inputs.count; i++) {
         wanted[record->program->inputs.items[i].variable] |= how;
     }
 }
 
-/* Goes back from the write through its session. `wanted` says for each variable how its value reaches the write. */
+/* The state of a backward slice, which goes from a write to the start of its session. */
+struct explore_slice {
+    uint8_t *wanted;    /* for each variable: how its value reaches the write */
+    int closed_depth;   /* the depth in branches that end before the write */
+    bool closed_matter; /* those branches set a wanted variable, or can end the script */
+};
+
+/* Steps back over a command. Returns whether it is a condition that affects the write. */
+static bool pass_command(struct explore_slice *slice, enum sql_command command) {
+    bool is_condition = command == SQL_IF || command == SQL_ELIF;
+    bool affects_write = slice->closed_depth == 0 || slice->closed_matter;
+
+    if (command == SQL_ENDIF) {
+        slice->closed_depth++;
+    } else if (command == SQL_IF && slice->closed_depth > 0) {
+        slice->closed_depth--;
+    }
+
+    if (slice->closed_depth == 0) {
+        slice->closed_matter = false;
+    } else if (command == SQL_RETRY) {
+        slice->closed_matter = true;
+    }
+    return is_condition && affects_write;
+}
+
+/* Adds the wanted variables that the statement sets to `flow`. Their earlier values are no longer wanted. */
+static void pass_stores(struct explore_slice *slice, const struct sql_script *script,
+                        const struct sql_statement *statement, struct explore_flow *flow) {
+    for (size_t i = 0; i < statement->stores.count; i++) {
+        uint8_t *how = &slice->wanted[statement->stores.items[i]];
+        if ((*how & FEEDS_VALUE) != 0) {
+            flow->values |= explore_unit_bit(i);
+        }
+        if ((*how & FEEDS_BRANCH) != 0) {
+            flow->branches |= explore_unit_bit(i);
+        }
+        if (*how != 0 && slice->closed_depth > 0 && statement->command == SQL_ASSIGN) {
+            slice->closed_matter = true;
+        }
+        *how = 0;
+    }
+
+    bool sets_row_count = script->row_count != SIZE_MAX && !sql_command_is_client(statement->command);
+    if (sets_row_count && slice->wanted[script->row_count] != 0) {
+        flow->branches |= FIRST_ITEM;
+        slice->wanted[script->row_count] = 0;
+    }
+}
+
+/* Steps back over a statement, and returns how its result reaches the write. Its inputs are then wanted alike. */
+static struct explore_flow pass_statement(struct explore_slice *slice, const struct sql_script *script,
+                                          const struct sql_play_statement *record) {
+    struct explore_flow flow = {0};
+    if (pass_command(slice, record->statement->command)) {
+        flow.branches = FIRST_ITEM;
+    }
+    if (record->outcome == SQL_PLAY_OK) {
+        pass_stores(slice, script, record->statement, &flow);
+    }
+
+    if (flow.values != 0) {
+        want_inputs(record, FEEDS_VALUE, slice->wanted);
+    }
+    if (flow.branches != 0) {
+        want_inputs(record, FEEDS_BRANCH, slice->wanted);
+    }
+    return flow;
+}
+
+/* Goes back from the write `to` through its session. `wanted` is room for a byte for each variable. */
 static void follow_back(const struct sql_play *play, struct explore_tie *ties, uint32_t to,
                         const struct sql_query *query, uint8_t *wanted) {
     const struct sql_play_statement *write = &play->statements.items[to];
     memset(wanted, 0, play->script->variables.count);
     want_inputs(write, FEEDS_VALUE, wanted);
-    int closed = 0;       /* the depth in branches that end before the write */
-    bool matters = false; /* those branches set a wanted variable, or can end the script */
+
+    struct explore_slice slice = {.wanted = wanted};
     for (size_t from = to; from-- > 0;) {
         const struct sql_play_statement *record = &play->statements.items[from];
-        const struct sql_statement *statement = record->statement;
-        if (statement->session != write->statement->session) {
+        if (record->statement->session != write->statement->session) {
             continue;
         }
-        bool is_branch = statement->command == SQL_IF || statement->command == SQL_ELIF;
-        struct explore_flow flow = {.branches = is_branch && (closed == 0 || matters)};
-        closed += (statement->command == SQL_ENDIF) - (statement->command == SQL_IF && closed > 0);
-        matters = closed > 0 && (matters || statement->command == SQL_RETRY);
-        for (size_t i = 0; i < statement->stores.count && record->outcome == SQL_PLAY_OK; i++) {
-            uint8_t *how = &wanted[statement->stores.items[i]];
-            flow.values |= (*how & FEEDS_VALUE) != 0 ? explore_unit_bit(i) : 0;
-            flow.branches |= (*how & FEEDS_BRANCH) != 0 ? explore_unit_bit(i) : 0;
-            matters |= closed > 0 && *how != 0 && statement->command == SQL_ASSIGN;
-            *how = 0;
+        struct explore_flow flow = pass_statement(&slice, play->script, record);
+        bool is_heeded_write = (flow.values | flow.branches) != 0 && change_at(record, 0) != NULL;
+        if (!is_heeded_write && !is_read(record)) {
+            continue;
         }
-        size_t row_count = play->script->row_count;
-        if (row_count != SIZE_MAX && !sql_command_is_client(statement->command) && record->outcome == SQL_PLAY_OK) {
-            flow.branches |= wanted[row_count] != 0;
-            wanted[row_count] = 0;
-        }
-        want_inputs(record, (flow.values != 0 ? FEEDS_VALUE : 0) | (flow.branches != 0 ? FEEDS_BRANCH : 0), wanted);
-        if (is_read(record) || ((flow.values | flow.branches) != 0 && change_at(record, 0) != NULL)) {
-            tie_up(play, ties, from, to, query, flow);
+
+        struct explore_overlap overlap = overlap_of(record, write, query, ties[from].claimed);
+        if (is_heeded_write) {
+            link_to_write(ties, from, to, &overlap, flow);
+        } else {
+            link_to_read(ties, from, to, &overlap, flow);
         }
     }
+}
+
+static bool is_contested(const struct sql_play *play, const struct sql_play_statement *read, uint64_t needed) {
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_play_statement *other = &play->statements.items[i];
+        if (other->statement->session != read->statement->session && explore_unit_outdates(other, read, needed)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 struct explore_tie *explore_unit_ties(const struct sql_play *play) {
     const struct sql_play_statement *records = play->statements.items;
     size_t count = play->statements.count;
     struct explore_tie *ties = mem_new(count + 1, sizeof *ties);
+
     uint8_t *wanted = mem_new(play->script->variables.count + 1, 1);
     for (uint32_t i = 0; i < count; i++) {
-        const struct sql_query *query;
-        for (size_t k = 0; (query = change_at(&records[i], k)) != NULL; k++) {
-            follow_back(play, ties, i, query, wanted);
-        }
-    }
-    for (size_t i = 0; i < count; i++) {
-        for (size_t k = 0; k < count && ties[i].write > 0 && !ties[i].is_contested; k++) {
-            ties[i].is_contested = records[k].statement->session != records[i].statement->session &&
-                                   explore_unit_outdates(&records[k], &records[i], ties[i].needed);
+        for (size_t k = 0; change_at(&records[i], k) != NULL; k++) {
+            follow_back(play, ties, i, change_at(&records[i], k), wanted);
         }
     }
     mem_free(wanted);
+
+    for (size_t i = 0; i < count; i++) {
+        ties[i].is_contested = ties[i].write > 0 && is_contested(play, &records[i], ties[i].needed);
+    }
     return ties;
 }
