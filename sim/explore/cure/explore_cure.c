@@ -78,13 +78,14 @@ static bool has_conflict(const struct explore_answer *base) {
 }
 
 static bool only_reads_differ(const struct explore_answer *answer) {
-    bool is_harmless = explore_is_unsafe(answer) && answer->warnings.count == 0;
     for (size_t i = 0; i < answer->findings.count; i++) {
         enum explore_kind kind = answer->findings.items[i].kind;
-        is_harmless &=
-            kind == EXPLORE_UNSERIAL || kind == EXPLORE_CODE || kind == EXPLORE_FINAL || kind == EXPLORE_CAVEAT;
+        bool is_information = kind == EXPLORE_CODE || kind == EXPLORE_FINAL || kind == EXPLORE_CAVEAT;
+        if (kind != EXPLORE_UNSERIAL && !is_information) {
+            return false;
+        }
     }
-    return is_harmless;
+    return explore_is_unsafe(answer) && answer->warnings.count == 0;
 }
 
 /* Whether the file shows that the session decides or computes something from what the database returns. */
@@ -111,11 +112,20 @@ static bool has_only_copy_race(const struct explore_trials *trials, const struct
         if (warning->kind == EXPLORE_ERROR) {
             continue;
         }
-        if (warning->kind != EXPLORE_UNSERIAL || (removes_locks && acts_on_reads(&trials->draft, warning->types))) {
+        if (warning->kind != EXPLORE_UNSERIAL) {
+            return false;
+        }
+        if (removes_locks && acts_on_reads(&trials->draft, warning->types)) {
             return false;
         }
     }
     return warnings->count > 0;
+}
+
+static void add_separator(const char *separator, struct text *out) {
+    if (out->length > 0) {
+        text_add(out, "%s", separator);
+    }
 }
 
 /* Names the sessions with a warning of this kind, if there are any. */
@@ -124,12 +134,13 @@ static void advise_on_copies(struct explore_cure *cure, enum explore_kind kind, 
     for (size_t i = 0; i < cure->answer.warnings.count; i++) {
         const struct explore_finding *warning = &cure->answer.warnings.items[i];
         if (warning->kind == kind) {
-            text_add(&names, "%s%s", names.length > 0 ? " or " : "", warning->types);
+            add_separator(" or ", &names);
+            text_add(&names, "%s", warning->types);
         }
     }
     if (names.length > 0) {
-        text_add(&cure->advice, "%sIf two clients run %s at once with the same values, %s",
-                 cure->advice.length > 0 ? " " : "", names.bytes, effect);
+        add_separator(" ", &cure->advice);
+        text_add(&cure->advice, "If two clients run %s at once with the same values, %s", names.bytes, effect);
     }
 }
 
@@ -155,10 +166,9 @@ static bool search(const struct explore_trials *trials, const struct explore_rem
 
     bool lowers = trials->is_sql && (remedy->kinds & EXPLORE_CURE_LOWER_LEVEL) != 0;
     if (lowers && explore_is_cured(answer) && !answer->has_further_session) {
-        text_add(
-            &cure->advice,
-            "%sThe search has not covered one more client. At this level, two clients with the same values may need a unique index or a lock.",
-            cure->advice.length > 0 ? " " : "");
+        add_separator(" ", &cure->advice);
+        text_add(&cure->advice, "The search has not covered one more client. "
+                                "At this level, two clients with the same values may need a unique index or a lock.");
     }
 
     /* A lower level often removes a conflict, and only makes a read stale. */
@@ -169,10 +179,28 @@ static bool search(const struct explore_trials *trials, const struct explore_rem
         if (!trials->searcher(trials->context, input, request, answer)) {
             return false;
         }
-        cure->only_reads_differ =
-            only_reads_differ(answer) && (answer->is_complete || answer->bound == EXPLORE_BOUND_MAX);
+        bool is_searched = answer->is_complete || answer->bound == EXPLORE_BOUND_MAX;
+        cure->only_reads_differ = is_searched && only_reads_differ(answer);
     }
     return true;
+}
+
+/* Like `examine`, for a remedy that edits SQL. `after` is the draft of the changed file. */
+static bool examine_edited(const struct explore_trials *trials, const struct explore_remedy *remedy,
+                           struct explore_draft *after, struct explore_cure *cure) {
+    if (!keeps_equal_code(trials->before, after) ||
+        !explore_meaning_holds_alone(trials->before, after, &remedy->edits)) {
+        return false;
+    }
+
+    /* Most remedies fail the search, so the many serial orders come last. */
+    if (!search(trials, remedy, after->input, cure)) {
+        return false;
+    }
+    if (explore_is_unsafe(&cure->answer)) {
+        return true;
+    }
+    return explore_meaning_holds_in_series(trials->before, after, remedy->kinds, &cure->advice);
 }
 
 /* Searches the changed file. Returns false if it is refused, or if the cure changes its meaning. */
@@ -180,18 +208,13 @@ static bool examine(const struct explore_trials *trials, const struct explore_re
                     struct explore_cure *cure) {
     struct explore_input input = *trials->draft.input;
     void *options = apply(cure, &input);
-    struct explore_draft after = {0};
-    bool is_edited = trials->is_sql && remedy->edits.count > 0;
-    bool is_valid = true;
-    if (is_edited) {
-        is_valid = explore_draft_open(&after, &input) && keeps_equal_code(trials->before, &after) &&
-                   explore_meaning_holds_alone(trials->before, &after, &remedy->edits);
-    }
-    is_valid = is_valid && search(trials, remedy, &input, cure);
 
-    /* Most remedies fail the search, so the many serial orders come last. */
-    if (is_valid && is_edited && !explore_is_unsafe(&cure->answer)) {
-        is_valid = explore_meaning_holds_in_series(trials->before, &after, remedy->kinds, &cure->advice);
+    struct explore_draft after = {0};
+    bool is_valid = false;
+    if (!trials->is_sql || remedy->edits.count == 0) {
+        is_valid = search(trials, remedy, &input, cure);
+    } else if (explore_draft_open(&after, &input)) {
+        is_valid = examine_edited(trials, remedy, &after, cure);
     }
 
     explore_draft_close(&after);
@@ -199,15 +222,34 @@ static bool examine(const struct explore_trials *trials, const struct explore_re
     return is_valid;
 }
 
-/* Whether the server rejects a statement itself, whatever the order: SQLSTATE's classes 0A and 42, a write in a
- * read-only transaction, or a table that MySQL's LOCK TABLES does not cover. */
+/* Whether the error means that the server rejects a statement itself, whatever the order. */
+static bool is_rejection(const char *code) {
+    static const char *const codes[] = {
+        "0A000",         /* an unsupported feature */
+        "25006", "1792", /* a write in a read-only transaction */
+        "1099",  "1100", /* a table that MySQL's LOCK TABLES does not cover */
+    };
+    for (size_t i = 0; i < sizeof codes / sizeof *codes; i++) {
+        if (strcmp(code, codes[i]) == 0) {
+            return true;
+        }
+    }
+    return strlen(code) == 5 && strncmp(code, "42", 2) == 0; /* SQLSTATE's class of syntax errors */
+}
+
 static bool is_rejected(const struct explore_answer *answer) {
     for (size_t i = 0; i < answer->findings.count; i++) {
-        const char *code = answer->findings.items[i].name;
-        if (answer->findings.items[i].kind == EXPLORE_ERROR &&
-            (strcmp(code, "0A000") == 0 || strcmp(code, "25006") == 0 || strcmp(code, "1792") == 0 ||
-             strcmp(code, "1099") == 0 || strcmp(code, "1100") == 0 ||
-             (strlen(code) == 5 && strncmp(code, "42", 2) == 0))) {
+        const struct explore_finding *finding = &answer->findings.items[i];
+        if (finding->kind == EXPLORE_ERROR && is_rejection(finding->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_finding(const struct explore_answer *answer, const struct explore_finding *finding) {
+    for (size_t i = 0; i < answer->findings.count; i++) {
+        if (explore_findings_are_alike(&answer->findings.items[i], finding)) {
             return true;
         }
     }
@@ -218,11 +260,7 @@ static void note_new_findings(const struct explore_answer *base, struct explore_
     cure->is_new = mem_new(cure->answer.findings.count + 1, sizeof(bool));
     for (size_t i = 0; i < cure->answer.findings.count; i++) {
         const struct explore_finding *finding = &cure->answer.findings.items[i];
-        cure->is_new[i] = true;
-        for (size_t k = 0; k < base->findings.count && explore_kind_is_unsafe(finding->kind); k++) {
-            const struct explore_finding *old = &base->findings.items[k];
-            cure->is_new[i] &= old->kind != finding->kind || strcmp(old->name, finding->name) != 0;
-        }
+        cure->is_new[i] = !explore_kind_is_unsafe(finding->kind) || !has_finding(base, finding);
     }
 }
 
@@ -233,35 +271,55 @@ static bool is_worth_trying(struct explore_trials *trials, const struct explore_
             return false;
         }
     }
+
     size_t known = trials->tried.count;
     explore_remedies_add(&trials->draft, &trials->tried, *remedy);
-    return trials->safe.count < OFFERS_MAX && (trials->tried.count > known || remedy->kinds == 0);
+    bool only_adds_commits = remedy->kinds == 0;
+    bool is_new = trials->tried.count > known || only_adds_commits;
+    return is_new && trials->safe.count < OFFERS_MAX;
+}
+
+/* Applies the remedy and searches the result. Returns false if it gives no valid file. Free the cure in either case. */
+static bool make_cure(struct explore_trials *trials, const struct explore_remedy *remedy, struct explore_cure *cure) {
+    *cure = (struct explore_cure){.level = remedy->option, .kinds = remedy->kinds};
+    if (trials->commits.count > 0) {
+        cure->kinds |= EXPLORE_CURE_COMMIT;
+    }
+    text_add(&cure->title, "%s", remedy->title);
+    text_add(&cure->advice, "%s", remedy->advice != NULL ? remedy->advice : "");
+
+    struct explore_edits edits = {0};
+    explore_edits_add_all(&trials->draft, &edits, &remedy->edits);
+    explore_edits_add_all(&trials->draft, &edits, &trials->commits);
+    if (!explore_edits_apply(&trials->draft, &edits, cure)) {
+        return false;
+    }
+    return examine(trials, remedy, cure) && !is_rejected(&cure->answer);
 }
 
 /* Searches the changed file, and lists the cure if the user should know of it. */
 static void try_remedy(struct explore_trials *trials, struct explore_remedy remedy) {
-    struct explore_draft *draft = &trials->draft;
     if (!is_worth_trying(trials, &remedy)) {
         return;
     }
-    struct explore_edits edits = {0};
-    explore_edits_add_all(draft, &edits, &remedy.edits);
-    explore_edits_add_all(draft, &edits, &trials->commits);
-    struct explore_cure cure = {.level = remedy.option,
-                                .kinds = remedy.kinds | (trials->commits.count > 0 ? EXPLORE_CURE_COMMIT : 0)};
-    text_add(&cure.title, "%s", remedy.title);
-    text_add(&cure.advice, "%s", remedy.advice != NULL ? remedy.advice : "");
-    bool is_valid =
-        explore_edits_apply(draft, &edits, &cure) && examine(trials, &remedy, &cure) && !is_rejected(&cure.answer);
+    struct explore_cure cure;
+    if (!make_cure(trials, &remedy, &cure)) {
+        free_cure(&cure);
+        return;
+    }
+
     bool has_fault = explore_cure_has_fault(&cure);
     bool is_useless = !has_fault && trials->only_retries && explore_find(&cure.answer, EXPLORE_RETRY) != NULL;
-    bool is_safe = is_valid && !is_useless && explore_is_cured(&cure.answer);
+    bool is_safe = !is_useless && explore_is_cured(&cure.answer);
+    bool has_failed = has_fault || is_useless;
     if (is_safe) {
-        sql_push(&draft->arena, &trials->safe, remedy);
-    } else if (is_valid && (has_fault || is_useless) && !remedy.is_long_shot && remedy.kinds != 0) {
-        sql_push(&draft->arena, &trials->failed, remedy);
+        sql_push(&trials->draft.arena, &trials->safe, remedy);
+    } else if (has_failed && !remedy.is_long_shot && remedy.kinds != 0) {
+        sql_push(&trials->draft.arena, &trials->failed, remedy);
     }
-    if (is_safe || (is_valid && !is_useless && !remedy.is_long_shot)) {
+
+    bool is_instructive = !is_useless && !remedy.is_long_shot;
+    if (is_safe || is_instructive) {
         note_new_findings(trials->base, &cure);
         vector_push(&trials->cures->list, cure);
     } else {
@@ -278,7 +336,9 @@ static void add_commits(struct explore_trials *trials) {
         const struct explore_block *block = &draft->blocks.items[i];
         if (block->is_open) {
             explore_edits_insert(draft, &trials->commits, block->last, EXPLORE_SPOT_COMMIT, "COMMIT");
-            names = last != NULL ? explore_draft_join(draft, names, ", ", last) : NULL;
+            if (last != NULL) {
+                names = explore_draft_join(draft, names, ", ", last);
+            }
             last = draft->script.sessions.items[block->session].name;
         }
     }
@@ -321,41 +381,55 @@ static void try_kinds(struct explore_trials *trials, const struct explore_remedi
 /* Tries the part of each remedy that changes migrations. */
 static void try_migrations(struct explore_trials *trials, const struct explore_remedies *remedies) {
     struct explore_draft *draft = &trials->draft;
-    for (size_t i = 0; i < remedies->count && trials->is_sql; i++) {
+    for (size_t i = 0; i < remedies->count; i++) {
         const struct explore_remedy *whole = &remedies->items[i];
         struct explore_remedy remedy = {.kinds = whole->kinds, .advice = whole->advice};
-        for (size_t k = 0; k < whole->edits.count && whole->option == NULL; k++) {
+        size_t edit_count = whole->option == NULL ? whole->edits.count : 0; /* a default level affects all sessions */
+        for (size_t k = 0; k < edit_count; k++) {
             const struct explore_passage *passage = whole->edits.items[k].passage;
             if (passage->statement->session >= 0 && explore_session_of(draft, passage)->is_migration) {
                 explore_edits_add(draft, &remedy.edits, whole->edits.items[k]);
             }
         }
+
         remedy.title = explore_draft_format(draft, "in the migration, %s", whole->title);
         remedy.is_long_shot = whole->is_long_shot || remedy.edits.count < whole->edits.count;
         try_remedy(trials, remedy);
     }
 }
 
+static struct explore_remedy combine(struct explore_draft *draft, const struct explore_remedy *some,
+                                     const struct explore_remedy *other) {
+    struct explore_remedy both = {.kinds = some->kinds | other->kinds,
+                                  .title = explore_draft_join(draft, some->title, "; ", other->title),
+                                  .advice = some->advice,
+                                  .option = some->option != NULL ? some->option : other->option,
+                                  .is_long_shot = true};
+    if (other->advice != NULL) {
+        both.advice = explore_draft_join(draft, some->advice, " ", other->advice);
+    }
+
+    explore_edits_add_all(draft, &both.edits, &some->edits);
+    explore_edits_add_all(draft, &both.edits, &other->edits);
+    return both;
+}
+
 /* Tries `some` with each choice of `more` failed remedies from the number `next` on, until one is safe. Only the remedies
  * for the order complement others of their kind. */
 static void try_combined(struct explore_trials *trials, const struct explore_remedy *some, size_t next, int more) {
-    struct explore_draft *draft = &trials->draft;
-    for (size_t i = next; i < trials->failed.count && trials->safe.count == 0 && trials->tried.count < TRIALS_MAX;
-         i++) {
+    for (size_t i = next; i < trials->failed.count; i++) {
+        if (trials->safe.count > 0 || trials->tried.count >= TRIALS_MAX) {
+            return;
+        }
+
         const struct explore_remedy *other = &trials->failed.items[i];
-        if ((some->kinds & other->kinds & ~(unsigned)EXPLORE_CURE_ORDER) != 0 ||
-            (some->option != NULL && other->option != NULL)) {
+        bool share_kind = (some->kinds & other->kinds & ~(unsigned)EXPLORE_CURE_ORDER) != 0;
+        bool both_set_level = some->option != NULL && other->option != NULL;
+        if (share_kind || both_set_level) {
             continue;
         }
-        struct explore_remedy both = {.kinds = some->kinds | other->kinds,
-                                      .title = explore_draft_join(draft, some->title, "; ", other->title),
-                                      .advice = other->advice != NULL
-                                                    ? explore_draft_join(draft, some->advice, " ", other->advice)
-                                                    : some->advice,
-                                      .option = some->option != NULL ? some->option : other->option,
-                                      .is_long_shot = true};
-        explore_edits_add_all(draft, &both.edits, &some->edits);
-        explore_edits_add_all(draft, &both.edits, &other->edits);
+
+        struct explore_remedy both = combine(&trials->draft, some, other);
         if (more > 1) {
             try_combined(trials, &both, i + 1, more - 1);
         } else {
@@ -381,26 +455,31 @@ static void try_all(struct explore_trials *trials) {
     const struct explore_remedy none = {0};
     if (trials->only_retries) {
         try_kinds(trials, &remedies, EXPLORE_CURE_IMMEDIATE | EXPLORE_CURE_LOWER_LEVEL);
-    } else {
+    } else if (trials->is_sql) {
         try_migrations(trials, &remedies);
     }
     if (trials->safe.count > 0) {
         return;
     }
+
     unsigned needless = has_conflict(trials->base) ? 0 : EXPLORE_CURE_INDEX | EXPLORE_CURE_ORDER;
     try_kinds(trials, &remedies, ~(needless | EXPLORE_CURE_RAISE_LEVEL | EXPLORE_CURE_LOCK_TABLES));
     for (int count = 2; count <= COMBINED_MAX; count++) {
         try_combined(trials, &none, 0, count);
     }
+
     if (!trials->only_retries) {
         fall_back(trials, explore_remedy_wider_indexes, ~needless);
         fall_back(trials, explore_remedy_advisory_groups, ~needless);
         fall_back(trials, explore_remedy_advisory_tables, ~needless);
         try_kinds(trials, &remedies, EXPLORE_CURE_RAISE_LEVEL);
         try_combined(trials, &none, 0, 2);
+
         /* Both of these lock a whole table. */
         fall_back(trials, explore_remedy_primary, ~needless);
-        try_kinds(trials, &remedies, trials->safe.count == 0 ? EXPLORE_CURE_LOCK_TABLES : 0);
+        if (trials->safe.count == 0) {
+            try_kinds(trials, &remedies, EXPLORE_CURE_LOCK_TABLES);
+        }
     }
 }
 
@@ -410,13 +489,17 @@ static void try_with_commits(struct explore_trials *trials) {
     struct explore_draft before = {0};
     struct explore_input input = *trials->draft.input;
     void *options = NULL;
+
     add_commits(trials);
     trials->before = &trials->draft;
     if (trials->commits.count > 0 && explore_edits_apply(&trials->draft, &trials->commits, &committed)) {
         options = apply(&committed, &input);
-        trials->before = explore_draft_open(&before, &input) ? &before : trials->before;
+        if (explore_draft_open(&before, &input)) {
+            trials->before = &before;
+        }
     }
     try_all(trials);
+
     trials->before = NULL;
     explore_draft_close(&before);
     mem_free(options);
@@ -424,7 +507,11 @@ static void try_with_commits(struct explore_trials *trials) {
 }
 
 static int rank_of(const struct explore_cure *cure) {
-    return explore_cure_has_fault(cure) ? 2 : !explore_is_cured(&cure->answer);
+    enum { SAFE, UNPROVED, UNSAFE };
+    if (explore_cure_has_fault(cure)) {
+        return UNSAFE;
+    }
+    return explore_is_cured(&cure->answer) ? SAFE : UNPROVED;
 }
 
 static int compare_cures(const void *a, const void *b) { return rank_of(a) - rank_of(b); }
@@ -433,7 +520,8 @@ void explore_cures_find(const struct explore_input *input, bool is_sql, struct e
                         const struct explore_answer *base, explore_searcher *searcher, void *context,
                         struct explore_cures *cures) {
     *cures = (struct explore_cures){.has_fault = explore_is_unsafe(base)};
-    request.stops_when_unsafe = request.is_bounded = true;
+    request.stops_when_unsafe = true;
+    request.is_bounded = true;
     struct explore_trials trials = {.draft = {.input = input},
                                     .is_sql = is_sql,
                                     .request = request,
@@ -442,12 +530,14 @@ void explore_cures_find(const struct explore_input *input, bool is_sql, struct e
                                     .searcher = searcher,
                                     .context = context,
                                     .cures = cures};
+
     if (!is_sql) {
         text_add_bytes(&trials.draft.bytes, input->bytes, input->length);
         try_all(&trials);
     } else if (explore_draft_open(&trials.draft, input)) {
         try_with_commits(&trials);
     }
+
     sort_stable(cures->list.items, cures->list.count, sizeof *cures->list.items, compare_cures);
     explore_draft_close(&trials.draft);
 }
@@ -460,7 +550,10 @@ void explore_cures_measure(const struct explore_input *input, const struct explo
         struct explore_speed *speed = &cures->list.items[i].speed;
         void *options = apply(&cures->list.items[i], &cured);
         explore_speed_measure(&cured, costs, copies, speed);
-        if (i == 0 && (speed->rounds == 0 || speed->failure_share > 0)) { /* copies insert the same keys, for example */
+
+        /* The best cure decides whether all files run with copies. Copies may insert the same keys, for example. */
+        bool has_failed = speed->rounds == 0 || speed->failure_share > 0;
+        if (i == 0 && has_failed) {
             copies = false;
             text_free(&speed->missing);
             explore_speed_measure(&cured, costs, copies, speed);

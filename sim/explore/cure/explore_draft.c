@@ -18,19 +18,29 @@ static bool is_before(struct sql_place a, struct sql_place b) {
     return a.line < b.line || (a.line == b.line && a.column < b.column);
 }
 
-/* `file` moves forward to the statement. */
-static void add_passage(struct explore_draft *draft, struct sql_lexer *file, const struct sql_statement *statement) {
-    while (file->at < file->end && (is_before(file->place, statement->place) || (*file->at & 0xC0) == 0x80)) {
+static void skip_to(struct sql_lexer *file, struct sql_place place) {
+    while (file->at < file->end) {
+        bool is_utf8_continuation = (*file->at & 0xC0) == 0x80;
+        if (!is_before(file->place, place) && !is_utf8_continuation) {
+            return;
+        }
         sql_lexer_skip(file, file->at + 1);
     }
-    size_t length = strlen(statement->text);
-    struct sql_lexer lexer = {statement->text, statement->text + length, statement->place, file->dialect};
+}
+
+/* Sets passage->tokens and passage->stop. */
+static void read_tokens(struct explore_draft *draft, struct explore_passage *passage, enum sql_dialect dialect) {
+    const struct sql_statement *statement = passage->statement;
+    struct sql_lexer lexer = {.at = statement->text, .end = strchr(statement->text, '\0'), .dialect = dialect};
     struct {
         SQL_LIST(struct sql_token);
     } tokens = {0};
-    for (struct sql_token token = {.kind = SQL_TOKEN_COMMENT}; token.kind != SQL_TOKEN_END;) {
-        struct sql_lexer ahead = lexer;
-        if (tokens.count == 0) { /* a hint may precede the statement's place */
+
+    struct sql_token token;
+    do {
+        /* The statement's place is that of its first token, although a hint may precede that token. */
+        if (tokens.count == 0) {
+            struct sql_lexer ahead = lexer;
             lexer.at = sql_token_next(&ahead).start;
             lexer.place = statement->place;
         }
@@ -38,14 +48,22 @@ static void add_passage(struct explore_draft *draft, struct sql_lexer *file, con
         if (token.kind != SQL_TOKEN_COMMENT) {
             sql_push(&draft->arena, &tokens, token);
         }
-    }
-    size_t start = (size_t)(file->at - draft->bytes.bytes) - (size_t)(tokens.items[0].start - statement->text);
-    struct explore_passage passage = {.statement = statement,
-                                      .start = start,
-                                      .end = start + length,
-                                      .tokens = tokens.items,
-                                      .stop = &tokens.items[tokens.count - 1],
-                                      .level = LEVEL_OWN};
+    } while (token.kind != SQL_TOKEN_END);
+
+    passage->tokens = tokens.items;
+    passage->stop = &tokens.items[tokens.count - 1];
+}
+
+/* `file` moves forward to the statement. */
+static void add_passage(struct explore_draft *draft, struct sql_lexer *file, const struct sql_statement *statement) {
+    struct explore_passage passage = {.statement = statement, .level = LEVEL_OWN};
+    read_tokens(draft, &passage, file->dialect);
+
+    skip_to(file, statement->place);
+    size_t hint_length = (size_t)(passage.tokens[0].start - statement->text);
+    passage.start = (size_t)(file->at - draft->bytes.bytes) - hint_length;
+    passage.end = passage.start + strlen(statement->text);
+
     if (statement->query != NULL) {
         sql_uses_list(statement->query, &passage.uses);
     }
@@ -56,7 +74,8 @@ static void add_passages(struct explore_draft *draft, struct sql_lexer *file, co
                          int session) {
     for (size_t i = 0; i < statements->count; i++) {
         const struct sql_statement *statement = statements->items[i];
-        if (statement->session == session && (session >= 0 || statement->command == SQL_DEFINE)) {
+        bool is_wanted = session >= 0 || statement->command == SQL_DEFINE; /* of the set-up, only the DDL */
+        if (statement->session == session && is_wanted) {
             add_passage(draft, file, statement);
         }
     }
@@ -67,37 +86,64 @@ bool explore_passage_is_work(const struct explore_passage *passage) {
     return passage->uses.count > 0 || command == SQL_DEFINE || command == SQL_TRUNCATE;
 }
 
+bool explore_passage_is_write(const struct explore_passage *passage) {
+    return passage->statement->query != NULL && sql_query_changes(passage->statement->query);
+}
+
 bool explore_passage_locks_rows(const struct explore_passage *passage) {
     const struct sql_query *query = passage->statement->query;
-    return passage->outline->relation != NULL && query->limit == NULL &&
-           (query->verb == SQL_UPDATE || query->verb == SQL_DELETE ||
-            (query->locking.strength != SQL_UNLOCKED && query->locking.patience == SQL_WAIT));
+    if (passage->outline->relation == NULL || query->limit != NULL) {
+        return false;
+    }
+    bool is_waiting_read = query->locking.strength != SQL_UNLOCKED && query->locking.patience == SQL_WAIT;
+    return query->verb == SQL_UPDATE || query->verb == SQL_DELETE || is_waiting_read;
+}
+
+static bool is_exclusive_use(const struct sql_table_use *use) {
+    return use->mode == TABLE_RX || sql_strength_is_exclusive(use->strength);
+}
+
+/* Whether the name follows REFERENCES, or the dot behind a schema. */
+static bool references_table(struct explore_draft *draft, const struct explore_passage *ddl, const char *name) {
+    for (const struct sql_token *token = ddl->tokens; token < ddl->stop; token++) {
+        if (sql_phrase_at(token, "references|.") > 0 &&
+            sql_same_name(sql_token_text(&draft->arena, token + 1, draft->dialect), name)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 enum explore_use explore_passage_use(struct explore_draft *draft, const struct explore_passage *passage,
                                      const struct sql_relation *relation) {
     const struct sql_statement *statement = passage->statement;
-    const char *name = relation->name;
+    if (statement->command == SQL_DEFINE) {
+        if (sql_define_target(draft->schema, statement) == relation) {
+            return EXPLORE_USE_DDL;
+        }
+        if (references_table(draft, passage, relation->name)) {
+            return EXPLORE_USE_WRITE;
+        }
+    }
+
+    for (size_t i = 0; i < statement->tables.count; i++) {
+        if (sql_same_name(statement->tables.items[i].name, relation->name)) {
+            return EXPLORE_USE_DDL;
+        }
+    }
+
     enum explore_use use = EXPLORE_USE_NONE;
     for (size_t i = 0; i < passage->uses.count; i++) {
         const struct sql_table_use *named = &passage->uses.items[i];
-        if (explore_draft_relation(draft, named->source) == relation && use != EXPLORE_USE_WRITE) {
-            use = named->mode == TABLE_RX || sql_strength_is_exclusive(named->strength) ? EXPLORE_USE_WRITE
-                                                                                        : EXPLORE_USE_READ;
+        if (explore_draft_relation(draft, named->source) != relation) {
+            continue;
         }
-    }
-    for (size_t i = 0; i < statement->tables.count; i++) {
-        use = sql_same_name(statement->tables.items[i].name, name) ? EXPLORE_USE_DDL : use;
-    }
-    for (const struct sql_token *token = passage->tokens; statement->command == SQL_DEFINE && token < passage->stop;
-         token++) {
-        if (sql_phrase_at(token, "references|.") > 0 &&
-            sql_same_name(sql_token_text(&draft->arena, token + 1, draft->dialect), name)) {
-            use = EXPLORE_USE_WRITE;
+        if (is_exclusive_use(named)) {
+            return EXPLORE_USE_WRITE;
         }
+        use = EXPLORE_USE_READ;
     }
-    bool defines = statement->command == SQL_DEFINE && sql_define_target(draft->schema, statement) == relation;
-    return defines ? EXPLORE_USE_DDL : use;
+    return use;
 }
 
 struct explore_cascades {
@@ -105,15 +151,21 @@ struct explore_cascades {
     size_t count, capacity;
 };
 
+static bool assigns_any(const struct explore_outline *update, const struct sql_numbers *columns) {
+    for (size_t i = 0; i < columns->count; i++) {
+        if (explore_terms_find(&update->sets, columns->items[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Adds the foreign keys whose actions follow a change of `parent`. `update` is NULL unless that is a plain UPDATE. */
 static void add_cascades(struct explore_cascades *cascades, const struct sql_relation *parent,
                          const struct explore_outline *update) {
     for (size_t i = 0; i < parent->children.count; i++) {
         const struct sql_reference *reference = parent->children.items[i];
-        bool changes_key = update == NULL;
-        for (size_t k = 0; !changes_key && k < reference->parent_columns.count; k++) {
-            changes_key = explore_terms_find(&update->sets, reference->parent_columns.items[k]) != NULL;
-        }
+        bool changes_key = update == NULL || assigns_any(update, &reference->parent_columns);
         bool acts = sql_action_cascades(reference->on_delete) || sql_action_cascades(reference->on_update);
 
         bool is_known = false;
@@ -135,7 +187,8 @@ bool explore_passage_cascades(const struct explore_draft *draft, const struct ex
         const struct sql_table_use *use = &passage->uses.items[i];
         const struct sql_relation *changed = explore_draft_relation(draft, use->source);
         bool is_main = use->source == outline->source;
-        if (changed == NULL || use->mode != TABLE_RX || (is_main && sql_token_is(passage->tokens, "insert"))) {
+        bool is_insert = is_main && sql_token_is(passage->tokens, "insert");
+        if (changed == NULL || use->mode != TABLE_RX || is_insert) {
             continue;
         }
         bool is_update = is_main && outline->verb == SQL_UPDATE;
@@ -163,7 +216,9 @@ bool explore_passage_changes(const struct explore_draft *draft, const struct exp
 
 const struct explore_passage *explore_passage_condition(const struct explore_passage *passage) {
     const struct explore_passage *test = passage->branch;
-    test = test != NULL && test->statement->command == SQL_ELSE ? test->branch : test;
+    if (test != NULL && test->statement->command == SQL_ELSE) {
+        test = test->branch;
+    }
     return test != NULL && test->statement->command == SQL_IF ? test : NULL;
 }
 
@@ -178,7 +233,7 @@ static int64_t draw_low(void *context, struct sql_client *client, int64_t low, i
         return low;
     }
     *is_second = !*is_second;
-    return low + *is_second;
+    return *is_second ? low + 1 : low;
 }
 
 /* Returns false after a mistake. Free the play in either case. */
@@ -193,6 +248,10 @@ static bool play_alone(struct explore_draft *draft, int session, struct sql_play
             sql_push(&draft->arena, &steps, ((struct sql_play_step){&draft->script.steps.items[i], 1}));
         }
     }
+    if (steps.count == 0) {
+        return true;
+    }
+
     struct sql_play_request request = {.script = &draft->script,
                                        .algorithm = draft->input->algorithm,
                                        .options = draft->input->options,
@@ -200,7 +259,7 @@ static bool play_alone(struct explore_draft *draft, int session, struct sql_play
                                        .step_count = steps.count,
                                        .watcher = &watcher};
     struct sql_mistake mistake = {0};
-    bool is_good = steps.count == 0 || sql_play_run(play, &request, &mistake);
+    bool is_good = sql_play_run(play, &request, &mistake);
     text_free(&mistake.message);
     return is_good;
 }
@@ -214,11 +273,31 @@ int explore_draft_find_session(const struct explore_draft *draft, const char *na
 }
 
 static bool have_equal_code(const struct explore_session *a, const struct explore_session *b) {
-    bool is_equal = a->end - a->first == b->end - b->first;
-    for (const struct explore_passage *x = a->first, *y = b->first; is_equal && x < a->end; x++, y++) {
-        is_equal = explore_tokens_end_alike(x->tokens, y->tokens);
+    ptrdiff_t count = a->end - a->first;
+    if (b->end - b->first != count) {
+        return false;
     }
-    return is_equal;
+    for (ptrdiff_t i = 0; i < count; i++) {
+        if (!explore_tokens_end_alike(a->first[i].tokens, b->first[i].tokens)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The branch in which the next statement stands, or NULL. */
+static const struct explore_passage *branch_after(const struct explore_passage *passage) {
+    enum sql_command command = passage->statement->command;
+    if (command != SQL_ENDIF) {
+        return sql_command_branches(command) ? passage : passage->branch;
+    }
+
+    for (const struct explore_passage *opener = passage->branch; opener != NULL; opener = opener->branch) {
+        if (opener->statement->command == SQL_IF) {
+            return opener->branch;
+        }
+    }
+    return NULL;
 }
 
 /* The session has the passages from `passage` to `end`. Its play shows their plans and levels. */
@@ -229,99 +308,162 @@ static bool add_session(struct explore_draft *draft, int number, struct explore_
     while (!have_equal_code(&draft->sessions[session->model], session)) {
         session->model++;
     }
-    bool is_good = play_alone(draft, number, &session->play);
-    draft->schema = session->play.schema != NULL ? session->play.schema : draft->schema;
-    const struct explore_passage *branch = NULL;
-    for (size_t next = 0; is_good && passage < end; passage++) {
-        if (next < session->play.statements.count &&
-            passage->statement == session->play.statements.items[next].statement) {
-            const struct sql_play_statement *record = &session->play.statements.items[next++];
-            passage->program = record->program;
-            passage->level = record->program != NULL && passage->uses.count > 0 ? record->level : LEVEL_OWN;
-        }
-        enum sql_command command = passage->statement->command;
-        session->is_migration |= command == SQL_DEFINE || command == SQL_TRUNCATE;
-        passage->branch = branch;
-        branch = sql_command_branches(command) ? passage : branch;
-        for (bool is_inside = command == SQL_ENDIF; is_inside && branch != NULL; branch = branch->branch) {
-            is_inside = branch->statement->command != SQL_IF;
-        }
+
+    struct sql_play *play = &session->play;
+    if (!play_alone(draft, number, play)) {
+        return false;
     }
-    return is_good;
+    if (play->schema != NULL) {
+        draft->schema = play->schema;
+    }
+
+    const struct explore_passage *branch = NULL;
+    size_t next = 0;
+    for (; passage < end; passage++) {
+        bool was_played = next < play->statements.count && passage->statement == play->statements.items[next].statement;
+        if (was_played) {
+            const struct sql_play_statement *record = &play->statements.items[next++];
+            passage->program = record->program;
+            if (record->program != NULL && passage->uses.count > 0) {
+                passage->level = record->level;
+            }
+        }
+
+        enum sql_command command = passage->statement->command;
+        if (command == SQL_DEFINE || command == SQL_TRUNCATE) {
+            session->is_migration = true;
+        }
+        passage->branch = branch;
+        branch = branch_after(passage);
+    }
+    return true;
 }
 
-static void order_relations(struct explore_draft *draft) {
-    size_t count = draft->schema->relations.count, done = 0;
-    bool *is_done = sql_arena_new(&draft->arena, count + 1, sizeof *is_done);
-    draft->relations = sql_arena_new(&draft->arena, count + 1, sizeof(struct sql_relation *));
-    for (int of_migrations = 0; of_migrations < 2; of_migrations++) {
-        for (const struct explore_passage *passage = draft->sessions[0].first;
-             passage < draft->passages.items + draft->passages.count; passage++) {
-            for (size_t i = 0; i < count && explore_session_of(draft, passage)->is_migration == of_migrations; i++) {
-                if (!is_done[i] &&
-                    explore_passage_use(draft, passage, draft->schema->relations.items[i]) != EXPLORE_USE_NONE) {
-                    is_done[i] = true;
-                    draft->relations[done++] = draft->schema->relations.items[i];
-                }
+/* Appends the tables that the migrations use, or those that the other sessions use. `is_listed` has an entry for each
+ * table of the schema. */
+static void list_relations(struct explore_draft *draft, bool of_migrations, bool *is_listed, size_t *count) {
+    const struct explore_passage *end = draft->passages.items + draft->passages.count;
+    for (const struct explore_passage *passage = draft->sessions[0].first; passage < end; passage++) {
+        if (explore_session_of(draft, passage)->is_migration != of_migrations) {
+            continue;
+        }
+
+        for (size_t i = 0; i < draft->schema->relations.count; i++) {
+            const struct sql_relation *relation = draft->schema->relations.items[i];
+            if (!is_listed[i] && explore_passage_use(draft, passage, relation) != EXPLORE_USE_NONE) {
+                is_listed[i] = true;
+                draft->relations[(*count)++] = relation;
             }
         }
     }
 }
 
+static void order_relations(struct explore_draft *draft) {
+    size_t room = draft->schema->relations.count + 1;
+    bool *is_listed = sql_arena_new(&draft->arena, room, sizeof *is_listed);
+    draft->relations = sql_arena_new(&draft->arena, room, sizeof(struct sql_relation *));
+
+    size_t count = 0;
+    list_relations(draft, /*of_migrations=*/false, is_listed, &count);
+    list_relations(draft, /*of_migrations=*/true, is_listed, &count);
+}
+
 /* ---- Transactions ---- */
 
-static int depth_change(enum sql_command command) { return (command == SQL_IF) - (command == SQL_ENDIF); }
+static bool ends_transaction(const struct explore_block *block, const struct sql_statement *statement) {
+    if (statement->command == SQL_RELEASE && block->begin != NULL) {
+        const struct sql_statement *begin = block->begin->statement;
+        return begin->command == SQL_SAVEPOINT && begin->name != NULL && sql_same_name(statement->name, begin->name);
+    }
+    return statement->command == SQL_COMMIT || statement->command == SQL_ROLLBACK;
+}
+
+/* Whether the block ends before this command. `depth` counts the open \if commands inside the block. */
+static bool is_outside_block(const struct explore_block *block, enum sql_command command, int depth) {
+    switch (command) {
+    case SQL_BEGIN: return true;
+    case SQL_COMMIT:
+    case SQL_ROLLBACK:
+    case SQL_SAVEPOINT:
+    case SQL_SETTING:
+    case SQL_SET_SESSION:
+    case SQL_SET_TRANSACTION:
+    case SQL_LOCK_TABLES:
+    case SQL_UNLOCK_TABLES: return block->is_loose;
+    default: return depth == 0 && sql_command_ends_branch(command);
+    }
+}
+
+static bool may_be_last(const struct explore_block *block, const struct explore_passage *passage) {
+    if (!block->is_loose) {
+        return true;
+    }
+    /* A COMMIT before a use of ROW_COUNT would reset it. */
+    return explore_passage_is_work(passage) || passage->statement->command == SQL_ENDIF ||
+           passage->statement->contains.row_count;
+}
 
 /* Reads the block that begins at `from`, and returns the passage behind it. `end` ends the session. */
 static const struct explore_passage *read_block(struct explore_block *block, const struct explore_passage *from,
                                                 const struct explore_passage *end) {
-    const struct explore_passage *outer = from, *passage = from;
-    const char *savepoint = block->begin != NULL && block->begin->statement->command == SQL_SAVEPOINT
-                                ? block->begin->statement->name
-                                : NULL;
+    const struct explore_passage *passage = from;
+    const struct explore_passage *outer = from; /* the passage itself, or the outermost \if around it */
+    int depth = 0;
     bool has_ended = false;
-    for (int depth = 0; passage < end && !(has_ended && depth == 0); passage++) {
+    for (; passage < end; passage++) {
         enum sql_command command = passage->statement->command;
-        bool ends = command == SQL_COMMIT || command == SQL_ROLLBACK ||
-                    (command == SQL_RELEASE && savepoint != NULL && sql_same_name(passage->statement->name, savepoint));
-        bool interrupts = ends || command == SQL_SAVEPOINT || command == SQL_SETTING || command == SQL_SET_SESSION ||
-                          command == SQL_SET_TRANSACTION || command == SQL_LOCK_TABLES || command == SQL_UNLOCK_TABLES;
-        if (command == SQL_BEGIN || (block->is_loose && interrupts) ||
-            (depth == 0 && sql_command_ends_branch(command))) {
+        bool is_complete = has_ended && depth == 0;
+        if (is_complete || is_outside_block(block, command, depth)) {
             break;
         }
-        outer = depth == 0 ? passage : outer;
-        depth += depth_change(command);
-        has_ended |= ends;
-        if (block->first == NULL && (explore_passage_is_work(passage) || command == SQL_SAVEPOINT)) {
+
+        if (depth == 0) {
+            outer = passage;
+        }
+        if (command == SQL_IF) {
+            depth++;
+        } else if (command == SQL_ENDIF) {
+            depth--;
+        } else if (ends_transaction(block, passage->statement)) {
+            has_ended = true;
+        }
+
+        bool may_be_first = explore_passage_is_work(passage) || command == SQL_SAVEPOINT;
+        if (block->first == NULL && may_be_first) {
             block->first = outer;
         }
-        /* A COMMIT before a use of ROW_COUNT would reset it. */
-        bool belongs =
-            explore_passage_is_work(passage) || command == SQL_ENDIF || passage->statement->contains.row_count;
-        if (block->first != NULL && depth == 0 && (!block->is_loose || belongs)) {
+        if (block->first != NULL && depth == 0 && may_be_last(block, passage)) {
             block->last = passage;
         }
     }
+
     block->is_open = !block->is_loose && !has_ended && passage == end;
-    return block->is_loose && block->last != NULL ? block->last + 1 : passage;
+    if (block->is_loose && block->last != NULL) {
+        return block->last + 1;
+    }
+    return passage;
 }
 
 static void add_block(struct explore_draft *draft, struct explore_block block) {
     for (const struct explore_passage *passage = block.first; passage <= block.last; passage++) {
-        block.queries += explore_passage_is_work(passage);
-        block.writes |= explore_passage_is_work(passage) && passage->uses.count == 0;
+        if (!explore_passage_is_work(passage)) {
+            continue;
+        }
+        block.queries++;
+        bool is_ddl = passage->uses.count == 0;
+        block.writes |= is_ddl;
         for (size_t i = 0; i < passage->uses.count; i++) {
-            block.writes |=
-                passage->uses.items[i].mode == TABLE_RX || sql_strength_is_exclusive(passage->uses.items[i].strength);
+            block.writes |= is_exclusive_use(&passage->uses.items[i]);
         }
     }
     sql_push(&draft->arena, &draft->blocks, block);
+
     if (draft->blocks.count > 1 && block.writes) {
         struct explore_block *before = &draft->blocks.items[draft->blocks.count - 2];
-        bool leads_in =
-            before->session == block.session && before->is_loose && !before->writes && before->last + 1 == block.begin;
-        before->late_begin = leads_in ? block.begin : NULL;
+        bool is_adjacent = before->session == block.session && before->last + 1 == block.begin;
+        if (is_adjacent && before->is_loose && !before->writes) {
+            before->late_begin = block.begin;
+        }
     }
 }
 
@@ -333,17 +475,44 @@ static void find_blocks(struct explore_draft *draft, const struct explore_passag
         if (statement->command == SQL_SETTING && sql_same_name(statement->name, "autocommit")) {
             autocommits = sql_phrase_at(passage->stop - 1, "0|off|false") == 0;
         }
-        bool begins =
-            statement->command == SQL_BEGIN || (statement->command == SQL_SAVEPOINT && draft->dialect == SQL_SQLITE);
-        struct explore_block block = {
-            .session = statement->session, .begin = begins ? passage : NULL, .is_loose = !begins && autocommits};
-        const struct explore_passage *next = begins || explore_passage_is_work(passage) || statement->command == SQL_IF
-                                                 ? read_block(&block, passage + begins, end)
-                                                 : NULL;
+
+        bool is_sqlite_savepoint = statement->command == SQL_SAVEPOINT && draft->dialect == SQL_SQLITE;
+        struct explore_block block = {.session = statement->session};
+        const struct explore_passage *behind_block = NULL;
+        if (statement->command == SQL_BEGIN || is_sqlite_savepoint) {
+            block.begin = passage;
+            behind_block = read_block(&block, passage + 1, end);
+        } else if (explore_passage_is_work(passage) || statement->command == SQL_IF) {
+            block.is_loose = autocommits;
+            behind_block = read_block(&block, passage, end);
+        }
+
         if (block.last != NULL) {
             add_block(draft, block);
+            passage = behind_block;
+        } else {
+            passage++;
         }
-        passage = block.last != NULL ? next : passage + 1;
+    }
+}
+
+/* Adds all passages. Those of session i lie from firsts[i] up to firsts[i + 1]. */
+static void add_all_passages(struct explore_draft *draft, size_t *firsts) {
+    const struct sql_script *script = &draft->script;
+    const struct sql_lexer start = {.at = draft->bytes.bytes,
+                                    .end = draft->bytes.bytes + draft->bytes.length,
+                                    .place = {.line = 1, .column = 1},
+                                    .dialect = script->shown != SQL_STANDARD ? script->shown : draft->dialect};
+    struct sql_lexer file = start;
+    add_passages(draft, &file, &script->setup, /*session=*/-1);
+    firsts[0] = draft->passages.count;
+
+    for (int i = 0; i < (int)script->sessions.count; i++) {
+        file = start;
+        add_passages(draft, &file, &script->sessions.items[i].setup, i);
+        add_passages(draft, &file, &script->steps, i);
+        add_passages(draft, &file, &script->sessions.items[i].teardown, i);
+        firsts[i + 1] = draft->passages.count;
     }
 }
 
@@ -351,36 +520,29 @@ bool explore_draft_open(struct explore_draft *draft, const struct explore_input 
     *draft = (struct explore_draft){.input = input, .dialect = product_dialect(input->algorithm, input->options)};
     struct sql_script *script = &draft->script;
     struct sql_mistake mistake = {0};
-    bool is_good = sql_script_read(script, input->bytes, input->length, draft->dialect, &mistake);
-    sql_plain_add(input->bytes, input->length, &draft->bytes); /* as the reader does, so that the places agree */
-    const struct sql_lexer start = {draft->bytes.bytes,
-                                    draft->bytes.bytes + draft->bytes.length,
-                                    {1, 1},
-                                    script->shown != SQL_STANDARD ? script->shown : draft->dialect};
-    draft->sessions = sql_arena_new(&draft->arena, script->sessions.count + 1, sizeof *draft->sessions);
-    size_t firsts[SQL_SESSIONS_MAX + 1] = {0};
-    struct sql_lexer file = start;
-    if (is_good) {
-        add_passages(draft, &file, &script->setup, -1);
-        firsts[0] = draft->passages.count;
-    }
-    for (int i = 0; is_good && i < (int)script->sessions.count; i++) {
-        file = start;
-        add_passages(draft, &file, &script->sessions.items[i].setup, i);
-        add_passages(draft, &file, &script->steps, i);
-        add_passages(draft, &file, &script->sessions.items[i].teardown, i);
-        firsts[i + 1] = draft->passages.count;
-    }
-    for (int i = 0; is_good && i < (int)script->sessions.count; i++) {
-        is_good = add_session(draft, i, draft->passages.items + firsts[i], draft->passages.items + firsts[i + 1]);
-        find_blocks(draft, draft->sessions[i].first, draft->sessions[i].end);
-    }
+    bool is_read = sql_script_read(script, input->bytes, input->length, draft->dialect, &mistake);
     text_free(&mistake.message);
-    if (!is_good || draft->schema == NULL) {
+    sql_plain_add(input->bytes, input->length, &draft->bytes); /* as the reader does, so that the places agree */
+    draft->sessions = sql_arena_new(&draft->arena, script->sessions.count + 1, sizeof *draft->sessions);
+    if (!is_read) {
         return false;
     }
+
+    size_t firsts[SQL_SESSIONS_MAX + 1] = {0};
+    add_all_passages(draft, firsts);
+    struct explore_passage *passages = draft->passages.items;
+    for (int i = 0; i < (int)script->sessions.count; i++) {
+        if (!add_session(draft, i, passages + firsts[i], passages + firsts[i + 1])) {
+            return false;
+        }
+        find_blocks(draft, draft->sessions[i].first, draft->sessions[i].end);
+    }
+    if (draft->schema == NULL) {
+        return false;
+    }
+
     for (size_t i = 0; i < draft->passages.count; i++) {
-        draft->passages.items[i].outline = explore_outline_of(draft, &draft->passages.items[i]);
+        passages[i].outline = explore_outline_of(draft, &passages[i]);
     }
     order_relations(draft);
     return true;
@@ -420,10 +582,12 @@ const char *explore_draft_words(struct explore_draft *draft, const struct sql_to
     SCOPED_TEXT(words);
     for (const struct sql_token *token = from; token < to; token++) {
         bool is_apart = token > from && token[-1].start + token[-1].length < token->start;
-        text_add(&words, "%s%.*s", is_apart ? " " : "", (int)token->length, token->start);
+        if (is_apart) {
+            text_add(&words, " ");
+        }
+        text_add(&words, "%.*s", (int)token->length, token->start);
     }
-    const char *made = sql_arena_string(&draft->arena, text_string(&words), words.length);
-    return made;
+    return sql_arena_string(&draft->arena, text_string(&words), words.length);
 }
 
 const char *explore_draft_name(struct explore_draft *draft, const char *name) {
@@ -457,18 +621,25 @@ const char *explore_draft_columns(struct explore_draft *draft, const struct sql_
 }
 
 bool explore_index_is_key(const struct sql_index *index) {
-    bool is_key = index->unique && !index->is_internal && index->where == NULL;
-    for (size_t i = 0; is_key && i < index->declared; i++) {
-        is_key = !index->relation->columns.items[index->columns.items[i]].is_internal;
+    if (!index->unique || index->is_internal || index->where != NULL) {
+        return false;
     }
-    return is_key;
+    for (size_t i = 0; i < index->declared; i++) {
+        if (index->relation->columns.items[index->columns.items[i]].is_internal) {
+            return false;
+        }
+    }
+    return true;
 }
 
 const char *explore_draft_key(struct explore_draft *draft, const struct sql_relation *relation) {
     const struct sql_index *key = NULL;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        key = explore_index_is_key(index) && (key == NULL || index->primary) ? index : key;
+        bool is_preferred = key == NULL || index->primary;
+        if (is_preferred && explore_index_is_key(index)) {
+            key = index;
+        }
     }
     return key != NULL ? explore_draft_columns(draft, key) : NULL;
 }
@@ -505,11 +676,15 @@ static bool is_value(const struct sql_token *token) {
 }
 
 bool explore_tokens_are_alike(const struct sql_token *a, const struct sql_token *b) {
-    return (is_value(a) && is_value(b)) || (a->length == b->length && strncasecmp(a->start, b->start, a->length) == 0);
+    if (is_value(a) && is_value(b)) {
+        return true;
+    }
+    return a->length == b->length && strncasecmp(a->start, b->start, a->length) == 0;
 }
 
 bool explore_tokens_end_alike(const struct sql_token *a, const struct sql_token *b) {
-    for (; a->kind != SQL_TOKEN_END && explore_tokens_are_alike(a, b); a++) {
+    while (a->kind != SQL_TOKEN_END && explore_tokens_are_alike(a, b)) {
+        a++;
         b++;
     }
     return a->kind == SQL_TOKEN_END && b->kind == SQL_TOKEN_END;

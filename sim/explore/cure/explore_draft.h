@@ -42,6 +42,12 @@ struct explore_block {
     size_t queries; /* the number of statements that use tables */
 };
 
+/* Whether the block's work is spread over several transactions, which explore_edits_wrap would join. */
+static inline bool explore_block_is_split(const struct explore_block *block) {
+    bool has_several = block->queries > 1 || block->late_begin != NULL;
+    return block->is_loose && has_several;
+}
+
 struct explore_draft {
     struct sql_arena arena;
     const struct explore_input *input;
@@ -99,6 +105,7 @@ bool explore_passage_cascades(const struct explore_draft *draft, const struct ex
 bool explore_passage_changes(const struct explore_draft *draft, const struct explore_passage *passage,
                              const struct sql_relation *relation);
 bool explore_passage_is_work(const struct explore_passage *passage);
+bool explore_passage_is_write(const struct explore_passage *passage);
 /* Whether it is an UPDATE, a DELETE or a locking SELECT of one table that waits for all rows that match. */
 bool explore_passage_locks_rows(const struct explore_passage *passage);
 /* The \if whose condition alone decides whether the statement runs, or NULL. */

@@ -7,8 +7,9 @@
 static bool has_edit(const struct explore_edits *edits, struct explore_edit edit) {
     for (size_t i = 0; i < edits->count; i++) {
         const struct explore_edit *other = &edits->items[i];
-        if (other->passage == edit.passage && other->spot == edit.spot && other->from == edit.from &&
-            other->to == edit.to && other->moved == edit.moved && strcmp(other->text, edit.text) == 0) {
+        bool is_same_place = other->passage == edit.passage && other->spot == edit.spot && other->from == edit.from &&
+                             other->to == edit.to;
+        if (is_same_place && other->moved == edit.moved && strcmp(other->text, edit.text) == 0) {
             return true;
         }
     }
@@ -57,19 +58,29 @@ void explore_edits_move(struct explore_draft *draft, struct explore_edits *edits
 void explore_edits_replace(struct explore_draft *draft, struct explore_edits *edits,
                            const struct explore_passage *passage, const struct sql_token *from,
                            const struct sql_token *to, const char *text) {
-    size_t end = passage->start + (size_t)(to[-1].start - passage->statement->text) + to[-1].length;
-    size_t start = from == to ? end : passage->start + (size_t)(from->start - passage->statement->text);
-    text = from == to ? explore_draft_format(draft, " %s", text) : text;
-    explore_edits_add(draft, edits, (struct explore_edit){passage, EXPLORE_SPOT_INSIDE, start, end, text, NULL});
+    const struct sql_token *last = to - 1;
+    struct explore_edit edit = {.passage = passage, .spot = EXPLORE_SPOT_INSIDE, .text = text};
+    edit.to = passage->start + (size_t)(last->start - passage->statement->text) + last->length;
+
+    if (from == to) {
+        edit.from = edit.to;
+        edit.text = explore_draft_format(draft, " %s", text);
+    } else {
+        edit.from = passage->start + (size_t)(from->start - passage->statement->text);
+    }
+    explore_edits_add(draft, edits, edit);
 }
 
 void explore_edits_wrap(struct explore_draft *draft, struct explore_edits *edits, const struct explore_block *block) {
     if (block->late_begin != NULL) {
         explore_edits_move(draft, edits, block->late_begin, block->first);
     } else if (block->is_loose) {
-        const char *begin = draft->dialect == SQL_SQLSERVER ? "BEGIN TRANSACTION"
-                            : draft->dialect == SQL_ORACLE  ? "SET TRANSACTION READ WRITE"
-                                                            : "BEGIN";
+        const char *begin = "BEGIN";
+        if (draft->dialect == SQL_SQLSERVER) {
+            begin = "BEGIN TRANSACTION";
+        } else if (draft->dialect == SQL_ORACLE) {
+            begin = "SET TRANSACTION READ WRITE";
+        }
         explore_edits_insert(draft, edits, block->first, EXPLORE_SPOT_BEGIN, begin);
         explore_edits_insert(draft, edits, block->last, EXPLORE_SPOT_COMMIT, "COMMIT");
     }
@@ -109,55 +120,83 @@ static bool has_own_lines(const struct explore_draft *draft, const struct explor
     size_t start = line_start(bytes, passage->start);
     const char *rest = bytes + end_of(draft, passage);
     rest += strspn(rest, " \t;");
-    return !draft->script.is_spec && strcspn(bytes + start, ";\\") >= passage->start - start &&
-           (strchr("\n#", *rest) != NULL || strncmp(rest, "--", 2) == 0 || strncmp(rest, "\\g", 2) == 0);
+
+    bool is_first = strcspn(bytes + start, ";\\") >= passage->start - start;
+    bool is_last = strchr("\n#", *rest) != NULL || strncmp(rest, "--", 2) == 0 || strncmp(rest, "\\g", 2) == 0;
+    return !draft->script.is_spec && is_first && is_last;
+}
+
+/* Whether the name is like T1 or s2, and so marks a line without the word "session". */
+static bool is_short_name(const char *name) {
+    if (strchr("TtSs", name[0]) == NULL) {
+        return false;
+    }
+    size_t digits = strspn(name + 1, "0123456789");
+    return digits > 0 && name[1 + digits] == '\0';
 }
 
 /* A new line begins as the passage's line does, with its prompt. If a comment may mark the passage, the line gets a mark. */
 static const char *new_line(struct explore_draft *draft, const struct explore_edit *edit) {
-    const char *bytes = draft->bytes.bytes, *mark = "";
+    const char *bytes = draft->bytes.bytes;
     const struct explore_passage *passage = edit->passage;
     size_t start = line_start(bytes, passage->start);
-    if (passage->statement->session >= 0 &&
-        has_comment(bytes, passage->start, line_end(bytes, end_of(draft, passage)))) {
-        const char *name = draft->script.sessions.items[passage->statement->session].name;
-        bool is_short =
-            strchr("TtSs", *name) != NULL && name[1] != '\0' && name[1 + strspn(name + 1, "0123456789")] == '\0';
-        mark = explore_draft_format(draft, " -- %s%s", is_short ? "" : "session ", name);
+    const char *line = explore_draft_format(draft, "%.*s%s;", (int)(passage->start - start), bytes + start, edit->text);
+
+    int session = passage->statement->session;
+    if (session < 0 || !has_comment(bytes, passage->start, line_end(bytes, end_of(draft, passage)))) {
+        return line;
     }
-    return explore_draft_format(draft, "%.*s%s;%s", (int)(passage->start - start), bytes + start, edit->text, mark);
+    const char *name = draft->script.sessions.items[session].name;
+    return explore_draft_join(draft, line, is_short_name(name) ? " -- " : " -- session ", name);
 }
 
-/* Gives a new statement its range and its whole text. */
-static struct explore_edit placed(struct explore_draft *draft, struct explore_edit edit) {
+/* Gives a removal its range. */
+static void place_removal(const struct explore_draft *draft, struct explore_edit *edit) {
     const char *bytes = draft->bytes.bytes;
-    const struct explore_passage *passage = edit.passage;
-    bool is_before = edit.spot < EXPLORE_SPOT_INSIDE;
-    if (edit.spot == EXPLORE_SPOT_INSIDE) {
-        return edit;
-    }
-    if (edit.spot == EXPLORE_SPOT_REMOVE || edit.spot == EXPLORE_SPOT_LEAVE) {
-        size_t end = end_of(draft, passage);
-        if (has_own_lines(draft, passage)) {
-            edit.from = line_start(bytes, passage->start);
-            edit.to = line_end(bytes, end);
-            return edit;
-        }
-        edit.from = passage->start;
-        edit.to = end + strspn(bytes + end, " \t;");
-        if (passage->statement->gset != NULL && bytes[edit.to] == '\\') {
-            edit.to += strlen(passage->statement->gset);
-        }
-        return edit;
-    }
+    const struct explore_passage *passage = edit->passage;
+    size_t end = end_of(draft, passage);
     if (has_own_lines(draft, passage)) {
-        edit.from = is_before ? line_start(bytes, passage->start) : line_end(bytes, end_of(draft, passage));
-        edit.text = explore_draft_format(draft, is_before ? "%s\n" : "\n%s", new_line(draft, &edit));
-    } else {
-        edit.from = is_before ? passage->start : passage->end;
-        edit.text = explore_draft_format(draft, is_before ? "%s; " : "; %s", edit.text);
+        edit->from = line_start(bytes, passage->start);
+        edit->to = line_end(bytes, end);
+        return;
     }
-    edit.to = edit.from;
+
+    edit->from = passage->start;
+    edit->to = end + strspn(bytes + end, " \t;");
+    if (passage->statement->gset != NULL && bytes[edit->to] == '\\') {
+        edit->to += strlen(passage->statement->gset);
+    }
+}
+
+/* Gives a new statement its position and its whole text. */
+static void place_insertion(struct explore_draft *draft, struct explore_edit *edit) {
+    const char *bytes = draft->bytes.bytes;
+    const struct explore_passage *passage = edit->passage;
+    bool is_before = edit->spot < EXPLORE_SPOT_INSIDE;
+    bool gets_own_line = has_own_lines(draft, passage);
+
+    if (gets_own_line && is_before) {
+        edit->from = line_start(bytes, passage->start);
+        edit->text = explore_draft_format(draft, "%s\n", new_line(draft, edit));
+    } else if (gets_own_line) {
+        edit->from = line_end(bytes, end_of(draft, passage));
+        edit->text = explore_draft_format(draft, "\n%s", new_line(draft, edit));
+    } else if (is_before) {
+        edit->from = passage->start;
+        edit->text = explore_draft_format(draft, "%s; ", edit->text);
+    } else {
+        edit->from = passage->end;
+        edit->text = explore_draft_format(draft, "; %s", edit->text);
+    }
+    edit->to = edit->from;
+}
+
+static struct explore_edit placed(struct explore_draft *draft, struct explore_edit edit) {
+    if (edit.spot == EXPLORE_SPOT_REMOVE || edit.spot == EXPLORE_SPOT_LEAVE) {
+        place_removal(draft, &edit);
+    } else if (edit.spot != EXPLORE_SPOT_INSIDE) {
+        place_insertion(draft, &edit);
+    }
     return edit;
 }
 
@@ -170,7 +209,10 @@ static bool lacks_end(const struct explore_draft *draft, const struct explore_pa
 
 static int compare_edits(const void *left, const void *right) {
     const struct explore_edit *a = left, *b = right;
-    return a->from != b->from ? (a->from > b->from) - (a->from < b->from) : (int)a->spot - (int)b->spot;
+    if (a->from != b->from) {
+        return a->from < b->from ? -1 : 1;
+    }
+    return (int)a->spot - (int)b->spot;
 }
 
 /* The text of a statement with the edits inside it, or NULL if they overlap. `edits` are sorted. */
@@ -197,7 +239,10 @@ static const char *edited_text(struct explore_draft *draft, const struct explore
 /* Whether an earlier session with equal code has edits too. `passage` may be NULL. */
 static bool is_repeated(const struct explore_draft *draft, const struct explore_edits *edits,
                         const struct explore_passage *passage) {
-    for (size_t i = 0; passage != NULL && i < edits->count; i++) {
+    if (passage == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < edits->count; i++) {
         int other = edits->items[i].passage->statement->session;
         if (other >= 0 && other < passage->statement->session &&
             draft->sessions[other].model == explore_session_of(draft, passage)->model) {
@@ -218,10 +263,14 @@ struct explore_hunk {
 static struct explore_hunk hunk_around(const struct explore_draft *draft, const struct explore_edit *edit) {
     const char *bytes = draft->bytes.bytes;
     struct explore_hunk hunk = {.start = line_start(bytes, edit->from), .end = line_end(bytes, edit->to), .number = 1};
-    for (bool has_grown = true; has_grown;) {
+
+    /* The hunk grows until it cuts no statement. Each further line may hold a part of another one. */
+    bool has_grown = true;
+    while (has_grown) {
         has_grown = false;
         for (size_t i = 0; i < draft->passages.count; i++) {
-            size_t start = draft->passages.items[i].start, end = end_of(draft, &draft->passages.items[i]);
+            size_t start = draft->passages.items[i].start;
+            size_t end = end_of(draft, &draft->passages.items[i]);
             if (start < hunk.start && hunk.start <= end) {
                 hunk.start = line_start(bytes, start);
                 has_grown = true;
@@ -249,9 +298,11 @@ static void add_lines(struct explore_cure_lines *lines, struct explore_cure_line
     for (; from < to; from = next_line(from)) {
         struct explore_cure_line line = model;
         size_t length = strcspn(from, "\n");
-        line.text = memcpy(mem_new(length + 1, 1), from, length);
+        line.text = mem_new(length + 1, 1);
+        memcpy(line.text, from, length);
         if (next_line(from) < to) {
-            line.follows = line.moved_from = 0;
+            line.follows = 0;
+            line.moved_from = 0;
         }
         vector_push(lines, line);
         if (!model.is_added) {
@@ -262,7 +313,8 @@ static void add_lines(struct explore_cure_lines *lines, struct explore_cure_line
 
 static void add_difference(struct explore_cure_lines *lines, const struct explore_hunk *hunk) {
     size_t length = strlen(hunk->old);
-    const char *kept = hunk->new, *end = strchr(hunk->new, '\0');
+    const char *kept = hunk->new; /* where the old lines stand among the new ones, or `end` */
+    const char *end = strchr(hunk->new, '\0');
     while (kept < end && strncmp(kept, hunk->old, length) != 0) {
         kept = next_line(kept);
     }
@@ -282,7 +334,8 @@ static void add_difference(struct explore_cure_lines *lines, const struct explor
     added.follows = added.number - 1;
     add_lines(lines, added, hunk->new, kept);
     for (const char *line = hunk->old; *line != '\0'; line = next_line(line)) {
-        added.follows = added.number++;
+        added.follows = added.number;
+        added.number++;
     }
     add_lines(lines, added, kept + length, end);
 }
@@ -323,24 +376,32 @@ bool explore_edits_apply(struct explore_draft *draft, const struct explore_edits
     explore_edits_add_all(draft, &sorted, edits);
     sort_stable(sorted.items, sorted.count, sizeof *sorted.items, compare_edits);
     for (size_t i = 0; i < sorted.count; i++) {
-        struct explore_edit edit = sorted.items[i],
-                            leave = {.passage = edit.passage, .spot = EXPLORE_SPOT_LEAVE, .text = ""};
-        edit.text = edit.moved != NULL ? edited_text(draft, &sorted, edit.moved) : edit.text;
+        struct explore_edit edit = sorted.items[i];
+        if (edit.moved != NULL) {
+            edit.text = edited_text(draft, &sorted, edit.moved);
+        }
         if (edit.text == NULL) {
             return false;
         }
-        if (edit.spot != EXPLORE_SPOT_INSIDE || !has_edit(edits, leave)) {
+
+        /* The text of a moved statement already has the edits inside it. */
+        struct explore_edit leave = {.passage = edit.passage, .spot = EXPLORE_SPOT_LEAVE, .text = ""};
+        bool is_in_moved = edit.spot == EXPLORE_SPOT_INSIDE && has_edit(edits, leave);
+        if (!is_in_moved) {
             sql_push(&draft->arena, &all, placed(draft, edit));
         }
     }
+
     for (size_t i = 0; i < edits->count; i++) {
         const struct explore_passage *passage = edits->items[i].passage;
-        if (edits->items[i].spot >= EXPLORE_SPOT_COMMIT && lacks_end(draft, passage)) {
-            explore_edits_add(
-                draft, &all,
-                (struct explore_edit){passage, EXPLORE_SPOT_INSIDE, passage->end, passage->end, ";", NULL});
+        bool is_behind = edits->items[i].spot >= EXPLORE_SPOT_COMMIT;
+        if (is_behind && lacks_end(draft, passage)) {
+            struct explore_edit semicolon = {
+                .passage = passage, .spot = EXPLORE_SPOT_INSIDE, .from = passage->end, .to = passage->end, .text = ";"};
+            explore_edits_add(draft, &all, semicolon);
         }
     }
+
     sort_stable(all.items, all.count, sizeof *all.items, compare_edits);
     for (size_t i = 1; i < all.count; i++) {
         if (all.items[i].from < all.items[i - 1].to) {

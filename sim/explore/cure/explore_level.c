@@ -16,7 +16,10 @@ unsigned explore_level_others(const struct explore_input *input, const struct ex
 void *explore_level_options(const struct explore_input *input, const char *level) {
     const struct option_table *table = input->algorithm->options;
     void *options = options_new(table, input->options);
-    struct text error = {0};
-    CHECK(level == NULL || option_parse(option_find(table, "level"), level, options, &error));
+    if (level != NULL) {
+        SCOPED_TEXT(error);
+        bool is_parsed = option_parse(option_find(table, "level"), level, options, &error);
+        CHECK(is_parsed);
+    }
     return options;
 }

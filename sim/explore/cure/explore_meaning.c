@@ -16,8 +16,8 @@ enum {
 /* ---- Comparing two plays ---- */
 
 static bool is_generated(const struct sql_column *column) {
-    return column->sequence != NULL || column->type.kind == SQL_UUID ||
-           (column->fallback != NULL && column->fallback->op == SQL_FUNCTION);
+    bool has_computed_default = column->fallback != NULL && column->fallback->op == SQL_FUNCTION;
+    return column->sequence != NULL || column->type.kind == SQL_UUID || has_computed_default;
 }
 
 static bool holds_generated_key(const struct sql_relation *relation, int column) {
@@ -51,7 +51,8 @@ static uint64_t digest_rows(const struct sql_play *play, const struct sql_play_r
         for (size_t k = 0; k < rows->columns.count; k++) {
             enum sql_kind kind = rows->columns.items[k].type.kind;
             int64_t value = rows->values[i * rows->columns.count + k];
-            if (value == SQL_NULL || (kind != SQL_TIMESTAMP && !may_differ(relation, k, shifts_keys))) {
+            bool is_stable = kind != SQL_TIMESTAMP && !may_differ(relation, k, shifts_keys);
+            if (value == SQL_NULL || is_stable) {
                 sql_literal_add(&play->script->values, value, kind, &row);
             }
             text_add_bytes(&row, ",", 1);
@@ -103,14 +104,22 @@ static bool returns(const struct sql_play *play, uint64_t digest) {
 }
 
 static bool agree(const struct sql_play *before, const struct sql_play *after, const struct explore_edits *edits) {
-    bool is_same = count_outcomes(after, SQL_PLAY_FAILED) <= count_outcomes(before, SQL_PLAY_FAILED) &&
-                   digest_tables(before, false) == digest_tables(after, false);
-    for (size_t i = 0; is_same && i < before->statements.count; i++) {
-        const struct sql_play_statement *record = &before->statements.items[i];
-        is_same = record->rows.columns.count == 0 || is_removed(edits, record->statement) ||
-                  returns(after, digest_rows(before, &record->rows, NULL, false));
+    const bool shifts_keys = false;
+    if (count_outcomes(after, SQL_PLAY_FAILED) > count_outcomes(before, SQL_PLAY_FAILED) ||
+        digest_tables(before, shifts_keys) != digest_tables(after, shifts_keys)) {
+        return false;
     }
-    return is_same;
+
+    for (size_t i = 0; i < before->statements.count; i++) {
+        const struct sql_play_statement *record = &before->statements.items[i];
+        if (record->rows.columns.count == 0 || is_removed(edits, record->statement)) {
+            continue;
+        }
+        if (!returns(after, digest_rows(before, &record->rows, NULL, shifts_keys))) {
+            return false;
+        }
+    }
+    return true;
 }
 
 bool explore_meaning_holds_alone(const struct explore_draft *before, const struct explore_draft *after,
@@ -192,7 +201,9 @@ static bool play_order(struct explore_series *series, const struct explore_versi
                                              .watcher = &watcher};
     struct sql_mistake mistake = {0};
     struct sql_player player;
-    if (sql_player_begin(&player, play, &request, &mistake) && series->length == 0) {
+
+    bool has_begun = sql_player_begin(&player, play, &request, &mistake);
+    if (has_begun && series->length == 0) {
         explore_ranges_read_keys(&series->ranges, &player);
     }
     for (series->position = 0; series->position < series->length; series->position++) {
@@ -247,23 +258,31 @@ static bool leave_same_rows(const struct explore_series *series, const struct sq
     return digest_tables(old, shifts_keys) == digest_tables(new, shifts_keys);
 }
 
+static bool keeps_sample(struct explore_series *series) {
+    struct sql_play old = {0}, new = {0};
+    bool is_kept = true;
+    if (play_order(series, &series->before, &old)) {
+        bool has_no_error = play_order(series, &series->after, &new);
+        is_kept = has_no_error && leave_same_rows(series, &old, &new);
+    }
+
+    series->work += PLAY_WORK;
+    for (size_t i = 0; i < old.tables.count; i++) {
+        series->work += old.tables.items[i].rows.count;
+    }
+    sql_play_free(&old);
+    sql_play_free(&new);
+    return is_kept;
+}
+
 static bool keeps_order(struct explore_series *series) {
     uint64_t samples = series->ranges.count > 0 ? SAMPLES : 1;
-    bool is_kept = true;
-    for (series->sample = 0; is_kept && series->sample < samples && series->work < WORK_MAX; series->sample++) {
-        struct sql_play old = {0}, new = {0};
-        if (play_order(series, &series->before, &old)) {
-            is_kept = play_order(series, &series->after, &new) && leave_same_rows(series, &old, &new);
+    for (series->sample = 0; series->sample < samples && series->work < WORK_MAX; series->sample++) {
+        if (!keeps_sample(series)) {
+            return false;
         }
-
-        series->work += PLAY_WORK;
-        for (size_t i = 0; i < old.tables.count; i++) {
-            series->work += old.tables.items[i].rows.count;
-        }
-        sql_play_free(&old);
-        sql_play_free(&new);
     }
-    return is_kept;
+    return true;
 }
 
 /* Tests each way to complete an order that has `count` sessions so far. `used` is the bit set of these sessions. */
@@ -296,13 +315,18 @@ bool explore_meaning_holds_in_series(struct explore_draft *before, struct explor
     find_ranges(&series);
 
     bool holds = true;
-    for (series.length = 1; holds && series.length <= LENGTH_MAX; series.length++) {
-        holds = keeps_orders(&series, 0, 0);
+    for (series.length = 1; series.length <= LENGTH_MAX; series.length++) {
+        if (!keeps_orders(&series, 0, 0)) {
+            holds = false;
+            break;
+        }
     }
 
     if (series.work >= WORK_MAX || before->script.sessions.count > LENGTH_MAX) {
-        text_add(advice, "%sOnly the shorter serial orders were compared with those of your file.",
-                 advice->length > 0 ? " " : "");
+        if (advice->length > 0) {
+            text_add(advice, " ");
+        }
+        text_add(advice, "Only the shorter serial orders were compared with those of your file.");
     }
 
     explore_ranges_free(&series.ranges);

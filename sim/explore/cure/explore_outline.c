@@ -17,9 +17,11 @@ static const struct sql_token *skip_qualifiers(const struct sql_token *token) {
 
 int explore_token_column(struct explore_draft *draft, const struct sql_relation *relation,
                          const struct sql_token *token) {
-    bool is_name =
-        (token->kind == SQL_TOKEN_WORD || token->kind == SQL_TOKEN_NAME) && sql_phrase_at(token + 1, "(|.") == 0;
-    return is_name ? sql_column_find(relation, sql_token_text(&draft->arena, token, draft->dialect)) : -1;
+    bool is_name = token->kind == SQL_TOKEN_WORD || token->kind == SQL_TOKEN_NAME;
+    if (!is_name || sql_phrase_at(token + 1, "(|.") > 0) { /* a function or a qualifier is no column */
+        return -1;
+    }
+    return sql_column_find(relation, sql_token_text(&draft->arena, token, draft->dialect));
 }
 
 struct explore_terms explore_terms_split(struct explore_draft *draft, const struct sql_token *from,
@@ -27,14 +29,18 @@ struct explore_terms explore_terms_split(struct explore_draft *draft, const stru
     struct explore_terms terms = {0};
     while (from < to) {
         const struct sql_token *end = explore_token_find(from, ",");
-        sql_push(&draft->arena, &terms, ((struct explore_term){from, end < to ? end : to, -1, from, false}));
+        struct explore_term term = {.from = from, .to = end < to ? end : to, .column = -1, .value = from};
+        sql_push(&draft->arena, &terms, term);
         from = end + 1;
     }
     return terms;
 }
 
 const struct explore_term *explore_terms_find(const struct explore_terms *terms, int column) {
-    for (size_t i = 0; i < terms->count && column >= 0; i++) {
+    if (column < 0) {
+        return NULL;
+    }
+    for (size_t i = 0; i < terms->count; i++) {
         if (terms->items[i].column == column) {
             return &terms->items[i];
         }
@@ -44,7 +50,10 @@ const struct explore_term *explore_terms_find(const struct explore_terms *terms,
 
 bool explore_terms_have(struct explore_draft *draft, const struct explore_terms *terms,
                         const struct explore_term *term) {
-    for (size_t i = 0; i < terms->count && term != NULL; i++) {
+    if (term == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < terms->count; i++) {
         const struct explore_term *own = &terms->items[i];
         if (own->column == term->column && strcmp(explore_draft_words(draft, own->value, own->to),
                                                   explore_draft_words(draft, term->value, term->to)) == 0) {
@@ -54,47 +63,80 @@ bool explore_terms_have(struct explore_draft *draft, const struct explore_terms 
     return false;
 }
 
+/* The column of `name = value` or `name IN (values)`, if the values use no column and no subquery. Otherwise -1. */
+static int compared_column(struct explore_draft *draft, const struct sql_relation *relation,
+                           const struct sql_token *name, const struct sql_token *to) {
+    int column = explore_token_column(draft, relation, name);
+    if (column < 0 || sql_phrase_at(name + 1, "=|in (") == 0) {
+        return -1;
+    }
+
+    for (const struct sql_token *token = name + 1; token < to; token++) {
+        if (sql_phrase_at(token, "select|any") > 0 || explore_token_column(draft, relation, token) >= 0) {
+            return -1;
+        }
+    }
+    return column;
+}
+
+/* Splits a condition at its ANDs, and adds the parts to outline->tests. */
 static void add_tests(struct explore_draft *draft, struct explore_outline *outline, const struct sql_token *from,
                       const struct sql_token *to) {
-    if (sql_token_is(from, "(") && sql_behind_brackets(from) == to && !sql_token_is(from + 1, "select")) {
+    bool is_in_brackets = sql_token_is(from, "(") && sql_behind_brackets(from) == to;
+    if (is_in_brackets && !sql_token_is(from + 1, "select")) {
         add_tests(draft, outline, from + 1, to - 1);
         return;
     }
-    bool is_plain = explore_token_find(from, "or|case") >= to;
-    const struct sql_token *next = explore_token_find(from, "and");
-    if (next < to && explore_token_find(from, "between") < next) {
-        next = explore_token_find(next + 1, "and");
+
+    bool is_conjunction = explore_token_find(from, "or|case") >= to;
+    const struct sql_token *next_and = explore_token_find(from, "and");
+    if (next_and < to && explore_token_find(from, "between") < next_and) {
+        next_and = explore_token_find(next_and + 1, "and");
     }
-    if (is_plain && next < to) {
-        add_tests(draft, outline, from, next);
-        add_tests(draft, outline, next + 1, to);
+    if (is_conjunction && next_and < to) {
+        add_tests(draft, outline, from, next_and);
+        add_tests(draft, outline, next_and + 1, to);
         return;
     }
+
     const struct sql_token *name = skip_qualifiers(from);
-    int column = explore_token_column(draft, outline->relation, name);
-    is_plain = is_plain && column >= 0 && sql_phrase_at(name + 1, "=|in (") > 0;
-    for (const struct sql_token *token = name + 1; is_plain && token < to; token++) {
-        is_plain = sql_phrase_at(token, "select|any") == 0 && explore_token_column(draft, outline->relation, token) < 0;
+    struct explore_term term = {.from = from, .to = to, .column = -1, .value = name};
+    if (is_conjunction) {
+        term.column = compared_column(draft, outline->relation, name, to);
     }
-    struct explore_term term = {from, to, is_plain ? column : -1, is_plain ? name + 2 : name,
-                                is_plain && sql_token_is(name + 1, "in")};
+    if (term.column >= 0) {
+        const struct sql_token *comparison = name + 1;
+        term.value = comparison + 1;
+        term.is_list = sql_token_is(comparison, "in");
+    }
     sql_push(&draft->arena, &outline->tests, term);
 }
 
 /* ---- Statements ---- */
 
-static void find_key(struct explore_outline *outline) {
-    for (size_t i = 0; i < outline->relation->indexes.count && !outline->is_one_row; i++) {
-        const struct sql_index *index = outline->relation->indexes.items[i];
-        bool is_given = explore_index_is_key(index), has_list = false;
-        for (size_t k = 0; is_given && k < index->declared; k++) {
-            const struct explore_term *test = explore_terms_find(&outline->tests, index->columns.items[k]);
-            is_given = test != NULL;
-            has_list |= is_given && test->is_list;
+/* Makes the index the outline's key, if the tests give values for all its columns. */
+static void try_key(struct explore_outline *outline, const struct sql_index *index) {
+    bool has_list = false;
+    for (size_t i = 0; i < index->declared; i++) {
+        const struct explore_term *test = explore_terms_find(&outline->tests, index->columns.items[i]);
+        if (test == NULL) {
+            return;
         }
-        if (is_given) {
-            outline->key = index;
-            outline->is_one_row = !has_list;
+        has_list |= test->is_list;
+    }
+
+    outline->key = index;
+    outline->is_one_row = !has_list;
+}
+
+static void find_key(struct explore_outline *outline) {
+    for (size_t i = 0; i < outline->relation->indexes.count; i++) {
+        const struct sql_index *index = outline->relation->indexes.items[i];
+        if (explore_index_is_key(index)) {
+            try_key(outline, index);
+        }
+        if (outline->is_one_row) {
+            return;
         }
     }
 }
@@ -115,9 +157,17 @@ struct explore_outline explore_outline_of_read(struct explore_draft *draft, cons
     return outline;
 }
 
+int explore_inserted_column(const struct sql_query *insert, const struct sql_relation *relation, size_t position) {
+    if (position < insert->columns.count) {
+        return sql_column_find(relation, insert->columns.items[position]);
+    }
+    return position < relation->shown.count ? relation->shown.items[position] : -1;
+}
+
 static void add_inserted(struct explore_draft *draft, const struct explore_passage *passage,
                          struct explore_outline *outline) {
-    const struct sql_query *insert = passage->statement->query, *input = insert->input;
+    const struct sql_query *insert = passage->statement->query;
+    const struct sql_query *input = insert->input;
     const struct sql_token *start = explore_token_find(passage->tokens, "values (|select");
     if (input->rows.count == 1 && sql_token_is(start, "values")) {
         outline->sets = explore_terms_split(draft, start + 2, sql_behind_brackets(start + 1) - 1);
@@ -125,33 +175,51 @@ static void add_inserted(struct explore_draft *draft, const struct explore_passa
         outline->sets = explore_terms_split(draft, start + 1, explore_token_find(start, "from|where|on|returning"));
     }
     for (size_t i = 0; i < outline->sets.count && i < outline->relation->shown.count; i++) {
-        outline->sets.items[i].column = i < insert->columns.count
-                                            ? sql_column_find(outline->relation, insert->columns.items[i])
-                                            : outline->relation->shown.items[i];
+        outline->sets.items[i].column = explore_inserted_column(insert, outline->relation, i);
+    }
+}
+
+static void add_assignments(struct explore_draft *draft, const struct sql_token *first,
+                            struct explore_outline *outline) {
+    outline->sets = explore_terms_split(draft, first, outline->where);
+    for (size_t i = 0; i < outline->sets.count; i++) {
+        struct explore_term *set = &outline->sets.items[i];
+        const struct sql_token *name = skip_qualifiers(set->from);
+        set->column = explore_token_column(draft, outline->relation, name);
+        if (set->column >= 0) {
+            set->value = name + 2; /* behind the = */
+        }
     }
 }
 
 const struct explore_outline *explore_outline_of(struct explore_draft *draft, const struct explore_passage *passage) {
     struct explore_outline *outline = sql_arena_new(&draft->arena, 1, sizeof *outline);
     const struct sql_query *query = passage->statement->query;
-    if (query == NULL || (query->sources.count == 0 && passage->uses.count != 1)) {
+    if (query == NULL) {
         return outline;
     }
-    *outline = explore_outline_of_read(
-        draft, passage, query->sources.count > 0 ? query->sources.items[0] : passage->uses.items[0].source);
+
+    if (query->sources.count > 0) {
+        *outline = explore_outline_of_read(draft, passage, query->sources.items[0]);
+    } else if (passage->uses.count == 1) {
+        *outline = explore_outline_of_read(draft, passage, passage->uses.items[0].source);
+    } else {
+        return outline;
+    }
     outline->verb = query->verb;
-    const struct sql_token *list = explore_token_find(passage->tokens, "set|values|select");
-    if (outline->relation != NULL && query->verb == SQL_INSERT && !sql_token_is(list, "set")) {
-        add_inserted(draft, passage, outline);
-    } else if (outline->relation != NULL && sql_query_changes(query) && sql_token_is(list, "set")) {
-        outline->sets = explore_terms_split(draft, list + 1, outline->where);
-        for (size_t i = 0; i < outline->sets.count; i++) {
-            struct explore_term *set = &outline->sets.items[i];
-            set->column = explore_token_column(draft, outline->relation, skip_qualifiers(set->from));
-            set->value = set->column >= 0 ? skip_qualifiers(set->from) + 2 : set->from;
+
+    if (outline->relation != NULL) {
+        const struct sql_token *keyword = explore_token_find(passage->tokens, "set|values|select");
+        bool has_set = sql_token_is(keyword, "set");
+        if (query->verb == SQL_INSERT && !has_set) {
+            add_inserted(draft, passage, outline);
+        } else if (sql_query_changes(query) && has_set) {
+            add_assignments(draft, keyword + 1, outline);
         }
     }
-    if (query->sources.count > 1) {
+
+    bool is_join = query->sources.count > 1;
+    if (is_join) {
         *outline = (struct explore_outline){.verb = query->verb, .sets = outline->sets};
     }
     return outline;
@@ -167,29 +235,56 @@ bool explore_outline_sets(struct explore_draft *draft, const struct explore_outl
     return false;
 }
 
-int explore_outline_compare_keys(struct explore_draft *draft, const struct explore_outline *a,
-                                 const struct explore_outline *b) {
-    const struct explore_terms *left = a->verb == SQL_INSERT ? &a->sets : &a->tests;
-    const struct explore_terms *right = b->verb == SQL_INSERT ? &b->sets : &b->tests;
-    int order = 0;
-    for (size_t i = 0; a->relation != NULL && a->relation == b->relation && i < a->relation->indexes.count; i++) {
-        const struct sql_index *index = a->relation->indexes.items[i];
-        for (size_t k = 0; index->unique && k < index->declared && order == 0; k++) {
-            const struct explore_term *x = explore_terms_find(left, index->columns.items[k]);
-            const struct explore_term *y = explore_terms_find(right, index->columns.items[k]);
-            if (x == NULL || y == NULL || x->value + 1 != x->to || y->value + 1 != y->to ||
-                x->value->kind != y->value->kind) {
-                break;
-            }
-            if (x->value->kind == SQL_TOKEN_NUMBER && x->value->length != y->value->length) {
-                order = x->value->length < y->value->length ? -1 : 1;
-            } else if (x->value->kind != SQL_TOKEN_VARIABLE) {
-                order =
-                    strcmp(explore_draft_words(draft, x->value, x->to), explore_draft_words(draft, y->value, y->to));
-            }
+/* The value that the statement inserts into the column or compares it with, if that is a single token. Otherwise NULL. */
+static const struct sql_token *single_value(const struct explore_outline *outline, int column) {
+    const struct explore_terms *terms = outline->verb == SQL_INSERT ? &outline->sets : &outline->tests;
+    const struct explore_term *term = explore_terms_find(terms, column);
+    if (term == NULL || term->value + 1 != term->to) {
+        return NULL;
+    }
+    return term->value;
+}
+
+static int compare_in_index(struct explore_draft *draft, const struct sql_index *index, const struct explore_outline *a,
+                            const struct explore_outline *b) {
+    for (size_t i = 0; i < index->declared; i++) {
+        const struct sql_token *left = single_value(a, index->columns.items[i]);
+        const struct sql_token *right = single_value(b, index->columns.items[i]);
+        if (left == NULL || right == NULL || left->kind != right->kind) {
+            return 0;
+        }
+        if (left->kind == SQL_TOKEN_VARIABLE) {
+            continue;
+        }
+
+        if (left->kind == SQL_TOKEN_NUMBER && left->length != right->length) {
+            return left->length < right->length ? -1 : 1;
+        }
+        int order = strcmp(explore_draft_words(draft, left, left + 1), explore_draft_words(draft, right, right + 1));
+        if (order != 0) {
+            return order;
         }
     }
-    return order;
+    return 0;
+}
+
+int explore_outline_compare_keys(struct explore_draft *draft, const struct explore_outline *a,
+                                 const struct explore_outline *b) {
+    if (a->relation == NULL || a->relation != b->relation) {
+        return 0;
+    }
+
+    for (size_t i = 0; i < a->relation->indexes.count; i++) {
+        const struct sql_index *index = a->relation->indexes.items[i];
+        if (!index->unique) {
+            continue;
+        }
+        int order = compare_in_index(draft, index, a, b);
+        if (order != 0) {
+            return order;
+        }
+    }
+    return 0;
 }
 
 /* ---- Variables ---- */
@@ -206,9 +301,13 @@ static size_t position_of(const struct explore_draft *draft, const struct sql_st
 
 const struct explore_passage *explore_token_origin(struct explore_draft *draft, const struct explore_passage *passage,
                                                    const struct sql_token *token) {
-    const char *name = token->kind == SQL_TOKEN_VARIABLE ? sql_token_text(&draft->arena, token, draft->dialect) : NULL;
-    for (const struct explore_passage *first = explore_session_of(draft, passage)->first;
-         name != NULL && passage > first;) {
+    if (token->kind != SQL_TOKEN_VARIABLE) {
+        return NULL;
+    }
+
+    const char *name = sql_token_text(&draft->arena, token, draft->dialect);
+    const struct explore_passage *first = explore_session_of(draft, passage)->first;
+    while (passage > first) {
         passage--;
         if (position_of(draft, passage->statement, name) < passage->statement->stores.count) {
             return passage;
@@ -252,44 +351,77 @@ bool explore_tokens_depend(struct explore_draft *draft, const struct explore_pas
     return depends;
 }
 
-/* The expression that gave a variable its value. It must call no function: that could be an aggregate, or exist only in
- * the client. */
+/* Finds the entry of the SELECT's list that sets the variable, without its alias. */
+static bool find_selected(struct explore_draft *draft, const struct explore_passage *read,
+                          const struct sql_token *variable, struct explore_term *item) {
+    struct explore_terms items =
+        explore_terms_split(draft, read->tokens + 1, explore_token_find(read->tokens, "into|from"));
+    size_t position = position_of(draft, read->statement, sql_token_text(&draft->arena, variable, draft->dialect));
+    if (items.count != read->statement->stores.count || position >= items.count) {
+        return false;
+    }
+
+    *item = items.items[position];
+    if (sql_token_is(item->to - 2, "as")) {
+        item->to -= 2;
+    }
+    return true;
+}
+
+/* Whether an expression of `origin` has the same value inside an UPDATE. It must call no function: that could be an
+ * aggregate, or exist only in the client. */
+static bool is_movable(const struct explore_draft *draft, const struct explore_passage *origin,
+                       const struct explore_term *expression) {
+    /* The client's division of integers drops the remainder, but MySQL's and Oracle's does not. */
+    bool keeps_remainder = sql_is_innodb(draft->dialect) || draft->dialect == SQL_ORACLE;
+    for (const struct sql_token *token = expression->from; token < expression->to; token++) {
+        bool is_call = token->kind == SQL_TOKEN_WORD && sql_token_is(token + 1, "(");
+        bool divides_otherwise = origin->statement->is_meta && sql_token_is(token, "/") && keeps_remainder;
+        if (is_call || divides_otherwise) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Whether the token is all that stands on the right side of an =. */
+static bool is_whole_value(const struct explore_passage *passage, const struct sql_token *token) {
+    bool is_last = token + 1 == passage->stop || sql_phrase_at(token + 1, ",|where") > 0;
+    return is_last && sql_token_is(token - 1, "=");
+}
+
+/* The expression that gave a variable its value, as explore_tokens_on_row writes it; or NULL. */
 static const char *definition_of(struct explore_draft *draft, const struct explore_passage *passage,
                                  const struct sql_token *variable, const struct explore_passage *read,
                                  const char *prefix) {
     const struct explore_passage *origin = explore_token_origin(draft, passage, variable);
-    const char *name = sql_token_text(&draft->arena, variable, draft->dialect);
-    const struct sql_token *from = origin->tokens + 2, *to = origin->stop;
+    bool is_computed = origin->statement->command == SQL_ASSIGN && origin->uses.count == 0;
+    bool always_runs = origin->branch == read->branch || origin->branch == passage->branch;
+
+    struct explore_term expression;
     if (origin == read && read->statement->command == SQL_QUERY) {
-        struct explore_terms items =
-            explore_terms_split(draft, read->tokens + 1, explore_token_find(read->tokens, "into|from"));
-        size_t position = position_of(draft, read->statement, name);
-        if (items.count != read->statement->stores.count || position >= items.count) {
+        if (!find_selected(draft, read, variable, &expression)) {
             return NULL;
         }
-        from = items.items[position].from;
-        to = items.items[position].to;
-        to -= sql_token_is(to - 2, "as") ? 2 : 0;
-    } else if (origin->statement->command == SQL_ASSIGN && origin->uses.count == 0 &&
-               (origin->branch == read->branch || origin->branch == passage->branch)) {
-        from += sql_token_is(origin->tokens, "set");
+    } else if (is_computed && always_runs) {
+        size_t leading_tokens = sql_token_is(origin->tokens, "set") ? 3 : 2; /* `SET @x =` or `\set x` */
+        expression = (struct explore_term){.from = origin->tokens + leading_tokens, .to = origin->stop};
     } else {
         return NULL;
     }
-    for (const struct sql_token *token = from; token < to; token++) {
-        bool is_call = token->kind == SQL_TOKEN_WORD && sql_token_is(token + 1, "(");
-        /* The client's division of integers drops the remainder, but MySQL's and Oracle's does not. */
-        bool divides_otherwise = origin->statement->is_meta && sql_token_is(token, "/") &&
-                                 (sql_is_innodb(draft->dialect) || draft->dialect == SQL_ORACLE);
-        if (is_call || divides_otherwise) {
-            return NULL;
-        }
+    if (!is_movable(draft, origin, &expression)) {
+        return NULL;
     }
-    const char *words = explore_tokens_on_row(draft, origin, from, to, read, prefix);
-    bool is_whole = sql_token_is(variable - 1, "=") &&
-                    (variable + 1 == passage->stop || sql_phrase_at(variable + 1, ",|where") > 0);
-    return words == NULL || is_whole || skip_qualifiers(from) + 1 == to ? words
-                                                                        : explore_draft_format(draft, "(%s)", words);
+
+    const char *words = explore_tokens_on_row(draft, origin, expression.from, expression.to, read, prefix);
+    if (words == NULL) {
+        return NULL;
+    }
+    bool is_one_word = skip_qualifiers(expression.from) + 1 == expression.to;
+    if (is_one_word || is_whole_value(passage, variable)) {
+        return words;
+    }
+    return explore_draft_format(draft, "(%s)", words);
 }
 
 const char *explore_tokens_on_row(struct explore_draft *draft, const struct explore_passage *passage,
@@ -299,11 +431,14 @@ const char *explore_tokens_on_row(struct explore_draft *draft, const struct expl
     for (const struct sql_token *token = from; token < to; token++) {
         bool is_apart = token > from && token[-1].start + token[-1].length < token->start;
         bool is_column = explore_token_column(draft, read->outline->relation, skip_qualifiers(token)) >= 0;
-        token = is_column ? skip_qualifiers(token) : token;
-        const char *word =
-            explore_tokens_depend(draft, passage, token, token + 1, read)
-                ? definition_of(draft, passage, token, read, prefix)
-                : explore_draft_format(draft, "%s%.*s", is_column ? prefix : "", (int)token->length, token->start);
+
+        const char *word = explore_draft_words(draft, token, token + 1);
+        if (is_column) {
+            token = skip_qualifiers(token);
+            word = explore_draft_format(draft, "%s%.*s", prefix, (int)token->length, token->start);
+        } else if (explore_tokens_depend(draft, passage, token, token + 1, read)) {
+            word = definition_of(draft, passage, token, read, prefix);
+        }
         if (word == NULL || strlen(word) > DEFINITION_BYTES_MAX || sql_token_is(token, "select")) {
             return NULL;
         }
@@ -315,29 +450,49 @@ const char *explore_tokens_on_row(struct explore_draft *draft, const struct expl
 /* Whether both statements have the test, and its variables have not changed between them. */
 static bool share_test(struct explore_draft *draft, const struct explore_passage *read,
                        const struct explore_passage *write, const struct explore_term *test) {
-    bool is_shared = explore_terms_have(draft, &read->outline->tests, test) &&
-                     explore_terms_have(draft, &write->outline->tests, test);
-    for (const struct sql_token *token = test->from; is_shared && token < test->to; token++) {
-        is_shared = explore_token_origin(draft, read, token) == explore_token_origin(draft, write, token);
+    if (!explore_terms_have(draft, &read->outline->tests, test) ||
+        !explore_terms_have(draft, &write->outline->tests, test)) {
+        return false;
     }
-    return is_shared;
+
+    for (const struct sql_token *token = test->from; token < test->to; token++) {
+        if (explore_token_origin(draft, read, token) != explore_token_origin(draft, write, token)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Whether the write's test compares its column with the value that the read has returned for that column. */
+static bool tests_read_value(struct explore_draft *draft, const struct explore_passage *read,
+                             const struct explore_passage *write, const struct explore_term *test) {
+    const struct sql_token *name = explore_term_name(test);
+    const char *value = explore_tokens_on_row(draft, write, test->value, test->to, read, "");
+    return value != NULL && sql_same_name(value, explore_draft_words(draft, name, name + 1));
 }
 
 bool explore_outline_is_same_row(struct explore_draft *draft, const struct explore_passage *read,
                                  const struct explore_passage *write) {
     const struct explore_outline *own = write->outline;
-    bool is_same = own->relation != NULL && own->relation == read->outline->relation;
-    if (!own->is_one_row) { /* a read into variables fails if several rows match */
-        for (size_t i = 0; is_same && i < read->outline->tests.count; i++) {
-            is_same = share_test(draft, read, write, &read->outline->tests.items[i]);
+    if (own->relation == NULL || own->relation != read->outline->relation) {
+        return false;
+    }
+
+    if (own->is_one_row) {
+        for (size_t i = 0; i < own->key->declared; i++) {
+            const struct explore_term *test = explore_terms_find(&own->tests, own->key->columns.items[i]);
+            if (!share_test(draft, read, write, test) && !tests_read_value(draft, read, write, test)) {
+                return false;
+            }
         }
-        return is_same && read->statement->stores.count > 0 && read->statement->query->limit == NULL;
+        return true;
     }
-    for (size_t i = 0; is_same && i < own->key->declared; i++) {
-        const struct explore_term *test = explore_terms_find(&own->tests, own->key->columns.items[i]);
-        const char *value = explore_tokens_on_row(draft, write, test->value, test->to, read, "");
-        is_same = share_test(draft, read, write, test) ||
-                  (value != NULL && sql_same_name(value, explore_draft_words(draft, test->value - 2, test->value - 1)));
+
+    for (size_t i = 0; i < read->outline->tests.count; i++) {
+        if (!share_test(draft, read, write, &read->outline->tests.items[i])) {
+            return false;
+        }
     }
-    return is_same;
+    /* A read into variables fails if several rows match. */
+    return read->statement->stores.count > 0 && read->statement->query->limit == NULL;
 }

@@ -17,6 +17,17 @@ struct explore_terms {
     SQL_LIST(struct explore_term);
 };
 
+/* The column's token in a test that has a column. The operator stands between it and the value. */
+static inline const struct sql_token *explore_term_name(const struct explore_term *test) { return test->value - 2; }
+
+/* The tokens of a test's values, without the brackets of a list. */
+static inline struct explore_term explore_term_values(const struct explore_term *test) {
+    if (test->is_list) {
+        return (struct explore_term){.from = test->value + 1, .to = test->to - 1};
+    }
+    return (struct explore_term){.from = test->value, .to = test->to};
+}
+
 struct explore_outline {
     const struct sql_source *source;
     const struct sql_relation *relation; /* NULL if the statement has no table, or joins several */
@@ -51,6 +62,8 @@ const struct explore_term *explore_terms_find(const struct explore_terms *terms,
 bool explore_terms_have(struct explore_draft *draft, const struct explore_terms *terms,
                         const struct explore_term *term);
 
+/* The column that gets the value at this position of an INSERT's rows, or -1. */
+int explore_inserted_column(const struct sql_query *insert, const struct sql_relation *relation, size_t position);
 /* The column that the token names, or -1. */
 int explore_token_column(struct explore_draft *draft, const struct sql_relation *relation,
                          const struct sql_token *token);

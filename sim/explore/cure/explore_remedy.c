@@ -22,22 +22,35 @@ void explore_remedies_add(struct explore_draft *draft, struct explore_remedies *
     }
 }
 
-/* PostgreSQL's FOR NO KEY UPDATE does not block the checks of foreign keys. */
-const char *explore_remedy_lock_clause(struct explore_draft *draft, const struct explore_block *block,
-                                       const struct sql_relation *relation) {
-    bool keeps_keys = draft->dialect == SQL_POSTGRES;
-    for (const struct explore_passage *passage = block->first; passage < draft->sessions[block->session].end;
-         passage++) {
-        const struct explore_outline *own = passage->outline;
-        keeps_keys &= own->relation != relation || own->verb != SQL_DELETE;
-        for (size_t i = 0; own->relation == relation && own->verb == SQL_UPDATE && i < relation->indexes.count; i++) {
-            const struct sql_index *index = relation->indexes.items[i];
-            for (size_t k = 0; explore_index_is_key(index) && k < index->declared; k++) {
-                keeps_keys &= explore_terms_find(&own->sets, index->columns.items[k]) == NULL;
+static bool changes_key(const struct explore_outline *outline) {
+    if (outline->verb != SQL_UPDATE) {
+        return outline->verb == SQL_DELETE;
+    }
+
+    for (size_t i = 0; i < outline->relation->indexes.count; i++) {
+        const struct sql_index *index = outline->relation->indexes.items[i];
+        if (!explore_index_is_key(index)) {
+            continue;
+        }
+        for (size_t k = 0; k < index->declared; k++) {
+            if (explore_terms_find(&outline->sets, index->columns.items[k]) != NULL) {
+                return true;
             }
         }
     }
-    return keeps_keys ? "FOR NO KEY UPDATE" : "FOR UPDATE";
+    return false;
+}
+
+/* PostgreSQL's FOR NO KEY UPDATE does not block the checks of foreign keys. */
+const char *explore_remedy_lock_clause(struct explore_draft *draft, const struct explore_block *block,
+                                       const struct sql_relation *relation) {
+    const struct explore_passage *end = draft->sessions[block->session].end;
+    for (const struct explore_passage *passage = block->first; passage < end; passage++) {
+        if (passage->outline->relation == relation && changes_key(passage->outline)) {
+            return "FOR UPDATE";
+        }
+    }
+    return draft->dialect == SQL_POSTGRES ? "FOR NO KEY UPDATE" : "FOR UPDATE";
 }
 
 const char *explore_remedy_lock_select(struct explore_draft *draft, const struct explore_block *block,
@@ -54,10 +67,16 @@ const char *explore_remedy_plain_name(struct explore_draft *draft, const char *w
     char *name = sql_arena_string(&draft->arena, words, encoding_prefix_length(words, strlen(words), bytes_max));
     for (char *at = name; *at != '\0';) {
         size_t letter = encoding_letter_length(at, strlen(at));
-        if (letter == 0 && !(at == name ? isalpha((unsigned char)*at) : isalnum((unsigned char)*at))) {
+        if (letter > 0) {
+            at += letter;
+            continue;
+        }
+
+        bool is_inner_digit = at > name && isdigit((unsigned char)*at);
+        if (!isalpha((unsigned char)*at) && !is_inner_digit) {
             *at = '_';
         }
-        at += letter > 0 ? letter : 1;
+        at++;
     }
     return name;
 }
@@ -71,7 +90,7 @@ void explore_remedy_advise(struct explore_draft *draft, struct explore_remedy *r
 /* MySQL assigns from left to right, so a later value sees the new value of an earlier column. */
 static bool sees_earlier_set(struct explore_draft *draft, const struct explore_outline *write,
                              const struct explore_term *set, const char *value) {
-    struct sql_lexer lexer = {value, value + strlen(value), {1, 1}, draft->dialect};
+    struct sql_lexer lexer = {.at = value, .end = value + strlen(value), .place = {1, 1}, .dialect = draft->dialect};
     for (struct sql_token token = sql_token_next(&lexer); token.kind != SQL_TOKEN_END; token = sql_token_next(&lexer)) {
         if (token.kind != SQL_TOKEN_WORD && token.kind != SQL_TOKEN_NAME) {
             continue;
@@ -101,15 +120,20 @@ static bool is_gone(struct explore_draft *draft, const struct explore_edits *edi
                     const struct explore_passage *passage, const struct sql_token *token) {
     size_t at = passage->start + (size_t)(token->start - passage->statement->text);
     const char *name = explore_draft_words(draft, token, token + 1);
-    bool is_removed = false, is_copied = false;
+    bool is_removed = false;
     for (size_t i = 0; i < edits->count; i++) {
         const struct explore_edit *edit = &edits->items[i];
-        is_removed |=
-            edit->passage == passage && (edit->spot == EXPLORE_SPOT_REMOVE || (edit->from <= at && at < edit->to));
-        is_copied |=
-            edit->passage->statement->session == passage->statement->session && strstr(edit->text, name) != NULL;
+        bool is_same_session = edit->passage->statement->session == passage->statement->session;
+        if (is_same_session && strstr(edit->text, name) != NULL) {
+            return false;
+        }
+
+        if (edit->passage == passage) {
+            bool is_replaced = edit->from <= at && at < edit->to;
+            is_removed |= is_replaced || edit->spot == EXPLORE_SPOT_REMOVE;
+        }
     }
-    return is_removed && !is_copied;
+    return is_removed;
 }
 
 static bool is_used(struct explore_draft *draft, const struct explore_passage *read,
@@ -132,7 +156,10 @@ void explore_remedy_drop_unused(struct explore_draft *draft, const struct explor
 }
 
 void explore_remedy_drop_reads(struct explore_draft *draft, struct explore_edits *edits) {
-    for (size_t i = draft->passages.count; i-- > 0 && edits->count > 0;) {
+    if (edits->count == 0) {
+        return;
+    }
+    for (size_t i = draft->passages.count; i-- > 0;) {
         const struct explore_passage *passage = &draft->passages.items[i];
         if (passage->statement->stores.count > 0 && !sql_query_changes(passage->statement->query) &&
             is_used(draft, passage, &(struct explore_edits){0})) {

@@ -86,7 +86,7 @@ static bool find_visitors(struct explore_draft *draft, const struct sql_relation
     *visitors = (struct explore_visitors){.draft = draft, .relation = relation};
     for (size_t i = 0; i < draft->blocks.count; i++) {
         const struct explore_block *block = &draft->blocks.items[i];
-        if (block->late_begin != NULL) {
+        if (block->late_begin != NULL) { /* these reads and the next block count as one transaction */
             i++;
         }
         if (draft->blocks.items[i].writes) {
@@ -94,7 +94,10 @@ static bool find_visitors(struct explore_draft *draft, const struct sql_relation
         }
     }
 
-    for (size_t i = 0; i < draft->passages.count && visitors->widest != EXPLORE_VISIT_WRITE; i++) {
+    if (visitors->widest == EXPLORE_VISIT_WRITE) {
+        return false;
+    }
+    for (size_t i = 0; i < draft->passages.count; i++) {
         const struct explore_passage *passage = &draft->passages.items[i];
         bool matters = visitors->widest == EXPLORE_VISIT_SCAN || passage->outline->verb == SQL_INSERT;
         if (matters && explore_passage_changes(draft, passage, relation)) {
@@ -125,8 +128,8 @@ static const struct explore_term *value_of(const struct explore_visitors *visito
         if (own == NULL && visit->kind < visitors->widest) {
             continue;
         }
-        if (own == NULL || own->is_list ||
-            (value != NULL && !explore_terms_have(visitors->draft, &visit->values, value))) {
+        bool differs = value != NULL && !explore_terms_have(visitors->draft, &visit->values, value);
+        if (own == NULL || own->is_list || differs) {
             return NULL;
         }
         value = own;
@@ -249,7 +252,8 @@ static struct sql_numbers find_group_columns(const struct explore_visitors *visi
 static void lock_name(const struct explore_visitors *visitors, const struct explore_visitor *visitor,
                       const struct sql_numbers *columns, struct explore_edits *edits) {
     struct explore_draft *draft = visitors->draft;
-    const char *table = explore_remedy_plain_name(draft, visitors->relation->name, LOCK_NAME_BYTES), *values = NULL;
+    const char *table = explore_remedy_plain_name(draft, visitors->relation->name, LOCK_NAME_BYTES);
+    const char *values = NULL;
     for (size_t i = 0; i < columns->count; i++) {
         values = explore_draft_join(draft, values, ", '/', ", words_of(visitors, visitor, columns->items[i]));
     }

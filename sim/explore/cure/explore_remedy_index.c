@@ -5,26 +5,37 @@
 enum { INDEX_NAME_BYTES = 50 };
 enum { INDEXED_TEXT_MAX = 768 }; /* characters: InnoDB's longest key with utf8mb4 */
 
+static bool is_indexable(const struct sql_column *column) {
+    const struct sql_type *type = &column->type;
+    if (column->is_internal || type->kind == SQL_OPAQUE) {
+        return false;
+    }
+    bool is_long = type->length == 0 || type->length > INDEXED_TEXT_MAX;
+    return type->kind != SQL_TEXT || !is_long;
+}
+
 /* The column of the loop's table that the condition compares with other values, or NULL. */
 static const struct sql_column *compared_column(const struct sql_loop *loop, const struct sql_expr *condition,
                                                 bool is_range) {
     enum sql_operator op = condition->op;
-    bool fits = is_range ? sql_operator_is_range(op) : op == SQL_EQ || op == SQL_IN || op == SQL_IS_NULL;
-    const struct sql_column *column = NULL;
-    for (size_t i = 0; fits && i < condition->args.count; i++) {
-        const struct sql_expr *argument = condition->args.items[i];
-        if (argument->op == SQL_REGISTER && argument->source == loop->source && column == NULL) {
-            column = &loop->source->relation->columns.items[argument->column];
-        } else {
-            fits = (argument->uses & loop->source->bit) == 0;
-        }
-    }
-    if (!fits || column == NULL || column->is_internal || column->type.kind == SQL_OPAQUE) {
+    bool is_equality = op == SQL_EQ || op == SQL_IN || op == SQL_IS_NULL;
+    bool fits = is_range ? sql_operator_is_range(op) : is_equality;
+    if (!fits) {
         return NULL;
     }
-    bool is_long =
-        column->type.kind == SQL_TEXT && (column->type.length == 0 || column->type.length > INDEXED_TEXT_MAX);
-    return is_long ? NULL : column;
+
+    const struct sql_column *column = NULL;
+    for (size_t i = 0; i < condition->args.count; i++) {
+        const struct sql_expr *argument = condition->args.items[i];
+        bool is_column = argument->op == SQL_REGISTER && argument->source == loop->source;
+        bool uses_table = (argument->uses & loop->source->bit) != 0;
+        if (is_column && column == NULL) {
+            column = &loop->source->relation->columns.items[argument->column];
+        } else if (uses_table) {
+            return NULL;
+        }
+    }
+    return column != NULL && is_indexable(column) ? column : NULL;
 }
 
 /* Adds the numbers of the columns that the conditions compare. An index can use only one range. */
@@ -51,30 +62,37 @@ static void propose_index(struct explore_draft *draft, const struct sql_loop *lo
                           const struct explore_passage *last_ddl, struct explore_remedy *all,
                           struct explore_remedies *out) {
     struct sql_numbers numbers = {0};
-    add_columns(draft, loop, &loop->filters, false, &numbers);
-    add_columns(draft, loop, &loop->conditions, false, &numbers);
-    add_columns(draft, loop, &loop->conditions, true, &numbers);
+    add_columns(draft, loop, &loop->filters, /*is_range=*/false, &numbers);
+    add_columns(draft, loop, &loop->conditions, /*is_range=*/false, &numbers);
+    add_columns(draft, loop, &loop->conditions, /*is_range=*/true, &numbers);
+    if (numbers.count == 0) {
+        return;
+    }
 
     const struct sql_relation *relation = loop->source->relation;
-    const char *columns = NULL, *name = relation->name;
+    const char *columns = NULL;
+    const char *name = relation->name;
     for (size_t i = 0; i < numbers.count; i++) {
         columns = explore_draft_join(draft, columns, ", ", explore_draft_column(draft, relation, numbers.items[i]));
         name = explore_draft_join(draft, name, "_", relation->columns.items[numbers.items[i]].name);
     }
-    if (columns != NULL) {
-        const char *on = explore_draft_format(draft, "%s (%s)", explore_draft_table(draft, relation), columns);
-        const char *create = explore_draft_format(draft, "CREATE INDEX %s_idx ON %s",
-                                                  explore_remedy_plain_name(draft, name, INDEX_NAME_BYTES), on);
-        struct explore_remedy one = {.kinds = EXPLORE_CURE_INDEX,
-                                     .title = explore_draft_format(draft, "add an index on %s", on),
-                                     .is_long_shot = true};
-        size_t known = all->edits.count;
-        explore_edits_insert(draft, &one.edits, last_ddl, EXPLORE_SPOT_BEHIND, create);
-        explore_edits_insert(draft, &all->edits, last_ddl, EXPLORE_SPOT_BEHIND, create);
-        all->title = known == all->edits.count ? all->title
-                     : known == 0              ? one.title
-                                               : explore_draft_join(draft, all->title, " and on ", on);
-        explore_remedies_add(draft, out, one);
+    const char *on = explore_draft_format(draft, "%s (%s)", explore_draft_table(draft, relation), columns);
+    const char *create = explore_draft_format(draft, "CREATE INDEX %s_idx ON %s",
+                                              explore_remedy_plain_name(draft, name, INDEX_NAME_BYTES), on);
+
+    struct explore_remedy one = {.kinds = EXPLORE_CURE_INDEX,
+                                 .title = explore_draft_format(draft, "add an index on %s", on),
+                                 .is_long_shot = true};
+    explore_edits_insert(draft, &one.edits, last_ddl, EXPLORE_SPOT_BEHIND, create);
+    explore_remedies_add(draft, out, one);
+
+    /* `all` collects the indexes of all statements, each once. */
+    size_t known = all->edits.count;
+    explore_edits_insert(draft, &all->edits, last_ddl, EXPLORE_SPOT_BEHIND, create);
+    if (known == 0) {
+        all->title = one.title;
+    } else if (all->edits.count > known) {
+        all->title = explore_draft_join(draft, all->title, " and on ", on);
     }
 }
 
@@ -87,7 +105,9 @@ static void quote_numbers(struct explore_draft *draft, const struct explore_pass
         if (column == NULL || column->type.kind != SQL_TEXT) {
             continue;
         }
-        struct explore_terms values = explore_terms_split(draft, test->value + test->is_list, test->to - test->is_list);
+
+        struct explore_term list = explore_term_values(test);
+        struct explore_terms values = explore_terms_split(draft, list.from, list.to);
         for (size_t k = 0; k < values.count; k++) {
             const struct sql_token *token = values.items[k].from;
             if (token->kind == SQL_TOKEN_NUMBER && token + 1 == values.items[k].to) {
@@ -106,10 +126,13 @@ static void quote_numbers(struct explore_draft *draft, const struct explore_pass
 static void force_index(struct explore_draft *draft, const struct explore_passage *passage,
                         const struct sql_index *index, struct explore_remedy *remedy) {
     const struct explore_outline *outline = passage->outline;
-    if (index == NULL || index->is_internal || outline->is_one_row || outline->source->index_hint != NULL ||
-        (outline->verb == SQL_DELETE && outline->end < passage->stop)) {
+    bool has_fixed_plan = outline->is_one_row || outline->source->index_hint != NULL;
+    bool is_ordered_delete = outline->verb == SQL_DELETE && outline->end < passage->stop;
+    bool has_name = index != NULL && !index->is_internal;
+    if (!has_name || has_fixed_plan || is_ordered_delete) {
         return;
     }
+
     if (outline->verb == SQL_DELETE && sql_token_is(passage->tokens + 1, "from")) {
         explore_edits_replace(draft, &remedy->edits, passage, passage->tokens + 1, passage->tokens + 1,
                               explore_draft_name(draft, outline->source->alias));
@@ -132,40 +155,60 @@ static bool fills_gap(const struct explore_draft *draft, const struct explore_pa
     return false;
 }
 
-void explore_remedy_indexes(struct explore_draft *draft, struct explore_remedies *out) {
-    struct explore_remedy all = {.kinds = EXPLORE_CURE_INDEX};
-    struct explore_remedy quoted = {.kinds = all.kinds, .title = "put the number in quotes"};
-    struct explore_remedy own = {.kinds = all.kinds, .title = "force the index", .is_long_shot = true}, rival = own;
-    const struct explore_passage *last_ddl = NULL;
-    for (size_t i = 0; i < draft->passages.count && sql_is_innodb(draft->dialect); i++) {
-        quote_numbers(draft, &draft->passages.items[i], &quoted);
+static void propose_quotes(struct explore_draft *draft, struct explore_remedies *out) {
+    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_INDEX, .title = "put the number in quotes"};
+    for (size_t i = 0; i < draft->passages.count; i++) {
+        quote_numbers(draft, &draft->passages.items[i], &remedy);
     }
-    explore_remedies_add(draft, out, quoted);
-    for (size_t i = 0; i < draft->passages.count && sql_is_innodb(draft->dialect); i++) {
+    explore_remedies_add(draft, out, remedy);
+}
+
+void explore_remedy_indexes(struct explore_draft *draft, struct explore_remedies *out) {
+    if (!sql_is_innodb(draft->dialect)) {
+        return;
+    }
+    propose_quotes(draft, out);
+
+    struct explore_remedy all_indexes = {.kinds = EXPLORE_CURE_INDEX};
+    struct explore_remedy force_own = {.kinds = EXPLORE_CURE_INDEX, .title = "force the index", .is_long_shot = true};
+    struct explore_remedy force_rival = force_own;
+    const struct explore_passage *last_ddl = NULL;
+    for (size_t i = 0; i < draft->passages.count; i++) {
         const struct explore_passage *passage = &draft->passages.items[i];
-        last_ddl = passage->statement->session < 0 ? passage : last_ddl;
-        for (size_t k = 0; last_ddl != NULL && passage->program != NULL && k < passage->program->loops.count &&
-                           !fills_gap(draft, passage);
-             k++) {
+        if (passage->statement->session < 0) {
+            last_ddl = passage;
+        }
+        if (last_ddl == NULL || passage->program == NULL || fills_gap(draft, passage)) {
+            continue;
+        }
+
+        bool locks_one_table = passage->uses.count == 1 && explore_passage_locks_rows(passage);
+        for (size_t k = 0; k < passage->program->loops.count; k++) {
             const struct sql_loop *loop = passage->program->loops.items[k];
-            if (loop->source->relation != NULL && (loop->way == SQL_BY_ALL || loop->way == SQL_BY_ORDER)) {
-                propose_index(draft, loop, last_ddl, &all, out);
-            } else if (k == 0 && passage->uses.count == 1 && explore_passage_locks_rows(passage) &&
-                       loop->index != NULL) {
-                force_index(draft, passage, sql_holds_rows(loop->index) ? NULL : loop->index, &own);
-                force_index(draft, passage, loop->rival, &rival);
+            bool is_full_scan = loop->way == SQL_BY_ALL || loop->way == SQL_BY_ORDER;
+            if (loop->source->relation != NULL && is_full_scan) {
+                propose_index(draft, loop, last_ddl, &all_indexes, out);
+            } else if (k == 0 && locks_one_table && loop->index != NULL) {
+                const struct sql_index *secondary = sql_holds_rows(loop->index) ? NULL : loop->index;
+                force_index(draft, passage, secondary, &force_own);
+                force_index(draft, passage, loop->rival, &force_rival);
             }
         }
     }
-    explore_remedies_add(draft, out, all);
-    explore_remedies_add(draft, out, own);
-    explore_remedies_add(draft, out, rival);
+
+    explore_remedies_add(draft, out, all_indexes);
+    explore_remedies_add(draft, out, force_own);
+    explore_remedies_add(draft, out, force_rival);
 }
 
 void explore_remedy_wider_indexes(struct explore_draft *draft, struct explore_remedies *out) {
+    if (!sql_is_innodb(draft->dialect)) {
+        return;
+    }
+
     struct explore_remedy all = {.kinds = EXPLORE_CURE_INDEX};
     const struct explore_passage *last_ddl = NULL;
-    for (size_t i = 0; i < draft->passages.count && sql_is_innodb(draft->dialect); i++) {
+    for (size_t i = 0; i < draft->passages.count; i++) {
         const struct explore_passage *passage = &draft->passages.items[i];
         if (passage->statement->session < 0) {
             last_ddl = passage;
@@ -185,18 +228,23 @@ void explore_remedy_wider_indexes(struct explore_draft *draft, struct explore_re
 }
 
 void explore_remedy_primary(struct explore_draft *draft, struct explore_remedies *out) {
+    if (!sql_is_innodb(draft->dialect)) {
+        return;
+    }
+
     struct explore_remedy remedy = {
         .kinds = EXPLORE_CURE_INDEX | EXPLORE_CURE_ORDER,
         .title = "lock the rows through the primary key",
         .advice =
             "The statement then scans the table. If that is large, select the keys first, and change the rows by key.",
         .is_long_shot = true};
-    for (size_t i = 0; i < draft->passages.count && sql_is_innodb(draft->dialect); i++) {
+    for (size_t i = 0; i < draft->passages.count; i++) {
         const struct explore_passage *passage = &draft->passages.items[i];
-        const struct sql_loop *loop =
-            passage->program != NULL && passage->program->loops.count == 1 ? passage->program->loops.items[0] : NULL;
-        if (loop != NULL && explore_passage_locks_rows(passage) && loop->index != NULL &&
-            !sql_holds_rows(loop->index)) {
+        if (passage->program == NULL || passage->program->loops.count != 1) {
+            continue;
+        }
+        const struct sql_loop *loop = passage->program->loops.items[0];
+        if (explore_passage_locks_rows(passage) && loop->index != NULL && !sql_holds_rows(loop->index)) {
             force_index(draft, passage, sql_rows_of(passage->outline->relation), &remedy);
         }
     }

@@ -3,6 +3,8 @@
 #include "sim/explore/cure/explore_remedy.h"
 #include "sim/sql/read/sql_grammar.h"
 
+enum { ALL_SESSIONS = -1 }; /* in place of a model, which stands for the sessions with equal code */
+
 static int level_of(const struct explore_passage *passage) {
     enum sql_command command = passage->statement->command;
     bool may_set = command == SQL_BEGIN || command == SQL_SET_TRANSACTION || command == SQL_SET_SESSION;
@@ -16,16 +18,21 @@ static void rename_level(struct explore_draft *draft, const struct explore_passa
                                                       "'SNAPSHOT'", "'SERIALIZABLE'"};
     const struct sql_token *words = explore_token_find(passage->tokens, "isolation level");
     if (words->kind != SQL_TOKEN_END) {
-        size_t count = sql_phrase_at(words + 2, "read|repeatable") > 0 ? 2 : 1;
-        explore_edits_replace(draft, edits, passage, words + 2, words + 2 + count, level_sql_names[level]);
+        const struct sql_token *old = words + 2;
+        size_t count = sql_phrase_at(old, "read|repeatable") > 0 ? 2 : 1;
+        explore_edits_replace(draft, edits, passage, old, old + count, level_sql_names[level]);
         return;
     }
+
+    /* Otherwise the level is the value of a setting, and ends the statement. */
     const char *name = level_sql_names[level];
-    name = sql_is_innodb(draft->dialect)  ? settings[level]
-           : draft->dialect == SQL_ORACLE ? name
-                                          : explore_draft_format(draft, "'%s'", name);
-    explore_edits_replace(draft, edits, passage, passage->stop - 1 - sql_token_is(passage->stop - 2, "read"),
-                          passage->stop, name);
+    if (sql_is_innodb(draft->dialect)) {
+        name = settings[level];
+    } else if (draft->dialect != SQL_ORACLE) {
+        name = explore_draft_format(draft, "'%s'", name);
+    }
+    size_t count = sql_token_is(passage->stop - 2, "read") ? 2 : 1;
+    explore_edits_replace(draft, edits, passage, passage->stop - count, passage->stop, name);
 }
 
 /* Whether the file names the level of the block. */
@@ -35,28 +42,37 @@ static bool has_level(const struct explore_draft *draft, const struct explore_bl
         bool lasts = passage->statement->command == SQL_SET_SESSION || draft->dialect == SQL_SQLSERVER;
         bool is_next = passage->statement->command == SQL_SET_TRANSACTION && passage + 1 == start &&
                        draft->dialect != SQL_POSTGRES;
-        if (passage->statement->session == block->session && level_of(passage) != LEVEL_OWN &&
-            (lasts || is_next || passage >= start)) {
+        bool applies = lasts || is_next || passage >= start;
+        if (passage->statement->session == block->session && level_of(passage) != LEVEL_OWN && applies) {
             return true;
         }
     }
     return false;
 }
 
+static const char *session_level_command(enum sql_dialect dialect) {
+    if (sql_is_innodb(dialect)) {
+        return "SET SESSION TRANSACTION ISOLATION LEVEL";
+    }
+    switch (dialect) {
+    case SQL_SQLSERVER: return "SET TRANSACTION ISOLATION LEVEL";
+    case SQL_ORACLE: return "ALTER SESSION SET ISOLATION_LEVEL =";
+    default: return "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL";
+    }
+}
+
 /* Gives the level to the transactions of the session that name none. */
 static void add_level(struct explore_draft *draft, int session, enum level level, struct explore_edits *edits) {
-    enum sql_dialect dialect = draft->dialect;
-    const char *command = sql_is_innodb(dialect)     ? "SET SESSION TRANSACTION ISOLATION LEVEL"
-                          : dialect == SQL_SQLSERVER ? "SET TRANSACTION ISOLATION LEVEL"
-                          : dialect == SQL_ORACLE    ? "ALTER SESSION SET ISOLATION_LEVEL ="
-                                                     : "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL";
+    const char *command = session_level_command(draft->dialect);
+    bool begin_takes_level = draft->dialect == SQL_POSTGRES || draft->dialect == SQL_STANDARD;
     for (size_t i = 0; i < draft->blocks.count; i++) {
         const struct explore_block *block = &draft->blocks.items[i];
         const struct explore_passage *begin = block->begin;
         if (block->session != session || has_level(draft, block)) {
             continue;
         }
-        if (begin == NULL || (dialect != SQL_POSTGRES && dialect != SQL_STANDARD)) {
+
+        if (begin == NULL || !begin_takes_level) {
             const struct explore_passage *start = begin != NULL ? begin : block->first;
             while (start->branch != NULL) { /* the later transactions need the setting too */
                 start = start->branch;
@@ -73,7 +89,11 @@ static void add_level(struct explore_draft *draft, int session, enum level level
 /* The value of the option `level` for this level, or NULL. */
 static const char *option_for(const struct cc_ops *algorithm, enum level level) {
     const struct option *option = algorithm->product != NULL ? option_find(algorithm->options, "level") : NULL;
-    for (size_t i = 0; option != NULL && option->choices[i] != NULL; i++) {
+    if (option == NULL) {
+        return NULL;
+    }
+
+    for (size_t i = 0; option->choices[i] != NULL; i++) {
         enum level named = LEVEL_COUNT;
         if (level_parse(option->choices[i], &named) && named == level) {
             return option->choices[i];
@@ -82,78 +102,135 @@ static const char *option_for(const struct cc_ops *algorithm, enum level level) 
     return NULL;
 }
 
-/* `model` is -1 for all sessions. */
 static bool is_among(const struct explore_draft *draft, int session, int model) {
-    return session >= 0 && (model < 0 || draft->sessions[session].model == model);
+    return session >= 0 && (model == ALL_SESSIONS || draft->sessions[session].model == model);
 }
 
 /* The kinds of the change to this level. It has both if the sessions have higher and lower levels. */
 static unsigned kinds_of(const struct explore_draft *draft, int model, enum level level) {
-    unsigned present = 0;
+    unsigned present = 0; /* a bit for each level */
     for (size_t i = 0; i < draft->passages.count; i++) {
         const struct explore_passage *passage = &draft->passages.items[i];
-        present |= is_among(draft, passage->statement->session, model) && passage->level != LEVEL_OWN
-                       ? 1u << passage->level
-                       : 0;
+        if (is_among(draft, passage->statement->session, model) && passage->level != LEVEL_OWN) {
+            present |= 1u << passage->level;
+        }
     }
-    present = present != 0 ? present : 1u << product_default_level(draft->input->algorithm, draft->input->options);
-    return (present >> level > 1 ? EXPLORE_CURE_LOWER_LEVEL : 0) |
-           (present % (1u << level) != 0 ? EXPLORE_CURE_RAISE_LEVEL : 0);
+    if (present == 0) {
+        present = 1u << product_default_level(draft->input->algorithm, draft->input->options);
+    }
+
+    unsigned higher = present >> (level + 1);
+    unsigned lower = present & ((1u << level) - 1);
+    unsigned kinds = 0;
+    if (higher != 0) {
+        kinds |= EXPLORE_CURE_LOWER_LEVEL;
+    }
+    if (lower != 0) {
+        kinds |= EXPLORE_CURE_RAISE_LEVEL;
+    }
+    return kinds;
+}
+
+static void rename_levels(struct explore_draft *draft, int model, enum level level, struct explore_edits *edits) {
+    for (size_t i = 0; i < draft->passages.count; i++) {
+        const struct explore_passage *passage = &draft->passages.items[i];
+        bool names_other_level = level_of(passage) != LEVEL_OWN && level_of(passage) != (int)level;
+        if (names_other_level && is_among(draft, passage->statement->session, model)) {
+            rename_level(draft, passage, level, edits);
+        }
+    }
+}
+
+/* Joins the statements that commit by themselves into transactions. Returns whether there are any. */
+static bool wrap_blocks(struct explore_draft *draft, int model, struct explore_edits *edits) {
+    bool wraps = false;
+    for (size_t i = 0; i < draft->blocks.count; i++) {
+        const struct explore_block *block = &draft->blocks.items[i];
+        if (is_among(draft, block->session, model) && explore_block_is_split(block)) {
+            explore_edits_wrap(draft, edits, block);
+            wraps = true;
+        }
+    }
+    return wraps;
+}
+
+static bool uses_default_level(const struct explore_draft *draft) {
+    for (size_t i = 0; i < draft->blocks.count; i++) {
+        if (!has_level(draft, &draft->blocks.items[i])) {
+            return true;
+        }
+    }
+    return draft->blocks.count == 0; /* a schedule has no blocks */
+}
+
+static const char *title_of(struct explore_draft *draft, int model, enum level level, bool wraps) {
+    const char *subject = NULL;
+    if (model == ALL_SESSIONS) {
+        subject = wraps ? "each session" : "all transactions";
+    } else {
+        for (int i = 0; i < (int)draft->script.sessions.count; i++) {
+            if (is_among(draft, i, model)) {
+                subject = explore_draft_join(draft, subject, " and ", draft->script.sessions.items[i].name);
+            }
+        }
+    }
+    if (wraps) {
+        subject = explore_draft_join(draft, subject, " ", "in one transaction");
+    }
+
+    const char *title = explore_draft_format(draft, "run %s at %s", subject, level_sql_names[level]);
+    if (draft->dialect == SQL_SQLSERVER && level == LEVEL_SI) {
+        return explore_draft_join(draft, title, ", ", "with ALLOW_SNAPSHOT_ISOLATION ON");
+    }
+    return title;
 }
 
 static void propose(struct explore_draft *draft, int model, enum level level, unsigned kind,
                     struct explore_remedies *out) {
     const struct explore_input *input = draft->input;
-    if ((cc_levels(input->algorithm, input->options) & 1u << level) == 0 || kinds_of(draft, model, level) != kind) {
+    bool is_supported = (cc_levels(input->algorithm, input->options) & 1u << level) != 0;
+    if (!is_supported || kinds_of(draft, model, level) != kind) {
         return;
     }
-    bool is_new = level != product_default_level(input->algorithm, input->options);
-    struct explore_remedy remedy = {.kinds = kind, .is_long_shot = model >= 0};
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        const struct explore_passage *passage = &draft->passages.items[i];
-        if (is_among(draft, passage->statement->session, model) && level_of(passage) != LEVEL_OWN &&
-            level_of(passage) != (int)level) {
-            rename_level(draft, passage, level, &remedy.edits);
-        }
+
+    struct explore_remedy remedy = {.kinds = kind, .is_long_shot = model != ALL_SESSIONS};
+    rename_levels(draft, model, level, &remedy.edits);
+    bool wraps = false;
+    if (kind == EXPLORE_CURE_RAISE_LEVEL) {
+        wraps = wrap_blocks(draft, model, &remedy.edits);
     }
-    bool needs_default = draft->blocks.count == 0, wraps = false;
-    for (size_t i = 0; i < draft->blocks.count; i++) {
-        const struct explore_block *block = &draft->blocks.items[i];
-        needs_default |= !has_level(draft, block);
-        if (kind == EXPLORE_CURE_RAISE_LEVEL && is_among(draft, block->session, model) && block->is_loose &&
-            (block->queries > 1 || block->late_begin != NULL)) {
-            explore_edits_wrap(draft, &remedy.edits, block);
-            wraps = true;
+
+    if (level != product_default_level(input->algorithm, input->options)) {
+        if (model == ALL_SESSIONS && uses_default_level(draft)) {
+            remedy.option = option_for(input->algorithm, level);
         }
-    }
-    remedy.option = model < 0 && is_new && needs_default ? option_for(input->algorithm, level) : NULL;
-    const char *names = NULL;
-    for (int i = 0; i < (int)draft->script.sessions.count; i++) {
-        if (is_among(draft, i, model)) {
-            names = explore_draft_join(draft, names, " and ", draft->script.sessions.items[i].name);
-            if (is_new) {
+        for (int i = 0; i < (int)draft->script.sessions.count; i++) {
+            if (is_among(draft, i, model)) {
                 add_level(draft, i, level, &remedy.edits);
             }
         }
     }
-    names = model >= 0 ? names : wraps ? "each session" : "all transactions";
-    remedy.title = explore_draft_format(draft, "run %s%s at %s", names, wraps ? " in one transaction" : "",
-                                        level_sql_names[level]);
-    if (draft->dialect == SQL_SQLSERVER && level == LEVEL_SI) {
-        remedy.title = explore_draft_join(draft, remedy.title, ", ", "with ALLOW_SNAPSHOT_ISOLATION ON");
-    }
+
+    remedy.title = title_of(draft, model, level, wraps);
     explore_remedies_add(draft, out, remedy);
 }
 
+static bool has_unequal_sessions(const struct explore_draft *draft) {
+    for (size_t i = 0; i < draft->script.sessions.count; i++) {
+        if (draft->sessions[i].model > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void propose_level(struct explore_draft *draft, enum level level, unsigned kind, struct explore_remedies *out) {
-    bool differ = false;
-    for (size_t i = 0; i < draft->script.sessions.count && draft->dialect != SQL_SQLITE; i++) {
-        differ |= draft->sessions[i].model > 0;
+    if (draft->dialect != SQL_SQLITE && has_unequal_sessions(draft)) {
+        for (size_t i = 0; i < draft->script.sessions.count; i++) {
+            propose(draft, draft->sessions[i].model, level, kind, out);
+        }
     }
-    for (size_t i = 0; differ && i < draft->script.sessions.count; i++) {
-        propose(draft, draft->sessions[i].model, level, kind, out);
-    }
-    propose(draft, -1, level, kind, out);
+    propose(draft, ALL_SESSIONS, level, kind, out);
 }
 
 /* The nearest level comes first. */

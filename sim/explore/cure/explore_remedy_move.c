@@ -28,22 +28,31 @@ static bool may_share_rows(struct explore_draft *draft, const struct explore_pas
     if (a_uses && b_uses) {
         return a->uses.count + b->uses.count != 2 || explore_outline_compare_keys(draft, a->outline, b->outline) == 0;
     }
-    return (a_uses && explore_passage_cascades(draft, b, relation)) ||
-           (b_uses && explore_passage_cascades(draft, a, relation));
+    if (a_uses) {
+        return explore_passage_cascades(draft, b, relation);
+    }
+    return b_uses && explore_passage_cascades(draft, a, relation);
 }
 
 /* Whether `passage` may run before the earlier statement `other`. */
 static bool may_pass(struct explore_draft *draft, const struct explore_passage *passage,
                      const struct explore_passage *other) {
-    bool is_free = (explore_passage_is_work(other) || other->statement->command == SQL_ASSIGN ||
-                    other->statement->command == SQL_SLEEP) &&
-                   rank_of(draft, passage) >= 0 && passage->statement->stores.count == 0 &&
-                   !is_asked_about(draft, passage) && !is_asked_about(draft, other) &&
-                   !explore_tokens_depend(draft, passage, passage->tokens, passage->stop, other);
-    for (const struct sql_relation **relation = draft->relations; is_free && *relation != NULL; relation++) {
-        is_free = !may_share_rows(draft, passage, other, *relation);
+    enum sql_command command = other->statement->command;
+    bool is_passable = explore_passage_is_work(other) || command == SQL_ASSIGN || command == SQL_SLEEP;
+    if (!is_passable || rank_of(draft, passage) < 0 || passage->statement->stores.count > 0) {
+        return false;
     }
-    return is_free;
+    if (is_asked_about(draft, passage) || is_asked_about(draft, other) ||
+        explore_tokens_depend(draft, passage, passage->tokens, passage->stop, other)) {
+        return false;
+    }
+
+    for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
+        if (may_share_rows(draft, passage, other, *relation)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* An insertion sort by table and key. A statement stops at the first one that it depends on. */
@@ -54,19 +63,26 @@ static void sort_block(struct explore_draft *draft, const struct explore_block *
     for (size_t i = 0; i < count; i++) {
         const struct explore_passage *passage = block->first + i;
         size_t place = i;
-        for (size_t k = i; k-- > 0 && may_pass(draft, passage, block->first + order[k]);) {
+        for (size_t k = i; k-- > 0;) {
             const struct explore_passage *other = block->first + order[k];
+            if (!may_pass(draft, passage, other)) {
+                break;
+            }
             if (rank_of(draft, passage) < rank_of(draft, other) ||
                 explore_outline_compare_keys(draft, passage->outline, other->outline) < 0) {
                 place = k;
             }
         }
+
         memmove(order + place + 1, order + place, (i - place) * sizeof *order);
         order[place] = i;
         is_moved[i] = place < i;
     }
-    for (size_t i = 0, next = 0; i < count; i++) {
-        while (next < i || is_moved[order[next]]) {
+
+    /* A moved statement goes before the next one that stays. */
+    for (size_t i = 0; i < count; i++) {
+        size_t next = i;
+        while (is_moved[order[next]]) {
             next++;
         }
         if (next > i) {
@@ -91,6 +107,23 @@ static void propose_move(struct explore_draft *draft, const struct explore_passa
     explore_remedies_add(draft, out, remedy);
 }
 
+/* Moves each statement before each earlier one on another table, until `out` has `count_max` entries. */
+static void propose_single_moves(struct explore_draft *draft, const struct explore_block *block, size_t count_max,
+                                 struct explore_remedies *out) {
+    for (const struct explore_passage *passage = block->first; passage <= block->last; passage++) {
+        const struct sql_relation *relation = passage->outline->relation;
+        for (const struct explore_passage *at = passage; at > block->first; at--) {
+            const struct explore_passage *earlier = at - 1;
+            if (out->count >= count_max || !may_pass(draft, passage, earlier)) {
+                break;
+            }
+            if (relation == NULL || earlier->outline->relation != relation) {
+                propose_move(draft, passage, earlier, out);
+            }
+        }
+    }
+}
+
 void explore_remedy_moves(struct explore_draft *draft, struct explore_remedies *out) {
     struct explore_remedy sorted = {.kinds = EXPLORE_CURE_ORDER,
                                     .title = "reorder the statements, so that all sessions lock in one order"};
@@ -100,17 +133,11 @@ void explore_remedy_moves(struct explore_draft *draft, struct explore_remedies *
         }
     }
     explore_remedies_add(draft, out, sorted);
-    size_t most = out->count + MOVES_MAX;
+
+    size_t count_max = out->count + MOVES_MAX;
     for (size_t i = draft->blocks.count; i-- > 0;) {
-        const struct explore_block *block = &draft->blocks.items[i];
-        for (const struct explore_passage *passage = block->first; !block->is_loose && passage <= block->last;
-             passage++) {
-            for (const struct explore_passage *at = passage;
-                 at > block->first && out->count < most && may_pass(draft, passage, at - 1); at--) {
-                if (at[-1].outline->relation != passage->outline->relation || passage->outline->relation == NULL) {
-                    propose_move(draft, passage, at - 1, out);
-                }
-            }
+        if (!draft->blocks.items[i].is_loose) {
+            propose_single_moves(draft, &draft->blocks.items[i], count_max, out);
         }
     }
 }

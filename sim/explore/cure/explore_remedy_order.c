@@ -7,8 +7,29 @@
 
 /* ---- Scans ---- */
 
-/* PostgreSQL's UPDATE and DELETE have no ORDER BY, so a subquery locks their rows. With `by_tested`, a statement that
- * lists the values of another unique key takes the order of that key. */
+/* PostgreSQL's UPDATE and DELETE have no ORDER BY, so a subquery locks their rows. The table must have a key. */
+static void order_in_subquery(struct explore_draft *draft, const struct explore_block *block,
+                              const struct explore_passage *passage, const char *order, struct explore_edits *edits) {
+    const struct explore_outline *own = passage->outline;
+    const struct sql_token *table = explore_passage_token(passage, own->source->place);
+    const char *from = explore_draft_words(draft, table, explore_token_find(table, "set|where|returning"));
+    if (own->where < own->end) {
+        from = explore_draft_join(draft, from, " ", explore_draft_words(draft, own->where, own->end));
+    }
+
+    const char *key = explore_draft_key(draft, own->relation);
+    const char *tuple = key;
+    if (strchr(key, ',') != NULL) {
+        tuple = explore_draft_format(draft, "(%s)", key);
+    }
+
+    const char *lock = explore_remedy_lock_clause(draft, block, own->relation);
+    const char *where =
+        explore_draft_format(draft, "WHERE %s IN (SELECT %s FROM %s %s %s)", tuple, key, from, order, lock);
+    explore_edits_replace(draft, edits, passage, own->where, own->end, where);
+}
+
+/* With `by_tested`, a statement that lists the values of another unique key takes the order of that key. */
 static void order_scan(struct explore_draft *draft, const struct explore_block *block,
                        const struct explore_passage *passage, bool by_tested, struct explore_edits *edits) {
     const struct explore_outline *own = passage->outline;
@@ -21,21 +42,15 @@ static void order_scan(struct explore_draft *draft, const struct explore_block *
             return;
         }
     }
-    const char *order = explore_draft_format(
-        draft, "ORDER BY %s", by_tested && own->key != NULL ? explore_draft_columns(draft, own->key) : key);
+
+    if (by_tested && own->key != NULL) {
+        key = explore_draft_columns(draft, own->key);
+    }
+    const char *order = explore_draft_format(draft, "ORDER BY %s", key);
     if (own->verb == SQL_SELECT || sql_is_innodb(draft->dialect)) {
         explore_edits_replace(draft, edits, passage, own->end, own->end, order);
     } else if (draft->dialect == SQL_POSTGRES) {
-        const struct sql_token *table = explore_passage_token(passage, own->source->place);
-        const char *from = explore_draft_words(draft, table, explore_token_find(table, "set|where|returning"));
-        from = own->where < own->end
-                   ? explore_draft_join(draft, from, " ", explore_draft_words(draft, own->where, own->end))
-                   : from;
-        explore_edits_replace(
-            draft, edits, passage, own->where, own->end,
-            explore_draft_format(draft, "WHERE %s IN (SELECT %s FROM %s %s %s)",
-                                 strchr(key, ',') != NULL ? explore_draft_format(draft, "(%s)", key) : key, key, from,
-                                 order, explore_remedy_lock_clause(draft, block, own->relation)));
+        order_in_subquery(draft, block, passage, order, edits);
     }
 }
 
@@ -77,13 +92,18 @@ static int compare_rows(const void *left, const void *right) {
 static int position_of(const struct sql_query *insert, const struct sql_relation *relation, int column) {
     int position = -1;
     for (size_t i = 0; i < insert->input->rows.items[0].count; i++) {
-        int named = i < insert->columns.count   ? sql_column_find(relation, insert->columns.items[i])
-                    : i < relation->shown.count ? relation->shown.items[i]
-                                                : -1;
-        position = named == column ? (int)i : position;
+        if (explore_inserted_column(insert, relation, i) == column) {
+            position = (int)i;
+        }
     }
-    for (size_t i = 0; i < insert->input->rows.count && position >= 0; i++) {
-        position = insert->input->rows.items[i].items[position]->op == SQL_VALUE ? position : -1;
+    if (position < 0) {
+        return -1;
+    }
+
+    for (size_t i = 0; i < insert->input->rows.count; i++) {
+        if (insert->input->rows.items[i].items[position]->op != SQL_VALUE) {
+            return -1;
+        }
     }
     return position;
 }
@@ -92,9 +112,16 @@ static int position_of(const struct sql_query *insert, const struct sql_relation
 static struct sql_numbers key_of(struct explore_draft *draft, const struct sql_query *insert) {
     const struct sql_relation *relation = explore_draft_relation(draft, insert->target);
     struct sql_numbers key = {0};
-    for (size_t i = 0; relation != NULL && i < relation->indexes.count; i++) {
+    if (relation == NULL) {
+        return key;
+    }
+
+    for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        for (size_t k = 0; index->unique && k < index->declared; k++) {
+        if (!index->unique) {
+            continue;
+        }
+        for (size_t k = 0; k < index->declared; k++) {
             int position = position_of(insert, relation, index->columns.items[k]);
             if (position >= 0) {
                 sql_push(&draft->arena, &key, position);
@@ -113,8 +140,10 @@ static void sort_rows(struct explore_draft *draft, const struct explore_passage 
     for (size_t i = 0; i < count; i++) {
         const struct sql_token *start = explore_token_find(at, "(");
         at = sql_behind_brackets(start);
-        rows[i] = (struct explore_row){&draft->script.values, &key, &input->rows.items[i], start, at};
+        rows[i] = (struct explore_row){
+            .values = &draft->script.values, .key = &key, .exprs = &input->rows.items[i], .start = start, .end = at};
     }
+
     struct explore_row *sorted = sql_arena_copy(&draft->arena, rows, count * sizeof *rows);
     sort_stable(sorted, count, sizeof *sorted, compare_rows);
     for (size_t i = 0; i < count; i++) {
@@ -129,12 +158,13 @@ void explore_remedy_order(struct explore_draft *draft, struct explore_remedies *
     struct explore_remedy remedy = {.kinds = EXPLORE_CURE_ORDER, .title = "sort the rows of VALUES by their key"};
     for (size_t i = 0; i < draft->passages.count; i++) {
         const struct sql_query *query = draft->passages.items[i].statement->query;
-        if (query != NULL && query->verb == SQL_INSERT && query->input->verb == SQL_ROWS &&
-            query->input->rows.count > 1) {
+        bool inserts_values = query != NULL && query->verb == SQL_INSERT && query->input->verb == SQL_ROWS;
+        if (inserts_values && query->input->rows.count > 1) {
             sort_rows(draft, &draft->passages.items[i], &remedy.edits);
         }
     }
     explore_remedies_add(draft, out, remedy);
-    propose_scans(draft, false, out);
-    propose_scans(draft, true, out);
+
+    propose_scans(draft, /*by_tested=*/false, out);
+    propose_scans(draft, /*by_tested=*/true, out);
 }

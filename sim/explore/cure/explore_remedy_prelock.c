@@ -25,28 +25,70 @@ static void add_rows(struct explore_draft *draft, const struct explore_passage *
     const char *words = NULL;
     for (size_t i = 0; i < key->declared; i++) {
         const struct explore_term *test = explore_terms_find(&passage->outline->tests, key->columns.items[i]);
-        words = key->declared == 1
-                    ? explore_draft_words(draft, test->value + test->is_list, test->to - test->is_list)
-                    : explore_draft_join(draft, words, " AND ", explore_draft_words(draft, test->value - 2, test->to));
+        if (key->declared == 1) {
+            struct explore_term values = explore_term_values(test);
+            words = explore_draft_words(draft, values.from, values.to);
+        } else {
+            words = explore_draft_join(draft, words, " AND ",
+                                       explore_draft_words(draft, explore_term_name(test), test->to));
+        }
     }
-    for (size_t i = 0; i < rows->count && words != NULL; i++) {
-        words = strcmp(rows->items[i], words) != 0 ? words : NULL;
+    if (words == NULL) {
+        return;
     }
-    if (words != NULL) {
-        sql_push(&draft->arena, rows, words);
+
+    for (size_t i = 0; i < rows->count; i++) {
+        if (strcmp(rows->items[i], words) == 0) {
+            return;
+        }
     }
+    sql_push(&draft->arena, rows, words);
 }
 
 static const char *select_of(struct explore_draft *draft, const struct explore_block *block,
                              const struct sql_index *key, const struct sql_names *rows, bool is_one) {
-    const char *columns = explore_draft_columns(draft, key), *where = NULL;
+    bool has_one_column = key->declared == 1;
+    const char *list = NULL;
     for (size_t i = 0; i < rows->count; i++) {
-        where = explore_draft_join(draft, where, key->declared == 1 ? ", " : ") OR (", rows->items[i]);
+        list = explore_draft_join(draft, list, has_one_column ? ", " : ") OR (", rows->items[i]);
     }
-    where = key->declared == 1 ? explore_draft_format(draft, is_one ? "%s = %s" : "%s IN (%s)", columns, where)
-                               : explore_draft_format(draft, rows->count == 1 ? "%s" : "(%s)", where);
-    where = is_one ? where : explore_draft_join(draft, where, " ORDER BY ", columns);
+
+    const char *columns = explore_draft_columns(draft, key);
+    const char *where = list;
+    if (has_one_column && is_one) {
+        where = explore_draft_format(draft, "%s = %s", columns, list);
+    } else if (has_one_column) {
+        where = explore_draft_format(draft, "%s IN (%s)", columns, list);
+    } else if (rows->count > 1) {
+        where = explore_draft_format(draft, "(%s)", list);
+    }
+
+    if (!is_one) {
+        where = explore_draft_join(draft, where, " ORDER BY ", columns);
+    }
     return explore_remedy_lock_select(draft, block, key->relation, columns, where);
+}
+
+/* Returns the block's first statement that locks rows of the table by a known key, or NULL. Collects the rows of all
+ * statements that use the same index. */
+static const struct explore_passage *find_rows(struct explore_draft *draft, const struct explore_block *block,
+                                               const struct sql_relation *relation, struct sql_names *rows) {
+    const struct explore_passage *first = NULL;
+    for (const struct explore_passage *passage = block->first; passage <= block->last; passage++) {
+        const struct sql_index *key = passage->outline->key;
+        bool locks_by_key = key != NULL && key->relation == relation && explore_passage_locks_rows(passage);
+        if (!locks_by_key || !is_known(draft, block, passage)) {
+            continue;
+        }
+
+        if (first == NULL) {
+            first = passage;
+        }
+        if (key == first->outline->key) {
+            add_rows(draft, passage, rows);
+        }
+    }
+    return first;
 }
 
 static void lock_rows(struct explore_draft *draft, const struct explore_block *block, struct explore_edits *edits) {
@@ -54,33 +96,35 @@ static void lock_rows(struct explore_draft *draft, const struct explore_block *b
     const struct explore_passage *next = block->first;
     bool is_needed = false;
     for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
-        const struct explore_passage *first = NULL;
         struct sql_names rows = {0};
-        for (const struct explore_passage *passage = block->first; passage <= block->last; passage++) {
-            const struct sql_index *key = passage->outline->key;
-            if (key != NULL && key->relation == *relation && explore_passage_locks_rows(passage) &&
-                (first == NULL || key == first->outline->key) && is_known(draft, block, passage)) {
-                first = first != NULL ? first : passage;
-                add_rows(draft, passage, &rows);
-            }
+        const struct explore_passage *first = find_rows(draft, block, *relation, &rows);
+        if (first == NULL) {
+            continue;
         }
-        if (first != NULL) {
-            bool is_one = rows.count == 1 && first->outline->is_one_row;
-            explore_edits_insert(draft, &locks, block->first, EXPLORE_SPOT_LOCK,
-                                 select_of(draft, block, first->outline->key, &rows, is_one));
-            /* A block that begins by locking these rows in this order needs no further statement. */
-            is_needed |= !is_one || first != next;
-            next++;
+
+        bool is_one = rows.count == 1 && first->outline->is_one_row;
+        explore_edits_insert(draft, &locks, block->first, EXPLORE_SPOT_LOCK,
+                             select_of(draft, block, first->outline->key, &rows, is_one));
+
+        /* A block that begins by locking these rows in this order needs no further statement. */
+        if (!is_one || first != next) {
+            is_needed = true;
         }
+        next++;
     }
+
     if (is_needed) {
         explore_edits_add_all(draft, edits, &locks);
     }
 }
 
 void explore_remedy_prelock(struct explore_draft *draft, struct explore_remedies *out) {
+    if (draft->dialect == SQL_SQLITE) {
+        return;
+    }
+
     struct explore_remedy remedy = {.kinds = EXPLORE_CURE_PRELOCK, .title = "lock the rows first, in a fixed order"};
-    for (size_t i = 0; i < draft->blocks.count && draft->dialect != SQL_SQLITE; i++) {
+    for (size_t i = 0; i < draft->blocks.count; i++) {
         if (draft->blocks.items[i].writes && !draft->blocks.items[i].is_loose) {
             lock_rows(draft, &draft->blocks.items[i], &remedy.edits);
         }

@@ -36,12 +36,16 @@ static void find_in_query(struct explore_reads *reads, const struct sql_query *q
     if (query == NULL) {
         return;
     }
-    struct explore_read read = reads->at;
-    read.query = query;
-    if (query->verb == SQL_SELECT && query->sources.count > 0 &&
-        (read.relation = explore_draft_relation(reads->draft, query->sources.items[0])) != NULL) {
-        sql_push(&reads->draft->arena, reads, read);
+
+    if (query->verb == SQL_SELECT && query->sources.count > 0) {
+        struct explore_read read = reads->at;
+        read.query = query;
+        read.relation = explore_draft_relation(reads->draft, query->sources.items[0]);
+        if (read.relation != NULL) {
+            sql_push(&reads->draft->arena, reads, read);
+        }
     }
+
     for (size_t i = 0; i < query->with.count; i++) {
         find_in_query(reads, query->with.items[i].query);
     }
@@ -56,29 +60,37 @@ static void find_in_query(struct explore_reads *reads, const struct sql_query *q
 }
 
 static bool has_aggregate(const struct sql_expr *expr) {
-    struct sql_expr call = *expr; /* the test changes it */
-    bool found = expr->op == SQL_FUNCTION && sql_group_knows(SQL_STANDARD, &call);
-    for (size_t i = 0; i < expr->args.count && !found; i++) {
-        found = has_aggregate(expr->args.items[i]);
+    struct sql_expr call = *expr; /* sql_group_knows changes its argument */
+    if (expr->op == SQL_FUNCTION && sql_group_knows(SQL_STANDARD, &call)) {
+        return true;
     }
-    return found;
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (has_aggregate(expr->args.items[i])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool groups(const struct sql_query *query) {
-    bool found = query->distinct || query->group.count > 0 || query->having != NULL;
-    for (size_t i = 0; i < query->items.count && !found; i++) {
-        found = has_aggregate(query->items.items[i].expr);
+    if (query->distinct || query->group.count > 0 || query->having != NULL) {
+        return true;
     }
-    return found;
+    for (size_t i = 0; i < query->items.count; i++) {
+        if (has_aggregate(query->items.items[i].expr)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- One read ---- */
 
 /* Whether the product accepts a locking clause on the query itself. */
 static bool takes_clause(const struct explore_draft *draft, const struct explore_read *read) {
-    if (draft->dialect == SQL_ORACLE &&
-        (read->query != read->passage->statement->query || read->query->limit != NULL)) {
-        return false;
+    if (draft->dialect == SQL_ORACLE) {
+        bool is_subquery = read->query != read->passage->statement->query;
+        return !is_subquery && read->query->limit == NULL && !groups(read->query);
     }
     return sql_is_innodb(draft->dialect) || draft->dialect == SQL_SQLSERVER || !groups(read->query);
 }
@@ -87,14 +99,18 @@ static bool takes_clause(const struct explore_draft *draft, const struct explore
 static void lock_in_subquery(struct explore_draft *draft, const struct explore_read *read,
                              struct explore_edits *edits) {
     const struct sql_source *source = read->query->sources.items[0];
-    const struct sql_token *table = explore_passage_token(read->passage, source->place),
-                           *end = explore_clause_end(table);
-    const char *rows = explore_draft_words(draft, table, end), *key = explore_draft_key(draft, read->relation);
+    const struct sql_token *table = explore_passage_token(read->passage, source->place);
+    const struct sql_token *end = explore_clause_end(table);
+    const char *rows = explore_draft_words(draft, table, end);
+    const char *key = explore_draft_key(draft, read->relation);
+    if (key != NULL) {
+        rows = explore_draft_join(draft, rows, " ORDER BY ", key);
+    }
+
+    const char *lock = explore_remedy_lock_clause(draft, read->block, read->relation);
+    const char *alias = explore_draft_name(draft, source->alias);
     explore_edits_replace(draft, edits, read->passage, table, end,
-                          explore_draft_format(draft, "(SELECT * FROM %s %s) AS %s",
-                                               key != NULL ? explore_draft_join(draft, rows, " ORDER BY ", key) : rows,
-                                               explore_remedy_lock_clause(draft, read->block, read->relation),
-                                               explore_draft_name(draft, source->alias)));
+                          explore_draft_format(draft, "(SELECT * FROM %s %s) AS %s", rows, lock, alias));
 }
 
 static void add_hint(struct explore_draft *draft, const struct explore_read *read, bool skips,
@@ -105,10 +121,26 @@ static void add_hint(struct explore_draft *draft, const struct explore_read *rea
     const char *hints = skips ? "UPDLOCK, READPAST" : "UPDLOCK";
     if (!sql_token_is(at, "with")) {
         explore_edits_replace(draft, edits, read->passage, at, at, explore_draft_format(draft, "WITH (%s)", hints));
-    } else if (read->query->sources.items[0]->strength != SQL_FOR_UPDATE || skips) {
-        hints = read->query->sources.items[0]->strength == SQL_FOR_UPDATE ? "READPAST" : hints;
-        explore_edits_replace(draft, edits, read->passage, at + 1, at + 2, explore_draft_format(draft, "(%s, ", hints));
+        return;
     }
+
+    const struct sql_token *bracket = at + 1;
+    bool has_updlock = read->query->sources.items[0]->strength == SQL_FOR_UPDATE;
+    if (!has_updlock) {
+        explore_edits_replace(draft, edits, read->passage, bracket, bracket + 1,
+                              explore_draft_format(draft, "(%s, ", hints));
+    } else if (skips) {
+        explore_edits_replace(draft, edits, read->passage, bracket, bracket + 1, "(READPAST, ");
+    }
+}
+
+static bool has_left_join(const struct sql_query *query) {
+    for (size_t i = 0; i < query->sources.count; i++) {
+        if (query->sources.items[i]->left) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void add_clause(struct explore_draft *draft, const struct explore_read *read, bool skips,
@@ -118,21 +150,25 @@ static void add_clause(struct explore_draft *draft, const struct explore_read *r
     const struct sql_token *end = explore_token_find(start, "on conflict|on duplicate key|returning");
     const struct sql_token *old = explore_token_find(start, "for update|for no key|for share|for key share|lock in");
     const char *clause = skips ? "FOR UPDATE" : explore_remedy_lock_clause(draft, read->block, read->relation);
+
+    /* Replace a lock that is too weak, or a FOR UPDATE that needlessly blocks the checks of foreign keys. */
     bool blocks_children = read->relation->children.count > 0 && strcmp(clause, "FOR UPDATE") != 0;
     size_t wrong = sql_phrase_at(old, blocks_children ? "for share|for key share|for update"
                                                       : "for share|for key share|lock in share mode");
     if (wrong > 0) {
         explore_edits_replace(draft, edits, read->passage, old, old + wrong, clause);
     }
+
     if (query->locking.strength == SQL_UNLOCKED) {
-        bool has_outer = false; /* PostgreSQL cannot lock the right side of a LEFT JOIN */
-        for (size_t i = 0; i < query->sources.count; i++) {
-            has_outer |= query->sources.items[i]->left && draft->dialect == SQL_POSTGRES;
+        /* PostgreSQL cannot lock the right side of a LEFT JOIN. */
+        if (draft->dialect == SQL_POSTGRES && has_left_join(query)) {
+            clause =
+                explore_draft_join(draft, clause, " OF ", explore_draft_name(draft, query->sources.items[0]->alias));
         }
-        const char *of = has_outer ? explore_draft_name(draft, query->sources.items[0]->alias) : "";
-        explore_edits_replace(
-            draft, edits, read->passage, end, end,
-            explore_draft_format(draft, "%s%s%s%s", clause, has_outer ? " OF " : "", of, skips ? " SKIP LOCKED" : ""));
+        if (skips) {
+            clause = explore_draft_join(draft, clause, " ", "SKIP LOCKED");
+        }
+        explore_edits_replace(draft, edits, read->passage, end, end, clause);
     } else if (skips) {
         end = explore_token_find(old, "limit|into|on conflict|on duplicate key|returning");
         explore_edits_replace(draft, edits, read->passage, end, end, "SKIP LOCKED");
@@ -151,7 +187,7 @@ static bool lock_read(struct explore_draft *draft, const struct explore_read *re
     } else {
         return false;
     }
-    return read->block->is_loose && (read->block->queries > 1 || read->block->late_begin != NULL);
+    return explore_block_is_split(read->block);
 }
 
 /* ---- Groups of reads ---- */
@@ -174,10 +210,15 @@ static bool ends_match(struct explore_draft *draft, const struct explore_passage
     for (const struct sql_token *token = test->from; token < test->to; token++) {
         const struct explore_term *set =
             explore_terms_find(&own.sets, explore_token_column(draft, own.relation, token));
-        if (set != NULL && !explore_terms_have(draft, &own.sets, test) &&
-            (test->column >= 0 ||
-             (!explore_outline_sets(draft, &own, &(struct explore_term){.from = set->value, .to = set->to}) &&
-              !explore_tokens_depend(draft, write, set->value, set->to, read)))) {
+        if (set == NULL || explore_terms_have(draft, &own.sets, test)) {
+            continue;
+        }
+
+        bool is_equality = test->column >= 0;
+        struct explore_term value = {.from = set->value, .to = set->to};
+        bool uses_old_value = explore_outline_sets(draft, &own, &value) ||
+                              explore_tokens_depend(draft, write, value.from, value.to, read);
+        if (is_equality || !uses_old_value) {
             return true;
         }
     }
@@ -189,23 +230,30 @@ static bool ends_match(struct explore_draft *draft, const struct explore_passage
 static bool is_claim(struct explore_draft *draft, const struct explore_read *read) {
     const struct sql_query *query = read->query;
     struct explore_outline own = explore_outline_of_read(draft, read->passage, query->sources.items[0]);
-    if (query->limit == NULL || own.is_one_row || groups(query) || query->locking.patience != SQL_WAIT ||
-        own.source->patience != SQL_WAIT) {
+    bool takes_first_rows = query->limit != NULL && !own.is_one_row && !groups(query);
+    bool waits = query->locking.patience == SQL_WAIT && own.source->patience == SQL_WAIT;
+    if (!takes_first_rows || !waits) {
         return false;
     }
-    bool claims = false;
-    for (const struct explore_passage *passage = read->passage;
-         passage <= (read->block->is_loose ? read->passage : read->block->last); passage++) {
+
+    const struct explore_passage *last = read->block->is_loose ? read->passage : read->block->last;
+    for (const struct explore_passage *passage = read->passage; passage <= last; passage++) {
         const struct sql_query *write = passage->statement->query;
-        if (write != NULL && write->sources.count > 0 &&
-            explore_draft_relation(draft, write->sources.items[0]) == read->relation) {
-            claims |= write->verb == SQL_DELETE;
-            for (size_t i = 0; i < own.tests.count && write->verb == SQL_UPDATE; i++) {
-                claims |= ends_match(draft, read->passage, passage, &own.tests.items[i]);
+        bool has_source = write != NULL && write->sources.count > 0;
+        if (!has_source || explore_draft_relation(draft, write->sources.items[0]) != read->relation) {
+            continue;
+        }
+
+        if (write->verb == SQL_DELETE) {
+            return true;
+        }
+        for (size_t i = 0; i < own.tests.count; i++) {
+            if (write->verb == SQL_UPDATE && ends_match(draft, read->passage, passage, &own.tests.items[i])) {
+                return true;
             }
         }
     }
-    return claims;
+    return false;
 }
 
 enum explore_group { EXPLORE_GROUP_CLAIMS, EXPLORE_GROUP_ALIKE, EXPLORE_GROUP_TABLE, EXPLORE_GROUP_ALL };
@@ -230,25 +278,41 @@ static bool is_ever_changed(const struct explore_draft *draft, const struct sql_
     return false;
 }
 
+static const char *title_of(struct explore_draft *draft, enum explore_group group, const struct explore_read *model) {
+    bool has_hints = draft->dialect == SQL_SQLSERVER;
+    if (group == EXPLORE_GROUP_CLAIMS) {
+        return explore_draft_format(draft, "claim rows of %s with %s", model->relation->name,
+                                    has_hints ? "UPDLOCK and READPAST" : "FOR UPDATE SKIP LOCKED");
+    }
+
+    const char *tables = group == EXPLORE_GROUP_ALL ? "all tables" : model->relation->name;
+    const char *clause = has_hints ? "UPDLOCK" : explore_remedy_lock_clause(draft, model->block, model->relation);
+    return explore_draft_format(draft, "read %s with %s", tables, clause);
+}
+
 static void propose(const struct explore_reads *reads, enum explore_group group, const struct explore_read *model,
                     struct explore_remedies *out) {
     struct explore_draft *draft = reads->draft;
-    bool skips = group == EXPLORE_GROUP_CLAIMS, wraps = false;
+    bool skips = group == EXPLORE_GROUP_CLAIMS;
+    bool wraps = false;
     struct explore_remedy remedy = {.kinds = skips ? EXPLORE_CURE_SKIP_LOCKED : EXPLORE_CURE_FOR_UPDATE,
                                     .is_long_shot = group == EXPLORE_GROUP_ALIKE};
     for (size_t i = 0; i < reads->count; i++) {
         const struct explore_read *read = &reads->items[i];
-        if (belongs(draft, group, model, read) && lock_read(draft, read, skips, &remedy.edits) && !skips) {
+        if (!belongs(draft, group, model, read)) {
+            continue;
+        }
+        bool needs_transaction = lock_read(draft, read, skips, &remedy.edits);
+        if (needs_transaction && !skips) {
             explore_edits_wrap(draft, &remedy.edits, read->block);
             wraps = true;
         }
     }
-    const char *clause = draft->dialect == SQL_SQLSERVER ? (skips ? "UPDLOCK and READPAST" : "UPDLOCK")
-                         : skips                         ? "FOR UPDATE SKIP LOCKED"
-                                 : explore_remedy_lock_clause(draft, model->block, model->relation);
-    remedy.title = explore_draft_format(draft, "%s%s %s with %s", wraps ? "in one transaction, " : "",
-                                        skips ? "claim rows of" : "read",
-                                        group == EXPLORE_GROUP_ALL ? "all tables" : model->relation->name, clause);
+
+    remedy.title = title_of(draft, group, model);
+    if (wraps) {
+        remedy.title = explore_draft_format(draft, "in one transaction, %s", remedy.title);
+    }
     if (group != EXPLORE_GROUP_ALL && !is_ever_changed(draft, model->relation)) {
         remedy.advice = explore_draft_format(
             draft, "This helps only if all clients that can conflict read the same row of %s.", model->relation->name);
@@ -257,14 +321,22 @@ static void propose(const struct explore_reads *reads, enum explore_group group,
 }
 
 static void propose_groups(struct explore_draft *draft, int first, int last, struct explore_remedies *out) {
+    if (draft->dialect == SQL_SQLITE) {
+        return;
+    }
+
     struct explore_reads reads = {.draft = draft};
-    for (size_t i = 0; i < draft->blocks.count && draft->dialect != SQL_SQLITE; i++) {
-        const struct explore_block *block = reads.at.block = &draft->blocks.items[i];
-        bool may_lock = block->begin == NULL || !block->begin->statement->traits.read_only;
-        for (reads.at.passage = block->first; may_lock && reads.at.passage <= block->last; reads.at.passage++) {
-            find_in_query(&reads, reads.at.passage->statement->query);
+    for (size_t i = 0; i < draft->blocks.count; i++) {
+        const struct explore_block *block = &draft->blocks.items[i];
+        if (block->begin != NULL && block->begin->statement->traits.read_only) {
+            continue;
+        }
+        for (const struct explore_passage *passage = block->first; passage <= block->last; passage++) {
+            reads.at = (struct explore_read){.block = block, .passage = passage};
+            find_in_query(&reads, passage->statement->query);
         }
     }
+
     for (int group = first; group <= last; group++) {
         for (size_t i = 0; i < reads.count; i++) {
             propose(&reads, (enum explore_group)group, &reads.items[i], out);

@@ -1,6 +1,8 @@
 /* explore_remedy_table.c - locks on whole tables, and on SQLite's whole database. */
 #include "sim/explore/cure/explore_remedy.h"
 
+#include <sys/param.h>
+
 /* Whether a change of the statement locks rows of the table through a foreign key, to change or to check them. */
 static bool locks_through_key(const struct explore_draft *draft, const struct explore_passage *passage,
                               const struct sql_relation *relation) {
@@ -26,21 +28,22 @@ struct explore_tables {
 
 static enum explore_use block_use(struct explore_draft *draft, const struct explore_block *block,
                                   const struct sql_relation *relation, bool follows_keys) {
-    enum explore_use most = EXPLORE_USE_NONE;
+    enum explore_use strongest = EXPLORE_USE_NONE;
     for (const struct explore_passage *passage = block->first; passage <= block->last; passage++) {
         enum explore_use use = explore_passage_use(draft, passage, relation);
         if (follows_keys && use < EXPLORE_USE_WRITE && locks_through_key(draft, passage, relation)) {
             use = EXPLORE_USE_WRITE;
         }
-        most = use > most ? use : most;
+        strongest = MAX(strongest, use);
     }
-    return most;
+    return strongest;
 }
 
 /* Tables that no session changes need no lock. */
 static void lock_in_postgres(struct explore_draft *draft, const struct explore_block *block,
                              const struct explore_tables *all, struct explore_edits *edits) {
-    const char *tables = NULL, *mode = block->writes ? "EXCLUSIVE" : "SHARE";
+    const char *tables = NULL;
+    const char *mode = block->writes ? "EXCLUSIVE" : "SHARE";
     for (size_t k = 0; k < all->count; k++) {
         const struct sql_relation *relation = all->items[k];
         enum explore_use use = block_use(draft, block, relation, all->follows_keys);
@@ -50,9 +53,12 @@ static void lock_in_postgres(struct explore_draft *draft, const struct explore_b
         }
         if (use != EXPLORE_USE_NONE && is_changed) {
             tables = explore_draft_join(draft, tables, ", ", explore_draft_table(draft, relation));
-            mode = use == EXPLORE_USE_DDL ? "ACCESS EXCLUSIVE" : mode;
+            if (use == EXPLORE_USE_DDL) {
+                mode = "ACCESS EXCLUSIVE";
+            }
         }
     }
+
     if (tables != NULL) {
         explore_edits_wrap(draft, edits, block);
         explore_edits_insert(draft, edits, block->first, EXPLORE_SPOT_LOCK,
@@ -76,6 +82,7 @@ static void lock_in_innodb(struct explore_draft *draft, const struct explore_blo
     if (tables == NULL) {
         return;
     }
+
     explore_edits_insert(draft, edits, block->first, EXPLORE_SPOT_LOCK,
                          explore_draft_join(draft, "LOCK TABLES", " ", tables));
     explore_edits_insert(draft, edits, block->last, EXPLORE_SPOT_BEHIND, "UNLOCK TABLES");
@@ -90,10 +97,12 @@ static void lock_in_innodb(struct explore_draft *draft, const struct explore_blo
 static void replace_savepoint(struct explore_draft *draft, const struct explore_block *block,
                               struct explore_edits *edits) {
     const struct explore_passage *begin = block->begin, *last = block->last;
-    bool is_released = last->statement->command == SQL_RELEASE, stays = !is_released;
+    bool is_released = last->statement->command == SQL_RELEASE;
+    bool stays = !is_released;
     for (const struct explore_passage *passage = block->first; passage < last; passage++) {
         stays |= passage->statement->command == SQL_ROLLBACK_TO;
     }
+
     if (stays) {
         explore_edits_insert(draft, edits, begin, EXPLORE_SPOT_BEGIN, "BEGIN IMMEDIATE");
     } else {
@@ -132,7 +141,10 @@ static bool sets_timeout(const struct sql_statements *statements, int session) {
 
 /* Without a busy_timeout, a statement of SQLite fails instead of waiting. */
 static void add_timeouts(struct explore_draft *draft, struct explore_edits *edits) {
-    for (int i = 0; i < (int)draft->script.sessions.count && !sets_timeout(&draft->script.setup, -1); i++) {
+    if (sets_timeout(&draft->script.setup, /*session=*/-1)) {
+        return;
+    }
+    for (int i = 0; i < (int)draft->script.sessions.count; i++) {
         if (draft->sessions[i].first < draft->sessions[i].end && !sets_timeout(&draft->script.steps, i)) {
             explore_edits_insert(draft, edits, draft->sessions[i].first, EXPLORE_SPOT_SETTING,
                                  "PRAGMA busy_timeout = 5000");
@@ -151,30 +163,34 @@ void explore_remedy_immediate(struct explore_draft *draft, struct explore_remedi
         }
     }
     explore_remedies_add(draft, out, remedy);
-    struct explore_remedy waiting = {.kinds = remedy.kinds};
-    waiting.title =
-        explore_draft_join(draft, remedy.edits.count > 0 ? remedy.title : NULL, ", and ", "set a busy_timeout");
+
+    struct explore_remedy waiting = {.kinds = remedy.kinds, .title = "set a busy_timeout"};
+    if (remedy.edits.count > 0) {
+        waiting.title = explore_draft_join(draft, remedy.title, ", and ", waiting.title);
+    }
     explore_edits_add_all(draft, &waiting.edits, &remedy.edits);
     add_timeouts(draft, &waiting.edits);
     explore_remedies_add(draft, out, waiting);
 }
 
-static void propose_locks(struct explore_draft *draft, const struct explore_tables *all, struct explore_remedies *out) {
-    for (int has_readers = 0; has_readers < 2; has_readers++) {
-        struct explore_remedy remedy = {.kinds = EXPLORE_CURE_LOCK_TABLES,
-                                        .is_long_shot = has_readers || all->follows_keys};
-        remedy.title = has_readers ? "lock the tables first, in a fixed order, also to read them"
-                                   : "lock the tables first, in a fixed order";
-        for (size_t i = 0; i < draft->blocks.count; i++) {
-            const struct explore_block *block = &draft->blocks.items[i];
-            if (draft->dialect == SQL_POSTGRES && (block->writes || has_readers)) {
-                lock_in_postgres(draft, block, all, &remedy.edits);
-            } else if (sql_is_innodb(draft->dialect) && (block->writes || has_readers)) {
-                lock_in_innodb(draft, block, all, &remedy.edits);
-            }
+static void propose_locks(struct explore_draft *draft, const struct explore_tables *all, bool has_readers,
+                          struct explore_remedies *out) {
+    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_LOCK_TABLES,
+                                    .is_long_shot = has_readers || all->follows_keys};
+    remedy.title = has_readers ? "lock the tables first, in a fixed order, also to read them"
+                               : "lock the tables first, in a fixed order";
+    for (size_t i = 0; i < draft->blocks.count; i++) {
+        const struct explore_block *block = &draft->blocks.items[i];
+        if (!block->writes && !has_readers) {
+            continue;
         }
-        explore_remedies_add(draft, out, remedy);
+        if (draft->dialect == SQL_POSTGRES) {
+            lock_in_postgres(draft, block, all, &remedy.edits);
+        } else if (sql_is_innodb(draft->dialect)) {
+            lock_in_innodb(draft, block, all, &remedy.edits);
+        }
     }
+    explore_remedies_add(draft, out, remedy);
 }
 
 void explore_remedy_tables(struct explore_draft *draft, struct explore_remedies *out) {
@@ -182,11 +198,13 @@ void explore_remedy_tables(struct explore_draft *draft, struct explore_remedies 
     for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
         sql_push(&draft->arena, &named, *relation);
     }
-    propose_locks(draft, &named, out);
+    propose_locks(draft, &named, /*has_readers=*/false, out);
+    propose_locks(draft, &named, /*has_readers=*/true, out);
 
     struct explore_tables reached = {.follows_keys = true};
     for (size_t i = 0; i < draft->schema->relations.count; i++) {
         sql_push(&draft->arena, &reached, draft->schema->relations.items[i]);
     }
-    propose_locks(draft, &reached, out);
+    propose_locks(draft, &reached, /*has_readers=*/false, out);
+    propose_locks(draft, &reached, /*has_readers=*/true, out);
 }

@@ -14,19 +14,33 @@ struct explore_upsert {
     struct explore_remedy *remedy;
 };
 
+static bool tests_only_key(const struct explore_outline *outline) {
+    return outline->is_one_row && outline->tests.count == outline->key->declared;
+}
+
 /* Whether the probe tests the inserted key and nothing else. */
 static bool probes(struct explore_draft *draft, const struct explore_outline *probe,
                    const struct explore_outline *insert) {
-    bool fits = probe->relation == insert->relation && probe->is_one_row && probe->tests.count == probe->key->declared;
-    for (size_t i = 0; fits && i < probe->tests.count; i++) {
-        fits = explore_terms_have(draft, &insert->sets, &probe->tests.items[i]);
+    if (probe->relation != insert->relation || !tests_only_key(probe)) {
+        return false;
     }
+    for (size_t i = 0; i < probe->tests.count; i++) {
+        if (!explore_terms_have(draft, &insert->sets, &probe->tests.items[i])) {
+            return false;
+        }
+    }
+    if (!sql_is_innodb(draft->dialect)) {
+        return true;
+    }
+
     /* ON DUPLICATE KEY names no index, so it would also hide a duplicate in another one. */
-    for (size_t i = 0; fits && sql_is_innodb(draft->dialect) && i < insert->relation->indexes.count; i++) {
+    for (size_t i = 0; i < insert->relation->indexes.count; i++) {
         const struct sql_index *other = insert->relation->indexes.items[i];
-        fits = other == probe->key || other->primary || !explore_index_is_key(other);
+        if (other != probe->key && !other->primary && explore_index_is_key(other)) {
+            return false;
+        }
     }
-    return fits;
+    return true;
 }
 
 static const char *take_new_value(const struct explore_upsert *upsert, int column) {
@@ -61,39 +75,56 @@ static void advise_on_conflicts(const struct explore_upsert *upsert, bool keeps_
     }
 }
 
+static const char *clause_of(const struct explore_upsert *upsert, const char *sets, bool has_returning) {
+    struct explore_draft *draft = upsert->draft;
+    int key_column = upsert->key->columns.items[0];
+    if (sql_is_innodb(draft->dialect)) {
+        if (sets == NULL) {
+            const char *name = explore_draft_column(draft, upsert->key->relation, key_column);
+            sets = explore_draft_join(draft, name, " = ", name);
+        }
+        return explore_draft_format(draft, "ON DUPLICATE KEY UPDATE %s", sets);
+    }
+
+    const char *columns = explore_draft_columns(draft, upsert->key);
+    if (sets == NULL && upsert->insert->statement->stores.count > 0) { /* DO NOTHING would return no row */
+        sets = take_new_value(upsert, key_column);
+    }
+    if (sets != NULL) {
+        return explore_draft_format(draft, "ON CONFLICT (%s) DO UPDATE SET %s", columns, sets);
+    }
+
+    if (has_returning) {
+        explore_remedy_advise(draft, upsert->remedy, "If the INSERT returns no row, read the existing one.");
+    }
+    return explore_draft_format(draft, "ON CONFLICT (%s) DO NOTHING", columns);
+}
+
 /* Without `sets`, an existing row stays as it is. */
 static void add_clause(const struct explore_upsert *upsert, const char *sets) {
-    struct explore_draft *draft = upsert->draft;
+    advise_on_conflicts(upsert, /*keeps_row=*/sets == NULL);
+
     const struct explore_passage *insert = upsert->insert;
+    const struct sql_token *start = explore_token_find(insert->tokens, "on conflict|on duplicate key|returning");
     const struct sql_token *end = explore_token_find(insert->tokens, "returning");
-    const char *clause, *name = explore_draft_column(draft, upsert->key->relation, upsert->key->columns.items[0]);
-    advise_on_conflicts(upsert, sets == NULL);
-    if (sql_is_innodb(draft->dialect)) {
-        clause = explore_draft_format(draft, "ON DUPLICATE KEY UPDATE %s",
-                                      sets != NULL ? sets : explore_draft_join(draft, name, " = ", name));
-    } else {
-        if (sets == NULL && insert->statement->stores.count > 0) { /* DO NOTHING would return no row */
-            sets = take_new_value(upsert, upsert->key->columns.items[0]);
-        } else if (sets == NULL && end < insert->stop) {
-            explore_remedy_advise(upsert->draft, upsert->remedy,
-                                  "If the INSERT returns no row, read the existing one.");
-        }
-        clause = explore_draft_format(draft, "ON CONFLICT (%s) DO %s%s", explore_draft_columns(draft, upsert->key),
-                                      sets != NULL ? "UPDATE SET " : "NOTHING", sets != NULL ? sets : "");
-    }
-    explore_edits_replace(draft, &upsert->remedy->edits, insert,
-                          explore_token_find(insert->tokens, "on conflict|on duplicate key|returning"), end, clause);
+    const char *clause = clause_of(upsert, sets, /*has_returning=*/end < insert->stop);
+    explore_edits_replace(upsert->draft, &upsert->remedy->edits, insert, start, end, clause);
 }
 
 /* Whether the INSERT already gives this column of an existing row the inserted value. */
 static bool overwrites(const struct explore_passage *insert, int column) {
     const struct sql_query *query = insert->statement->query;
     const struct explore_term *value = explore_terms_find(&insert->outline->sets, column);
-    for (size_t i = 0; i < query->assignments.count && value != NULL && query->input->rows.count == 1; i++) {
+    if (value == NULL || query->input->rows.count != 1) {
+        return false;
+    }
+
+    ptrdiff_t position = value - insert->outline->sets.items;
+    for (size_t i = 0; i < query->assignments.count; i++) {
         const struct sql_assignment *set = &query->assignments.items[i];
         if (sql_column_find(insert->outline->relation, set->name) == column) {
-            return (set->expr->table != NULL && sql_same_name(set->expr->table, "excluded")) ||
-                   sql_expr_equal(set->expr, query->input->rows.items[0].items[value - insert->outline->sets.items]);
+            bool takes_excluded = set->expr->table != NULL && sql_same_name(set->expr->table, "excluded");
+            return takes_excluded || sql_expr_equal(set->expr, query->input->rows.items[0].items[position]);
         }
     }
     return false;
@@ -103,12 +134,13 @@ static bool overwrites(const struct explore_passage *insert, int column) {
 static void replace_delete(const struct explore_upsert *upsert) {
     const struct sql_relation *relation = upsert->key->relation;
     const struct explore_passage *insert = upsert->insert;
-    if (relation->children.count > 0 || upsert->probe->branch != insert->branch ||
-        upsert->probe->statement->query->items.count > 0) {
+    bool has_returning = upsert->probe->statement->query->items.count > 0;
+    if (relation->children.count > 0 || upsert->probe->branch != insert->branch || has_returning) {
         return;
     }
+
     const char *sets = NULL;
-    bool is_ready = insert->statement->query->conflict == SQL_CONFLICT_UPDATES;
+    bool needs_clause = insert->statement->query->conflict != SQL_CONFLICT_UPDATES;
     for (size_t i = 0; i < relation->shown.count; i++) {
         int number = relation->shown.items[i];
         const struct sql_column *column = &relation->columns.items[number];
@@ -120,14 +152,17 @@ static void replace_delete(const struct explore_upsert *upsert) {
                                   explore_draft_format(upsert->draft, "An existing row keeps its %s.", column->name));
         } else {
             sets = explore_draft_join(upsert->draft, sets, ", ", take_new_value(upsert, number));
-            is_ready = is_ready && overwrites(insert, number);
+            if (!overwrites(insert, number)) {
+                needs_clause = true;
+            }
         }
     }
+
     if (sql_token_is(insert->tokens, "replace")) {
         explore_edits_replace(upsert->draft, &upsert->remedy->edits, insert, insert->tokens, insert->tokens + 1,
                               "INSERT");
     }
-    if (!is_ready) {
+    if (needs_clause) {
         add_clause(upsert, sets);
     }
     explore_edits_remove(upsert->draft, &upsert->remedy->edits, upsert->probe);
@@ -137,7 +172,8 @@ static void replace_delete(const struct explore_upsert *upsert) {
 /* The assignments of an UPDATE as those of the upsert, or NULL. PostgreSQL needs the table before a column. */
 static const char *sets_of(const struct explore_upsert *upsert, const struct explore_passage *update) {
     struct explore_draft *draft = upsert->draft;
-    const char *sets = NULL, *table = explore_draft_name(draft, upsert->insert->outline->source->alias);
+    const char *sets = NULL;
+    const char *table = explore_draft_name(draft, upsert->insert->outline->source->alias);
     const char *prefix = sql_is_innodb(draft->dialect) ? "" : explore_draft_format(draft, "%s.", table);
     for (size_t i = 0; i < update->outline->sets.count; i++) {
         const struct explore_term *set = &update->outline->sets.items[i];
@@ -173,62 +209,95 @@ static bool tests_only_probe(const struct explore_upsert *upsert, const struct e
         if (is_count || origin == probe) {
             continue;
         }
-        if (origin == NULL || origin < probe || origin->uses.count > 0 || !tests_only_probe(upsert, origin)) {
+        bool is_computed_later = origin != NULL && origin >= probe && origin->uses.count == 0;
+        if (!is_computed_later || !tests_only_probe(upsert, origin)) {
             return false;
         }
     }
     return has_variable; /* a constant stands for an input of the application */
 }
 
-/* The \if, if there is one, may have no write but the INSERT and an UPDATE of the same row in its other branch. With
- * `is_short`, the upsert replaces the probe and the whole \if. */
-static void replace_test(const struct explore_upsert *upsert, bool is_short) {
+/* The code around the INSERT that the upsert can replace. */
+struct explore_replaced {
+    const struct explore_passage *update; /* the UPDATE of the existing row, or NULL */
+    struct explore_edits removals;
+    bool may_drop; /* the code does nothing else */
+};
+
+/* Reads the \if `test` around the INSERT. Returns false if it has further branches, or any other write than an UPDATE
+ * of the same row in its other branch. */
+static bool read_test(const struct explore_upsert *upsert, const struct explore_passage *test,
+                      struct explore_replaced *replaced) {
     struct explore_draft *draft = upsert->draft;
-    const struct explore_passage *insert = upsert->insert, *probe = upsert->probe;
-    const struct explore_passage *update = probe->outline->verb == SQL_UPDATE ? probe : NULL;
-    const struct explore_passage *test = insert->branch != probe->branch ? explore_passage_condition(insert) : NULL;
-    bool may_drop = insert->branch == probe->branch;
-    if (test != NULL) {
-        may_drop = probe->uses.count == 1 && tests_only_probe(upsert, test);
-    }
-    struct explore_edits dropped = {0};
-    for (const struct explore_passage *passage = test; passage != NULL;
-         passage = passage->statement->command == SQL_ENDIF ? NULL : passage + 1) {
-        const struct explore_outline *own = passage->outline;
-        if (passage == insert) {
+    replaced->may_drop = upsert->probe->uses.count == 1 && tests_only_probe(upsert, test);
+
+    for (const struct explore_passage *passage = test;; passage++) {
+        if (passage == upsert->insert) {
             continue;
         }
-        if (update == NULL && own->verb == SQL_UPDATE && passage->branch != insert->branch && own->is_one_row &&
-            own->tests.count == own->key->declared && explore_outline_is_same_row(draft, probe, passage)) {
-            update = passage;
-        } else if (passage != test && passage->statement->command != SQL_ELSE &&
-                   passage->statement->command != SQL_ENDIF) {
-            if (sql_command_branches(passage->statement->command) ||
-                (passage->statement->query != NULL && sql_query_changes(passage->statement->query))) {
-                return;
-            }
-            may_drop = false;
+        explore_edits_remove(draft, &replaced->removals, passage);
+        enum sql_command command = passage->statement->command;
+        if (command == SQL_ENDIF) {
+            return true;
         }
-        explore_edits_remove(draft, &dropped, passage);
+        if (passage == test || command == SQL_ELSE) {
+            continue;
+        }
+
+        bool is_alternative = passage->outline->verb == SQL_UPDATE && passage->branch != upsert->insert->branch &&
+                              tests_only_key(passage->outline);
+        if (replaced->update == NULL && is_alternative && explore_outline_is_same_row(draft, upsert->probe, passage)) {
+            replaced->update = passage;
+        } else if (sql_command_branches(command) || explore_passage_is_write(passage)) {
+            return false;
+        } else {
+            replaced->may_drop = false;
+        }
     }
-    const char *sets = update != NULL ? sets_of(upsert, update) : NULL;
-    if (update != NULL && (sets == NULL || !may_drop || update->statement->query->items.count > 0)) {
-        return;
-    }
-    add_clause(upsert, sets);
-    for (const struct explore_passage *passage = insert + 1;
-         test == NULL && passage < explore_session_of(draft, insert)->end; passage++) {
-        if (passage->statement->query != NULL && sql_query_changes(passage->statement->query)) {
+}
+
+static void advise_on_later_writes(const struct explore_upsert *upsert) {
+    const struct explore_passage *end = explore_session_of(upsert->draft, upsert->insert)->end;
+    for (const struct explore_passage *passage = upsert->insert + 1; passage < end; passage++) {
+        if (explore_passage_is_write(passage)) {
             explore_remedy_advise(
                 upsert->draft, upsert->remedy,
                 "The later writes now also run if the row exists. If they must run only once, test the INSERT's row count.");
+            return;
         }
     }
-    if (may_drop && (is_short || update != NULL)) {
-        if (probe->statement->stores.count == 0 || test == NULL) {
-            explore_remedy_drop_unused(draft, probe, &dropped);
+}
+
+/* Makes the upsert for a probe that is a SELECT or an UPDATE. With `is_short`, it replaces the probe and the whole \if. */
+static void replace_test(const struct explore_upsert *upsert, bool is_short) {
+    const struct explore_passage *probe = upsert->probe;
+    bool is_conditional = upsert->insert->branch != probe->branch;
+    const struct explore_passage *test = is_conditional ? explore_passage_condition(upsert->insert) : NULL;
+    struct explore_replaced replaced = {.update = probe->outline->verb == SQL_UPDATE ? probe : NULL,
+                                        .may_drop = !is_conditional};
+    if (test != NULL && !read_test(upsert, test, &replaced)) {
+        return;
+    }
+
+    const char *sets = NULL;
+    if (replaced.update != NULL) {
+        sets = sets_of(upsert, replaced.update);
+        bool has_returning = replaced.update->statement->query->items.count > 0;
+        if (sets == NULL || !replaced.may_drop || has_returning) {
+            return;
         }
-        explore_edits_add_all(draft, &upsert->remedy->edits, &dropped);
+    }
+    add_clause(upsert, sets);
+    if (test == NULL) {
+        advise_on_later_writes(upsert);
+    }
+
+    bool wants_drop = is_short || replaced.update != NULL;
+    if (wants_drop && replaced.may_drop) {
+        if (probe->statement->stores.count == 0 || test == NULL) {
+            explore_remedy_drop_unused(upsert->draft, probe, &replaced.removals);
+        }
+        explore_edits_add_all(upsert->draft, &upsert->remedy->edits, &replaced.removals);
         upsert->remedy->title = "replace the test and the INSERT with one upsert";
     }
 }
@@ -238,8 +307,10 @@ static void replace_subquery(struct explore_upsert *upsert) {
     struct explore_draft *draft = upsert->draft;
     const struct explore_passage *insert = upsert->insert;
     const struct explore_outline *own = insert->outline;
-    struct explore_outline probe =
-        explore_outline_of_read(draft, insert, insert->uses.items[insert->uses.items[0].source == own->source].source);
+    const struct sql_table_use *uses = insert->uses.items;
+    const struct sql_source *probed = uses[0].source == own->source ? uses[1].source : uses[0].source;
+    struct explore_outline probe = explore_outline_of_read(draft, insert, probed);
+
     bool is_only_test = sql_behind_brackets(explore_token_find(own->where, "(")) == own->end;
     if (is_only_test && probes(draft, &probe, own)) {
         const char *values =
@@ -295,6 +366,7 @@ static void add_upsert(struct explore_upsert upsert, bool is_short) {
         replace_subquery(&upsert);
         return;
     }
+
     for (const struct explore_passage *passage = explore_session_of(upsert.draft, insert)->first; passage < insert;
          passage++) {
         bool is_other_branch = passage->branch != insert->branch && passage->branch != NULL &&
@@ -308,6 +380,7 @@ static void add_upsert(struct explore_upsert upsert, bool is_short) {
     if (upsert.probe == NULL || is_interrupted(&upsert)) {
         return;
     }
+
     if (upsert.probe->outline->verb == SQL_DELETE) {
         replace_delete(&upsert);
     } else if (conflict == SQL_CONFLICT_FAILS) {
@@ -315,19 +388,23 @@ static void add_upsert(struct explore_upsert upsert, bool is_short) {
     }
 }
 
-void explore_remedy_upserts(struct explore_draft *draft, struct explore_remedies *out) {
-    for (int is_short = 0; is_short < 2 && draft->dialect != SQL_SQLSERVER && draft->dialect != SQL_ORACLE;
-         is_short++) {
-        struct explore_remedy remedy = {
-            .kinds = EXPLORE_CURE_UPSERT, .title = "let the INSERT accept an existing row", .is_long_shot = !is_short};
-        for (size_t i = 0; i < draft->passages.count; i++) {
-            const struct explore_passage *passage = &draft->passages.items[i];
-            if (passage->outline->verb == SQL_INSERT && passage->outline->sets.count > 0 &&
-                !asks_for_key(draft, passage)) {
-                add_upsert((struct explore_upsert){.draft = draft, .insert = passage, .remedy = &remedy}, is_short);
-            }
+static void propose(struct explore_draft *draft, bool is_short, struct explore_remedies *out) {
+    struct explore_remedy remedy = {
+        .kinds = EXPLORE_CURE_UPSERT, .title = "let the INSERT accept an existing row", .is_long_shot = !is_short};
+    for (size_t i = 0; i < draft->passages.count; i++) {
+        const struct explore_passage *passage = &draft->passages.items[i];
+        if (passage->outline->verb == SQL_INSERT && passage->outline->sets.count > 0 && !asks_for_key(draft, passage)) {
+            add_upsert((struct explore_upsert){.draft = draft, .insert = passage, .remedy = &remedy}, is_short);
         }
-        explore_remedy_drop_reads(draft, &remedy.edits);
-        explore_remedies_add(draft, out, remedy);
     }
+    explore_remedy_drop_reads(draft, &remedy.edits);
+    explore_remedies_add(draft, out, remedy);
+}
+
+void explore_remedy_upserts(struct explore_draft *draft, struct explore_remedies *out) {
+    if (draft->dialect == SQL_SQLSERVER || draft->dialect == SQL_ORACLE) {
+        return;
+    }
+    propose(draft, /*is_short=*/false, out);
+    propose(draft, /*is_short=*/true, out);
 }

@@ -66,7 +66,10 @@ static bool leads_to(struct explore_draft *draft, const struct explore_passage *
             return false;
         }
 
-        if (!is_alternative(passage, write) && (command == SQL_ROLLBACK_TO || may_outdate(draft, passage, read))) {
+        if (is_alternative(passage, write)) {
+            continue;
+        }
+        if (command == SQL_ROLLBACK_TO || may_outdate(draft, passage, read)) {
             return false;
         }
     }
@@ -204,7 +207,7 @@ static void add_arithmetic(struct explore_draft *draft, const struct explore_pas
         }
     }
 
-    if (!guards_by_value(draft, read, write) && !may_use_old_values(draft, read, write, false)) {
+    if (!guards_by_value(draft, read, write) && !may_use_old_values(draft, read, write, /*rechecks=*/false)) {
         (void)compute_in_update(draft, read, write, &remedy->edits);
     }
 }
@@ -213,7 +216,7 @@ static void add_arithmetic(struct explore_draft *draft, const struct explore_pas
 static bool is_only_write(struct explore_draft *draft, const struct explore_passage *read,
                           const struct explore_passage *write) {
     for (const struct explore_passage *passage = read + 1; passage < explore_session_of(draft, read)->end; passage++) {
-        if (passage != write && passage->statement->query != NULL && sql_query_changes(passage->statement->query)) {
+        if (passage != write && explore_passage_is_write(passage)) {
             return false;
         }
     }
@@ -221,7 +224,10 @@ static bool is_only_write(struct explore_draft *draft, const struct explore_pass
 }
 
 static const char *join_test(struct explore_draft *draft, const char *recheck, const char *words, bool has_or) {
-    return explore_draft_join(draft, recheck, " AND ", has_or ? explore_draft_format(draft, "(%s)", words) : words);
+    if (has_or) {
+        words = explore_draft_format(draft, "(%s)", words);
+    }
+    return explore_draft_join(draft, recheck, " AND ", words);
 }
 
 /* The read's tests of the columns that the UPDATE changes, and the condition of the \if around the UPDATE; or NULL. */
@@ -229,8 +235,12 @@ static const char *recheck_of(struct explore_draft *draft, const struct explore_
                               const struct explore_passage *write) {
     bool is_same_row = explore_outline_is_same_row(draft, read, write);
     bool is_from_log = read->statement->stores.count == 0 && write->outline->key != NULL;
+    if (!is_same_row && !is_from_log) {
+        return NULL;
+    }
+
     const char *recheck = NULL;
-    for (size_t i = 0; i < read->outline->tests.count && (is_same_row || is_from_log); i++) {
+    for (size_t i = 0; i < read->outline->tests.count; i++) {
         const struct explore_term *test = &read->outline->tests.items[i];
         const char *words = explore_tokens_on_row(draft, read, test->from, test->to, read, "");
         if (words != NULL && explore_outline_sets(draft, write->outline, test) &&
@@ -238,11 +248,15 @@ static const char *recheck_of(struct explore_draft *draft, const struct explore_
             recheck = join_test(draft, recheck, words, explore_token_find(test->from, "or") < test->to);
         }
     }
+
     const struct explore_passage *test = explore_passage_condition(write);
     if (is_same_row && test != NULL && explore_tokens_depend(draft, test, test->tokens, test->stop, read)) {
         const char *words = explore_tokens_on_row(draft, test, test->tokens + 1, test->stop, read, "");
         if (words != NULL) {
-            words = test == write->branch ? words : explore_draft_format(draft, "(%s) IS NOT TRUE", words);
+            bool is_in_else = test != write->branch;
+            if (is_in_else) {
+                words = explore_draft_format(draft, "(%s) IS NOT TRUE", words);
+            }
             recheck = join_test(draft, recheck, words, explore_token_find(test->tokens, "or") < test->stop);
         }
     }
@@ -254,13 +268,23 @@ static const char *recheck_of(struct explore_draft *draft, const struct explore_
 static void add_recheck(struct explore_draft *draft, const struct explore_passage *read,
                         const struct explore_passage *write, struct explore_remedy *remedy) {
     const struct explore_outline *outline = write->outline;
-    const char *recheck = is_only_write(draft, read, write) ? recheck_of(draft, read, write) : NULL;
-    struct explore_edits values = {0};
-    if (recheck == NULL || explore_token_find(outline->where, "or") < outline->end ||
-        may_use_old_values(draft, read, write, true) || !compute_in_update(draft, read, write, &values)) {
+    bool has_or = explore_token_find(outline->where, "or") < outline->end;
+    if (has_or || !is_only_write(draft, read, write)) {
         return;
     }
-    remedy->kinds |= values.count > 0 ? EXPLORE_CURE_ARITHMETIC : 0;
+    const char *recheck = recheck_of(draft, read, write);
+    if (recheck == NULL || may_use_old_values(draft, read, write, /*rechecks=*/true)) {
+        return;
+    }
+
+    struct explore_edits values = {0};
+    if (!compute_in_update(draft, read, write, &values)) {
+        return;
+    }
+    if (values.count > 0) {
+        remedy->kinds |= EXPLORE_CURE_ARITHMETIC;
+    }
+
     explore_edits_add_all(draft, &remedy->edits, &values);
     explore_edits_replace(draft, &remedy->edits, write, outline->end, outline->end,
                           explore_draft_join(draft, outline->where < outline->end ? "AND" : "WHERE", " ", recheck));
@@ -284,11 +308,13 @@ void explore_remedy_writes(struct explore_draft *draft, struct explore_remedies 
             }
         }
     }
+
     struct explore_remedy shorter = {.kinds = arithmetic.kinds,
                                      .title = "let the UPDATE do the arithmetic, and drop the read"};
     explore_edits_add_all(draft, &shorter.edits, &arithmetic.edits);
     explore_remedy_drop_reads(draft, &shorter.edits);
     arithmetic.is_long_shot = shorter.edits.count > arithmetic.edits.count;
+
     explore_remedies_add(draft, out, arithmetic);
     explore_remedies_add(draft, out, shorter);
     explore_remedies_add(draft, out, recheck);

@@ -167,33 +167,55 @@ static void add_statements(struct explore_rounds *rounds, const struct sql_state
     }
 }
 
-static void add_clients(struct explore_rounds *rounds, bool copies) {
-    const struct sql_script *script = &rounds->script;
+/* Adds a client for each named session, and CLIENTS clients that draw among the types. */
+static void add_clients(struct explore_rounds *rounds) {
     bool has_weights = false;
-    for (size_t i = 0; i < script->sessions.count; i++) {
-        const struct sql_script_session *session = &script->sessions.items[i];
-        add_statements(rounds, &session->setup);
-        vector_push(&rounds->types, ((struct source_type){.weight = session->is_type ? session->weight : 0}));
-        has_weights |= rounds->types.items[i].weight > 0;
+    for (size_t i = 0; i < rounds->script.sessions.count; i++) {
+        const struct sql_script_session *session = &rounds->script.sessions.items[i];
+        struct source_type type = {.weight = session->is_type ? session->weight : 0};
+        vector_push(&rounds->types, type);
+        has_weights |= type.weight > 0;
         if (!session->is_type) {
             vector_push(&rounds->clients, ((struct explore_client){.only_session = i + 1}));
         }
+    }
+
+    if (has_weights) {
+        for (int i = 0; i < CLIENTS; i++) {
+            vector_push(&rounds->clients, ((struct explore_client){.only_session = 0}));
+        }
+    }
+}
+
+/* Copies all clients equally often, until there are at least CLIENTS. */
+static void copy_clients(struct explore_rounds *rounds) {
+    size_t originals = rounds->clients.count;
+    while (rounds->clients.count < CLIENTS) {
+        for (size_t i = 0; i < originals; i++) {
+            struct explore_client copy = rounds->clients.items[i];
+            vector_push(&rounds->clients, copy);
+        }
+    }
+}
+
+/* Takes the statements and the clients from the script, and refuses what a timed run does not model. */
+static void take_script(struct explore_rounds *rounds, bool copies) {
+    const struct sql_script *script = &rounds->script;
+    for (size_t i = 0; i < script->sessions.count; i++) {
+        add_statements(rounds, &script->sessions.items[i].setup);
     }
     add_statements(rounds, &script->steps);
     for (size_t i = 0; i < script->setup.count; i++) {
         sql_bundle_check_setting(script, script->setup.items[i], &rounds->mistake);
     }
-    for (int i = 0; i < CLIENTS && has_weights; i++) {
-        vector_push(&rounds->clients, ((struct explore_client){.only_session = 0}));
-    }
-    for (size_t i = 0, count = rounds->clients.count; copies && count > 0 && (count + i < CLIENTS || i % count != 0);
-         i++) {
-        struct explore_client copy = rounds->clients.items[i];
-        vector_push(&rounds->clients, copy);
-    }
+
+    add_clients(rounds);
     if (rounds->clients.count == 0) {
         sql_refuse(&rounds->mistake, (struct sql_place){0}, "all weights are 0");
+    } else if (copies) {
+        copy_clients(rounds);
     }
+
     for (size_t i = 0; i < script->spec_steps.count; i++) {
         const struct sql_statements *statements = &script->spec_steps.items[i].statements;
         if (statements->count > 1) {
@@ -209,14 +231,18 @@ static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, str
     uint64_t events = 0, retries = 0, ends = 0;
     double seconds = 0;
     int count = 0;
-    while (count < ROUNDS_MAX && events < EVENTS_MAX &&
-           sql_fixture_enter(rounds->fixture, &rounds->script, &rounds->mistake)) {
+    while (count < ROUNDS_MAX && events < EVENTS_MAX) {
+        if (!sql_fixture_enter(rounds->fixture, &rounds->script, &rounds->mistake)) {
+            break;
+        }
+        count++;
+        spec->replication = (uint64_t)count;
         struct run_result result;
-        spec->replication = (uint64_t)++count;
         run_simulate(spec, &result);
         if (result.status != RUN_OK || !result.burst_ended) {
             sql_refuse(&rounds->mistake, (struct sql_place){0}, "a session waits or retries without end");
         }
+
         for (int reason = 0; reason < REASON_COUNT; reason++) {
             retries += result.aborts_by_reason[reason];
         }
@@ -228,6 +254,7 @@ static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, str
             return;
         }
     }
+
     if (seconds <= 0 || ends == rounds->failures) {
         sql_refuse(&rounds->mistake, (struct sql_place){0}, "%s",
                    ends == rounds->failures ? "every session fails" : "the statements cost no time");
@@ -254,12 +281,14 @@ static void measure(struct explore_rounds *rounds, const struct explore_input *i
                             .sites = costs->spec.sites,
                             .seed = 1,
                             .duration_ns = ROUND_MAX_NS};
+
     spec.system.terminals = (int64_t)rounds->clients.count;
     spec.system.arrival_rate.count = 0;
     spec.system.burst = true;
     spec.system.start_within_ns = costs->spec.cost.round_trip.mean_ns;
     spec.system.mpl = OPTION_UNLIMITED;
     spec.restart.max_attempts = ATTEMPTS_MAX;
+
     run_rounds(rounds, &spec, speed);
     mem_free(options);
 }
@@ -270,16 +299,19 @@ void explore_speed_measure(const struct explore_input *input, const struct explo
     struct sql_mistake *mistake = &rounds->mistake;
     *speed = (struct explore_speed){0};
     rounds->fixture = sql_fixture_new();
+
     if (sql_script_read(&rounds->script, input->bytes, input->length, product_dialect(input->algorithm, input->options),
                         mistake)) {
-        add_clients(rounds, copies);
+        take_script(rounds, copies);
         rounds->costs = explore_statement_costs_read(&rounds->script, input, &costs->sql, mistake);
     }
     if (!mistake->found) {
         measure(rounds, input, costs, speed);
     }
-    /* the advice applies only to `ccsim run` */
+
+    /* Leave out the message's advice, which applies only to `ccsim run`. */
     text_add_bytes(&speed->missing, text_string(&mistake->message), mistake->message.length - mistake->advice_length);
+
     sql_fixture_free(rounds->fixture);
     sql_script_free(&rounds->script);
     text_free(&mistake->message);

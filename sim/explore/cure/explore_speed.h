@@ -12,8 +12,8 @@
 #include "sim/explore/search/explore_subject.h"
 
 struct explore_costs {
-    struct run_spec
-        spec;        /* gives the machine, the costs and the restart delay, but neither the load nor the algorithm */
+    /* Gives the machine, the costs and the restart delay, but neither the load nor the algorithm. */
+    struct run_spec spec;
     struct text sql; /* a config's SQL, or empty. The file's statements take the costs of its similar statements */
 };
 
@@ -23,8 +23,8 @@ struct explore_speed {
     int clients;         /* the number of clients in a round */
     double per_second;   /* the clients that end without an error, per simulated second */
     double retry_share;  /* the share of attempts that were aborted and retried */
-    double
-        failure_share; /* the share of clients that gave up retrying, or ended with an error such as a duplicate key */
+    /* The share of clients that gave up retrying, or ended with an error such as a duplicate key. */
+    double failure_share;
 };
 
 static inline bool explore_speed_is_tried(const struct explore_speed *speed) {

@@ -4,6 +4,7 @@
 
 #include "sim/explore/cure/explore_draft.h"
 
+/* Skips comments, and clauses such as FOR NO KEY UPDATE and SKIP LOCKED. */
 static struct sql_token next_token(struct sql_lexer *lexer) {
     for (;;) {
         struct sql_token token = sql_token_next(lexer);
@@ -38,15 +39,21 @@ static bool are_similar(const struct sql_statement *a, const struct sql_statemen
 /* A statement of a type with the same name is preferred, because each type has its own COMMIT. */
 static const struct sql_cost *find_similar(const struct sql_script *config, const struct sql_cost *costs,
                                            const struct sql_statement *statement, const char *name) {
+    if (costs == NULL) {
+        return NULL;
+    }
+
     const struct sql_cost *found = NULL;
-    for (size_t i = 0; costs != NULL && i < config->steps.count; i++) {
+    for (size_t i = 0; i < config->steps.count; i++) {
         const struct sql_statement *other = config->steps.items[i];
         const struct sql_cost *cost = &costs[other->place.line];
         if (cost->statement == other && are_similar(statement, other, config->values.dialect)) {
             if (sql_same_name(name, config->sessions.items[other->session].name)) {
                 return cost;
             }
-            found = found != NULL ? found : cost;
+            if (found == NULL) {
+                found = cost;
+            }
         }
     }
     return found;
@@ -55,13 +62,19 @@ static const struct sql_cost *find_similar(const struct sql_script *config, cons
 const struct sql_cost *explore_statement_costs_read(struct sql_script *script, const struct explore_input *input,
                                                     const struct text *config_sql, struct sql_mistake *mistake) {
     SCOPED_TEXT(text);
-    struct sql_script config = {0};
     text_add_bytes(&text, input->bytes, input->length);
-    const struct sql_cost *own = script->steps.count > 0 ? sql_cost_read(script, &text, mistake) : NULL, *given = NULL;
+    const struct sql_cost *own = NULL;
+    if (script->steps.count > 0) {
+        own = sql_cost_read(script, &text, mistake);
+    }
+
+    struct sql_script config = {0};
+    const struct sql_cost *given = NULL;
     if (config_sql->length > 0 &&
         sql_script_read(&config, config_sql->bytes, config_sql->length, script->values.dialect, mistake)) {
         given = sql_cost_read(&config, config_sql, mistake);
     }
+
     struct sql_cost *costs = sql_arena_new(&script->arena, script->steps.count + 1, sizeof *costs);
     for (size_t i = 0; i < script->steps.count; i++) {
         struct sql_statement *step = script->steps.items[i];
@@ -74,6 +87,8 @@ const struct sql_cost *explore_statement_costs_read(struct sql_script *script, c
         }
         step->place.line = (uint32_t)i + 1;
     }
+
+    /* The set-up of the sessions gets line 0, which has no cost. */
     for (size_t i = 0; i < script->sessions.count; i++) {
         for (size_t k = 0; k < script->sessions.items[i].setup.count; k++) {
             script->sessions.items[i].setup.items[k]->place.line = 0;
