@@ -3,12 +3,12 @@
 #include <string.h>
 
 #include "sim/core/base/sort.h"
+#include "sim/explore/cure/explore_candidate.h"
 #include "sim/explore/cure/explore_level.h"
 #include "sim/explore/cure/explore_meaning.h"
-#include "sim/explore/cure/explore_remedy.h"
 
 enum { OFFERS_MAX = 3, COMBINED_MAX = 4 };
-enum { TRIALS_MAX = 150 }; /* no further combination is tried after this many remedies */
+enum { TRIALS_MAX = 150 }; /* no further combination is tried after this many candidates */
 
 struct explore_trials {
     struct explore_draft draft;
@@ -20,8 +20,8 @@ struct explore_trials {
     struct explore_edits commits; /* the edits that add missing COMMITs. Every cure includes them */
     struct explore_draft *before; /* the draft of the user's file with only `commits` applied */
     bool only_retries;            /* the user's file is safe, so a cure must remove the retry */
-    struct explore_remedies tried, safe;
-    struct explore_remedies failed; /* the remedies that failed alone. A combination of them may be safe */
+    struct explore_candidates tried, safe;
+    struct explore_candidates failed; /* the candidates that failed alone. A combination of them may be safe */
     struct explore_cures *cures;
 };
 
@@ -47,7 +47,7 @@ void explore_cures_free(struct explore_cures *cures) {
     text_free(&cures->unchanged.missing);
 }
 
-/* ---- One remedy ---- */
+/* ---- One candidate ---- */
 
 /* Applies the cure to a copy of the user's input. Returns the new options, for mem_free. */
 static void *apply(const struct explore_cure *cure, struct explore_input *input) {
@@ -91,11 +91,11 @@ static bool only_reads_differ(const struct explore_answer *answer) {
 /* Whether the file shows that the session decides or computes something from what the database returns. */
 static bool acts_on_reads(const struct explore_draft *draft, const char *name) {
     const struct explore_session *session = &draft->sessions[explore_draft_find_session(draft, name)];
-    for (const struct explore_passage *passage = session->first; passage < session->end; passage++) {
-        const struct sql_statement *statement = passage->statement;
-        bool stores_result = passage->uses.count > 0 && statement->stores.count > 0;
-        bool reads_in_write = passage->uses.count > 1 && sql_query_changes(statement->query);
-        if (stores_result || reads_in_write || statement->contains.row_count) {
+    for (const struct explore_statement *statement = session->first; statement < session->end; statement++) {
+        const struct sql_statement *parsed = statement->parsed;
+        bool stores_result = statement->uses.count > 0 && parsed->stores.count > 0;
+        bool reads_in_write = statement->uses.count > 1 && sql_query_changes(parsed->query);
+        if (stores_result || reads_in_write || parsed->contains.row_count) {
             return true;
         }
     }
@@ -145,7 +145,7 @@ static void advise_on_copies(struct explore_cure *cure, enum explore_kind kind, 
 }
 
 /* Returns false if the file is refused. A search ends at its first fault, so it is repeated if that fault is tolerable. */
-static bool search(const struct explore_trials *trials, const struct explore_remedy *remedy,
+static bool search(const struct explore_trials *trials, const struct explore_candidate *candidate,
                    const struct explore_input *input, struct explore_cure *cure) {
     struct explore_request request = trials->request;
     struct explore_answer *answer = &cure->answer;
@@ -164,7 +164,7 @@ static bool search(const struct explore_trials *trials, const struct explore_rem
         return is_accepted;
     }
 
-    bool lowers = trials->is_sql && (remedy->kinds & EXPLORE_CURE_LOWER_LEVEL) != 0;
+    bool lowers = trials->is_sql && (candidate->kinds & EXPLORE_CURE_LOWER_LEVEL) != 0;
     if (lowers && explore_is_cured(answer) && !answer->has_further_session) {
         add_separator(" ", &cure->advice);
         text_add(&cure->advice, "The search has not covered one more client. "
@@ -172,7 +172,7 @@ static bool search(const struct explore_trials *trials, const struct explore_rem
     }
 
     /* A lower level often removes a conflict, and only makes a read stale. */
-    bool only_lowers = trials->is_sql && remedy->kinds == EXPLORE_CURE_LOWER_LEVEL && !remedy->is_long_shot;
+    bool only_lowers = trials->is_sql && candidate->kinds == EXPLORE_CURE_LOWER_LEVEL && !candidate->is_speculative;
     if (only_lowers && has_conflict(trials->base) && only_reads_differ(answer)) {
         explore_answer_free(answer);
         request.stops_when_unsafe = false;
@@ -185,36 +185,36 @@ static bool search(const struct explore_trials *trials, const struct explore_rem
     return true;
 }
 
-/* Like `examine`, for a remedy that edits SQL. `after` is the draft of the changed file. */
-static bool examine_edited(const struct explore_trials *trials, const struct explore_remedy *remedy,
+/* Like `examine`, for a candidate that edits SQL. `after` is the draft of the changed file. */
+static bool examine_edited(const struct explore_trials *trials, const struct explore_candidate *candidate,
                            struct explore_draft *after, struct explore_cure *cure) {
     if (!keeps_equal_code(trials->before, after) ||
-        !explore_meaning_holds_alone(trials->before, after, &remedy->edits)) {
+        !explore_meaning_holds_alone(trials->before, after, &candidate->edits)) {
         return false;
     }
 
-    /* Most remedies fail the search, so the many serial orders come last. */
-    if (!search(trials, remedy, after->input, cure)) {
+    /* Most candidates fail the search, so the many serial orders come last. */
+    if (!search(trials, candidate, after->input, cure)) {
         return false;
     }
     if (explore_is_unsafe(&cure->answer)) {
         return true;
     }
-    return explore_meaning_holds_in_series(trials->before, after, remedy->kinds, &cure->advice);
+    return explore_meaning_holds_in_series(trials->before, after, candidate->kinds, &cure->advice);
 }
 
 /* Searches the changed file. Returns false if it is refused, or if the cure changes its meaning. */
-static bool examine(const struct explore_trials *trials, const struct explore_remedy *remedy,
+static bool examine(const struct explore_trials *trials, const struct explore_candidate *candidate,
                     struct explore_cure *cure) {
     struct explore_input input = *trials->draft.input;
     void *options = apply(cure, &input);
 
     struct explore_draft after = {0};
     bool is_valid = false;
-    if (!trials->is_sql || remedy->edits.count == 0) {
-        is_valid = search(trials, remedy, &input, cure);
+    if (!trials->is_sql || candidate->edits.count == 0) {
+        is_valid = search(trials, candidate, &input, cure);
     } else if (explore_draft_open(&after, &input)) {
-        is_valid = examine_edited(trials, remedy, &after, cure);
+        is_valid = examine_edited(trials, candidate, &after, cure);
     }
 
     explore_draft_close(&after);
@@ -264,46 +264,47 @@ static void note_new_findings(const struct explore_answer *base, struct explore_
     }
 }
 
-/* Whether the remedy is new, and is neither a variant of a safe cure nor an addition to it. */
-static bool is_worth_trying(struct explore_trials *trials, const struct explore_remedy *remedy) {
+/* Whether the candidate is new, and is neither a variant of a safe cure nor an addition to it. */
+static bool is_worth_trying(struct explore_trials *trials, const struct explore_candidate *candidate) {
     for (size_t i = 0; i < trials->safe.count; i++) {
-        if ((trials->safe.items[i].kinds & ~remedy->kinds) == 0) {
+        if ((trials->safe.items[i].kinds & ~candidate->kinds) == 0) {
             return false;
         }
     }
 
     size_t known = trials->tried.count;
-    explore_remedies_add(&trials->draft, &trials->tried, *remedy);
-    bool only_adds_commits = remedy->kinds == 0;
+    explore_candidates_add(&trials->draft, &trials->tried, *candidate);
+    bool only_adds_commits = candidate->kinds == 0;
     bool is_new = trials->tried.count > known || only_adds_commits;
     return is_new && trials->safe.count < OFFERS_MAX;
 }
 
-/* Applies the remedy and searches the result. Returns false if it gives no valid file. Free the cure in either case. */
-static bool make_cure(struct explore_trials *trials, const struct explore_remedy *remedy, struct explore_cure *cure) {
-    *cure = (struct explore_cure){.level = remedy->option, .kinds = remedy->kinds};
+/* Applies the candidate and searches the result. Returns false if it gives no valid file. Free the cure in either case. */
+static bool make_cure(struct explore_trials *trials, const struct explore_candidate *candidate,
+                      struct explore_cure *cure) {
+    *cure = (struct explore_cure){.level = candidate->option, .kinds = candidate->kinds};
     if (trials->commits.count > 0) {
         cure->kinds |= EXPLORE_CURE_COMMIT;
     }
-    text_add(&cure->title, "%s", remedy->title);
-    text_add(&cure->advice, "%s", remedy->advice != NULL ? remedy->advice : "");
+    text_add(&cure->title, "%s", candidate->title);
+    text_add(&cure->advice, "%s", candidate->advice != NULL ? candidate->advice : "");
 
     struct explore_edits edits = {0};
-    explore_edits_add_all(&trials->draft, &edits, &remedy->edits);
+    explore_edits_add_all(&trials->draft, &edits, &candidate->edits);
     explore_edits_add_all(&trials->draft, &edits, &trials->commits);
     if (!explore_edits_apply(&trials->draft, &edits, cure)) {
         return false;
     }
-    return examine(trials, remedy, cure) && !is_rejected(&cure->answer);
+    return examine(trials, candidate, cure) && !is_rejected(&cure->answer);
 }
 
 /* Searches the changed file, and lists the cure if the user should know of it. */
-static void try_remedy(struct explore_trials *trials, struct explore_remedy remedy) {
-    if (!is_worth_trying(trials, &remedy)) {
+static void try_candidate(struct explore_trials *trials, struct explore_candidate candidate) {
+    if (!is_worth_trying(trials, &candidate)) {
         return;
     }
     struct explore_cure cure;
-    if (!make_cure(trials, &remedy, &cure)) {
+    if (!make_cure(trials, &candidate, &cure)) {
         free_cure(&cure);
         return;
     }
@@ -313,12 +314,12 @@ static void try_remedy(struct explore_trials *trials, struct explore_remedy reme
     bool is_safe = !is_useless && explore_is_cured(&cure.answer);
     bool has_failed = has_fault || is_useless;
     if (is_safe) {
-        sql_push(&trials->draft.arena, &trials->safe, remedy);
-    } else if (has_failed && !remedy.is_long_shot && remedy.kinds != 0) {
-        sql_push(&trials->draft.arena, &trials->failed, remedy);
+        sql_push(&trials->draft.arena, &trials->safe, candidate);
+    } else if (has_failed && !candidate.is_speculative && candidate.kinds != 0) {
+        sql_push(&trials->draft.arena, &trials->failed, candidate);
     }
 
-    bool is_instructive = !is_useless && !remedy.is_long_shot;
+    bool is_instructive = !is_useless && !candidate.is_speculative;
     if (is_safe || is_instructive) {
         note_new_findings(trials->base, &cure);
         vector_push(&trials->cures->list, cure);
@@ -327,7 +328,7 @@ static void try_remedy(struct explore_trials *trials, struct explore_remedy reme
     }
 }
 
-/* ---- All remedies ---- */
+/* ---- All candidates ---- */
 
 static void add_commits(struct explore_trials *trials) {
     struct explore_draft *draft = &trials->draft;
@@ -344,67 +345,67 @@ static void add_commits(struct explore_trials *trials) {
     }
     if (last != NULL) {
         text_add(&trials->cures->unfinished, "%s", explore_draft_join(draft, names, " and ", last));
-        try_remedy(trials, (struct explore_remedy){.title = "only add the COMMIT"});
+        try_candidate(trials, (struct explore_candidate){.title = "only add the COMMIT"});
     }
 }
 
-static struct explore_remedies propose(struct explore_trials *trials) {
+static struct explore_candidates propose(struct explore_trials *trials) {
     struct explore_draft *draft = &trials->draft;
-    struct explore_remedies remedies = {0};
+    struct explore_candidates candidates = {0};
     if (trials->is_sql) {
-        explore_remedy_immediate(draft, &remedies);
-        explore_remedy_claims(draft, &remedies);
-        explore_remedy_writes(draft, &remedies);
-        explore_remedy_upserts(draft, &remedies);
-        explore_remedy_reads(draft, &remedies);
-        explore_remedy_indexes(draft, &remedies);
-        explore_remedy_order(draft, &remedies);
-        explore_remedy_moves(draft, &remedies);
-        explore_remedy_prelock(draft, &remedies);
-        explore_remedy_parents(draft, &remedies);
-        explore_remedy_tables(draft, &remedies);
+        explore_candidate_immediate(draft, &candidates);
+        explore_candidate_claims(draft, &candidates);
+        explore_candidate_writes(draft, &candidates);
+        explore_candidate_upserts(draft, &candidates);
+        explore_candidate_reads(draft, &candidates);
+        explore_candidate_indexes(draft, &candidates);
+        explore_candidate_order(draft, &candidates);
+        explore_candidate_moves(draft, &candidates);
+        explore_candidate_prelock(draft, &candidates);
+        explore_candidate_parents(draft, &candidates);
+        explore_candidate_tables(draft, &candidates);
     } else {
-        explore_remedy_schedule(draft, &remedies);
+        explore_candidate_schedule(draft, &candidates);
     }
-    explore_remedy_levels(draft, &remedies);
-    return remedies;
+    explore_candidate_levels(draft, &candidates);
+    return candidates;
 }
 
-static void try_kinds(struct explore_trials *trials, const struct explore_remedies *remedies, unsigned kinds) {
-    for (size_t i = 0; i < remedies->count; i++) {
-        if ((remedies->items[i].kinds & ~kinds) == 0) {
-            try_remedy(trials, remedies->items[i]);
+static void try_kinds(struct explore_trials *trials, const struct explore_candidates *candidates, unsigned kinds) {
+    for (size_t i = 0; i < candidates->count; i++) {
+        if ((candidates->items[i].kinds & ~kinds) == 0) {
+            try_candidate(trials, candidates->items[i]);
         }
     }
 }
 
-/* Tries the part of each remedy that changes migrations. */
-static void try_migrations(struct explore_trials *trials, const struct explore_remedies *remedies) {
+/* Tries the part of each candidate that changes migrations. */
+static void try_migrations(struct explore_trials *trials, const struct explore_candidates *candidates) {
     struct explore_draft *draft = &trials->draft;
-    for (size_t i = 0; i < remedies->count; i++) {
-        const struct explore_remedy *whole = &remedies->items[i];
-        struct explore_remedy remedy = {.kinds = whole->kinds, .advice = whole->advice};
+    for (size_t i = 0; i < candidates->count; i++) {
+        const struct explore_candidate *whole = &candidates->items[i];
+        struct explore_candidate candidate = {.kinds = whole->kinds, .advice = whole->advice};
         size_t edit_count = whole->option == NULL ? whole->edits.count : 0; /* a default level affects all sessions */
         for (size_t k = 0; k < edit_count; k++) {
-            const struct explore_passage *passage = whole->edits.items[k].passage;
-            if (passage->statement->session >= 0 && explore_session_of(draft, passage)->is_migration) {
-                explore_edits_add(draft, &remedy.edits, whole->edits.items[k]);
+            const struct explore_statement *statement = whole->edits.items[k].statement;
+            if (statement->parsed->session >= 0 && explore_session_of(draft, statement)->is_migration) {
+                explore_edits_add(draft, &candidate.edits, whole->edits.items[k]);
             }
         }
 
-        remedy.title = explore_draft_format(draft, "in the migration, %s", whole->title);
-        remedy.is_long_shot = whole->is_long_shot || remedy.edits.count < whole->edits.count;
-        try_remedy(trials, remedy);
+        candidate.title = explore_draft_format(draft, "in the migration, %s", whole->title);
+        candidate.is_speculative = whole->is_speculative || candidate.edits.count < whole->edits.count;
+        try_candidate(trials, candidate);
     }
 }
 
-static struct explore_remedy combine(struct explore_draft *draft, const struct explore_remedy *some,
-                                     const struct explore_remedy *other) {
-    struct explore_remedy both = {.kinds = some->kinds | other->kinds,
-                                  .title = explore_draft_join(draft, some->title, "; ", other->title),
-                                  .advice = some->advice,
-                                  .option = some->option != NULL ? some->option : other->option,
-                                  .is_long_shot = true};
+static struct explore_candidate combine(struct explore_draft *draft, const struct explore_candidate *some,
+                                        const struct explore_candidate *other) {
+    struct explore_candidate both = {.kinds = some->kinds | other->kinds,
+                                     .title = explore_draft_join(draft, some->title, "; ", other->title),
+                                     .advice = some->advice,
+                                     .option = some->option != NULL ? some->option : other->option,
+                                     .is_speculative = true};
     if (other->advice != NULL) {
         both.advice = explore_draft_join(draft, some->advice, " ", other->advice);
     }
@@ -414,71 +415,71 @@ static struct explore_remedy combine(struct explore_draft *draft, const struct e
     return both;
 }
 
-/* Tries `some` with each choice of `more` failed remedies from the number `next` on, until one is safe. Only the remedies
+/* Tries `some` with each choice of `more` failed candidates from the number `next` on, until one is safe. Only the candidates
  * for the order complement others of their kind. */
-static void try_combined(struct explore_trials *trials, const struct explore_remedy *some, size_t next, int more) {
+static void try_combined(struct explore_trials *trials, const struct explore_candidate *some, size_t next, int more) {
     for (size_t i = next; i < trials->failed.count; i++) {
         if (trials->safe.count > 0 || trials->tried.count >= TRIALS_MAX) {
             return;
         }
 
-        const struct explore_remedy *other = &trials->failed.items[i];
+        const struct explore_candidate *other = &trials->failed.items[i];
         bool share_kind = (some->kinds & other->kinds & ~(unsigned)EXPLORE_CURE_ORDER) != 0;
         bool both_set_level = some->option != NULL && other->option != NULL;
         if (share_kind || both_set_level) {
             continue;
         }
 
-        struct explore_remedy both = combine(&trials->draft, some, other);
+        struct explore_candidate both = combine(&trials->draft, some, other);
         if (more > 1) {
             try_combined(trials, &both, i + 1, more - 1);
         } else {
-            try_remedy(trials, both);
+            try_candidate(trials, both);
         }
     }
 }
 
-/* If no cure is safe yet, tries further remedies of these kinds: alone, and then each with one that has failed. */
+/* If no cure is safe yet, tries further candidates of these kinds: alone, and then each with one that has failed. */
 static void fall_back(struct explore_trials *trials,
-                      void (*proposer)(struct explore_draft *, struct explore_remedies *), unsigned kinds) {
+                      void (*proposer)(struct explore_draft *, struct explore_candidates *), unsigned kinds) {
     if (!trials->is_sql || trials->safe.count > 0) {
         return;
     }
-    struct explore_remedies remedies = {0};
-    proposer(&trials->draft, &remedies);
-    try_kinds(trials, &remedies, kinds);
-    try_combined(trials, &(struct explore_remedy){0}, 0, 2);
+    struct explore_candidates candidates = {0};
+    proposer(&trials->draft, &candidates);
+    try_kinds(trials, &candidates, kinds);
+    try_combined(trials, &(struct explore_candidate){0}, 0, 2);
 }
 
 static void try_all(struct explore_trials *trials) {
-    const struct explore_remedies remedies = propose(trials);
-    const struct explore_remedy none = {0};
+    const struct explore_candidates candidates = propose(trials);
+    const struct explore_candidate none = {0};
     if (trials->only_retries) {
-        try_kinds(trials, &remedies, EXPLORE_CURE_IMMEDIATE | EXPLORE_CURE_LOWER_LEVEL);
+        try_kinds(trials, &candidates, EXPLORE_CURE_IMMEDIATE | EXPLORE_CURE_LOWER_LEVEL);
     } else if (trials->is_sql) {
-        try_migrations(trials, &remedies);
+        try_migrations(trials, &candidates);
     }
     if (trials->safe.count > 0) {
         return;
     }
 
     unsigned needless = has_conflict(trials->base) ? 0 : EXPLORE_CURE_INDEX | EXPLORE_CURE_ORDER;
-    try_kinds(trials, &remedies, ~(needless | EXPLORE_CURE_RAISE_LEVEL | EXPLORE_CURE_LOCK_TABLES));
+    try_kinds(trials, &candidates, ~(needless | EXPLORE_CURE_RAISE_LEVEL | EXPLORE_CURE_LOCK_TABLES));
     for (int count = 2; count <= COMBINED_MAX; count++) {
         try_combined(trials, &none, 0, count);
     }
 
     if (!trials->only_retries) {
-        fall_back(trials, explore_remedy_wider_indexes, ~needless);
-        fall_back(trials, explore_remedy_advisory_groups, ~needless);
-        fall_back(trials, explore_remedy_advisory_tables, ~needless);
-        try_kinds(trials, &remedies, EXPLORE_CURE_RAISE_LEVEL);
+        fall_back(trials, explore_candidate_wider_indexes, ~needless);
+        fall_back(trials, explore_candidate_advisory_groups, ~needless);
+        fall_back(trials, explore_candidate_advisory_tables, ~needless);
+        try_kinds(trials, &candidates, EXPLORE_CURE_RAISE_LEVEL);
         try_combined(trials, &none, 0, 2);
 
         /* Both of these lock a whole table. */
-        fall_back(trials, explore_remedy_primary, ~needless);
+        fall_back(trials, explore_candidate_primary, ~needless);
         if (trials->safe.count == 0) {
-            try_kinds(trials, &remedies, EXPLORE_CURE_LOCK_TABLES);
+            try_kinds(trials, &candidates, EXPLORE_CURE_LOCK_TABLES);
         }
     }
 }

@@ -28,10 +28,10 @@ static void skip_to(struct sql_lexer *file, struct sql_place place) {
     }
 }
 
-/* Sets passage->tokens and passage->stop. */
-static void read_tokens(struct explore_draft *draft, struct explore_passage *passage, enum sql_dialect dialect) {
-    const struct sql_statement *statement = passage->statement;
-    struct sql_lexer lexer = {.at = statement->text, .end = strchr(statement->text, '\0'), .dialect = dialect};
+/* Sets statement->tokens and statement->stop. */
+static void read_tokens(struct explore_draft *draft, struct explore_statement *statement, enum sql_dialect dialect) {
+    const struct sql_statement *parsed = statement->parsed;
+    struct sql_lexer lexer = {.at = parsed->text, .end = strchr(parsed->text, '\0'), .dialect = dialect};
     struct {
         SQL_LIST(struct sql_token);
     } tokens = {0};
@@ -42,7 +42,7 @@ static void read_tokens(struct explore_draft *draft, struct explore_passage *pas
         if (tokens.count == 0) {
             struct sql_lexer ahead = lexer;
             lexer.at = sql_token_next(&ahead).start;
-            lexer.place = statement->place;
+            lexer.place = parsed->place;
         }
         token = sql_token_next(&lexer);
         if (token.kind != SQL_TOKEN_COMMENT) {
@@ -50,49 +50,49 @@ static void read_tokens(struct explore_draft *draft, struct explore_passage *pas
         }
     } while (token.kind != SQL_TOKEN_END);
 
-    passage->tokens = tokens.items;
-    passage->stop = &tokens.items[tokens.count - 1];
+    statement->tokens = tokens.items;
+    statement->stop = &tokens.items[tokens.count - 1];
 }
 
 /* `file` moves forward to the statement. */
-static void add_passage(struct explore_draft *draft, struct sql_lexer *file, const struct sql_statement *statement) {
-    struct explore_passage passage = {.statement = statement, .level = LEVEL_OWN};
-    read_tokens(draft, &passage, file->dialect);
+static void add_statement(struct explore_draft *draft, struct sql_lexer *file, const struct sql_statement *parsed) {
+    struct explore_statement statement = {.parsed = parsed, .level = LEVEL_OWN};
+    read_tokens(draft, &statement, file->dialect);
 
-    skip_to(file, statement->place);
-    size_t hint_length = (size_t)(passage.tokens[0].start - statement->text);
-    passage.start = (size_t)(file->at - draft->bytes.bytes) - hint_length;
-    passage.end = passage.start + strlen(statement->text);
+    skip_to(file, parsed->place);
+    size_t hint_length = (size_t)(statement.tokens[0].start - parsed->text);
+    statement.start = (size_t)(file->at - draft->bytes.bytes) - hint_length;
+    statement.end = statement.start + strlen(parsed->text);
 
-    if (statement->query != NULL) {
-        sql_uses_list(statement->query, &passage.uses);
+    if (parsed->query != NULL) {
+        sql_uses_list(parsed->query, &statement.uses);
     }
-    sql_push(&draft->arena, &draft->passages, passage);
+    sql_push(&draft->arena, &draft->statements, statement);
 }
 
-static void add_passages(struct explore_draft *draft, struct sql_lexer *file, const struct sql_statements *statements,
-                         int session) {
+static void add_statements(struct explore_draft *draft, struct sql_lexer *file, const struct sql_statements *statements,
+                           int session) {
     for (size_t i = 0; i < statements->count; i++) {
-        const struct sql_statement *statement = statements->items[i];
-        bool is_wanted = session >= 0 || statement->command == SQL_DEFINE; /* of the set-up, only the DDL */
-        if (statement->session == session && is_wanted) {
-            add_passage(draft, file, statement);
+        const struct sql_statement *parsed = statements->items[i];
+        bool is_wanted = session >= 0 || parsed->command == SQL_DEFINE; /* of the set-up, only the DDL */
+        if (parsed->session == session && is_wanted) {
+            add_statement(draft, file, parsed);
         }
     }
 }
 
-bool explore_passage_is_work(const struct explore_passage *passage) {
-    enum sql_command command = passage->statement->command;
-    return passage->uses.count > 0 || command == SQL_DEFINE || command == SQL_TRUNCATE;
+bool explore_statement_is_work(const struct explore_statement *statement) {
+    enum sql_command command = statement->parsed->command;
+    return statement->uses.count > 0 || command == SQL_DEFINE || command == SQL_TRUNCATE;
 }
 
-bool explore_passage_is_write(const struct explore_passage *passage) {
-    return passage->statement->query != NULL && sql_query_changes(passage->statement->query);
+bool explore_statement_is_write(const struct explore_statement *statement) {
+    return statement->parsed->query != NULL && sql_query_changes(statement->parsed->query);
 }
 
-bool explore_passage_locks_rows(const struct explore_passage *passage) {
-    const struct sql_query *query = passage->statement->query;
-    if (passage->outline->relation == NULL || query->limit != NULL) {
+bool explore_statement_locks_rows(const struct explore_statement *statement) {
+    const struct sql_query *query = statement->parsed->query;
+    if (statement->outline->relation == NULL || query->limit != NULL) {
         return false;
     }
     bool is_waiting_read = query->locking.strength != SQL_UNLOCKED && query->locking.patience == SQL_WAIT;
@@ -104,7 +104,7 @@ static bool is_exclusive_use(const struct sql_table_use *use) {
 }
 
 /* Whether the name follows REFERENCES, or the dot behind a schema. */
-static bool references_table(struct explore_draft *draft, const struct explore_passage *ddl, const char *name) {
+static bool references_table(struct explore_draft *draft, const struct explore_statement *ddl, const char *name) {
     for (const struct sql_token *token = ddl->tokens; token < ddl->stop; token++) {
         if (sql_phrase_at(token, "references|.") > 0 &&
             sql_same_name(sql_token_text(&draft->arena, token + 1, draft->dialect), name)) {
@@ -114,27 +114,27 @@ static bool references_table(struct explore_draft *draft, const struct explore_p
     return false;
 }
 
-enum explore_use explore_passage_use(struct explore_draft *draft, const struct explore_passage *passage,
-                                     const struct sql_relation *relation) {
-    const struct sql_statement *statement = passage->statement;
-    if (statement->command == SQL_DEFINE) {
-        if (sql_define_target(draft->schema, statement) == relation) {
+enum explore_use explore_statement_use(struct explore_draft *draft, const struct explore_statement *statement,
+                                       const struct sql_relation *relation) {
+    const struct sql_statement *parsed = statement->parsed;
+    if (parsed->command == SQL_DEFINE) {
+        if (sql_define_target(draft->schema, parsed) == relation) {
             return EXPLORE_USE_DDL;
         }
-        if (references_table(draft, passage, relation->name)) {
+        if (references_table(draft, statement, relation->name)) {
             return EXPLORE_USE_WRITE;
         }
     }
 
-    for (size_t i = 0; i < statement->tables.count; i++) {
-        if (sql_same_name(statement->tables.items[i].name, relation->name)) {
+    for (size_t i = 0; i < parsed->tables.count; i++) {
+        if (sql_same_name(parsed->tables.items[i].name, relation->name)) {
             return EXPLORE_USE_DDL;
         }
     }
 
     enum explore_use use = EXPLORE_USE_NONE;
-    for (size_t i = 0; i < passage->uses.count; i++) {
-        const struct sql_table_use *named = &passage->uses.items[i];
+    for (size_t i = 0; i < statement->uses.count; i++) {
+        const struct sql_table_use *named = &statement->uses.items[i];
         if (explore_draft_relation(draft, named->source) != relation) {
             continue;
         }
@@ -179,15 +179,15 @@ static void add_cascades(struct explore_cascades *cascades, const struct sql_rel
     }
 }
 
-bool explore_passage_cascades(const struct explore_draft *draft, const struct explore_passage *passage,
-                              const struct sql_relation *relation) {
-    const struct explore_outline *outline = passage->outline;
+bool explore_statement_cascades(const struct explore_draft *draft, const struct explore_statement *statement,
+                                const struct sql_relation *relation) {
+    const struct explore_outline *outline = statement->outline;
     struct explore_cascades cascades = {0};
-    for (size_t i = 0; i < passage->uses.count; i++) {
-        const struct sql_table_use *use = &passage->uses.items[i];
+    for (size_t i = 0; i < statement->uses.count; i++) {
+        const struct sql_table_use *use = &statement->uses.items[i];
         const struct sql_relation *changed = explore_draft_relation(draft, use->source);
         bool is_main = use->source == outline->source;
-        bool is_insert = is_main && sql_token_is(passage->tokens, "insert");
+        bool is_insert = is_main && sql_token_is(statement->tokens, "insert");
         if (changed == NULL || use->mode != TABLE_RX || is_insert) {
             continue;
         }
@@ -203,10 +203,10 @@ bool explore_passage_cascades(const struct explore_draft *draft, const struct ex
     return reaches;
 }
 
-bool explore_passage_changes(const struct explore_draft *draft, const struct explore_passage *passage,
-                             const struct sql_relation *relation) {
-    for (size_t i = 0; i < passage->uses.count; i++) {
-        const struct sql_table_use *use = &passage->uses.items[i];
+bool explore_statement_changes(const struct explore_draft *draft, const struct explore_statement *statement,
+                               const struct sql_relation *relation) {
+    for (size_t i = 0; i < statement->uses.count; i++) {
+        const struct sql_table_use *use = &statement->uses.items[i];
         if (use->mode == TABLE_RX && explore_draft_relation(draft, use->source) == relation) {
             return true;
         }
@@ -214,12 +214,12 @@ bool explore_passage_changes(const struct explore_draft *draft, const struct exp
     return false;
 }
 
-const struct explore_passage *explore_passage_condition(const struct explore_passage *passage) {
-    const struct explore_passage *test = passage->branch;
-    if (test != NULL && test->statement->command == SQL_ELSE) {
+const struct explore_statement *explore_statement_condition(const struct explore_statement *statement) {
+    const struct explore_statement *test = statement->branch;
+    if (test != NULL && test->parsed->command == SQL_ELSE) {
         test = test->branch;
     }
-    return test != NULL && test->statement->command == SQL_IF ? test : NULL;
+    return test != NULL && test->parsed->command == SQL_IF ? test : NULL;
 }
 
 /* ---- Sessions ---- */
@@ -286,25 +286,25 @@ static bool have_equal_code(const struct explore_session *a, const struct explor
 }
 
 /* The branch in which the next statement stands, or NULL. */
-static const struct explore_passage *branch_after(const struct explore_passage *passage) {
-    enum sql_command command = passage->statement->command;
+static const struct explore_statement *branch_after(const struct explore_statement *statement) {
+    enum sql_command command = statement->parsed->command;
     if (command != SQL_ENDIF) {
-        return sql_command_branches(command) ? passage : passage->branch;
+        return sql_command_branches(command) ? statement : statement->branch;
     }
 
-    for (const struct explore_passage *opener = passage->branch; opener != NULL; opener = opener->branch) {
-        if (opener->statement->command == SQL_IF) {
+    for (const struct explore_statement *opener = statement->branch; opener != NULL; opener = opener->branch) {
+        if (opener->parsed->command == SQL_IF) {
             return opener->branch;
         }
     }
     return NULL;
 }
 
-/* The session has the passages from `passage` to `end`. Its play shows their plans and levels. */
-static bool add_session(struct explore_draft *draft, int number, struct explore_passage *passage,
-                        const struct explore_passage *end) {
+/* The session has the statements from `statement` to `end`. Its play shows their plans and levels. */
+static bool add_session(struct explore_draft *draft, int number, struct explore_statement *statement,
+                        const struct explore_statement *end) {
     struct explore_session *session = &draft->sessions[number];
-    *session = (struct explore_session){.first = passage, .end = end};
+    *session = (struct explore_session){.first = statement, .end = end};
     while (!have_equal_code(&draft->sessions[session->model], session)) {
         session->model++;
     }
@@ -317,24 +317,24 @@ static bool add_session(struct explore_draft *draft, int number, struct explore_
         draft->schema = play->schema;
     }
 
-    const struct explore_passage *branch = NULL;
+    const struct explore_statement *branch = NULL;
     size_t next = 0;
-    for (; passage < end; passage++) {
-        bool was_played = next < play->statements.count && passage->statement == play->statements.items[next].statement;
+    for (; statement < end; statement++) {
+        bool was_played = next < play->statements.count && statement->parsed == play->statements.items[next].statement;
         if (was_played) {
             const struct sql_play_statement *record = &play->statements.items[next++];
-            passage->program = record->program;
-            if (record->program != NULL && passage->uses.count > 0) {
-                passage->level = record->level;
+            statement->program = record->program;
+            if (record->program != NULL && statement->uses.count > 0) {
+                statement->level = record->level;
             }
         }
 
-        enum sql_command command = passage->statement->command;
+        enum sql_command command = statement->parsed->command;
         if (command == SQL_DEFINE || command == SQL_TRUNCATE) {
             session->is_migration = true;
         }
-        passage->branch = branch;
-        branch = branch_after(passage);
+        statement->branch = branch;
+        branch = branch_after(statement);
     }
     return true;
 }
@@ -342,15 +342,15 @@ static bool add_session(struct explore_draft *draft, int number, struct explore_
 /* Appends the tables that the migrations use, or those that the other sessions use. `is_listed` has an entry for each
  * table of the schema. */
 static void list_relations(struct explore_draft *draft, bool of_migrations, bool *is_listed, size_t *count) {
-    const struct explore_passage *end = draft->passages.items + draft->passages.count;
-    for (const struct explore_passage *passage = draft->sessions[0].first; passage < end; passage++) {
-        if (explore_session_of(draft, passage)->is_migration != of_migrations) {
+    const struct explore_statement *end = draft->statements.items + draft->statements.count;
+    for (const struct explore_statement *statement = draft->sessions[0].first; statement < end; statement++) {
+        if (explore_session_of(draft, statement)->is_migration != of_migrations) {
             continue;
         }
 
         for (size_t i = 0; i < draft->schema->relations.count; i++) {
             const struct sql_relation *relation = draft->schema->relations.items[i];
-            if (!is_listed[i] && explore_passage_use(draft, passage, relation) != EXPLORE_USE_NONE) {
+            if (!is_listed[i] && explore_statement_use(draft, statement, relation) != EXPLORE_USE_NONE) {
                 is_listed[i] = true;
                 draft->relations[(*count)++] = relation;
             }
@@ -370,12 +370,12 @@ static void order_relations(struct explore_draft *draft) {
 
 /* ---- Transactions ---- */
 
-static bool ends_transaction(const struct explore_block *block, const struct sql_statement *statement) {
-    if (statement->command == SQL_RELEASE && block->begin != NULL) {
-        const struct sql_statement *begin = block->begin->statement;
-        return begin->command == SQL_SAVEPOINT && begin->name != NULL && sql_same_name(statement->name, begin->name);
+static bool ends_transaction(const struct explore_block *block, const struct sql_statement *parsed) {
+    if (parsed->command == SQL_RELEASE && block->begin != NULL) {
+        const struct sql_statement *begin = block->begin->parsed;
+        return begin->command == SQL_SAVEPOINT && begin->name != NULL && sql_same_name(parsed->name, begin->name);
     }
-    return statement->command == SQL_COMMIT || statement->command == SQL_ROLLBACK;
+    return parsed->command == SQL_COMMIT || parsed->command == SQL_ROLLBACK;
 }
 
 /* Whether the block ends before this command. `depth` counts the open \if commands inside the block. */
@@ -389,71 +389,71 @@ static bool is_outside_block(const struct explore_block *block, enum sql_command
     case SQL_SET_SESSION:
     case SQL_SET_TRANSACTION:
     case SQL_LOCK_TABLES:
-    case SQL_UNLOCK_TABLES: return block->is_loose;
+    case SQL_UNLOCK_TABLES: return block->is_autocommit;
     default: return depth == 0 && sql_command_ends_branch(command);
     }
 }
 
-static bool may_be_last(const struct explore_block *block, const struct explore_passage *passage) {
-    if (!block->is_loose) {
+static bool may_be_last(const struct explore_block *block, const struct explore_statement *statement) {
+    if (!block->is_autocommit) {
         return true;
     }
     /* A COMMIT before a use of ROW_COUNT would reset it. */
-    return explore_passage_is_work(passage) || passage->statement->command == SQL_ENDIF ||
-           passage->statement->contains.row_count;
+    return explore_statement_is_work(statement) || statement->parsed->command == SQL_ENDIF ||
+           statement->parsed->contains.row_count;
 }
 
-/* Reads the block that begins at `from`, and returns the passage behind it. `end` ends the session. */
-static const struct explore_passage *read_block(struct explore_block *block, const struct explore_passage *from,
-                                                const struct explore_passage *end) {
-    const struct explore_passage *passage = from;
-    const struct explore_passage *outer = from; /* the passage itself, or the outermost \if around it */
+/* Reads the block that begins at `from`, and returns the statement behind it. `end` ends the session. */
+static const struct explore_statement *read_block(struct explore_block *block, const struct explore_statement *from,
+                                                  const struct explore_statement *end) {
+    const struct explore_statement *statement = from;
+    const struct explore_statement *outer = from; /* the statement itself, or the outermost \if around it */
     int depth = 0;
     bool has_ended = false;
-    for (; passage < end; passage++) {
-        enum sql_command command = passage->statement->command;
+    for (; statement < end; statement++) {
+        enum sql_command command = statement->parsed->command;
         bool is_complete = has_ended && depth == 0;
         if (is_complete || is_outside_block(block, command, depth)) {
             break;
         }
 
         if (depth == 0) {
-            outer = passage;
+            outer = statement;
         }
         if (command == SQL_IF) {
             depth++;
         } else if (command == SQL_ENDIF) {
             depth--;
-        } else if (ends_transaction(block, passage->statement)) {
+        } else if (ends_transaction(block, statement->parsed)) {
             has_ended = true;
         }
 
-        bool may_be_first = explore_passage_is_work(passage) || command == SQL_SAVEPOINT;
+        bool may_be_first = explore_statement_is_work(statement) || command == SQL_SAVEPOINT;
         if (block->first == NULL && may_be_first) {
             block->first = outer;
         }
-        if (block->first != NULL && depth == 0 && may_be_last(block, passage)) {
-            block->last = passage;
+        if (block->first != NULL && depth == 0 && may_be_last(block, statement)) {
+            block->last = statement;
         }
     }
 
-    block->is_open = !block->is_loose && !has_ended && passage == end;
-    if (block->is_loose && block->last != NULL) {
+    block->is_open = !block->is_autocommit && !has_ended && statement == end;
+    if (block->is_autocommit && block->last != NULL) {
         return block->last + 1;
     }
-    return passage;
+    return statement;
 }
 
 static void add_block(struct explore_draft *draft, struct explore_block block) {
-    for (const struct explore_passage *passage = block.first; passage <= block.last; passage++) {
-        if (!explore_passage_is_work(passage)) {
+    for (const struct explore_statement *statement = block.first; statement <= block.last; statement++) {
+        if (!explore_statement_is_work(statement)) {
             continue;
         }
         block.queries++;
-        bool is_ddl = passage->uses.count == 0;
+        bool is_ddl = statement->uses.count == 0;
         block.writes |= is_ddl;
-        for (size_t i = 0; i < passage->uses.count; i++) {
-            block.writes |= is_exclusive_use(&passage->uses.items[i]);
+        for (size_t i = 0; i < statement->uses.count; i++) {
+            block.writes |= is_exclusive_use(&statement->uses.items[i]);
         }
     }
     sql_push(&draft->arena, &draft->blocks, block);
@@ -461,58 +461,58 @@ static void add_block(struct explore_draft *draft, struct explore_block block) {
     if (draft->blocks.count > 1 && block.writes) {
         struct explore_block *before = &draft->blocks.items[draft->blocks.count - 2];
         bool is_adjacent = before->session == block.session && before->last + 1 == block.begin;
-        if (is_adjacent && before->is_loose && !before->writes) {
+        if (is_adjacent && before->is_autocommit && !before->writes) {
             before->late_begin = block.begin;
         }
     }
 }
 
-static void find_blocks(struct explore_draft *draft, const struct explore_passage *passage,
-                        const struct explore_passage *end) {
+static void find_blocks(struct explore_draft *draft, const struct explore_statement *statement,
+                        const struct explore_statement *end) {
     bool autocommits = true;
-    while (passage < end) {
-        const struct sql_statement *statement = passage->statement;
-        if (statement->command == SQL_SETTING && sql_same_name(statement->name, "autocommit")) {
-            autocommits = sql_phrase_at(passage->stop - 1, "0|off|false") == 0;
+    while (statement < end) {
+        const struct sql_statement *parsed = statement->parsed;
+        if (parsed->command == SQL_SETTING && sql_same_name(parsed->name, "autocommit")) {
+            autocommits = sql_phrase_at(statement->stop - 1, "0|off|false") == 0;
         }
 
-        bool is_sqlite_savepoint = statement->command == SQL_SAVEPOINT && draft->dialect == SQL_SQLITE;
-        struct explore_block block = {.session = statement->session};
-        const struct explore_passage *behind_block = NULL;
-        if (statement->command == SQL_BEGIN || is_sqlite_savepoint) {
-            block.begin = passage;
-            behind_block = read_block(&block, passage + 1, end);
-        } else if (explore_passage_is_work(passage) || statement->command == SQL_IF) {
-            block.is_loose = autocommits;
-            behind_block = read_block(&block, passage, end);
+        bool is_sqlite_savepoint = parsed->command == SQL_SAVEPOINT && draft->dialect == SQL_SQLITE;
+        struct explore_block block = {.session = parsed->session};
+        const struct explore_statement *behind_block = NULL;
+        if (parsed->command == SQL_BEGIN || is_sqlite_savepoint) {
+            block.begin = statement;
+            behind_block = read_block(&block, statement + 1, end);
+        } else if (explore_statement_is_work(statement) || parsed->command == SQL_IF) {
+            block.is_autocommit = autocommits;
+            behind_block = read_block(&block, statement, end);
         }
 
         if (block.last != NULL) {
             add_block(draft, block);
-            passage = behind_block;
+            statement = behind_block;
         } else {
-            passage++;
+            statement++;
         }
     }
 }
 
-/* Adds all passages. Those of session i lie from firsts[i] up to firsts[i + 1]. */
-static void add_all_passages(struct explore_draft *draft, size_t *firsts) {
+/* Adds all statements. Those of session i lie from firsts[i] up to firsts[i + 1]. */
+static void add_all_statements(struct explore_draft *draft, size_t *firsts) {
     const struct sql_script *script = &draft->script;
     const struct sql_lexer start = {.at = draft->bytes.bytes,
                                     .end = draft->bytes.bytes + draft->bytes.length,
                                     .place = {.line = 1, .column = 1},
                                     .dialect = script->shown != SQL_STANDARD ? script->shown : draft->dialect};
     struct sql_lexer file = start;
-    add_passages(draft, &file, &script->setup, /*session=*/-1);
-    firsts[0] = draft->passages.count;
+    add_statements(draft, &file, &script->setup, /*session=*/-1);
+    firsts[0] = draft->statements.count;
 
     for (int i = 0; i < (int)script->sessions.count; i++) {
         file = start;
-        add_passages(draft, &file, &script->sessions.items[i].setup, i);
-        add_passages(draft, &file, &script->steps, i);
-        add_passages(draft, &file, &script->sessions.items[i].teardown, i);
-        firsts[i + 1] = draft->passages.count;
+        add_statements(draft, &file, &script->sessions.items[i].setup, i);
+        add_statements(draft, &file, &script->steps, i);
+        add_statements(draft, &file, &script->sessions.items[i].teardown, i);
+        firsts[i + 1] = draft->statements.count;
     }
 }
 
@@ -529,10 +529,10 @@ bool explore_draft_open(struct explore_draft *draft, const struct explore_input 
     }
 
     size_t firsts[SQL_SESSIONS_MAX + 1] = {0};
-    add_all_passages(draft, firsts);
-    struct explore_passage *passages = draft->passages.items;
+    add_all_statements(draft, firsts);
+    struct explore_statement *statements = draft->statements.items;
     for (int i = 0; i < (int)script->sessions.count; i++) {
-        if (!add_session(draft, i, passages + firsts[i], passages + firsts[i + 1])) {
+        if (!add_session(draft, i, statements + firsts[i], statements + firsts[i + 1])) {
             return false;
         }
         find_blocks(draft, draft->sessions[i].first, draft->sessions[i].end);
@@ -541,8 +541,8 @@ bool explore_draft_open(struct explore_draft *draft, const struct explore_input 
         return false;
     }
 
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        passages[i].outline = explore_outline_of(draft, &passages[i]);
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        statements[i].outline = explore_outline_of(draft, &statements[i]);
     }
     order_relations(draft);
     return true;
@@ -552,8 +552,8 @@ void explore_draft_close(struct explore_draft *draft) {
     for (size_t i = 0; i < draft->script.sessions.count; i++) {
         sql_play_free(&draft->sessions[i].play);
     }
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        vector_free(&draft->passages.items[i].uses);
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        vector_free(&draft->statements.items[i].uses);
     }
     sql_script_free(&draft->script);
     text_free(&draft->bytes);
@@ -591,8 +591,8 @@ const char *explore_draft_words(struct explore_draft *draft, const struct sql_to
 }
 
 const char *explore_draft_name(struct explore_draft *draft, const char *name) {
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        for (const struct sql_token *token = draft->passages.items[i].tokens; token->kind != SQL_TOKEN_END; token++) {
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        for (const struct sql_token *token = draft->statements.items[i].tokens; token->kind != SQL_TOKEN_END; token++) {
             if (token->kind == SQL_TOKEN_NAME &&
                 strcmp(sql_token_text(&draft->arena, token, SQL_POSTGRES), name) == 0) {
                 return explore_draft_words(draft, token, token + 1);
@@ -650,9 +650,9 @@ const struct sql_relation *explore_draft_relation(const struct explore_draft *dr
 
 /* ---- Tokens ---- */
 
-const struct sql_token *explore_passage_token(const struct explore_passage *passage, struct sql_place place) {
-    const struct sql_token *token = passage->tokens;
-    while (token < passage->stop && is_before(token->place, place)) {
+const struct sql_token *explore_statement_token(const struct explore_statement *statement, struct sql_place place) {
+    const struct sql_token *token = statement->tokens;
+    while (token < statement->stop && is_before(token->place, place)) {
         token++;
     }
     return token;

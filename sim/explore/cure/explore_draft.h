@@ -1,4 +1,4 @@
-/* explore_draft.h - the user's file of SQL, as the remedies see it: statements with their tokens, and transactions. */
+/* explore_draft.h - the user's file of SQL, as the candidates see it: statements with their tokens, and transactions. */
 #ifndef CCSIM_EXPLORE_CURE_EXPLORE_DRAFT_H
 #define CCSIM_EXPLORE_CURE_EXPLORE_DRAFT_H
 
@@ -8,21 +8,21 @@
 #include "sim/sql/session/sql_session.h"
 
 /* A statement in the file. */
-struct explore_passage {
-    const struct sql_statement *statement;
+struct explore_statement {
+    const struct sql_statement *parsed;
     size_t start, end;                     /* the statement's offsets in draft->bytes, without the semicolon */
-    const struct sql_token *tokens;        /* point into statement->text. No comments; SQL_TOKEN_END follows them */
+    const struct sql_token *tokens;        /* point into parsed->text. No comments; SQL_TOKEN_END follows them */
     const struct sql_token *stop;          /* the SQL_TOKEN_END behind `tokens` */
     struct sql_uses uses;                  /* the tables of a query */
     const struct sql_program *program;     /* from a play of its session alone; or NULL */
     int level;                             /* enum level in that play, or LEVEL_OWN */
     const struct explore_outline *outline; /* explore_outline.h; never NULL */
     /* The \if, \elif or \else that begins its branch, or NULL. An \elif or \else belongs to the branch that it ends. */
-    const struct explore_passage *branch;
+    const struct explore_statement *branch;
 };
 
 struct explore_session {
-    const struct explore_passage *first, *end;
+    const struct explore_statement *first, *end;
     struct sql_play play; /* a play in which only this session runs */
     int model;            /* the first session with equal code: only the constants differ */
     bool is_migration;
@@ -31,13 +31,13 @@ struct explore_session {
 /* A transaction, or statements in a row that each commit by themselves. */
 struct explore_block {
     int session;
-    const struct explore_passage *begin; /* BEGIN, or SQLite's outermost SAVEPOINT; or NULL */
+    const struct explore_statement *begin; /* BEGIN, or SQLite's outermost SAVEPOINT; or NULL */
     /* if the block is reads outside a transaction: the BEGIN of a writing transaction right behind them */
-    const struct explore_passage *late_begin;
+    const struct explore_statement *late_begin;
     /* The work lies from `first` to `last`, which includes a COMMIT. No \if crosses these ends. */
-    const struct explore_passage *first, *last;
-    bool is_loose; /* the statements commit by themselves */
-    bool is_open;  /* the session ends without its COMMIT */
+    const struct explore_statement *first, *last;
+    bool is_autocommit; /* the statements commit by themselves */
+    bool is_open;       /* the session ends without its COMMIT */
     bool writes;
     size_t queries; /* the number of statements that use tables */
 };
@@ -45,7 +45,7 @@ struct explore_block {
 /* Whether the block's work is spread over several transactions, which explore_edits_wrap would join. */
 static inline bool explore_block_is_split(const struct explore_block *block) {
     bool has_several = block->queries > 1 || block->late_begin != NULL;
-    return block->is_loose && has_several;
+    return block->is_autocommit && has_several;
 }
 
 struct explore_draft {
@@ -59,8 +59,8 @@ struct explore_draft {
     /* The tables in the order of their first use, with migrations last. NULL follows them. */
     const struct sql_relation **relations;
     struct {
-        SQL_LIST(struct explore_passage);
-    } passages; /* the DDL of the set-up, then the statements of one session after the other */
+        SQL_LIST(struct explore_statement);
+    } statements; /* the DDL of the set-up, then the statements of one session after the other */
     struct {
         SQL_LIST(struct explore_block);
     } blocks;
@@ -72,8 +72,8 @@ void explore_draft_close(struct explore_draft *draft);
 /* -1 if no session has this name. */
 int explore_draft_find_session(const struct explore_draft *draft, const char *name);
 static inline const struct explore_session *explore_session_of(const struct explore_draft *draft,
-                                                               const struct explore_passage *passage) {
-    return &draft->sessions[passage->statement->session];
+                                                               const struct explore_statement *statement) {
+    return &draft->sessions[statement->parsed->session];
 }
 
 /* All strings below live in the draft's arena. */
@@ -96,22 +96,22 @@ const char *explore_draft_key(struct explore_draft *draft, const struct sql_rela
 const struct sql_relation *explore_draft_relation(const struct explore_draft *draft, const struct sql_source *source);
 
 enum explore_use { EXPLORE_USE_NONE, EXPLORE_USE_READ, EXPLORE_USE_WRITE, EXPLORE_USE_DDL };
-enum explore_use explore_passage_use(struct explore_draft *draft, const struct explore_passage *passage,
-                                     const struct sql_relation *relation);
+enum explore_use explore_statement_use(struct explore_draft *draft, const struct explore_statement *statement,
+                                       const struct sql_relation *relation);
 /* Whether the actions of foreign keys can carry a change of the statement to the table. */
-bool explore_passage_cascades(const struct explore_draft *draft, const struct explore_passage *passage,
-                              const struct sql_relation *relation);
+bool explore_statement_cascades(const struct explore_draft *draft, const struct explore_statement *statement,
+                                const struct sql_relation *relation);
 /* Whether the statement itself inserts, updates or deletes rows of the table. */
-bool explore_passage_changes(const struct explore_draft *draft, const struct explore_passage *passage,
-                             const struct sql_relation *relation);
-bool explore_passage_is_work(const struct explore_passage *passage);
-bool explore_passage_is_write(const struct explore_passage *passage);
+bool explore_statement_changes(const struct explore_draft *draft, const struct explore_statement *statement,
+                               const struct sql_relation *relation);
+bool explore_statement_is_work(const struct explore_statement *statement);
+bool explore_statement_is_write(const struct explore_statement *statement);
 /* Whether it is an UPDATE, a DELETE or a locking SELECT of one table that waits for all rows that match. */
-bool explore_passage_locks_rows(const struct explore_passage *passage);
+bool explore_statement_locks_rows(const struct explore_statement *statement);
 /* The \if whose condition alone decides whether the statement runs, or NULL. */
-const struct explore_passage *explore_passage_condition(const struct explore_passage *passage);
-/* The token at a place of the statement's tree, or passage->stop. */
-const struct sql_token *explore_passage_token(const struct explore_passage *passage, struct sql_place place);
+const struct explore_statement *explore_statement_condition(const struct explore_statement *statement);
+/* The token at a place of the statement's tree, or statement->stop. */
+const struct sql_token *explore_statement_token(const struct explore_statement *statement, struct sql_place place);
 /* The first token from `from` on that begins the phrase (sql_grammar.h) outside further brackets. Without one, it is
  * the bracket or the end that closes the range. */
 const struct sql_token *explore_token_find(const struct sql_token *from, const char *phrase);

@@ -7,8 +7,8 @@
 static bool has_edit(const struct explore_edits *edits, struct explore_edit edit) {
     for (size_t i = 0; i < edits->count; i++) {
         const struct explore_edit *other = &edits->items[i];
-        bool is_same_place = other->passage == edit.passage && other->spot == edit.spot && other->from == edit.from &&
-                             other->to == edit.to;
+        bool is_same_place = other->statement == edit.statement && other->spot == edit.spot &&
+                             other->from == edit.from && other->to == edit.to;
         if (is_same_place && other->moved == edit.moved && strcmp(other->text, edit.text) == 0) {
             return true;
         }
@@ -32,8 +32,8 @@ void explore_edits_add(struct explore_draft *draft, struct explore_edits *edits,
 }
 
 void explore_edits_insert(struct explore_draft *draft, struct explore_edits *edits,
-                          const struct explore_passage *passage, enum explore_spot spot, const char *text) {
-    explore_edits_add(draft, edits, (struct explore_edit){.passage = passage, .spot = spot, .text = text});
+                          const struct explore_statement *statement, enum explore_spot spot, const char *text) {
+    explore_edits_add(draft, edits, (struct explore_edit){.statement = statement, .spot = spot, .text = text});
 }
 
 void explore_edits_add_all(struct explore_draft *draft, struct explore_edits *edits, const struct explore_edits *more) {
@@ -43,30 +43,30 @@ void explore_edits_add_all(struct explore_draft *draft, struct explore_edits *ed
 }
 
 void explore_edits_remove(struct explore_draft *draft, struct explore_edits *edits,
-                          const struct explore_passage *passage) {
-    explore_edits_insert(draft, edits, passage, EXPLORE_SPOT_REMOVE, "");
+                          const struct explore_statement *statement) {
+    explore_edits_insert(draft, edits, statement, EXPLORE_SPOT_REMOVE, "");
 }
 
-void explore_edits_move(struct explore_draft *draft, struct explore_edits *edits, const struct explore_passage *passage,
-                        const struct explore_passage *before) {
-    enum explore_spot spot = passage->statement->command == SQL_BEGIN ? EXPLORE_SPOT_BEGIN : EXPLORE_SPOT_BEFORE;
-    explore_edits_insert(draft, edits, passage, EXPLORE_SPOT_LEAVE, "");
+void explore_edits_move(struct explore_draft *draft, struct explore_edits *edits,
+                        const struct explore_statement *statement, const struct explore_statement *before) {
+    enum explore_spot spot = statement->parsed->command == SQL_BEGIN ? EXPLORE_SPOT_BEGIN : EXPLORE_SPOT_BEFORE;
+    explore_edits_insert(draft, edits, statement, EXPLORE_SPOT_LEAVE, "");
     explore_edits_add(draft, edits,
-                      (struct explore_edit){.passage = before, .spot = spot, .text = "", .moved = passage});
+                      (struct explore_edit){.statement = before, .spot = spot, .text = "", .moved = statement});
 }
 
 void explore_edits_replace(struct explore_draft *draft, struct explore_edits *edits,
-                           const struct explore_passage *passage, const struct sql_token *from,
+                           const struct explore_statement *statement, const struct sql_token *from,
                            const struct sql_token *to, const char *text) {
     const struct sql_token *last = to - 1;
-    struct explore_edit edit = {.passage = passage, .spot = EXPLORE_SPOT_INSIDE, .text = text};
-    edit.to = passage->start + (size_t)(last->start - passage->statement->text) + last->length;
+    struct explore_edit edit = {.statement = statement, .spot = EXPLORE_SPOT_INSIDE, .text = text};
+    edit.to = statement->start + (size_t)(last->start - statement->parsed->text) + last->length;
 
     if (from == to) {
         edit.from = edit.to;
         edit.text = explore_draft_format(draft, " %s", text);
     } else {
-        edit.from = passage->start + (size_t)(from->start - passage->statement->text);
+        edit.from = statement->start + (size_t)(from->start - statement->parsed->text);
     }
     explore_edits_add(draft, edits, edit);
 }
@@ -74,7 +74,7 @@ void explore_edits_replace(struct explore_draft *draft, struct explore_edits *ed
 void explore_edits_wrap(struct explore_draft *draft, struct explore_edits *edits, const struct explore_block *block) {
     if (block->late_begin != NULL) {
         explore_edits_move(draft, edits, block->late_begin, block->first);
-    } else if (block->is_loose) {
+    } else if (block->is_autocommit) {
         const char *begin = "BEGIN";
         if (draft->dialect == SQL_SQLSERVER) {
             begin = "BEGIN TRANSACTION";
@@ -107,21 +107,21 @@ static bool has_comment(const char *bytes, size_t from, size_t to) {
 }
 
 /* The place of the statement's semicolon or \gset, which may be on a later line. Without one, it is the text's end. */
-static size_t end_of(const struct explore_draft *draft, const struct explore_passage *passage) {
+static size_t end_of(const struct explore_draft *draft, const struct explore_statement *statement) {
     const char *bytes = draft->bytes.bytes;
-    size_t next = passage->end + strspn(bytes + passage->end, " \t\n");
-    bool is_end = bytes[next] == ';' || (bytes[next] == '\\' && passage->statement->gset != NULL);
-    return is_end ? next : passage->end;
+    size_t next = statement->end + strspn(bytes + statement->end, " \t\n");
+    bool is_end = bytes[next] == ';' || (bytes[next] == '\\' && statement->parsed->gset != NULL);
+    return is_end ? next : statement->end;
 }
 
-/* Whether no other statement is on the passage's lines. */
-static bool has_own_lines(const struct explore_draft *draft, const struct explore_passage *passage) {
+/* Whether no other statement is on the statement's lines. */
+static bool has_own_lines(const struct explore_draft *draft, const struct explore_statement *statement) {
     const char *bytes = draft->bytes.bytes;
-    size_t start = line_start(bytes, passage->start);
-    const char *rest = bytes + end_of(draft, passage);
+    size_t start = line_start(bytes, statement->start);
+    const char *rest = bytes + end_of(draft, statement);
     rest += strspn(rest, " \t;");
 
-    bool is_first = strcspn(bytes + start, ";\\") >= passage->start - start;
+    bool is_first = strcspn(bytes + start, ";\\") >= statement->start - start;
     bool is_last = strchr("\n#", *rest) != NULL || strncmp(rest, "--", 2) == 0 || strncmp(rest, "\\g", 2) == 0;
     return !draft->script.is_spec && is_first && is_last;
 }
@@ -135,15 +135,16 @@ static bool is_short_name(const char *name) {
     return digits > 0 && name[1 + digits] == '\0';
 }
 
-/* A new line begins as the passage's line does, with its prompt. If a comment may mark the passage, the line gets a mark. */
+/* A new line begins as the statement's line does, with its prompt. If a comment may mark the statement, the line gets a mark. */
 static const char *new_line(struct explore_draft *draft, const struct explore_edit *edit) {
     const char *bytes = draft->bytes.bytes;
-    const struct explore_passage *passage = edit->passage;
-    size_t start = line_start(bytes, passage->start);
-    const char *line = explore_draft_format(draft, "%.*s%s;", (int)(passage->start - start), bytes + start, edit->text);
+    const struct explore_statement *statement = edit->statement;
+    size_t start = line_start(bytes, statement->start);
+    const char *line =
+        explore_draft_format(draft, "%.*s%s;", (int)(statement->start - start), bytes + start, edit->text);
 
-    int session = passage->statement->session;
-    if (session < 0 || !has_comment(bytes, passage->start, line_end(bytes, end_of(draft, passage)))) {
+    int session = statement->parsed->session;
+    if (session < 0 || !has_comment(bytes, statement->start, line_end(bytes, end_of(draft, statement)))) {
         return line;
     }
     const char *name = draft->script.sessions.items[session].name;
@@ -153,39 +154,39 @@ static const char *new_line(struct explore_draft *draft, const struct explore_ed
 /* Gives a removal its range. */
 static void place_removal(const struct explore_draft *draft, struct explore_edit *edit) {
     const char *bytes = draft->bytes.bytes;
-    const struct explore_passage *passage = edit->passage;
-    size_t end = end_of(draft, passage);
-    if (has_own_lines(draft, passage)) {
-        edit->from = line_start(bytes, passage->start);
+    const struct explore_statement *statement = edit->statement;
+    size_t end = end_of(draft, statement);
+    if (has_own_lines(draft, statement)) {
+        edit->from = line_start(bytes, statement->start);
         edit->to = line_end(bytes, end);
         return;
     }
 
-    edit->from = passage->start;
+    edit->from = statement->start;
     edit->to = end + strspn(bytes + end, " \t;");
-    if (passage->statement->gset != NULL && bytes[edit->to] == '\\') {
-        edit->to += strlen(passage->statement->gset);
+    if (statement->parsed->gset != NULL && bytes[edit->to] == '\\') {
+        edit->to += strlen(statement->parsed->gset);
     }
 }
 
 /* Gives a new statement its position and its whole text. */
 static void place_insertion(struct explore_draft *draft, struct explore_edit *edit) {
     const char *bytes = draft->bytes.bytes;
-    const struct explore_passage *passage = edit->passage;
+    const struct explore_statement *statement = edit->statement;
     bool is_before = edit->spot < EXPLORE_SPOT_INSIDE;
-    bool gets_own_line = has_own_lines(draft, passage);
+    bool gets_own_line = has_own_lines(draft, statement);
 
     if (gets_own_line && is_before) {
-        edit->from = line_start(bytes, passage->start);
+        edit->from = line_start(bytes, statement->start);
         edit->text = explore_draft_format(draft, "%s\n", new_line(draft, edit));
     } else if (gets_own_line) {
-        edit->from = line_end(bytes, end_of(draft, passage));
+        edit->from = line_end(bytes, end_of(draft, statement));
         edit->text = explore_draft_format(draft, "\n%s", new_line(draft, edit));
     } else if (is_before) {
-        edit->from = passage->start;
+        edit->from = statement->start;
         edit->text = explore_draft_format(draft, "%s; ", edit->text);
     } else {
-        edit->from = passage->end;
+        edit->from = statement->end;
         edit->text = explore_draft_format(draft, "; %s", edit->text);
     }
     edit->to = edit->from;
@@ -201,10 +202,11 @@ static struct explore_edit placed(struct explore_draft *draft, struct explore_ed
 }
 
 /* Whether a statement lacks the semicolon that a new line behind it needs. */
-static bool lacks_end(const struct explore_draft *draft, const struct explore_passage *passage) {
-    const char *rest = draft->bytes.bytes + end_of(draft, passage);
+static bool lacks_end(const struct explore_draft *draft, const struct explore_statement *statement) {
+    const char *rest = draft->bytes.bytes + end_of(draft, statement);
     rest += strspn(rest, " \t");
-    return has_own_lines(draft, passage) && passage->tokens->kind != SQL_TOKEN_COMMAND && *rest != ';' && *rest != '\\';
+    return has_own_lines(draft, statement) && statement->tokens->kind != SQL_TOKEN_COMMAND && *rest != ';' &&
+           *rest != '\\';
 }
 
 static int compare_edits(const void *left, const void *right) {
@@ -217,12 +219,12 @@ static int compare_edits(const void *left, const void *right) {
 
 /* The text of a statement with the edits inside it, or NULL if they overlap. `edits` are sorted. */
 static const char *edited_text(struct explore_draft *draft, const struct explore_edits *edits,
-                               const struct explore_passage *passage) {
+                               const struct explore_statement *statement) {
     const char *text = "";
-    size_t done = passage->start;
+    size_t done = statement->start;
     for (size_t i = 0; i < edits->count; i++) {
         const struct explore_edit *edit = &edits->items[i];
-        if (edit->passage == passage && edit->spot == EXPLORE_SPOT_INSIDE) {
+        if (edit->statement == statement && edit->spot == EXPLORE_SPOT_INSIDE) {
             if (edit->from < done) {
                 return NULL;
             }
@@ -231,21 +233,21 @@ static const char *edited_text(struct explore_draft *draft, const struct explore
             done = edit->to;
         }
     }
-    return explore_draft_format(draft, "%s%.*s", text, (int)(passage->end - done), draft->bytes.bytes + done);
+    return explore_draft_format(draft, "%s%.*s", text, (int)(statement->end - done), draft->bytes.bytes + done);
 }
 
 /* ---- The changed lines ---- */
 
-/* Whether an earlier session with equal code has edits too. `passage` may be NULL. */
+/* Whether an earlier session with equal code has edits too. `statement` may be NULL. */
 static bool is_repeated(const struct explore_draft *draft, const struct explore_edits *edits,
-                        const struct explore_passage *passage) {
-    if (passage == NULL) {
+                        const struct explore_statement *statement) {
+    if (statement == NULL) {
         return false;
     }
     for (size_t i = 0; i < edits->count; i++) {
-        int other = edits->items[i].passage->statement->session;
-        if (other >= 0 && other < passage->statement->session &&
-            draft->sessions[other].model == explore_session_of(draft, passage)->model) {
+        int other = edits->items[i].statement->parsed->session;
+        if (other >= 0 && other < statement->parsed->session &&
+            draft->sessions[other].model == explore_session_of(draft, statement)->model) {
             return true;
         }
     }
@@ -268,9 +270,9 @@ static struct explore_hunk hunk_around(const struct explore_draft *draft, const 
     bool has_grown = true;
     while (has_grown) {
         has_grown = false;
-        for (size_t i = 0; i < draft->passages.count; i++) {
-            size_t start = draft->passages.items[i].start;
-            size_t end = end_of(draft, &draft->passages.items[i]);
+        for (size_t i = 0; i < draft->statements.count; i++) {
+            size_t start = draft->statements.items[i].start;
+            size_t end = end_of(draft, &draft->statements.items[i]);
             if (start < hunk.start && hunk.start <= end) {
                 hunk.start = line_start(bytes, start);
                 has_grown = true;
@@ -346,7 +348,7 @@ static void write_source(struct explore_draft *draft, const struct explore_edits
     size_t done = 0;
     for (size_t i = 0; i < edits->count;) {
         struct explore_hunk hunk = hunk_around(draft, &edits->items[i]);
-        hunk.is_repeated = is_repeated(draft, edits, edits->items[i].passage);
+        hunk.is_repeated = is_repeated(draft, edits, edits->items[i].statement);
         text_add_bytes(&cure->source, bytes + done, hunk.start - done);
 
         SCOPED_TEXT(lines);
@@ -385,7 +387,7 @@ bool explore_edits_apply(struct explore_draft *draft, const struct explore_edits
         }
 
         /* The text of a moved statement already has the edits inside it. */
-        struct explore_edit leave = {.passage = edit.passage, .spot = EXPLORE_SPOT_LEAVE, .text = ""};
+        struct explore_edit leave = {.statement = edit.statement, .spot = EXPLORE_SPOT_LEAVE, .text = ""};
         bool is_in_moved = edit.spot == EXPLORE_SPOT_INSIDE && has_edit(edits, leave);
         if (!is_in_moved) {
             sql_push(&draft->arena, &all, placed(draft, edit));
@@ -393,11 +395,14 @@ bool explore_edits_apply(struct explore_draft *draft, const struct explore_edits
     }
 
     for (size_t i = 0; i < edits->count; i++) {
-        const struct explore_passage *passage = edits->items[i].passage;
+        const struct explore_statement *statement = edits->items[i].statement;
         bool is_behind = edits->items[i].spot >= EXPLORE_SPOT_COMMIT;
-        if (is_behind && lacks_end(draft, passage)) {
-            struct explore_edit semicolon = {
-                .passage = passage, .spot = EXPLORE_SPOT_INSIDE, .from = passage->end, .to = passage->end, .text = ";"};
+        if (is_behind && lacks_end(draft, statement)) {
+            struct explore_edit semicolon = {.statement = statement,
+                                             .spot = EXPLORE_SPOT_INSIDE,
+                                             .from = statement->end,
+                                             .to = statement->end,
+                                             .text = ";"};
             explore_edits_add(draft, &all, semicolon);
         }
     }

@@ -86,7 +86,7 @@ static size_t count_outcomes(const struct sql_play *play, enum sql_play_outcome 
 static bool is_removed(const struct explore_edits *edits, const struct sql_statement *statement) {
     for (size_t i = 0; i < edits->count; i++) {
         const struct explore_edit *edit = &edits->items[i];
-        if (edit->spot == EXPLORE_SPOT_REMOVE && strcmp(edit->passage->statement->text, statement->text) == 0) {
+        if (edit->spot == EXPLORE_SPOT_REMOVE && strcmp(edit->statement->parsed->text, statement->text) == 0) {
             return true;
         }
     }

@@ -141,9 +141,9 @@ static void find_key(struct explore_outline *outline) {
     }
 }
 
-struct explore_outline explore_outline_of_read(struct explore_draft *draft, const struct explore_passage *passage,
+struct explore_outline explore_outline_of_read(struct explore_draft *draft, const struct explore_statement *statement,
                                                const struct sql_source *source) {
-    const struct sql_token *start = explore_passage_token(passage, source->place);
+    const struct sql_token *start = explore_statement_token(statement, source->place);
     struct explore_outline outline = {.source = source,
                                       .relation = explore_draft_relation(draft, source),
                                       .where = explore_token_find(start, "where"),
@@ -164,14 +164,14 @@ int explore_inserted_column(const struct sql_query *insert, const struct sql_rel
     return position < relation->shown.count ? relation->shown.items[position] : -1;
 }
 
-static void add_inserted(struct explore_draft *draft, const struct explore_passage *passage,
+static void add_inserted(struct explore_draft *draft, const struct explore_statement *statement,
                          struct explore_outline *outline) {
-    const struct sql_query *insert = passage->statement->query;
+    const struct sql_query *insert = statement->parsed->query;
     const struct sql_query *input = insert->input;
-    const struct sql_token *start = explore_token_find(passage->tokens, "values (|select");
+    const struct sql_token *start = explore_token_find(statement->tokens, "values (|select");
     if (input->rows.count == 1 && sql_token_is(start, "values")) {
         outline->sets = explore_terms_split(draft, start + 2, sql_behind_brackets(start + 1) - 1);
-    } else if (input->verb == SQL_SELECT && input->sources.count == 0 && start < passage->stop) {
+    } else if (input->verb == SQL_SELECT && input->sources.count == 0 && start < statement->stop) {
         outline->sets = explore_terms_split(draft, start + 1, explore_token_find(start, "from|where|on|returning"));
     }
     for (size_t i = 0; i < outline->sets.count && i < outline->relation->shown.count; i++) {
@@ -192,27 +192,28 @@ static void add_assignments(struct explore_draft *draft, const struct sql_token 
     }
 }
 
-const struct explore_outline *explore_outline_of(struct explore_draft *draft, const struct explore_passage *passage) {
+const struct explore_outline *explore_outline_of(struct explore_draft *draft,
+                                                 const struct explore_statement *statement) {
     struct explore_outline *outline = sql_arena_new(&draft->arena, 1, sizeof *outline);
-    const struct sql_query *query = passage->statement->query;
+    const struct sql_query *query = statement->parsed->query;
     if (query == NULL) {
         return outline;
     }
 
     if (query->sources.count > 0) {
-        *outline = explore_outline_of_read(draft, passage, query->sources.items[0]);
-    } else if (passage->uses.count == 1) {
-        *outline = explore_outline_of_read(draft, passage, passage->uses.items[0].source);
+        *outline = explore_outline_of_read(draft, statement, query->sources.items[0]);
+    } else if (statement->uses.count == 1) {
+        *outline = explore_outline_of_read(draft, statement, statement->uses.items[0].source);
     } else {
         return outline;
     }
     outline->verb = query->verb;
 
     if (outline->relation != NULL) {
-        const struct sql_token *keyword = explore_token_find(passage->tokens, "set|values|select");
+        const struct sql_token *keyword = explore_token_find(statement->tokens, "set|values|select");
         bool has_set = sql_token_is(keyword, "set");
         if (query->verb == SQL_INSERT && !has_set) {
-            add_inserted(draft, passage, outline);
+            add_inserted(draft, statement, outline);
         } else if (sql_query_changes(query) && has_set) {
             add_assignments(draft, keyword + 1, outline);
         }
@@ -290,36 +291,36 @@ int explore_outline_compare_keys(struct explore_draft *draft, const struct explo
 /* ---- Variables ---- */
 
 /* The position of the variable among those that the statement sets, or else their number. */
-static size_t position_of(const struct explore_draft *draft, const struct sql_statement *statement, const char *name) {
+static size_t position_of(const struct explore_draft *draft, const struct sql_statement *parsed, const char *name) {
     size_t i = 0;
-    while (i < statement->stores.count &&
-           !sql_same_name(draft->script.variables.items[statement->stores.items[i]], name)) {
+    while (i < parsed->stores.count && !sql_same_name(draft->script.variables.items[parsed->stores.items[i]], name)) {
         i++;
     }
     return i;
 }
 
-const struct explore_passage *explore_token_origin(struct explore_draft *draft, const struct explore_passage *passage,
-                                                   const struct sql_token *token) {
+const struct explore_statement *explore_token_origin(struct explore_draft *draft,
+                                                     const struct explore_statement *statement,
+                                                     const struct sql_token *token) {
     if (token->kind != SQL_TOKEN_VARIABLE) {
         return NULL;
     }
 
     const char *name = sql_token_text(&draft->arena, token, draft->dialect);
-    const struct explore_passage *first = explore_session_of(draft, passage)->first;
-    while (passage > first) {
-        passage--;
-        if (position_of(draft, passage->statement, name) < passage->statement->stores.count) {
-            return passage;
+    const struct explore_statement *first = explore_session_of(draft, statement)->first;
+    while (statement > first) {
+        statement--;
+        if (position_of(draft, statement->parsed, name) < statement->parsed->stores.count) {
+            return statement;
         }
     }
     return NULL;
 }
 
-bool explore_term_is_known(struct explore_draft *draft, const struct explore_passage *passage,
-                           const struct explore_term *term, const struct explore_passage *start) {
+bool explore_term_is_known(struct explore_draft *draft, const struct explore_statement *statement,
+                           const struct explore_term *term, const struct explore_statement *start) {
     for (const struct sql_token *token = term->value; token < term->to; token++) {
-        const struct explore_passage *origin = explore_token_origin(draft, passage, token);
+        const struct explore_statement *origin = explore_token_origin(draft, statement, token);
         if (origin != NULL && origin >= start) {
             return false;
         }
@@ -328,10 +329,11 @@ bool explore_term_is_known(struct explore_draft *draft, const struct explore_pas
 }
 
 /* `is_seen` has an entry for each statement from `read` on. */
-static bool reaches(struct explore_draft *draft, const struct explore_passage *passage, const struct sql_token *from,
-                    const struct sql_token *to, const struct explore_passage *read, bool *is_seen) {
+static bool reaches(struct explore_draft *draft, const struct explore_statement *statement,
+                    const struct sql_token *from, const struct sql_token *to, const struct explore_statement *read,
+                    bool *is_seen) {
     for (; from < to; from++) {
-        const struct explore_passage *origin = explore_token_origin(draft, passage, from);
+        const struct explore_statement *origin = explore_token_origin(draft, statement, from);
         if (origin != NULL && origin >= read && !is_seen[origin - read]) {
             is_seen[origin - read] = true;
             if (origin == read || reaches(draft, origin, origin->tokens, origin->stop, read, is_seen)) {
@@ -342,22 +344,22 @@ static bool reaches(struct explore_draft *draft, const struct explore_passage *p
     return false;
 }
 
-bool explore_tokens_depend(struct explore_draft *draft, const struct explore_passage *passage,
+bool explore_tokens_depend(struct explore_draft *draft, const struct explore_statement *statement,
                            const struct sql_token *from, const struct sql_token *to,
-                           const struct explore_passage *read) {
-    bool *is_seen = mem_new(draft->passages.count, sizeof *is_seen);
-    bool depends = reaches(draft, passage, from, to, read, is_seen);
+                           const struct explore_statement *read) {
+    bool *is_seen = mem_new(draft->statements.count, sizeof *is_seen);
+    bool depends = reaches(draft, statement, from, to, read, is_seen);
     mem_free(is_seen);
     return depends;
 }
 
 /* Finds the entry of the SELECT's list that sets the variable, without its alias. */
-static bool find_selected(struct explore_draft *draft, const struct explore_passage *read,
+static bool find_selected(struct explore_draft *draft, const struct explore_statement *read,
                           const struct sql_token *variable, struct explore_term *item) {
     struct explore_terms items =
         explore_terms_split(draft, read->tokens + 1, explore_token_find(read->tokens, "into|from"));
-    size_t position = position_of(draft, read->statement, sql_token_text(&draft->arena, variable, draft->dialect));
-    if (items.count != read->statement->stores.count || position >= items.count) {
+    size_t position = position_of(draft, read->parsed, sql_token_text(&draft->arena, variable, draft->dialect));
+    if (items.count != read->parsed->stores.count || position >= items.count) {
         return false;
     }
 
@@ -370,13 +372,13 @@ static bool find_selected(struct explore_draft *draft, const struct explore_pass
 
 /* Whether an expression of `origin` has the same value inside an UPDATE. It must call no function: that could be an
  * aggregate, or exist only in the client. */
-static bool is_movable(const struct explore_draft *draft, const struct explore_passage *origin,
+static bool is_movable(const struct explore_draft *draft, const struct explore_statement *origin,
                        const struct explore_term *expression) {
     /* The client's division of integers drops the remainder, but MySQL's and Oracle's does not. */
     bool keeps_remainder = sql_is_innodb(draft->dialect) || draft->dialect == SQL_ORACLE;
     for (const struct sql_token *token = expression->from; token < expression->to; token++) {
         bool is_call = token->kind == SQL_TOKEN_WORD && sql_token_is(token + 1, "(");
-        bool divides_otherwise = origin->statement->is_meta && sql_token_is(token, "/") && keeps_remainder;
+        bool divides_otherwise = origin->parsed->is_meta && sql_token_is(token, "/") && keeps_remainder;
         if (is_call || divides_otherwise) {
             return false;
         }
@@ -385,21 +387,21 @@ static bool is_movable(const struct explore_draft *draft, const struct explore_p
 }
 
 /* Whether the token is all that stands on the right side of an =. */
-static bool is_whole_value(const struct explore_passage *passage, const struct sql_token *token) {
-    bool is_last = token + 1 == passage->stop || sql_phrase_at(token + 1, ",|where") > 0;
+static bool is_whole_value(const struct explore_statement *statement, const struct sql_token *token) {
+    bool is_last = token + 1 == statement->stop || sql_phrase_at(token + 1, ",|where") > 0;
     return is_last && sql_token_is(token - 1, "=");
 }
 
 /* The expression that gave a variable its value, as explore_tokens_on_row writes it; or NULL. */
-static const char *definition_of(struct explore_draft *draft, const struct explore_passage *passage,
-                                 const struct sql_token *variable, const struct explore_passage *read,
+static const char *definition_of(struct explore_draft *draft, const struct explore_statement *statement,
+                                 const struct sql_token *variable, const struct explore_statement *read,
                                  const char *prefix) {
-    const struct explore_passage *origin = explore_token_origin(draft, passage, variable);
-    bool is_computed = origin->statement->command == SQL_ASSIGN && origin->uses.count == 0;
-    bool always_runs = origin->branch == read->branch || origin->branch == passage->branch;
+    const struct explore_statement *origin = explore_token_origin(draft, statement, variable);
+    bool is_computed = origin->parsed->command == SQL_ASSIGN && origin->uses.count == 0;
+    bool always_runs = origin->branch == read->branch || origin->branch == statement->branch;
 
     struct explore_term expression;
-    if (origin == read && read->statement->command == SQL_QUERY) {
+    if (origin == read && read->parsed->command == SQL_QUERY) {
         if (!find_selected(draft, read, variable, &expression)) {
             return NULL;
         }
@@ -418,15 +420,15 @@ static const char *definition_of(struct explore_draft *draft, const struct explo
         return NULL;
     }
     bool is_one_word = skip_qualifiers(expression.from) + 1 == expression.to;
-    if (is_one_word || is_whole_value(passage, variable)) {
+    if (is_one_word || is_whole_value(statement, variable)) {
         return words;
     }
     return explore_draft_format(draft, "(%s)", words);
 }
 
-const char *explore_tokens_on_row(struct explore_draft *draft, const struct explore_passage *passage,
+const char *explore_tokens_on_row(struct explore_draft *draft, const struct explore_statement *statement,
                                   const struct sql_token *from, const struct sql_token *to,
-                                  const struct explore_passage *read, const char *prefix) {
+                                  const struct explore_statement *read, const char *prefix) {
     const char *words = NULL;
     for (const struct sql_token *token = from; token < to; token++) {
         bool is_apart = token > from && token[-1].start + token[-1].length < token->start;
@@ -436,8 +438,8 @@ const char *explore_tokens_on_row(struct explore_draft *draft, const struct expl
         if (is_column) {
             token = skip_qualifiers(token);
             word = explore_draft_format(draft, "%s%.*s", prefix, (int)token->length, token->start);
-        } else if (explore_tokens_depend(draft, passage, token, token + 1, read)) {
-            word = definition_of(draft, passage, token, read, prefix);
+        } else if (explore_tokens_depend(draft, statement, token, token + 1, read)) {
+            word = definition_of(draft, statement, token, read, prefix);
         }
         if (word == NULL || strlen(word) > DEFINITION_BYTES_MAX || sql_token_is(token, "select")) {
             return NULL;
@@ -448,8 +450,8 @@ const char *explore_tokens_on_row(struct explore_draft *draft, const struct expl
 }
 
 /* Whether both statements have the test, and its variables have not changed between them. */
-static bool share_test(struct explore_draft *draft, const struct explore_passage *read,
-                       const struct explore_passage *write, const struct explore_term *test) {
+static bool share_test(struct explore_draft *draft, const struct explore_statement *read,
+                       const struct explore_statement *write, const struct explore_term *test) {
     if (!explore_terms_have(draft, &read->outline->tests, test) ||
         !explore_terms_have(draft, &write->outline->tests, test)) {
         return false;
@@ -464,15 +466,15 @@ static bool share_test(struct explore_draft *draft, const struct explore_passage
 }
 
 /* Whether the write's test compares its column with the value that the read has returned for that column. */
-static bool tests_read_value(struct explore_draft *draft, const struct explore_passage *read,
-                             const struct explore_passage *write, const struct explore_term *test) {
+static bool tests_read_value(struct explore_draft *draft, const struct explore_statement *read,
+                             const struct explore_statement *write, const struct explore_term *test) {
     const struct sql_token *name = explore_term_name(test);
     const char *value = explore_tokens_on_row(draft, write, test->value, test->to, read, "");
     return value != NULL && sql_same_name(value, explore_draft_words(draft, name, name + 1));
 }
 
-bool explore_outline_is_same_row(struct explore_draft *draft, const struct explore_passage *read,
-                                 const struct explore_passage *write) {
+bool explore_outline_is_same_row(struct explore_draft *draft, const struct explore_statement *read,
+                                 const struct explore_statement *write) {
     const struct explore_outline *own = write->outline;
     if (own->relation == NULL || own->relation != read->outline->relation) {
         return false;
@@ -494,5 +496,5 @@ bool explore_outline_is_same_row(struct explore_draft *draft, const struct explo
         }
     }
     /* A read into variables fails if several rows match. */
-    return read->statement->stores.count > 0 && read->statement->query->limit == NULL;
+    return read->parsed->stores.count > 0 && read->parsed->query->limit == NULL;
 }

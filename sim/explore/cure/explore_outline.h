@@ -1,6 +1,6 @@
 /* explore_outline.h - the clauses of a statement on one table, as ranges of its tokens, and the origin of its variables.
  *
- * A remedy copies and replaces the user's own words, and the parser's trees do not say where an expression ends. */
+ * A candidate copies and replaces the user's own words, and the parser's trees do not say where an expression ends. */
 #ifndef CCSIM_EXPLORE_CURE_EXPLORE_OUTLINE_H
 #define CCSIM_EXPLORE_CURE_EXPLORE_OUTLINE_H
 
@@ -39,13 +39,14 @@ struct explore_outline {
     bool is_one_row;             /* `key` has one value for each column */
 };
 
-const struct explore_outline *explore_outline_of(struct explore_draft *draft, const struct explore_passage *passage);
+const struct explore_outline *explore_outline_of(struct explore_draft *draft,
+                                                 const struct explore_statement *statement);
 /* The outline of a SELECT inside the statement. */
-struct explore_outline explore_outline_of_read(struct explore_draft *draft, const struct explore_passage *passage,
+struct explore_outline explore_outline_of_read(struct explore_draft *draft, const struct explore_statement *statement,
                                                const struct sql_source *source);
 /* Whether a later statement names the only row that `read` returns. */
-bool explore_outline_is_same_row(struct explore_draft *draft, const struct explore_passage *read,
-                                 const struct explore_passage *write);
+bool explore_outline_is_same_row(struct explore_draft *draft, const struct explore_statement *read,
+                                 const struct explore_statement *write);
 /* Compares the constants with which two statements name one row each of a table. 0: the rows may be the same. */
 int explore_outline_compare_keys(struct explore_draft *draft, const struct explore_outline *a,
                                  const struct explore_outline *b);
@@ -67,20 +68,21 @@ int explore_inserted_column(const struct sql_query *insert, const struct sql_rel
 /* The column that the token names, or -1. */
 int explore_token_column(struct explore_draft *draft, const struct sql_relation *relation,
                          const struct sql_token *token);
-/* The statement that last sets a variable of `passage`. NULL if there is none, or if the token is no variable. */
-const struct explore_passage *explore_token_origin(struct explore_draft *draft, const struct explore_passage *passage,
-                                                   const struct sql_token *token);
-/* Whether a variable among these tokens of `passage` comes from `read`, also by way of other variables. */
-bool explore_tokens_depend(struct explore_draft *draft, const struct explore_passage *passage,
+/* The statement that last sets a variable of `statement`. NULL if there is none, or if the token is no variable. */
+const struct explore_statement *explore_token_origin(struct explore_draft *draft,
+                                                     const struct explore_statement *statement,
+                                                     const struct sql_token *token);
+/* Whether a variable among these tokens of `statement` comes from `read`, also by way of other variables. */
+bool explore_tokens_depend(struct explore_draft *draft, const struct explore_statement *statement,
                            const struct sql_token *from, const struct sql_token *to,
-                           const struct explore_passage *read);
-/* Whether the variables in the value of a term of `passage` are all set before the statement `start`. */
-bool explore_term_is_known(struct explore_draft *draft, const struct explore_passage *passage,
-                           const struct explore_term *term, const struct explore_passage *start);
-/* These tokens of `passage` as an expression on the row of `read`: columns replace the variables that come from `read`.
+                           const struct explore_statement *read);
+/* Whether the variables in the value of a term of `statement` are all set before the statement `start`. */
+bool explore_term_is_known(struct explore_draft *draft, const struct explore_statement *statement,
+                           const struct explore_term *term, const struct explore_statement *start);
+/* These tokens of `statement` as an expression on the row of `read`: columns replace the variables that come from `read`.
  * `prefix` replaces the qualifier of each column. Returns NULL if the row does not give the value. */
-const char *explore_tokens_on_row(struct explore_draft *draft, const struct explore_passage *passage,
+const char *explore_tokens_on_row(struct explore_draft *draft, const struct explore_statement *statement,
                                   const struct sql_token *from, const struct sql_token *to,
-                                  const struct explore_passage *read, const char *prefix);
+                                  const struct explore_statement *read, const char *prefix);
 
 #endif

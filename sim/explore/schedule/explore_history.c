@@ -39,11 +39,11 @@ struct history {
     const struct explore_order *order;
     const struct play *play;
     size_t next_event;
-    uint64_t events;          /* a hash of the events before the current run of private steps */
-    uint64_t private_steps;   /* a hash of the set of steps in that run */
-    uint64_t sent;            /* a hash of the set of all steps so far */
-    uint64_t *users;          /* for each row: the bit set of the transactions that have named it */
-    VECTOR(uint32_t) put_off; /* the postponed steps, in order */
+    uint64_t events;            /* a hash of the events before the current run of private steps */
+    uint64_t private_steps;     /* a hash of the set of steps in that run */
+    uint64_t sent;              /* a hash of the set of all steps so far */
+    uint64_t *users;            /* for each row: the bit set of the transactions that have named it */
+    VECTOR(uint32_t) postponed; /* the postponed steps, in order */
 };
 
 static uint64_t name_of(const struct history *history, uint32_t step) {
@@ -69,14 +69,14 @@ static bool claim_rows(struct history *history, const struct schedule_step *step
 
 static void update_queue(struct history *history, const struct play_event *event) {
     size_t kept = 0;
-    for (size_t i = 0; i < history->put_off.count; i++) {
-        if (history->put_off.items[i] != event->step) {
-            history->put_off.items[kept++] = history->put_off.items[i];
+    for (size_t i = 0; i < history->postponed.count; i++) {
+        if (history->postponed.items[i] != event->step) {
+            history->postponed.items[kept++] = history->postponed.items[i];
         }
     }
-    history->put_off.count = kept;
+    history->postponed.count = kept;
     if (event->kind == PLAY_PUT_OFF) {
-        vector_push(&history->put_off, event->step);
+        vector_push(&history->postponed, event->step);
     }
 }
 
@@ -125,12 +125,12 @@ void explore_history_states(const struct explore_order *order, const struct play
 
         take_step(&history, step, merging);
         uint64_t state = digest_add(history.events + history.private_steps, history.sent);
-        for (size_t i = 0; i < history.put_off.count; i++) {
-            state = digest_add(state, name_of(&history, history.put_off.items[i]));
+        for (size_t i = 0; i < history.postponed.count; i++) {
+            state = digest_add(state, name_of(&history, history.postponed.items[i]));
         }
         states[step + 1] = state;
     }
 
     mem_free(history.users);
-    vector_free(&history.put_off);
+    vector_free(&history.postponed);
 }

@@ -47,7 +47,7 @@ static bool is_unlimited(const struct explore *search, const struct explore_stag
         return false;
     }
     switch (stage->rules.grain) {
-    case EXPLORE_ORDERS: return stage->work == 0 && explore_has_mark(search, EXPLORE_MARK_PUT_OFF);
+    case EXPLORE_ORDERS: return stage->work == 0 && explore_has_mark(search, EXPLORE_MARK_POSTPONED);
     case EXPLORE_WAKES: return true;
     default: return stage->work == 0;
     }
@@ -198,7 +198,7 @@ bool explore_stage_end(struct explore *search, bool is_whole) {
         return true;
     }
 
-    bool lacks_needed_orders = !answer->has_all_orders && explore_has_mark(search, EXPLORE_MARK_PUT_OFF);
+    bool lacks_needed_orders = !answer->has_all_orders && explore_has_mark(search, EXPLORE_MARK_POSTPONED);
     answer->is_complete = search->has_all_switches && !lacks_needed_orders;
     answer->has_all_stages = true;
     return false;

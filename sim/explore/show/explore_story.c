@@ -14,7 +14,7 @@
 
 enum { LINES_MAX = 14, LINE_WIDTH = 120, RESULT_WIDTH = 28, RESULT_GAP = 3, GAPS_WIDTH = 7 };
 
-struct explore_teller {
+struct explore_story_replay {
     struct sql_script script;
     struct sql_play_request request;
     struct sql_play play;
@@ -25,7 +25,7 @@ struct explore_teller {
 /* ---- The steps ---- */
 
 static void note_write(void *context, struct sql_client *client, const struct reply *reply) {
-    struct explore_teller *teller = context;
+    struct explore_story_replay *replay = context;
     const struct step *step = &client->session.step;
     const struct sql_program *program = client->session.result.program;
     bool has_updated_row = step->kind == STEP_UPDATE && reply->count == 1;
@@ -37,32 +37,33 @@ static void note_write(void *context, struct sql_client *client, const struct re
         return;
     }
 
-    struct text *out = &teller->written[client->current];
+    struct text *out = &replay->written[client->current];
     int64_t row[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX];
-    sql_row_unpack(&teller->script.values, relation, step->first, step->operand, row);
+    sql_row_unpack(&replay->script.values, relation, step->first, step->operand, row);
     text_clear(out);
     for (size_t i = 0; i < program->query->assignments.count; i++) {
         int column = program->query->assignments.items[i].column;
         text_add(out, "%s", i > 0 ? ", " : "writes ");
-        sql_literal_add(&teller->script.values, row[column], relation->columns.items[column].type.kind, out);
+        sql_literal_add(&replay->script.values, row[column], relation->columns.items[column].type.kind, out);
     }
 }
 
-static void add_result(const struct explore_teller *teller, const struct sql_play_event *event, struct text *out) {
-    const struct sql_play_statement *record = sql_words_statement(&teller->play, event->statement);
+static void add_result(const struct explore_story_replay *replay, const struct sql_play_event *event,
+                       struct text *out) {
+    const struct sql_play_statement *record = sql_words_statement(&replay->play, event->statement);
     if (event->kind == SQL_PLAY_WAITS) {
         text_add(out, "waits for ");
-        sql_words_add_blockers(&teller->play, &teller->play.waits.items[event->first], out);
+        sql_words_add_blockers(&replay->play, &replay->play.waits.items[event->first], out);
     } else if (event->kind == SQL_PLAY_PAUSES) {
         text_add(out, "is under way");
-    } else if (record->count == 1 && teller->written[event->statement].length > 0) {
-        text_add(out, "%s", teller->written[event->statement].bytes);
+    } else if (record->count == 1 && replay->written[event->statement].length > 0) {
+        text_add(out, "%s", replay->written[event->statement].bytes);
     } else if (record->has_count && record->count == 0 && record->matched > 0) {
         text_add(out, "writes the same value");
     } else if (record->rows.count == 1 && !record->has_count && record->program->loops.count > 0) {
         for (size_t i = 0; i < record->rows.columns.count; i++) {
             text_add(out, "%s", i > 0 ? ", " : "reads ");
-            sql_literal_add(&teller->script.values, record->rows.values[i], record->rows.columns.items[i].type.kind,
+            sql_literal_add(&replay->script.values, record->rows.values[i], record->rows.columns.items[i].type.kind,
                             out);
         }
     } else if (record->outcome == SQL_PLAY_FAILED || record->statement->command == SQL_QUERY) {
@@ -70,7 +71,7 @@ static void add_result(const struct explore_teller *teller, const struct sql_pla
     }
 }
 
-static bool is_told(const struct sql_play *play, const struct sql_play_event *event) {
+static bool is_shown(const struct sql_play *play, const struct sql_play_event *event) {
     if (event->kind != SQL_PLAY_DONE) {
         return event->kind == SQL_PLAY_WAITS || event->kind == SQL_PLAY_RESUMED || event->kind == SQL_PLAY_PAUSES;
     }
@@ -85,9 +86,9 @@ struct explore_cells {
     struct text session, statement, result;
 };
 
-static struct explore_cells cells_of(const struct explore_teller *teller, const struct sql_play_event *event,
+static struct explore_cells cells_of(const struct explore_story_replay *replay, const struct sql_play_event *event,
                                      size_t width) {
-    const struct sql_play *play = &teller->play;
+    const struct sql_play *play = &replay->play;
     struct explore_cells cells = {0};
     encoding_add_short(sql_words_session(play, event->session), width / 5, &cells.session);
 
@@ -97,7 +98,7 @@ static struct explore_cells cells_of(const struct explore_teller *teller, const 
     text_add(&cells.statement, "%s", sql_words_statement(play, event->statement)->statement->text);
 
     SCOPED_TEXT(result);
-    add_result(teller, event, &result);
+    add_result(replay, event, &result);
     encoding_add_short(text_string(&result), MIN(width / 4, RESULT_WIDTH), &cells.result);
     return cells;
 }
@@ -142,17 +143,17 @@ static void add_table(const struct explore_cells *lines, size_t count, size_t wi
 }
 
 /* Adds the last LINES_MAX steps up to the fault. */
-static void add_steps(const struct explore_teller *teller, size_t width, struct text *out) {
+static void add_steps(const struct explore_story_replay *replay, size_t width, struct text *out) {
     width = MIN(width, LINE_WIDTH);
     struct explore_cells lines[LINES_MAX] = {0};
     size_t count = 0, omitted = 0;
-    for (size_t i = teller->end; i-- > 0;) {
-        const struct sql_play_event *event = &teller->play.events.items[i];
-        if (!is_told(&teller->play, event)) {
+    for (size_t i = replay->end; i-- > 0;) {
+        const struct sql_play_event *event = &replay->play.events.items[i];
+        if (!is_shown(&replay->play, event)) {
             continue;
         }
         if (count < LINES_MAX) {
-            lines[count++] = cells_of(teller, event, width);
+            lines[count++] = cells_of(replay, event, width);
         } else {
             omitted++;
         }
@@ -232,7 +233,7 @@ static void add_row_name(const struct sql_play *play, const struct sql_play_tabl
 }
 
 /* The number of the row of `others` with the same key, or others->count. */
-static size_t find_namesake(const struct sql_play_table *table, const int64_t *row,
+static size_t find_same_key(const struct sql_play_table *table, const int64_t *row,
                             const struct sql_play_rows *others) {
     size_t width = others->columns.count;
     for (size_t i = 0; i < others->count; i++) {
@@ -253,9 +254,9 @@ static void add_row_difference(const struct sql_play *serial, const struct sql_p
                                const struct sql_play_rows *wrong, struct text *out) {
     size_t width = table->rows.columns.count;
     const int64_t *row = table->rows.values + number * width;
-    size_t namesake = find_namesake(table, row, wrong);
-    bool has_namesake = namesake < wrong->count;
-    const int64_t *other = wrong->values + (has_namesake ? namesake : number) * width;
+    size_t match = find_same_key(table, row, wrong);
+    bool has_match = match < wrong->count;
+    const int64_t *other = wrong->values + (has_match ? match : number) * width;
 
     for (size_t i = 0; i < width; i++) {
         const struct sql_play_column *column = &table->rows.columns.items[i];
@@ -267,7 +268,7 @@ static void add_row_difference(const struct sql_play *serial, const struct sql_p
         sql_literal_add(&serial->script->values, row[i], column->type.kind, out);
         text_add(out, ", not ");
         sql_literal_add(&serial->script->values, other[i], column->type.kind, out);
-        if (has_namesake && wrong->count > 1) {
+        if (has_match && wrong->count > 1) {
             add_row_name(serial, table, row, out);
         }
         return;
@@ -296,10 +297,10 @@ static void add_difference(const struct sql_play *serial, const struct sql_play_
 }
 
 /* Plays the sessions one after the other, with the session `last` at the end. */
-static void add_serial_result(struct explore_teller *teller, int last, struct text *out) {
-    const struct sql_statements *statements = &teller->script.steps;
+static void add_serial_result(struct explore_story_replay *replay, int last, struct text *out) {
+    const struct sql_statements *statements = &replay->script.steps;
     VECTOR(struct sql_play_step) steps = {0};
-    int count = (int)teller->script.sessions.count;
+    int count = (int)replay->script.sessions.count;
     for (int i = 1; i <= count; i++) {
         int session = (last + i) % count;
         for (size_t k = 0; k < statements->count; k++) {
@@ -309,7 +310,7 @@ static void add_serial_result(struct explore_teller *teller, int last, struct te
         }
     }
 
-    struct sql_play_request request = teller->request;
+    struct sql_play_request request = replay->request;
     request.steps = steps.items;
     request.step_count = steps.count;
     request.watcher = NULL;
@@ -318,9 +319,9 @@ static void add_serial_result(struct explore_teller *teller, int last, struct te
     bool has_run = sql_play_run(&serial, &request, &mistake);
 
     SCOPED_TEXT(difference);
-    if (has_run && serial.tables.count == teller->play.tables.count) {
+    if (has_run && serial.tables.count == replay->play.tables.count) {
         for (size_t i = 0; i < serial.tables.count && difference.length == 0; i++) {
-            add_difference(&serial, &serial.tables.items[i], &teller->play.tables.items[i].rows, &difference);
+            add_difference(&serial, &serial.tables.items[i], &replay->play.tables.items[i].rows, &difference);
         }
     }
     if (difference.length > 0) {
@@ -360,8 +361,9 @@ static size_t commit_of(const struct sql_play *play, size_t statement) {
 }
 
 /* The session that commits a change of the read's result before the dependent write commits, or -1. */
-static int find_outdating_session(const struct sql_play *play, size_t read, const struct explore_tie *tie) {
-    if (!tie->is_contested) {
+static int find_outdating_session(const struct sql_play *play, size_t read,
+                                  const struct explore_dependency *dependency) {
+    if (!dependency->is_contested) {
         return -1;
     }
 
@@ -369,11 +371,11 @@ static int find_outdating_session(const struct sql_play *play, size_t read, cons
     for (size_t i = 0; i < play->statements.count; i++) {
         int other = records[i].statement->session;
         if (other == records[read].statement->session ||
-            !explore_unit_outdates(&records[i], &records[read], tie->needed)) {
+            !explore_unit_outdates(&records[i], &records[read], dependency->needed)) {
             continue;
         }
         size_t commit = commit_of(play, i);
-        if (end_of(play, read) < commit && commit < commit_of(play, tie->write)) {
+        if (end_of(play, read) < commit && commit < commit_of(play, dependency->write)) {
             return other;
         }
     }
@@ -381,27 +383,27 @@ static int find_outdating_session(const struct sql_play *play, size_t read, cons
 }
 
 /* Names a write that depends on a read which another session's change has outdated. Returns whether it loses an update. */
-static bool add_stale_read(struct explore_teller *teller, struct text *out) {
-    const struct sql_play *play = &teller->play;
-    struct explore_tie *ties = explore_unit_ties(play);
+static bool add_stale_read(struct explore_story_replay *replay, struct text *out) {
+    const struct sql_play *play = &replay->play;
+    struct explore_dependency *dependencies = explore_unit_dependencies(play);
     bool loses_update = false;
     for (size_t i = 0; i < play->statements.count; i++) {
-        int other = find_outdating_session(play, i, &ties[i]);
+        int other = find_outdating_session(play, i, &dependencies[i]);
         if (other < 0) {
             continue;
         }
 
         bool has_only_other_flaws = play->flaws != 0 && (play->flaws >> FLAW_LOST_UPDATE & 1) == 0;
-        loses_update = ties[i].is_overwritten && !has_only_other_flaws;
+        loses_update = dependencies[i].is_overwritten && !has_only_other_flaws;
 
         int session = play->statements.items[i].statement->session;
         const char *action = loses_update ? "writes a value that it chose" : "acts on a result that it read";
         text_add(out, "%s %s before %s's change", sql_words_session(play, session), action,
                  sql_words_session(play, other));
-        add_serial_result(teller, session, out);
+        add_serial_result(replay, session, out);
         break;
     }
-    mem_free(ties);
+    mem_free(dependencies);
     return loses_update;
 }
 
@@ -422,12 +424,12 @@ static bool shows(const struct sql_play *play, const struct sql_play_event *even
     }
 }
 
-static void find_reason(struct explore_teller *teller, const struct explore_finding *finding,
+static void find_reason(struct explore_story_replay *replay, const struct explore_finding *finding,
                         struct explore_story *story) {
-    const struct sql_play *play = &teller->play;
+    const struct sql_play *play = &replay->play;
     const struct sql_play_event *fault = NULL, *cycle = NULL;
-    while (teller->end < play->events.count) {
-        const struct sql_play_event *event = &play->events.items[teller->end++];
+    while (replay->end < play->events.count) {
+        const struct sql_play_event *event = &play->events.items[replay->end++];
         if (event->kind == SQL_PLAY_DEADLOCK) {
             cycle = event;
         }
@@ -444,7 +446,7 @@ static void find_reason(struct explore_teller *teller, const struct explore_find
             add_sentence(&words, "\n     ", &story->why);
         }
     } else if (finding->kind == EXPLORE_UNSERIAL || finding->kind == EXPLORE_BROKEN) {
-        story->loses_update = add_stale_read(teller, &words);
+        story->loses_update = add_stale_read(replay, &words);
     } else if (fault != NULL && fault->kind != SQL_PLAY_WAITS) {
         sql_why_add_failure(play, fault->statement, &words);
     }
@@ -464,28 +466,28 @@ static void find_reason(struct explore_teller *teller, const struct explore_find
 
 void explore_story_tell(struct explore_story *story, const struct explore_input *input,
                         const struct explore_finding *finding, size_t width) {
-    struct explore_teller teller = {0};
+    struct explore_story_replay replay = {0};
     struct sql_mistake mistake = {0};
-    struct sql_watcher watcher = {.context = &teller, .replies = note_write};
+    struct sql_watcher watcher = {.context = &replay, .replies = note_write};
     *story = (struct explore_story){0};
-    teller.request = (struct sql_play_request){
-        .script = &teller.script, .algorithm = input->algorithm, .options = input->options, .watcher = &watcher};
+    replay.request = (struct sql_play_request){
+        .script = &replay.script, .algorithm = input->algorithm, .options = input->options, .watcher = &watcher};
 
-    bool is_read = sql_script_read(&teller.script, text_string(&finding->example), finding->example.length,
+    bool is_read = sql_script_read(&replay.script, text_string(&finding->example), finding->example.length,
                                    product_dialect(input->algorithm, input->options), &mistake);
-    teller.written = mem_new(teller.script.steps.count + 1, sizeof *teller.written);
-    if (is_read && sql_play_run(&teller.play, &teller.request, &mistake)) {
-        teller.play.hides_step_numbers = true;
-        find_reason(&teller, finding, story);
-        add_steps(&teller, width, &story->steps);
+    replay.written = mem_new(replay.script.steps.count + 1, sizeof *replay.written);
+    if (is_read && sql_play_run(&replay.play, &replay.request, &mistake)) {
+        replay.play.hides_step_numbers = true;
+        find_reason(&replay, finding, story);
+        add_steps(&replay, width, &story->steps);
     }
 
-    for (size_t i = 0; i < teller.script.steps.count; i++) {
-        text_free(&teller.written[i]);
+    for (size_t i = 0; i < replay.script.steps.count; i++) {
+        text_free(&replay.written[i]);
     }
-    mem_free(teller.written);
-    sql_play_free(&teller.play);
-    sql_script_free(&teller.script);
+    mem_free(replay.written);
+    sql_play_free(&replay.play);
+    sql_script_free(&replay.script);
     text_free(&mistake.message);
 }
 

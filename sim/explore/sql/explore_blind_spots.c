@@ -38,7 +38,7 @@ static bool changes_table_of(const struct sql_play_statement *write, const struc
     return target_of(other) == target;
 }
 
-static bool has_rival(const struct sql_play *play, const struct sql_play_statement *record) {
+static bool has_conflict(const struct sql_play *play, const struct sql_play_statement *record) {
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *other = &play->statements.items[i];
         bool conflicts = changes_table_of(record, other) || changes_table_of(other, record);
@@ -63,10 +63,10 @@ static const struct sql_play_statement *next_write(const struct sql_play *play, 
 
 /* Names the first statement that commits by itself, and forms no unit with its session's next write. */
 static void add_separate_statements(const struct sql_play *play, struct text *out) {
-    struct explore_tie *ties = explore_unit_ties(play);
+    struct explore_dependency *dependencies = explore_unit_dependencies(play);
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *first = &play->statements.items[i];
-        if (first->stays_open || ties[i].write > 0 || first->program == NULL) {
+        if (first->stays_open || dependencies[i].write > 0 || first->program == NULL) {
             continue;
         }
         const struct sql_play_statement *write = next_write(play, i);
@@ -75,7 +75,7 @@ static void add_separate_statements(const struct sql_play *play, struct text *ou
         }
 
         uint32_t line = first->statement->place.line;
-        bool may_conflict = has_rival(play, first) || has_rival(play, write);
+        bool may_conflict = has_conflict(play, first) || has_conflict(play, write);
         if (target_of(first) != NULL && may_conflict) {
             begin_clause(out);
             text_add(out,
@@ -84,7 +84,7 @@ static void add_separate_statements(const struct sql_play *play, struct text *ou
                      line);
             break;
         }
-        if (first->statement->stores.count == 0 && has_rival(play, first)) {
+        if (first->statement->stores.count == 0 && has_conflict(play, first)) {
             begin_clause(out);
             text_add(out,
                      "if the application acts on the result of line %" PRIu32
@@ -93,7 +93,7 @@ static void add_separate_statements(const struct sql_play *play, struct text *ou
             break;
         }
     }
-    mem_free(ties);
+    mem_free(dependencies);
 }
 
 /* ---- Timeouts ---- */

@@ -231,7 +231,7 @@ static void add_setup(const struct example_file *file, const char *bytes, size_t
 
 /* ---- Steps of several statements: PostgreSQL runs each as one transaction, unless it is in one already ---- */
 
-static void begin_step(struct example_file *file, const struct sql_statement *statement, bool has_sequel) {
+static void begin_step(struct example_file *file, const struct sql_statement *statement, bool has_successor) {
     struct example_session *session = session_of(file, statement->session);
     enum sql_dialect dialect = file->play->script->values.dialect;
     bool has_implicit_blocks = dialect == SQL_POSTGRES || dialect == SQL_STANDARD;
@@ -240,7 +240,7 @@ static void begin_step(struct example_file *file, const struct sql_statement *st
     if (command == SQL_BEGIN || command == SQL_COMMIT || command == SQL_ROLLBACK) {
         session->in_block = command == SQL_BEGIN;
         session->is_wrapped = false;
-    } else if (has_sequel && !session->in_block && has_implicit_blocks) {
+    } else if (has_successor && !session->in_block && has_implicit_blocks) {
         session->in_block = true;
         session->is_wrapped = true;
         add_line(file, statement->session, "BEGIN;");
@@ -345,7 +345,7 @@ static void add_steps(struct example_file *file) {
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
         struct example_session *session = &file->sessions[record->statement->session];
-        bool has_sequel = i + 1 < play->statements.count && record[1].step == record->step;
+        bool has_successor = i + 1 < play->statements.count && record[1].step == record->step;
         size_t first_pace = pace;
         pace = add_resumptions(file, pace, i);
 
@@ -355,7 +355,7 @@ static void add_steps(struct example_file *file) {
             continue;
         }
 
-        begin_step(file, record->statement, has_sequel);
+        begin_step(file, record->statement, has_successor);
         for (size_t k = first_pace; k < pace; k++) {
             if (!play->paces.items[k].goes_on) {
                 add_pace(file, &play->paces.items[k]);
@@ -364,7 +364,7 @@ static void add_steps(struct example_file *file) {
         add_statement(file, record);
 
         bool has_failed = record->outcome == SQL_PLAY_FAILED;
-        bool ends_step = has_failed || !has_sequel;
+        bool ends_step = has_failed || !has_successor;
         if (session->is_wrapped && ends_step) {
             session->end = has_failed ? "ROLLBACK;" : "COMMIT;";
             end_step(file, record->statement->session, pace, i + 1);

@@ -190,7 +190,7 @@ uint64_t explore_fingerprint_digest(const struct explore_fingerprint *fingerprin
     return digest;
 }
 
-void explore_fingerprint_bar(struct explore_fingerprint *fingerprint) {
+void explore_fingerprint_add_barrier(struct explore_fingerprint *fingerprint) {
     fingerprint->barriers = explore_fingerprint_digest(fingerprint);
 }
 

@@ -71,7 +71,7 @@ void explore_fingerprint_open_view(struct explore_fingerprint *fingerprint, int 
 /* Records that the session reads these keys from its snapshot. */
 void explore_fingerprint_see(struct explore_fingerprint *fingerprint, int session, struct explore_touch keys);
 /* Makes all actions so far precede all later ones. */
-void explore_fingerprint_bar(struct explore_fingerprint *fingerprint);
+void explore_fingerprint_add_barrier(struct explore_fingerprint *fingerprint);
 uint64_t explore_fingerprint_digest(const struct explore_fingerprint *fingerprint);
 void explore_fingerprint_free(struct explore_fingerprint *fingerprint);
 

@@ -38,7 +38,7 @@ struct serial_session {
 
 struct serial_search {
     const struct sql_play *play;
-    const struct explore_tie *ties;
+    const struct explore_dependency *dependencies;
     enum serial_mode mode;
     int plays;
     struct explore_serial *known;
@@ -107,12 +107,12 @@ static bool has_run(const struct sql_play_statement *record, int session) {
 /* The columns of its result that a statement must repeat. 0: a serial play leaves the statement out. */
 static uint64_t compared_columns(const struct serial_search *search, size_t number) {
     const struct sql_play_statement *record = &search->play->statements.items[number];
-    const struct explore_tie *tie = &search->ties[number];
+    const struct explore_dependency *dependency = &search->dependencies[number];
     if (!explore_participants_reaches_server(record->statement)) {
         return 0;
     }
     if (search->mode == SERIAL_TRANSACTIONS) {
-        return ~tie->retested | tie->needed;
+        return ~dependency->retested | dependency->needed;
     }
     if (record->statement->query == NULL || explore_unit_has_written(record)) {
         return UINT64_MAX;
@@ -122,11 +122,11 @@ static uint64_t compared_columns(const struct serial_search *search, size_t numb
     }
 
     /* A blind write that has missed another transaction's row is no stale read: the row stays unchanged. */
-    bool is_blind_miss = record->has_count && record->stays_open && !tie->depends && !search->play->serializable;
-    if (is_blind_miss || tie->is_ignored) {
+    bool is_blind_miss = record->has_count && record->stays_open && !dependency->depends && !search->play->serializable;
+    if (is_blind_miss || dependency->is_ignored) {
         return UINT64_MAX;
     }
-    return tie->is_contested ? tie->needed : 0;
+    return dependency->is_contested ? dependency->needed : 0;
 }
 
 /* A transaction whose write has found no row has lost under optimistic locking. It counts as rolled back. */
@@ -161,12 +161,12 @@ static void extend_segment(const struct serial_search *search, struct serial_seg
         segment->has_turn = true;
     }
 
-    const struct explore_tie *tie = &search->ties[number];
+    const struct explore_dependency *dependency = &search->dependencies[number];
     bool has_written = explore_unit_has_written(record);
     if (has_written || is_ddl) {
         segment->has_written = true;
     }
-    if (!has_written && tie->depends && !tie->is_ignored) {
+    if (!has_written && dependency->depends && !dependency->is_ignored) {
         segment->has_lost = true;
     }
 }
@@ -207,18 +207,19 @@ static void join_segments(struct serial_search *search, int session) {
             continue;
         }
         for (size_t k = segment->first; k <= segment->last; k++) {
-            const struct explore_tie *tie = &search->ties[k];
-            if (has_run(&search->play->statements.items[k], session) && tie->is_contested && tie->write > reach) {
-                reach = tie->write;
+            const struct explore_dependency *dependency = &search->dependencies[k];
+            if (has_run(&search->play->statements.items[k], session) && dependency->is_contested &&
+                dependency->write > reach) {
+                reach = dependency->write;
             }
         }
 
         /* A segment without a turn runs right before the session's next turn. */
-        bool has_sequel = false;
+        bool has_successor = false;
         for (size_t k = i + 1; k < own->segments.count && own->segments.items[k].first <= reach; k++) {
-            has_sequel |= own->segments.items[k].has_turn;
+            has_successor |= own->segments.items[k].has_turn;
         }
-        if (segment->has_turn && has_sequel) {
+        if (segment->has_turn && has_successor) {
             segment->has_turn = false;
             search->turn_count--;
         }
@@ -438,13 +439,13 @@ static bool is_given(const struct serial_search *start, enum serial_mode mode) {
 }
 
 /* Whether a contested read and its write lie in different transactions. */
-static bool has_split_unit(const struct sql_play *play, const struct explore_tie *ties) {
+static bool has_split_unit(const struct sql_play *play, const struct explore_dependency *dependencies) {
     const struct sql_play_statement *records = play->statements.items;
     for (size_t i = 0; i < play->statements.count; i++) {
-        if (!ties[i].is_contested) {
+        if (!dependencies[i].is_contested) {
             continue;
         }
-        for (size_t k = i; k < ties[i].write; k++) {
+        for (size_t k = i; k < dependencies[i].write; k++) {
             if (has_run(&records[k], records[i].statement->session) && !records[k].stays_open) {
                 return true;
             }
@@ -457,17 +458,18 @@ static bool has_split_unit(const struct sql_play *play, const struct explore_tie
  * sequence numbers that a long INSERT draws. They are recognised because the writes alone then differ too. */
 static enum explore_difference difference_of(struct explore_serial *known, const struct sql_play *play,
                                              const struct sql_play_request *request) {
-    struct explore_tie *ties = explore_unit_ties(play);
+    struct explore_dependency *dependencies = explore_unit_dependencies(play);
     const struct serial_search search = {
-        .play = play, .ties = ties, .known = known, .request = *request, .tables = digest_tables(play)};
+        .play = play, .dependencies = dependencies, .known = known, .request = *request, .tables = digest_tables(play)};
 
     enum explore_difference difference = EXPLORE_AS_SERIAL;
     if (!play->serializable && !is_given(&search, SERIAL_TRANSACTIONS)) {
         difference = is_given(&search, SERIAL_UNITS) ? EXPLORE_READ_DIFFERS : EXPLORE_WRITE_DIFFERS;
-    } else if (has_split_unit(play, ties) && !is_given(&search, SERIAL_UNITS) && is_given(&search, SERIAL_WRITES)) {
+    } else if (has_split_unit(play, dependencies) && !is_given(&search, SERIAL_UNITS) &&
+               is_given(&search, SERIAL_WRITES)) {
         difference = EXPLORE_WRITE_DIFFERS;
     }
-    mem_free(ties);
+    mem_free(dependencies);
     return difference;
 }
 

@@ -235,14 +235,15 @@ static bool is_read_again(const struct sql_play_statement *read, const struct sq
     return false;
 }
 
-static void add_need(struct explore_tie *ties, struct explore_tie *read, uint32_t write, uint64_t needed) {
+static void add_need(struct explore_dependency *dependencies, struct explore_dependency *read, uint32_t write,
+                     uint64_t needed) {
     if (needed == 0) {
         return;
     }
     read->needed |= needed;
     read->write = write;
-    if (read->miss > 0 && !ties[read->miss].is_heeded) {
-        ties[read->miss].is_ignored = true;
+    if (read->miss > 0 && !dependencies[read->miss].is_result_used) {
+        dependencies[read->miss].is_ignored = true;
     }
 }
 
@@ -296,17 +297,17 @@ static struct explore_overlap overlap_of(const struct sql_play_statement *read, 
 }
 
 /* Records that the result of the earlier write `from` reaches the write `to`. */
-static void link_to_write(struct explore_tie *ties, size_t from, uint32_t to, const struct explore_overlap *overlap,
-                          struct explore_flow flow) {
-    ties[from].is_heeded = true;
+static void link_to_write(struct explore_dependency *dependencies, size_t from, uint32_t to,
+                          const struct explore_overlap *overlap, struct explore_flow flow) {
+    dependencies[from].is_result_used = true;
     if (!explore_unit_has_written(overlap->write) || overlap->is_upsert) {
         return;
     }
 
     if (explore_unit_has_written(overlap->read)) {
-        add_need(ties, &ties[from], to, overlap->overwritten & flow.values);
+        add_need(dependencies, &dependencies[from], to, overlap->overwritten & flow.values);
     } else if (overlap->search.happens) {
-        add_need(ties, &ties[from], to, FIRST_ITEM);
+        add_need(dependencies, &dependencies[from], to, FIRST_ITEM);
     }
 }
 
@@ -321,17 +322,17 @@ static uint64_t deciding_items(const struct explore_overlap *overlap, struct exp
 }
 
 /* Records what the write `to` needs from the read `from`. */
-static void link_to_read(struct explore_tie *ties, size_t from, uint32_t to, const struct explore_overlap *overlap,
-                         struct explore_flow flow) {
-    struct explore_tie *tie = &ties[from];
+static void link_to_read(struct explore_dependency *dependencies, size_t from, uint32_t to,
+                         const struct explore_overlap *overlap, struct explore_flow flow) {
+    struct explore_dependency *dependency = &dependencies[from];
     bool depends = (flow.values | flow.branches | overlap->decisive | overlap->overwritten) != 0;
-    ties[to].depends |= depends;
+    dependencies[to].depends |= depends;
     if (overlap->is_upsert) {
-        tie->retested |= overlap->retested;
+        dependency->retested |= overlap->retested;
     }
     if (!explore_unit_has_written(overlap->write)) {
         if (depends) {
-            tie->miss = to;
+            dependency->miss = to;
         }
         return;
     }
@@ -339,7 +340,7 @@ static void link_to_read(struct explore_tie *ties, size_t from, uint32_t to, con
     /* A session claims a row by changing a column that it has tested, as a worker claims a job. Its further work on
      * that row is no part of the unit. */
     const struct explore_change *change = &overlap->change;
-    bool is_claimed = tie->claimed != 0;
+    bool is_claimed = dependency->claimed != 0;
     uint64_t needed = is_claimed ? 0 : flow.values;
     if (!is_read_again(overlap->read, overlap->write, overlap->relation, change->assigned | change->inserted)) {
         if (!is_claimed) {
@@ -347,16 +348,16 @@ static void link_to_read(struct explore_tie *ties, size_t from, uint32_t to, con
         }
         if (overlap->overwritten != 0) {
             needed |= overlap->overwritten;
-            tie->is_overwritten = true;
+            dependency->is_overwritten = true;
         }
     }
-    add_need(ties, tie, to, needed);
-    tie->retested |= overlap->retested & flow.branches;
+    add_need(dependencies, dependency, to, needed);
+    dependency->retested |= overlap->retested & flow.branches;
 
     uint64_t changed_items = items_from(overlap->read->program, overlap->relation, change->assigned);
     bool changes_branch = (changed_items & flow.branches) != 0;
     uint64_t claiming = changes_branch ? overlap->search.used : overlap->search.tested;
-    tie->claimed |= change->assigned & claiming;
+    dependency->claimed |= change->assigned & claiming;
 }
 
 /* ---- The flow of variables ---- */
@@ -443,7 +444,7 @@ static struct explore_flow pass_statement(struct explore_slice *slice, const str
 }
 
 /* Goes back from the write `to` through its session. `wanted` is room for a byte for each variable. */
-static void follow_back(const struct sql_play *play, struct explore_tie *ties, uint32_t to,
+static void follow_back(const struct sql_play *play, struct explore_dependency *dependencies, uint32_t to,
                         const struct sql_query *query, uint8_t *wanted) {
     const struct sql_play_statement *write = &play->statements.items[to];
     memset(wanted, 0, play->script->variables.count);
@@ -456,16 +457,16 @@ static void follow_back(const struct sql_play *play, struct explore_tie *ties, u
             continue;
         }
         struct explore_flow flow = pass_statement(&slice, play->script, record);
-        bool is_heeded_write = (flow.values | flow.branches) != 0 && change_at(record, 0) != NULL;
-        if (!is_heeded_write && !is_read(record)) {
+        bool is_used_write = (flow.values | flow.branches) != 0 && change_at(record, 0) != NULL;
+        if (!is_used_write && !is_read(record)) {
             continue;
         }
 
-        struct explore_overlap overlap = overlap_of(record, write, query, ties[from].claimed);
-        if (is_heeded_write) {
-            link_to_write(ties, from, to, &overlap, flow);
+        struct explore_overlap overlap = overlap_of(record, write, query, dependencies[from].claimed);
+        if (is_used_write) {
+            link_to_write(dependencies, from, to, &overlap, flow);
         } else {
-            link_to_read(ties, from, to, &overlap, flow);
+            link_to_read(dependencies, from, to, &overlap, flow);
         }
     }
 }
@@ -480,21 +481,22 @@ static bool is_contested(const struct sql_play *play, const struct sql_play_stat
     return false;
 }
 
-struct explore_tie *explore_unit_ties(const struct sql_play *play) {
+struct explore_dependency *explore_unit_dependencies(const struct sql_play *play) {
     const struct sql_play_statement *records = play->statements.items;
     size_t count = play->statements.count;
-    struct explore_tie *ties = mem_new(count + 1, sizeof *ties);
+    struct explore_dependency *dependencies = mem_new(count + 1, sizeof *dependencies);
 
     uint8_t *wanted = mem_new(play->script->variables.count + 1, 1);
     for (uint32_t i = 0; i < count; i++) {
         for (size_t k = 0; change_at(&records[i], k) != NULL; k++) {
-            follow_back(play, ties, i, change_at(&records[i], k), wanted);
+            follow_back(play, dependencies, i, change_at(&records[i], k), wanted);
         }
     }
     mem_free(wanted);
 
     for (size_t i = 0; i < count; i++) {
-        ties[i].is_contested = ties[i].write > 0 && is_contested(play, &records[i], ties[i].needed);
+        dependencies[i].is_contested =
+            dependencies[i].write > 0 && is_contested(play, &records[i], dependencies[i].needed);
     }
-    return ties;
+    return dependencies;
 }

@@ -12,7 +12,7 @@
 #include "sim/sql/play/sql_play.h"
 
 /* What is known about one statement of a play. Each set has a bit for each column of the statement's result. */
-struct explore_tie {
+struct explore_dependency {
     /* These fields describe a read. */
     uint32_t write;      /* the last write that depends on this read, or 0 */
     uint64_t needed;     /* the columns of the result that the dependent writes need */
@@ -22,16 +22,16 @@ struct explore_tie {
     uint64_t claimed;    /* the table's columns that the read tested, and that its session has then changed */
     uint32_t miss;       /* the latest dependent write that has found no row, or 0 */
     /* These fields describe a write. A write also counts as a read if its result reaches a later write. */
-    bool is_heeded;  /* the result of this write reaches a later write */
-    bool is_ignored; /* the write has found no row, but its unit has gone on writing */
-    bool depends;    /* the write depends on a read */
+    bool is_result_used; /* the result of this write reaches a later write */
+    bool is_ignored;     /* the write has found no row, but its unit has gone on writing */
+    bool depends;        /* the write depends on a read */
 };
 
 /* Columns from the 64th on share bits, which can only add dependencies. */
 static inline uint64_t explore_unit_bit(size_t column) { return UINT64_C(1) << column % 64; }
 
 /* Returns an entry for each statement. Free the array with mem_free. */
-struct explore_tie *explore_unit_ties(const struct sql_play *play);
+struct explore_dependency *explore_unit_dependencies(const struct sql_play *play);
 /* Whether the statement is a write that has found a row. A write that finds none has lost under optimistic locking. */
 bool explore_unit_has_written(const struct sql_play_statement *record);
 /* Whether the statement has changed what the read has tested, or what it has returned in the `needed` columns. */

@@ -1,11 +1,11 @@
-/* explore_remedy_write.c - moves the client's arithmetic or its test into the UPDATE, which sees the latest row. */
-#include "sim/explore/cure/explore_remedy.h"
+/* explore_candidate_write.c - moves the client's arithmetic or its test into the UPDATE, which sees the latest row. */
+#include "sim/explore/cure/explore_candidate.h"
 
 #include "sim/sql/read/sql_grammar.h"
 
 /* Whether the UPDATE assigns a column on which the result of the read can depend. */
 static bool sets_read_column(struct explore_draft *draft, const struct explore_outline *update,
-                             const struct explore_passage *read) {
+                             const struct explore_statement *read) {
     for (size_t i = 0; i < update->sets.count; i++) {
         if (update->sets.items[i].column < 0) { /* SET (a, b) = ... */
             return true;
@@ -26,19 +26,19 @@ static bool sets_read_column(struct explore_draft *draft, const struct explore_o
 }
 
 /* Whether the statement can change what the read has returned, also with other rows than those of the file. */
-static bool may_outdate(struct explore_draft *draft, const struct explore_passage *passage,
-                        const struct explore_passage *read) {
+static bool may_outdate(struct explore_draft *draft, const struct explore_statement *statement,
+                        const struct explore_statement *read) {
     const struct sql_relation *relation = read->outline->relation;
-    if (explore_passage_cascades(draft, passage, relation) ||
-        explore_passage_use(draft, passage, relation) == EXPLORE_USE_DDL) {
+    if (explore_statement_cascades(draft, statement, relation) ||
+        explore_statement_use(draft, statement, relation) == EXPLORE_USE_DDL) {
         return true;
     }
-    if (!explore_passage_changes(draft, passage, relation)) {
+    if (!explore_statement_changes(draft, statement, relation)) {
         return false;
     }
 
-    const struct explore_outline *own = passage->outline;
-    const struct sql_query *query = passage->statement->query;
+    const struct explore_outline *own = statement->outline;
+    const struct sql_query *query = statement->parsed->query;
     if (own->relation != relation || query->with.count > 0) {
         return true;
     }
@@ -52,24 +52,24 @@ static bool may_outdate(struct explore_draft *draft, const struct explore_passag
 }
 
 /* Whether the write stands in the \else of the statement's branch. */
-static bool is_alternative(const struct explore_passage *passage, const struct explore_passage *write) {
-    return write->branch != NULL && write->branch->statement->command == SQL_ELSE &&
-           passage->branch == write->branch->branch;
+static bool is_alternative(const struct explore_statement *statement, const struct explore_statement *write) {
+    return write->branch != NULL && write->branch->parsed->command == SQL_ELSE &&
+           statement->branch == write->branch->branch;
 }
 
 /* Whether the read always runs before the UPDATE, and its own session leaves the row as it was read. */
-static bool leads_to(struct explore_draft *draft, const struct explore_passage *read,
-                     const struct explore_passage *write) {
-    for (const struct explore_passage *passage = read + 1; passage < write; passage++) {
-        enum sql_command command = passage->statement->command;
-        if (passage->branch == read->branch && sql_command_ends_branch(command)) {
+static bool leads_to(struct explore_draft *draft, const struct explore_statement *read,
+                     const struct explore_statement *write) {
+    for (const struct explore_statement *statement = read + 1; statement < write; statement++) {
+        enum sql_command command = statement->parsed->command;
+        if (statement->branch == read->branch && sql_command_ends_branch(command)) {
             return false;
         }
 
-        if (is_alternative(passage, write)) {
+        if (is_alternative(statement, write)) {
             continue;
         }
-        if (command == SQL_ROLLBACK_TO || may_outdate(draft, passage, read)) {
+        if (command == SQL_ROLLBACK_TO || may_outdate(draft, statement, read)) {
             return false;
         }
     }
@@ -77,13 +77,13 @@ static bool leads_to(struct explore_draft *draft, const struct explore_passage *
 }
 
 /* Whether the variable can have a value before the read. */
-static bool has_earlier_value(struct explore_draft *draft, const struct explore_passage *read,
+static bool has_earlier_value(struct explore_draft *draft, const struct explore_statement *read,
                               const struct sql_token *variable) {
     const char *name = sql_token_text(&draft->arena, variable, draft->dialect);
     for (size_t i = 0; i < draft->script.setup.count; i++) {
-        const struct sql_statement *statement = draft->script.setup.items[i];
-        for (size_t k = 0; k < statement->stores.count; k++) {
-            if (sql_same_name(draft->script.variables.items[statement->stores.items[k]], name)) {
+        const struct sql_statement *parsed = draft->script.setup.items[i];
+        for (size_t k = 0; k < parsed->stores.count; k++) {
+            if (sql_same_name(draft->script.variables.items[parsed->stores.items[k]], name)) {
                 return true;
             }
         }
@@ -91,9 +91,9 @@ static bool has_earlier_value(struct explore_draft *draft, const struct explore_
     return explore_token_origin(draft, read, variable) != NULL;
 }
 
-/* Whether this condition of `passage` cannot hold after the read has found no row, because it then compares NULL. */
-static bool needs_row(struct explore_draft *draft, const struct explore_passage *passage, const struct sql_token *from,
-                      const struct sql_token *to, const struct explore_passage *read) {
+/* Whether this condition of `statement` cannot hold after the read has found no row, because it then compares NULL. */
+static bool needs_row(struct explore_draft *draft, const struct explore_statement *statement,
+                      const struct sql_token *from, const struct sql_token *to, const struct explore_statement *read) {
     bool has_null = false;
     for (const struct sql_token *token = from; token < to; token++) {
         if (sql_phrase_at(token, "is not null") > 0) {
@@ -105,35 +105,35 @@ static bool needs_row(struct explore_draft *draft, const struct explore_passage 
         if (is_call || sql_token_is(token, "||") || sql_phrase_at(token, "is|not|or|case|<=>") > 0) {
             return false;
         }
-        if (explore_token_origin(draft, passage, token) == read && !has_earlier_value(draft, read, token)) {
+        if (explore_token_origin(draft, statement, token) == read && !has_earlier_value(draft, read, token)) {
             has_null = true;
         }
     }
     return has_null;
 }
 
-static bool write_needs_row(struct explore_draft *draft, const struct explore_passage *read,
-                            const struct explore_passage *write) {
+static bool write_needs_row(struct explore_draft *draft, const struct explore_statement *read,
+                            const struct explore_statement *write) {
     for (size_t i = 0; i < write->outline->tests.count; i++) {
         const struct explore_term *test = &write->outline->tests.items[i];
         if (needs_row(draft, write, test->from, test->to, read)) {
             return true;
         }
     }
-    const struct explore_passage *test = explore_passage_condition(write);
+    const struct explore_statement *test = explore_statement_condition(write);
     return test != NULL && test == write->branch && needs_row(draft, test, test->tokens + 1, test->stop, read);
 }
 
 /* Whether a statement between the two can create the row that the read has searched for. */
-static bool may_create_row(struct explore_draft *draft, const struct explore_passage *read,
-                           const struct explore_passage *write) {
-    for (const struct explore_passage *passage = read + 1; passage < write; passage++) {
-        if (passage->outline->relation != read->outline->relation || is_alternative(passage, write)) {
+static bool may_create_row(struct explore_draft *draft, const struct explore_statement *read,
+                           const struct explore_statement *write) {
+    for (const struct explore_statement *statement = read + 1; statement < write; statement++) {
+        if (statement->outline->relation != read->outline->relation || is_alternative(statement, write)) {
             continue;
         }
         for (size_t i = 0; i < read->outline->tests.count; i++) {
-            if (passage->outline->verb == SQL_INSERT ||
-                explore_outline_sets(draft, passage->outline, &read->outline->tests.items[i])) {
+            if (statement->outline->verb == SQL_INSERT ||
+                explore_outline_sets(draft, statement->outline, &read->outline->tests.items[i])) {
                 return true;
             }
         }
@@ -143,10 +143,10 @@ static bool may_create_row(struct explore_draft *draft, const struct explore_pas
 
 /* Without a row, \gset fails, but INTO and \aset keep the variables' old values. Returns whether the UPDATE can then
  * still change a row. With `rechecks`, the UPDATE gets the read's tests of the columns that it sets. */
-static bool may_use_old_values(struct explore_draft *draft, const struct explore_passage *read,
-                               const struct explore_passage *write, bool rechecks) {
-    const struct sql_statement *statement = read->statement;
-    bool keeps_values = statement->stores.count > 0 && (statement->gset == NULL || statement->is_aset);
+static bool may_use_old_values(struct explore_draft *draft, const struct explore_statement *read,
+                               const struct explore_statement *write, bool rechecks) {
+    const struct sql_statement *parsed = read->parsed;
+    bool keeps_values = parsed->stores.count > 0 && (parsed->gset == NULL || parsed->is_aset);
     if (!keeps_values || write_needs_row(draft, read, write)) {
         return false;
     }
@@ -160,18 +160,18 @@ static bool may_use_old_values(struct explore_draft *draft, const struct explore
     }
 
     bool skips_rows =
-        statement->query->offset != NULL || explore_token_find(read->tokens, "having|skip locked") < read->stop;
+        parsed->query->offset != NULL || explore_token_find(read->tokens, "having|skip locked") < read->stop;
     return skips_rows || may_create_row(draft, read, write);
 }
 
 /* Replaces the values that come from the read. Returns false if one of them stays. */
-static bool compute_in_update(struct explore_draft *draft, const struct explore_passage *read,
-                              const struct explore_passage *write, struct explore_edits *edits) {
+static bool compute_in_update(struct explore_draft *draft, const struct explore_statement *read,
+                              const struct explore_statement *write, struct explore_edits *edits) {
     bool is_done = true;
     for (size_t i = 0; i < write->outline->sets.count; i++) {
         const struct explore_term *set = &write->outline->sets.items[i];
         if (explore_tokens_depend(draft, write, set->value, set->to, read)) {
-            const char *value = explore_remedy_value_on_row(draft, read, write, set, "");
+            const char *value = explore_candidate_value_on_row(draft, read, write, set, "");
             if (value != NULL && explore_outline_is_same_row(draft, read, write)) {
                 explore_edits_replace(draft, edits, write, set->value, set->to, value);
             } else {
@@ -183,8 +183,8 @@ static bool compute_in_update(struct explore_draft *draft, const struct explore_
 }
 
 /* Whether the read has a further condition, such as `n >= 10`, that stops the UPDATE only through its missing value. */
-static bool guards_by_value(struct explore_draft *draft, const struct explore_passage *read,
-                            const struct explore_passage *write) {
+static bool guards_by_value(struct explore_draft *draft, const struct explore_statement *read,
+                            const struct explore_statement *write) {
     if (explore_tokens_depend(draft, write, write->outline->where, write->outline->end, read)) {
         return false;
     }
@@ -197,8 +197,8 @@ static bool guards_by_value(struct explore_draft *draft, const struct explore_pa
 }
 
 /* The UPDATE must not test a value that it replaces, because that is optimistic locking. */
-static void add_arithmetic(struct explore_draft *draft, const struct explore_passage *read,
-                           const struct explore_passage *write, struct explore_remedy *remedy) {
+static void add_arithmetic(struct explore_draft *draft, const struct explore_statement *read,
+                           const struct explore_statement *write, struct explore_candidate *candidate) {
     for (size_t i = 0; i < write->outline->tests.count; i++) {
         const struct explore_term *test = &write->outline->tests.items[i];
         if (explore_outline_sets(draft, write->outline, test) &&
@@ -208,15 +208,16 @@ static void add_arithmetic(struct explore_draft *draft, const struct explore_pas
     }
 
     if (!guards_by_value(draft, read, write) && !may_use_old_values(draft, read, write, /*rechecks=*/false)) {
-        (void)compute_in_update(draft, read, write, &remedy->edits);
+        (void)compute_in_update(draft, read, write, &candidate->edits);
     }
 }
 
 /* Any other write would still run when the new condition keeps the UPDATE from changing a row. */
-static bool is_only_write(struct explore_draft *draft, const struct explore_passage *read,
-                          const struct explore_passage *write) {
-    for (const struct explore_passage *passage = read + 1; passage < explore_session_of(draft, read)->end; passage++) {
-        if (passage != write && explore_passage_is_write(passage)) {
+static bool is_only_write(struct explore_draft *draft, const struct explore_statement *read,
+                          const struct explore_statement *write) {
+    for (const struct explore_statement *statement = read + 1; statement < explore_session_of(draft, read)->end;
+         statement++) {
+        if (statement != write && explore_statement_is_write(statement)) {
             return false;
         }
     }
@@ -231,10 +232,10 @@ static const char *join_test(struct explore_draft *draft, const char *recheck, c
 }
 
 /* The read's tests of the columns that the UPDATE changes, and the condition of the \if around the UPDATE; or NULL. */
-static const char *recheck_of(struct explore_draft *draft, const struct explore_passage *read,
-                              const struct explore_passage *write) {
+static const char *recheck_of(struct explore_draft *draft, const struct explore_statement *read,
+                              const struct explore_statement *write) {
     bool is_same_row = explore_outline_is_same_row(draft, read, write);
-    bool is_from_log = read->statement->stores.count == 0 && write->outline->key != NULL;
+    bool is_from_log = read->parsed->stores.count == 0 && write->outline->key != NULL;
     if (!is_same_row && !is_from_log) {
         return NULL;
     }
@@ -249,7 +250,7 @@ static const char *recheck_of(struct explore_draft *draft, const struct explore_
         }
     }
 
-    const struct explore_passage *test = explore_passage_condition(write);
+    const struct explore_statement *test = explore_statement_condition(write);
     if (is_same_row && test != NULL && explore_tokens_depend(draft, test, test->tokens, test->stop, read)) {
         const char *words = explore_tokens_on_row(draft, test, test->tokens + 1, test->stop, read, "");
         if (words != NULL) {
@@ -265,8 +266,8 @@ static const char *recheck_of(struct explore_draft *draft, const struct explore_
 
 /* Adds the condition to the UPDATE. The arithmetic moves into the UPDATE too, because it could otherwise still write
  * a stale value. */
-static void add_recheck(struct explore_draft *draft, const struct explore_passage *read,
-                        const struct explore_passage *write, struct explore_remedy *remedy) {
+static void add_recheck(struct explore_draft *draft, const struct explore_statement *read,
+                        const struct explore_statement *write, struct explore_candidate *candidate) {
     const struct explore_outline *outline = write->outline;
     bool has_or = explore_token_find(outline->where, "or") < outline->end;
     if (has_or || !is_only_write(draft, read, write)) {
@@ -282,25 +283,27 @@ static void add_recheck(struct explore_draft *draft, const struct explore_passag
         return;
     }
     if (values.count > 0) {
-        remedy->kinds |= EXPLORE_CURE_ARITHMETIC;
+        candidate->kinds |= EXPLORE_CURE_ARITHMETIC;
     }
 
-    explore_edits_add_all(draft, &remedy->edits, &values);
-    explore_edits_replace(draft, &remedy->edits, write, outline->end, outline->end,
+    explore_edits_add_all(draft, &candidate->edits, &values);
+    explore_edits_replace(draft, &candidate->edits, write, outline->end, outline->end,
                           explore_draft_join(draft, outline->where < outline->end ? "AND" : "WHERE", " ", recheck));
 }
 
-void explore_remedy_writes(struct explore_draft *draft, struct explore_remedies *out) {
-    struct explore_remedy arithmetic = {.kinds = EXPLORE_CURE_ARITHMETIC, .title = "let the UPDATE do the arithmetic"};
-    struct explore_remedy recheck = {.kinds = EXPLORE_CURE_RECHECK,
-                                     .title = "repeat the read's condition in the UPDATE",
-                                     .advice = "Test the UPDATE's row count: 0 means that another session was first."};
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        const struct explore_passage *write = &draft->passages.items[i];
+void explore_candidate_writes(struct explore_draft *draft, struct explore_candidates *out) {
+    struct explore_candidate arithmetic = {.kinds = EXPLORE_CURE_ARITHMETIC,
+                                           .title = "let the UPDATE do the arithmetic"};
+    struct explore_candidate recheck = {.kinds = EXPLORE_CURE_RECHECK,
+                                        .title = "repeat the read's condition in the UPDATE",
+                                        .advice =
+                                            "Test the UPDATE's row count: 0 means that another session was first."};
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        const struct explore_statement *write = &draft->statements.items[i];
         if (write->outline->verb != SQL_UPDATE || write->outline->relation == NULL) {
             continue;
         }
-        for (const struct explore_passage *read = explore_session_of(draft, write)->first; read < write; read++) {
+        for (const struct explore_statement *read = explore_session_of(draft, write)->first; read < write; read++) {
             if (read->outline->verb == SQL_SELECT && read->outline->relation == write->outline->relation &&
                 leads_to(draft, read, write)) {
                 add_arithmetic(draft, read, write, &arithmetic);
@@ -309,13 +312,13 @@ void explore_remedy_writes(struct explore_draft *draft, struct explore_remedies 
         }
     }
 
-    struct explore_remedy shorter = {.kinds = arithmetic.kinds,
-                                     .title = "let the UPDATE do the arithmetic, and drop the read"};
+    struct explore_candidate shorter = {.kinds = arithmetic.kinds,
+                                        .title = "let the UPDATE do the arithmetic, and drop the read"};
     explore_edits_add_all(draft, &shorter.edits, &arithmetic.edits);
-    explore_remedy_drop_reads(draft, &shorter.edits);
-    arithmetic.is_long_shot = shorter.edits.count > arithmetic.edits.count;
+    explore_candidate_drop_reads(draft, &shorter.edits);
+    arithmetic.is_speculative = shorter.edits.count > arithmetic.edits.count;
 
-    explore_remedies_add(draft, out, arithmetic);
-    explore_remedies_add(draft, out, shorter);
-    explore_remedies_add(draft, out, recheck);
+    explore_candidates_add(draft, out, arithmetic);
+    explore_candidates_add(draft, out, shorter);
+    explore_candidates_add(draft, out, recheck);
 }

@@ -1,8 +1,8 @@
-/* explore_remedy_schedule.c - FOR UPDATE in the short notation: u1(x) in place of r1(x). */
+/* explore_candidate_schedule.c - FOR UPDATE in the short notation: u1(x) in place of r1(x). */
 #include <ctype.h>
 #include <string.h>
 
-#include "sim/explore/cure/explore_remedy.h"
+#include "sim/explore/cure/explore_candidate.h"
 #include "sim/schedules/notation/schedule.h"
 
 /* Whether the transaction later changes a row of the read. */
@@ -29,8 +29,8 @@ static size_t offset_of(const struct text *file, const struct schedule_step *ste
     return at + (step->column - 1);
 }
 
-void explore_remedy_schedule(struct explore_draft *draft, struct explore_remedies *out) {
-    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_FOR_UPDATE, .title = "read with FOR UPDATE"};
+void explore_candidate_schedule(struct explore_draft *draft, struct explore_candidates *out) {
+    struct explore_candidate candidate = {.kinds = EXPLORE_CURE_FOR_UPDATE, .title = "read with FOR UPDATE"};
     struct schedule_book book = {0};
     const char *bytes = text_string(&draft->bytes);
     schedule_parse(&book, SCHEDULE_ARGUMENT, bytes, draft->bytes.length, NULL);
@@ -47,11 +47,11 @@ void explore_remedy_schedule(struct explore_draft *draft, struct explore_remedie
         bool has_one_letter = strchr("rRsS", bytes[at]) != NULL && isdigit((unsigned char)bytes[at + 1]);
         if (has_one_letter && is_upgraded(book.schedules, step)) {
             explore_edits_add(
-                draft, &remedy.edits,
+                draft, &candidate.edits,
                 (struct explore_edit){.spot = EXPLORE_SPOT_INSIDE, .from = at, .to = at + 1, .text = "u"});
         }
     }
 
     schedule_book_free(&book);
-    explore_remedies_add(draft, out, remedy);
+    explore_candidates_add(draft, out, candidate);
 }

@@ -1,5 +1,5 @@
-/* explore_remedy_index.c - makes InnoDB use an index, because its scans lock every row that they pass. */
-#include "sim/explore/cure/explore_remedy.h"
+/* explore_candidate_index.c - makes InnoDB use an index, because its scans lock every row that they pass. */
+#include "sim/explore/cure/explore_candidate.h"
 #include "sim/sql/compile/sql_plan.h"
 
 enum { INDEX_NAME_BYTES = 50 };
@@ -59,8 +59,8 @@ static void add_columns(struct explore_draft *draft, const struct sql_loop *loop
 /* The index has the columns of the equalities, and then one with a range. It begins with the columns that the present
  * plan tests row by row. */
 static void propose_index(struct explore_draft *draft, const struct sql_loop *loop,
-                          const struct explore_passage *last_ddl, struct explore_remedy *all,
-                          struct explore_remedies *out) {
+                          const struct explore_statement *last_ddl, struct explore_candidate *all,
+                          struct explore_candidates *out) {
     struct sql_numbers numbers = {0};
     add_columns(draft, loop, &loop->filters, /*is_range=*/false, &numbers);
     add_columns(draft, loop, &loop->conditions, /*is_range=*/false, &numbers);
@@ -78,13 +78,13 @@ static void propose_index(struct explore_draft *draft, const struct sql_loop *lo
     }
     const char *on = explore_draft_format(draft, "%s (%s)", explore_draft_table(draft, relation), columns);
     const char *create = explore_draft_format(draft, "CREATE INDEX %s_idx ON %s",
-                                              explore_remedy_plain_name(draft, name, INDEX_NAME_BYTES), on);
+                                              explore_candidate_plain_name(draft, name, INDEX_NAME_BYTES), on);
 
-    struct explore_remedy one = {.kinds = EXPLORE_CURE_INDEX,
-                                 .title = explore_draft_format(draft, "add an index on %s", on),
-                                 .is_long_shot = true};
+    struct explore_candidate one = {.kinds = EXPLORE_CURE_INDEX,
+                                    .title = explore_draft_format(draft, "add an index on %s", on),
+                                    .is_speculative = true};
     explore_edits_insert(draft, &one.edits, last_ddl, EXPLORE_SPOT_BEHIND, create);
-    explore_remedies_add(draft, out, one);
+    explore_candidates_add(draft, out, one);
 
     /* `all` collects the indexes of all statements, each once. */
     size_t known = all->edits.count;
@@ -96,12 +96,12 @@ static void propose_index(struct explore_draft *draft, const struct sql_loop *lo
     }
 }
 
-static void quote_numbers(struct explore_draft *draft, const struct explore_passage *passage,
-                          struct explore_remedy *remedy) {
-    for (size_t i = 0; i < passage->outline->tests.count; i++) {
-        const struct explore_term *test = &passage->outline->tests.items[i];
+static void quote_numbers(struct explore_draft *draft, const struct explore_statement *statement,
+                          struct explore_candidate *candidate) {
+    for (size_t i = 0; i < statement->outline->tests.count; i++) {
+        const struct explore_term *test = &statement->outline->tests.items[i];
         const struct sql_column *column =
-            test->column >= 0 ? &passage->outline->relation->columns.items[test->column] : NULL;
+            test->column >= 0 ? &statement->outline->relation->columns.items[test->column] : NULL;
         if (column == NULL || column->type.kind != SQL_TEXT) {
             continue;
         }
@@ -111,9 +111,9 @@ static void quote_numbers(struct explore_draft *draft, const struct explore_pass
         for (size_t k = 0; k < values.count; k++) {
             const struct sql_token *token = values.items[k].from;
             if (token->kind == SQL_TOKEN_NUMBER && token + 1 == values.items[k].to) {
-                explore_edits_replace(draft, &remedy->edits, passage, token, token + 1,
+                explore_edits_replace(draft, &candidate->edits, statement, token, token + 1,
                                       explore_draft_format(draft, "'%.*s'", (int)token->length, token->start));
-                remedy->advice = explore_draft_format(
+                candidate->advice = explore_draft_format(
                     draft,
                     "The text column %s is compared with a number, so the statement uses no index and locks every row.",
                     column->name);
@@ -123,130 +123,131 @@ static void quote_numbers(struct explore_draft *draft, const struct explore_pass
 }
 
 /* Only the form of DELETE for several tables takes a hint, and that form has no ORDER BY. */
-static void force_index(struct explore_draft *draft, const struct explore_passage *passage,
-                        const struct sql_index *index, struct explore_remedy *remedy) {
-    const struct explore_outline *outline = passage->outline;
+static void force_index(struct explore_draft *draft, const struct explore_statement *statement,
+                        const struct sql_index *index, struct explore_candidate *candidate) {
+    const struct explore_outline *outline = statement->outline;
     bool has_fixed_plan = outline->is_one_row || outline->source->index_hint != NULL;
-    bool is_ordered_delete = outline->verb == SQL_DELETE && outline->end < passage->stop;
+    bool is_ordered_delete = outline->verb == SQL_DELETE && outline->end < statement->stop;
     bool has_name = index != NULL && !index->is_internal;
     if (!has_name || has_fixed_plan || is_ordered_delete) {
         return;
     }
 
-    if (outline->verb == SQL_DELETE && sql_token_is(passage->tokens + 1, "from")) {
-        explore_edits_replace(draft, &remedy->edits, passage, passage->tokens + 1, passage->tokens + 1,
+    if (outline->verb == SQL_DELETE && sql_token_is(statement->tokens + 1, "from")) {
+        explore_edits_replace(draft, &candidate->edits, statement, statement->tokens + 1, statement->tokens + 1,
                               explore_draft_name(draft, outline->source->alias));
     }
     const struct sql_token *at =
-        outline->verb == SQL_UPDATE ? explore_token_find(passage->tokens, "set") : outline->where;
-    explore_edits_replace(draft, &remedy->edits, passage, at, at,
+        outline->verb == SQL_UPDATE ? explore_token_find(statement->tokens, "set") : outline->where;
+    explore_edits_replace(draft, &candidate->edits, statement, at, at,
                           explore_draft_format(draft, "FORCE INDEX (%s)", explore_draft_name(draft, index->name)));
 }
 
 /* Whether the session locks gaps of a table, and then inserts into it. With an index, it would still deadlock whenever
  * two keys share a gap, even if the keys in the file do not. */
-static bool fills_gap(const struct explore_draft *draft, const struct explore_passage *scan) {
-    for (const struct explore_passage *passage = scan + 1;
-         passage < explore_session_of(draft, scan)->end && passage->statement->command != SQL_COMMIT; passage++) {
-        if (passage->outline->verb == SQL_INSERT && passage->outline->relation == scan->outline->relation) {
+static bool fills_gap(const struct explore_draft *draft, const struct explore_statement *scan) {
+    for (const struct explore_statement *statement = scan + 1;
+         statement < explore_session_of(draft, scan)->end && statement->parsed->command != SQL_COMMIT; statement++) {
+        if (statement->outline->verb == SQL_INSERT && statement->outline->relation == scan->outline->relation) {
             return scan->level > LEVEL_RC;
         }
     }
     return false;
 }
 
-static void propose_quotes(struct explore_draft *draft, struct explore_remedies *out) {
-    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_INDEX, .title = "put the number in quotes"};
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        quote_numbers(draft, &draft->passages.items[i], &remedy);
+static void propose_quotes(struct explore_draft *draft, struct explore_candidates *out) {
+    struct explore_candidate candidate = {.kinds = EXPLORE_CURE_INDEX, .title = "put the number in quotes"};
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        quote_numbers(draft, &draft->statements.items[i], &candidate);
     }
-    explore_remedies_add(draft, out, remedy);
+    explore_candidates_add(draft, out, candidate);
 }
 
-void explore_remedy_indexes(struct explore_draft *draft, struct explore_remedies *out) {
+void explore_candidate_indexes(struct explore_draft *draft, struct explore_candidates *out) {
     if (!sql_is_innodb(draft->dialect)) {
         return;
     }
     propose_quotes(draft, out);
 
-    struct explore_remedy all_indexes = {.kinds = EXPLORE_CURE_INDEX};
-    struct explore_remedy force_own = {.kinds = EXPLORE_CURE_INDEX, .title = "force the index", .is_long_shot = true};
-    struct explore_remedy force_rival = force_own;
-    const struct explore_passage *last_ddl = NULL;
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        const struct explore_passage *passage = &draft->passages.items[i];
-        if (passage->statement->session < 0) {
-            last_ddl = passage;
+    struct explore_candidate all_indexes = {.kinds = EXPLORE_CURE_INDEX};
+    struct explore_candidate force_own = {
+        .kinds = EXPLORE_CURE_INDEX, .title = "force the index", .is_speculative = true};
+    struct explore_candidate force_rival = force_own;
+    const struct explore_statement *last_ddl = NULL;
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        const struct explore_statement *statement = &draft->statements.items[i];
+        if (statement->parsed->session < 0) {
+            last_ddl = statement;
         }
-        if (last_ddl == NULL || passage->program == NULL || fills_gap(draft, passage)) {
+        if (last_ddl == NULL || statement->program == NULL || fills_gap(draft, statement)) {
             continue;
         }
 
-        bool locks_one_table = passage->uses.count == 1 && explore_passage_locks_rows(passage);
-        for (size_t k = 0; k < passage->program->loops.count; k++) {
-            const struct sql_loop *loop = passage->program->loops.items[k];
+        bool locks_one_table = statement->uses.count == 1 && explore_statement_locks_rows(statement);
+        for (size_t k = 0; k < statement->program->loops.count; k++) {
+            const struct sql_loop *loop = statement->program->loops.items[k];
             bool is_full_scan = loop->way == SQL_BY_ALL || loop->way == SQL_BY_ORDER;
             if (loop->source->relation != NULL && is_full_scan) {
                 propose_index(draft, loop, last_ddl, &all_indexes, out);
             } else if (k == 0 && locks_one_table && loop->index != NULL) {
                 const struct sql_index *secondary = sql_holds_rows(loop->index) ? NULL : loop->index;
-                force_index(draft, passage, secondary, &force_own);
-                force_index(draft, passage, loop->rival, &force_rival);
+                force_index(draft, statement, secondary, &force_own);
+                force_index(draft, statement, loop->rival, &force_rival);
             }
         }
     }
 
-    explore_remedies_add(draft, out, all_indexes);
-    explore_remedies_add(draft, out, force_own);
-    explore_remedies_add(draft, out, force_rival);
+    explore_candidates_add(draft, out, all_indexes);
+    explore_candidates_add(draft, out, force_own);
+    explore_candidates_add(draft, out, force_rival);
 }
 
-void explore_remedy_wider_indexes(struct explore_draft *draft, struct explore_remedies *out) {
+void explore_candidate_wider_indexes(struct explore_draft *draft, struct explore_candidates *out) {
     if (!sql_is_innodb(draft->dialect)) {
         return;
     }
 
-    struct explore_remedy all = {.kinds = EXPLORE_CURE_INDEX};
-    const struct explore_passage *last_ddl = NULL;
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        const struct explore_passage *passage = &draft->passages.items[i];
-        if (passage->statement->session < 0) {
-            last_ddl = passage;
+    struct explore_candidate all = {.kinds = EXPLORE_CURE_INDEX};
+    const struct explore_statement *last_ddl = NULL;
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        const struct explore_statement *statement = &draft->statements.items[i];
+        if (statement->parsed->session < 0) {
+            last_ddl = statement;
         }
-        if (last_ddl == NULL || passage->program == NULL || fills_gap(draft, passage)) {
+        if (last_ddl == NULL || statement->program == NULL || fills_gap(draft, statement)) {
             continue;
         }
 
-        for (size_t k = 0; k < passage->program->loops.count; k++) {
-            const struct sql_loop *loop = passage->program->loops.items[k];
-            if (loop->index != NULL && loop->filters.count > 0 && !passage->outline->is_one_row) {
+        for (size_t k = 0; k < statement->program->loops.count; k++) {
+            const struct sql_loop *loop = statement->program->loops.items[k];
+            if (loop->index != NULL && loop->filters.count > 0 && !statement->outline->is_one_row) {
                 propose_index(draft, loop, last_ddl, &all, out);
             }
         }
     }
-    explore_remedies_add(draft, out, all);
+    explore_candidates_add(draft, out, all);
 }
 
-void explore_remedy_primary(struct explore_draft *draft, struct explore_remedies *out) {
+void explore_candidate_primary(struct explore_draft *draft, struct explore_candidates *out) {
     if (!sql_is_innodb(draft->dialect)) {
         return;
     }
 
-    struct explore_remedy remedy = {
+    struct explore_candidate candidate = {
         .kinds = EXPLORE_CURE_INDEX | EXPLORE_CURE_ORDER,
         .title = "lock the rows through the primary key",
         .advice =
             "The statement then scans the table. If that is large, select the keys first, and change the rows by key.",
-        .is_long_shot = true};
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        const struct explore_passage *passage = &draft->passages.items[i];
-        if (passage->program == NULL || passage->program->loops.count != 1) {
+        .is_speculative = true};
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        const struct explore_statement *statement = &draft->statements.items[i];
+        if (statement->program == NULL || statement->program->loops.count != 1) {
             continue;
         }
-        const struct sql_loop *loop = passage->program->loops.items[0];
-        if (explore_passage_locks_rows(passage) && loop->index != NULL && !sql_holds_rows(loop->index)) {
-            force_index(draft, passage, sql_rows_of(passage->outline->relation), &remedy);
+        const struct sql_loop *loop = statement->program->loops.items[0];
+        if (explore_statement_locks_rows(statement) && loop->index != NULL && !sql_holds_rows(loop->index)) {
+            force_index(draft, statement, sql_rows_of(statement->outline->relation), &candidate);
         }
     }
-    explore_remedies_add(draft, out, remedy);
+    explore_candidates_add(draft, out, candidate);
 }

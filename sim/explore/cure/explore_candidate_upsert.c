@@ -1,17 +1,17 @@
-/* explore_remedy_upsert.c - lets an INSERT handle an existing row itself.
+/* explore_candidate_upsert.c - lets an INSERT handle an existing row itself.
  *
  * A *probe* is the statement before the INSERT that names the same unique key. It shows what must happen to an existing
  * row: a DELETE replaces it, and an UPDATE changes it. A SELECT keeps it, unless the other branch has an UPDATE. */
 #include <string.h>
 
-#include "sim/explore/cure/explore_remedy.h"
+#include "sim/explore/cure/explore_candidate.h"
 #include "sim/sql/read/sql_grammar.h"
 
 struct explore_upsert {
     struct explore_draft *draft;
-    const struct explore_passage *insert, *probe;
+    const struct explore_statement *insert, *probe;
     const struct sql_index *key;
-    struct explore_remedy *remedy;
+    struct explore_candidate *candidate;
 };
 
 static bool tests_only_key(const struct explore_outline *outline) {
@@ -57,11 +57,11 @@ static void advise_on_conflicts(const struct explore_upsert *upsert, bool keeps_
     bool is_innodb = sql_is_innodb(draft->dialect);
     if (keeps_row && values->count > upsert->key->declared) {
         /* MySQL's count depends on the driver's settings, and an upsert that must return a row always counts 1. */
-        bool has_count = !is_innodb && upsert->insert->statement->stores.count == 0;
-        explore_remedy_advise(draft, upsert->remedy,
-                              "If another session was first, the INSERT stores nothing and gives no error.");
-        explore_remedy_advise(
-            draft, upsert->remedy,
+        bool has_count = !is_innodb && upsert->insert->parsed->stores.count == 0;
+        explore_candidate_advise(draft, upsert->candidate,
+                                 "If another session was first, the INSERT stores nothing and gives no error.");
+        explore_candidate_advise(
+            draft, upsert->candidate,
             has_count
                 ? "Test its row count: 0 means that the row has the other session's values."
                 : "Read the row with FOR UPDATE to see whose values it has; the row count can be 1 in both cases.");
@@ -69,8 +69,8 @@ static void advise_on_conflicts(const struct explore_upsert *upsert, bool keeps_
 
     const struct sql_index *primary = sql_rows_of(upsert->key->relation);
     if (is_innodb && primary != upsert->key && explore_terms_find(values, primary->columns.items[0]) != NULL) {
-        explore_remedy_advise(
-            draft, upsert->remedy,
+        explore_candidate_advise(
+            draft, upsert->candidate,
             "ON DUPLICATE KEY also accepts a row that only has the same primary key, so that key must be new.");
     }
 }
@@ -87,7 +87,7 @@ static const char *clause_of(const struct explore_upsert *upsert, const char *se
     }
 
     const char *columns = explore_draft_columns(draft, upsert->key);
-    if (sets == NULL && upsert->insert->statement->stores.count > 0) { /* DO NOTHING would return no row */
+    if (sets == NULL && upsert->insert->parsed->stores.count > 0) { /* DO NOTHING would return no row */
         sets = take_new_value(upsert, key_column);
     }
     if (sets != NULL) {
@@ -95,7 +95,7 @@ static const char *clause_of(const struct explore_upsert *upsert, const char *se
     }
 
     if (has_returning) {
-        explore_remedy_advise(draft, upsert->remedy, "If the INSERT returns no row, read the existing one.");
+        explore_candidate_advise(draft, upsert->candidate, "If the INSERT returns no row, read the existing one.");
     }
     return explore_draft_format(draft, "ON CONFLICT (%s) DO NOTHING", columns);
 }
@@ -104,16 +104,16 @@ static const char *clause_of(const struct explore_upsert *upsert, const char *se
 static void add_clause(const struct explore_upsert *upsert, const char *sets) {
     advise_on_conflicts(upsert, /*keeps_row=*/sets == NULL);
 
-    const struct explore_passage *insert = upsert->insert;
+    const struct explore_statement *insert = upsert->insert;
     const struct sql_token *start = explore_token_find(insert->tokens, "on conflict|on duplicate key|returning");
     const struct sql_token *end = explore_token_find(insert->tokens, "returning");
     const char *clause = clause_of(upsert, sets, /*has_returning=*/end < insert->stop);
-    explore_edits_replace(upsert->draft, &upsert->remedy->edits, insert, start, end, clause);
+    explore_edits_replace(upsert->draft, &upsert->candidate->edits, insert, start, end, clause);
 }
 
 /* Whether the INSERT already gives this column of an existing row the inserted value. */
-static bool overwrites(const struct explore_passage *insert, int column) {
-    const struct sql_query *query = insert->statement->query;
+static bool overwrites(const struct explore_statement *insert, int column) {
+    const struct sql_query *query = insert->parsed->query;
     const struct explore_term *value = explore_terms_find(&insert->outline->sets, column);
     if (value == NULL || query->input->rows.count != 1) {
         return false;
@@ -133,14 +133,14 @@ static bool overwrites(const struct explore_passage *insert, int column) {
 /* A DELETE that can reach the rows of another table must stay. */
 static void replace_delete(const struct explore_upsert *upsert) {
     const struct sql_relation *relation = upsert->key->relation;
-    const struct explore_passage *insert = upsert->insert;
-    bool has_returning = upsert->probe->statement->query->items.count > 0;
+    const struct explore_statement *insert = upsert->insert;
+    bool has_returning = upsert->probe->parsed->query->items.count > 0;
     if (relation->children.count > 0 || upsert->probe->branch != insert->branch || has_returning) {
         return;
     }
 
     const char *sets = NULL;
-    bool needs_clause = insert->statement->query->conflict != SQL_CONFLICT_UPDATES;
+    bool needs_clause = insert->parsed->query->conflict != SQL_CONFLICT_UPDATES;
     for (size_t i = 0; i < relation->shown.count; i++) {
         int number = relation->shown.items[i];
         const struct sql_column *column = &relation->columns.items[number];
@@ -148,8 +148,9 @@ static void replace_delete(const struct explore_upsert *upsert) {
             continue;
         }
         if (column->sequence != NULL && explore_terms_find(&insert->outline->sets, number) == NULL) {
-            explore_remedy_advise(upsert->draft, upsert->remedy,
-                                  explore_draft_format(upsert->draft, "An existing row keeps its %s.", column->name));
+            explore_candidate_advise(
+                upsert->draft, upsert->candidate,
+                explore_draft_format(upsert->draft, "An existing row keeps its %s.", column->name));
         } else {
             sets = explore_draft_join(upsert->draft, sets, ", ", take_new_value(upsert, number));
             if (!overwrites(insert, number)) {
@@ -159,25 +160,25 @@ static void replace_delete(const struct explore_upsert *upsert) {
     }
 
     if (sql_token_is(insert->tokens, "replace")) {
-        explore_edits_replace(upsert->draft, &upsert->remedy->edits, insert, insert->tokens, insert->tokens + 1,
+        explore_edits_replace(upsert->draft, &upsert->candidate->edits, insert, insert->tokens, insert->tokens + 1,
                               "INSERT");
     }
     if (needs_clause) {
         add_clause(upsert, sets);
     }
-    explore_edits_remove(upsert->draft, &upsert->remedy->edits, upsert->probe);
-    upsert->remedy->title = "drop the DELETE, and let an upsert replace the row";
+    explore_edits_remove(upsert->draft, &upsert->candidate->edits, upsert->probe);
+    upsert->candidate->title = "drop the DELETE, and let an upsert replace the row";
 }
 
 /* The assignments of an UPDATE as those of the upsert, or NULL. PostgreSQL needs the table before a column. */
-static const char *sets_of(const struct explore_upsert *upsert, const struct explore_passage *update) {
+static const char *sets_of(const struct explore_upsert *upsert, const struct explore_statement *update) {
     struct explore_draft *draft = upsert->draft;
     const char *sets = NULL;
     const char *table = explore_draft_name(draft, upsert->insert->outline->source->alias);
     const char *prefix = sql_is_innodb(draft->dialect) ? "" : explore_draft_format(draft, "%s.", table);
     for (size_t i = 0; i < update->outline->sets.count; i++) {
         const struct explore_term *set = &update->outline->sets.items[i];
-        const char *value = explore_remedy_value_on_row(draft, upsert->probe, update, set, prefix);
+        const char *value = explore_candidate_value_on_row(draft, upsert->probe, update, set, prefix);
         if (value == NULL || set->column < 0) {
             return NULL;
         }
@@ -188,12 +189,12 @@ static const char *sets_of(const struct explore_upsert *upsert, const struct exp
 }
 
 /* Whether the \if asks only what the probe has found. Any other condition is a rule of the application. */
-static bool tests_only_probe(const struct explore_upsert *upsert, const struct explore_passage *test) {
-    const struct explore_passage *probe = upsert->probe;
+static bool tests_only_probe(const struct explore_upsert *upsert, const struct explore_statement *test) {
+    const struct explore_statement *probe = upsert->probe;
     if (test->branch != probe->branch || explore_token_find(test->tokens, "and|or") < test->stop) {
         return false;
     }
-    if (test->statement->contains.row_count && test != probe + 1) {
+    if (test->parsed->contains.row_count && test != probe + 1) {
         return false;
     }
 
@@ -204,7 +205,7 @@ static bool tests_only_probe(const struct explore_upsert *upsert, const struct e
         }
         has_variable = true;
         struct explore_draft *draft = upsert->draft;
-        const struct explore_passage *origin = explore_token_origin(draft, test, token);
+        const struct explore_statement *origin = explore_token_origin(draft, test, token);
         bool is_count = sql_same_name(sql_token_text(&draft->arena, token, draft->dialect), "ROW_COUNT");
         if (is_count || origin == probe) {
             continue;
@@ -219,36 +220,37 @@ static bool tests_only_probe(const struct explore_upsert *upsert, const struct e
 
 /* The code around the INSERT that the upsert can replace. */
 struct explore_replaced {
-    const struct explore_passage *update; /* the UPDATE of the existing row, or NULL */
+    const struct explore_statement *update; /* the UPDATE of the existing row, or NULL */
     struct explore_edits removals;
     bool may_drop; /* the code does nothing else */
 };
 
 /* Reads the \if `test` around the INSERT. Returns false if it has further branches, or any other write than an UPDATE
  * of the same row in its other branch. */
-static bool read_test(const struct explore_upsert *upsert, const struct explore_passage *test,
+static bool read_test(const struct explore_upsert *upsert, const struct explore_statement *test,
                       struct explore_replaced *replaced) {
     struct explore_draft *draft = upsert->draft;
     replaced->may_drop = upsert->probe->uses.count == 1 && tests_only_probe(upsert, test);
 
-    for (const struct explore_passage *passage = test;; passage++) {
-        if (passage == upsert->insert) {
+    for (const struct explore_statement *statement = test;; statement++) {
+        if (statement == upsert->insert) {
             continue;
         }
-        explore_edits_remove(draft, &replaced->removals, passage);
-        enum sql_command command = passage->statement->command;
+        explore_edits_remove(draft, &replaced->removals, statement);
+        enum sql_command command = statement->parsed->command;
         if (command == SQL_ENDIF) {
             return true;
         }
-        if (passage == test || command == SQL_ELSE) {
+        if (statement == test || command == SQL_ELSE) {
             continue;
         }
 
-        bool is_alternative = passage->outline->verb == SQL_UPDATE && passage->branch != upsert->insert->branch &&
-                              tests_only_key(passage->outline);
-        if (replaced->update == NULL && is_alternative && explore_outline_is_same_row(draft, upsert->probe, passage)) {
-            replaced->update = passage;
-        } else if (sql_command_branches(command) || explore_passage_is_write(passage)) {
+        bool is_alternative = statement->outline->verb == SQL_UPDATE && statement->branch != upsert->insert->branch &&
+                              tests_only_key(statement->outline);
+        if (replaced->update == NULL && is_alternative &&
+            explore_outline_is_same_row(draft, upsert->probe, statement)) {
+            replaced->update = statement;
+        } else if (sql_command_branches(command) || explore_statement_is_write(statement)) {
             return false;
         } else {
             replaced->may_drop = false;
@@ -257,11 +259,11 @@ static bool read_test(const struct explore_upsert *upsert, const struct explore_
 }
 
 static void advise_on_later_writes(const struct explore_upsert *upsert) {
-    const struct explore_passage *end = explore_session_of(upsert->draft, upsert->insert)->end;
-    for (const struct explore_passage *passage = upsert->insert + 1; passage < end; passage++) {
-        if (explore_passage_is_write(passage)) {
-            explore_remedy_advise(
-                upsert->draft, upsert->remedy,
+    const struct explore_statement *end = explore_session_of(upsert->draft, upsert->insert)->end;
+    for (const struct explore_statement *statement = upsert->insert + 1; statement < end; statement++) {
+        if (explore_statement_is_write(statement)) {
+            explore_candidate_advise(
+                upsert->draft, upsert->candidate,
                 "The later writes now also run if the row exists. If they must run only once, test the INSERT's row count.");
             return;
         }
@@ -270,9 +272,9 @@ static void advise_on_later_writes(const struct explore_upsert *upsert) {
 
 /* Makes the upsert for a probe that is a SELECT or an UPDATE. With `is_short`, it replaces the probe and the whole \if. */
 static void replace_test(const struct explore_upsert *upsert, bool is_short) {
-    const struct explore_passage *probe = upsert->probe;
+    const struct explore_statement *probe = upsert->probe;
     bool is_conditional = upsert->insert->branch != probe->branch;
-    const struct explore_passage *test = is_conditional ? explore_passage_condition(upsert->insert) : NULL;
+    const struct explore_statement *test = is_conditional ? explore_statement_condition(upsert->insert) : NULL;
     struct explore_replaced replaced = {.update = probe->outline->verb == SQL_UPDATE ? probe : NULL,
                                         .may_drop = !is_conditional};
     if (test != NULL && !read_test(upsert, test, &replaced)) {
@@ -282,7 +284,7 @@ static void replace_test(const struct explore_upsert *upsert, bool is_short) {
     const char *sets = NULL;
     if (replaced.update != NULL) {
         sets = sets_of(upsert, replaced.update);
-        bool has_returning = replaced.update->statement->query->items.count > 0;
+        bool has_returning = replaced.update->parsed->query->items.count > 0;
         if (sets == NULL || !replaced.may_drop || has_returning) {
             return;
         }
@@ -294,18 +296,18 @@ static void replace_test(const struct explore_upsert *upsert, bool is_short) {
 
     bool wants_drop = is_short || replaced.update != NULL;
     if (wants_drop && replaced.may_drop) {
-        if (probe->statement->stores.count == 0 || test == NULL) {
-            explore_remedy_drop_unused(upsert->draft, probe, &replaced.removals);
+        if (probe->parsed->stores.count == 0 || test == NULL) {
+            explore_candidate_drop_unused(upsert->draft, probe, &replaced.removals);
         }
-        explore_edits_add_all(upsert->draft, &upsert->remedy->edits, &replaced.removals);
-        upsert->remedy->title = "replace the test and the INSERT with one upsert";
+        explore_edits_add_all(upsert->draft, &upsert->candidate->edits, &replaced.removals);
+        upsert->candidate->title = "replace the test and the INSERT with one upsert";
     }
 }
 
 /* INSERT ... SELECT ... WHERE NOT EXISTS contains its probe. */
 static void replace_subquery(struct explore_upsert *upsert) {
     struct explore_draft *draft = upsert->draft;
-    const struct explore_passage *insert = upsert->insert;
+    const struct explore_statement *insert = upsert->insert;
     const struct explore_outline *own = insert->outline;
     const struct sql_table_use *uses = insert->uses.items;
     const struct sql_source *probed = uses[0].source == own->source ? uses[1].source : uses[0].source;
@@ -315,7 +317,7 @@ static void replace_subquery(struct explore_upsert *upsert) {
     if (is_only_test && probes(draft, &probe, own)) {
         const char *values =
             explore_draft_words(draft, own->sets.items[0].from, own->sets.items[own->sets.count - 1].to);
-        explore_edits_replace(draft, &upsert->remedy->edits, insert, own->sets.items[0].from - 1, own->end,
+        explore_edits_replace(draft, &upsert->candidate->edits, insert, own->sets.items[0].from - 1, own->end,
                               explore_draft_format(draft, "VALUES (%s)", values));
         upsert->key = probe.key;
         add_clause(upsert, NULL);
@@ -323,10 +325,10 @@ static void replace_subquery(struct explore_upsert *upsert) {
 }
 
 /* An upsert that finds a row generates no key. */
-static bool asks_for_key(const struct explore_draft *draft, const struct explore_passage *insert) {
-    for (const struct explore_passage *passage = insert + 1; passage < explore_session_of(draft, insert)->end;
-         passage++) {
-        const char *text = passage->statement->text;
+static bool asks_for_key(const struct explore_draft *draft, const struct explore_statement *insert) {
+    for (const struct explore_statement *statement = insert + 1; statement < explore_session_of(draft, insert)->end;
+         statement++) {
+        const char *text = statement->parsed->text;
         if (strcasestr(text, "last_insert_") != NULL || strcasestr(text, "currval") != NULL ||
             strcasestr(text, "lastval") != NULL) {
             return true;
@@ -339,20 +341,21 @@ static bool asks_for_key(const struct explore_draft *draft, const struct explore
  * probe's change. */
 static bool is_interrupted(const struct explore_upsert *upsert) {
     struct explore_draft *draft = upsert->draft;
-    const struct explore_passage *probe = upsert->probe, *insert = upsert->insert;
+    const struct explore_statement *probe = upsert->probe, *insert = upsert->insert;
     const struct sql_relation *relation = upsert->key->relation;
-    for (const struct explore_passage *passage = probe + 1; passage < insert; passage++) {
-        bool is_in_test = passage->branch != probe->branch && passage->branch == explore_passage_condition(insert);
+    for (const struct explore_statement *statement = probe + 1; statement < insert; statement++) {
+        bool is_in_test =
+            statement->branch != probe->branch && statement->branch == explore_statement_condition(insert);
         bool has_other_row =
-            passage->uses.count == 1 && explore_outline_compare_keys(draft, passage->outline, probe->outline) != 0;
+            statement->uses.count == 1 && explore_outline_compare_keys(draft, statement->outline, probe->outline) != 0;
         if (is_in_test || has_other_row) {
             continue;
         }
 
         bool sees_change =
-            probe->outline->verb != SQL_SELECT && explore_passage_use(draft, passage, relation) != EXPLORE_USE_NONE;
-        if (sees_change || explore_passage_changes(draft, passage, relation) ||
-            explore_passage_cascades(draft, passage, relation)) {
+            probe->outline->verb != SQL_SELECT && explore_statement_use(draft, statement, relation) != EXPLORE_USE_NONE;
+        if (sees_change || explore_statement_changes(draft, statement, relation) ||
+            explore_statement_cascades(draft, statement, relation)) {
             return true;
         }
     }
@@ -360,21 +363,21 @@ static bool is_interrupted(const struct explore_upsert *upsert) {
 }
 
 static void add_upsert(struct explore_upsert upsert, bool is_short) {
-    const struct explore_passage *insert = upsert.insert;
-    enum sql_conflict conflict = insert->statement->query->conflict;
+    const struct explore_statement *insert = upsert.insert;
+    enum sql_conflict conflict = insert->parsed->query->conflict;
     if (insert->uses.count == 2 && sql_phrase_at(insert->outline->where, "where not exists") > 0) {
         replace_subquery(&upsert);
         return;
     }
 
-    for (const struct explore_passage *passage = explore_session_of(upsert.draft, insert)->first; passage < insert;
-         passage++) {
-        bool is_other_branch = passage->branch != insert->branch && passage->branch != NULL &&
-                               passage->branch == explore_passage_condition(insert);
-        if (!is_other_branch && passage->outline->verb != SQL_INSERT &&
-            probes(upsert.draft, passage->outline, insert->outline)) {
-            upsert.probe = passage;
-            upsert.key = passage->outline->key;
+    for (const struct explore_statement *statement = explore_session_of(upsert.draft, insert)->first;
+         statement < insert; statement++) {
+        bool is_other_branch = statement->branch != insert->branch && statement->branch != NULL &&
+                               statement->branch == explore_statement_condition(insert);
+        if (!is_other_branch && statement->outline->verb != SQL_INSERT &&
+            probes(upsert.draft, statement->outline, insert->outline)) {
+            upsert.probe = statement;
+            upsert.key = statement->outline->key;
         }
     }
     if (upsert.probe == NULL || is_interrupted(&upsert)) {
@@ -388,20 +391,21 @@ static void add_upsert(struct explore_upsert upsert, bool is_short) {
     }
 }
 
-static void propose(struct explore_draft *draft, bool is_short, struct explore_remedies *out) {
-    struct explore_remedy remedy = {
-        .kinds = EXPLORE_CURE_UPSERT, .title = "let the INSERT accept an existing row", .is_long_shot = !is_short};
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        const struct explore_passage *passage = &draft->passages.items[i];
-        if (passage->outline->verb == SQL_INSERT && passage->outline->sets.count > 0 && !asks_for_key(draft, passage)) {
-            add_upsert((struct explore_upsert){.draft = draft, .insert = passage, .remedy = &remedy}, is_short);
+static void propose(struct explore_draft *draft, bool is_short, struct explore_candidates *out) {
+    struct explore_candidate candidate = {
+        .kinds = EXPLORE_CURE_UPSERT, .title = "let the INSERT accept an existing row", .is_speculative = !is_short};
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        const struct explore_statement *statement = &draft->statements.items[i];
+        if (statement->outline->verb == SQL_INSERT && statement->outline->sets.count > 0 &&
+            !asks_for_key(draft, statement)) {
+            add_upsert((struct explore_upsert){.draft = draft, .insert = statement, .candidate = &candidate}, is_short);
         }
     }
-    explore_remedy_drop_reads(draft, &remedy.edits);
-    explore_remedies_add(draft, out, remedy);
+    explore_candidate_drop_reads(draft, &candidate.edits);
+    explore_candidates_add(draft, out, candidate);
 }
 
-void explore_remedy_upserts(struct explore_draft *draft, struct explore_remedies *out) {
+void explore_candidate_upserts(struct explore_draft *draft, struct explore_candidates *out) {
     if (draft->dialect == SQL_SQLSERVER || draft->dialect == SQL_ORACLE) {
         return;
     }

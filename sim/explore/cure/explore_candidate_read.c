@@ -1,9 +1,9 @@
-/* explore_remedy_read.c - FOR UPDATE on reads, and SKIP LOCKED on claims.
+/* explore_candidate_read.c - FOR UPDATE on reads, and SKIP LOCKED on claims.
  *
  * The reads are locked in groups: those that differ only in their values, those of one table, and all. */
 #include <string.h>
 
-#include "sim/explore/cure/explore_remedy.h"
+#include "sim/explore/cure/explore_candidate.h"
 #include "sim/sql/compile/sql_bind.h"
 #include "sim/sql/compile/sql_select.h"
 #include "sim/sql/read/sql_grammar.h"
@@ -11,7 +11,7 @@
 /* A SELECT whose first source is a table. It may be a subquery. */
 struct explore_read {
     const struct explore_block *block;
-    const struct explore_passage *passage;
+    const struct explore_statement *statement;
     const struct sql_query *query;
     const struct sql_relation *relation;
 };
@@ -19,7 +19,7 @@ struct explore_read {
 struct explore_reads {
     SQL_LIST(struct explore_read);
     struct explore_draft *draft;
-    struct explore_read at; /* the block and the passage that are being searched */
+    struct explore_read at; /* the block and the statement that are being searched */
 };
 
 static void find_in_query(struct explore_reads *reads, const struct sql_query *query);
@@ -89,7 +89,7 @@ static bool groups(const struct sql_query *query) {
 /* Whether the product accepts a locking clause on the query itself. */
 static bool takes_clause(const struct explore_draft *draft, const struct explore_read *read) {
     if (draft->dialect == SQL_ORACLE) {
-        bool is_subquery = read->query != read->passage->statement->query;
+        bool is_subquery = read->query != read->statement->parsed->query;
         return !is_subquery && read->query->limit == NULL && !groups(read->query);
     }
     return sql_is_innodb(draft->dialect) || draft->dialect == SQL_SQLSERVER || !groups(read->query);
@@ -99,7 +99,7 @@ static bool takes_clause(const struct explore_draft *draft, const struct explore
 static void lock_in_subquery(struct explore_draft *draft, const struct explore_read *read,
                              struct explore_edits *edits) {
     const struct sql_source *source = read->query->sources.items[0];
-    const struct sql_token *table = explore_passage_token(read->passage, source->place);
+    const struct sql_token *table = explore_statement_token(read->statement, source->place);
     const struct sql_token *end = explore_clause_end(table);
     const char *rows = explore_draft_words(draft, table, end);
     const char *key = explore_draft_key(draft, read->relation);
@@ -107,30 +107,30 @@ static void lock_in_subquery(struct explore_draft *draft, const struct explore_r
         rows = explore_draft_join(draft, rows, " ORDER BY ", key);
     }
 
-    const char *lock = explore_remedy_lock_clause(draft, read->block, read->relation);
+    const char *lock = explore_candidate_lock_clause(draft, read->block, read->relation);
     const char *alias = explore_draft_name(draft, source->alias);
-    explore_edits_replace(draft, edits, read->passage, table, end,
+    explore_edits_replace(draft, edits, read->statement, table, end,
                           explore_draft_format(draft, "(SELECT * FROM %s %s) AS %s", rows, lock, alias));
 }
 
 static void add_hint(struct explore_draft *draft, const struct explore_read *read, bool skips,
                      struct explore_edits *edits) {
     const struct sql_token *at =
-        explore_token_find(explore_passage_token(read->passage, read->query->sources.items[0]->place),
+        explore_token_find(explore_statement_token(read->statement, read->query->sources.items[0]->place),
                            "with (|where|,|join|inner|left|cross|group by|order by");
     const char *hints = skips ? "UPDLOCK, READPAST" : "UPDLOCK";
     if (!sql_token_is(at, "with")) {
-        explore_edits_replace(draft, edits, read->passage, at, at, explore_draft_format(draft, "WITH (%s)", hints));
+        explore_edits_replace(draft, edits, read->statement, at, at, explore_draft_format(draft, "WITH (%s)", hints));
         return;
     }
 
     const struct sql_token *bracket = at + 1;
     bool has_updlock = read->query->sources.items[0]->strength == SQL_FOR_UPDATE;
     if (!has_updlock) {
-        explore_edits_replace(draft, edits, read->passage, bracket, bracket + 1,
+        explore_edits_replace(draft, edits, read->statement, bracket, bracket + 1,
                               explore_draft_format(draft, "(%s, ", hints));
     } else if (skips) {
-        explore_edits_replace(draft, edits, read->passage, bracket, bracket + 1, "(READPAST, ");
+        explore_edits_replace(draft, edits, read->statement, bracket, bracket + 1, "(READPAST, ");
     }
 }
 
@@ -146,17 +146,17 @@ static bool has_left_join(const struct sql_query *query) {
 static void add_clause(struct explore_draft *draft, const struct explore_read *read, bool skips,
                        struct explore_edits *edits) {
     const struct sql_query *query = read->query;
-    const struct sql_token *start = explore_passage_token(read->passage, query->sources.items[0]->place);
+    const struct sql_token *start = explore_statement_token(read->statement, query->sources.items[0]->place);
     const struct sql_token *end = explore_token_find(start, "on conflict|on duplicate key|returning");
     const struct sql_token *old = explore_token_find(start, "for update|for no key|for share|for key share|lock in");
-    const char *clause = skips ? "FOR UPDATE" : explore_remedy_lock_clause(draft, read->block, read->relation);
+    const char *clause = skips ? "FOR UPDATE" : explore_candidate_lock_clause(draft, read->block, read->relation);
 
     /* Replace a lock that is too weak, or a FOR UPDATE that needlessly blocks the checks of foreign keys. */
     bool blocks_children = read->relation->children.count > 0 && strcmp(clause, "FOR UPDATE") != 0;
     size_t wrong = sql_phrase_at(old, blocks_children ? "for share|for key share|for update"
                                                       : "for share|for key share|lock in share mode");
     if (wrong > 0) {
-        explore_edits_replace(draft, edits, read->passage, old, old + wrong, clause);
+        explore_edits_replace(draft, edits, read->statement, old, old + wrong, clause);
     }
 
     if (query->locking.strength == SQL_UNLOCKED) {
@@ -168,10 +168,10 @@ static void add_clause(struct explore_draft *draft, const struct explore_read *r
         if (skips) {
             clause = explore_draft_join(draft, clause, " ", "SKIP LOCKED");
         }
-        explore_edits_replace(draft, edits, read->passage, end, end, clause);
+        explore_edits_replace(draft, edits, read->statement, end, end, clause);
     } else if (skips) {
         end = explore_token_find(old, "limit|into|on conflict|on duplicate key|returning");
-        explore_edits_replace(draft, edits, read->passage, end, end, "SKIP LOCKED");
+        explore_edits_replace(draft, edits, read->statement, end, end, "SKIP LOCKED");
     }
 }
 
@@ -198,15 +198,15 @@ static bool precedes_write(const struct explore_read *read) {
 
 static bool are_alike(const struct explore_read *a, const struct explore_read *b) {
     return precedes_write(a) == precedes_write(b) &&
-           explore_tokens_end_alike(explore_passage_token(a->passage, a->query->place),
-                                    explore_passage_token(b->passage, b->query->place));
+           explore_tokens_end_alike(explore_statement_token(a->statement, a->query->place),
+                                    explore_statement_token(b->statement, b->query->place));
 }
 
 /* Whether the UPDATE makes a row fail the test. `n = n - 1` ends `n = 1`, but not `n > 0`. */
-static bool ends_match(struct explore_draft *draft, const struct explore_passage *read,
-                       const struct explore_passage *write, const struct explore_term *test) {
+static bool ends_match(struct explore_draft *draft, const struct explore_statement *read,
+                       const struct explore_statement *write, const struct explore_term *test) {
     struct explore_outline own = *write->outline;
-    own.relation = explore_draft_relation(draft, write->statement->query->sources.items[0]);
+    own.relation = explore_draft_relation(draft, write->parsed->query->sources.items[0]);
     for (const struct sql_token *token = test->from; token < test->to; token++) {
         const struct explore_term *set =
             explore_terms_find(&own.sets, explore_token_column(draft, own.relation, token));
@@ -229,16 +229,16 @@ static bool ends_match(struct explore_draft *draft, const struct explore_passage
  * for such a row would skip it too. */
 static bool is_claim(struct explore_draft *draft, const struct explore_read *read) {
     const struct sql_query *query = read->query;
-    struct explore_outline own = explore_outline_of_read(draft, read->passage, query->sources.items[0]);
+    struct explore_outline own = explore_outline_of_read(draft, read->statement, query->sources.items[0]);
     bool takes_first_rows = query->limit != NULL && !own.is_one_row && !groups(query);
     bool waits = query->locking.patience == SQL_WAIT && own.source->patience == SQL_WAIT;
     if (!takes_first_rows || !waits) {
         return false;
     }
 
-    const struct explore_passage *last = read->block->is_loose ? read->passage : read->block->last;
-    for (const struct explore_passage *passage = read->passage; passage <= last; passage++) {
-        const struct sql_query *write = passage->statement->query;
+    const struct explore_statement *last = read->block->is_autocommit ? read->statement : read->block->last;
+    for (const struct explore_statement *statement = read->statement; statement <= last; statement++) {
+        const struct sql_query *write = statement->parsed->query;
         bool has_source = write != NULL && write->sources.count > 0;
         if (!has_source || explore_draft_relation(draft, write->sources.items[0]) != read->relation) {
             continue;
@@ -248,7 +248,7 @@ static bool is_claim(struct explore_draft *draft, const struct explore_read *rea
             return true;
         }
         for (size_t i = 0; i < own.tests.count; i++) {
-            if (write->verb == SQL_UPDATE && ends_match(draft, read->passage, passage, &own.tests.items[i])) {
+            if (write->verb == SQL_UPDATE && ends_match(draft, read->statement, statement, &own.tests.items[i])) {
                 return true;
             }
         }
@@ -269,9 +269,10 @@ static bool belongs(struct explore_draft *draft, enum explore_group group, const
 }
 
 static bool is_ever_changed(const struct explore_draft *draft, const struct sql_relation *relation) {
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        const struct explore_passage *passage = &draft->passages.items[i];
-        if (explore_passage_changes(draft, passage, relation) || explore_passage_cascades(draft, passage, relation)) {
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        const struct explore_statement *statement = &draft->statements.items[i];
+        if (explore_statement_changes(draft, statement, relation) ||
+            explore_statement_cascades(draft, statement, relation)) {
             return true;
         }
     }
@@ -286,41 +287,41 @@ static const char *title_of(struct explore_draft *draft, enum explore_group grou
     }
 
     const char *tables = group == EXPLORE_GROUP_ALL ? "all tables" : model->relation->name;
-    const char *clause = has_hints ? "UPDLOCK" : explore_remedy_lock_clause(draft, model->block, model->relation);
+    const char *clause = has_hints ? "UPDLOCK" : explore_candidate_lock_clause(draft, model->block, model->relation);
     return explore_draft_format(draft, "read %s with %s", tables, clause);
 }
 
 static void propose(const struct explore_reads *reads, enum explore_group group, const struct explore_read *model,
-                    struct explore_remedies *out) {
+                    struct explore_candidates *out) {
     struct explore_draft *draft = reads->draft;
     bool skips = group == EXPLORE_GROUP_CLAIMS;
     bool wraps = false;
-    struct explore_remedy remedy = {.kinds = skips ? EXPLORE_CURE_SKIP_LOCKED : EXPLORE_CURE_FOR_UPDATE,
-                                    .is_long_shot = group == EXPLORE_GROUP_ALIKE};
+    struct explore_candidate candidate = {.kinds = skips ? EXPLORE_CURE_SKIP_LOCKED : EXPLORE_CURE_FOR_UPDATE,
+                                          .is_speculative = group == EXPLORE_GROUP_ALIKE};
     for (size_t i = 0; i < reads->count; i++) {
         const struct explore_read *read = &reads->items[i];
         if (!belongs(draft, group, model, read)) {
             continue;
         }
-        bool needs_transaction = lock_read(draft, read, skips, &remedy.edits);
+        bool needs_transaction = lock_read(draft, read, skips, &candidate.edits);
         if (needs_transaction && !skips) {
-            explore_edits_wrap(draft, &remedy.edits, read->block);
+            explore_edits_wrap(draft, &candidate.edits, read->block);
             wraps = true;
         }
     }
 
-    remedy.title = title_of(draft, group, model);
+    candidate.title = title_of(draft, group, model);
     if (wraps) {
-        remedy.title = explore_draft_format(draft, "in one transaction, %s", remedy.title);
+        candidate.title = explore_draft_format(draft, "in one transaction, %s", candidate.title);
     }
     if (group != EXPLORE_GROUP_ALL && !is_ever_changed(draft, model->relation)) {
-        remedy.advice = explore_draft_format(
+        candidate.advice = explore_draft_format(
             draft, "This helps only if all clients that can conflict read the same row of %s.", model->relation->name);
     }
-    explore_remedies_add(draft, out, remedy);
+    explore_candidates_add(draft, out, candidate);
 }
 
-static void propose_groups(struct explore_draft *draft, int first, int last, struct explore_remedies *out) {
+static void propose_groups(struct explore_draft *draft, int first, int last, struct explore_candidates *out) {
     if (draft->dialect == SQL_SQLITE) {
         return;
     }
@@ -328,12 +329,12 @@ static void propose_groups(struct explore_draft *draft, int first, int last, str
     struct explore_reads reads = {.draft = draft};
     for (size_t i = 0; i < draft->blocks.count; i++) {
         const struct explore_block *block = &draft->blocks.items[i];
-        if (block->begin != NULL && block->begin->statement->traits.read_only) {
+        if (block->begin != NULL && block->begin->parsed->traits.read_only) {
             continue;
         }
-        for (const struct explore_passage *passage = block->first; passage <= block->last; passage++) {
-            reads.at = (struct explore_read){.block = block, .passage = passage};
-            find_in_query(&reads, passage->statement->query);
+        for (const struct explore_statement *statement = block->first; statement <= block->last; statement++) {
+            reads.at = (struct explore_read){.block = block, .statement = statement};
+            find_in_query(&reads, statement->parsed->query);
         }
     }
 
@@ -344,10 +345,10 @@ static void propose_groups(struct explore_draft *draft, int first, int last, str
     }
 }
 
-void explore_remedy_claims(struct explore_draft *draft, struct explore_remedies *out) {
+void explore_candidate_claims(struct explore_draft *draft, struct explore_candidates *out) {
     propose_groups(draft, EXPLORE_GROUP_CLAIMS, EXPLORE_GROUP_CLAIMS, out);
 }
 
-void explore_remedy_reads(struct explore_draft *draft, struct explore_remedies *out) {
+void explore_candidate_reads(struct explore_draft *draft, struct explore_candidates *out) {
     propose_groups(draft, EXPLORE_GROUP_ALIKE, EXPLORE_GROUP_ALL, out);
 }

@@ -1,18 +1,18 @@
-/* explore_remedy_prelock.c - a transaction first locks the rows that it names by key, in the order of that key.
+/* explore_candidate_prelock.c - a transaction first locks the rows that it names by key, in the order of that key.
  *
  * Rows that a condition selects are left out. Further rows can begin to match after the locking SELECT, and the write
  * would lock them out of order. */
 #include <string.h>
 
-#include "sim/explore/cure/explore_remedy.h"
+#include "sim/explore/cure/explore_candidate.h"
 
 /* Whether the values of the statement's key are known at the start of the block. */
 static bool is_known(struct explore_draft *draft, const struct explore_block *block,
-                     const struct explore_passage *passage) {
-    const struct sql_index *key = passage->outline->key;
+                     const struct explore_statement *statement) {
+    const struct sql_index *key = statement->outline->key;
     for (size_t i = 0; i < key->declared; i++) {
-        const struct explore_term *test = explore_terms_find(&passage->outline->tests, key->columns.items[i]);
-        if (!explore_term_is_known(draft, passage, test, block->first)) {
+        const struct explore_term *test = explore_terms_find(&statement->outline->tests, key->columns.items[i]);
+        if (!explore_term_is_known(draft, statement, test, block->first)) {
             return false;
         }
     }
@@ -20,11 +20,11 @@ static bool is_known(struct explore_draft *draft, const struct explore_block *bl
 }
 
 /* Adds the values of a key with one column, or the condition on a longer key. */
-static void add_rows(struct explore_draft *draft, const struct explore_passage *passage, struct sql_names *rows) {
-    const struct sql_index *key = passage->outline->key;
+static void add_rows(struct explore_draft *draft, const struct explore_statement *statement, struct sql_names *rows) {
+    const struct sql_index *key = statement->outline->key;
     const char *words = NULL;
     for (size_t i = 0; i < key->declared; i++) {
-        const struct explore_term *test = explore_terms_find(&passage->outline->tests, key->columns.items[i]);
+        const struct explore_term *test = explore_terms_find(&statement->outline->tests, key->columns.items[i]);
         if (key->declared == 1) {
             struct explore_term values = explore_term_values(test);
             words = explore_draft_words(draft, values.from, values.to);
@@ -66,26 +66,26 @@ static const char *select_of(struct explore_draft *draft, const struct explore_b
     if (!is_one) {
         where = explore_draft_join(draft, where, " ORDER BY ", columns);
     }
-    return explore_remedy_lock_select(draft, block, key->relation, columns, where);
+    return explore_candidate_lock_select(draft, block, key->relation, columns, where);
 }
 
 /* Returns the block's first statement that locks rows of the table by a known key, or NULL. Collects the rows of all
  * statements that use the same index. */
-static const struct explore_passage *find_rows(struct explore_draft *draft, const struct explore_block *block,
-                                               const struct sql_relation *relation, struct sql_names *rows) {
-    const struct explore_passage *first = NULL;
-    for (const struct explore_passage *passage = block->first; passage <= block->last; passage++) {
-        const struct sql_index *key = passage->outline->key;
-        bool locks_by_key = key != NULL && key->relation == relation && explore_passage_locks_rows(passage);
-        if (!locks_by_key || !is_known(draft, block, passage)) {
+static const struct explore_statement *find_rows(struct explore_draft *draft, const struct explore_block *block,
+                                                 const struct sql_relation *relation, struct sql_names *rows) {
+    const struct explore_statement *first = NULL;
+    for (const struct explore_statement *statement = block->first; statement <= block->last; statement++) {
+        const struct sql_index *key = statement->outline->key;
+        bool locks_by_key = key != NULL && key->relation == relation && explore_statement_locks_rows(statement);
+        if (!locks_by_key || !is_known(draft, block, statement)) {
             continue;
         }
 
         if (first == NULL) {
-            first = passage;
+            first = statement;
         }
         if (key == first->outline->key) {
-            add_rows(draft, passage, rows);
+            add_rows(draft, statement, rows);
         }
     }
     return first;
@@ -93,11 +93,11 @@ static const struct explore_passage *find_rows(struct explore_draft *draft, cons
 
 static void lock_rows(struct explore_draft *draft, const struct explore_block *block, struct explore_edits *edits) {
     struct explore_edits locks = {0};
-    const struct explore_passage *next = block->first;
+    const struct explore_statement *next = block->first;
     bool is_needed = false;
     for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
         struct sql_names rows = {0};
-        const struct explore_passage *first = find_rows(draft, block, *relation, &rows);
+        const struct explore_statement *first = find_rows(draft, block, *relation, &rows);
         if (first == NULL) {
             continue;
         }
@@ -118,16 +118,17 @@ static void lock_rows(struct explore_draft *draft, const struct explore_block *b
     }
 }
 
-void explore_remedy_prelock(struct explore_draft *draft, struct explore_remedies *out) {
+void explore_candidate_prelock(struct explore_draft *draft, struct explore_candidates *out) {
     if (draft->dialect == SQL_SQLITE) {
         return;
     }
 
-    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_PRELOCK, .title = "lock the rows first, in a fixed order"};
+    struct explore_candidate candidate = {.kinds = EXPLORE_CURE_PRELOCK,
+                                          .title = "lock the rows first, in a fixed order"};
     for (size_t i = 0; i < draft->blocks.count; i++) {
-        if (draft->blocks.items[i].writes && !draft->blocks.items[i].is_loose) {
-            lock_rows(draft, &draft->blocks.items[i], &remedy.edits);
+        if (draft->blocks.items[i].writes && !draft->blocks.items[i].is_autocommit) {
+            lock_rows(draft, &draft->blocks.items[i], &candidate.edits);
         }
     }
-    explore_remedies_add(draft, out, remedy);
+    explore_candidates_add(draft, out, candidate);
 }

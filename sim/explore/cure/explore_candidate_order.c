@@ -1,17 +1,18 @@
-/* explore_remedy_order.c - makes a statement that locks several rows take them in the order of a key. */
+/* explore_candidate_order.c - makes a statement that locks several rows take them in the order of a key. */
 #include <string.h>
 
 #include "sim/core/base/sort.h"
-#include "sim/explore/cure/explore_remedy.h"
+#include "sim/explore/cure/explore_candidate.h"
 #include "sim/sql/read/sql_grammar.h"
 
 /* ---- Scans ---- */
 
 /* PostgreSQL's UPDATE and DELETE have no ORDER BY, so a subquery locks their rows. The table must have a key. */
 static void order_in_subquery(struct explore_draft *draft, const struct explore_block *block,
-                              const struct explore_passage *passage, const char *order, struct explore_edits *edits) {
-    const struct explore_outline *own = passage->outline;
-    const struct sql_token *table = explore_passage_token(passage, own->source->place);
+                              const struct explore_statement *statement, const char *order,
+                              struct explore_edits *edits) {
+    const struct explore_outline *own = statement->outline;
+    const struct sql_token *table = explore_statement_token(statement, own->source->place);
     const char *from = explore_draft_words(draft, table, explore_token_find(table, "set|where|returning"));
     if (own->where < own->end) {
         from = explore_draft_join(draft, from, " ", explore_draft_words(draft, own->where, own->end));
@@ -23,22 +24,22 @@ static void order_in_subquery(struct explore_draft *draft, const struct explore_
         tuple = explore_draft_format(draft, "(%s)", key);
     }
 
-    const char *lock = explore_remedy_lock_clause(draft, block, own->relation);
+    const char *lock = explore_candidate_lock_clause(draft, block, own->relation);
     const char *where =
         explore_draft_format(draft, "WHERE %s IN (SELECT %s FROM %s %s %s)", tuple, key, from, order, lock);
-    explore_edits_replace(draft, edits, passage, own->where, own->end, where);
+    explore_edits_replace(draft, edits, statement, own->where, own->end, where);
 }
 
 /* With `by_tested`, a statement that lists the values of another unique key takes the order of that key. */
 static void order_scan(struct explore_draft *draft, const struct explore_block *block,
-                       const struct explore_passage *passage, bool by_tested, struct explore_edits *edits) {
-    const struct explore_outline *own = passage->outline;
+                       const struct explore_statement *statement, bool by_tested, struct explore_edits *edits) {
+    const struct explore_outline *own = statement->outline;
     const char *key = explore_draft_key(draft, own->relation);
-    if (key == NULL || own->is_one_row || passage->statement->query->order.count > 0) {
+    if (key == NULL || own->is_one_row || statement->parsed->query->order.count > 0) {
         return;
     }
-    for (size_t i = 0; i < passage->uses.count; i++) {
-        if (passage->uses.items[i].source != own->source && passage->uses.items[i].strength != SQL_UNLOCKED) {
+    for (size_t i = 0; i < statement->uses.count; i++) {
+        if (statement->uses.items[i].source != own->source && statement->uses.items[i].strength != SQL_UNLOCKED) {
             return;
         }
     }
@@ -48,25 +49,25 @@ static void order_scan(struct explore_draft *draft, const struct explore_block *
     }
     const char *order = explore_draft_format(draft, "ORDER BY %s", key);
     if (own->verb == SQL_SELECT || sql_is_innodb(draft->dialect)) {
-        explore_edits_replace(draft, edits, passage, own->end, own->end, order);
+        explore_edits_replace(draft, edits, statement, own->end, own->end, order);
     } else if (draft->dialect == SQL_POSTGRES) {
-        order_in_subquery(draft, block, passage, order, edits);
+        order_in_subquery(draft, block, statement, order, edits);
     }
 }
 
-static void propose_scans(struct explore_draft *draft, bool by_tested, struct explore_remedies *out) {
-    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_ORDER};
-    remedy.title =
+static void propose_scans(struct explore_draft *draft, bool by_tested, struct explore_candidates *out) {
+    struct explore_candidate candidate = {.kinds = EXPLORE_CURE_ORDER};
+    candidate.title =
         by_tested ? "lock the rows in the order of the listed key" : "lock the rows in the order of their key";
     for (size_t i = 0; i < draft->blocks.count; i++) {
         const struct explore_block *block = &draft->blocks.items[i];
-        for (const struct explore_passage *passage = block->first; passage <= block->last; passage++) {
-            if (explore_passage_locks_rows(passage)) {
-                order_scan(draft, block, passage, by_tested, &remedy.edits);
+        for (const struct explore_statement *statement = block->first; statement <= block->last; statement++) {
+            if (explore_statement_locks_rows(statement)) {
+                order_scan(draft, block, statement, by_tested, &candidate.edits);
             }
         }
     }
-    explore_remedies_add(draft, out, remedy);
+    explore_candidates_add(draft, out, candidate);
 }
 
 /* ---- Sorting VALUES ---- */
@@ -131,12 +132,13 @@ static struct sql_numbers key_of(struct explore_draft *draft, const struct sql_q
     return key;
 }
 
-static void sort_rows(struct explore_draft *draft, const struct explore_passage *passage, struct explore_edits *edits) {
-    const struct sql_query *input = passage->statement->query->input;
-    struct sql_numbers key = key_of(draft, passage->statement->query);
+static void sort_rows(struct explore_draft *draft, const struct explore_statement *statement,
+                      struct explore_edits *edits) {
+    const struct sql_query *input = statement->parsed->query->input;
+    struct sql_numbers key = key_of(draft, statement->parsed->query);
     size_t count = input->rows.count;
     struct explore_row *rows = sql_arena_new(&draft->arena, count, sizeof *rows);
-    const struct sql_token *at = explore_passage_token(passage, input->place);
+    const struct sql_token *at = explore_statement_token(statement, input->place);
     for (size_t i = 0; i < count; i++) {
         const struct sql_token *start = explore_token_find(at, "(");
         at = sql_behind_brackets(start);
@@ -148,22 +150,22 @@ static void sort_rows(struct explore_draft *draft, const struct explore_passage 
     sort_stable(sorted, count, sizeof *sorted, compare_rows);
     for (size_t i = 0; i < count; i++) {
         if (sorted[i].start != rows[i].start) {
-            explore_edits_replace(draft, edits, passage, rows[i].start, rows[i].end,
+            explore_edits_replace(draft, edits, statement, rows[i].start, rows[i].end,
                                   explore_draft_words(draft, sorted[i].start, sorted[i].end));
         }
     }
 }
 
-void explore_remedy_order(struct explore_draft *draft, struct explore_remedies *out) {
-    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_ORDER, .title = "sort the rows of VALUES by their key"};
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        const struct sql_query *query = draft->passages.items[i].statement->query;
+void explore_candidate_order(struct explore_draft *draft, struct explore_candidates *out) {
+    struct explore_candidate candidate = {.kinds = EXPLORE_CURE_ORDER, .title = "sort the rows of VALUES by their key"};
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        const struct sql_query *query = draft->statements.items[i].parsed->query;
         bool inserts_values = query != NULL && query->verb == SQL_INSERT && query->input->verb == SQL_ROWS;
         if (inserts_values && query->input->rows.count > 1) {
-            sort_rows(draft, &draft->passages.items[i], &remedy.edits);
+            sort_rows(draft, &draft->statements.items[i], &candidate.edits);
         }
     }
-    explore_remedies_add(draft, out, remedy);
+    explore_candidates_add(draft, out, candidate);
 
     propose_scans(draft, /*by_tested=*/false, out);
     propose_scans(draft, /*by_tested=*/true, out);

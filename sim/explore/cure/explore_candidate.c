@@ -1,24 +1,24 @@
-#include "sim/explore/cure/explore_remedy.h"
+#include "sim/explore/cure/explore_candidate.h"
 
 #include <ctype.h>
 #include <string.h>
 
 #include "sim/core/base/text/encoding.h"
 
-void explore_remedies_add(struct explore_draft *draft, struct explore_remedies *remedies,
-                          struct explore_remedy remedy) {
-    for (size_t i = 0; i < remedies->count; i++) {
-        struct explore_remedy *other = &remedies->items[i];
-        if (other->option == remedy.option && other->edits.count == remedy.edits.count &&
-            explore_edits_contain(&other->edits, &remedy.edits)) {
-            if (other->is_long_shot && !remedy.is_long_shot) {
-                *other = remedy;
+void explore_candidates_add(struct explore_draft *draft, struct explore_candidates *candidates,
+                            struct explore_candidate candidate) {
+    for (size_t i = 0; i < candidates->count; i++) {
+        struct explore_candidate *other = &candidates->items[i];
+        if (other->option == candidate.option && other->edits.count == candidate.edits.count &&
+            explore_edits_contain(&other->edits, &candidate.edits)) {
+            if (other->is_speculative && !candidate.is_speculative) {
+                *other = candidate;
             }
             return;
         }
     }
-    if (remedy.edits.count > 0 || remedy.option != NULL) {
-        sql_push(&draft->arena, remedies, remedy);
+    if (candidate.edits.count > 0 || candidate.option != NULL) {
+        sql_push(&draft->arena, candidates, candidate);
     }
 }
 
@@ -42,28 +42,28 @@ static bool changes_key(const struct explore_outline *outline) {
 }
 
 /* PostgreSQL's FOR NO KEY UPDATE does not block the checks of foreign keys. */
-const char *explore_remedy_lock_clause(struct explore_draft *draft, const struct explore_block *block,
-                                       const struct sql_relation *relation) {
-    const struct explore_passage *end = draft->sessions[block->session].end;
-    for (const struct explore_passage *passage = block->first; passage < end; passage++) {
-        if (passage->outline->relation == relation && changes_key(passage->outline)) {
+const char *explore_candidate_lock_clause(struct explore_draft *draft, const struct explore_block *block,
+                                          const struct sql_relation *relation) {
+    const struct explore_statement *end = draft->sessions[block->session].end;
+    for (const struct explore_statement *statement = block->first; statement < end; statement++) {
+        if (statement->outline->relation == relation && changes_key(statement->outline)) {
             return "FOR UPDATE";
         }
     }
     return draft->dialect == SQL_POSTGRES ? "FOR NO KEY UPDATE" : "FOR UPDATE";
 }
 
-const char *explore_remedy_lock_select(struct explore_draft *draft, const struct explore_block *block,
-                                       const struct sql_relation *relation, const char *columns, const char *where) {
+const char *explore_candidate_lock_select(struct explore_draft *draft, const struct explore_block *block,
+                                          const struct sql_relation *relation, const char *columns, const char *where) {
     const char *table = explore_draft_table(draft, relation);
     if (draft->dialect == SQL_SQLSERVER) {
         return explore_draft_format(draft, "SELECT %s FROM %s WITH (UPDLOCK) WHERE %s", columns, table, where);
     }
     return explore_draft_format(draft, "SELECT %s FROM %s WHERE %s %s", columns, table, where,
-                                explore_remedy_lock_clause(draft, block, relation));
+                                explore_candidate_lock_clause(draft, block, relation));
 }
 
-const char *explore_remedy_plain_name(struct explore_draft *draft, const char *words, size_t bytes_max) {
+const char *explore_candidate_plain_name(struct explore_draft *draft, const char *words, size_t bytes_max) {
     char *name = sql_arena_string(&draft->arena, words, encoding_prefix_length(words, strlen(words), bytes_max));
     for (char *at = name; *at != '\0';) {
         size_t letter = encoding_letter_length(at, strlen(at));
@@ -81,9 +81,9 @@ const char *explore_remedy_plain_name(struct explore_draft *draft, const char *w
     return name;
 }
 
-void explore_remedy_advise(struct explore_draft *draft, struct explore_remedy *remedy, const char *sentence) {
-    if (remedy->advice == NULL || strstr(remedy->advice, sentence) == NULL) {
-        remedy->advice = explore_draft_join(draft, remedy->advice, " ", sentence);
+void explore_candidate_advise(struct explore_draft *draft, struct explore_candidate *candidate, const char *sentence) {
+    if (candidate->advice == NULL || strstr(candidate->advice, sentence) == NULL) {
+        candidate->advice = explore_draft_join(draft, candidate->advice, " ", sentence);
     }
 }
 
@@ -104,9 +104,9 @@ static bool sees_earlier_set(struct explore_draft *draft, const struct explore_o
     return false;
 }
 
-const char *explore_remedy_value_on_row(struct explore_draft *draft, const struct explore_passage *read,
-                                        const struct explore_passage *write, const struct explore_term *set,
-                                        const char *prefix) {
+const char *explore_candidate_value_on_row(struct explore_draft *draft, const struct explore_statement *read,
+                                           const struct explore_statement *write, const struct explore_term *set,
+                                           const char *prefix) {
     const char *value = explore_tokens_on_row(draft, write, set->value, set->to, read, prefix);
     bool is_rewritten = value != NULL && explore_tokens_depend(draft, write, set->value, set->to, read);
     if (is_rewritten && sql_is_innodb(draft->dialect) && sees_earlier_set(draft, write->outline, set, value)) {
@@ -117,18 +117,18 @@ const char *explore_remedy_value_on_row(struct explore_draft *draft, const struc
 
 /* Whether the edits remove the variable from its place, and put it nowhere else in the session. */
 static bool is_gone(struct explore_draft *draft, const struct explore_edits *edits,
-                    const struct explore_passage *passage, const struct sql_token *token) {
-    size_t at = passage->start + (size_t)(token->start - passage->statement->text);
+                    const struct explore_statement *statement, const struct sql_token *token) {
+    size_t at = statement->start + (size_t)(token->start - statement->parsed->text);
     const char *name = explore_draft_words(draft, token, token + 1);
     bool is_removed = false;
     for (size_t i = 0; i < edits->count; i++) {
         const struct explore_edit *edit = &edits->items[i];
-        bool is_same_session = edit->passage->statement->session == passage->statement->session;
+        bool is_same_session = edit->statement->parsed->session == statement->parsed->session;
         if (is_same_session && strstr(edit->text, name) != NULL) {
             return false;
         }
 
-        if (edit->passage == passage) {
+        if (edit->statement == statement) {
             bool is_replaced = edit->from <= at && at < edit->to;
             is_removed |= is_replaced || edit->spot == EXPLORE_SPOT_REMOVE;
         }
@@ -136,11 +136,12 @@ static bool is_gone(struct explore_draft *draft, const struct explore_edits *edi
     return is_removed;
 }
 
-static bool is_used(struct explore_draft *draft, const struct explore_passage *read,
+static bool is_used(struct explore_draft *draft, const struct explore_statement *read,
                     const struct explore_edits *edits) {
-    for (const struct explore_passage *passage = read + 1; passage < explore_session_of(draft, read)->end; passage++) {
-        for (const struct sql_token *token = passage->tokens; token < passage->stop; token++) {
-            if (explore_token_origin(draft, passage, token) == read && !is_gone(draft, edits, passage, token)) {
+    for (const struct explore_statement *statement = read + 1; statement < explore_session_of(draft, read)->end;
+         statement++) {
+        for (const struct sql_token *token = statement->tokens; token < statement->stop; token++) {
+            if (explore_token_origin(draft, statement, token) == read && !is_gone(draft, edits, statement, token)) {
                 return true;
             }
         }
@@ -148,22 +149,22 @@ static bool is_used(struct explore_draft *draft, const struct explore_passage *r
     return false;
 }
 
-void explore_remedy_drop_unused(struct explore_draft *draft, const struct explore_passage *passage,
-                                struct explore_edits *edits) {
-    if (!is_used(draft, passage, edits)) {
-        explore_edits_remove(draft, edits, passage);
+void explore_candidate_drop_unused(struct explore_draft *draft, const struct explore_statement *statement,
+                                   struct explore_edits *edits) {
+    if (!is_used(draft, statement, edits)) {
+        explore_edits_remove(draft, edits, statement);
     }
 }
 
-void explore_remedy_drop_reads(struct explore_draft *draft, struct explore_edits *edits) {
+void explore_candidate_drop_reads(struct explore_draft *draft, struct explore_edits *edits) {
     if (edits->count == 0) {
         return;
     }
-    for (size_t i = draft->passages.count; i-- > 0;) {
-        const struct explore_passage *passage = &draft->passages.items[i];
-        if (passage->statement->stores.count > 0 && !sql_query_changes(passage->statement->query) &&
-            is_used(draft, passage, &(struct explore_edits){0})) {
-            explore_remedy_drop_unused(draft, passage, edits);
+    for (size_t i = draft->statements.count; i-- > 0;) {
+        const struct explore_statement *statement = &draft->statements.items[i];
+        if (statement->parsed->stores.count > 0 && !sql_query_changes(statement->parsed->query) &&
+            is_used(draft, statement, &(struct explore_edits){0})) {
+            explore_candidate_drop_unused(draft, statement, edits);
         }
     }
 }

@@ -1,9 +1,9 @@
-#include "sim/explore/sql/explore_rehearsal.h"
+#include "sim/explore/sql/explore_dry_run.h"
 
 #include "sim/explore/sql/explore_blind_spots.h"
 #include "sim/sql/show/sql_words.h"
 
-struct explore_rehearsal {
+struct explore_dry_run {
     struct explore_participants *participants;
     struct sql_play_request request;
     struct sql_mistake *mistake;
@@ -13,35 +13,35 @@ struct explore_rehearsal {
 };
 
 static int64_t draw(void *context, struct sql_client *client, int64_t low, int64_t high) {
-    const struct explore_rehearsal *rehearsal = context;
-    struct explore_ranges *ranges = &rehearsal->participants->ranges;
+    const struct explore_dry_run *dry_run = context;
+    struct explore_ranges *ranges = &dry_run->participants->ranges;
     const struct explore_range *range = explore_ranges_find(ranges, client->session.statement, low, high);
-    if (!rehearsal->knows_keys) {
-        explore_ranges_add(ranges, rehearsal->request.script, client->session.statement, low, high);
+    if (!dry_run->knows_keys) {
+        explore_ranges_add(ranges, dry_run->request.script, client->session.statement, low, high);
     } else if (range != NULL && range->keys.count > 0) {
-        return range == rehearsal->misses ? range->absent : range->keys.items[0];
+        return range == dry_run->misses ? range->absent : range->keys.items[0];
     }
-    return rehearsal->draws_high ? high : low;
+    return dry_run->draws_high ? high : low;
 }
 
 /* Plays the sessions of a bit set. If the set is empty, it only reads the keys of the rows after the set-up. */
-static void play_sessions(struct explore_rehearsal *rehearsal, uint64_t sessions, struct sql_play *play) {
-    struct sql_watcher watcher = {.context = rehearsal, .draws = draw};
-    struct sql_play_request request = rehearsal->request;
+static void play_sessions(struct explore_dry_run *dry_run, uint64_t sessions, struct sql_play *play) {
+    struct sql_watcher watcher = {.context = dry_run, .draws = draw};
+    struct sql_play_request request = dry_run->request;
     struct sql_player player;
     request.watcher = &watcher;
-    bool has_begun = sql_player_begin(&player, play, &request, rehearsal->mistake);
+    bool has_begun = sql_player_begin(&player, play, &request, dry_run->mistake);
     if (has_begun && sessions == 0) {
-        explore_ranges_read_keys(&rehearsal->participants->ranges, &player);
-        rehearsal->knows_keys = true;
+        explore_ranges_read_keys(&dry_run->participants->ranges, &player);
+        dry_run->knows_keys = true;
     }
 
     for (size_t i = 0; i < request.script->sessions.count; i++) {
         if ((sessions >> i & 1) == 0) {
             continue;
         }
-        const struct explore_lines *lines = &rehearsal->participants->roles[i].lines;
-        for (size_t k = 0; k < lines->count && !rehearsal->mistake->found; k++) {
+        const struct explore_lines *lines = &dry_run->participants->roles[i].lines;
+        for (size_t k = 0; k < lines->count && !dry_run->mistake->found; k++) {
             sql_player_send(&player, lines->items[k].step);
         }
     }
@@ -49,10 +49,10 @@ static void play_sessions(struct explore_rehearsal *rehearsal, uint64_t sessions
 }
 
 /* Whether a statement fails or an invariant breaks when these sessions play. */
-static bool fails(struct explore_rehearsal *rehearsal, uint64_t sessions) {
+static bool fails(struct explore_dry_run *dry_run, uint64_t sessions) {
     struct sql_play play;
     bool has_fault = false;
-    play_sessions(rehearsal, sessions, &play);
+    play_sessions(dry_run, sessions, &play);
     for (size_t i = 0; i < play.events.count; i++) {
         const struct sql_play_event *event = &play.events.items[i];
         bool is_failure = event->kind == SQL_PLAY_DONE && play.statements.items[event->statement].code != NULL;
@@ -66,21 +66,21 @@ static bool fails(struct explore_rehearsal *rehearsal, uint64_t sessions) {
 
 /* Decides which variables also take a key without a row. A file has only a few of the rows that its ranges name. If a
  * missing row makes a session fail even alone, that is no fault of concurrency. */
-static void choose_keys(struct explore_rehearsal *rehearsal) {
+static void choose_keys(struct explore_dry_run *dry_run) {
     /* High values may lead into branches with further ranges. The play without sessions then reads all their keys. */
-    rehearsal->draws_high = true;
-    (void)fails(rehearsal, UINT64_MAX);
-    rehearsal->draws_high = false;
-    (void)fails(rehearsal, 0);
+    dry_run->draws_high = true;
+    (void)fails(dry_run, UINT64_MAX);
+    dry_run->draws_high = false;
+    (void)fails(dry_run, 0);
 
-    for (size_t i = 0; i < rehearsal->participants->ranges.count; i++) {
-        struct explore_range *range = &rehearsal->participants->ranges.items[i];
+    for (size_t i = 0; i < dry_run->participants->ranges.count; i++) {
+        struct explore_range *range = &dry_run->participants->ranges.items[i];
         uint64_t session = UINT64_C(1) << range->statement->session;
-        if (range->has_absent && !fails(rehearsal, session)) {
-            rehearsal->misses = range;
-            range->fails_if_absent = fails(rehearsal, session);
+        if (range->has_absent && !fails(dry_run, session)) {
+            dry_run->misses = range;
+            range->fails_if_absent = fails(dry_run, session);
             range->has_absent = !range->fails_if_absent;
-            rehearsal->misses = NULL;
+            dry_run->misses = NULL;
         }
     }
 }
@@ -123,15 +123,15 @@ static void note_false_invariants(const struct sql_play *play, struct text *out)
     }
 }
 
-void explore_rehearse(struct explore_participants *participants, const struct sql_play_request *request,
-                      struct explore_subject *subject, struct sql_mistake *mistake) {
-    struct explore_rehearsal rehearsal = {.participants = participants, .request = *request, .mistake = mistake};
+void explore_dry_run_play(struct explore_participants *participants, const struct sql_play_request *request,
+                          struct explore_subject *subject, struct sql_mistake *mistake) {
+    struct explore_dry_run dry_run = {.participants = participants, .request = *request, .mistake = mistake};
     struct sql_play play;
-    play_sessions(&rehearsal, UINT64_MAX, &play);
+    play_sessions(&dry_run, UINT64_MAX, &play);
     if (!mistake->found && participants->ranges.count > 0) {
         sql_play_free(&play);
-        choose_keys(&rehearsal);
-        play_sessions(&rehearsal, UINT64_MAX, &play);
+        choose_keys(&dry_run);
+        play_sessions(&dry_run, UINT64_MAX, &play);
     }
 
     if (!mistake->found) {

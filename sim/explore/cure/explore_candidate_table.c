@@ -1,26 +1,27 @@
-/* explore_remedy_table.c - locks on whole tables, and on SQLite's whole database. */
-#include "sim/explore/cure/explore_remedy.h"
+/* explore_candidate_table.c - locks on whole tables, and on SQLite's whole database. */
+#include "sim/explore/cure/explore_candidate.h"
 
 #include <sys/param.h>
 
 /* Whether a change of the statement locks rows of the table through a foreign key, to change or to check them. */
-static bool locks_through_key(const struct explore_draft *draft, const struct explore_passage *passage,
+static bool locks_through_key(const struct explore_draft *draft, const struct explore_statement *statement,
                               const struct sql_relation *relation) {
     for (size_t i = 0; i < relation->children.count; i++) {
-        if (explore_passage_changes(draft, passage, relation->children.items[i]->child)) {
+        if (explore_statement_changes(draft, statement, relation->children.items[i]->child)) {
             return true;
         }
     }
     for (size_t i = 0; i < relation->parents.count; i++) {
         const struct sql_relation *parent = relation->parents.items[i]->parent;
-        if (explore_passage_changes(draft, passage, parent) || explore_passage_cascades(draft, passage, parent)) {
+        if (explore_statement_changes(draft, statement, parent) ||
+            explore_statement_cascades(draft, statement, parent)) {
             return true;
         }
     }
     return false;
 }
 
-/* The tables that a remedy may lock, in the order of their locks. */
+/* The tables that a candidate may lock, in the order of their locks. */
 struct explore_tables {
     SQL_LIST(const struct sql_relation *);
     bool follows_keys; /* a table that a foreign key reaches counts as written */
@@ -29,9 +30,9 @@ struct explore_tables {
 static enum explore_use block_use(struct explore_draft *draft, const struct explore_block *block,
                                   const struct sql_relation *relation, bool follows_keys) {
     enum explore_use strongest = EXPLORE_USE_NONE;
-    for (const struct explore_passage *passage = block->first; passage <= block->last; passage++) {
-        enum explore_use use = explore_passage_use(draft, passage, relation);
-        if (follows_keys && use < EXPLORE_USE_WRITE && locks_through_key(draft, passage, relation)) {
+    for (const struct explore_statement *statement = block->first; statement <= block->last; statement++) {
+        enum explore_use use = explore_statement_use(draft, statement, relation);
+        if (follows_keys && use < EXPLORE_USE_WRITE && locks_through_key(draft, statement, relation)) {
             use = EXPLORE_USE_WRITE;
         }
         strongest = MAX(strongest, use);
@@ -96,11 +97,11 @@ static void lock_in_innodb(struct explore_draft *draft, const struct explore_blo
 /* The savepoint stays if a ROLLBACK TO may need it. */
 static void replace_savepoint(struct explore_draft *draft, const struct explore_block *block,
                               struct explore_edits *edits) {
-    const struct explore_passage *begin = block->begin, *last = block->last;
-    bool is_released = last->statement->command == SQL_RELEASE;
+    const struct explore_statement *begin = block->begin, *last = block->last;
+    bool is_released = last->parsed->command == SQL_RELEASE;
     bool stays = !is_released;
-    for (const struct explore_passage *passage = block->first; passage < last; passage++) {
-        stays |= passage->statement->command == SQL_ROLLBACK_TO;
+    for (const struct explore_statement *statement = block->first; statement < last; statement++) {
+        stays |= statement->parsed->command == SQL_ROLLBACK_TO;
     }
 
     if (stays) {
@@ -115,14 +116,14 @@ static void replace_savepoint(struct explore_draft *draft, const struct explore_
 
 static void begin_immediate(struct explore_draft *draft, const struct explore_block *block,
                             struct explore_edits *edits) {
-    const struct explore_passage *begin = block->begin;
-    if (begin != NULL && begin->statement->command == SQL_SAVEPOINT) {
+    const struct explore_statement *begin = block->begin;
+    if (begin != NULL && begin->parsed->command == SQL_SAVEPOINT) {
         replace_savepoint(draft, block, edits);
-    } else if (begin != NULL && !begin->statement->traits.immediate && !begin->statement->traits.exclusive) {
+    } else if (begin != NULL && !begin->parsed->traits.immediate && !begin->parsed->traits.exclusive) {
         explore_edits_replace(draft, edits, begin, begin->tokens, begin->stop, "BEGIN IMMEDIATE");
     } else if (block->late_begin != NULL) {
         explore_edits_wrap(draft, edits, block);
-    } else if (block->is_loose && block->queries > 1) {
+    } else if (block->is_autocommit && block->queries > 1) {
         explore_edits_insert(draft, edits, block->first, EXPLORE_SPOT_BEGIN, "BEGIN IMMEDIATE");
         explore_edits_insert(draft, edits, block->last, EXPLORE_SPOT_COMMIT, "COMMIT");
     }
@@ -130,9 +131,9 @@ static void begin_immediate(struct explore_draft *draft, const struct explore_bl
 
 static bool sets_timeout(const struct sql_statements *statements, int session) {
     for (size_t i = 0; i < statements->count; i++) {
-        const struct sql_statement *statement = statements->items[i];
-        if (statement->session == session && statement->command == SQL_SETTING &&
-            sql_same_name(statement->name, "busy_timeout")) {
+        const struct sql_statement *parsed = statements->items[i];
+        if (parsed->session == session && parsed->command == SQL_SETTING &&
+            sql_same_name(parsed->name, "busy_timeout")) {
             return true;
         }
     }
@@ -152,48 +153,49 @@ static void add_timeouts(struct explore_draft *draft, struct explore_edits *edit
     }
 }
 
-void explore_remedy_immediate(struct explore_draft *draft, struct explore_remedies *out) {
-    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_IMMEDIATE, .title = "start the writers with BEGIN IMMEDIATE"};
+void explore_candidate_immediate(struct explore_draft *draft, struct explore_candidates *out) {
+    struct explore_candidate candidate = {.kinds = EXPLORE_CURE_IMMEDIATE,
+                                          .title = "start the writers with BEGIN IMMEDIATE"};
     if (draft->dialect != SQL_SQLITE) {
         return;
     }
     for (size_t i = 0; i < draft->blocks.count; i++) {
         if (draft->blocks.items[i].writes || draft->blocks.items[i].late_begin != NULL) {
-            begin_immediate(draft, &draft->blocks.items[i], &remedy.edits);
+            begin_immediate(draft, &draft->blocks.items[i], &candidate.edits);
         }
     }
-    explore_remedies_add(draft, out, remedy);
+    explore_candidates_add(draft, out, candidate);
 
-    struct explore_remedy waiting = {.kinds = remedy.kinds, .title = "set a busy_timeout"};
-    if (remedy.edits.count > 0) {
-        waiting.title = explore_draft_join(draft, remedy.title, ", and ", waiting.title);
+    struct explore_candidate waiting = {.kinds = candidate.kinds, .title = "set a busy_timeout"};
+    if (candidate.edits.count > 0) {
+        waiting.title = explore_draft_join(draft, candidate.title, ", and ", waiting.title);
     }
-    explore_edits_add_all(draft, &waiting.edits, &remedy.edits);
+    explore_edits_add_all(draft, &waiting.edits, &candidate.edits);
     add_timeouts(draft, &waiting.edits);
-    explore_remedies_add(draft, out, waiting);
+    explore_candidates_add(draft, out, waiting);
 }
 
 static void propose_locks(struct explore_draft *draft, const struct explore_tables *all, bool has_readers,
-                          struct explore_remedies *out) {
-    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_LOCK_TABLES,
-                                    .is_long_shot = has_readers || all->follows_keys};
-    remedy.title = has_readers ? "lock the tables first, in a fixed order, also to read them"
-                               : "lock the tables first, in a fixed order";
+                          struct explore_candidates *out) {
+    struct explore_candidate candidate = {.kinds = EXPLORE_CURE_LOCK_TABLES,
+                                          .is_speculative = has_readers || all->follows_keys};
+    candidate.title = has_readers ? "lock the tables first, in a fixed order, also to read them"
+                                  : "lock the tables first, in a fixed order";
     for (size_t i = 0; i < draft->blocks.count; i++) {
         const struct explore_block *block = &draft->blocks.items[i];
         if (!block->writes && !has_readers) {
             continue;
         }
         if (draft->dialect == SQL_POSTGRES) {
-            lock_in_postgres(draft, block, all, &remedy.edits);
+            lock_in_postgres(draft, block, all, &candidate.edits);
         } else if (sql_is_innodb(draft->dialect)) {
-            lock_in_innodb(draft, block, all, &remedy.edits);
+            lock_in_innodb(draft, block, all, &candidate.edits);
         }
     }
-    explore_remedies_add(draft, out, remedy);
+    explore_candidates_add(draft, out, candidate);
 }
 
-void explore_remedy_tables(struct explore_draft *draft, struct explore_remedies *out) {
+void explore_candidate_tables(struct explore_draft *draft, struct explore_candidates *out) {
     struct explore_tables named = {0};
     for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
         sql_push(&draft->arena, &named, *relation);

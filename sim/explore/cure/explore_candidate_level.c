@@ -1,26 +1,26 @@
-/* explore_remedy_level.c - another isolation level, for all sessions or for those with equal code. */
+/* explore_candidate_level.c - another isolation level, for all sessions or for those with equal code. */
 #include "sim/core/cc/cc.h"
-#include "sim/explore/cure/explore_remedy.h"
+#include "sim/explore/cure/explore_candidate.h"
 #include "sim/sql/read/sql_grammar.h"
 
 enum { ALL_SESSIONS = -1 }; /* in place of a model, which stands for the sessions with equal code */
 
-static int level_of(const struct explore_passage *passage) {
-    enum sql_command command = passage->statement->command;
+static int level_of(const struct explore_statement *statement) {
+    enum sql_command command = statement->parsed->command;
     bool may_set = command == SQL_BEGIN || command == SQL_SET_TRANSACTION || command == SQL_SET_SESSION;
-    return may_set ? passage->statement->traits.level : LEVEL_OWN;
+    return may_set ? statement->parsed->traits.level : LEVEL_OWN;
 }
 
 /* Changes the level that a statement names. */
-static void rename_level(struct explore_draft *draft, const struct explore_passage *passage, enum level level,
+static void rename_level(struct explore_draft *draft, const struct explore_statement *statement, enum level level,
                          struct explore_edits *edits) {
     static const char *const settings[LEVEL_COUNT] = {"'READ-UNCOMMITTED'", "'READ-COMMITTED'", "'REPEATABLE-READ'",
                                                       "'SNAPSHOT'", "'SERIALIZABLE'"};
-    const struct sql_token *words = explore_token_find(passage->tokens, "isolation level");
+    const struct sql_token *words = explore_token_find(statement->tokens, "isolation level");
     if (words->kind != SQL_TOKEN_END) {
         const struct sql_token *old = words + 2;
         size_t count = sql_phrase_at(old, "read|repeatable") > 0 ? 2 : 1;
-        explore_edits_replace(draft, edits, passage, old, old + count, level_sql_names[level]);
+        explore_edits_replace(draft, edits, statement, old, old + count, level_sql_names[level]);
         return;
     }
 
@@ -31,19 +31,19 @@ static void rename_level(struct explore_draft *draft, const struct explore_passa
     } else if (draft->dialect != SQL_ORACLE) {
         name = explore_draft_format(draft, "'%s'", name);
     }
-    size_t count = sql_token_is(passage->stop - 2, "read") ? 2 : 1;
-    explore_edits_replace(draft, edits, passage, passage->stop - count, passage->stop, name);
+    size_t count = sql_token_is(statement->stop - 2, "read") ? 2 : 1;
+    explore_edits_replace(draft, edits, statement, statement->stop - count, statement->stop, name);
 }
 
 /* Whether the file names the level of the block. */
 static bool has_level(const struct explore_draft *draft, const struct explore_block *block) {
-    const struct explore_passage *start = block->begin != NULL ? block->begin : block->first;
-    for (const struct explore_passage *passage = draft->passages.items; passage < block->first; passage++) {
-        bool lasts = passage->statement->command == SQL_SET_SESSION || draft->dialect == SQL_SQLSERVER;
-        bool is_next = passage->statement->command == SQL_SET_TRANSACTION && passage + 1 == start &&
+    const struct explore_statement *start = block->begin != NULL ? block->begin : block->first;
+    for (const struct explore_statement *statement = draft->statements.items; statement < block->first; statement++) {
+        bool lasts = statement->parsed->command == SQL_SET_SESSION || draft->dialect == SQL_SQLSERVER;
+        bool is_next = statement->parsed->command == SQL_SET_TRANSACTION && statement + 1 == start &&
                        draft->dialect != SQL_POSTGRES;
-        bool applies = lasts || is_next || passage >= start;
-        if (passage->statement->session == block->session && level_of(passage) != LEVEL_OWN && applies) {
+        bool applies = lasts || is_next || statement >= start;
+        if (statement->parsed->session == block->session && level_of(statement) != LEVEL_OWN && applies) {
             return true;
         }
     }
@@ -67,13 +67,13 @@ static void add_level(struct explore_draft *draft, int session, enum level level
     bool begin_takes_level = draft->dialect == SQL_POSTGRES || draft->dialect == SQL_STANDARD;
     for (size_t i = 0; i < draft->blocks.count; i++) {
         const struct explore_block *block = &draft->blocks.items[i];
-        const struct explore_passage *begin = block->begin;
+        const struct explore_statement *begin = block->begin;
         if (block->session != session || has_level(draft, block)) {
             continue;
         }
 
         if (begin == NULL || !begin_takes_level) {
-            const struct explore_passage *start = begin != NULL ? begin : block->first;
+            const struct explore_statement *start = begin != NULL ? begin : block->first;
             while (start->branch != NULL) { /* the later transactions need the setting too */
                 start = start->branch;
             }
@@ -109,10 +109,10 @@ static bool is_among(const struct explore_draft *draft, int session, int model) 
 /* The kinds of the change to this level. It has both if the sessions have higher and lower levels. */
 static unsigned kinds_of(const struct explore_draft *draft, int model, enum level level) {
     unsigned present = 0; /* a bit for each level */
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        const struct explore_passage *passage = &draft->passages.items[i];
-        if (is_among(draft, passage->statement->session, model) && passage->level != LEVEL_OWN) {
-            present |= 1u << passage->level;
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        const struct explore_statement *statement = &draft->statements.items[i];
+        if (is_among(draft, statement->parsed->session, model) && statement->level != LEVEL_OWN) {
+            present |= 1u << statement->level;
         }
     }
     if (present == 0) {
@@ -132,11 +132,11 @@ static unsigned kinds_of(const struct explore_draft *draft, int model, enum leve
 }
 
 static void rename_levels(struct explore_draft *draft, int model, enum level level, struct explore_edits *edits) {
-    for (size_t i = 0; i < draft->passages.count; i++) {
-        const struct explore_passage *passage = &draft->passages.items[i];
-        bool names_other_level = level_of(passage) != LEVEL_OWN && level_of(passage) != (int)level;
-        if (names_other_level && is_among(draft, passage->statement->session, model)) {
-            rename_level(draft, passage, level, edits);
+    for (size_t i = 0; i < draft->statements.count; i++) {
+        const struct explore_statement *statement = &draft->statements.items[i];
+        bool names_other_level = level_of(statement) != LEVEL_OWN && level_of(statement) != (int)level;
+        if (names_other_level && is_among(draft, statement->parsed->session, model)) {
+            rename_level(draft, statement, level, edits);
         }
     }
 }
@@ -186,33 +186,33 @@ static const char *title_of(struct explore_draft *draft, int model, enum level l
 }
 
 static void propose(struct explore_draft *draft, int model, enum level level, unsigned kind,
-                    struct explore_remedies *out) {
+                    struct explore_candidates *out) {
     const struct explore_input *input = draft->input;
     bool is_supported = (cc_levels(input->algorithm, input->options) & 1u << level) != 0;
     if (!is_supported || kinds_of(draft, model, level) != kind) {
         return;
     }
 
-    struct explore_remedy remedy = {.kinds = kind, .is_long_shot = model != ALL_SESSIONS};
-    rename_levels(draft, model, level, &remedy.edits);
+    struct explore_candidate candidate = {.kinds = kind, .is_speculative = model != ALL_SESSIONS};
+    rename_levels(draft, model, level, &candidate.edits);
     bool wraps = false;
     if (kind == EXPLORE_CURE_RAISE_LEVEL) {
-        wraps = wrap_blocks(draft, model, &remedy.edits);
+        wraps = wrap_blocks(draft, model, &candidate.edits);
     }
 
     if (level != product_default_level(input->algorithm, input->options)) {
         if (model == ALL_SESSIONS && uses_default_level(draft)) {
-            remedy.option = option_for(input->algorithm, level);
+            candidate.option = option_for(input->algorithm, level);
         }
         for (int i = 0; i < (int)draft->script.sessions.count; i++) {
             if (is_among(draft, i, model)) {
-                add_level(draft, i, level, &remedy.edits);
+                add_level(draft, i, level, &candidate.edits);
             }
         }
     }
 
-    remedy.title = title_of(draft, model, level, wraps);
-    explore_remedies_add(draft, out, remedy);
+    candidate.title = title_of(draft, model, level, wraps);
+    explore_candidates_add(draft, out, candidate);
 }
 
 static bool has_unequal_sessions(const struct explore_draft *draft) {
@@ -224,7 +224,8 @@ static bool has_unequal_sessions(const struct explore_draft *draft) {
     return false;
 }
 
-static void propose_level(struct explore_draft *draft, enum level level, unsigned kind, struct explore_remedies *out) {
+static void propose_level(struct explore_draft *draft, enum level level, unsigned kind,
+                          struct explore_candidates *out) {
     if (draft->dialect != SQL_SQLITE && has_unequal_sessions(draft)) {
         for (size_t i = 0; i < draft->script.sessions.count; i++) {
             propose(draft, draft->sessions[i].model, level, kind, out);
@@ -234,7 +235,7 @@ static void propose_level(struct explore_draft *draft, enum level level, unsigne
 }
 
 /* The nearest level comes first. */
-void explore_remedy_levels(struct explore_draft *draft, struct explore_remedies *out) {
+void explore_candidate_levels(struct explore_draft *draft, struct explore_candidates *out) {
     for (int level = LEVEL_SER; level >= LEVEL_RC; level--) {
         propose_level(draft, (enum level)level, EXPLORE_CURE_LOWER_LEVEL, out);
     }
