@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
-# Every command that the documents show is run: the blocks marked `sh` of README.md and the pages in docs/, in order, in a scratch copy
-# of the tree, with little simulated time. What a block marked `ini` calls itself in its first line is written under that name
-# before. `make TARGET` must name a target; make check-long really builds the example of new-algorithm.md.
+# Runs the commands that README.md and the pages in docs/ show: the blocks marked `sh`, and the lines after `$ ` in blocks marked
+# `console`. They run in order, in a scratch copy of the tree, with little simulated time. The page's configs and SQL files are
+# written first. `make TARGET` must name a target; make check-long really builds the example of new-algorithm.md.
 
 load common
 
@@ -50,12 +50,18 @@ SH
 }
 
 # commands FILE: one a line.
-commands() { awk -v kind=sh -f scripts/doc_blocks.awk "$1"; }
+commands() {
+    awk '/^```/ { in_console = $0 == "```console"; sub(/console/, "sh"); print; next }
+        !in_console || sub(/^\$ /, "")' "$1" | awk -v kind=sh -f scripts/doc_blocks.awk
+}
 
-# Writes the configs that the document writes.
+# Writes the blocks marked `ini` or `sql` that have a name. The name stands in a comment on the block's first line, as in
+# "; mine.ini: ...", or ends the sentence before the block, as in "... as `shop.sql`:".
 write_configs() {
-    awk -v kind=ini -f scripts/doc_blocks.awk "$1" | awk '/^; (configs\/)?[a-z_]*\.ini: / { file = substr($2, 1, length($2) - 1) }
-        file { print >file }'
+    awk '/^```/ { close(file); inside = /^```(ini|sql)$/; file = inside ? announced : ""; announced = ""; next }
+        inside && /^(;|--) (configs\/)?[a-z_]*\.(ini|sql): / { file = substr($2, 1, length($2) - 1) }
+        file { print >file }
+        !inside && NF { announced = /as `[a-z_]*\.(ini|sql)`:$/ ? substr($NF, 2, length($NF) - 3) : "" }' "$1"
 }
 
 # What cannot be run here: it would install, or needs another machine.
@@ -86,7 +92,9 @@ run_all() {
     git init -q . && git add .
     run_all "$root/README.md"
     git diff --exit-code
-    [ "$(git ls-files --others --exclude-standard)" = output ]
+    for file in $(git ls-files --others --exclude-standard); do
+        [ "$file" = output ] || grep -qF "$file" "$root/README.md" || { echo "the README does not name $file" && false; }
+    done
 }
 
 @test "docs/reference/commands.md lists every command" {
@@ -112,6 +120,17 @@ SQL
 @test "docs, all but those with a test of their own" {
     for file in "$root"/docs/*/*.md "$root"/docs/*/*/*.md; do
         [[ "$file" =~ /(new-algorithm|publish-results|plan-capacity).md$ ]] || run_all "$file"
+    done
+}
+
+@test "every config that the documents show can be loaded" {
+    for file in "$root"/docs/*/*.md; do
+        [[ "$file" != */new-algorithm.md ]] || continue # its algorithm is not built
+        write_configs "$file"
+    done
+    awk -v kind=ini -f scripts/doc_blocks.awk docs/reference/options.md >options.ini
+    for config in *.ini; do
+        ccsim run "$config" --dry-run >output || { echo "$config" && false; }
     done
 }
 
