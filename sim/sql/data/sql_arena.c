@@ -3,6 +3,7 @@
 #include "sim/sql/data/sql_arena.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
@@ -12,13 +13,14 @@ enum { SLAB_BYTES = 16 << 10, ALIGNMENT = 16 };
 void *sql_arena_new(struct sql_arena *arena, size_t count, size_t size) {
     size_t bytes = (count * size / ALIGNMENT + 1) * ALIGNMENT;
     if (arena->next == NULL || bytes > (size_t)(arena->end - arena->next)) {
-        size_t room = bytes > SLAB_BYTES ? bytes : SLAB_BYTES;
+        size_t room = MAX(bytes, (size_t)SLAB_BYTES);
         void **slab = mem_new(1, ALIGNMENT + room);
         *slab = arena->slabs;
         arena->slabs = slab;
         arena->next = (char *)slab + ALIGNMENT;
         arena->end = arena->next + room;
     }
+
     arena->next += bytes;
     return arena->next - bytes;
 }
@@ -35,7 +37,10 @@ void *sql_arena_grow(struct sql_arena *arena, const void *items, size_t *capacit
     size_t before = *capacity;
     *capacity = before == 0 ? 4 : before * 2;
     void *grown = sql_arena_new(arena, *capacity, size);
-    return before == 0 ? grown : memcpy(grown, items, before * size);
+    if (before > 0) {
+        memcpy(grown, items, before * size);
+    }
+    return grown;
 }
 
 struct sql_arena sql_arena_mark(struct sql_arena *arena) {

@@ -5,6 +5,7 @@
 #include "sim/sql/data/sql_decimal.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/sql/data/sql_object.h"
@@ -12,7 +13,11 @@
 /* A dividend is the longest number. It is shifted by the scales of the divisor and of the quotient. */
 enum { ROOM = 3 * SQL_DIGITS_MAX + 8 };
 
-/* The interned object has the bytes of `negative` and of the digits in use. Its detail is scale + 256 * hidden. */
+enum { INT64_DIGITS = 19, HIDDEN_FACTOR = 256 };
+enum { MYSQL_QUOTIENT_DIGITS = 4 }; /* a quotient prints this many more digits behind the point than its dividend */
+
+/* The interned object has the bytes of `negative` and of the digits in use. Its detail is
+ * scale + HIDDEN_FACTOR * hidden. */
 struct sql_digits {
     int count, scale; /* zero has no digits */
     int hidden;       /* MySQL computes with more digits of a quotient than it prints. These are the last of `scale` */
@@ -20,7 +25,6 @@ struct sql_digits {
     uint8_t digit[ROOM]; /* the lowest comes first */
 };
 
-static int larger(int a, int b) { return a > b ? a : b; }
 static int digit_at(const struct sql_digits *n, int place) {
     return place >= 0 && place < n->count ? n->digit[place] : 0;
 }
@@ -43,11 +47,12 @@ static struct sql_digits load(const struct sql_values *values, int64_t number) {
     if (sql_is_integer(number)) {
         return digits_of(number < 0 ? 0 - (uint64_t)number : (uint64_t)number, number < 0);
     }
+
     const struct sql_object *object = sql_object_of(values, number);
     const uint8_t *bytes = object->bytes;
     struct sql_digits n = {.count = (int)object->size - 1,
-                           .scale = object->detail % 256,
-                           .hidden = object->detail / 256,
+                           .scale = object->detail % HIDDEN_FACTOR,
+                           .hidden = object->detail / HIDDEN_FACTOR,
                            .negative = bytes[0]};
     memcpy(n.digit, bytes + 1, object->size - 1);
     return n;
@@ -59,6 +64,7 @@ static void shift(struct sql_digits *n, int places) {
         n->count = 0;
         return;
     }
+
     if (places >= 0) {
         memmove(n->digit + places, n->digit, (size_t)n->count);
         memset(n->digit, 0, (size_t)places);
@@ -68,18 +74,34 @@ static void shift(struct sql_digits *n, int places) {
     n->count += places;
 }
 
-static int compare_sizes(const struct sql_digits *a, const struct sql_digits *b) {
-    int order = a->count - b->count;
-    for (int i = a->count - 1; order == 0 && i >= 0; i--) {
-        order = a->digit[i] - b->digit[i];
+/* Multiplies the digits by 10, and adds `digit`. */
+static inline void append_digit(struct sql_digits *n, uint8_t digit) {
+    shift(n, 1);
+    n->digit[0] = digit;
+    if (n->count == 0 && digit != 0) {
+        n->count = 1;
     }
-    return order;
+}
+
+/* Compares only the digits, without the signs and the scales. */
+static int compare_sizes(const struct sql_digits *a, const struct sql_digits *b) {
+    if (a->count != b->count) {
+        return a->count - b->count;
+    }
+    for (int i = a->count - 1; i >= 0; i--) {
+        if (a->digit[i] != b->digit[i]) {
+            return a->digit[i] - b->digit[i];
+        }
+    }
+    return 0;
 }
 
 /* Adds b's digits times `sign` to a's digits. The result must not be negative. */
 static void add_sizes(struct sql_digits *a, const struct sql_digits *b, int sign) {
-    int count = larger(a->count, b->count) + 1, carry = 0;
+    int count = MAX(a->count, b->count) + 1;
+    int carry = 0;
     for (int i = 0; i < count; i++) {
+        /* Always borrow 10 from the next digit, so that the sum is not negative. */
         int sum = digit_at(a, i) + sign * digit_at(b, i) + carry + 10;
         a->digit[i] = (uint8_t)(sum % 10);
         carry = sum / 10 - 1;
@@ -88,26 +110,43 @@ static void add_sizes(struct sql_digits *a, const struct sql_digits *b, int sign
     trim(a);
 }
 
-static void rescale(struct sql_digits *n, int scale, enum sql_rounding rounding) {
-    int dropped = n->scale - scale;
-    bool away = rounding == SQL_HALF_AWAY && digit_at(n, dropped - 1) >= 5;
-    if (rounding == (n->negative ? SQL_FLOOR : SQL_CEILING)) {
-        for (int i = 0; i < dropped; i++) {
-            away |= digit_at(n, i) != 0;
+/* Whether the number must move away from zero when it loses its lowest `dropped` digits. */
+static inline bool rounds_away(const struct sql_digits *n, int dropped, enum sql_rounding rounding) {
+    if (rounding == SQL_HALF_AWAY) {
+        return digit_at(n, dropped - 1) >= 5;
+    }
+    enum sql_rounding away_from_zero = n->negative ? SQL_FLOOR : SQL_CEILING;
+    if (rounding != away_from_zero) {
+        return false;
+    }
+
+    for (int i = 0; i < dropped; i++) {
+        if (digit_at(n, i) != 0) {
+            return true;
         }
     }
+    return false;
+}
+
+static void rescale(struct sql_digits *n, int scale, enum sql_rounding rounding) {
+    int dropped = n->scale - scale;
+    bool away = rounds_away(n, dropped, rounding);
     shift(n, -dropped);
     if (away) {
-        struct sql_digits one = digits_of(1, false);
+        struct sql_digits one = {.count = 1, .digit = {1}};
         add_sizes(n, &one, 1);
     }
-    shift(n, larger(-scale, 0));
-    n->scale = larger(scale, 0);
+
+    if (scale < 0) { /* zeros replace the dropped digits before the point */
+        shift(n, -scale);
+    }
+    n->scale = MAX(scale, 0);
     n->hidden = 0;
 }
 
 static void align(struct sql_digits *a, struct sql_digits *b) {
-    int scale = larger(a->scale, b->scale), shown = larger(a->scale - a->hidden, b->scale - b->hidden);
+    int scale = MAX(a->scale, b->scale);
+    int shown = MAX(a->scale - a->hidden, b->scale - b->hidden);
     rescale(a, scale, SQL_TOWARDS_ZERO);
     rescale(b, scale, SQL_TOWARDS_ZERO);
     a->hidden = b->hidden = scale - shown;
@@ -117,32 +156,56 @@ static int64_t too_many_digits(struct sql_values *values) {
     return sql_value_limit(values, "ccsim computes numbers of at most 80 digits");
 }
 
-/* `whole` asks for an integer where one can hold the number. Oracle and SQLite keep no zeros at the end. */
-static int64_t store(struct sql_values *values, struct sql_digits *n, bool whole) {
-    if (values->dialect == SQL_ORACLE || (values->dialect == SQL_SQLITE && !whole)) {
-        int least = values->dialect == SQL_SQLITE, scale = larger(n->scale, least);
-        while (scale > least && digit_at(n, n->scale - scale) == 0) {
-            scale--;
-        }
-        rescale(n, scale, SQL_TOWARDS_ZERO);
-        whole = values->dialect == SQL_ORACLE;
+/* Gives the number the lowest scale that keeps its value, but at least `min_scale`. */
+static void drop_final_zeros(struct sql_digits *n, int min_scale) {
+    int scale = MAX(n->scale, min_scale);
+    while (scale > min_scale && digit_at(n, n->scale - scale) == 0) {
+        scale--;
+    }
+    rescale(n, scale, SQL_TOWARDS_ZERO);
+}
+
+/* Returns SQL_NULL if the number has a fraction or does not fit an int64. */
+static inline int64_t to_int64(const struct sql_digits *n) {
+    if (n->scale != 0 || n->count > INT64_DIGITS) {
+        return SQL_NULL;
+    }
+
+    uint64_t size = 0;
+    for (int i = n->count - 1; i >= 0; i--) {
+        size = size * 10 + n->digit[i];
+    }
+    if (size > INT64_MAX) {
+        return SQL_NULL;
+    }
+    return n->negative ? -(int64_t)size : (int64_t)size;
+}
+
+enum result_form { AS_DECIMAL, AS_INTEGER_IF_POSSIBLE };
+
+/* Turns the digits into a value. Oracle and SQLite keep no zeros at the end. */
+static int64_t store(struct sql_values *values, struct sql_digits *n, enum result_form form) {
+    if (values->dialect == SQL_ORACLE) {
+        drop_final_zeros(n, 0);
+        form = AS_INTEGER_IF_POSSIBLE;
+    } else if (values->dialect == SQL_SQLITE && form == AS_DECIMAL) {
+        drop_final_zeros(n, 1);
     }
     if (n->count > SQL_DIGITS_MAX || n->scale > SQL_DIGITS_MAX) {
         return too_many_digits(values);
     }
-    if (whole && n->scale == 0 && n->count <= 19) {
-        uint64_t size = 0;
-        for (int i = n->count - 1; i >= 0; i--) {
-            size = size * 10 + n->digit[i];
-        }
-        int64_t integer = size > INT64_MAX ? SQL_NULL : n->negative ? -(int64_t)size : (int64_t)size;
+
+    if (form == AS_INTEGER_IF_POSSIBLE) {
+        int64_t integer = to_int64(n);
         if (sql_is_integer(integer)) {
             return integer;
         }
     }
-    uint8_t bytes[SQL_DIGITS_MAX + 1] = {n->negative && n->count > 0};
+
+    uint8_t bytes[1 + SQL_DIGITS_MAX] = {0};
+    bytes[0] = n->negative && n->count > 0; /* zero has no sign */
     memcpy(bytes + 1, n->digit, (size_t)n->count);
-    return sql_object_intern(values, SQL_DECIMAL, n->scale + 256 * n->hidden, bytes, (size_t)n->count + 1);
+    return sql_object_intern(values, SQL_DECIMAL, n->scale + HIDDEN_FACTOR * n->hidden, bytes, (size_t)n->count + 1);
 }
 
 /* Returns 0 and leaves *at alone if no exponent follows. */
@@ -150,40 +213,57 @@ static int read_exponent(const char **at) {
     if (sql_char_lower(**at) != 'e') {
         return 0;
     }
-    const char *sign = *at + 1, *next = sign + (*sign == '-' || *sign == '+');
+
+    const char *sign = *at + 1;
     int exponent = 0;
-    for (; sql_char_is_digit(*next); *at = ++next) {
-        exponent = exponent > ROOM ? exponent : exponent * 10 + (*next - '0');
+    for (const char *digit = sql_skip_sign(sign); sql_char_is_digit(*digit); digit++) {
+        if (exponent <= ROOM) { /* a larger one is refused anyway, and must not overflow */
+            exponent = exponent * 10 + (*digit - '0');
+        }
+        *at = digit + 1;
     }
     return *sign == '-' ? -exponent : exponent;
 }
 
 int64_t sql_decimal_read(struct sql_values *values, const char *text, const char **end) {
     struct sql_digits n = {.negative = *text == '-'};
-    const char *at = text + (*text == '-' || *text == '+');
-    bool has_point = false, has_digit = false, is_long = false;
-    for (; sql_char_is_digit(*at) || (*at == '.' && !has_point); at++) {
-        is_long |= n.count > SQL_DIGITS_MAX || n.scale > SQL_DIGITS_MAX;
-        if (*at == '.') {
+    const char *at = sql_skip_sign(text);
+    bool has_point = false;
+    bool has_digit = false;
+    bool is_long = false;
+    for (;; at++) {
+        if (*at == '.' && !has_point) {
             has_point = true;
-        } else if (!is_long) {
-            has_digit = true;
-            shift(&n, 1);
-            n.digit[0] = (uint8_t)(*at - '0');
-            n.count = larger(n.count, *at != '0');
-            n.scale += has_point;
+        } else if (!sql_char_is_digit(*at)) {
+            break;
+        }
+        if (n.count > SQL_DIGITS_MAX || n.scale > SQL_DIGITS_MAX) {
+            is_long = true;
+        }
+        if (*at == '.' || is_long) {
+            continue;
+        }
+
+        has_digit = true;
+        append_digit(&n, (uint8_t)(*at - '0'));
+        if (has_point) {
+            n.scale++;
         }
     }
-    *end = has_digit ? at : text;
     if (!has_digit) {
+        *end = text;
         return 0;
     }
+
+    *end = at;
     n.scale -= read_exponent(end);
     if (is_long || n.scale < -SQL_DIGITS_MAX || n.scale > SQL_DIGITS_MAX) {
         return too_many_digits(values);
     }
-    rescale(&n, larger(n.scale, 0), SQL_TOWARDS_ZERO);
-    return store(values, &n, !has_point && *end == at);
+
+    rescale(&n, MAX(n.scale, 0), SQL_TOWARDS_ZERO);
+    bool has_exponent = *end != at;
+    return store(values, &n, has_point || has_exponent ? AS_DECIMAL : AS_INTEGER_IF_POSSIBLE);
 }
 
 void sql_decimal_add(const struct sql_values *values, int64_t number, struct text *out) {
@@ -191,18 +271,22 @@ void sql_decimal_add(const struct sql_values *values, int64_t number, struct tex
     if (n.hidden > 0) {
         rescale(&n, n.scale - n.hidden, SQL_HALF_AWAY);
     }
+
     if (n.negative && n.count > 0) {
         text_add_bytes(out, "-", 1);
     }
-    for (int i = larger(n.count - 1, n.scale); i >= 0; i--) {
-        char spelling[] = {(char)('0' + digit_at(&n, i)), '.'};
-        text_add_bytes(out, spelling, i == n.scale && i > 0 ? 2 : 1);
+    for (int i = MAX(n.count - 1, n.scale); i >= 0; i--) {
+        char digit = (char)('0' + digit_at(&n, i));
+        text_add_bytes(out, &digit, 1);
+        if (i == n.scale && n.scale > 0) {
+            text_add_bytes(out, ".", 1);
+        }
     }
 }
 
 static int compare(struct sql_digits *a, struct sql_digits *b) {
     if (a->negative != b->negative) {
-        return b->negative - a->negative;
+        return a->negative ? -1 : 1;
     }
     align(a, b);
     return a->negative ? compare_sizes(b, a) : compare_sizes(a, b);
@@ -218,6 +302,7 @@ static struct sql_digits multiply(const struct sql_digits *a, const struct sql_d
                                  .scale = a->scale + b->scale,
                                  .hidden = a->hidden + b->hidden,
                                  .negative = a->negative != b->negative};
+
     for (int i = 0; i < a->count; i++) {
         int carry = 0;
         for (int j = 0; j <= b->count; j++) {
@@ -226,6 +311,7 @@ static struct sql_digits multiply(const struct sql_digits *a, const struct sql_d
             carry /= 10;
         }
     }
+
     trim(&product);
     return product;
 }
@@ -233,22 +319,29 @@ static struct sql_digits multiply(const struct sql_digits *a, const struct sql_d
 /* Replaces a's digits with the quotient, and returns the remainder with a's sign and scale. */
 static struct sql_digits divide_sizes(struct sql_digits *a, const struct sql_digits *b) {
     CHECK(b->count > 0); /* the caller has handled a division by zero */
+
     struct sql_digits rest = {.scale = a->scale, .hidden = a->hidden, .negative = a->negative};
     for (int i = a->count - 1; i >= 0; i--) {
-        shift(&rest, 1);
-        rest.digit[0] = a->digit[i];
-        rest.count = larger(rest.count, a->digit[i] != 0);
-        for (a->digit[i] = 0; compare_sizes(&rest, b) >= 0; a->digit[i]++) {
+        append_digit(&rest, a->digit[i]);
+        a->digit[i] = 0;
+        while (compare_sizes(&rest, b) >= 0) {
             add_sizes(&rest, b, -1);
+            a->digit[i]++;
         }
     }
+
     trim(a);
     return rest;
 }
 
 /* PostgreSQL stores groups of four digits. Returns the first group that is not zero, and sets its place. */
 static int first_group(const struct sql_digits *n, int *place) {
-    *place = n->count == 0 ? 0 : (n->count - 1 - n->scale + 4 * ROOM) / 4 - ROOM;
+    *place = 0;
+    if (n->count > 0) {
+        int exponent = n->count - 1 - n->scale;
+        *place = (exponent + 4 * ROOM) / 4 - ROOM; /* exponent / 4, rounded down even if it is negative */
+    }
+
     int group = 0;
     for (int i = 3; i >= 0; i--) {
         group = group * 10 + digit_at(n, n->scale + 4 * *place + i);
@@ -256,54 +349,110 @@ static int first_group(const struct sql_digits *n, int *place) {
     return group;
 }
 
-static int quotient_scale(enum sql_dialect dialect, const struct sql_digits *a, const struct sql_digits *b) {
-    int magnitude = (a->count - a->scale) - (b->count - b->scale);
-    if (sql_is_innodb(dialect)) { /* MySQL stores groups of nine digits */
-        return 9 * larger((a->scale + 8) / 9 + (b->scale + 8) / 9, (a->scale + b->scale + 4 + 8) / 9);
-    }
-    if (dialect == SQL_SQLSERVER) {
-        return larger(6, a->scale + b->count + 1);
-    }
-    if (dialect == SQL_SQLITE || dialect == SQL_ORACLE) {
-        struct sql_digits x = *a, y = *b;
-        shift(x.count < y.count ? &x : &y, larger(x.count - y.count, y.count - x.count));
-        return larger((dialect == SQL_SQLITE ? 15 : 38) - magnitude - (compare_sizes(&x, &y) >= 0), 0);
-    }
+/* PostgreSQL aims at 16 significant digits, but keeps at least the scale of each operand. */
+static int postgres_quotient_scale(const struct sql_digits *a, const struct sql_digits *b) {
     int place_a, place_b;
-    bool is_lower = first_group(a, &place_a) <= first_group(b, &place_b);
-    return larger(16 - 4 * (place_a - place_b - is_lower), larger(a->scale, b->scale));
+    int group_a = first_group(a, &place_a);
+    int group_b = first_group(b, &place_b);
+    int quotient_place = place_a - place_b;
+    if (group_a <= group_b) {
+        quotient_place--;
+    }
+
+    int operand_scale = MAX(a->scale, b->scale);
+    return MAX(16 - 4 * quotient_place, operand_scale);
+}
+
+/* MySQL stores groups of nine digits. */
+static int fill_groups(int digits) { return (digits + 8) / 9 * 9; }
+
+/* The scale at which a / b has this many significant digits. */
+static int scale_for_precision(const struct sql_digits *a, const struct sql_digits *b, int precision) {
+    struct sql_digits x = *a, y = *b;
+    if (x.count < y.count) {
+        shift(&x, y.count - x.count);
+    } else {
+        shift(&y, x.count - y.count);
+    }
+
+    int digits_before_point = (a->count - a->scale) - (b->count - b->scale);
+    if (compare_sizes(&x, &y) >= 0) {
+        digits_before_point++;
+    }
+    return MAX(precision - digits_before_point, 0);
+}
+
+static int quotient_scale(enum sql_dialect dialect, const struct sql_digits *a, const struct sql_digits *b) {
+    enum { SQLSERVER_SCALE_MIN = 6, SQLITE_PRECISION = 15, ORACLE_PRECISION = 38 };
+    if (sql_is_innodb(dialect)) {
+        int stored = fill_groups(a->scale) + fill_groups(b->scale);
+        int needed = fill_groups(a->scale + b->scale + MYSQL_QUOTIENT_DIGITS);
+        return MAX(stored, needed);
+    }
+
+    switch (dialect) {
+    case SQL_SQLSERVER: return MAX(SQLSERVER_SCALE_MIN, a->scale + b->count + 1);
+    case SQL_SQLITE: return scale_for_precision(a, b, SQLITE_PRECISION);
+    case SQL_ORACLE: return scale_for_precision(a, b, ORACLE_PRECISION);
+    default: return postgres_quotient_scale(a, b);
+    }
+}
+
+static inline int64_t quotient_of(struct sql_values *values, struct sql_digits *x, const struct sql_digits *y) {
+    int scale = quotient_scale(values->dialect, x, y);
+    int mysql_printed_scale = x->scale - x->hidden + MYSQL_QUOTIENT_DIGITS;
+    if (scale > SQL_DIGITS_MAX) {
+        return too_many_digits(values);
+    }
+
+    /* One more digit decides the rounding. */
+    shift(x, scale + 1 + y->scale - x->scale);
+    divide_sizes(x, y);
+    x->scale = scale + 1;
+    if (y->negative) {
+        x->negative = !x->negative;
+    }
+
+    if (sql_is_innodb(values->dialect)) {
+        rescale(x, scale, SQL_TOWARDS_ZERO);
+        x->hidden = scale - mysql_printed_scale;
+    } else {
+        rescale(x, scale, SQL_HALF_AWAY);
+    }
+    return store(values, x, AS_DECIMAL);
+}
+
+/* The operand that is farther from zero gives the sum its sign. */
+static inline int64_t sum_of(struct sql_values *values, struct sql_digits *x, struct sql_digits *y) {
+    align(x, y);
+    int sign = x->negative == y->negative ? 1 : -1;
+    if (compare_sizes(x, y) < 0) {
+        add_sizes(y, x, sign);
+        return store(values, y, AS_DECIMAL);
+    }
+    add_sizes(x, y, sign);
+    return store(values, x, AS_DECIMAL);
 }
 
 int64_t sql_decimal_apply(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
     struct sql_digits x = load(values, a), y = load(values, b);
     if (op == SQL_MULTIPLY) {
         x = multiply(&x, &y);
-    } else if (op == SQL_DIVIDE) {
-        int scale = quotient_scale(values->dialect, &x, &y), shown = x.scale - x.hidden + 4;
-        bool hides = sql_is_innodb(values->dialect);
-        if (scale > SQL_DIGITS_MAX) {
-            return too_many_digits(values);
-        }
-        shift(&x, scale + 1 + y.scale - x.scale);
-        divide_sizes(&x, &y);
-        x.scale = scale + 1;
-        x.negative = x.negative != y.negative;
-        rescale(&x, scale, hides ? SQL_TOWARDS_ZERO : SQL_HALF_AWAY);
-        x.hidden = hides ? scale - shown : 0;
-    } else if (op == SQL_REMAINDER) {
-        align(&x, &y);
-        x = divide_sizes(&x, &y);
-    } else {
-        align(&x, &y);
-        y.negative = y.negative != (op == SQL_SUBTRACT);
-        int sign = x.negative == y.negative ? 1 : -1;
-        if (compare_sizes(&x, &y) < 0) {
-            add_sizes(&y, &x, sign);
-            return store(values, &y, false);
-        }
-        add_sizes(&x, &y, sign);
+        return store(values, &x, AS_DECIMAL);
     }
-    return store(values, &x, false);
+    if (op == SQL_DIVIDE) {
+        return quotient_of(values, &x, &y);
+    }
+    if (op == SQL_REMAINDER) {
+        align(&x, &y);
+        struct sql_digits rest = divide_sizes(&x, &y);
+        return store(values, &rest, AS_DECIMAL);
+    }
+
+    if (op == SQL_SUBTRACT) {
+        y.negative = !y.negative;
+    }
+    return sum_of(values, &x, &y);
 }
 
 int64_t sql_decimal_round(struct sql_values *values, int64_t number, int64_t scale, enum sql_rounding rounding) {
@@ -312,7 +461,7 @@ int64_t sql_decimal_round(struct sql_values *values, int64_t number, int64_t sca
     }
     struct sql_digits n = load(values, number);
     rescale(&n, (int)scale, rounding);
-    return store(values, &n, false);
+    return store(values, &n, AS_DECIMAL);
 }
 
 int64_t sql_decimal_whole(struct sql_values *values, int64_t number, enum sql_rounding rounding) {
@@ -321,16 +470,24 @@ int64_t sql_decimal_whole(struct sql_values *values, int64_t number, enum sql_ro
     }
     struct sql_digits n = load(values, number);
     rescale(&n, 0, rounding);
-    return store(values, &n, true);
+    return store(values, &n, AS_INTEGER_IF_POSSIBLE);
 }
 
 bool sql_decimal_fits(const struct sql_values *values, int64_t number, struct sql_type type) {
     int bits = type.bits == 0 || type.bits > 64 ? 64 : type.bits;
-    uint64_t most = UINT64_MAX >> (64 - bits) >> !type.is_unsigned, least = type.is_unsigned ? 0 : most + 1;
-    if (sql_is_integer(number)) {
-        return number < 0 ? (uint64_t)-number <= least : (uint64_t)number <= most;
+    uint64_t max_positive = UINT64_MAX >> (64 - bits);
+    uint64_t max_negative = 0; /* without its sign */
+    if (!type.is_unsigned) {
+        max_positive /= 2;
+        max_negative = max_positive + 1;
     }
-    struct sql_digits n = load(values, number), bound = digits_of(n.negative ? least : most, n.negative);
+
+    if (sql_is_integer(number)) {
+        return number < 0 ? (uint64_t)-number <= max_negative : (uint64_t)number <= max_positive;
+    }
+
+    struct sql_digits n = load(values, number);
+    struct sql_digits bound = digits_of(n.negative ? max_negative : max_positive, n.negative);
     align(&n, &bound);
     return compare_sizes(&n, &bound) <= 0;
 }

@@ -15,13 +15,15 @@
 
 enum { DEPTH_MAX = 100 };
 
-static const char escaped[] = "\"\\\b\f\n\r\t/", escapes[] = "\"\\bfnrt/";
+/* A character of `escaped` is written as a backslash and the letter at the same place in `escapes`. */
+static const char escaped[] = "\"\\\b\f\n\r\t/";
+static const char escapes[] = "\"\\bfnrt/";
 
 static void add_string(const char *bytes, size_t size, struct text *out) {
     text_add_bytes(out, "\"", 1);
     for (size_t i = 0; i < size; i++) {
-        const char *special = bytes[i] != 0 && bytes[i] != '/' ? strchr(escaped, bytes[i]) : NULL;
-        if (special != NULL) {
+        const char *special = strchr(escaped, bytes[i]);
+        if (special != NULL && bytes[i] != '\0' && bytes[i] != '/') {
             text_add(out, "\\%c", escapes[special - escaped]);
         } else if ((unsigned char)bytes[i] < ' ') {
             text_add(out, "\\u%04x", (unsigned)bytes[i]);
@@ -36,9 +38,11 @@ static void add_string(const char *bytes, size_t size, struct text *out) {
 
 static bool accept(const char **at, const char *word) {
     *at = sql_skip_blanks(*at);
-    bool found = strncmp(*at, word, strlen(word)) == 0;
-    *at += found ? strlen(word) : 0;
-    return found;
+    if (strncmp(*at, word, strlen(word)) != 0) {
+        return false;
+    }
+    *at += strlen(word);
+    return true;
 }
 
 /* Reads \u and four hex digits. Returns -1 if something else follows. */
@@ -54,30 +58,58 @@ static long read_code(const char **at) {
 
 /* Adds the character of one code, or of a pair of surrogates, in UTF-8. */
 static bool read_unicode(const char **at, struct text *out) {
+    enum { FIRST_HIGH = 0xd800, FIRST_LOW = 0xdc00, END_OF_LOW = 0xe000, LOW_CODES = 0x400, FIRST_PAIRED = 0x10000 };
     long code = read_code(at);
-    if (code >= 0xd800 && code < 0xe000) {
-        long low = read_code(at);
-        code = code < 0xdc00 && low >= 0xdc00 && low < 0xe000 ? 0x10000 + (code - 0xd800) * 0x400 + low - 0xdc00 : -1;
+    if (code < 0) {
+        return false;
     }
+
+    bool is_surrogate = code >= FIRST_HIGH && code < END_OF_LOW;
+    if (is_surrogate) {
+        long low = read_code(at);
+        bool is_pair = code < FIRST_LOW && low >= FIRST_LOW && low < END_OF_LOW;
+        if (!is_pair) {
+            return false;
+        }
+        code = FIRST_PAIRED + (code - FIRST_HIGH) * LOW_CODES + (low - FIRST_LOW);
+    }
+
     char character[4];
-    text_add_bytes(out, character, code >= 0 ? encoding_write_character((uint32_t)code, character) : 0);
-    return code >= 0;
+    size_t size = encoding_write_character((uint32_t)code, character);
+    text_add_bytes(out, character, size);
+    return true;
+}
+
+/* *at points to the backslash. */
+static bool read_escape(const char **at, struct text *out) {
+    char letter = (*at)[1];
+    const char *escape = strchr(escapes, letter);
+    if (letter == '\0' || escape == NULL) {
+        return read_unicode(at, out);
+    }
+
+    text_add_bytes(out, &escaped[escape - escapes], 1);
+    *at += 2;
+    return true;
 }
 
 static bool read_string(const char **at, struct text *out) {
-    bool is_valid = accept(at, "\"");
-    while (is_valid && **at != '"') {
-        const char *escape = **at == '\\' && (*at)[1] != 0 ? strchr(escapes, (*at)[1]) : NULL;
-        if (escape != NULL) {
-            text_add_bytes(out, escaped + (escape - escapes), 1);
-            *at += 2;
-        } else if (**at == '\\' || (unsigned char)**at < ' ') {
-            is_valid = read_unicode(at, out);
-        } else {
-            text_add_bytes(out, (*at)++, 1);
+    if (!accept(at, "\"")) {
+        return false;
+    }
+
+    while (**at != '"') {
+        if ((unsigned char)**at < ' ') { /* a control character, or the end of the text */
+            return false;
+        }
+        if (**at != '\\') {
+            text_add_bytes(out, *at, 1);
+            *at += 1;
+        } else if (!read_escape(at, out)) {
+            return false;
         }
     }
-    return is_valid && accept(at, "\"");
+    return accept(at, "\"");
 }
 
 struct json_reader {
@@ -85,20 +117,39 @@ struct json_reader {
     bool has_floats; /* MySQL prints 1.50 as 1.5 and 1e2 as 100.0, unless a constructor got the number */
 };
 
+/* Gives the number that begins at `start` in the text a point, and removes needless zeros behind that point. */
+static void spell_as_float(struct text *out, size_t start) {
+    if (memchr(out->bytes + start, '.', out->length - start) == NULL) {
+        text_add(out, ".0");
+    }
+    while (out->bytes[out->length - 1] == '0' && out->bytes[out->length - 2] != '.') {
+        out->length--;
+        out->bytes[out->length] = '\0';
+    }
+}
+
 static bool read_number(struct json_reader reader, const char **at, struct text *out) {
-    const char *start = *at, *first = start + (*start == '-');
-    size_t whole = strspn(first, "0123456789"), before = out->length;
+    const char *start = *at;
+    const char *digits = *start == '-' ? start + 1 : start;
+    size_t whole_digits = strspn(digits, "0123456789");
     int64_t number = sql_decimal_read(reader.values, start, at);
-    if (whole == 0 || (whole > 1 && *first == '0') || number == SQL_NULL ||
-        (first[whole] == '.' && !sql_char_is_digit(first[whole + 1]))) {
+    if (whole_digits == 0 || number == SQL_NULL) {
         return false;
     }
+
+    /* SQL accepts 01 and a point without a fraction, but JSON does not. */
+    const char *behind_whole = digits + whole_digits;
+    bool has_leading_zero = whole_digits > 1 && *digits == '0';
+    bool has_bare_point = behind_whole[0] == '.' && !sql_char_is_digit(behind_whole[1]);
+    if (has_leading_zero || has_bare_point) {
+        return false;
+    }
+
+    size_t number_start = out->length;
     sql_decimal_add(reader.values, number, out);
-    if (reader.has_floats && *at != first + whole) {
-        text_add(out, "%s", memchr(out->bytes + before, '.', out->length - before) == NULL ? ".0" : "");
-        while (out->bytes[out->length - 1] == '0' && out->bytes[out->length - 2] != '.') {
-            out->bytes[--out->length] = 0;
-        }
+    bool is_integer = *at == behind_whole;
+    if (reader.has_floats && !is_integer) {
+        spell_as_float(out, number_start);
     }
     return true;
 }
@@ -111,14 +162,26 @@ struct json_pair {
 };
 
 static int compare_keys(const struct text *a, const struct text *b) {
-    return a->length != b->length ? (a->length > b->length) - (a->length < b->length)
-                                  : memcmp(text_string(a), text_string(b), a->length);
+    if (a->length != b->length) {
+        return a->length < b->length ? -1 : 1;
+    }
+    return memcmp(text_string(a), text_string(b), a->length);
 }
 
 static int compare_pairs(const void *left, const void *right) {
     const struct json_pair *a = left, *b = right;
     int order = compare_keys(&a->key, &b->key);
-    return order != 0 ? order : (a->position > b->position) - (a->position < b->position);
+    if (order != 0) {
+        return order;
+    }
+    return sql_integer_order((int64_t)a->position, (int64_t)b->position);
+}
+
+static bool read_pair(struct json_reader reader, const char **at, int depth, struct json_pair *pair) {
+    if (!read_string(at, &pair->key) || !accept(at, ":")) {
+        return false;
+    }
+    return read_value(reader, at, depth, &pair->value);
 }
 
 static bool read_object(struct json_reader reader, const char **at, int depth, struct text *out) {
@@ -126,19 +189,26 @@ static bool read_object(struct json_reader reader, const char **at, int depth, s
     bool is_valid;
     do {
         struct json_pair pair = {.position = pairs.count};
-        is_valid = read_string(at, &pair.key) && accept(at, ":") && read_value(reader, at, depth, &pair.value);
+        is_valid = read_pair(reader, at, depth, &pair);
         vector_push(&pairs, pair);
     } while (is_valid && accept(at, ","));
+
     qsort(pairs.items, pairs.count, sizeof *pairs.items, compare_pairs);
     for (size_t i = 0; i < pairs.count; i++) {
         struct json_pair *pair = &pairs.items[i];
-        if (i + 1 == pairs.count || compare_keys(&pair->key, &pair[1].key) != 0) {
+        bool is_last = i + 1 == pairs.count;
+        bool is_overridden = !is_last && compare_keys(&pair->key, &pairs.items[i + 1].key) == 0;
+        if (!is_overridden) {
             add_string(pair->key.bytes, pair->key.length, out);
-            text_add(out, ": %s%s", text_string(&pair->value), i + 1 < pairs.count ? ", " : "");
+            text_add(out, ": %s", text_string(&pair->value));
+            if (!is_last) {
+                text_add(out, ", ");
+            }
         }
         text_free(&pair->key);
         text_free(&pair->value);
     }
+
     vector_free(&pairs);
     return is_valid;
 }
@@ -152,25 +222,43 @@ static bool pass(const char **at, const char *word, struct text *out) {
     return found;
 }
 
+/* Reads what follows the opening bracket. */
+static bool read_array(struct json_reader reader, const char **at, int depth, struct text *out) {
+    if (pass(at, "]", out)) {
+        return true;
+    }
+
+    while (read_value(reader, at, depth, out)) {
+        if (!pass(at, ",", out)) {
+            return pass(at, "]", out);
+        }
+        text_add_bytes(out, " ", 1);
+    }
+    return false;
+}
+
 static bool read_value(struct json_reader reader, const char **at, int depth, struct text *out) {
     if (depth > DEPTH_MAX) {
         sql_value_limit(reader.values, "ccsim models JSON with at most 100 levels");
         return false;
     }
+
     if (pass(at, "{", out)) {
-        return pass(at, "}", out) || (read_object(reader, at, depth + 1, out) && pass(at, "}", out));
+        if (pass(at, "}", out)) {
+            return true;
+        }
+        return read_object(reader, at, depth + 1, out) && pass(at, "}", out);
     }
     if (pass(at, "[", out)) {
-        bool is_valid = *sql_skip_blanks(*at) == ']' || read_value(reader, at, depth + 1, out);
-        while (is_valid && pass(at, ",", out)) {
-            text_add_bytes(out, " ", 1);
-            is_valid = read_value(reader, at, depth + 1, out);
-        }
-        return is_valid && pass(at, "]", out);
+        return read_array(reader, at, depth + 1, out);
+    }
+    if (pass(at, "true", out) || pass(at, "false", out) || pass(at, "null", out)) {
+        return true;
     }
     if (**at != '"') {
-        return pass(at, "true", out) || pass(at, "false", out) || pass(at, "null", out) || read_number(reader, at, out);
+        return read_number(reader, at, out);
     }
+
     SCOPED_TEXT(string);
     bool is_valid = read_string(at, &string);
     add_string(string.bytes, string.length, out);
@@ -186,14 +274,19 @@ static int64_t take_document(struct sql_values *values, struct text *spelling) {
 static int64_t normalize(struct sql_values *values, int64_t value, bool has_floats) {
     const char *at = sql_text_of(values, sql_value_spell(values, value));
     SCOPED_TEXT(spelling);
-    if (read_value((struct json_reader){values, has_floats}, &at, 0, &spelling) && *sql_skip_blanks(at) == 0) {
+    struct json_reader reader = {.values = values, .has_floats = has_floats};
+    if (read_value(reader, &at, 0, &spelling) && *sql_skip_blanks(at) == 0) {
         return take_document(values, &spelling);
     }
     return sql_value_fail(values, SQL_FAILS_BAD_JSON, value);
 }
 
 int64_t sql_document_convert(struct sql_values *values, int64_t value) {
-    return sql_is_json(values, value) ? value : normalize(values, value, sql_is_innodb(values->dialect));
+    if (sql_is_json(values, value)) {
+        return value;
+    }
+    bool has_floats = sql_is_innodb(values->dialect);
+    return normalize(values, value, has_floats);
 }
 
 int64_t sql_document_adapt(struct sql_values *values, int64_t value) {
@@ -210,65 +303,124 @@ int64_t sql_document_adapt(struct sql_values *values, int64_t value) {
 /* PostgreSQL writes a timestamp as ISO 8601 does. MySQL always writes microseconds. */
 static void add_quoted(struct sql_values *values, int64_t value, struct sql_type type, struct text *out) {
     enum sql_kind kind = sql_kind_of(values, value);
-    if (values->dialect == SQL_MYSQL && (kind == SQL_TIMESTAMP || kind == SQL_INTERVAL)) {
-        value = sql_object_intern(values, kind, 6 + (kind == SQL_INTERVAL), sql_object_of(values, value)->bytes,
-                                  sizeof(struct sql_span));
+    bool has_seconds = kind == SQL_TIMESTAMP || kind == SQL_INTERVAL;
+    if (values->dialect == SQL_MYSQL && has_seconds) {
+        int detail = kind == SQL_INTERVAL ? SQL_TIME_SCALE_MAX + 1 : SQL_TIME_SCALE_MAX; /* see struct sql_object */
+        value = sql_object_intern(values, kind, detail, sql_object_of(values, value)->bytes, sizeof(struct sql_span));
     }
+
     SCOPED_TEXT(plain);
     sql_value_add(values, value, kind, &plain);
     if (kind == SQL_TIMESTAMP && sql_has_postgres_values(values->dialect)) {
         plain.bytes[strlen("2024-05-31")] = 'T';
-        text_add(&plain, "%s", type.form == SQL_FORM_ZONELESS ? "" : "+00:00");
+        if (type.form != SQL_FORM_ZONELESS) {
+            text_add(&plain, "+00:00");
+        }
     }
     add_string(plain.bytes, plain.length, out);
 }
 
 /* In SQLite, only the result of another constructor is nested. A column is a string. */
+static bool is_nested_document(const struct sql_values *values, const struct sql_expr *expr, int64_t value) {
+    bool is_constructed = expr->op == SQL_FUNCTION && strstr(expr->name, "json") != NULL;
+    if (is_constructed || sql_is_json(values, value) || expr->type.form == SQL_FORM_JSON_TEXT) {
+        return true;
+    }
+    return values->dialect == SQL_MARIADB && sql_kind_of(values, value) == SQL_OPAQUE;
+}
+
+static bool can_be_key(enum sql_dialect dialect, enum sql_kind kind) {
+    if (kind == SQL_INTEGER) {
+        return dialect != SQL_SQLITE;
+    }
+    return kind == SQL_TEXT || kind == SQL_ENUM;
+}
+
 static void add_argument(const struct sql_invocation *call, size_t i, struct text *out) {
     struct sql_values *values = call->values;
     const struct sql_expr *expr = call->expr->args.items[i];
     int64_t value = call->args[i];
     enum sql_kind kind = sql_kind_of(values, value);
     bool is_key = call->variant == '{' && i % 2 == 0;
-    bool is_nested = (expr->op == SQL_FUNCTION && strstr(expr->name, "json") != NULL) || sql_is_json(values, value) ||
-                     expr->type.form == SQL_FORM_JSON_TEXT || (kind == SQL_OPAQUE && values->dialect == SQL_MARIADB);
-    if (is_key && kind != SQL_TEXT && kind != SQL_ENUM && (kind != SQL_INTEGER || values->dialect == SQL_SQLITE)) {
+    bool is_nested = is_nested_document(values, expr, value);
+    bool is_other_opaque = kind == SQL_OPAQUE && !is_nested;
+    bool needs_no_quotes = is_nested || sql_kind_is_number(kind);
+
+    if (is_key && !can_be_key(values->dialect, kind)) {
         sql_value_limit(values, "ccsim does not model a key of a JSON object that is NULL or not a text");
-    } else if ((kind == SQL_OPAQUE && !is_nested) || expr->type.form == SQL_FORM_BIT) {
+    } else if (is_other_opaque || expr->type.form == SQL_FORM_BIT) {
         sql_value_limit(values, "ccsim does not model arrays, bits and similar types inside JSON; cast them to text");
     } else if (value == SQL_NULL) {
         text_add(out, "null");
     } else if (expr->type.kind == SQL_BOOLEAN && values->dialect != SQL_SQLITE) {
-        text_add(out, is_key ? "\"%s\"" : "%s", value != 0 ? "true" : "false");
-    } else if (!is_key && (is_nested || sql_kind_is_number(kind))) {
+        const char *word = value != 0 ? "true" : "false";
+        if (is_key) {
+            add_string(word, strlen(word), out);
+        } else {
+            text_add(out, "%s", word);
+        }
+    } else if (!is_key && needs_no_quotes) {
         sql_value_add(values, value, kind, out);
     } else {
         add_quoted(values, value, expr->type, out);
     }
 }
 
-/* The standard's json_array() skips NULL. In PostgreSQL, json_object('{a,b}', '{1,2}') takes two arrays. */
+/* The colon or the comma before argument `i`, with the product's blanks. */
+static const char *separator_before(const struct sql_invocation *call, size_t i) {
+    enum sql_dialect dialect = call->values->dialect;
+    bool has_blanks = sql_has_postgres_values(dialect) || sql_is_innodb(dialect);
+    bool follows_key = call->variant == '{' && i % 2 == 1;
+    if (!follows_key) {
+        return has_blanks ? ", " : ",";
+    }
+    if (dialect == SQL_MARIADB) {
+        return ": ";
+    }
+    return has_blanks ? " : " : ":";
+}
+
+/* The standard's json_array() skips NULL. */
+static void add_arguments(const struct sql_invocation *call, const char *opening, const char *closing,
+                          struct text *out) {
+    bool keeps_null = sql_is_innodb(call->values->dialect) || call->values->dialect == SQL_SQLITE;
+    text_add(out, "%s", opening);
+    size_t start = out->length;
+
+    for (size_t i = 0; i < call->count; i++) {
+        if (call->args[i] == SQL_NULL && !keeps_null && strcmp(call->expr->name, "json_array") == 0) {
+            continue;
+        }
+        if (out->length > start) {
+            text_add(out, "%s", separator_before(call, i));
+        }
+        add_argument(call, i, out);
+    }
+    text_add(out, "%s", closing);
+}
+
 int64_t sql_document_build(const struct sql_invocation *call) {
     struct sql_values *values = call->values;
-    bool is_object = call->variant == '{',
-         is_tight = !sql_has_postgres_values(values->dialect) && !sql_is_innodb(values->dialect);
-    bool keeps_null = sql_is_innodb(values->dialect) || values->dialect == SQL_SQLITE;
-    const char *colon = is_tight ? ":" : values->dialect == SQL_MARIADB ? ": " : " : ";
     struct text out = {0};
-    text_add(&out, "%s", is_object ? "{" : call->variant == '[' ? "[" : "");
-    for (size_t i = 0; i < call->count; i++) {
-        if (call->args[i] != SQL_NULL || keeps_null || strcmp(call->expr->name, "json_array") != 0) {
-            text_add(&out, "%s", out.length <= 1 ? "" : is_object && i % 2 == 1 ? colon : is_tight ? "," : ", ");
-            add_argument(call, i, &out);
+    if (call->variant == '{') {
+        add_arguments(call, "{", "}", &out);
+        /* In PostgreSQL, json_object('{a,b}', '{1,2}') takes two arrays. */
+        bool first_key_is_array = strncmp(out.bytes, "{\"{", 3) == 0;
+        if (call->count % 2 == 1 || first_key_is_array) {
+            sql_value_limit(values, "ccsim models a JSON object only as pairs of a key and a value");
         }
+    } else if (call->variant == '[') {
+        add_arguments(call, "[", "]", &out);
+    } else {
+        add_arguments(call, "", "", &out);
     }
-    text_add(&out, "%s", is_object ? "}" : call->variant == '[' ? "]" : "");
-    if (is_object && (call->count % 2 == 1 || strncmp(out.bytes, "{\"{", 3) == 0)) {
-        sql_value_limit(values, "ccsim models a JSON object only as pairs of a key and a value");
-    }
+
     int64_t text = sql_object_take(values, &out, 0);
-    bool is_normal = call->expr->type.form == SQL_FORM_JSON && text != SQL_NULL;
-    return is_normal ? normalize(values, text, false) : sql_convert(values, text, call->expr->type);
+    if (call->expr->type.form == SQL_FORM_JSON && text != SQL_NULL) {
+        const bool has_floats = false;
+        return normalize(values, text, has_floats);
+    }
+    return sql_convert(values, text, call->expr->type);
 }
 
 /* ---- Comparison ---- */
@@ -280,20 +432,28 @@ struct cursor {
 
 /* Takes the next byte, but skips the zeros at the end of a fraction, and its point if no other digit remains. */
 static unsigned char next_byte(struct cursor *cursor) {
-    if (!cursor->in_string && (cursor->in_fraction || *cursor->at == '.')) {
-        const char *end = cursor->at + (*cursor->at == '.');
-        end += strspn(end, "0");
-        cursor->in_fraction = sql_char_is_digit(*end);
-        cursor->at = cursor->in_fraction ? cursor->at : end;
+    bool at_point = *cursor->at == '.';
+    bool at_fraction = cursor->in_fraction || at_point;
+    if (at_fraction && !cursor->in_string) {
+        const char *digits = at_point ? cursor->at + 1 : cursor->at;
+        const char *behind_zeros = digits + strspn(digits, "0");
+        cursor->in_fraction = sql_char_is_digit(*behind_zeros);
+        if (!cursor->in_fraction) {
+            cursor->at = behind_zeros;
+        }
     }
+
     char byte = *cursor->at++;
-    cursor->in_string ^= byte == '"' && !cursor->is_escaped;
+    if (byte == '"' && !cursor->is_escaped) {
+        cursor->in_string = !cursor->in_string;
+    }
     cursor->is_escaped = byte == '\\' && !cursor->is_escaped;
     return (unsigned char)byte;
 }
 
 int sql_document_compare(const char *a, const char *b) {
-    for (struct cursor x = {.at = a}, y = {.at = b};;) {
+    struct cursor x = {.at = a}, y = {.at = b};
+    for (;;) {
         int first = next_byte(&x), second = next_byte(&y);
         if (first != second || first == 0) {
             return first - second;

@@ -27,7 +27,10 @@ static int64_t find_label(const struct sql_values *values, int64_t text, int64_t
     const int64_t *items = sql_tuple_of(values, labels, &count);
     struct sql_object wanted = *sql_object_of(values, text);
     wanted.detail = (int16_t)collation;
-    wanted.size = sql_is_innodb(values->dialect) ? (uint32_t)sql_collation_unpadded(&wanted) : wanted.size;
+    if (sql_is_innodb(values->dialect)) {
+        wanted.size = (uint32_t)sql_collation_unpadded(&wanted);
+    }
+
     for (size_t i = 0; i < count; i++) {
         if (items[i] == text || sql_collation_compare(values, &wanted, sql_object_of(values, items[i])) == 0) {
             return (int64_t)i + 1;
@@ -40,37 +43,57 @@ int64_t sql_enum_find(struct sql_values *values, int64_t value, struct sql_type 
     CHECK(type.labels != 0);
     int collation = sql_collation_of(values->dialect, type);
     bool is_position = sql_is_integer(value) && sql_is_innodb(values->dialect);
-    struct sql_member member = {
-        type.labels, is_position ? value : find_label(values, sql_value_spell(values, value), type.labels, collation)};
+    struct sql_member member = {.labels = type.labels, .position = value};
+    if (!is_position) {
+        member.position = find_label(values, sql_value_spell(values, value), type.labels, collation);
+    }
+
     size_t count;
     sql_tuple_of(values, type.labels, &count);
-    bool exists = member.position >= 1 && member.position <= (int64_t)count;
-    return exists ? sql_object_intern(values, SQL_ENUM, collation, &member, sizeof member) : SQL_NULL;
+    if (member.position < 1 || member.position > (int64_t)count) {
+        return SQL_NULL;
+    }
+    return sql_object_intern(values, SQL_ENUM, collation, &member, sizeof member);
 }
 
 int64_t sql_enum_convert(struct sql_values *values, int64_t value, struct sql_type type) {
     if (sql_kind_of(values, value) == SQL_ENUM && member_of(values, value)->labels == type.labels) {
         return value;
     }
-    int64_t found = sql_enum_find(values, value, type), position;
-    if (found == SQL_NULL && sql_kind_of(values, value) == SQL_TEXT &&
-        text_parse_integer(sql_text_of(values, value), &position) && position > 0) {
-        found = sql_enum_find(values, position, type);
+
+    int64_t found = sql_enum_find(values, value, type);
+    if (found == SQL_NULL && sql_kind_of(values, value) == SQL_TEXT) { /* the text may spell a position */
+        int64_t position;
+        if (text_parse_integer(sql_text_of(values, value), &position) && position > 0) {
+            found = sql_enum_find(values, position, type);
+        }
     }
-    return found != SQL_NULL ? found : sql_value_fail(values, SQL_FAILS_BAD_LABEL, value);
+
+    if (found == SQL_NULL) {
+        return sql_value_fail(values, SQL_FAILS_BAD_LABEL, value);
+    }
+    return found;
 }
 
 int64_t sql_enum_adapt(struct sql_values *values, int64_t value, int64_t other) {
-    enum sql_kind kind = sql_kind_of(values, value), meets = sql_kind_of(values, other);
-    if (kind != SQL_ENUM) {
-        return kind == SQL_TEXT && !sql_is_innodb(values->dialect)
-                   ? sql_enum_convert(values, value,
-                                      (struct sql_type){.kind = SQL_TEXT, .labels = member_of(values, other)->labels})
-                   : value;
+    enum sql_kind kind = sql_kind_of(values, value);
+    enum sql_kind other_kind = sql_kind_of(values, other);
+    bool text_becomes_enum = !sql_is_innodb(values->dialect);
+    if (kind == SQL_TEXT && text_becomes_enum) {
+        struct sql_type type = {.kind = SQL_TEXT, .labels = member_of(values, other)->labels};
+        return sql_enum_convert(values, value, type);
     }
-    bool stays = meets == SQL_ENUM ? member_of(values, value)->labels == member_of(values, other)->labels
-                                   : meets == SQL_TEXT && !sql_is_innodb(values->dialect);
-    return stays                       ? value
-           : sql_kind_is_number(meets) ? sql_enum_position(values, value)
-                                       : sql_value_spell(values, value);
+    if (kind != SQL_ENUM) {
+        return value;
+    }
+
+    bool has_same_type = other_kind == SQL_ENUM && member_of(values, value)->labels == member_of(values, other)->labels;
+    bool other_is_converted = other_kind == SQL_TEXT && text_becomes_enum;
+    if (has_same_type || other_is_converted) {
+        return value;
+    }
+    if (sql_kind_is_number(other_kind)) {
+        return sql_enum_position(values, value);
+    }
+    return sql_value_spell(values, value);
 }

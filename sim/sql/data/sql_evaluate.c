@@ -5,6 +5,8 @@
  * evaluation: it is recorded in values->failure, and the operator returns NULL. */
 #include "sim/sql/data/sql_evaluate.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 #include "sim/sql/data/sql_decimal.h"
@@ -30,6 +32,34 @@ static bool compute_integer(enum sql_operator op, int64_t a, int64_t b, int64_t 
     return !overflows && sql_is_integer(*result);
 }
 
+static bool has_bounded_integers(enum sql_dialect dialect) { return dialect != SQL_SQLITE && dialect != SQL_ORACLE; }
+
+static int64_t divide_by_zero(struct sql_values *values, enum sql_operator op, int64_t dividend) {
+    if (op == SQL_REMAINDER && values->dialect == SQL_ORACLE) {
+        return dividend;
+    }
+
+    bool is_lax_mysql = sql_is_innodb(values->dialect) && values->strictness != SQL_STRICT;
+    if (is_lax_mysql || values->dialect == SQL_SQLITE) {
+        return SQL_NULL;
+    }
+    return sql_value_fail(values, SQL_FAILS_DIVISION, 0);
+}
+
+/* For two integers whose result is too large for compute_integer. */
+static int64_t compute_large(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
+    int64_t result = sql_decimal_apply(values, op, a, b);
+    if (values->dialect == SQL_SQLITE) {
+        sql_values_guess(values, SQL_GUESSES_FLOATS);
+    }
+
+    struct sql_type bigint = {.kind = SQL_INTEGER};
+    if (has_bounded_integers(values->dialect) && !sql_decimal_fits(values, result, bigint)) {
+        return sql_value_fail(values, SQL_FAILS_OVERFLOW, result);
+    }
+    return result;
+}
+
 static int64_t compute(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
     enum sql_dialect dialect = values->dialect;
     if (!sql_is_integer(a) || !sql_is_integer(b)) {
@@ -42,90 +72,128 @@ static int64_t compute(struct sql_values *values, enum sql_operator op, int64_t 
             return sql_value_limit(values, "ccsim does not model + - * / and % for JSON, arrays and similar types");
         }
     }
-    if (op == SQL_REMAINDER && dialect == SQL_SQLITE && (!sql_is_integer(a) || !sql_is_integer(b))) {
+
+    bool are_integers = sql_is_integer(a) && sql_is_integer(b);
+    if (op == SQL_REMAINDER && dialect == SQL_SQLITE && !are_integers) {
         sql_values_note(values, "SQLite's % drops the fractions of its operands, and ccsim keeps them");
     }
-    if ((op == SQL_DIVIDE || op == SQL_REMAINDER) && !sql_value_holds(values, b)) {
-        if (op == SQL_REMAINDER && dialect == SQL_ORACLE) {
-            return a;
-        }
-        bool is_null = sql_is_innodb(dialect) ? values->strictness != SQL_STRICT : dialect == SQL_SQLITE;
-        return is_null ? SQL_NULL : sql_value_fail(values, SQL_FAILS_DIVISION, 0);
+    bool divides = op == SQL_DIVIDE || op == SQL_REMAINDER;
+    if (divides && !sql_value_holds(values, b)) {
+        return divide_by_zero(values, op, a);
     }
+
+    bool keeps_fraction = op == SQL_DIVIDE && divides_exactly(dialect);
+    if (!are_integers || keeps_fraction) {
+        return sql_decimal_apply(values, op, a, b);
+    }
+
     int64_t result;
-    bool is_whole = sql_is_integer(a) && sql_is_integer(b) && !(op == SQL_DIVIDE && divides_exactly(dialect));
-    if (is_whole && compute_integer(op, a, b, &result)) {
+    if (compute_integer(op, a, b, &result)) {
         return result;
     }
-    result = sql_decimal_apply(values, op, a, b);
-    if (is_whole && dialect == SQL_SQLITE) {
-        sql_values_guess(values, SQL_GUESSES_FLOATS);
+    return compute_large(values, op, a, b);
+}
+
+/* How far a LIKE has come, in bytes. */
+struct like_position {
+    size_t text, pattern;
+};
+
+/* If the next character of the text equals that of the pattern, moves `at` behind both and returns true. */
+static inline bool match_literal(const struct sql_values *values, const struct sql_object *text,
+                                 const struct sql_object *pattern, bool folds, struct like_position *at) {
+    if (at->pattern >= pattern->size) {
+        return false;
     }
-    if (is_whole && dialect != SQL_ORACLE && dialect != SQL_SQLITE &&
-        !sql_decimal_fits(values, result, (struct sql_type){.kind = SQL_INTEGER})) {
-        return sql_value_fail(values, SQL_FAILS_OVERFLOW, result);
+
+    const char *given = (const char *)text->bytes + at->text;
+    const char *wanted = (const char *)pattern->bytes + at->pattern;
+    bool has_escapes = sql_has_postgres_values(values->dialect) || sql_is_innodb(values->dialect);
+    if (*wanted == '\\' && has_escapes && at->pattern + 1 < pattern->size) {
+        wanted++;
     }
-    return result;
+
+    bool matches;
+    if (folds && !sql_chars_are_ascii(*given, *wanted)) {
+        matches = sql_collation_match(values, text->detail | pattern->detail, &given, &wanted);
+    } else {
+        matches = folds ? sql_char_lower(*given) == sql_char_lower(*wanted) : *given == *wanted;
+        given++;
+        wanted++;
+    }
+
+    if (matches) {
+        at->text = (size_t)(given - (const char *)text->bytes);
+        at->pattern = (size_t)(wanted - (const char *)pattern->bytes);
+    }
+    return matches;
 }
 
 /* After a mismatch, only the latest % takes one more character. The time is at most the product of the lengths. */
 static bool is_like(const struct sql_values *values, const struct sql_object *text, const struct sql_object *pattern,
                     bool folds) {
-    bool escapes = sql_has_postgres_values(values->dialect) || sql_is_innodb(values->dialect);
-    const char *t = text->bytes, *p = pattern->bytes;
-    size_t at = 0, next = 0, retry_at = 0, retry_next = 0;
-    while (at < text->size) {
-        const char *here = t + at, *literal = p + next + (escapes && p[next] == '\\' && next + 1 < pattern->size);
-        if (p[next] == '%') {
-            retry_next = ++next;
-            retry_at = at;
-        } else if (p[next] == '_') {
-            at = sql_object_skip(text, at, 1);
-            next++;
-        } else if (next < pattern->size &&
-                   (folds && ((*here | *literal) & 0x80) != 0
-                        ? sql_collation_match(values, text->detail | pattern->detail, &here, &literal)
-                    : folds ? sql_char_lower(*literal++) == sql_char_lower(*here++)
-                            : *literal++ == *here++)) {
-            at = (size_t)(here - t);
-            next = (size_t)(literal - p);
-        } else if (retry_next > 0) {
-            at = retry_at = sql_object_skip(text, retry_at, 1);
-            next = retry_next;
-        } else {
-            return false;
+    const char *symbols = pattern->bytes;
+    struct like_position at = {0};
+    struct like_position behind_percent = {0};
+    while (at.text < text->size) {
+        if (symbols[at.pattern] == '%') {
+            at.pattern++;
+            behind_percent = at;
+        } else if (symbols[at.pattern] == '_') {
+            at.text = sql_object_skip(text, at.text, 1);
+            at.pattern++;
+        } else if (!match_literal(values, text, pattern, folds, &at)) {
+            bool has_seen_percent = behind_percent.pattern > 0;
+            if (!has_seen_percent) {
+                return false;
+            }
+            behind_percent.text = sql_object_skip(text, behind_percent.text, 1);
+            at = behind_percent;
         }
     }
-    while (p[next] == '%') {
-        next++;
+
+    while (symbols[at.pattern] == '%') {
+        at.pattern++;
     }
-    return next == pattern->size;
+    return at.pattern == pattern->size;
 }
 
 static int64_t apply_to_texts(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
     enum sql_dialect dialect = values->dialect;
     bool keeps_padding = op != SQL_CONCAT && sql_kind_of(values, a) == SQL_TEXT;
-    const struct sql_object *x = sql_object_of(values, keeps_padding ? a : sql_value_spell(values, a));
+    if (!keeps_padding) {
+        a = sql_value_spell(values, a);
+    }
+    const struct sql_object *x = sql_object_of(values, a);
     const struct sql_object *y = sql_object_of(values, sql_value_spell(values, b));
     int collation = x->detail | y->detail;
+
     if (op == SQL_CONCAT) {
         struct text out = {0};
         text_add_bytes(&out, x->bytes, x->size);
         text_add_bytes(&out, y->bytes, y->size);
         return sql_object_take(values, &out, collation);
     }
-    bool folds =
-        op == SQL_ILIKE || dialect == SQL_SQLITE || (sql_ignores_case(dialect) && (collation & SQL_KEEPS_CASE) == 0);
+
+    bool folds = op == SQL_ILIKE || dialect == SQL_SQLITE || sql_collation_folds(dialect, SQL_TEXT, collation);
     return is_like(values, x, y, folds);
 }
 
 /* `op` is a comparison. No operand is NULL. */
 static inline int64_t compare(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
+    /* The result of each operator for a < b, a = b and a > b. */
     static const bool truths[SQL_OPERATORS][3] = {
         [SQL_EQ] = {0, 1, 0}, [SQL_NE] = {1, 0, 1}, [SQL_LT] = {1, 0, 0},  [SQL_LE] = {1, 1, 0},
         [SQL_GT] = {0, 0, 1}, [SQL_GE] = {0, 1, 1}, [SQL_SAME] = {0, 1, 0}};
-    int sign = a == b || (sql_is_integer(a) && sql_is_integer(b)) ? (a > b) - (a < b) : sql_compare(values, a, b);
-    return truths[op][(sign >= 0) + (sign > 0)];
+
+    bool are_integers = sql_is_integer(a) && sql_is_integer(b);
+    int sign;
+    if (a == b || are_integers) {
+        sign = sql_integer_order(a, b);
+    } else {
+        sign = sql_integer_order(sql_compare(values, a, b), 0);
+    }
+    return truths[op][sign + 1];
 }
 
 int64_t sql_apply(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
@@ -135,15 +203,16 @@ int64_t sql_apply(struct sql_values *values, enum sql_operator op, int64_t a, in
         }
         return op == SQL_SAME ? a == b : SQL_NULL;
     }
+
     if (sql_operator_compares(op)) {
         return compare(values, op, a, b);
     }
     if (op == SQL_LIKE || op == SQL_ILIKE || op == SQL_CONCAT) {
         return apply_to_texts(values, op, a, b);
     }
-    /* SQL Server joins texts with +. */
-    if (op == SQL_ADD && values->dialect == SQL_SQLSERVER && sql_kind_of(values, a) == SQL_TEXT &&
-        sql_kind_of(values, b) == SQL_TEXT) {
+
+    bool plus_joins_texts = op == SQL_ADD && values->dialect == SQL_SQLSERVER;
+    if (plus_joins_texts && sql_kind_of(values, a) == SQL_TEXT && sql_kind_of(values, b) == SQL_TEXT) {
         return apply_to_texts(values, SQL_CONCAT, a, b);
     }
     return compute(values, op, a, b);
@@ -157,23 +226,33 @@ bool sql_evaluate_truth(struct sql_values *values, int64_t value) {
 
 static inline int64_t truth_of(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
     int64_t value = sql_evaluate(values, expr, registers);
-    return sql_is_integer(value) ? value != 0 : value == SQL_NULL ? value : sql_value_holds(values, value);
+    if (sql_is_integer(value)) {
+        return value != 0;
+    }
+    if (value == SQL_NULL) {
+        return SQL_NULL;
+    }
+    return sql_value_holds(values, value);
 }
 
 static int64_t connect_all(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
-    int64_t decisive = expr->op == SQL_OR, result = !decisive;
+    /* One true argument decides an OR, and one false argument decides an AND. */
+    int64_t decisive = expr->op == SQL_OR ? 1 : 0;
+    int64_t result = !decisive;
     for (size_t i = 0; i < expr->args.count; i++) {
         int64_t truth = truth_of(values, expr->args.items[i], registers);
         if (truth == decisive) {
             return truth;
         }
-        result = truth == SQL_NULL ? truth : result;
+        if (truth == SQL_NULL) {
+            result = SQL_NULL;
+        }
     }
     return result;
 }
 
 static int64_t is_among(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
-    int64_t value = sql_evaluate(values, expr->args.items[0], registers), result = 0;
+    int64_t value = sql_evaluate(values, expr->args.items[0], registers);
     size_t count = expr->args.count - 1;
     const int64_t *choices = NULL;
     if (expr->op == SQL_IN_TUPLE) {
@@ -183,10 +262,23 @@ static int64_t is_among(struct sql_values *values, const struct sql_expr *expr, 
         }
         choices = sql_tuple_of(values, tuple, &count);
     }
-    for (size_t i = 0; i < count && result != 1; i++) {
-        int64_t choice = choices != NULL ? choices[i] : sql_evaluate(values, expr->args.items[i + 1], registers);
-        int64_t truth = sql_apply(values, SQL_EQ, value, choice);
-        result = truth != 0 ? truth : result;
+
+    int64_t result = 0;
+    for (size_t i = 0; i < count; i++) {
+        int64_t choice;
+        if (choices != NULL) {
+            choice = choices[i];
+        } else {
+            choice = sql_evaluate(values, expr->args.items[i + 1], registers);
+        }
+
+        int64_t equal = sql_apply(values, SQL_EQ, value, choice);
+        if (equal == 1) {
+            return 1;
+        }
+        if (equal == SQL_NULL) {
+            result = SQL_NULL;
+        }
     }
     return result;
 }
@@ -199,16 +291,23 @@ static int64_t choose_case(struct sql_values *values, const struct sql_expr *exp
             return sql_evaluate(values, args->items[i + 1], registers);
         }
     }
-    return i < args->count ? sql_evaluate(values, args->items[i], registers) : SQL_NULL;
+
+    bool has_else = i < args->count;
+    if (!has_else) {
+        return SQL_NULL;
+    }
+    return sql_evaluate(values, args->items[i], registers);
 }
 
 static int64_t coalesce(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
     const struct sql_exprs *args = &expr->args;
-    int64_t value = SQL_NULL;
-    for (size_t i = 0; i < args->count && value == SQL_NULL; i++) {
-        value = sql_evaluate(values, args->items[i], registers);
+    for (size_t i = 0; i < args->count; i++) {
+        int64_t value = sql_evaluate(values, args->items[i], registers);
+        if (value != SQL_NULL) {
+            return value;
+        }
     }
-    return value;
+    return SQL_NULL;
 }
 
 /* Only the static type tells a boolean from an integer, so this is the place that spells it. */
@@ -222,15 +321,27 @@ static int64_t text_operand(struct sql_values *values, const struct sql_expr *ex
 
 static int64_t cast(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
     const struct sql_expr *argument = expr->args.items[0];
-    int64_t value = expr->type.kind == SQL_TEXT ? text_operand(values, argument, registers)
-                                                : sql_evaluate(values, argument, registers);
+    int64_t given;
+    if (expr->type.kind == SQL_TEXT) {
+        given = text_operand(values, argument, registers);
+    } else {
+        given = sql_evaluate(values, argument, registers);
+    }
+
     bool had_failed = values->failure.kind != SQL_NO_FAILURE;
-    int64_t given = value;
-    value = (expr->value == 1 ? sql_value_cast : sql_convert)(values, given, expr->type);
+    bool is_explicit = expr->value == 1;
+    int64_t value;
+    if (is_explicit) {
+        value = sql_value_cast(values, given, expr->type);
+    } else {
+        value = sql_convert(values, given, expr->type);
+    }
     if (expr->type.storage != SQL_STORES_ANY && value != SQL_NULL) {
         value = sql_storage_fit(values, given, value, expr->type);
     }
-    if (value == SQL_NULL && !had_failed && values->failure.kind != SQL_NO_FAILURE && values->failure.name == NULL) {
+
+    bool fails_here = value == SQL_NULL && !had_failed && values->failure.kind != SQL_NO_FAILURE;
+    if (fails_here && values->failure.name == NULL) {
         values->failure.name = expr->name; /* the column that stores the value */
     }
     return value;
@@ -239,28 +350,42 @@ static int64_t cast(struct sql_values *values, const struct sql_expr *expr, cons
 /* Returns the result, or fails if it overflows the expression's integer type. The lowest integers are stored as
  * decimals (sql_value.h), so decimals are tested too. */
 static int64_t fitted(struct sql_values *values, const struct sql_expr *expr, int64_t result) {
-    bool is_bounded = sql_is_integer(result) || (sql_kind_of(values, result) == SQL_DECIMAL &&
-                                                 values->dialect != SQL_SQLITE && values->dialect != SQL_ORACLE);
-    if (expr->type.kind == SQL_INTEGER && is_bounded && !sql_decimal_fits(values, result, expr->type)) {
+    if (expr->type.kind != SQL_INTEGER) {
+        return result;
+    }
+
+    bool is_bounded = true;
+    if (!sql_is_integer(result)) {
+        is_bounded = sql_kind_of(values, result) == SQL_DECIMAL && has_bounded_integers(values->dialect);
+    }
+    if (is_bounded && !sql_decimal_fits(values, result, expr->type)) {
         return sql_value_fail(values, SQL_FAILS_OVERFLOW, result);
     }
     return result;
 }
 
 static int64_t call(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
-    enum { FEW = 4 };
+    enum { STACK_ARGS_MAX = 4 };
     size_t count = expr->args.count;
-    int64_t few[FEW] = {0}, *args = count <= FEW ? few : mem_new(count, sizeof *args);
+    int64_t on_stack[STACK_ARGS_MAX] = {0};
+    int64_t *args = on_stack;
+    if (count > STACK_ARGS_MAX) {
+        args = mem_new(count, sizeof *args);
+    }
+
     for (size_t i = 0; i < count; i++) {
         args[i] = sql_evaluate(values, expr->args.items[i], registers);
     }
     int64_t result = sql_function_call(values, expr, args);
-    if (args != few) {
+    if (args != on_stack) {
         mem_free(args);
     }
-    return sql_function_negates((int)expr->value) && !sql_is_innodb(values->dialect)
-               ? fitted(values, expr->args.items[0], result)
-               : result;
+
+    /* abs() of the lowest integer of a type does not fit that type. */
+    if (sql_function_negates((int)expr->value) && !sql_is_innodb(values->dialect)) {
+        return fitted(values, expr->args.items[0], result);
+    }
+    return result;
 }
 
 static int64_t concatenate(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
@@ -273,8 +398,12 @@ static bool needs_decimal(enum sql_operator op, int64_t a, int64_t b) {
     if (!sql_is_integer(a) || op == SQL_REMAINDER) {
         return false;
     }
+    if (op == SQL_DIVIDE) {
+        return true;
+    }
+
     int64_t result;
-    return op == SQL_DIVIDE || (sql_is_integer(b) && !compute_integer(op, a, b, &result));
+    return sql_is_integer(b) && !compute_integer(op, a, b, &result);
 }
 
 static int64_t binary(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
@@ -290,7 +419,10 @@ static int64_t binary(struct sql_values *values, const struct sql_expr *expr, co
 static int64_t comparison(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
     int64_t a = sql_evaluate(values, expr->args.items[0], registers);
     int64_t b = sql_evaluate(values, expr->args.items[1], registers);
-    return a == SQL_NULL || b == SQL_NULL ? SQL_NULL : compare(values, expr->op, a, b);
+    if (a == SQL_NULL || b == SQL_NULL) {
+        return SQL_NULL;
+    }
+    return compare(values, expr->op, a, b);
 }
 
 static int64_t negate(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
@@ -308,9 +440,11 @@ static int64_t compare_bits(struct sql_values *values, const struct sql_expr *ex
     return expr->op == SQL_DIFFERS ? a != b : (a & b) != 0;
 }
 
+typedef int64_t evaluator(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers);
+
 /* With a table instead of a switch, no operator pays for the stack frame of another. */
 int64_t sql_evaluate_operator(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
-    static int64_t (*const operators[SQL_OPERATORS])(struct sql_values *, const struct sql_expr *, const int64_t *) = {
+    static evaluator *const operators[SQL_OPERATORS] = {
         [SQL_AND] = connect_all,      [SQL_OR] = connect_all,        [SQL_NOT] = negate,
         [SQL_IS_NULL] = test_null,    [SQL_IN] = is_among,           [SQL_IN_TUPLE] = is_among,
         [SQL_CONCAT] = concatenate,   [SQL_CASE] = choose_case,      [SQL_COALESCE] = coalesce,
@@ -318,7 +452,9 @@ int64_t sql_evaluate_operator(struct sql_values *values, const struct sql_expr *
         [SQL_FUNCTION] = call,        [SQL_EQ] = comparison,         [SQL_NE] = comparison,
         [SQL_LT] = comparison,        [SQL_LE] = comparison,         [SQL_GT] = comparison,
         [SQL_GE] = comparison};
-    return (operators[expr->op] != NULL ? operators[expr->op] : binary)(values, expr, registers);
+
+    evaluator *evaluate = operators[expr->op] != NULL ? operators[expr->op] : binary;
+    return evaluate(values, expr, registers);
 }
 
 /* ---- Types ---- */
@@ -334,50 +470,74 @@ uint8_t sql_integer_bits(const struct sql_expr *expr) {
 static struct sql_type integer_type(enum sql_dialect dialect, const struct sql_expr *expr) {
     const struct sql_expr *a = expr->args.items[0], *b = expr->args.items[1];
     struct sql_type type = {.kind = SQL_INTEGER};
+
     if (sql_is_innodb(dialect)) {
         bool negates = expr->op == SQL_SUBTRACT && expr->value == 1;
-        type.kind = negates && b->type.is_unsigned && b->uses == 0 ? SQL_DECIMAL : SQL_INTEGER;
-        type.is_unsigned = !negates && (a->type.is_unsigned || (b->type.is_unsigned && expr->op != SQL_REMAINDER));
-    } else if (dialect != SQL_SQLITE && dialect != SQL_ORACLE) {
-        type.bits = sql_integer_bits(a) > sql_integer_bits(b) ? sql_integer_bits(a) : sql_integer_bits(b);
+        if (negates) {
+            bool is_unsigned_constant = b->type.is_unsigned && b->uses == 0;
+            type.kind = is_unsigned_constant ? SQL_DECIMAL : SQL_INTEGER;
+        } else if (expr->op == SQL_REMAINDER) {
+            type.is_unsigned = a->type.is_unsigned;
+        } else {
+            type.is_unsigned = a->type.is_unsigned || b->type.is_unsigned;
+        }
+    } else if (has_bounded_integers(dialect)) {
+        type.bits = MAX(sql_integer_bits(a), sql_integer_bits(b));
     }
     return type;
 }
 
+/* The kind of a computation whose operands are not both numbers. */
+static enum sql_kind temporal_kind(enum sql_kind a, enum sql_kind b) {
+    if (a == SQL_UNKNOWN || b == SQL_UNKNOWN) {
+        return SQL_UNKNOWN;
+    }
+    if (sql_kind_is_moment(a) && sql_kind_is_moment(b)) {
+        return a == SQL_DATE && b == SQL_DATE ? SQL_INTEGER : SQL_INTERVAL;
+    }
+
+    if (sql_kind_is_moment(a)) {
+        return b == SQL_INTERVAL ? SQL_TIMESTAMP : a;
+    }
+    if (sql_kind_is_moment(b)) {
+        return a == SQL_INTERVAL ? SQL_TIMESTAMP : b;
+    }
+    return a == SQL_TEXT || b == SQL_TEXT ? SQL_UNKNOWN : SQL_INTERVAL;
+}
+
 static struct sql_type arithmetic_type(enum sql_dialect dialect, const struct sql_expr *expr) {
     CHECK(expr->args.count == 2); /* the parser writes -x as 0 - x */
-    enum sql_kind a = expr->args.items[0]->type.kind, b = expr->args.items[1]->type.kind, kind = SQL_UNKNOWN;
-    if (sql_kind_is_number(a) && sql_kind_is_number(b)) {
-        if (a != SQL_DECIMAL && b != SQL_DECIMAL && !(expr->op == SQL_DIVIDE && divides_exactly(dialect))) {
-            return integer_type(dialect, expr);
+    struct sql_type a = expr->args.items[0]->type, b = expr->args.items[1]->type;
+    if (sql_kind_is_number(a.kind) && sql_kind_is_number(b.kind)) {
+        bool keeps_fraction = expr->op == SQL_DIVIDE && divides_exactly(dialect);
+        if (a.kind == SQL_DECIMAL || b.kind == SQL_DECIMAL || keeps_fraction) {
+            return (struct sql_type){.kind = SQL_DECIMAL};
         }
-        kind = SQL_DECIMAL;
-    } else if (sql_kind_is_moment(a) && sql_kind_is_moment(b)) {
-        kind = a == SQL_DATE && b == SQL_DATE ? SQL_INTEGER : SQL_INTERVAL;
-    } else if (a == SQL_UNKNOWN || b == SQL_UNKNOWN) {
-        kind = SQL_UNKNOWN;
-    } else if (sql_kind_is_moment(a) || sql_kind_is_moment(b)) {
-        kind = a == SQL_INTERVAL || b == SQL_INTERVAL ? SQL_TIMESTAMP : sql_kind_is_moment(a) ? a : b;
-    } else if (a != SQL_TEXT && b != SQL_TEXT) {
-        kind = SQL_INTERVAL;
+        return integer_type(dialect, expr);
     }
-    struct sql_type moment = expr->args.items[sql_kind_is_moment(b)]->type;
-    bool is_zoneless = kind == SQL_TIMESTAMP && (moment.kind == SQL_DATE || moment.form == SQL_FORM_ZONELESS);
-    return (struct sql_type){.kind = kind, .form = is_zoneless && dialect == SQL_POSTGRES ? SQL_FORM_ZONELESS : 0};
+
+    struct sql_type result = {.kind = temporal_kind(a.kind, b.kind)};
+    struct sql_type moment = sql_kind_is_moment(b.kind) ? b : a;
+    bool is_zoneless = moment.kind == SQL_DATE || moment.form == SQL_FORM_ZONELESS;
+    if (dialect == SQL_POSTGRES && result.kind == SQL_TIMESTAMP && is_zoneless) {
+        result.form = SQL_FORM_ZONELESS;
+    }
+    return result;
 }
 
 struct sql_type sql_result_type(enum sql_dialect dialect, const struct sql_expr *expr) {
-    if (sql_operator_is_logical(expr->op) || sql_operator_is_predicate(expr->op) || expr->op == SQL_EXISTS ||
-        expr->op == SQL_IN_QUERY) {
+    bool tests_subquery = expr->op == SQL_EXISTS || expr->op == SQL_IN_QUERY;
+    if (sql_operator_is_logical(expr->op) || sql_operator_is_predicate(expr->op) || tests_subquery) {
         return (struct sql_type){.kind = SQL_BOOLEAN};
     }
     if (sql_operator_is_arithmetic(expr->op)) {
         return arithmetic_type(dialect, expr);
     }
+
     switch (expr->op) {
     case SQL_CONCAT:
         return (struct sql_type){.kind = SQL_TEXT, .keeps_case = sql_common_type(&expr->args, 0, 1).keeps_case};
-    case SQL_CASE: return sql_common_type(&expr->args, 1, 2);
+    case SQL_CASE: return sql_common_type(&expr->args, 1, 2); /* each THEN, and the ELSE */
     case SQL_COALESCE: return sql_common_type(&expr->args, 0, 1);
     case SQL_FUNCTION: {
         int number = expr->name != NULL ? sql_function_find(expr->name, expr->args.count) : (int)expr->value;

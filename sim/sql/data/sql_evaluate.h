@@ -4,16 +4,21 @@
 
 #include "sim/sql/data/sql_syntax.h"
 
-/* The rarer halves of the next two functions. */
+/* The slow paths of the next two functions. */
 int64_t sql_evaluate_operator(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers);
 bool sql_evaluate_truth(struct sql_values *values, int64_t value);
 
 /* Errors go to values->failure. AND, OR, CASE and COALESCE skip the arguments that they do not need. */
 static inline int64_t sql_evaluate(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
-    return expr->op == SQL_REGISTER ? registers[expr->value]
-           : expr->op == SQL_VALUE  ? expr->value
-                                    : sql_evaluate_operator(values, expr, registers);
+    if (expr->op == SQL_REGISTER) {
+        return registers[expr->value];
+    }
+    if (expr->op == SQL_VALUE) {
+        return expr->value;
+    }
+    return sql_evaluate_operator(values, expr, registers);
 }
+
 /* Whether a condition is true. A decimal or a text counts by its value. */
 static inline bool sql_condition_holds(struct sql_values *values, const struct sql_expr *expr,
                                        const int64_t *registers) {

@@ -33,7 +33,9 @@ void sql_mistake_add_offer(const struct sql_mistake *mistake, const char *comman
     }
 
     bool ends_with_question = out->length > 0 && out->bytes[out->length - 1] == '?';
+    if (!ends_with_question) {
+        text_add(out, ".");
+    }
     const char *subject = mistake->kind == SQL_MISTAKE_UNREAD ? "If the SQL is valid, a real server" : "A real server";
-    text_add(out, "%s %s can run it: ccsim %s %s --on %s", ends_with_question ? "" : ".", subject, command, files,
-             mistake->server);
+    text_add(out, " %s can run it: ccsim %s %s --on %s", subject, command, files, mistake->server);
 }

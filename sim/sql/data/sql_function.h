@@ -39,12 +39,14 @@ int64_t sql_bits_read(struct sql_values *values, int64_t text); /* as a number, 
 /* Turns a literal such as 0x1f from a binary string into a number. Any other expression stays. */
 void sql_hex_to_number(struct sql_values *values, struct sql_expr *literal, struct sql_mistake *mistake);
 
-/* sql_regex.c. The variant is `i` to ignore case, or `c` to follow the collation. */
+/* sql_regex.c. The variant says how the case of letters is treated. */
+enum { SQL_REGEX_KEEPS_CASE, SQL_REGEX_IGNORES_CASE, SQL_REGEX_BY_COLLATION };
 int64_t sql_regex_match(const struct sql_invocation *call);
 
 /* sql_calendar.c */
+enum { SQL_EXTRACT_FLOAT = 1 }; /* the variant of sql_calendar_extract whose result is a float */
 int64_t sql_calendar_truncate(const struct sql_invocation *call);
-int64_t sql_calendar_extract(const struct sql_invocation *call); /* the variant `f` gives a float */
+int64_t sql_calendar_extract(const struct sql_invocation *call);
 int64_t sql_calendar_to_epoch(const struct sql_invocation *call);
 int64_t sql_calendar_from_epoch(const struct sql_invocation *call);
 int64_t sql_calendar_count(const struct sql_invocation *call);

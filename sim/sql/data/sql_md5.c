@@ -14,32 +14,55 @@ static void add_md5_block(uint32_t *state, const uint32_t *words) {
         0xf4292244, 0x432aff97, 0xab9423a7, 0xfc93a039, 0x655b59c3, 0x8f0ccc92, 0xffeff47d, 0x85845dd1,
         0x6fa87e4f, 0xfe2ce6e0, 0xa3014314, 0x4e0811a1, 0xf7537e82, 0xbd3af235, 0x2ad7d2bb, 0xeb86d391};
     static const uint8_t rotations[4][4] = {{7, 12, 17, 22}, {5, 9, 14, 20}, {4, 11, 16, 23}, {6, 10, 15, 21}};
+
     uint32_t a = state[0], b = state[1], c = state[2], d = state[3];
     for (unsigned i = 0; i < 64; i++) {
+        /* Each of the four rounds has its own function, and its own order of the words. */
+        unsigned round = i / 16;
         const uint32_t mixes[] = {(b & c) | (~b & d), (d & b) | (~d & c), b ^ c ^ d, c ^ (b | ~d)};
-        const unsigned picks[] = {i, 5 * i + 1, 3 * i + 5, 7 * i}, rotation = rotations[i / 16][i % 4];
-        uint32_t sum = a + mixes[i / 16] + sines[i] + words[picks[i / 16] % 16];
-        a = d, d = c, c = b;
-        b += sum << rotation | sum >> (32 - rotation);
+        const unsigned picks[] = {i, 5 * i + 1, 3 * i + 5, 7 * i};
+        uint32_t sum = a + mixes[round] + sines[i] + words[picks[round] % 16];
+        unsigned rotation = rotations[round][i % 4];
+
+        a = d;
+        d = c;
+        c = b;
+        b += (sum << rotation) | (sum >> (32 - rotation));
     }
-    state[0] += a, state[1] += b, state[2] += c, state[3] += d;
+
+    state[0] += a;
+    state[1] += b;
+    state[2] += c;
+    state[3] += d;
 }
 
 int64_t sql_md5(const struct sql_invocation *call) {
     const uint8_t *bytes = sql_object_of(call->values, call->args[0])->bytes;
     size_t size = sql_object_of(call->values, call->args[0])->size;
     uint32_t state[] = {0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476};
-    for (size_t start = 0; start <= size + 8; start += 64) {
+
+    /* An end mark follows the text, and the last block ends with the text's length in bits. Words are little-endian. */
+    enum { BLOCK_BYTES = 64, END_MARK = 0x80, LENGTH_BYTES = 8, LENGTH_WORD = 14 };
+    size_t total = size + 1 + LENGTH_BYTES;
+    for (size_t start = 0; start < total; start += BLOCK_BYTES) {
         uint32_t words[16] = {0};
-        for (size_t i = start; i <= size && i < start + 64; i++) {
-            words[i / 4 % 16] |= (uint32_t)(i < size ? bytes[i] : 0x80) << (i % 4 * 8);
+        for (size_t i = 0; i < BLOCK_BYTES && start + i <= size; i++) {
+            uint32_t byte = start + i < size ? bytes[start + i] : END_MARK;
+            words[i / 4] |= byte << (i % 4 * 8);
         }
-        words[14] |= start + 64 > size + 8 ? (uint32_t)size * 8 : 0;
+        bool is_last = start + BLOCK_BYTES >= total;
+        if (is_last) {
+            words[LENGTH_WORD] = (uint32_t)size * 8;
+        }
         add_md5_block(state, words);
     }
+
+    static const char hex[] = "0123456789abcdef";
     char digits[32];
-    for (unsigned i = 0; i < sizeof digits; i++) {
-        digits[i] = "0123456789abcdef"[state[i / 8] >> ((i % 8 ^ 1) * 4) & 15];
+    for (size_t i = 0; i < sizeof state; i++) {
+        uint8_t byte = (uint8_t)(state[i / 4] >> (i % 4 * 8));
+        digits[2 * i] = hex[byte / 16];
+        digits[2 * i + 1] = hex[byte % 16];
     }
     return sql_text(call->values, digits, sizeof digits);
 }

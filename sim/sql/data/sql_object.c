@@ -28,13 +28,19 @@ struct sql_objects {
     VECTOR(const char *) notes;
 };
 
+static inline uint32_t slot_hash(uint64_t slot) { return (uint32_t)(slot >> 32); }
+static inline uint32_t slot_number(uint64_t slot) { return (uint32_t)slot; }
+
 void sql_values_init(struct sql_values *values, enum sql_dialect dialect) {
     struct sql_objects *objects = mem_new(1, sizeof *objects);
     *values = (struct sql_values){.dialect = dialect, .objects = objects, .use = SQL_PERMANENT};
-    for (int i = 0; sql_ignores_case(dialect) && i < 2 * 256; i++) {
-        values->weights[i / 256][i % 256] =
-            (uint8_t)sql_collation_weigh(dialect, i / 256 * SQL_OTHER_PUNCTUATION, (char)i);
+    if (sql_ignores_case(dialect)) {
+        for (int byte = 0; byte <= UINT8_MAX; byte++) {
+            values->weights[0][byte] = (uint8_t)sql_collation_weigh(dialect, 0, (char)byte);
+            values->weights[1][byte] = (uint8_t)sql_collation_weigh(dialect, SQL_OTHER_PUNCTUATION, (char)byte);
+        }
     }
+
     objects->mask = FIRST_SLOTS - 1;
     objects->slots = mem_map(FIRST_SLOTS, sizeof *objects->slots);
     for (size_t words = 1; words < POOLS; words++) {
@@ -43,7 +49,8 @@ void sql_values_init(struct sql_values *values, enum sql_dialect dialect) {
 }
 
 static size_t words_of(size_t size, bool is_tuple) {
-    return (sizeof(struct sql_object) + size) / sizeof(int64_t) + !is_tuple;
+    size_t full_words = (sizeof(struct sql_object) + size) / sizeof(int64_t);
+    return is_tuple ? full_words : full_words + 1; /* the last word holds the remaining bytes and a zero byte */
 }
 
 static void free_object(struct sql_values *values, struct sql_object *object) {
@@ -62,6 +69,8 @@ void sql_values_free(struct sql_values *values) {
     if (objects == NULL) {
         return;
     }
+
+    /* The small objects are freed with their pools, so this loop may end after the last large one. */
     for (size_t i = 0; objects->large > 0; i++) {
         if (objects->all.items[i] != NULL) {
             free_object(values, objects->all.items[i]);
@@ -70,6 +79,7 @@ void sql_values_free(struct sql_values *values) {
     for (size_t words = 1; words < POOLS; words++) {
         pool_free(&objects->pools[words]);
     }
+
     vector_free(&objects->all);
     vector_free(&objects->spare);
     mem_unmap(objects->slots, objects->mask + 1, sizeof *objects->slots);
@@ -115,13 +125,18 @@ int64_t sql_value_limit(struct sql_values *values, const char *sentence) {
 /* ---- Interning ---- */
 
 static uint32_t hash_of(enum sql_kind kind, int detail, const unsigned char *bytes, size_t size) {
-    uint64_t hash = (uint64_t)size << 32 ^ (uint64_t)kind << 16 ^ (uint32_t)detail, word;
+    uint64_t header = ((uint64_t)size << 32) ^ ((uint64_t)kind << 16) ^ (uint32_t)detail;
+    uint64_t hash = digest_add(0, header);
+
+    uint64_t word;
     size_t i = 0;
-    for (hash = digest_add(0, hash); i + sizeof word <= size; i += sizeof word) {
+    for (; i + sizeof word <= size; i += sizeof word) {
         memcpy(&word, bytes + i, sizeof word);
         hash = digest_add(hash, word);
     }
-    for (word = 0; i < size; i++) {
+
+    word = 0;
+    for (; i < size; i++) {
         word = word << 8 | bytes[i];
     }
     return (uint32_t)(digest_add(hash, word) >> 16);
@@ -133,14 +148,21 @@ static void rehash(struct sql_objects *objects, size_t count) {
     size_t old_count = objects->mask + 1;
     objects->mask = count - 1;
     objects->slots = mem_map(count, sizeof *old);
+
     for (size_t i = 0; i < old_count; i++) {
-        if (old[i] != 0 && (objects->spare.count == 0 || objects->all.items[(uint32_t)old[i] - 1] != NULL)) {
-            size_t slot = (size_t)(old[i] >> 32) & objects->mask;
-            while (objects->slots[slot] != 0) {
-                slot = (slot + 1) & objects->mask;
-            }
-            objects->slots[slot] = old[i];
+        if (old[i] == 0) {
+            continue;
         }
+        bool is_freed = objects->spare.count > 0 && objects->all.items[slot_number(old[i]) - 1] == NULL;
+        if (is_freed) {
+            continue;
+        }
+
+        size_t slot = slot_hash(old[i]) & objects->mask;
+        while (objects->slots[slot] != 0) {
+            slot = (slot + 1) & objects->mask;
+        }
+        objects->slots[slot] = old[i];
     }
     mem_unmap(old, old_count, sizeof *old);
 }
@@ -149,17 +171,25 @@ static void rehash(struct sql_objects *objects, size_t count) {
 static uint32_t add_object(struct sql_values *values, struct sql_object like) {
     struct sql_objects *objects = values->objects;
     size_t words = words_of(like.size, like.kind == SQL_TUPLE);
-    struct sql_object *object = words < POOLS ? pool_get(&objects->pools[words]) : mem_new(words, sizeof(int64_t));
-    objects->large += words >= POOLS;
+    struct sql_object *object;
+    if (words < POOLS) {
+        object = pool_get(&objects->pools[words]);
+    } else {
+        object = mem_new(words, sizeof(int64_t));
+        objects->large++;
+    }
     values->bytes += words * sizeof(int64_t);
+
+    char *content = (char *)(object + 1); /* it follows the struct in the same block */
     *object = like;
-    object->bytes = object + 1;
+    object->bytes = content;
     if (like.size > 0) {
-        memcpy(object + 1, like.bytes, like.size);
+        memcpy(content, like.bytes, like.size);
     }
     if (like.kind != SQL_TUPLE) {
-        ((char *)(object + 1))[like.size] = 0;
+        content[like.size] = '\0';
     }
+
     if (objects->spare.count == 0) {
         vector_push(&objects->all, object);
         return (uint32_t)objects->all.count;
@@ -169,28 +199,44 @@ static uint32_t add_object(struct sql_values *values, struct sql_object like) {
     return number;
 }
 
+static inline bool has_content(const struct sql_object *object, enum sql_kind kind, int detail, const void *bytes,
+                               size_t size) {
+    if (object->kind != kind || object->detail != detail || object->size != size) {
+        return false;
+    }
+    return size == 0 || memcmp(object->bytes, bytes, size) == 0;
+}
+
 int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int detail, const void *bytes, size_t size) {
     struct sql_objects *objects = values->objects;
     uint32_t hash = hash_of(kind, detail, bytes, size);
     size_t slot = hash & objects->mask;
     for (; objects->slots[slot] != 0; slot = (slot + 1) & objects->mask) {
-        uint32_t number = (uint32_t)objects->slots[slot];
-        struct sql_object *old = objects->slots[slot] >> 32 == hash ? objects->all.items[number - 1] : NULL;
-        if (old != NULL && old->kind == kind && old->detail == detail && old->size == size &&
-            (size == 0 || memcmp(old->bytes, bytes, size) == 0)) {
+        if (slot_hash(objects->slots[slot]) != hash) {
+            continue;
+        }
+        uint32_t number = slot_number(objects->slots[slot]);
+        struct sql_object *old = objects->all.items[number - 1];
+        if (old != NULL && has_content(old, kind, detail, bytes, size)) {
             if (old->use < values->use) { /* avoid a needless write: a forked run would copy the page */
                 old->use = (uint8_t)values->use;
             }
             return SQL_NULL + number;
         }
     }
+
     size_t count = objects->all.count - objects->spare.count;
     if (count == INT32_MAX) {
         return sql_value_limit(values, "ccsim holds at most 2147483647 different values and rows");
     }
+
     CHECK(size <= INT32_MAX);
-    uint32_t number = add_object(
-        values, (struct sql_object){bytes, (uint32_t)size, (int16_t)detail, (uint8_t)kind, (uint8_t)values->use});
+    struct sql_object like = {.bytes = bytes,
+                              .size = (uint32_t)size,
+                              .detail = (int16_t)detail,
+                              .kind = (uint8_t)kind,
+                              .use = (uint8_t)values->use};
+    uint32_t number = add_object(values, like);
     objects->slots[slot] = (uint64_t)hash << 32 | number;
     if (count > objects->mask / 2) {
         rehash(objects, 2 * (objects->mask + 1));
@@ -223,15 +269,23 @@ void sql_values_unmark(struct sql_values *values) {
 }
 
 void sql_value_keep(struct sql_values *values, int64_t value) {
-    struct sql_object *object = values->objects->has_unused ? find_object(values->objects, value) : NULL;
+    if (!values->objects->has_unused) {
+        return;
+    }
+
+    struct sql_object *object = find_object(values->objects, value);
     if (object != NULL && object->use == SQL_UNUSED) {
         object->use = SQL_USED;
     }
 }
 
 static void keep_items(struct sql_objects *objects, const struct sql_object *object) {
+    if (object->kind != SQL_TUPLE) {
+        return;
+    }
+
     const int64_t *items = object->bytes;
-    for (size_t i = 0; object->kind == SQL_TUPLE && i < object->size / sizeof *items; i++) {
+    for (size_t i = 0; i < object->size / sizeof *items; i++) {
         struct sql_object *item = find_object(objects, items[i]);
         if (item != NULL && item->use == SQL_UNUSED) {
             item->use = SQL_USED;
@@ -249,6 +303,7 @@ void sql_values_sweep(struct sql_values *values) {
             keep_items(objects, all[i]);
         }
     }
+
     for (size_t i = objects->all.count; i-- > 0;) {
         if (all[i] != NULL && all[i]->use == SQL_UNUSED) {
             free_object(values, all[i]);
@@ -256,6 +311,7 @@ void sql_values_sweep(struct sql_values *values) {
             vector_push(&objects->spare, (uint32_t)i + 1);
         }
     }
+
     objects->has_unused = false;
     rehash(objects, objects->mask + 1);
 }
@@ -263,11 +319,24 @@ void sql_values_sweep(struct sql_values *values) {
 /* ---- Texts and tuples ---- */
 
 int64_t sql_object_take(struct sql_values *values, struct text *text, int collation) {
-    int64_t value = text->length > SQL_TEXT_BYTES_MAX
-                        ? sql_value_limit(values, "ccsim computes texts of at most 16 MiB")
-                        : sql_object_intern(values, SQL_TEXT, collation, text->bytes, text->length);
+    int64_t value;
+    if (text->length > SQL_TEXT_BYTES_MAX) {
+        value = sql_value_limit(values, "ccsim computes texts of at most 16 MiB");
+    } else {
+        value = sql_object_intern(values, SQL_TEXT, collation, text->bytes, text->length);
+    }
     text_free(text);
     return value;
+}
+
+/* In UTF-8, a byte with the bits 10xxxxxx continues a character. */
+static inline bool is_continuation(unsigned char byte) { return (byte & 0xc0) == 0x80; }
+
+/* Tests eight bytes at once. The multiplication adds up their flags in the highest byte. */
+static inline size_t count_continuations(uint64_t word) {
+    const uint64_t lowest_bits = UINT64_C(0x0101010101010101);
+    uint64_t flags = (word >> 7) & (~word >> 6) & lowest_bits;
+    return (size_t)((flags * lowest_bits) >> 56);
 }
 
 size_t sql_object_skip(const struct sql_object *text, size_t offset, int64_t count) {
@@ -275,22 +344,25 @@ size_t sql_object_skip(const struct sql_object *text, size_t offset, int64_t cou
     for (; count > 0 && offset < text->size; count--) {
         do {
             offset++;
-        } while ((bytes[offset] & 0xc0) == 0x80);
+        } while (is_continuation(bytes[offset]));
     }
     return offset;
 }
 
-/* Each byte after the first begins a character, unless its bits are 10xxxxxx. The loop tests eight bytes at once. */
+/* The first byte always begins a character. */
 int64_t sql_object_characters(const struct sql_object *text) {
-    const uint64_t ones = UINT64_MAX / 0xff;
     const unsigned char *bytes = text->bytes;
-    size_t count = text->size, offset = 1;
+    size_t count = text->size;
+    size_t offset = 1;
     for (uint64_t word; offset + sizeof word <= text->size; offset += sizeof word) {
         memcpy(&word, bytes + offset, sizeof word);
-        count -= (size_t)((word >> 7 & ~word >> 6 & ones) * ones >> 56);
+        count -= count_continuations(word);
     }
+
     for (; offset < text->size; offset++) {
-        count -= (bytes[offset] & 0xc0) == 0x80;
+        if (is_continuation(bytes[offset])) {
+            count--;
+        }
     }
     return (int64_t)count;
 }

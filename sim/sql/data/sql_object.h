@@ -67,18 +67,27 @@ size_t sql_collation_unpadded(const struct sql_object *text); /* the size withou
 /* The place of an ASCII character in a collation that ignores case. It is below 128, and 0 only for the zero byte. */
 int sql_collation_weigh(enum sql_dialect dialect, int collation, char c);
 static inline int sql_collation_of(enum sql_dialect dialect, struct sql_type type) {
-    return type.collation |
-           (type.kind == SQL_TEXT && type.keeps_case && sql_ignores_case(dialect) ? SQL_KEEPS_CASE : 0);
+    bool overrides_case = type.kind == SQL_TEXT && type.keeps_case && sql_ignores_case(dialect);
+    return overrides_case ? type.collation | SQL_KEEPS_CASE : type.collation;
 }
 /* Whether a comparison ignores case, and whether it ignores the blanks at the end. */
 static inline bool sql_collation_folds(enum sql_dialect dialect, int kind, int collation) {
     return kind == SQL_TEXT && sql_ignores_case(dialect) && (collation & SQL_KEEPS_CASE) == 0;
 }
 static inline bool sql_collation_pads(enum sql_dialect dialect, int kind, int collation) {
-    return kind == SQL_TEXT && sql_pads_texts(dialect) != ((collation & SQL_OTHER_PADDING) != 0);
+    if (kind != SQL_TEXT) {
+        return false;
+    }
+    bool pads_by_default = sql_pads_texts(dialect);
+    return (collation & SQL_OTHER_PADDING) != 0 ? !pads_by_default : pads_by_default;
 }
 
+/* Returns -1, 0 or 1 if `a` is below, equal to or above `b`. It has no branch that a sort could mispredict. */
+static inline int sql_integer_order(int64_t a, int64_t b) { return (a > b) - (a < b); }
+
 /* Texts are UTF-8. */
+static inline bool sql_chars_are_ascii(char a, char b) { return ((a | b) & 0x80) == 0; }
+static inline bool sql_char_is_ascii(char c) { return (c & 0x80) == 0; }
 static inline char sql_char_lower(char c) { return (char)(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c); }
 static inline bool sql_char_is_digit(char c) { return c >= '0' && c <= '9'; }
 static inline bool sql_char_is_letter(char c) { return sql_char_lower(c) >= 'a' && sql_char_lower(c) <= 'z'; }
@@ -88,6 +97,7 @@ static inline const char *sql_skip_blanks(const char *at) {
     }
     return at;
 }
+static inline const char *sql_skip_sign(const char *at) { return *at == '-' || *at == '+' ? at + 1 : at; }
 /* The offset that lies `count` characters behind `offset`, at most the text's size. */
 size_t sql_object_skip(const struct sql_object *text, size_t offset, int64_t count);
 int64_t sql_object_characters(const struct sql_object *text);

@@ -15,83 +15,192 @@ enum { PATTERN_BYTES_MAX = 500, BOUND_MAX = 255, COPIES_MAX = 50000 };
 
 /* The members of \d, \s or \w, or NULL. */
 static const char *class_of(char letter) {
-    return letter == 'd' ? "0-9" : letter == 's' ? "[:space:]" : letter == 'w' ? "[:alnum:]_" : NULL;
+    switch (letter) {
+    case 'd': return "0-9";
+    case 's': return "[:space:]";
+    case 'w': return "[:alnum:]_";
+    default: return NULL;
+    }
 }
 
-/* Each of these three adds one part of the pattern, and returns its end, or NULL if it is not modelled. */
+/* Each function add_* adds one part of the pattern, and returns its end, or NULL if it is not modelled. */
 static const char *add_escape(const char *at, struct text *out) {
-    const char *members = class_of(sql_char_lower(at[1]));
-    if (members != NULL) {
-        text_add(out, "[%s%s]", at[1] < 'a' ? "^" : "", members);
-    } else if (at[1] == '\0' || sql_char_is_letter(at[1]) || sql_char_is_digit(at[1])) {
+    char escaped = at[1];
+    const char *members = class_of(sql_char_lower(escaped));
+    bool is_capital = escaped != sql_char_lower(escaped);
+
+    if (members != NULL && is_capital) {
+        text_add(out, "[^%s]", members);
+    } else if (members != NULL) {
+        text_add(out, "[%s]", members);
+    } else if (escaped == '\0' || sql_char_is_letter(escaped) || sql_char_is_digit(escaped)) {
         return NULL;
+    } else if (strchr(".[\\()*+?{|^$", escaped) != NULL) {
+        text_add(out, "\\%c", escaped);
     } else {
-        text_add(out, "%s%c", strchr(".[\\()*+?{|^$", at[1]) != NULL ? "\\" : "", at[1]);
+        text_add(out, "%c", escaped);
     }
     return at + 2;
 }
 
+static bool starts_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
+
+/* A class inside a set, such as [:alpha:]. */
+static const char *add_named_class(const char *at, struct text *out) {
+    static const char letters_of_names[] = "abcdeghilmnoprstuwx";
+    const char *name = at + strlen("[:");
+    size_t length = strspn(name, letters_of_names);
+    if (length == 0 || !starts_with(name + length, ":]") || starts_with(name, "punct")) {
+        return NULL;
+    }
+
+    const char *end = name + length + strlen(":]");
+    text_add_bytes(out, at, (size_t)(end - at));
+    return end;
+}
+
+/* POSIX has no escapes inside a set, so the backslash is dropped. */
+static const char *add_escaped_member(const char *at, struct text *out) {
+    char escaped = at[1];
+    bool is_literal = escaped != '\0' && strchr(".+*?()/|$", escaped) != NULL;
+    bool is_final_dash = starts_with(at, "\\-]");
+
+    if (class_of(escaped) != NULL) {
+        text_add(out, "%s", class_of(escaped));
+    } else if (is_literal || is_final_dash) {
+        text_add(out, "%c", escaped);
+    } else {
+        return NULL;
+    }
+    return at + 2;
+}
+
+static const char *add_member(const char *at, struct text *out) {
+    if (starts_with(at, "[:")) {
+        return add_named_class(at, out);
+    }
+    if (*at == '\\') {
+        return add_escaped_member(at, out);
+    }
+
+    bool is_set_operator = starts_with(at, "&&") || starts_with(at, "--");
+    if (*at == '\0' || *at == '[' || is_set_operator) {
+        return NULL;
+    }
+    text_add(out, "%c", *at);
+    return at + 1;
+}
+
+/* A set such as [a-z] or [^0-9]. */
 static const char *add_set(const char *at, struct text *out) {
-    const char *first = at + 1 + (at[1] == '^');
-    text_add_bytes(out, at, (size_t)(first - at));
-    for (at = first; *at != ']' || at == first; at++) {
-        size_t name = strncmp(at, "[:", 2) == 0 ? strspn(at + 2, "abcdeghilmnoprstuwx") : 0;
-        if (name > 0 && strncmp(at + 2 + name, ":]", 2) == 0 && strncmp(at, "[:punct", 7) != 0) {
-            text_add_bytes(out, at, name + 4);
-            at += name + 3;
-        } else if (*at == '\\' && class_of(at[1]) != NULL) {
-            text_add(out, "%s", class_of(*++at));
-        } else if (*at == '\\' && at[1] != '\0' && (strchr(".+*?()/|$", at[1]) || strncmp(at, "\\-]", 3) == 0)) {
-            text_add(out, "%c", *++at);
-        } else if (strchr("[]\\", *at) != NULL || (*at == at[1] && strchr("&-", *at)) || (at == first && *at == ':')) {
+    const char *opening = starts_with(at, "[^") ? "[^" : "[";
+    text_add(out, "%s", opening);
+    at += strlen(opening);
+    if (*at == ']' || *at == ':') {
+        return NULL;
+    }
+
+    while (*at != ']') {
+        at = add_member(at, out);
+        if (at == NULL) {
             return NULL;
-        } else {
-            text_add(out, "%c", *at);
         }
     }
     text_add(out, "]");
     return at + 1;
 }
 
+/* A repetition: {2}, {2,} or {2,5}. It raises the estimate of the copies that the C library makes. */
 static const char *add_bounds(const char *at, int64_t *copies, struct text *out) {
-    char *end;
-    long least = strtol(at + 1, &end, 10), most = least;
-    if (*end == ',') {
-        end++;
-        most = sql_char_is_digit(*end) ? strtol(end, &end, 10) : least;
-    }
-    if (!sql_char_is_digit(at[1]) || *end != '}' || most < least || most > BOUND_MAX) {
+    if (!sql_char_is_digit(at[1])) {
         return NULL;
     }
-    *copies *= at[-1] == ')' || most < 2 ? most + 1 : 2;
+
+    char *end;
+    long min = strtol(at + 1, &end, 10);
+    long max = min;
+    if (*end == ',') {
+        end++;
+        if (sql_char_is_digit(*end)) {
+            max = strtol(end, &end, 10);
+        }
+    }
+    if (*end != '}' || max < min || max > BOUND_MAX) {
+        return NULL;
+    }
+
+    bool repeats_group = at[-1] == ')';
+    if (repeats_group) {
+        *copies *= max + 1;
+    } else if (max > 0) {
+        *copies *= 2;
+    }
     text_add_bytes(out, at, (size_t)(end + 1 - at));
     return end + 1;
 }
 
+static const char *add_token(const char *at, int64_t *copies, struct text *out) {
+    switch (*at) {
+    case '\\': return add_escape(at, out);
+    case '[': return add_set(at, out);
+    case '{': return add_bounds(at, copies, out);
+    default: break;
+    }
+
+    if (*at == '+' && at[-1] == ')') {
+        *copies *= 2;
+    }
+    text_add(out, "%c", *at);
+    return starts_with(at, "(?:") ? at + strlen("(?:") : at + 1;
+}
+
+/* Writes the pattern in the syntax of POSIX. Returns false if it is not modelled. */
 static bool translate(const char *at, struct text *out) {
-    int64_t copies = (int64_t)strlen(at), depth = 0;
-    for (bool has_atom = false; at != NULL && *at != '\0' && depth >= 0 && copies <= COPIES_MAX;) {
-        char c = *at;
-        if (strchr("*+?{", c) != NULL && !has_atom) {
+    int64_t copies = (int64_t)strlen(at);
+    int depth = 0;
+    bool follows_atom = false;
+    while (*at != '\0') {
+        bool is_repetition = strchr("*+?{", *at) != NULL;
+        if (is_repetition && !follows_atom) {
             return false;
         }
-        has_atom = strchr("*+?{(|^$", c) == NULL;
-        depth += (c == '(') - (c == ')');
-        copies *= c == '+' && at[-1] == ')' ? 2 : 1;
-        if (c == '\\' || c == '[' || c == '{') {
-            at = c == '\\' ? add_escape(at, out) : c == '[' ? add_set(at, out) : add_bounds(at, &copies, out);
-        } else {
-            text_add(out, "%c", c);
-            at += strncmp(at, "(?:", 3) == 0 ? 3 : 1;
+        follows_atom = !is_repetition && strchr("(|^$", *at) == NULL;
+
+        if (*at == '(') {
+            depth++;
+        } else if (*at == ')') {
+            depth--;
+        }
+
+        at = add_token(at, &copies, out);
+        if (at == NULL || depth < 0 || copies > COPIES_MAX) {
+            return false;
         }
     }
-    return at != NULL && depth == 0 && copies <= COPIES_MAX;
+    return depth == 0;
+}
+
+static bool compile(const struct sql_object *pattern, bool folds, regex_t *compiled) {
+    if (pattern->size == 0 || pattern->size > PATTERN_BYTES_MAX) {
+        return false;
+    }
+    SCOPED_TEXT(posix);
+    if (!translate(pattern->bytes, &posix)) {
+        return false;
+    }
+
+    int flags = REG_EXTENDED | REG_NOSUB;
+    if (folds) {
+        flags |= REG_ICASE;
+    }
+    return regcomp(compiled, text_string(&posix), flags) == 0;
 }
 
 /* In MySQL and MariaDB, the end of a line has a meaning for . and $. */
 static bool is_plain(const struct sql_object *text, enum sql_dialect dialect) {
     for (const unsigned char *at = text->bytes; *at != '\0'; at++) {
-        if (*at >= 0x80 || (*at >= '\n' && *at <= '\r' && sql_is_innodb(dialect))) {
+        bool ends_mysql_line = *at >= '\n' && *at <= '\r' && sql_is_innodb(dialect);
+        if (*at >= 0x80 || ends_mysql_line) {
             return false;
         }
     }
@@ -100,22 +209,26 @@ static bool is_plain(const struct sql_object *text, enum sql_dialect dialect) {
 
 int64_t sql_regex_match(const struct sql_invocation *call) {
     struct sql_values *values = call->values;
-    int64_t subject = sql_kind_of(values, call->args[0]) == SQL_TEXT ? call->args[0] /* char(n) keeps its blanks */
-                                                                     : sql_value_spell(values, call->args[0]);
-    const struct sql_object *text = sql_object_of(values, subject), *pattern = sql_object_of(values, call->args[1]);
+    int64_t subject = call->args[0];
+    if (sql_kind_of(values, subject) != SQL_TEXT) { /* spelling a char(n) would strip its blanks */
+        subject = sql_value_spell(values, subject);
+    }
+    const struct sql_object *text = sql_object_of(values, subject);
+    const struct sql_object *pattern = sql_object_of(values, call->args[1]);
     if (!is_plain(text, values->dialect) || !is_plain(pattern, values->dialect)) {
         return sql_value_limit(values, "ccsim does not model a regular expression on a text beyond one line of ASCII");
     }
-    bool folds = call->variant == 'i' || (call->variant == 'c' && sql_collation_folds(values->dialect, SQL_TEXT,
-                                                                                      text->detail | pattern->detail));
-    SCOPED_TEXT(posix);
+
+    bool folds = call->variant == SQL_REGEX_IGNORES_CASE;
+    if (call->variant == SQL_REGEX_BY_COLLATION) {
+        folds = sql_collation_folds(values->dialect, SQL_TEXT, text->detail | pattern->detail);
+    }
     regex_t compiled;
-    bool is_known = pattern->size > 0 && pattern->size <= PATTERN_BYTES_MAX && translate(pattern->bytes, &posix) &&
-                    regcomp(&compiled, text_string(&posix), REG_EXTENDED | REG_NOSUB | (folds ? REG_ICASE : 0)) == 0;
-    if (!is_known) {
+    if (!compile(pattern, folds, &compiled)) {
         return sql_value_limit(values, "ccsim does not model this regular expression. It knows the extended syntax of "
                                        "POSIX with \\d, \\s and \\w, but no other escapes, flags or lazy repetitions");
     }
+
     bool matches = regexec(&compiled, text->bytes, 0, NULL, 0) == 0;
     regfree(&compiled);
     return matches;

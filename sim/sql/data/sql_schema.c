@@ -28,29 +28,45 @@ int sql_serial_of(const struct sql_relation *relation) {
 /* Whether `component` is the whole of `qualifier`, its database or its schema, as a or dbo in a.dbo. */
 static bool is_component_of(const char *component, const char *qualifier) {
     size_t length = strlen(component);
+    if (strncasecmp(component, qualifier, length) == 0) {
+        char next = qualifier[length];
+        if (next == '\0' || next == '.') {
+            return true;
+        }
+    }
+
     const char *last_dot = strrchr(qualifier, '.');
-    return (strncasecmp(component, qualifier, length) == 0 &&
-            (qualifier[length] == '\0' || qualifier[length] == '.')) ||
-           (last_dot != NULL && sql_same_name(component, last_dot + 1));
+    return last_dot != NULL && sql_same_name(component, last_dot + 1);
 }
 
-/* How well a qualifier fits a relation. The best fit wins. */
-static int fit(const char *qualifier, const char *own) {
-    if (qualifier == NULL || own == NULL) {
-        const char *other = own == NULL ? qualifier : own;
-        return other == NULL ? 4 : sql_same_name(other, "public") || sql_same_name(other, "dbo") ? 2 : 1;
+/* How well a qualifier fits a relation, from worst to best. */
+enum qualifier_fit { FIT_NONE, FIT_OMITTED, FIT_OMITTED_DEFAULT, FIT_PARTIAL, FIT_EXACT };
+
+static enum qualifier_fit fit(const char *qualifier, const char *own) {
+    if (qualifier == NULL && own == NULL) {
+        return FIT_EXACT;
     }
-    return sql_same_name(qualifier, own)                                        ? 4
-           : is_component_of(qualifier, own) || is_component_of(own, qualifier) ? 3
-                                                                                : 0;
+    if (qualifier == NULL || own == NULL) {
+        const char *given = own == NULL ? qualifier : own;
+        bool is_default = sql_same_name(given, "public") || sql_same_name(given, "dbo");
+        return is_default ? FIT_OMITTED_DEFAULT : FIT_OMITTED;
+    }
+
+    if (sql_same_name(qualifier, own)) {
+        return FIT_EXACT;
+    }
+    bool overlaps = is_component_of(qualifier, own) || is_component_of(own, qualifier);
+    return overlaps ? FIT_PARTIAL : FIT_NONE;
 }
 
 struct sql_relation *sql_relation_find(const struct sql_schema *schema, const char *qualifier, const char *name) {
     struct sql_relation *best = NULL;
     for (size_t i = 0; i < schema->relations.count; i++) {
         struct sql_relation *relation = schema->relations.items[i];
-        if (sql_same_name(relation->name, name) &&
-            (best == NULL || fit(qualifier, relation->schema) > fit(qualifier, best->schema))) {
+        if (!sql_same_name(relation->name, name)) {
+            continue;
+        }
+        if (best == NULL || fit(qualifier, relation->schema) > fit(qualifier, best->schema)) {
             best = relation;
         }
     }
@@ -68,7 +84,11 @@ int sql_column_find(const struct sql_relation *relation, const char *name) {
 }
 
 struct sql_index *sql_index_of(const struct sql_schema *schema, const struct table *table) {
-    for (size_t i = 0; table != NULL && i < schema->relations.count; i++) {
+    if (table == NULL) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < schema->relations.count; i++) {
         const struct sql_relation *relation = schema->relations.items[i];
         for (size_t k = 0; k < relation->indexes.count; k++) {
             if (relation->indexes.items[k]->table == table) {
@@ -82,8 +102,11 @@ struct sql_index *sql_index_of(const struct sql_schema *schema, const struct tab
 struct sql_sequence *sql_sequence_find(const struct sql_schema *schema, const char *name) {
     const char *last_dot = strrchr(name, '.');
     const char *start = last_dot != NULL ? last_dot + 1 : name;
-    start += *start == '"';
+    if (*start == '"') {
+        start++;
+    }
     size_t length = strcspn(start, "\"");
+
     for (size_t i = 0; i < schema->sequences.count; i++) {
         struct sql_sequence *sequence = schema->sequences.items[i];
         if (strlen(sequence->name) == length && strncasecmp(sequence->name, start, length) == 0) {

@@ -10,8 +10,9 @@
 static const char digits[] = "0123456789";
 
 static bool has_word(const char *text, const char *word) {
-    for (const char *at = text; (at = strcasestr(at, word)) != NULL; at++) {
-        if ((at == text || !sql_char_is_letter(at[-1])) && !sql_char_is_letter(at[strlen(word)])) {
+    for (const char *at = strcasestr(text, word); at != NULL; at = strcasestr(at + 1, word)) {
+        bool begins_word = at == text || !sql_char_is_letter(at[-1]);
+        if (begins_word && !sql_char_is_letter(at[strlen(word)])) {
             return true;
         }
     }
@@ -24,7 +25,7 @@ static bool has_only(const char *text, const char *characters) {
 
 /* 1_000 */
 static bool has_groups(const char *text, enum sql_kind kind) {
-    for (const char *at = text; (at = strchr(at, '_')) != NULL; at++) {
+    for (const char *at = strchr(text, '_'); at != NULL; at = strchr(at + 1, '_')) {
         if (at == text || !sql_char_is_digit(at[-1]) || !sql_char_is_digit(at[1])) {
             return false;
         }
@@ -40,10 +41,7 @@ static bool has_base(const char *text) {
 }
 
 bool sql_spelling_may_be_number(enum sql_dialect dialect, const char *text, struct sql_type type) {
-    text = sql_skip_blanks(text);
-    if (*text == '+' || *text == '-') {
-        text++;
-    }
+    text = sql_skip_sign(sql_skip_blanks(text));
 
     if (type.storage == SQL_STORES_MONEY && has_only(text, "0123456789$,.()+- ")) {
         return true;
@@ -60,17 +58,27 @@ bool sql_spelling_may_be_number(enum sql_dialect dialect, const char *text, stru
     }
 
     bool is_special = has_word(text, "nan") || has_word(text, "inf") || has_word(text, "infinity");
-    return (is_special && type.kind == SQL_DECIMAL) || has_base(text) ||
-           (!type.is_float && has_groups(text, type.kind));
+    if (is_special && type.kind == SQL_DECIMAL) {
+        return true;
+    }
+    bool is_grouped = !type.is_float && has_groups(text, type.kind);
+    return is_grouped || has_base(text);
 }
 
 bool sql_spelling_may_be_time(enum sql_dialect dialect, const char *text) {
     /* `pt` is the empty interval of ISO 8601. */
     static const char *const words[] = {"now", "today", "tomorrow", "yesterday", "epoch", "allballs", "infinity", "pt"};
-    for (size_t i = 0; sql_has_postgres_values(dialect) && i < sizeof words / sizeof *words; i++) {
+    if (strpbrk(text, digits) != NULL) {
+        return true;
+    }
+    if (!sql_has_postgres_values(dialect)) {
+        return false;
+    }
+
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         if (has_word(text, words[i])) {
             return true;
         }
     }
-    return strpbrk(text, digits) != NULL;
+    return false;
 }

@@ -51,20 +51,33 @@ bool sql_expr_equal(const struct sql_expr *a, const struct sql_expr *b) {
     if (is_column(a) && is_column(b)) {
         return sql_same_name(a->name, b->name);
     }
-    bool same = a->op == b->op && a->args.count == b->args.count && a->query == b->query &&
-                (a->op == SQL_FUNCTION ? sql_same_name(a->name, b->name) : a->value == b->value);
-    for (size_t i = 0; same && i < a->args.count; i++) {
-        same = sql_expr_equal(a->args.items[i], b->args.items[i]);
+
+    if (a->op != b->op || a->args.count != b->args.count || a->query != b->query) {
+        return false;
     }
-    return same;
+    bool is_same_node = a->op == SQL_FUNCTION ? sql_same_name(a->name, b->name) : a->value == b->value;
+    if (!is_same_node) {
+        return false;
+    }
+
+    for (size_t i = 0; i < a->args.count; i++) {
+        if (!sql_expr_equal(a->args.items[i], b->args.items[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 bool sql_expr_uses_column(const struct sql_expr *expr, const struct sql_source *source, int column) {
-    bool uses = expr->op == SQL_REGISTER && expr->source == source && expr->column == column;
-    for (size_t i = 0; i < expr->args.count; i++) {
-        uses |= sql_expr_uses_column(expr->args.items[i], source, column);
+    if (expr->op == SQL_REGISTER && expr->source == source && expr->column == column) {
+        return true;
     }
-    return uses;
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (sql_expr_uses_column(expr->args.items[i], source, column)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void sql_expr_split(struct sql_arena *arena, struct sql_expr *expr, struct sql_exprs *out) {

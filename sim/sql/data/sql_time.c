@@ -7,6 +7,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/sql/data/sql_decimal.h"
@@ -14,6 +15,11 @@
 
 /* The bounds of an interval's members keep all sums within an int64. */
 enum { YEAR_MAX = 9999, MONTHS_MAX = 12 * 20000, DAYS_MAX = 366 * 20000 };
+
+#define MYSQL_TIME_END_US (839 * HOUR_US) /* MySQL's TIME is shorter than this */
+
+/* The worth of the last digit of a second, for each scale. */
+static const int64_t last_digit_us[SQL_TIME_SCALE_MAX + 1] = {1000000, 100000, 10000, 1000, 100, 10, 1};
 
 static const struct sql_time_unit {
     const char *names[4];
@@ -33,15 +39,20 @@ static const struct sql_time_unit {
 
 static int64_t size_of(int64_t number) { return number < 0 ? -number : number; }
 
+static bool is_leap_year(int64_t year) { return year % 100 == 0 ? year % 400 == 0 : year % 4 == 0; }
+
 static int64_t month_length(int64_t year, int64_t month) {
-    if (month == 2) {
-        return 28 + (year % 4 == 0 && (year % 100 != 0 || year % 400 == 0));
+    static const uint8_t lengths[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
+    if (month == 2 && is_leap_year(year)) {
+        return 29;
     }
-    return 30 + (month + month / 8) % 2;
+    return lengths[month - 1];
 }
 
 int64_t sql_time_start_of(struct sql_day day) {
-    int64_t years = day.year - 1, days = years * 365 + years / 4 - years / 100 + years / 400 + day.day - 1;
+    int64_t years = day.year - 1;
+    int64_t leap_days = years / 4 - years / 100 + years / 400;
+    int64_t days = years * 365 + leap_days + day.day - 1;
     for (int64_t month = 1; month < day.month; month++) {
         days += month_length(day.year, month);
     }
@@ -49,13 +60,16 @@ int64_t sql_time_start_of(struct sql_day day) {
 }
 
 struct sql_day sql_time_day_of(int64_t us) {
-    struct sql_day day = {us / DAY_US / 366 + 1, 1, 1};
+    /* No year has more than 366 days, so the first guess is never too late. */
+    struct sql_day day = {.year = us / DAY_US / 366 + 1, .month = 1, .day = 1};
     while (sql_time_start_of((struct sql_day){day.year + 1, 1, 1}) <= us) {
         day.year++;
     }
+
     day.day += (us - sql_time_start_of(day)) / DAY_US;
     while (day.day > month_length(day.year, day.month)) {
-        day.day -= month_length(day.year, day.month++);
+        day.day -= month_length(day.year, day.month);
+        day.month++;
     }
     return day;
 }
@@ -84,35 +98,45 @@ static bool is_in_range(struct sql_span span) {
 }
 
 static int64_t new_interval(struct sql_values *values, struct sql_span span) {
-    return is_in_range(span) ? sql_object_intern(values, SQL_INTERVAL, 0, &span, sizeof span) : out_of_range(values);
+    if (!is_in_range(span)) {
+        return out_of_range(values);
+    }
+    return sql_object_intern(values, SQL_INTERVAL, 0, &span, sizeof span);
 }
 
 /* ---- The clock ---- */
 
 static int64_t clock_start_us(const struct sql_values *values) {
-    return values->start_us != 0 ? values->start_us : sql_time_start_of((struct sql_day){2026, 12, 1}) + 12 * HOUR_US;
+    if (values->start_us != 0) {
+        return values->start_us;
+    }
+    return sql_time_start_of((struct sql_day){.year = 2026, .month = 12, .day = 1}) + 12 * HOUR_US; /* SQL_TIME_START */
 }
 
 static int64_t clock_us(const struct sql_values *values, enum sql_instant instant) {
-    bool is_of_transaction = instant == SQL_BY_PRODUCT && sql_has_postgres_values(values->dialect);
-    int64_t passed_ns = instant == SQL_PRESENT ? values->clock.present_ns
-                        : is_of_transaction    ? values->clock.transaction_ns
-                                               : values->clock.statement_ns;
+    int64_t passed_ns = values->clock.statement_ns;
+    if (instant == SQL_PRESENT) {
+        passed_ns = values->clock.present_ns;
+    } else if (instant == SQL_BY_PRODUCT && sql_has_postgres_values(values->dialect)) {
+        passed_ns = values->clock.transaction_ns;
+    }
     return clock_start_us(values) + passed_ns / 1000;
 }
 
 /* PostgreSQL rounds. The other products cut the fraction off. */
 int64_t sql_time_now(struct sql_values *values, enum sql_instant instant, enum sql_kind kind, int scale) {
-    CHECK(scale >= 0 && scale <= 6);
-    static const int64_t units_us[] = {1000000, 100000, 10000, 1000, 100, 10, 1};
-    int64_t us = clock_us(values, instant) + (sql_has_postgres_values(values->dialect) ? units_us[scale] / 2 : 0);
-    return sql_time_moment(values, kind, us - us % units_us[scale], scale);
+    CHECK(scale >= 0 && scale <= SQL_TIME_SCALE_MAX);
+    int64_t us = clock_us(values, instant);
+    if (sql_has_postgres_values(values->dialect)) {
+        us += last_digit_us[scale] / 2;
+    }
+    return sql_time_moment(values, kind, us - us % last_digit_us[scale], scale);
 }
 
 static bool has_call(const char *text, const char *name) {
-    while ((text = strcasestr(text, name)) != NULL) {
-        text += strlen(name);
-        if (text[strspn(text, " \t\r\n")] == '(') {
+    for (const char *at = strcasestr(text, name); at != NULL; at = strcasestr(at, name)) {
+        at += strlen(name);
+        if (at[strspn(at, " \t\r\n")] == '(') {
             return true;
         }
     }
@@ -123,11 +147,12 @@ bool sql_time_is_read(const char *text) {
     static const char *const signs[] = {"'now'",   "current_date", "current_time", "utc_",    "localtime",
                                         "curdate", "sysdate",      "systimestamp", "getdate", "getutc",
                                         "'today'", "'tomorrow'",   "'yesterday'"};
-    bool found = has_call(text, "now") || has_call(text, "_timestamp") || has_call(text, "unixepoch");
-    for (size_t i = 0; i < sizeof signs / sizeof *signs && !found; i++) {
-        found = strcasestr(text, signs[i]) != NULL;
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
+        if (strcasestr(text, signs[i]) != NULL) {
+            return true;
+        }
     }
-    return found;
+    return has_call(text, "now") || has_call(text, "_timestamp") || has_call(text, "unixepoch");
 }
 
 bool sql_time_set_start(struct sql_values *values, const char *text) {
@@ -140,12 +165,16 @@ bool sql_time_set_start(struct sql_values *values, const char *text) {
 
 /* PostgreSQL's time of day wraps at midnight. MySQL's is a duration of less than 839 hours. */
 static int64_t new_time(struct sql_values *values, struct sql_span span, int scale) {
-    bool is_mysql = sql_is_innodb(values->dialect);
-    span = (struct sql_span){.us = is_mysql ? span.us + span.days * DAY_US : span.us};
-    if (is_mysql && size_of(span.us) >= 839 * HOUR_US) {
-        return sql_value_limit(values, "ccsim does not model a TIME of 839 hours or more");
+    struct sql_span duration = {.us = span.us};
+    int detail = 1; /* see struct sql_object */
+    if (sql_is_innodb(values->dialect)) {
+        duration.us += span.days * DAY_US;
+        detail += scale;
+        if (size_of(duration.us) >= MYSQL_TIME_END_US) {
+            return sql_value_limit(values, "ccsim does not model a TIME of 839 hours or more");
+        }
     }
-    return sql_object_intern(values, SQL_INTERVAL, 1 + (is_mysql ? scale : 0), &span, sizeof span);
+    return sql_object_intern(values, SQL_INTERVAL, detail, &duration, sizeof duration);
 }
 
 static int64_t wrapped(int64_t us) { return (us % DAY_US + DAY_US) % DAY_US; }
@@ -156,47 +185,88 @@ static int64_t refuse_operands(struct sql_values *values) {
     return sql_value_limit(values, "ccsim does not model this operator for these types of dates and times");
 }
 
-/* `a` is an interval or a time, and so is `b`. */
+static bool is_time_of_day(const struct sql_values *values, int64_t value) {
+    const struct sql_object *object = sql_object_of(values, value);
+    return object->kind == SQL_INTERVAL && object->detail > 0;
+}
+
+/* Makes a value of the sum or difference of `a` and `b`. Each of them is an interval or a time of day. */
 static int64_t sum_of(struct sql_values *values, int64_t a, int64_t b, struct sql_span sum) {
-    int first = sql_object_of(values, a)->detail, second = sql_object_of(values, b)->detail;
-    if (first > 0 && second > 0 && sql_is_innodb(values->dialect)) {
+    bool a_is_time = is_time_of_day(values, a), b_is_time = is_time_of_day(values, b);
+    bool are_times = a_is_time && b_is_time;
+    bool are_intervals = !a_is_time && !b_is_time;
+    if (are_times && sql_is_innodb(values->dialect)) {
         return refuse_operands(values);
     }
-    sum.us = (first > 0) != (second > 0) && !sql_is_innodb(values->dialect) ? wrapped(sum.us) : sum.us;
-    return (first > 0) != (second > 0) ? new_time(values, sum, first + second - 1) : new_interval(values, sum);
+    if (are_times || are_intervals) {
+        return new_interval(values, sum);
+    }
+
+    if (!sql_is_innodb(values->dialect)) {
+        sum.us = wrapped(sum.us);
+    }
+    int scale = sql_object_of(values, a_is_time ? a : b)->detail - 1;
+    return new_time(values, sum, scale);
 }
 
 static struct sql_span span_sum(struct sql_span a, struct sql_span b, int64_t sign) {
     return (struct sql_span){a.months + sign * b.months, a.days + sign * b.days, a.us + sign * b.us};
 }
 
+/* Returns (member op number) + carry as a decimal, or SQL_NULL if it has too many digits. */
+static int64_t scale_member(struct sql_values *values, int64_t member, enum sql_operator op, int64_t number,
+                            int64_t carry) {
+    enum { KEPT_SCALE = 14 };
+    int64_t scaled = sql_decimal_apply(values, op, member, number);
+    if (scaled == SQL_NULL) {
+        return SQL_NULL;
+    }
+    int64_t sum = sql_decimal_apply(values, SQL_ADD, scaled, carry);
+    if (sum == SQL_NULL) {
+        return SQL_NULL;
+    }
+    return sql_decimal_round(values, sum, KEPT_SCALE, SQL_HALF_AWAY);
+}
+
 /* Multiplies or divides by a number. The fraction of a month becomes days, and that of a day becomes time. */
 static bool span_scale(struct sql_values *values, struct sql_span *span, enum sql_operator op, int64_t number) {
-    int64_t *members[] = {&span->months, &span->days, &span->us}, carry = 0;
-    const int64_t factors[] = {30, DAY_US, 0};
-    for (int i = 0; i < 3; i++) {
-        int64_t exact = sql_decimal_apply(values, op, *members[i], number);
-        exact = exact == SQL_NULL ? exact : sql_decimal_apply(values, SQL_ADD, exact, carry);
-        exact = exact == SQL_NULL ? exact : sql_decimal_round(values, exact, 14, SQL_HALF_AWAY);
-        int64_t whole =
-            exact == SQL_NULL ? exact : sql_decimal_whole(values, exact, i < 2 ? SQL_TOWARDS_ZERO : SQL_HALF_AWAY);
+    const struct {
+        int64_t *count;
+        int64_t in_next_unit;
+        enum sql_rounding rounding;
+    } members[] = {
+        {&span->months, 30, SQL_TOWARDS_ZERO},
+        {&span->days, DAY_US, SQL_TOWARDS_ZERO},
+        {&span->us, 0, SQL_HALF_AWAY},
+    };
+
+    int64_t carry = 0;
+    for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
+        int64_t exact = scale_member(values, *members[i].count, op, number, carry);
+        if (exact == SQL_NULL) {
+            return false;
+        }
+        int64_t whole = sql_decimal_whole(values, exact, members[i].rounding);
         if (!sql_is_integer(whole)) {
             return false;
         }
-        *members[i] = whole;
-        carry = sql_decimal_apply(values, SQL_SUBTRACT, exact, whole);
-        carry = sql_decimal_apply(values, SQL_MULTIPLY, carry, factors[i]);
-        carry = sql_decimal_round(values, carry, 6, SQL_HALF_AWAY);
+        *members[i].count = whole;
+
+        int64_t fraction = sql_decimal_apply(values, SQL_SUBTRACT, exact, whole);
+        carry = sql_decimal_apply(values, SQL_MULTIPLY, fraction, members[i].in_next_unit);
+        carry = sql_decimal_round(values, carry, SQL_TIME_SCALE_MAX, SQL_HALF_AWAY);
     }
     return is_in_range(*span);
 }
 
+/* Adds a span to a moment. With `keeps_date`, a date stays a date if the span has only whole days. */
 static int64_t move(struct sql_values *values, int64_t moment, struct sql_span by, bool keeps_date) {
     const struct sql_object *object = sql_object_of(values, moment);
     int64_t us = span_of(values, moment).us;
     struct sql_day day = sql_time_day_of(us);
+
     int64_t months = day.year * 12 + day.month - 1 + by.months;
-    if (months < 12) {
+    if (months < 12) { /* before the year 1 */
         return out_of_range(values);
     }
     day.year = months / 12;
@@ -204,23 +274,34 @@ static int64_t move(struct sql_values *values, int64_t moment, struct sql_span b
     if (day.day > month_length(day.year, day.month)) {
         day.day = month_length(day.year, day.month);
     }
-    return sql_time_moment(values, keeps_date && by.us == 0 ? object->kind : SQL_TIMESTAMP,
-                           sql_time_start_of(day) + us % DAY_US + by.days * DAY_US + by.us, object->detail);
+
+    int64_t moved_us = sql_time_start_of(day) + us % DAY_US + by.days * DAY_US + by.us;
+    enum sql_kind kind = keeps_date && by.us == 0 ? (enum sql_kind)object->kind : SQL_TIMESTAMP;
+    return sql_time_moment(values, kind, moved_us, object->detail);
 }
 
 static int64_t apply_to_moment(struct sql_values *values, int64_t moment, int64_t sign, int64_t b) {
     enum sql_kind kind = sql_kind_of(values, b);
-    struct sql_span none = {0};
     if (kind == SQL_INTERVAL) {
-        return move(values, moment, span_sum(none, span_of(values, b), sign), sql_is_innodb(values->dialect));
+        struct sql_span by = span_sum((struct sql_span){0}, span_of(values, b), sign);
+        bool keeps_date = sql_is_innodb(values->dialect);
+        return move(values, moment, by, keeps_date);
     }
     if (sql_is_innodb(values->dialect)) {
         return sql_value_limit(values, "ccsim does not model MySQL's use of a date as a number; write INTERVAL");
     }
-    if (sql_kind_is_number(kind) && (values->dialect != SQL_POSTGRES || sql_kind_of(values, moment) == SQL_DATE)) {
+
+    bool number_counts_days = values->dialect != SQL_POSTGRES || sql_kind_of(values, moment) == SQL_DATE;
+    if (sql_kind_is_number(kind) && number_counts_days) {
         struct sql_span days = {.days = sign};
-        return span_scale(values, &days, SQL_MULTIPLY, b) ? move(values, moment, days, true) : out_of_range(values);
+        if (!span_scale(values, &days, SQL_MULTIPLY, b)) {
+            return out_of_range(values);
+        }
+        const bool keeps_date = true;
+        return move(values, moment, days, keeps_date);
     }
+
+    /* Only the difference of two moments remains. */
     if (!sql_kind_is_moment(kind) || sign > 0) {
         return refuse_operands(values);
     }
@@ -228,56 +309,82 @@ static int64_t apply_to_moment(struct sql_values *values, int64_t moment, int64_
     if (kind == SQL_DATE && sql_kind_of(values, moment) == SQL_DATE) {
         return us / DAY_US;
     }
-    return new_interval(values, (struct sql_span){0, us / DAY_US, us % DAY_US});
+    return new_interval(values, (struct sql_span){.days = us / DAY_US, .us = us % DAY_US});
 }
 
-/* Gives a text the kind that the operator needs beside `other`. */
-static int64_t operand(struct sql_values *values, enum sql_operator op, int64_t value, int64_t other, bool is_first) {
+/* Gives a text the kind that the operator needs. */
+static int64_t operand(struct sql_values *values, enum sql_operator op, int64_t value, bool may_be_date) {
     if (sql_kind_of(values, value) != SQL_TEXT) {
         return value;
     }
     if (op != SQL_ADD && op != SQL_SUBTRACT) {
         return sql_value_adapt(values, value, SQL_DECIMAL);
     }
+
     const char *text = sql_skip_blanks(sql_text_of(values, value));
-    bool is_moment = strspn(text, "0123456789") == 4 && text[4] == '-';
-    bool is_date = is_moment && strlen(text) <= 10 && (is_first || sql_kind_of(values, other) == SQL_DATE);
-    return sql_time_convert(values, value,
-                            (struct sql_type){.kind = is_date     ? SQL_DATE
-                                                      : is_moment ? SQL_TIMESTAMP
-                                                                  : SQL_INTERVAL});
+    bool begins_with_year = strspn(text, "0123456789") == 4 && text[4] == '-';
+    struct sql_type type = {.kind = SQL_INTERVAL};
+    if (begins_with_year) {
+        bool is_date = may_be_date && strlen(text) <= strlen("2024-05-31");
+        type.kind = is_date ? SQL_DATE : SQL_TIMESTAMP;
+    }
+    return sql_time_convert(values, value, type);
+}
+
+/* a + sign * b */
+static int64_t add_or_subtract(struct sql_values *values, int64_t a, int64_t sign, int64_t b) {
+    enum sql_kind left = sql_kind_of(values, a), right = sql_kind_of(values, b);
+    if (sql_kind_is_moment(left)) {
+        return apply_to_moment(values, a, sign, b);
+    }
+    if (a == 0 && right == SQL_INTERVAL) { /* the parser writes -x as 0 - x */
+        return new_interval(values, span_sum((struct sql_span){0}, span_of(values, b), sign));
+    }
+    if (left == SQL_INTERVAL && right == SQL_INTERVAL) {
+        return sum_of(values, a, b, span_sum(span_of(values, a), span_of(values, b), sign));
+    }
+    return refuse_operands(values);
+}
+
+static int64_t multiply_or_divide(struct sql_values *values, int64_t interval, enum sql_operator op, int64_t number) {
+    if (sql_kind_of(values, interval) != SQL_INTERVAL || !sql_kind_is_number(sql_kind_of(values, number))) {
+        return refuse_operands(values);
+    }
+    if (op == SQL_DIVIDE && sql_decimal_compare(values, number, 0) == 0) {
+        return sql_value_fail(values, SQL_FAILS_DIVISION, 0);
+    }
+
+    struct sql_span span = span_of(values, interval);
+    if (!span_scale(values, &span, op, number)) {
+        return out_of_range(values);
+    }
+    return new_interval(values, span);
 }
 
 int64_t sql_time_apply(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
-    a = operand(values, op, a, b, true);
-    b = operand(values, op, b, a, false);
+    const bool a_may_be_date = true;
+    a = operand(values, op, a, a_may_be_date);
+    bool b_may_be_date = sql_kind_of(values, a) == SQL_DATE;
+    b = operand(values, op, b, b_may_be_date);
     if (a == SQL_NULL || b == SQL_NULL) {
         return SQL_NULL;
     }
-    if ((op == SQL_ADD && sql_kind_is_moment(sql_kind_of(values, b))) ||
-        (op == SQL_MULTIPLY && sql_kind_of(values, b) == SQL_INTERVAL)) {
-        int64_t first = b;
-        b = a;
-        a = first;
+
+    /* The moment of a sum and the interval of a product may stand on either side. */
+    if (op == SQL_ADD && sql_kind_is_moment(sql_kind_of(values, b))) {
+        return add_or_subtract(values, b, 1, a);
     }
-    enum sql_kind left = sql_kind_of(values, a), right = sql_kind_of(values, b);
-    int64_t sign = op == SQL_ADD ? 1 : op == SQL_SUBTRACT ? -1 : 0;
-    if (sign != 0 && sql_kind_is_moment(left)) {
-        return apply_to_moment(values, a, sign, b);
+    if (op == SQL_MULTIPLY && sql_kind_of(values, b) == SQL_INTERVAL) {
+        return multiply_or_divide(values, b, op, a);
     }
-    /* The parser writes -x as 0 - x. */
-    if (sign != 0 && (left == SQL_INTERVAL || a == 0) && right == SQL_INTERVAL) {
-        return a == 0 ? new_interval(values, span_sum((struct sql_span){0}, span_of(values, b), sign))
-                      : sum_of(values, a, b, span_sum(span_of(values, a), span_of(values, b), sign));
+
+    switch (op) {
+    case SQL_ADD: return add_or_subtract(values, a, 1, b);
+    case SQL_SUBTRACT: return add_or_subtract(values, a, -1, b);
+    case SQL_MULTIPLY:
+    case SQL_DIVIDE: return multiply_or_divide(values, a, op, b);
+    default: return refuse_operands(values);
     }
-    if ((op == SQL_MULTIPLY || op == SQL_DIVIDE) && left == SQL_INTERVAL && sql_kind_is_number(right)) {
-        if (op == SQL_DIVIDE && sql_decimal_compare(values, b, 0) == 0) {
-            return sql_value_fail(values, SQL_FAILS_DIVISION, 0);
-        }
-        struct sql_span span = span_of(values, a);
-        return span_scale(values, &span, op, b) ? new_interval(values, span) : out_of_range(values);
-    }
-    return refuse_operands(values);
 }
 
 int64_t sql_time_distance_us(const struct sql_values *values, int64_t a, int64_t b) {
@@ -287,7 +394,7 @@ int64_t sql_time_distance_us(const struct sql_values *values, int64_t a, int64_t
 
 int sql_time_compare(const struct sql_values *values, int64_t a, int64_t b) {
     int64_t us = sql_time_distance_us(values, a, b);
-    return (us > 0) - (us < 0);
+    return sql_integer_order(us, 0);
 }
 
 /* ---- Reading. A function that returns false may have moved *at ---- */
@@ -303,32 +410,48 @@ static bool accept(const char **at, const char *word) {
     return true;
 }
 
-static bool read_digits(const char **at, int most, int64_t *number) {
+static bool read_digits(const char **at, int max_digits, int64_t *number) {
+    const char *digits = *at;
     int count = 0;
-    for (*number = 0; count < most && sql_char_is_digit(**at); count++) {
-        *number = *number * 10 + (*(*at)++ - '0');
+    *number = 0;
+    while (count < max_digits && sql_char_is_digit(digits[count])) {
+        *number = *number * 10 + (digits[count] - '0');
+        count++;
     }
+    *at += count;
     return count > 0;
+}
+
+/* Reads the digits behind the point of a second, and rounds them. */
+static int64_t read_fraction_us(const char **at) {
+    int64_t tenths_of_us = 0;
+    for (int64_t worth = SECOND_US; sql_char_is_digit(**at); worth /= 10) {
+        tenths_of_us += worth * (**at - '0');
+        *at += 1;
+    }
+    return (tenths_of_us + 5) / 10;
 }
 
 #define BAD_CLOCK (INT64_MAX / 2)
 
 /* hours:minutes[:seconds[.fraction]]. A field out of range gives BAD_CLOCK. */
 static bool read_clock(const struct sql_values *values, const char **at, int64_t *us) {
-    int64_t hours, minutes, seconds = 0, tenths_of_us = 0;
+    int64_t hours, minutes;
     if (!read_digits(at, 8, &hours) || !accept(at, ":") || !read_digits(at, 2, &minutes)) {
         return false;
     }
-    bool has_seconds = accept(at, ":");
-    if (has_seconds && !read_digits(at, 2, &seconds)) {
-        return false;
-    }
-    if (has_seconds && accept(at, ".")) {
-        for (int64_t worth = SECOND_US; sql_char_is_digit(**at); worth /= 10) {
-            tenths_of_us += worth * (*(*at)++ - '0');
+
+    int64_t seconds = 0, fraction_us = 0;
+    if (accept(at, ":")) {
+        if (!read_digits(at, 2, &seconds)) {
+            return false;
+        }
+        if (accept(at, ".")) {
+            fraction_us = read_fraction_us(at);
         }
     }
-    *us = hours * HOUR_US + minutes * MINUTE_US + seconds * SECOND_US + (tenths_of_us + 5) / 10;
+
+    *us = hours * HOUR_US + minutes * MINUTE_US + seconds * SECOND_US + fraction_us;
     int64_t last_second = sql_is_innodb(values->dialect) ? 59 : 60;
     if (minutes >= 60 || seconds > last_second) {
         *us = BAD_CLOCK;
@@ -336,16 +459,25 @@ static bool read_clock(const struct sql_values *values, const char **at, int64_t
     return **at != '.'; /* the products disagree about 10:30.5 */
 }
 
+/* Reads a name of UTC, or an offset such as +02 or -03:30. A missing zone is UTC too. */
 static bool read_zone(const char **at, int64_t *us) {
-    int64_t sign = accept(at, "+") ? 1 : accept(at, "-") ? -1 : 0, hours = 0, minutes = 0;
-    if (sign == 0) {
-        (void)(accept(at, "z") || accept(at, "utc") || accept(at, "gmt"));
-    } else if (read_digits(at, 2, &hours)) {
-        accept(at, ":");
-        read_digits(at, 2, &minutes);
-    } else {
+    *us = 0;
+    if (accept(at, "z") || accept(at, "utc") || accept(at, "gmt")) {
+        return true;
+    }
+    if (**at != '+' && **at != '-') {
+        return true;
+    }
+
+    int64_t sign = **at == '-' ? -1 : 1;
+    *at += 1;
+    int64_t hours, minutes;
+    if (!read_digits(at, 2, &hours)) {
         return false;
     }
+    accept(at, ":");
+    read_digits(at, 2, &minutes); /* 0 if they are missing */
+
     *us = sign * (hours * HOUR_US + minutes * MINUTE_US);
     return hours < 16 && minutes < 60;
 }
@@ -360,10 +492,12 @@ static int64_t reject(struct sql_values *values, int64_t text, enum reading read
     if (strstr(at, "infinity") != NULL || strstr(at, "Infinity") != NULL) {
         return sql_value_limit(values, "ccsim does not model the time 'infinity'; write a date such as '9999-12-31'");
     }
-    if (sql_is_innodb(values->dialect) && (strncmp(at, "0000", 4) == 0 || strstr(at, "-00") != NULL)) {
+    bool has_zero_field = strncmp(at, "0000", 4) == 0 || strstr(at, "-00") != NULL;
+    if (sql_is_innodb(values->dialect) && has_zero_field) {
         return sql_value_limit(values,
                                "ccsim does not model zero dates such as '0000-00-00', which depend on sql_mode");
     }
+
     if (reading == UNREAD && sql_spelling_may_be_time(values->dialect, at)) {
         return sql_value_limit(values, "ccsim does not model this spelling of a time, or time zones by name; write "
                                        "'2024-05-31 10:00:00+02:00', '10:00:00' or '3 days'");
@@ -371,85 +505,147 @@ static int64_t reject(struct sql_values *values, int64_t text, enum reading read
     if (!sql_has_postgres_values(values->dialect) && values->strictness != SQL_STRICT) {
         return sql_value_limit(values, "ccsim does not model what the server makes of this invalid date or time");
     }
+
     return sql_value_fail(values, reading == UNREAD ? SQL_FAILS_BAD_TIME : SQL_FAILS_TIME_FIELD, text);
 }
 
 /* Reads the rest of a text: a clock and a zone. Strict MySQL takes only a zone such as +02:00, and MariaDB none. */
 static enum reading read_rest(const struct sql_values *values, const char *at, int64_t *us, int64_t *zone_us) {
-    if ((accept(&at, "t") || sql_char_is_digit(*at)) && !read_clock(values, &at, us)) {
+    bool has_clock = accept(&at, "t") || sql_char_is_digit(*at);
+    if (has_clock && !read_clock(values, &at, us)) {
         return UNREAD;
     }
-    const char *zone = at = sql_skip_blanks(at);
+
+    at = sql_skip_blanks(at);
+    const char *zone = at;
     if (!read_zone(&at, zone_us) || *sql_skip_blanks(at) != 0) {
         return UNREAD;
     }
-    bool rejects_zone =
-        values->strictness == SQL_STRICT && *zone != 0 && (strchr(zone, ':') == NULL || values->dialect == SQL_MARIADB);
-    return *us > DAY_US - sql_is_innodb(values->dialect) || rejects_zone ? BAD_FIELD : READ;
+
+    bool is_strict_zone = strchr(zone, ':') != NULL && values->dialect != SQL_MARIADB;
+    if (values->strictness == SQL_STRICT && *zone != 0 && !is_strict_zone) {
+        return BAD_FIELD;
+    }
+    int64_t max_us = sql_is_innodb(values->dialect) ? DAY_US - 1 : DAY_US; /* MySQL has no 24:00:00 */
+    return *us > max_us ? BAD_FIELD : READ;
+}
+
+/* 2024-05-31, 2024/05/31 or 20240531 */
+static bool read_day(const char **at, struct sql_day *day) {
+    if (strspn(*at, "0123456789") < 4 || !read_digits(at, 4, &day->year)) {
+        return false;
+    }
+
+    const char *separator = "";
+    if (accept(at, "-")) {
+        separator = "-";
+    } else if (accept(at, "/")) {
+        separator = "/";
+    }
+
+    if (!read_digits(at, 2, &day->month) || !accept(at, separator) || !read_digits(at, 2, &day->day)) {
+        return false;
+    }
+    return !sql_char_is_digit(**at);
+}
+
+static bool day_exists(struct sql_day day) {
+    if (day.year < 1 || day.month < 1 || day.month > 12) {
+        return false;
+    }
+    return day.day >= 1 && day.day <= month_length(day.year, day.month);
 }
 
 /* A date ignores the time and the zone. */
 static enum reading read_moment(const struct sql_values *values, const char *at, struct sql_type type, int64_t *us) {
     struct sql_day day;
-    if (strspn(at, "0123456789") < 4 || !read_digits(&at, 4, &day.year)) {
+    if (!read_day(&at, &day)) {
         return UNREAD;
     }
-    const char *mark = accept(&at, "-") ? "-" : accept(&at, "/") ? "/" : "";
-    if (!read_digits(&at, 2, &day.month) || !accept(&at, mark) || !read_digits(&at, 2, &day.day) ||
-        sql_char_is_digit(*at)) {
-        return UNREAD;
-    }
+
     int64_t time_us = 0, zone_us = 0;
     enum reading reading = read_rest(values, sql_skip_blanks(at), &time_us, &zone_us);
-    if (reading != READ || day.year < 1 || day.month < 1 || day.month > 12 || day.day < 1 ||
-        day.day > month_length(day.year, day.month)) {
-        return reading != READ ? reading : BAD_FIELD;
+    if (reading != READ) {
+        return reading;
     }
-    *us =
-        sql_time_start_of(day) + (type.kind == SQL_DATE ? 0 : time_us - (type.form == SQL_FORM_ZONELESS ? 0 : zone_us));
+    if (!day_exists(day)) {
+        return BAD_FIELD;
+    }
+
+    *us = sql_time_start_of(day);
+    if (type.kind != SQL_DATE) {
+        *us += type.form == SQL_FORM_ZONELESS ? time_us : time_us - zone_us;
+    }
     return READ;
 }
 
 static enum reading read_time(const struct sql_values *values, const char *at, int64_t *us) {
     int64_t zone_us;
     if (!sql_is_innodb(values->dialect)) {
-        return sql_char_is_digit(*at) ? read_rest(values, at, us, &zone_us) : UNREAD;
+        if (!sql_char_is_digit(*at)) {
+            return UNREAD;
+        }
+        return read_rest(values, at, us, &zone_us);
     }
+
     if (*at == 0 && values->dialect == SQL_MYSQL && values->strictness == SQL_STRICT) {
         *us = 0;
         return READ;
     }
+
     int64_t sign = accept(&at, "-") ? -1 : 1;
     if (!read_clock(values, &at, us) || *at != 0) {
         return UNREAD;
     }
     *us *= sign;
-    return size_of(*us) < 839 * HOUR_US ? READ : BAD_FIELD;
+    return size_of(*us) < MYSQL_TIME_END_US ? READ : BAD_FIELD;
 }
 
 /* PostgreSQL's names of moments. SQLite knows 'now'. */
-static const char *moment_names[] = {"yesterday", "today", "tomorrow", "epoch", "now"};
+enum { NAME_YESTERDAY, NAME_TODAY, NAME_TOMORROW, NAME_EPOCH, NAME_NOW, NAME_COUNT };
 
-bool sql_time_is_named(const char *text) { return sql_names_have(&(struct sql_names){moment_names, 5, 5}, text); }
+/* Returns NAME_COUNT for any other text. */
+static size_t find_name(const char *text) {
+    static const char *names[NAME_COUNT] = {"yesterday", "today", "tomorrow", "epoch", "now"};
+    return sql_names_find(&(struct sql_names){.items = names, .count = NAME_COUNT}, text);
+}
+
+bool sql_time_is_named(const char *text) { return find_name(text) < NAME_COUNT; }
 
 static bool read_name(struct sql_values *values, const char *text, int64_t *us) {
-    for (int i = 0; i < 5 && !sql_is_innodb(values->dialect); i++) {
-        if (sql_same_name(text, moment_names[i])) {
-            int64_t now = clock_us(values, SQL_BY_PRODUCT);
-            now -= values->dialect == SQL_SQLITE ? now % SECOND_US : 0;
-            *us = i == 4 ? now : i == 3 ? EPOCH_US : now - now % DAY_US + (i - 1) * DAY_US;
-            return true;
-        }
+    if (sql_is_innodb(values->dialect) || !sql_time_is_named(text)) {
+        return false;
     }
-    return false;
+
+    int64_t now = clock_us(values, SQL_BY_PRODUCT);
+    if (values->dialect == SQL_SQLITE) {
+        now -= now % SECOND_US;
+    }
+    int64_t midnight = now - now % DAY_US;
+
+    switch (find_name(text)) {
+    case NAME_YESTERDAY: *us = midnight - DAY_US; break;
+    case NAME_TODAY: *us = midnight; break;
+    case NAME_TOMORROW: *us = midnight + DAY_US; break;
+    case NAME_EPOCH: *us = EPOCH_US; break;
+    default: *us = now;
+    }
+    return true;
 }
 
 static const struct sql_span *read_unit(const char **at) {
     for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
         for (const char *const *name = units[i].names; *name != NULL; name++) {
             const char *end = *at;
-            if (accept(&end, *name) && ((*name)[1] == 0 || accept(&end, "s") || !sql_char_is_letter(*end)) &&
-                !sql_char_is_letter(*end)) {
+            if (!accept(&end, *name)) {
+                continue;
+            }
+
+            bool has_plural = strlen(*name) > 1;
+            if (has_plural) {
+                accept(&end, "s");
+            }
+            if (!sql_char_is_letter(*end)) {
                 *at = end;
                 return &units[i].span;
             }
@@ -463,6 +659,28 @@ const struct sql_span *sql_time_unit(const char *name) {
     return *name == 0 ? span : NULL;
 }
 
+/* A term such as -01:30:00. */
+static bool read_clock_term(const struct sql_values *values, const char **at, struct sql_span *term) {
+    bool is_negative = **at == '-';
+    *at = sql_skip_sign(*at);
+    int64_t us;
+    if (!read_clock(values, at, &us) || us == BAD_CLOCK) {
+        return false;
+    }
+    *term = (struct sql_span){.us = is_negative ? -us : us};
+    return true;
+}
+
+/* Each entry of `units` has its own bit. Any other span has none. */
+static unsigned bit_of_unit(const struct sql_span *unit) {
+    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
+        if (unit == &units[i].span) {
+            return 1u << i;
+        }
+    }
+    return 0;
+}
+
 /* One term of an interval: 5 minutes, 01:30:00, or a number of seconds. `seen` has a bit for each earlier unit. */
 static bool read_term(struct sql_values *values, const char **at, struct sql_span *term, unsigned *seen) {
     const char *start = *at;
@@ -472,41 +690,44 @@ static bool read_term(struct sql_values *values, const char **at, struct sql_spa
         return false;
     }
     if (**at == ':') {
-        *at = start + (*start == '-' || *start == '+');
-        *term = (struct sql_span){0};
-        bool is_valid = read_clock(values, at, &term->us) && term->us != BAD_CLOCK;
-        term->us *= *start == '-' ? -1 : 1;
-        return is_valid;
+        *at = start;
+        return read_clock_term(values, at, term);
     }
+
     *at = sql_skip_blanks(*at);
     static const struct sql_span second = {.us = SECOND_US};
-    const struct sql_span *unit = **at == 0 ? &second : read_unit(at);
+    const struct sql_span *unit = &second;
+    if (**at != '\0') {
+        unit = read_unit(at);
+    }
     if (unit == NULL || unit->months == 3) { /* an interval has no quarters */
         return false;
     }
-    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
-        unsigned bit = unit == &units[i].span ? 1u << i : 0;
-        if ((*seen & bit) != 0) {
-            return false;
-        }
-        *seen |= bit;
+
+    bool is_repeated = (*seen & bit_of_unit(unit)) != 0;
+    if (is_repeated) {
+        return false;
     }
+    *seen |= bit_of_unit(unit);
 
     *term = *unit;
     bool is_in_bounds = span_scale(values, term, SQL_MULTIPLY, number);
-    bool needs_rounding = unit->months == 12 && (term->days != 0 || term->us != 0); /* to whole months */
+    bool has_whole_months = term->days == 0 && term->us == 0;
+    bool needs_rounding = unit->months == 12 && !has_whole_months; /* a fraction of a year is rounded to months */
     return is_in_bounds && !needs_rounding;
 }
 
 static int64_t read_interval(struct sql_values *values, int64_t text) {
     const char *at = sql_skip_blanks(sql_text_of(values, text));
-    struct sql_span sum = {0}, term;
+    struct sql_span sum = {0};
     unsigned seen = 0;
     do {
+        struct sql_span term;
         if (!read_term(values, &at, &term, &seen) || !is_in_range(sum)) {
             return reject(values, text, UNREAD);
         }
         sum = span_sum(sum, term, 1);
+
         at = sql_skip_blanks(at);
         if (accept(&at, "ago")) {
             sum = span_sum((struct sql_span){0}, sum, -1);
@@ -515,51 +736,88 @@ static int64_t read_interval(struct sql_values *values, int64_t text) {
     return new_interval(values, sum);
 }
 
+/* Makes a moment or a time of day with the scale of its type. MariaDB cuts the fraction off, and the others round. */
+static int64_t fit_to_type(struct sql_values *values, int64_t us, struct sql_type type) {
+    int scale = SQL_TIME_SCALE_MAX;
+    if (type.has_scale && type.kind != SQL_DATE) {
+        scale = MIN(type.scale, scale);
+    }
+
+    int64_t unit_us = last_digit_us[scale];
+    if (values->dialect != SQL_MARIADB) {
+        us += us < 0 ? -unit_us / 2 : unit_us / 2;
+    }
+    us -= us % unit_us;
+
+    int printed_scale = type.has_scale ? scale : 0;
+    if (type.form == SQL_FORM_TIME) {
+        return new_time(values, (struct sql_span){.us = us}, printed_scale);
+    }
+    return sql_time_moment(values, type.kind, us, printed_scale);
+}
+
+/* Converts a text to a moment or a time of day. */
+static int64_t convert_text(struct sql_values *values, int64_t value, struct sql_type type) {
+    const char *text = sql_skip_blanks(sql_text_of(values, value));
+    bool wants_time = type.form == SQL_FORM_TIME;
+    int64_t us = 0;
+
+    bool knows_all_names = !wants_time && values->dialect != SQL_SQLITE;
+    bool may_be_name = knows_all_names || sql_same_name(text, "now");
+    if (may_be_name && read_name(values, text, &us)) {
+        return fit_to_type(values, wants_time ? wrapped(us) : us, type);
+    }
+
+    enum reading reading;
+    if (wants_time) {
+        reading = read_time(values, text, &us);
+    } else {
+        reading = read_moment(values, text, type, &us);
+    }
+    if (reading != READ) {
+        return reject(values, value, reading);
+    }
+
+    if (us > clock_start_us(values)) {
+        sql_values_guess(values, SQL_GUESSES_START);
+    }
+    return fit_to_type(values, us, type);
+}
+
 int64_t sql_time_convert(struct sql_values *values, int64_t value, struct sql_type type) {
     enum sql_kind kind = sql_kind_of(values, value);
-    bool is_time = type.form == SQL_FORM_TIME;
-    if (type.kind == SQL_INTERVAL && !is_time && (kind == SQL_INTERVAL || kind == SQL_TEXT)) {
-        return kind == SQL_TEXT ? read_interval(values, value) : new_interval(values, span_of(values, value));
+    bool wants_time = type.form == SQL_FORM_TIME;
+    bool wants_interval = type.kind == SQL_INTERVAL && !wants_time;
+    if (kind == SQL_TEXT && wants_interval) {
+        return read_interval(values, value);
     }
-    int64_t us = 0;
     if (kind == SQL_TEXT) {
-        const char *text = sql_skip_blanks(sql_text_of(values, value));
-        bool knows_only_now = is_time || values->dialect == SQL_SQLITE;
-        bool is_named = (!knows_only_now || sql_same_name(text, "now")) && read_name(values, text, &us);
-        enum reading reading = is_named  ? READ
-                               : is_time ? read_time(values, text, &us)
-                                         : read_moment(values, text, type, &us);
-        if (reading != READ) {
-            return reject(values, value, reading);
-        }
-        if (!is_named && us > clock_start_us(values)) {
-            sql_values_guess(values, SQL_GUESSES_START);
-        }
-        us = is_named && is_time ? wrapped(us) : us;
-    } else if (is_time ? kind == SQL_INTERVAL || sql_kind_is_moment(kind)
-                       : sql_kind_is_moment(kind) && type.kind != SQL_INTERVAL) {
-        us = span_of(values, value).us;
-        us = is_time && (kind != SQL_INTERVAL || sql_object_of(values, value)->detail == 0) ? wrapped(us) : us;
-    } else {
+        return convert_text(values, value, type);
+    }
+    if (kind == SQL_INTERVAL && wants_interval) {
+        return new_interval(values, span_of(values, value));
+    }
+
+    bool converts_moment = sql_kind_is_moment(kind) && !wants_interval;
+    bool converts_interval = kind == SQL_INTERVAL && wants_time;
+    if (!converts_moment && !converts_interval) {
         return sql_value_limit(values, "ccsim does not model this conversion to a date or a time; write it in quotes");
     }
-    int scale = type.has_scale && type.scale < 6 && type.kind != SQL_DATE ? type.scale : 6;
-    int64_t unit_us = 1;
-    for (int i = scale; i < 6; i++) {
-        unit_us *= 10;
+
+    int64_t us = span_of(values, value).us;
+    if (wants_time && !is_time_of_day(values, value)) {
+        us = wrapped(us);
     }
-    us += values->dialect == SQL_MARIADB ? 0 : us < 0 ? -unit_us / 2 : unit_us / 2;
-    if (is_time) {
-        return new_time(values, (struct sql_span){.us = us - us % unit_us}, type.has_scale ? scale : 0);
-    }
-    return sql_time_moment(values, type.kind, us - us % unit_us, type.has_scale ? scale : 0);
+    return fit_to_type(values, us, type);
 }
 
 /* ---- Printing ---- */
 
 static void add_clock(int64_t us, int least_digits, struct text *out) {
     text_add(out, "%02" PRId64 ":%02d:%02d", us / HOUR_US, (int)(us / MINUTE_US % 60), (int)(us / SECOND_US % 60));
-    int fraction = (int)(us % SECOND_US), digits = 6;
+
+    int fraction = (int)(us % SECOND_US);
+    int digits = SQL_TIME_SCALE_MAX;
     for (; digits > least_digits && fraction % 10 == 0; digits--) {
         fraction /= 10;
     }
@@ -571,28 +829,47 @@ static void add_clock(int64_t us, int least_digits, struct text *out) {
 static void add_interval(struct sql_span span, int digits, struct text *out) {
     const int64_t counts[] = {span.months / 12, span.months % 12, span.days};
     const char *const names[] = {"year", "mon", "day"};
-    const char *blank = "", *plus = "";
-    for (int i = 0; i < 3; i++) {
-        if (counts[i] != 0) {
-            text_add(out, "%s%s%" PRId64 " %s%s", blank, counts[i] > 0 ? plus : "", counts[i], names[i],
-                     counts[i] == 1 ? "" : "s");
-            blank = " ";
-            plus = counts[i] < 0 ? "+" : "";
+    size_t start = out->length;
+    bool follows_negative = false; /* then a positive term gets a plus sign */
+    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+        if (counts[i] == 0) {
+            continue;
         }
+        if (out->length > start) {
+            text_add(out, " ");
+        }
+        if (counts[i] > 0 && follows_negative) {
+            text_add(out, "+");
+        }
+        text_add(out, "%" PRId64 " %s%s", counts[i], names[i], text_plural((uint64_t)counts[i]));
+        follows_negative = counts[i] < 0;
     }
-    if (span.us != 0 || *blank == 0) {
-        text_add(out, "%s%s", blank, span.us < 0 ? "-" : plus);
-        add_clock(size_of(span.us), digits, out);
+
+    bool has_terms = out->length > start;
+    if (has_terms && span.us == 0) {
+        return;
     }
+
+    if (has_terms) {
+        text_add(out, " ");
+    }
+    if (span.us < 0) {
+        text_add(out, "-");
+    } else if (follows_negative) {
+        text_add(out, "+");
+    }
+    add_clock(size_of(span.us), digits, out);
 }
 
 void sql_time_add(const struct sql_values *values, int64_t value, struct text *out) {
     const struct sql_object *object = sql_object_of(values, value);
     struct sql_span span = span_of(values, value);
     if (object->kind == SQL_INTERVAL) {
-        add_interval(span, object->detail > 0 ? object->detail - 1 : 0, out);
+        int scale = is_time_of_day(values, value) ? object->detail - 1 : 0;
+        add_interval(span, scale, out);
         return;
     }
+
     struct sql_day day = sql_time_day_of(span.us);
     text_add(out, "%04d-%02d-%02d", (int)day.year, (int)day.month, (int)day.day);
     if (object->kind == SQL_TIMESTAMP) {

@@ -11,6 +11,8 @@
 #define DAY_US    (24 * HOUR_US)
 #define EPOCH_US  (719162 * DAY_US) /* 1970-01-01 */
 
+enum { SQL_TIME_SCALE_MAX = 6 }; /* the digits behind the point of a second */
+
 /* The bytes of an object. A moment has only `us`, which counts from the start of the year 1. */
 struct sql_span {
     int64_t months, days, us;

@@ -88,7 +88,10 @@ struct sql_type {
 /* The form of the type json or jsonb. MariaDB's JSON is a plain text. */
 static inline uint8_t sql_document_form(enum sql_dialect dialect, bool is_jsonb) {
     bool is_normal = dialect == SQL_MYSQL || (is_jsonb && dialect != SQL_MARIADB);
-    return is_normal ? SQL_FORM_JSON : sql_has_postgres_values(dialect) ? SQL_FORM_JSON_TEXT : SQL_FORM_PLAIN;
+    if (is_normal) {
+        return SQL_FORM_JSON;
+    }
+    return sql_has_postgres_values(dialect) ? SQL_FORM_JSON_TEXT : SQL_FORM_PLAIN;
 }
 
 /* What MySQL and MariaDB do with a division by zero, and with a text that is not a number. */
