@@ -15,7 +15,8 @@
 enum { WIDTH_MAX = 2 * SQL_KEY_COLUMNS_MAX }; /* the declared columns, and those of the rows' key */
 _Static_assert((int)WIDTH_MAX <= SQL_LABEL_ITEMS_MAX, "each key fits a label");
 
-static const struct sql_range everything = {INT64_MIN, INT64_MAX, false, false}, nothing = {1, 0, false, false};
+static const struct sql_range everything = {.first = INT64_MIN, .last = INT64_MAX};
+static const struct sql_range nothing = {.first = 1, .last = 0};
 
 static const struct sql_column *column_at(const struct sql_index *index, size_t i) {
     return &index->relation->columns.items[index->columns.items[i]];
@@ -31,20 +32,30 @@ bool sql_key_is_integer(const struct sql_values *values, const struct sql_index 
     if (index->is_internal) {
         return true;
     }
+
     const struct sql_column *column = column_at(index, 0);
-    return column->type.kind == SQL_INTEGER && (column->not_null || index->primary) && index->descending == 0 &&
-           (index->columns.count == 1 ||
-            (index->declared == 1 && stands_alone(values, index) && values->dialect != SQL_SQLITE));
+    bool may_be_null = !column->not_null && !index->primary;
+    if (column->type.kind != SQL_INTEGER || may_be_null || index->descending != 0) {
+        return false;
+    }
+    if (index->columns.count == 1) {
+        return true;
+    }
+    return index->declared == 1 && stands_alone(values, index) && values->dialect != SQL_SQLITE;
 }
 
 /* The number of columns in a key that begins with these items. */
 static size_t width_of(const struct sql_values *values, const struct sql_index *index, const int64_t *items,
                        size_t count) {
-    bool is_short = stands_alone(values, index) && count >= index->declared;
-    for (size_t i = 0; is_short && i < index->declared; i++) {
-        is_short = items[i] != SQL_NULL;
+    if (!stands_alone(values, index) || count < index->declared) {
+        return index->columns.count;
     }
-    return is_short ? index->declared : index->columns.count;
+    for (size_t i = 0; i < index->declared; i++) {
+        if (items[i] == SQL_NULL) {
+            return index->columns.count;
+        }
+    }
+    return index->declared;
 }
 
 /* sql_label_of, whose failure names the index. */
@@ -61,31 +72,44 @@ static int64_t label_of(struct sql_values *values, struct sql_index *index, cons
     return label;
 }
 
+/* Records why a value cannot be an integer key. Returns a key that no row has. */
+static int64_t reject_key(struct sql_values *values, int64_t value) {
+    enum { SAFE_DIGITS = 18 }; /* every integer of this length can be a key */
+    if (sql_kind_is_number(sql_kind_of(values, value)) && sql_decimal_magnitude(values, value) > SAFE_DIGITS) {
+        sql_value_limit(values, "ccsim models integer keys from -9223372032559808512 to 9223372036854775806");
+    } else if (value != SQL_NULL) {
+        sql_value_fail(values, SQL_FAILS_BAD_VALUE, value);
+    }
+    return INT64_MIN + 1;
+}
+
 int64_t sql_key_of(struct sql_values *values, struct sql_index *index, const int64_t *row) {
     if (sql_key_is_integer(values, index)) {
         int64_t key = row[index->columns.items[0]];
         if (sql_is_integer(key) && key != INT64_MAX) {
             return key;
         }
-        if (sql_kind_is_number(sql_kind_of(values, key)) && sql_decimal_magnitude(values, key) > 18) {
-            sql_value_limit(values, "ccsim models integer keys from -9223372032559808512 to 9223372036854775806");
-        } else if (key != SQL_NULL) {
-            sql_value_fail(values, SQL_FAILS_BAD_VALUE, key);
-        }
-        return INT64_MIN + 1; /* no row has this key */
+        return reject_key(values, key);
     }
+
     int64_t items[WIDTH_MAX];
     size_t count = index->columns.count;
     CHECK(count > 0 && count <= WIDTH_MAX);
     for (size_t i = 0; i < count; i++) {
         items[i] = row[index->columns.items[i]];
     }
-    return label_of(values, index, items, width_of(values, index, items, count), SQL_AT, true);
+    const bool is_row = true;
+    return label_of(values, index, items, width_of(values, index, items, count), SQL_AT, is_row);
 }
 
 void sql_key_unpack(const struct sql_values *values, const struct sql_index *index, int64_t key, int64_t *row) {
-    size_t count = 1;
-    const int64_t *items = sql_key_is_integer(values, index) ? &key : sql_label_items(index->labels, key, &count);
+    if (sql_key_is_integer(values, index)) {
+        row[index->columns.items[0]] = key;
+        return;
+    }
+
+    size_t count;
+    const int64_t *items = sql_label_items(index->labels, key, &count);
     for (size_t i = 0; i < count; i++) {
         row[index->columns.items[i]] = items[i];
     }
@@ -105,6 +129,7 @@ static bool adapt(struct sql_values *values, struct sql_type type, int64_t *valu
         *value = sql_convert(values, *value, type);
         return true;
     }
+
     enum sql_kind kind = sql_kind_of(values, *value);
     if (kind == SQL_ENUM && type.labels == 0 && type.kind == SQL_TEXT) {
         *value = sql_value_spell(values, *value);
@@ -115,21 +140,28 @@ static bool adapt(struct sql_values *values, struct sql_type type, int64_t *valu
         *value = found != SQL_NULL ? found : 0; /* 0 precedes all labels */
         return true;
     }
-    if (type.labels != 0 || (type.form != SQL_FORM_PLAIN && type.form != SQL_FORM_BIT)) {
-        *value =
-            sql_convert(values, *value, (struct sql_type){.kind = type.kind, .form = type.form, .labels = type.labels});
+
+    bool has_special_form = type.form != SQL_FORM_PLAIN && type.form != SQL_FORM_BIT;
+    if (type.labels != 0 || has_special_form) {
+        struct sql_type unrounded = {.kind = type.kind, .form = type.form, .labels = type.labels};
+        *value = sql_convert(values, *value, unrounded);
         return true;
     }
     if (type.kind != SQL_TEXT || kind == SQL_UNKNOWN) {
         *value = sql_value_adapt(values, *value, type.kind);
         return true;
     }
-    if (kind == SQL_TEXT && (type.keeps_case || type.collation != 0 || sql_object_of(values, *value)->detail != 0)) {
-        *value = sql_convert(
-            values, *value,
-            (struct sql_type){.kind = SQL_TEXT, .keeps_case = type.keeps_case, .collation = type.collation});
+
+    /* The column holds texts. */
+    if (kind != SQL_TEXT) {
+        return false;
     }
-    return kind == SQL_TEXT;
+    bool has_other_collation = type.keeps_case || type.collation != 0 || sql_object_of(values, *value)->detail != 0;
+    if (has_other_collation) {
+        struct sql_type text = {.kind = SQL_TEXT, .keeps_case = type.keeps_case, .collation = type.collation};
+        *value = sql_convert(values, *value, text);
+    }
+    return true;
 }
 
 /* Returns how many of the values the index can use. */
@@ -138,54 +170,65 @@ static size_t adapt_all(struct sql_values *values, const struct sql_index *index
     CHECK(count <= WIDTH_MAX && count <= index->columns.count);
     for (size_t i = 0; i < count; i++) {
         items[i] = prefix[i];
-        if (i == width_of(values, index, items, i) || !adapt(values, column_at(index, i)->type, &items[i])) {
+        bool key_is_complete = i == width_of(values, index, items, i);
+        if (key_is_complete || !adapt(values, column_at(index, i)->type, &items[i])) {
             return i;
         }
     }
     return count;
 }
 
+/* The integer keys for which `key op bound` holds. */
 static struct sql_range integer_range(struct sql_values *values, int64_t bound, enum sql_operator op) {
-    bool has_first = op != SQL_LT && op != SQL_LE, has_last = op != SQL_GT && op != SQL_GE;
+    bool has_first = op != SQL_LT && op != SQL_LE;
+    bool has_last = op != SQL_GT && op != SQL_GE;
     if (bound == SQL_NULL) {
         return nothing;
     }
-    if (sql_value_order(values, bound, INT64_MAX) >= 0) {
+
+    if (sql_value_order(values, bound, INT64_MAX) >= 0) { /* above all keys */
         return has_first ? nothing : everything;
     }
     int64_t floor = sql_decimal_whole(values, bound, SQL_FLOOR);
-    if (!sql_is_integer(floor)) {
+    if (!sql_is_integer(floor)) { /* below all keys */
         return has_last ? nothing : everything;
     }
+
     bool is_whole = sql_value_order(values, floor, bound) == 0;
     struct sql_range range = everything;
     if (has_first) {
         range.on_first = is_whole && op != SQL_GT;
-        range.first = floor + !range.on_first;
+        range.first = range.on_first ? floor : floor + 1;
     }
     if (has_last) {
         range.on_last = is_whole && op != SQL_LT;
-        range.last = floor - (is_whole && op == SQL_LT);
+        bool excludes_floor = is_whole && op == SQL_LT;
+        range.last = excludes_floor ? floor - 1 : floor;
     }
     return range;
 }
 
-/* The range of the keys that begin with the items. It labels only the ends that the caller needs. */
+/* The ends of a range that a caller needs. */
+enum { FIRST_END = 1, LAST_END = 2 };
+
+/* The range of the keys that begin with the items. It labels only the given `ends`. */
 static struct sql_range span(struct sql_values *values, struct sql_index *index, const int64_t *items, size_t count,
-                             bool needs_first, bool needs_last) {
-    struct sql_range range = everything;
+                             unsigned ends) {
+    const bool is_row = false;
     if (count == 0) {
-        return range;
+        return everything;
     }
     if (count == width_of(values, index, items, count)) {
-        int64_t key = label_of(values, index, items, count, SQL_AT, false);
-        return (struct sql_range){key, key, true, true};
+        int64_t key = label_of(values, index, items, count, SQL_AT, is_row);
+        return (struct sql_range){.first = key, .last = key, .on_first = true, .on_last = true};
     }
-    if (needs_first) {
-        range.first = label_of(values, index, items, count, SQL_BEFORE, false);
+
+    struct sql_range range = everything;
+    if ((ends & FIRST_END) != 0) {
+        range.first = label_of(values, index, items, count, SQL_BEFORE, is_row);
     }
-    if (needs_last) {
-        range.last = label_of(values, index, items, count, SQL_BEHIND, false);
+    if ((ends & LAST_END) != 0) {
+        range.last = label_of(values, index, items, count, SQL_BEHIND, is_row);
     }
     return range;
 }
@@ -197,20 +240,31 @@ struct sql_range sql_key_prefix(struct sql_values *values, struct sql_index *ind
     if (count > 0 && sql_key_is_integer(values, index)) {
         return integer_range(values, items[0], SQL_EQ);
     }
-    return span(values, index, items, count, true, true);
+    return span(values, index, items, count, FIRST_END | LAST_END);
 }
 
-/* One end of the keys that begin with count - 1 items and go on with any value but NULL. */
-static int64_t open_end(struct sql_values *values, struct sql_index *index, int64_t *items, size_t count,
-                        bool is_last) {
-    bool nulls_last = sql_nulls_last(values->dialect) != sql_descends(index, count - 1);
-    if (nulls_last != is_last || column_at(index, count - 1)->not_null) {
-        struct sql_range all = span(values, index, items, count - 1, !is_last, is_last);
-        return is_last ? all.last : all.first;
+/* Whether NULL follows all other values in this column of the index. */
+static bool has_nulls_last(const struct sql_values *values, const struct sql_index *index, size_t position) {
+    bool if_ascending = sql_nulls_last(values->dialect);
+    return sql_descends(index, position) ? !if_ascending : if_ascending;
+}
+
+/* The first of the keys that begin with count - 1 items and go on with any value but NULL. */
+static int64_t first_not_null(struct sql_values *values, struct sql_index *index, int64_t *items, size_t count) {
+    if (has_nulls_last(values, index, count - 1) || column_at(index, count - 1)->not_null) {
+        return span(values, index, items, count - 1, FIRST_END).first;
     }
     items[count - 1] = SQL_NULL;
-    struct sql_range nulls = span(values, index, items, count, is_last, !is_last);
-    return is_last ? nulls.first - 1 : nulls.last + 1;
+    return span(values, index, items, count, LAST_END).last + 1;
+}
+
+/* The last of those keys. */
+static int64_t last_not_null(struct sql_values *values, struct sql_index *index, int64_t *items, size_t count) {
+    if (!has_nulls_last(values, index, count - 1) || column_at(index, count - 1)->not_null) {
+        return span(values, index, items, count - 1, LAST_END).last;
+    }
+    items[count - 1] = SQL_NULL;
+    return span(values, index, items, count, FIRST_END).first - 1;
 }
 
 /* No text in UTF-8 has the byte 255, so it follows every text that begins with the last item. */
@@ -220,53 +274,91 @@ static int64_t end_of_texts(struct sql_values *values, struct sql_index *index, 
     text_add_bytes(&end, start->bytes, start->size);
     text_add_bytes(&end, "\xff", 1);
     items[count - 1] = sql_object_take(values, &end, start->detail);
-    return span(values, index, items, count, false, true).last;
+    return span(values, index, items, count, LAST_END).last;
+}
+
+/* The keys whose last text begins with the last item. */
+static struct sql_range like_range(struct sql_values *values, struct sql_index *index, int64_t *items, size_t count) {
+    struct sql_range range = {0};
+    if (sql_descends(index, count - 1)) {
+        range.last = span(values, index, items, count, LAST_END).last;
+        range.first = end_of_texts(values, index, items, count);
+        return range;
+    }
+
+    struct sql_range equal = span(values, index, items, count, FIRST_END);
+    range.first = equal.first;
+    range.on_first = equal.on_first;
+    range.last = end_of_texts(values, index, items, count);
+    return range;
+}
+
+/* The labels for a bound with <, <=, >, >= or SQL_NOT. */
+static struct sql_range label_range(struct sql_values *values, struct sql_index *index, int64_t *items, size_t count,
+                                    enum sql_operator op) {
+    if (sql_descends(index, count - 1)) {
+        op = sql_mirrored(op);
+    }
+
+    struct sql_range range = {0};
+    if (op == SQL_GT) {
+        range.first = span(values, index, items, count, LAST_END).last + 1;
+    } else if (op == SQL_LT) {
+        range.last = span(values, index, items, count, FIRST_END).first - 1;
+    } else if (op == SQL_GE) {
+        struct sql_range equal = span(values, index, items, count, FIRST_END);
+        range.first = equal.first;
+        range.on_first = equal.on_first;
+    } else if (op == SQL_LE) {
+        struct sql_range equal = span(values, index, items, count, LAST_END);
+        range.last = equal.last;
+        range.on_last = equal.on_last;
+    }
+
+    /* The open ends come second, because they may overwrite the last item. */
+    if (op != SQL_GT && op != SQL_GE) {
+        range.first = first_not_null(values, index, items, count);
+    }
+    if (op != SQL_LT && op != SQL_LE) {
+        range.last = last_not_null(values, index, items, count);
+    }
+    return range;
 }
 
 struct sql_range sql_key_bound(struct sql_values *values, struct sql_index *index, const int64_t *prefix, size_t count,
                                enum sql_operator op) {
     CHECK(count > 0 && count <= index->columns.count);
+    size_t equalities = count - 1;
+    if (op == SQL_LIKE && prefix[equalities] != SQL_NULL) {
+        /* SQLite's LIKE ignores case, but its indexes do not. */
+        bool index_helps = column_at(index, equalities)->type.kind == SQL_TEXT && values->dialect != SQL_SQLITE;
+        if (!index_helps) {
+            op = SQL_NOT;
+        }
+    }
+
+    /* If the index cannot use all values, the range gets wider. */
     int64_t items[WIDTH_MAX] = {0};
-    /* SQLite's LIKE ignores case, but its indexes do not. */
-    if (op == SQL_LIKE && prefix[count - 1] != SQL_NULL &&
-        (column_at(index, count - 1)->type.kind != SQL_TEXT || values->dialect == SQL_SQLITE)) {
+    size_t given = op == SQL_NOT ? equalities : count;
+    size_t usable = adapt_all(values, index, prefix, given, items);
+    if (usable < count) {
+        bool key_is_complete = usable == width_of(values, index, items, usable);
+        if (usable < equalities || key_is_complete) {
+            return sql_key_prefix(values, index, prefix, usable);
+        }
         op = SQL_NOT;
     }
-    size_t usable = adapt_all(values, index, prefix, count - (op == SQL_NOT), items);
-    if (usable < count - 1 || (usable < count && usable == width_of(values, index, items, usable))) {
-        return sql_key_prefix(values, index, prefix, usable);
-    }
-    op = usable < count ? SQL_NOT : op;
+
     if (sql_key_is_integer(values, index)) {
         return op == SQL_NOT ? everything : integer_range(values, items[0], op);
     }
-    if (op != SQL_NOT && items[count - 1] == SQL_NULL) {
+    if (op != SQL_NOT && items[equalities] == SQL_NULL) {
         return nothing;
     }
-    struct sql_range range = everything;
-    if (sql_descends(index, count - 1) && op == SQL_LIKE) {
-        range.last = span(values, index, items, count, false, true).last;
-        range.first = end_of_texts(values, index, items, count);
-        return range;
+    if (op == SQL_LIKE) {
+        return like_range(values, index, items, count);
     }
-    op = sql_descends(index, count - 1) ? sql_mirrored(op) : op;
-    bool has_first = op == SQL_GE || op == SQL_GT || op == SQL_LIKE, has_last = op == SQL_LE || op == SQL_LT;
-    if (op != SQL_NOT) {
-        bool needs_first = op != SQL_GT && op != SQL_LE;
-        struct sql_range equal = span(values, index, items, count, needs_first, !needs_first);
-        range.first = op == SQL_GT ? equal.last + 1 : equal.first;
-        range.last = op == SQL_LT ? equal.first - 1 : equal.last;
-        range.on_first = equal.on_first && (op == SQL_GE || op == SQL_LIKE);
-        range.on_last = equal.on_last && op == SQL_LE;
-    }
-    if (!has_first) {
-        range.first = open_end(values, index, items, count, false);
-    }
-    if (!has_last) {
-        range.last =
-            op == SQL_LIKE ? end_of_texts(values, index, items, count) : open_end(values, index, items, count, true);
-    }
-    return range;
+    return label_range(values, index, items, count, op);
 }
 
 /* ---- Rows ---- */
@@ -277,6 +369,11 @@ static size_t key_column(const struct sql_values *values, const struct sql_relat
     return sql_key_is_integer(values, rows) ? (size_t)rows->columns.items[0] : SIZE_MAX;
 }
 
+/* The number of columns in the store's value. `skipped` is from key_column. */
+static inline size_t stored_count(const struct sql_relation *relation, size_t skipped) {
+    return skipped == SIZE_MAX ? relation->columns.count : relation->columns.count - 1;
+}
+
 /* Stores a column that often equals the row's key as its XOR with that key. The result is then 0, which packs into
  * few bits. The same call restores the column, and an integer never turns into a handle. */
 static int64_t against_key(const struct sql_column *column, int64_t value, int64_t key) {
@@ -284,9 +381,28 @@ static int64_t against_key(const struct sql_column *column, int64_t value, int64
 }
 
 /* A small row needs no tuple. Each item is a tag of 4 bits and the bits that the tag announces, from the lowest bit
- * on. The row is never negative, so it is no handle. */
-enum { TAG_BITS = 4, TAG_NULL = 1, TAG_HANDLE = 12, TAGS = 16, SMALL_BITS = 62 };
+ * on. The row is never negative, so it is no handle. The tags between TAG_NULL and TAG_HANDLE announce integers, in
+ * steps of 4 bits. The tags from TAG_HANDLE on announce handles, in steps of 6 bits. */
+enum { TAG_BITS = 4, TAG_ZERO = 0, TAG_NULL = 1, TAG_HANDLE = 12, TAGS = 16, SMALL_BITS = 62 };
 static const uint8_t widths[TAGS] = {0, 0, 4, 8, 12, 16, 20, 24, 28, 32, 36, 40, 6, 12, 18, 24};
+
+/* Zigzag encoding maps 0, -1, 1, -2 to 0, 1, 2, 3. So a small negative number needs few bits too. */
+static inline uint64_t zigzag_encode(uint64_t integer) { return (integer << 1) ^ -(integer >> 63); }
+static inline uint64_t zigzag_decode(uint64_t bits) { return (bits >> 1) ^ -(bits & 1); }
+
+/* The narrowest tag for the bits of an item. The result is TAGS or more if no tag is wide enough. */
+static inline int tag_of(uint64_t bits, bool is_integer) {
+    if (bits == 0) {
+        return is_integer ? TAG_ZERO : TAG_NULL;
+    }
+
+    int length = 64 - __builtin_clzll(bits);
+    if (!is_integer) {
+        return TAG_HANDLE + (length - 1) / 6;
+    }
+    int tag = TAG_NULL + (length + 3) / 4;
+    return tag < TAG_HANDLE ? tag : TAGS;
+}
 
 /* Returns -1 if the items do not fit. */
 static int64_t pack_small(struct sql_values *values, const int64_t *items, size_t count) {
@@ -295,14 +411,12 @@ static int64_t pack_small(struct sql_values *values, const int64_t *items, size_
     for (size_t i = 0; i < count; i++) {
         bool is_integer = sql_is_integer(items[i]);
         uint64_t item = (uint64_t)items[i];
-        uint64_t bits = is_integer ? item << 1 ^ -(item >> 63) : item - (uint64_t)SQL_NULL; /* the sign comes lowest */
-        int length = bits == 0 ? 0 : 64 - __builtin_clzll(bits);
-        int tag = length == 0  ? !is_integer * TAG_NULL
-                  : is_integer ? TAG_NULL + (length + 3) / 4
-                               : TAG_HANDLE + (length - 1) / 6;
-        if (tag >= (is_integer ? TAG_HANDLE : TAGS) || used + TAG_BITS + widths[tag] > SMALL_BITS) {
+        uint64_t bits = is_integer ? zigzag_encode(item) : item - (uint64_t)SQL_NULL;
+        int tag = tag_of(bits, is_integer);
+        if (tag >= TAGS || used + TAG_BITS + widths[tag] > SMALL_BITS) {
             return -1;
         }
+
         if (tag >= TAG_HANDLE) {
             sql_value_keep(values, items[i]);
         }
@@ -313,14 +427,19 @@ static int64_t pack_small(struct sql_values *values, const int64_t *items, size_
 }
 
 static int64_t take_small(uint64_t *packed) {
-    uint64_t tag = *packed % TAGS, bits = *packed >> TAG_BITS & ((UINT64_C(1) << widths[tag]) - 1);
+    uint64_t tag = *packed % TAGS;
+    uint64_t bits = (*packed >> TAG_BITS) & ((UINT64_C(1) << widths[tag]) - 1);
     *packed >>= TAG_BITS + widths[tag];
-    return (int64_t)(tag == TAG_NULL || tag >= TAG_HANDLE ? bits + (uint64_t)SQL_NULL : bits >> 1 ^ -(bits & 1));
+    if (tag == TAG_NULL || tag >= TAG_HANDLE) {
+        return (int64_t)(bits + (uint64_t)SQL_NULL);
+    }
+    return (int64_t)zigzag_decode(bits);
 }
 
 int64_t sql_row_pack(struct sql_values *values, const struct sql_relation *relation, const int64_t *row) {
     int64_t items[SQL_COLUMNS_MAX + WIDTH_MAX];
-    size_t skipped = key_column(values, relation), count = 0;
+    size_t skipped = key_column(values, relation);
+    size_t count = 0;
     int64_t key = skipped != SIZE_MAX ? row[skipped] : 0;
     CHECK(relation->columns.count <= sizeof items / sizeof *items);
     for (size_t i = 0; i < relation->columns.count; i++) {
@@ -328,22 +447,39 @@ int64_t sql_row_pack(struct sql_values *values, const struct sql_relation *relat
             items[count++] = against_key(&relation->columns.items[i], row[i], key);
         }
     }
+
     if (count == 1) {
         sql_value_keep(values, items[0]);
         return items[0];
     }
     int64_t small = pack_small(values, items, count);
-    return small >= 0 ? small : sql_tuple(values, items, count);
+    if (small >= 0) {
+        return small;
+    }
+    return sql_tuple(values, items, count);
 }
 
 void sql_row_unpack_first(const struct sql_values *values, const struct sql_relation *relation, int64_t key,
                           int64_t value, int64_t *row, size_t wanted) {
     const struct sql_column *columns = relation->columns.items;
-    size_t skipped = key_column(values, relation), count = relation->columns.count - (skipped != SIZE_MAX);
-    const int64_t *items = count == 1 ? &value : value < 0 ? sql_tuple_of(values, value, NULL) : NULL;
+    size_t skipped = key_column(values, relation);
+    const int64_t *items = NULL; /* stays NULL for a small row */
+    if (stored_count(relation, skipped) == 1) {
+        items = &value;
+    } else if (value < 0) {
+        items = sql_tuple_of(values, value, NULL);
+    }
+
     uint64_t packed = (uint64_t)value;
     for (size_t i = 0; i < wanted; i++) {
-        row[i] = i == skipped ? key : against_key(&columns[i], items != NULL ? *items++ : take_small(&packed), key);
+        if (i == skipped) {
+            row[i] = key;
+        } else if (items != NULL) {
+            row[i] = against_key(&columns[i], *items, key);
+            items++;
+        } else {
+            row[i] = against_key(&columns[i], take_small(&packed), key);
+        }
     }
 }
 
@@ -355,7 +491,7 @@ void sql_row_unpack(const struct sql_values *values, const struct sql_relation *
 void sql_row_keep(struct sql_values *values, const struct sql_relation *relation, int64_t value) {
     if (value < 0) {
         sql_value_keep(values, value);
-    } else if (relation->columns.count - (key_column(values, relation) != SIZE_MAX) > 1) {
+    } else if (stored_count(relation, key_column(values, relation)) > 1) {
         for (uint64_t packed = (uint64_t)value; packed != 0;) {
             sql_value_keep(values, take_small(&packed));
         }

@@ -26,7 +26,13 @@ struct sql_range {
 
 /* The comparison with its operands swapped. Other operators stay. */
 static inline enum sql_operator sql_mirrored(enum sql_operator op) {
-    return op == SQL_LT ? SQL_GT : op == SQL_LE ? SQL_GE : op == SQL_GT ? SQL_LT : op == SQL_GE ? SQL_LE : op;
+    switch (op) {
+    case SQL_LT: return SQL_GT;
+    case SQL_LE: return SQL_GE;
+    case SQL_GT: return SQL_LT;
+    case SQL_GE: return SQL_LE;
+    default: return op;
+    }
 }
 
 /* The keys whose first `count` columns equal `prefix`. NULL equals NULL here. The values need not fit the types. */

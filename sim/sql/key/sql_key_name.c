@@ -1,6 +1,7 @@
 #include "sim/sql/key/sql_key_name.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 /* A timed run names a row for each wait, and formatting would take most of that time. */
 static void add_words(const char *words, struct text *out) { text_add_bytes(out, words, strlen(words)); }
@@ -18,18 +19,28 @@ void sql_key_name_add_columns(const struct sql_relation *relation, const int *nu
     for (size_t i = 0; i < count; i++) {
         const struct sql_column *column = &relation->columns.items[numbers[i]];
         if ((size_t)numbers[i] < row.width && numbers[i] != relation->row_id) {
-            add_words(out->length > start ? ", " : "", out);
+            if (out->length > start) {
+                add_words(", ", out);
+            }
             sql_key_name_add_value(row.values, column->name, row.items[numbers[i]], column->type.kind, out);
         }
     }
-    add_words(out->length == start ? "a row" : "", out);
+
+    if (out->length == start) {
+        add_words("a row", out);
+    }
 }
 
 /* The index by which the user knows a row. */
 static const struct sql_index *known_by(const struct sql_index *index) {
-    for (size_t i = 0; index->is_internal && i < index->relation->indexes.count; i++) {
-        if (index->relation->indexes.items[i]->primary && !index->relation->indexes.items[i]->is_internal) {
-            return index->relation->indexes.items[i];
+    if (!index->is_internal) {
+        return index;
+    }
+
+    for (size_t i = 0; i < index->relation->indexes.count; i++) {
+        const struct sql_index *other = index->relation->indexes.items[i];
+        if (other->primary && !other->is_internal) {
+            return other;
         }
     }
     return index;
@@ -40,8 +51,7 @@ void sql_key_name_add_key(const struct sql_index *index, struct sql_cells row, s
     const struct sql_numbers *shown = &index->relation->shown;
     index = known_by(index);
     if (index->is_internal) {
-        sql_key_name_add_columns(index->relation, shown->items,
-                                 shown->count < COLUMNS_SHOWN ? shown->count : COLUMNS_SHOWN, row, out);
+        sql_key_name_add_columns(index->relation, shown->items, MIN(shown->count, (size_t)COLUMNS_SHOWN), row, out);
     } else {
         sql_key_name_add_columns(index->relation, index->columns.items, index->declared, row, out);
     }
@@ -50,32 +60,56 @@ void sql_key_name_add_key(const struct sql_index *index, struct sql_cells row, s
 /* The record has no values for a row that is not stored yet, unless they are part of its key. */
 static bool is_known(const struct sql_index *index, struct sql_cells row) {
     index = known_by(index);
-    return row.width > 0 && (!index->primary || row.items[index->columns.items[0]] != SQL_NULL);
+    if (row.width == 0) {
+        return false;
+    }
+    return !index->primary || row.items[index->columns.items[0]] != SQL_NULL;
+}
+
+static bool stands_for_rows(const struct sql_index *index) { return sql_holds_rows(index) || index->primary; }
+
+/* Adds the columns that tell an entry from the others. If the index is not unique, they include the key of the row. */
+static void add_entry(const struct sql_index *index, struct sql_cells row, struct text *out) {
+    if (stands_for_rows(index) || index->unique) {
+        sql_key_name_add_key(index, row, out);
+        return;
+    }
+
+    const struct sql_column *columns = index->relation->columns.items;
+    size_t count = index->columns.count;
+    while (count > index->declared && columns[index->columns.items[count - 1]].is_internal) {
+        count--;
+    }
+    sql_key_name_add_columns(index->relation, index->columns.items, count, row, out);
 }
 
 void sql_key_name_add_place(const struct sql_index *index, int64_t key, struct sql_cells row, bool gap,
                             struct text *out) {
-    bool is_row = index == index->relation->indexes.items[0] || index->primary;
+    bool is_row = stands_for_rows(index);
     if (key == INT64_MAX) {
-        text_add(out, "the gap at the end of ");
+        add_words("the gap at the end of ", out);
     } else if (!is_known(index, row)) {
-        text_add(out, "%s of ", gap ? "a gap" : is_row ? "a row" : "an entry");
-    } else {
-        add_words(gap ? "the gap before " : is_row ? "the row " : "the entry ", out);
-        if (is_row || index->unique) {
-            sql_key_name_add_key(index, row, out);
+        if (gap) {
+            add_words("a gap of ", out);
         } else {
-            size_t count = index->columns.count;
-            while (count > index->declared &&
-                   index->relation->columns.items[index->columns.items[count - 1]].is_internal) {
-                count--;
-            }
-            sql_key_name_add_columns(index->relation, index->columns.items, count, row, out);
+            add_words(is_row ? "a row of " : "an entry of ", out);
         }
-        add_words(gap ? " in " : " of ", out);
+    } else if (gap) {
+        add_words("the gap before ", out);
+        add_entry(index, row, out);
+        add_words(" in ", out);
+    } else {
+        add_words(is_row ? "the row " : "the entry ", out);
+        add_entry(index, row, out);
+        add_words(" of ", out);
     }
-    add_words(is_row ? "" : "the index ", out);
-    add_words(is_row ? index->relation->name : index->name, out);
+
+    if (is_row) {
+        add_words(index->relation->name, out);
+    } else {
+        add_words("the index ", out);
+        add_words(index->name, out);
+    }
 }
 
 /* The columns of the newest version of a row in which it exists. */
@@ -97,10 +131,12 @@ void sql_key_name_unpack(struct store *store, const struct sql_values *values, c
     for (size_t i = 0; i < index->relation->columns.count; i++) {
         row[i] = SQL_NULL;
     }
-    if (key != INT64_MAX) {
-        sql_key_unpack(values, index, key, row);
+    if (key == INT64_MAX) {
+        return;
     }
-    if (key != INT64_MAX && sql_holds_rows(index)) {
+
+    sql_key_unpack(values, index, key, row);
+    if (sql_holds_rows(index)) {
         unpack_row(store, values, index, key, row);
     }
 }

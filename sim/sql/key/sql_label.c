@@ -6,6 +6,7 @@
 #include "sim/sql/key/sql_label.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/btree.h"
@@ -41,8 +42,8 @@ struct sql_labels {
     struct btree tree;   /* the nodes by their labels, which is also the order of their items */
     uint64_t descending; /* see sql_labels_reverse */
     uint32_t count;
-    uint32_t edges[SQL_LABEL_ITEMS_MAX +
-                   1]; /* the nodes that were added at an edge, by the kinship of their farther neighbour */
+    /* The number of nodes that were added at an edge, by the kinship of their farther neighbour. */
+    uint32_t edges[SQL_LABEL_ITEMS_MAX + 1];
     struct pool nodes[SQL_LABEL_ITEMS_MAX + 1]; /* by their number of items */
     /* Hints compare texts only as long as each position has a single collation. */
     int collations[HINT_BYTES]; /* for each position, the collation of its texts plus 1, or 0 before the first */
@@ -54,15 +55,33 @@ struct sql_labels {
     VECTOR(struct sql_respelled) respelled;
 };
 
+/* The nodes around a new node. Either may be NULL. */
+struct neighbours {
+    const struct sql_label *below, *above;
+};
+
+static inline bool has_bit(uint64_t bits, size_t position) { return ((bits >> position) & 1) != 0; }
+
+/* The position of the highest bit that is set, or 0 if there is none. */
+static inline int highest_bit(uint64_t bits) { return 63 - __builtin_clzll(bits | 1); }
+
 static int compare(const struct sql_values *values, uint64_t descending, const int64_t *items, size_t count,
                    enum sql_side side, const struct sql_label *node) {
     for (size_t i = 0; i < count && i < node->count; i++) {
         int order = items[i] == node->items[i] ? 0 : sql_value_order(values, items[i], node->items[i]);
         if (order != 0) {
-            return (descending >> i & 1) != 0 ? -order : order;
+            return has_bit(descending, i) ? -order : order;
         }
     }
-    return (count <= node->count ? (int)side : 0) - (count >= node->count ? (int)node->side : 0);
+
+    /* One sequence begins with the other, so the side of the shorter one decides. */
+    if (count < node->count) {
+        return (int)side;
+    }
+    if (count > node->count) {
+        return -(int)node->side;
+    }
+    return (int)side - (int)node->side;
 }
 
 /* Returns n such that the next step takes the expected direction in about n - 1 of n cases. */
@@ -70,18 +89,21 @@ static int64_t predict(const struct sql_path *path, bool *expects_up) {
     int64_t shares = 2;
     for (int p = 0; p < PERIODS; p++) {
         /* Random steps often have a short streak with one of the longer periods. */
-        int64_t trust = 2 * ((int64_t)path->streak[p] - (p == 0 ? 1 : 4 + p));
+        int chance_streak = p == 0 ? 1 : 4 + p;
+        int64_t trust = 2 * ((int64_t)path->streak[p] - chance_streak);
         if (trust > shares) {
             shares = trust;
-            *expects_up = path->steps >> p & 1;
+            *expects_up = has_bit(path->steps, (size_t)p);
         }
     }
     return shares;
 }
 
 static bool begins_with(const struct sql_values *values, const struct sql_label *node, const struct sql_label *bound) {
-    return node != NULL && node->count >= bound->count &&
-           compare(values, 0, bound->items, bound->count, SQL_BEFORE, node) <= 0 &&
+    if (node == NULL || node->count < bound->count) {
+        return false;
+    }
+    return compare(values, 0, bound->items, bound->count, SQL_BEFORE, node) <= 0 &&
            compare(values, 0, bound->items, bound->count, SQL_BEHIND, node) >= 0;
 }
 
@@ -94,11 +116,20 @@ static const struct sql_gap all_labels = {-(INT64_MAX / 2), INT64_MAX / 2};
 
 /* The part of a gap that belongs to an integer. Each sign and each length in bits has the same share. */
 static struct sql_gap share_of(struct sql_gap gap, int64_t integer) {
-    int64_t size = integer < 0 ? ~integer : integer, width = (gap.high - gap.low) / 128;
-    int length = size == 0 ? 0 : 64 - __builtin_clzll((uint64_t)size), rest = length > 0 ? length - 1 : 0;
-    int64_t own = width >> rest, offset = length * width + (size & ((INT64_C(1) << rest) - 1)) * own;
-    int64_t low = gap.low + 64 * width + (integer < 0 ? -offset - own : offset);
-    return (struct sql_gap){low, low + own};
+    enum { LENGTHS = 64 }; /* on each side of the middle */
+    int64_t length_width = (gap.high - gap.low) / LENGTHS / 2;
+    int64_t middle = gap.low + LENGTHS * length_width;
+
+    /* The integers of one length differ in the bits below their highest bit, and split that length's share evenly. */
+    int64_t size = integer < 0 ? ~integer : integer;
+    int lower_bits = highest_bit((uint64_t)size);
+    int length = size == 0 ? 0 : lower_bits + 1;
+    int64_t rank = size & ((INT64_C(1) << lower_bits) - 1);
+    int64_t own_width = length_width >> lower_bits;
+    int64_t offset = length * length_width + rank * own_width;
+
+    int64_t low = integer < 0 ? middle - offset - own_width : middle + offset;
+    return (struct sql_gap){.low = low, .high = low + own_width};
 }
 
 /* The home of a node. The outer quarters of each share are left to its bounds. */
@@ -106,19 +137,28 @@ static struct sql_gap home_of(struct sql_values *values, uint64_t descending, co
     struct sql_gap home = all_labels;
     for (size_t i = 0; i < node->count && sql_kind_is_number(sql_kind_of(values, node->items[i])); i++) {
         int64_t whole = sql_decimal_whole(values, node->items[i], SQL_FLOOR);
-        struct sql_gap share =
-            sql_is_integer(whole) ? share_of(home, (descending >> i & 1) != 0 ? ~whole : whole) : (struct sql_gap){0};
+        if (!sql_is_integer(whole)) {
+            break;
+        }
+
+        int64_t ordered = has_bit(descending, i) ? ~whole : whole; /* ~ reverses the order of the integers */
+        struct sql_gap share = share_of(home, ordered);
         int64_t quarter = (share.high - share.low) / 4;
         if (quarter < HOME_MIN) {
             break;
         }
         home = (struct sql_gap){share.low + quarter, share.high - quarter};
-        if (whole != node->items[i]) {
+        bool is_decimal = whole != node->items[i];
+        if (is_decimal) {
             break;
         }
-        if (i + 1 == node->count && node->side != SQL_AT) {
-            return node->side == SQL_BEFORE ? (struct sql_gap){share.low, home.low}
-                                            : (struct sql_gap){home.high, share.high};
+
+        bool is_last = i + 1 == node->count;
+        if (is_last && node->side == SQL_BEFORE) {
+            return (struct sql_gap){.low = share.low, .high = home.low};
+        }
+        if (is_last && node->side == SQL_BEHIND) {
+            return (struct sql_gap){.low = home.high, .high = share.high};
         }
     }
     return home;
@@ -127,13 +167,19 @@ static struct sql_gap home_of(struct sql_values *values, uint64_t descending, co
 /* 1 + the number of leading items that two nodes share, or 0 without a neighbour. */
 static size_t kinship(const struct sql_values *values, const struct sql_label *node,
                       const struct sql_label *neighbour) {
+    if (neighbour == NULL) {
+        return 0;
+    }
+
     size_t shared = 0;
-    while (neighbour != NULL && shared < node->count && shared < neighbour->count &&
-           (node->items[shared] == neighbour->items[shared] ||
-            sql_value_order(values, node->items[shared], neighbour->items[shared]) == 0)) {
+    while (shared < node->count && shared < neighbour->count) {
+        int64_t own = node->items[shared], other = neighbour->items[shared];
+        if (own != other && sql_value_order(values, own, other) != 0) {
+            break;
+        }
         shared++;
     }
-    return shared + (neighbour != NULL);
+    return 1 + shared;
 }
 
 /* a - b for two numbers or two moments, and otherwise 0. */
@@ -142,8 +188,10 @@ static double distance(const struct sql_values *values, int64_t a, int64_t b) {
     if (sql_kind_is_number(kind) && sql_kind_is_number(other)) {
         return sql_decimal_estimate(values, a) - sql_decimal_estimate(values, b);
     }
-    return kind == other && (kind == SQL_DATE || kind == SQL_TIMESTAMP) ? (double)sql_time_distance_us(values, a, b)
-                                                                        : 0;
+    if (kind == other && sql_kind_is_moment(kind)) {
+        return (double)sql_time_distance_us(values, a, b);
+    }
+    return 0;
 }
 
 /* A new label lies 1 / `shares` of the gap from the lower end if `is_low`, and otherwise from the upper end. */
@@ -152,67 +200,129 @@ struct sql_spot {
     bool is_low;
 };
 
-/* Improves the spot that the path predicts, by the values of the node and its neighbours. */
-static struct sql_spot refine(const struct sql_values *values, struct sql_labels *labels, const struct sql_label *node,
-                              const struct sql_label *below, const struct sql_label *above, int64_t room,
-                              struct sql_spot spot) {
-    size_t to_below = kinship(values, node, below), to_above = kinship(values, node, above);
-    if (to_below != to_above) {
-        int64_t wanted = 2 * (int64_t)++labels->edges[to_below < to_above ? to_below : to_above];
-        int64_t most = INT64_C(2) << (63 - __builtin_clzll((uint64_t)room | 1)) / 3; /* about the cube root */
-        struct sql_spot edge = {(double)(wanted < most ? wanted : most), to_below > to_above};
-        return edge.is_low == spot.is_low && edge.shares < spot.shares ? spot : edge;
-    }
-    size_t item = to_below - 1;
-    if (to_below == 0 || spot.shares > TRUSTED_SHARES || item >= node->count || item >= below->count ||
-        item >= above->count) {
-        return spot;
-    }
-    double sign = (labels->descending >> item & 1) != 0 ? -1 : 1;
-    double down = sign * distance(values, node->items[item], below->items[item]);
-    double up = sign * distance(values, above->items[item], node->items[item]);
-    if (down <= 0 || up <= 0) {
-        return spot;
-    }
-    double shares = (down + up) / (down < up ? down : up);
-    return (struct sql_spot){shares < INTERPOLATED_SHARES_MAX ? shares : INTERPOLATED_SHARES_MAX, down < up};
+/* Counts a node at the edge of a group, and returns a spot close to that group. `to_below` and `to_above` are its
+ * kinship with its neighbours. */
+static inline struct sql_spot edge_spot(struct sql_labels *labels, size_t to_below, size_t to_above, int64_t room) {
+    size_t to_farther = MIN(to_below, to_above);
+    labels->edges[to_farther]++;
+    int64_t wanted = 2 * (int64_t)labels->edges[to_farther];
+    int64_t max = INT64_C(2) << (highest_bit((uint64_t)room) / 3); /* about the cube root */
+    return (struct sql_spot){.shares = (double)MIN(wanted, max), .is_low = to_below > to_above};
 }
 
-/* Returns false if no number is left between the neighbours. Either may be NULL.
+/* Returns the spot that divides the gap as the node's `item` divides the values of its neighbours. Returns `fallback` if
+ * these values have no distances. */
+static inline struct sql_spot interpolate(const struct sql_values *values, uint64_t descending,
+                                          const struct sql_label *node, struct neighbours around, size_t item,
+                                          struct sql_spot fallback) {
+    if (item >= node->count || item >= around.below->count || item >= around.above->count) {
+        return fallback;
+    }
+
+    double sign = has_bit(descending, item) ? -1 : 1;
+    double down = sign * distance(values, node->items[item], around.below->items[item]);
+    double up = sign * distance(values, around.above->items[item], node->items[item]);
+    if (down <= 0 || up <= 0) {
+        return fallback;
+    }
+
+    const double max_shares = INTERPOLATED_SHARES_MAX;
+    double nearer = down < up ? down : up;
+    double shares = (down + up) / nearer;
+    return (struct sql_spot){.shares = shares < max_shares ? shares : max_shares, .is_low = down < up};
+}
+
+/* Improves the spot that the path predicts, by the values of the node and its neighbours. */
+static struct sql_spot refine(const struct sql_values *values, struct sql_labels *labels, const struct sql_label *node,
+                              struct neighbours around, int64_t room, struct sql_spot predicted) {
+    size_t to_below = kinship(values, node, around.below);
+    size_t to_above = kinship(values, node, around.above);
+    if (to_below != to_above) {
+        struct sql_spot edge = edge_spot(labels, to_below, to_above, room);
+        bool prediction_is_closer = edge.is_low == predicted.is_low && edge.shares < predicted.shares;
+        return prediction_is_closer ? predicted : edge;
+    }
+
+    if (around.below == NULL || around.above == NULL || predicted.shares > (double)TRUSTED_SHARES) {
+        return predicted;
+    }
+    size_t first_difference = to_below - 1;
+    return interpolate(values, labels->descending, node, around, first_difference, predicted);
+}
+
+/* The gap between the neighbours, or only its part in the home if that has enough room. In the second case, a
+ * neighbour outside the home becomes NULL. */
+static inline struct sql_gap gap_between(struct neighbours *around, struct sql_gap home) {
+    struct sql_gap gap = all_labels;
+    if (around->below != NULL) {
+        gap.low = around->below->label;
+    }
+    if (around->above != NULL) {
+        gap.high = around->above->label;
+    }
+
+    struct sql_gap at_home = {.low = MAX(gap.low, home.low), .high = MIN(gap.high, home.high)};
+    if (at_home.high - at_home.low < ROOM_MIN) {
+        return gap;
+    }
+
+    if (gap.low <= home.low) {
+        around->below = NULL;
+    }
+    if (gap.high >= home.high) {
+        around->above = NULL;
+    }
+    return at_home;
+}
+
+/* Fills the empty path of a new node with the path of its younger neighbour and one more step. */
+static inline void continue_path(struct sql_path *path, struct neighbours around) {
+    bool goes_up = around.below != NULL;
+    if (around.below != NULL && around.above != NULL) {
+        goes_up = around.below->path.age > around.above->path.age;
+    }
+    const struct sql_label *parent = goes_up ? around.below : around.above;
+    if (parent == NULL) {
+        return;
+    }
+
+    int step = goes_up ? 1 : 0;
+    for (int p = 0; p < PERIODS; p++) {
+        int earlier_step = (parent->path.steps >> p) & 1;
+        path->streak[p] = earlier_step == step ? parent->path.streak[p] + 1 : 0;
+    }
+    path->steps = (uint8_t)((parent->path.steps << 1) | step);
+}
+
+/* Gives a new node its label. Returns false if no number is left between the neighbours.
  *
  * A bound beside a sequence that it encloses stays close to it, and takes no step. Otherwise the bounds around each key
  * would double the length of every path. */
 static bool place(struct sql_values *values, struct sql_labels *labels, struct sql_label *node,
-                  const struct sql_label *below, const struct sql_label *above) {
-    int64_t low = below != NULL ? below->label : all_labels.low, high = above != NULL ? above->label : all_labels.high;
-    struct sql_gap home = home_of(values, labels->descending, node);
-    if ((high < home.high ? high : home.high) - (low > home.low ? low : home.low) >= ROOM_MIN) {
-        below = low > home.low ? below : NULL;
-        above = high < home.high ? above : NULL;
-        low = below != NULL ? low : home.low;
-        high = above != NULL ? high : home.high;
-    }
-    const struct sql_label *inner = node->side == SQL_BEFORE ? above : node->side == SQL_BEHIND ? below : NULL;
+                  struct neighbours around) {
+    enum { BOUND_CLOSENESS = 8 }; /* a bound lies this many times closer to its neighbour than the path predicts */
+    struct sql_gap gap = gap_between(&around, home_of(values, labels->descending, node));
+    int64_t room = gap.high - gap.low;
+
     struct sql_spot spot = {.is_low = true};
-    if (begins_with(values, inner, node)) {
+    const struct sql_label *inner = node->side == SQL_BEFORE ? around.above : around.below;
+    bool encloses_neighbour = node->side != SQL_AT && begins_with(values, inner, node);
+    if (encloses_neighbour) {
+        bool ignored_direction;
         node->path = inner->path;
-        spot.shares = (double)(8 * predict(&node->path, &spot.is_low));
+        spot.shares = (double)(BOUND_CLOSENESS * predict(&node->path, &ignored_direction));
         spot.is_low = node->side == SQL_BEHIND;
     } else {
-        bool goes_up = below != NULL && (above == NULL || below->path.age > above->path.age);
-        const struct sql_label *parent = goes_up ? below : above;
-        for (int p = 0; parent != NULL && p < PERIODS; p++) {
-            node->path.streak[p] = (parent->path.steps >> p & 1) == goes_up ? parent->path.streak[p] + 1 : 0;
-        }
-        node->path.steps = (uint8_t)(parent != NULL ? parent->path.steps << 1 | goes_up : 0);
+        continue_path(&node->path, around);
         node->path.age = labels->count + 1;
         spot.shares = (double)predict(&node->path, &spot.is_low);
-        spot = refine(values, labels, node, below, above, high - low, spot);
+        spot = refine(values, labels, node, around, room, spot);
     }
-    int64_t step = (int64_t)((double)(high - low) / spot.shares);
-    step = step > 0 ? step : 1;
-    node->label = spot.is_low ? low + step : high - step;
-    return high - low >= 2;
+
+    int64_t step = (int64_t)((double)room / spot.shares);
+    step = MAX(step, 1);
+    node->label = spot.is_low ? gap.low + step : gap.high - step;
+    return room >= 2;
 }
 
 static struct sql_label *node_of(const struct sql_labels *labels, int64_t label) {
@@ -232,7 +342,8 @@ static size_t size_of(size_t count) { return sizeof(struct sql_label) + count * 
 static void respell(struct sql_labels *labels, struct sql_label *node, const int64_t *items) {
     size_t size = node->count * sizeof *items;
     if (labels->is_kept) {
-        struct sql_respelled before = {node, memcpy(mem_new(1, size), node->items, size)};
+        struct sql_respelled before = {.node = node, .items = mem_new(1, size)};
+        memcpy(before.items, node->items, size);
         vector_push(&labels->respelled, before);
     }
     memcpy(node->items, items, size);
@@ -254,7 +365,8 @@ enum { TAG_BEFORE, TAG_NULL_FIRST, TAG_ZERO = 0x40, TAG_TEXT = 0x80, TAG_NULL_LA
 /* Returns false if the hint is full. */
 static bool spell(struct sql_hint *hint, uint64_t byte) {
     if (hint->length < HINT_BYTES) {
-        hint->words[hint->length / 8] |= (byte & 0xff) << (56 - hint->length % 8 * 8);
+        unsigned shift = 56 - hint->length % 8 * 8; /* the first byte of a word is its highest */
+        hint->words[hint->length / 8] |= (byte & 0xff) << shift;
         hint->length++;
     }
     return hint->length < HINT_BYTES;
@@ -262,48 +374,75 @@ static bool spell(struct sql_hint *hint, uint64_t byte) {
 
 /* The tag tells the sign and the number of bytes. */
 static bool spell_integer(struct sql_hint *hint, int64_t integer) {
-    int size = (71 - __builtin_clzll((uint64_t)(integer < 0 ? ~integer : integer) | 1)) / 8;
+    uint64_t magnitude = (uint64_t)(integer < 0 ? ~integer : integer);
+    int size = highest_bit(magnitude) / 8 + 1;
     bool has_room = spell(hint, integer < 0 ? TAG_ZERO - (unsigned)size : TAG_ZERO + (unsigned)size);
     while (size-- > 0) {
-        has_room = spell(hint, (uint64_t)integer >> 8 * size);
+        has_room = spell(hint, (uint64_t)integer >> (8 * size));
     }
     return has_room;
 }
 
 /* Only ASCII has the same order in all collations, apart from case, punctuation and padding. */
 static bool spell_text(struct sql_hint *hint, enum sql_dialect dialect, const struct sql_object *text) {
-    const char *bytes = text->bytes;
-    bool folds = sql_collation_folds(dialect, text->kind, text->detail), has_room = spell(hint, TAG_TEXT + text->kind);
-    size_t size = sql_collation_pads(dialect, text->kind, text->detail) ? sql_collation_unpadded(text) : text->size;
-    for (size_t i = 0; has_room && i < size; i++) {
-        has_room = (signed char)bytes[i] > 0 &&
-                   spell(hint, (uint64_t)(folds ? sql_collation_weigh(dialect, text->detail, bytes[i]) : bytes[i]));
+    if (!spell(hint, TAG_TEXT + text->kind)) {
+        return false;
     }
-    return has_room && spell(hint, 0);
+
+    const char *bytes = text->bytes;
+    bool folds = sql_collation_folds(dialect, text->kind, text->detail);
+    size_t size = sql_collation_pads(dialect, text->kind, text->detail) ? sql_collation_unpadded(text) : text->size;
+    for (size_t i = 0; i < size; i++) {
+        if (bytes[i] == '\0' || !sql_char_is_ascii(bytes[i])) {
+            return false;
+        }
+        int weight = folds ? sql_collation_weigh(dialect, text->detail, bytes[i]) : bytes[i];
+        if (!spell(hint, (uint64_t)weight)) {
+            return false;
+        }
+    }
+    return spell(hint, 0);
+}
+
+/* Returns false if the hint must end here. */
+static inline bool spell_item(struct sql_hint *hint, const struct sql_values *values, struct sql_labels *labels,
+                              size_t position, int64_t item) {
+    if (has_bit(labels->descending, position)) {
+        return false;
+    }
+    if (sql_is_integer(item)) {
+        return spell_integer(hint, item);
+    }
+    if (item == SQL_NULL) {
+        return spell(hint, sql_nulls_last(values->dialect) ? TAG_NULL_LAST : TAG_NULL_FIRST);
+    }
+
+    const struct sql_object *object = sql_object_of(values, item);
+    if (object->kind != SQL_TEXT && object->kind != SQL_UUID) {
+        return false;
+    }
+
+    int collation = object->detail + 1;
+    int earlier = labels->collations[position];
+    labels->collations[position] = collation;
+    if (earlier != 0 && earlier != collation) {
+        labels->mixes_collations = true;
+    }
+    if (labels->mixes_collations) {
+        return false;
+    }
+    return spell_text(hint, values->dialect, object);
 }
 
 static struct sql_hint hint_of(const struct sql_values *values, struct sql_labels *labels, const int64_t *items,
                                size_t count, enum sql_side side) {
     struct sql_hint hint = {0};
-    bool goes_on = true;
-    for (size_t i = 0; goes_on && i < count; i++) {
-        if ((labels->descending >> i & 1) != 0) {
-            goes_on = false;
-        } else if (sql_is_integer(items[i])) {
-            goes_on = spell_integer(&hint, items[i]);
-        } else if (items[i] == SQL_NULL) {
-            goes_on = spell(&hint, sql_nulls_last(values->dialect) ? TAG_NULL_LAST : TAG_NULL_FIRST);
-        } else {
-            const struct sql_object *object = sql_object_of(values, items[i]);
-            goes_on = object->kind == SQL_TEXT || object->kind == SQL_UUID;
-            if (goes_on) {
-                labels->mixes_collations |= labels->collations[i] != 0 && labels->collations[i] != object->detail + 1;
-                labels->collations[i] = object->detail + 1;
-                goes_on = !labels->mixes_collations && spell_text(&hint, values->dialect, object);
-            }
-        }
+    size_t spelled = 0;
+    while (spelled < count && spell_item(&hint, values, labels, spelled, items[spelled])) {
+        spelled++;
     }
-    if (goes_on && side != SQL_AT) {
+
+    if (spelled == count && side != SQL_AT) {
         spell(&hint, side == SQL_BEFORE ? TAG_BEFORE : TAG_BEHIND);
     }
     hint.words[1] |= hint.length;
@@ -312,37 +451,63 @@ static struct sql_hint hint_of(const struct sql_values *values, struct sql_label
 
 /* Returns 0 if the hints do not decide. */
 static int compare_hints(const uint64_t *a, const uint64_t *b) {
-    size_t word = a[0] == b[0];
-    uint64_t place = 8 * word + (uint64_t)__builtin_clzll((a[word] ^ b[word]) | 1) / 8;
-    return place >= (a[1] & 0xff) || place >= (b[1] & 0xff) ? 0 : a[word] < b[word] ? -1 : 1;
+    size_t word = a[0] == b[0] ? 1 : 0;
+    uint64_t difference = a[word] ^ b[word];
+    uint64_t equal_bytes = 8 * word + (uint64_t)__builtin_clzll(difference | 1) / 8;
+
+    uint64_t a_length = a[1] & 0xff, b_length = b[1] & 0xff;
+    if (equal_bytes >= a_length || equal_bytes >= b_length) {
+        return 0;
+    }
+    return a[word] < b[word] ? -1 : 1;
 }
 
 /* ---- Searches ---- */
 
-/* Sets the neighbours if there is no such node. It tries the last entry of a page first, because keys often ascend. It
- * skips the first entry of a child, which it has compared in the parent. */
+/* Returns the node with these items. If there is none, it returns NULL and fills `around`, which starts empty. */
 static struct sql_label *search(const struct sql_values *values, const struct sql_labels *labels, const int64_t *items,
-                                size_t count, enum sql_side side, const uint64_t *hint,
-                                const struct sql_label **neighbours) {
-    const struct btree_page *page = labels->tree.root, *above = NULL;
+                                size_t count, enum sql_side side, const uint64_t *hint, struct neighbours *around) {
+    const struct btree_page *page = labels->tree.root;
+    const struct btree_page *above_page = NULL;
     size_t above_slot = 0;
-    for (size_t low = 0; page != NULL; page = low > 0 ? btree_child(page, low - 1) : NULL, low = 1) {
-        for (size_t high = page->count, middle = high - 1; low < high; middle = (low + high) / 2) {
+    size_t low = 0;
+    while (page != NULL) {
+        /* A binary search moves `low` to the first entry above the items. It tries the last entry first, because keys
+ * often ascend. */
+        size_t high = page->count;
+        for (size_t middle = high - 1; low < high; middle = (low + high) / 2) {
             int order = compare_hints(hint, page->entries[middle].hint);
-            if (order == 0 &&
-                (order = compare(values, labels->descending, items, count, side, btree_item(page, middle))) == 0) {
+            if (order == 0) {
+                order = compare(values, labels->descending, items, count, side, btree_item(page, middle));
+            }
+            if (order == 0) {
                 return btree_item(page, middle);
             }
-            low = order > 0 ? middle + 1 : low;
-            high = order > 0 ? high : middle;
+            if (order > 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
         }
+
         if (low < page->count) {
-            above = page;
+            above_page = page;
             above_slot = low;
         }
-        neighbours[0] = page->height == 0 && low > 0 ? btree_item(page, low - 1) : NULL;
+        if (low == 0) { /* the items precede all nodes */
+            break;
+        }
+        if (page->height == 0) {
+            around->below = btree_item(page, low - 1);
+        }
+
+        page = btree_child(page, low - 1);
+        low = 1; /* the first entry of a child has been compared in its parent */
     }
-    neighbours[1] = above != NULL ? btree_item(above, above_slot) : NULL;
+
+    if (above_page != NULL) {
+        around->above = btree_item(above_page, above_slot);
+    }
     return NULL;
 }
 
@@ -364,9 +529,9 @@ void sql_labels_reverse(struct sql_labels **labels, uint64_t descending) {
 int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, const int64_t *items, size_t count,
                      enum sql_side side, bool is_row) {
     struct sql_labels *all = open_labels(labels);
-    const struct sql_label *neighbours[2] = {NULL, NULL};
+    struct neighbours around = {0};
     struct sql_hint hint = hint_of(values, all, items, count, side);
-    struct sql_label *node = search(values, all, items, count, side, hint.words, neighbours);
+    struct sql_label *node = search(values, all, items, count, side, hint.words, &around);
     if (node != NULL) {
         if (is_row && !node->is_row) {
             respell(all, node, items);
@@ -374,20 +539,23 @@ int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, cons
         mark(node);
         return node->label;
     }
+
     CHECK(count <= SQL_LABEL_ITEMS_MAX);
     node = pool_get(&all->nodes[count]);
     *node = (struct sql_label){.count = (uint8_t)count, .is_row = is_row, .is_used = true, .side = side};
     memcpy(node->items, items, count * sizeof *items);
-    if (!place(values, all, node, neighbours[0], neighbours[1])) {
+    if (!place(values, all, node, around)) {
         sql_value_limit(values,
                         "ccsim cannot number its keys, because too many fall between two others. Shorten the run");
         pool_put(&all->nodes[count], node);
         return 0;
     }
-    CHECK(neighbours[0] == NULL || neighbours[0]->label < node->label);
-    CHECK(neighbours[1] == NULL || node->label < neighbours[1]->label);
+    CHECK(around.below == NULL || around.below->label < node->label);
+    CHECK(around.above == NULL || node->label < around.above->label);
+
     all->count++;
-    btree_insert(&all->tree, (struct btree_entry){node->label, node, {hint.words[0], hint.words[1]}});
+    btree_insert(&all->tree,
+                 (struct btree_entry){.key = node->label, .item = node, .hint = {hint.words[0], hint.words[1]}});
     values->bytes += size_of(count) + sizeof(struct btree_entry);
     if (all->is_kept) {
         vector_push(&all->added, node);
@@ -428,6 +596,7 @@ static void sweep_node(void *context, const struct btree_entry *entry) {
         pool_put(&sweep->labels->nodes[node->count], node);
         return;
     }
+
     for (size_t i = 0; i < node->count; i++) {
         sql_value_keep(sweep->values, node->items[i]);
     }
@@ -459,8 +628,10 @@ void sql_labels_rewind(struct sql_labels *labels) {
         before.node->is_row = false;
         mem_free(before.items);
     }
+
     memcpy(labels->edges, labels->kept_edges, sizeof labels->edges);
-    for (; labels->added.count > 0; labels->count--) {
+    while (labels->added.count > 0) {
+        labels->count--;
         struct sql_label *node = labels->added.items[--labels->added.count];
         btree_remove(&labels->tree, node->label);
         pool_put(&labels->nodes[node->count], node);
