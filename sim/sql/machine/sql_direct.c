@@ -21,13 +21,19 @@ struct sql_direct {
 };
 
 ALWAYS_INLINE struct sql_image committed(struct table *table, int64_t key) {
-    struct key_node *node = table_is_dense(table, key) ? NULL : key_order_find(table->sparse, key);
-    const struct record *record = node != NULL                 ? key_node_record(node)
-                                  : table_is_dense(table, key) ? store_dense_record(table, key)
-                                                               : NULL;
+    const struct record *record = NULL;
+    if (table_is_dense(table, key)) {
+        record = store_dense_record(table, key);
+    } else {
+        struct key_node *node = key_order_find(table->sparse, key);
+        if (node != NULL) {
+            record = key_node_record(node);
+        }
+    }
+
     int64_t value = 0;
     bool absent = record == NULL || !store_committed_value(table, record, key, &value);
-    return (struct sql_image){table, key, value, absent};
+    return (struct sql_image){.table = table, .key = key, .value = value, .absent = absent};
 }
 
 static inline bool matches(const struct step *step, struct sql_image row) {
@@ -39,6 +45,7 @@ static void scan(struct sql_direct *direct, const struct step *step) {
     CHECK(step->kind == STEP_SELECT); /* a program writes only by key */
     bool backwards = step->extra->part->backwards;
     int64_t key = backwards ? step->last : step->first;
+
     while (step->limit == 0 || direct->rows.count < (size_t)step->limit) {
         if (backwards) {
             store_previous(step->table, key, NULL, &key);
@@ -48,6 +55,7 @@ static void scan(struct sql_direct *direct, const struct step *step) {
         if (key == INT64_MAX || key < step->first || key > step->last) {
             return;
         }
+
         struct sql_image row = committed(step->table, key);
         if (matches(step, row)) {
             vector_push(&direct->rows, ((struct reply_row){key, row.value}));
@@ -58,7 +66,11 @@ static void scan(struct sql_direct *direct, const struct step *step) {
 
 static bool has_twin(struct store *store, const struct step *step) {
     const struct part *part = step->extra->part;
-    for (int64_t key = part->first_twin; part->has_twins; key++) {
+    if (!part->has_twins) {
+        return false;
+    }
+
+    for (int64_t key = part->first_twin;; key++) {
         store_next(store, step->table, key, NULL, &key);
         if (key == INT64_MAX || key > part->last_twin) {
             break;
@@ -72,9 +84,15 @@ static bool has_twin(struct store *store, const struct step *step) {
 
 static void access_key(struct sql_direct *direct, const struct step *step) {
     struct sql_image row = committed(step->table, step->first);
-    if (step->kind == STEP_INSERT ? !row.absent || has_twin(direct->store, step) : !matches(step, row)) {
+    if (step->kind == STEP_INSERT) {
+        bool is_duplicate = !row.absent || has_twin(direct->store, step);
+        if (is_duplicate) {
+            return;
+        }
+    } else if (!matches(step, row)) {
         return;
     }
+
     vector_push(&direct->rows, ((struct reply_row){row.key, row.value}));
     if (step->kind != STEP_SELECT) {
         if (direct->has_mark) {
@@ -84,18 +102,27 @@ static void access_key(struct sql_direct *direct, const struct step *step) {
     }
 }
 
+static void undo_writes(struct sql_direct *direct) {
+    while (direct->undo.count > 0) {
+        struct sql_image row = direct->undo.items[--direct->undo.count];
+        store_set_initial(direct->store, row.table, row.key, row.value, row.absent);
+    }
+}
+
 static void take_step(struct sql_direct *direct, const struct step *step) {
     direct->rows.count = 0;
     if ((step->flags & STEP_MARK) != 0) {
         direct->undo.count = 0;
         direct->has_mark = true;
     }
-    while (step->kind == STEP_UNDO && direct->undo.count > 0) {
-        struct sql_image row = direct->undo.items[--direct->undo.count];
-        store_set_initial(direct->store, row.table, row.key, row.value, row.absent);
-    }
-    if (step->kind <= STEP_INSERT) {
-        (step->scan ? scan : access_key)(direct, step);
+
+    bool accesses_rows = step->kind <= STEP_INSERT;
+    if (accesses_rows && step->scan) {
+        scan(direct, step);
+    } else if (accesses_rows) {
+        access_key(direct, step);
+    } else if (step->kind == STEP_UNDO) {
+        undo_writes(direct);
     }
 }
 
@@ -104,10 +131,15 @@ enum sql_status sql_machine_run(struct sql_machine *machine, struct store *store
     struct reply reply = {0};
     struct step step;
     enum sql_status status;
-    while ((status = sql_machine_next(machine, &reply, &step)) == SQL_STEPS) {
+    for (;;) {
+        status = sql_machine_next(machine, &reply, &step);
+        if (status != SQL_STEPS) {
+            break;
+        }
         take_step(&direct, &step);
         reply = (struct reply){.count = (int64_t)direct.rows.count, .rows = direct.rows.items};
     }
+
     vector_free(&direct.rows);
     vector_free(&direct.undo);
     return status;
