@@ -17,13 +17,22 @@ static const struct option *find_option(const struct cc_ops *algorithm, const ch
 
 /* ---- The options that a script decides ---- */
 
-/* Indexed by whether the script switches the mode on. */
-static const char *const journal_modes[] = {"delete", "wal"}, *const answers[] = {"no", "yes"};
+/* The values of an option for a mode that the script switches off or on. */
+struct mode_values {
+    const char *off, *on;
+};
 
-static void take_mode(const struct option *option, enum sql_switch said, const char *const *values, void *options) {
-    struct text error = {0};
-    bool good = said == SQL_UNSAID || option == NULL || option_parse(option, values[said == SQL_ON], options, &error);
-    CHECK(good);
+static const struct mode_values journal_modes = {.off = "delete", .on = "wal"};
+static const struct mode_values answers = {.off = "no", .on = "yes"};
+
+static void take_mode(const struct option *option, enum sql_switch said, struct mode_values values, void *options) {
+    if (said == SQL_UNSAID || option == NULL) {
+        return;
+    }
+
+    SCOPED_TEXT(error);
+    bool is_valid = option_parse(option, said == SQL_ON ? values.on : values.off, options, &error);
+    CHECK(is_valid);
 }
 
 void sql_host_take_modes(const struct cc_ops *algorithm, void *options, const struct sql_script *script,
@@ -35,10 +44,13 @@ void sql_host_take_modes(const struct cc_ops *algorithm, void *options, const st
 }
 
 static void check_mode(const struct sql_server *server, const struct cc_ops *algorithm, const void *options,
-                       const char *name, enum sql_switch said, const char *const *values) {
-    const char *value = values[said == SQL_ON];
-    if (said != SQL_UNSAID && find_option(algorithm, name) != NULL &&
-        !option_is(algorithm->options, options, name, value)) {
+                       const char *name, enum sql_switch said, struct mode_values values) {
+    if (said == SQL_UNSAID || find_option(algorithm, name) == NULL) {
+        return;
+    }
+
+    const char *value = said == SQL_ON ? values.on : values.off;
+    if (!option_is(algorithm->options, options, name, value)) {
         sql_refuse(server->mistake, (struct sql_place){0}, "the SQL sets %s. Add --set %s.%s=%s", name, algorithm->name,
                    name, value);
     }
@@ -52,6 +64,15 @@ void sql_host_check_modes(const struct sql_server *server, const struct cc_ops *
 
 /* ---- The server ---- */
 
+/* The guarantee behind PostgreSQL's name of a level. */
+static enum level postgres_guarantee(enum level named) {
+    switch (named) {
+    case LEVEL_RU: return LEVEL_RC;
+    case LEVEL_RR: return LEVEL_SI;
+    default: return named;
+    }
+}
+
 /* For an algorithm such as postgres-rr or innodb-rc, which models a product at one level. Only the algorithms of
  * PostgreSQL can run other levels too. */
 static void translate_levels(struct sql_server *server, const struct cc_ops *ops, bool is_postgres) {
@@ -61,22 +82,38 @@ static void translate_levels(struct sql_server *server, const struct cc_ops *ops
     CHECK(suffix != NULL);
     (void)level_parse(suffix + 1, &server->level); /* a suffix such as -wal names no level, and changes nothing */
     server->levels = 1u << server->level;
+
     for (enum level named = 0; named < LEVEL_COUNT; named++) {
-        enum level asked = !is_postgres ? own : named == LEVEL_RU ? LEVEL_RC : named == LEVEL_RR ? LEVEL_SI : named;
+        enum level asked = is_postgres ? postgres_guarantee(named) : own;
         server->asked[named] = (uint8_t)asked;
-        server->levels |= is_postgres ? (promises >> asked & 1) << named : 0;
+        bool is_promised = (promises & (1u << asked)) != 0;
+        if (is_postgres && is_promised) {
+            server->levels |= 1u << named;
+        }
     }
+}
+
+/* Returns -1 if the algorithm has no option for it. */
+static int64_t lock_timeout_ns(const struct cc_ops *algorithm, const void *options) {
+    const struct option *timeout = find_option(algorithm, "lock_timeout");
+    if (timeout == NULL) {
+        timeout = find_option(algorithm, "busy_timeout");
+    }
+    if (timeout == NULL) {
+        return -1;
+    }
+
+    CHECK(timeout->type == OPTION_DURATION);
+    return *(const int64_t *)((const char *)options + timeout->offset);
 }
 
 void sql_host_adapt(struct sql_server *server, const struct cc_ops *algorithm, const void *options) {
     const struct cc_ops *ops = cc_variant(algorithm, options);
     enum sql_dialect dialect = server->script->values.dialect;
-    const struct option *timeout = find_option(algorithm, "lock_timeout");
-    timeout = timeout != NULL ? timeout : find_option(algorithm, "busy_timeout");
-    CHECK(timeout == NULL || timeout->type == OPTION_DURATION);
-    server->lock_timeout_ns = timeout != NULL ? *(const int64_t *)((const char *)options + timeout->offset) : -1;
+    server->lock_timeout_ns = lock_timeout_ns(algorithm, options);
     server->begins_immediate = dialect == SQL_SQLITE && find_option(algorithm, "begin") != NULL &&
                                option_is(algorithm->options, options, "begin", "immediate");
+
     server->level = product_default_level(ops, options);
     server->levels = cc_levels(ops, options);
     server->refuses_levels = ops->product != NULL && dialect != SQL_SQLITE;

@@ -31,7 +31,10 @@ void sql_host_adapt(struct sql_server *server, const struct cc_ops *algorithm, c
  * A year stands for no limit, so that adding the timeout to the clock cannot overflow. */
 static inline int64_t sql_host_timeout_ns(const struct sql_server *server, int64_t own_ns) {
     const int64_t year_ns = INT64_C(365) * 86400 * 1000000000;
-    return own_ns < 0 ? server->lock_timeout_ns : own_ns < year_ns ? own_ns : year_ns;
+    if (own_ns < 0) {
+        return server->lock_timeout_ns;
+    }
+    return own_ns < year_ns ? own_ns : year_ns;
 }
 
 #endif
