@@ -6,7 +6,11 @@
 static uint32_t bit_of(int column) { return UINT32_C(1) << column % 32; }
 
 void sql_assigned_describe(const struct sql_query *update, struct part *part) {
-    for (size_t i = 0; update != NULL && i < update->assignments.count; i++) {
+    if (update == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < update->assignments.count; i++) {
         const struct sql_assignment *assignment = &update->assignments.items[i];
         uint32_t bit = bit_of(assignment->column);
         part->changed |= bit;
@@ -16,20 +20,29 @@ void sql_assigned_describe(const struct sql_query *update, struct part *part) {
     }
 }
 
+static bool writes_column(const struct sql_query *query, const struct sql_source *source, int column) {
+    if (source != query->target) {
+        return false;
+    }
+    return query->verb == SQL_DELETE || sql_query_assigns(query, column);
+}
+
 bool sql_assigned_is_separate(const struct sql_program *program, const struct sql_query *update) {
+    if (update->assignments.count == 0) {
+        return false;
+    }
+
     bool uses_table = false;
-    for (size_t i = 0; i < program->loops.count && update->assignments.count > 0; i++) {
+    for (size_t i = 0; i < program->loops.count; i++) {
         const struct sql_source *source = program->loops.items[i]->source;
         if (source->relation != update->target->relation) {
             continue;
         }
         uses_table = true;
-        bool is_target = source == program->query->target;
+
         for (size_t k = 0; k < update->assignments.count; k++) {
             int column = update->assignments.items[k].column;
-            bool is_written =
-                is_target && (program->query->verb == SQL_DELETE || sql_query_assigns(program->query, column));
-            if (source->is_read[column] || is_written) {
+            if (source->is_read[column] || writes_column(program->query, source, column)) {
                 return false;
             }
         }

@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/sql/compile/sql_row.h"
@@ -25,9 +26,14 @@ static void open_source(struct sql_unit *unit, struct sql_source *source) {
     } else {
         source->bit = UINT64_C(1) << unit->source_count++;
     }
-    source->width = source->relation != NULL ? sql_row_width(source->relation)
-                    : source->query != NULL  ? (int)source->query->items.count
-                                             : 0;
+
+    if (source->relation != NULL) {
+        source->width = sql_row_width(source->relation);
+    } else if (source->query != NULL) {
+        source->width = (int)source->query->items.count;
+    } else {
+        source->width = 0;
+    }
     source->row = sql_registers(unit, source->width);
     source->is_read = sql_arena_new(unit->arena, (size_t)source->width, sizeof(bool));
 }
@@ -41,8 +47,9 @@ struct sql_source *sql_source_new(struct sql_unit *unit, struct sql_query *query
 
 static void find_relation(struct sql_unit *unit, struct sql_source *source) {
     const struct sql_schema *schema = unit->context->schema;
-    source->relation =
-        sql_relation_find(schema, source->schema != NULL ? source->schema : unit->context->database, source->name);
+    const char *qualifier = source->schema != NULL ? source->schema : unit->context->database;
+    source->relation = sql_relation_find(schema, qualifier, source->name);
+
     if (source->relation == NULL) {
         struct sql_names names = {0};
         for (size_t i = 0; i < schema->relations.count; i++) {
@@ -59,7 +66,9 @@ static struct sql_query *use_named(const struct sql_scope *scope, const struct s
     struct sql_unit *unit = scope->unit;
     struct sql_named *named = scope->named;
     int count = unit->source_count;
-    if (named->query == NULL || (unit->dialect == SQL_SQLSERVER && !sql_query_changes(named->query))) {
+    bool needs_copy = named->query != NULL && unit->dialect == SQL_SQLSERVER && !sql_query_changes(named->query);
+
+    if (named->query == NULL || needs_copy) {
         struct sql_scope around = {.unit = unit, .outer = scope->outer, .is_of_in = scope->with->is_of_in};
         named->query = sql_bind_within(&around, scope->with->query);
         named->source_count = unit->source_count - count;
@@ -68,21 +77,28 @@ static struct sql_query *use_named(const struct sql_scope *scope, const struct s
                               "ccsim does not model a second use of %s, because it depends on an outer query",
                               source->name);
     } else {
-        count += named->source_count;
-        unit->source_count = count < SQL_SOURCES_MAX ? count : SQL_SOURCES_MAX;
+        unit->source_count = MIN(count + named->source_count, SQL_SOURCES_MAX);
     }
     return named->query;
 }
 
+/* The innermost scope that declares a query of WITH with this name, or NULL. */
+static const struct sql_scope *declaring_scope(const struct sql_scope *scope, const char *name) {
+    for (; scope != NULL; scope = scope->outer) {
+        if (scope->with != NULL && sql_same_name(scope->with->name, name)) {
+            return scope;
+        }
+    }
+    return NULL;
+}
+
 /* Binds the query of WITH that the source names. Returns false if there is none. */
 static bool find_named(const struct sql_scope *user, struct sql_source *source) {
-    const struct sql_scope *scope = user;
-    while (scope != NULL && (scope->with == NULL || !sql_same_name(scope->with->name, source->name))) {
-        scope = scope->outer;
-    }
+    const struct sql_scope *scope = declaring_scope(user, source->name);
     if (scope == NULL || source->schema != NULL) {
         return false;
     }
+
     source->query = use_named(scope, source);
     source->query->emitted->readers++;
     for (; user != NULL; user = user->outer) {
@@ -90,7 +106,10 @@ static bool find_named(const struct sql_scope *user, struct sql_source *source) 
             sql_push(scope->unit->arena, &source->query->emitted->around, user->query);
         }
     }
-    source->columns = source->columns.count > 0 ? source->columns : scope->with->columns;
+
+    if (source->columns.count == 0) {
+        source->columns = scope->with->columns;
+    }
     if (source->query->items.count == 0) {
         sql_refuse(scope->unit->mistake, source->place, "%s has no RETURNING, so it cannot be read", source->name);
     }
@@ -103,8 +122,10 @@ static void bind_derived(const struct sql_scope *scope, struct sql_source *sourc
     struct sql_query written = *source->query;
     if (sql_locking_covers(&scope->query->locking, source) && written.locking.strength == SQL_UNLOCKED &&
         !sql_is_innodb(scope->unit->dialect)) {
-        written.locking = (struct sql_locking){scope->query->locking.strength, scope->query->locking.patience, {0}};
+        written.locking = (struct sql_locking){.strength = scope->query->locking.strength,
+                                               .patience = scope->query->locking.patience};
     }
+
     source->query = sql_bind_within(&beside, &written);
     if (written.verb == SQL_SERIES && source->query->items.count == 1) {
         source->query->items.items[0].name = source->alias;
@@ -119,14 +140,21 @@ static struct sql_source *add_source(struct sql_scope *scope, const struct sql_s
         source->query = NULL;
     } else if (source->query != NULL) {
         bind_derived(scope, source);
-    } else if (source->relation == NULL && (is_target || !find_named(scope, source))) {
-        find_relation(unit, source);
+    } else if (source->relation == NULL) {
+        bool is_of_with = !is_target && find_named(scope, source);
+        if (!is_of_with) {
+            find_relation(unit, source);
+        }
     }
+
     if (source->relation != NULL && sql_locking_covers(&scope->query->locking, source)) {
         source->strength = scope->query->locking.strength;
         source->patience = scope->query->locking.patience;
     }
-    scope->query->outer |= source->query != NULL ? source->query->outer : 0;
+    if (source->query != NULL) {
+        scope->query->outer |= source->query->outer;
+    }
+
     open_source(unit, source);
     sql_push(unit->arena, &scope->sources, source);
     return source;
@@ -139,30 +167,42 @@ static struct sql_expr *named(struct sql_unit *unit, const char *table, const ch
     return column;
 }
 
+/* Adds an equality for each column of USING to the source's ON condition. */
+static void expand_using(struct sql_unit *unit, struct sql_source *source) {
+    for (size_t i = 0; i < source->shared.count; i++) {
+        const char *name = source->shared.items[i];
+        struct sql_expr *own = named(unit, source->alias, name, source->place);
+        struct sql_expr *earlier = named(unit, NULL, name, source->place);
+        source->on = sql_both(unit, source->on, sql_expr_of(unit->arena, SQL_EQ, own, earlier));
+    }
+}
+
+static bool has_alias(const struct sql_sources *sources, const char *alias) {
+    for (size_t i = 0; i < sources->count; i++) {
+        if (sql_same_name(alias, sources->items[i]->alias)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void bind_sources(struct sql_scope *scope, const struct sql_query *written) {
     struct sql_unit *unit = scope->unit;
     for (size_t i = 0; i < written->sources.count; i++) {
         bool is_target = written->sources.items[i] == written->target;
         struct sql_source *source = add_source(scope, written->sources.items[i], is_target);
-        scope->query->target = is_target ? source : scope->query->target;
-        for (size_t k = 0; k < source->shared.count; k++) {
-            const char *name = source->shared.items[k];
-            source->on = sql_both(unit, source->on,
-                                  sql_expr_of(unit->arena, SQL_EQ, named(unit, source->alias, name, source->place),
-                                              named(unit, NULL, name, source->place)));
+        if (is_target) {
+            scope->query->target = source;
         }
+        expand_using(unit, source);
         source->on = sql_scope_bind(scope, source->on);
     }
     scope->query->sources = scope->sources;
-    const struct sql_names *of = &written->locking.of;
-    for (size_t i = 0; i < of->count; i++) {
-        bool found = false;
-        for (size_t k = 0; k < scope->sources.count; k++) {
-            found |= sql_same_name(of->items[i], scope->sources.items[k]->alias);
-        }
-        if (!found) {
-            sql_refuse(unit->mistake, written->place, "the locking clause names %s, which is not in FROM",
-                       of->items[i]);
+
+    for (size_t i = 0; i < written->locking.of.count; i++) {
+        const char *alias = written->locking.of.items[i];
+        if (!has_alias(&scope->sources, alias)) {
+            sql_refuse(unit->mistake, written->place, "the locking clause names %s, which is not in FROM", alias);
         }
     }
 }
@@ -173,22 +213,31 @@ static void add_item(struct sql_unit *unit, struct sql_query *query, struct sql_
     sql_push(unit->arena, &query->items, ((struct sql_item){expr, name}));
 }
 
+/* Adds an item for each column of the source. A plain * returns a column of USING only from the earlier table. */
+static void add_all_columns(const struct sql_scope *scope, const struct sql_expr *star, struct sql_source *source) {
+    const struct sql_relation *relation = source->relation;
+    int count = relation != NULL ? (int)relation->shown.count : source->width;
+    for (int i = 0; i < count; i++) {
+        int number = relation != NULL ? relation->shown.items[i] : i;
+        struct sql_expr *column = sql_column_of(scope->unit, source, number);
+        if (star->table != NULL || !sql_names_have(&source->shared, column->name)) {
+            add_item(scope->unit, scope->query, column, column->name);
+        }
+    }
+}
+
 static void expand_star(const struct sql_scope *scope, const struct sql_expr *star) {
+    size_t count = scope->sources.count;
+    if (scope->query->verb == SQL_INSERT && count > 1) {
+        count = 1; /* leave out the row `excluded` */
+    }
+
     bool found = false;
-    size_t count = scope->query->verb == SQL_INSERT && scope->sources.count > 1 ? 1 : scope->sources.count;
     for (size_t i = 0; i < count; i++) {
         struct sql_source *source = scope->sources.items[i];
-        const struct sql_relation *relation = source->relation;
-        if (star->table != NULL && !sql_same_name(star->table, source->alias)) {
-            continue;
-        }
-        found = true;
-        for (int k = 0; k < (relation != NULL ? (int)relation->shown.count : source->width); k++) {
-            struct sql_expr *column =
-                sql_column_of(scope->unit, source, relation != NULL ? relation->shown.items[k] : k);
-            if (star->table != NULL || !sql_names_have(&source->shared, column->name)) {
-                add_item(scope->unit, scope->query, column, column->name);
-            }
+        if (star->table == NULL || sql_same_name(star->table, source->alias)) {
+            add_all_columns(scope, star, source);
+            found = true;
         }
     }
     if (!found) {
@@ -223,8 +272,12 @@ static void bind_items(const struct sql_scope *scope, const struct sql_query *wr
     }
 }
 
+/* What a name means if both a column and an item of the query have it. */
+enum preference { PREFER_COLUMN, PREFER_ITEM };
+
 /* A key of ORDER BY or GROUP BY may be the number or the name of an item. */
-static struct sql_expr *bind_key(const struct sql_scope *scope, const struct sql_expr *key, bool prefers_item) {
+static struct sql_expr *bind_key(const struct sql_scope *scope, const struct sql_expr *key,
+                                 enum preference preference) {
     const struct sql_query *query = scope->query;
     if (query->verb == SQL_SELECT && key->op == SQL_VALUE && sql_is_integer(key->value)) {
         if (key->value >= 1 && (uint64_t)key->value <= query->items.count) {
@@ -232,10 +285,13 @@ static struct sql_expr *bind_key(const struct sql_scope *scope, const struct sql
         }
         sql_refuse(scope->unit->mistake, key->place, "the query has no column with this number");
     }
-    bool is_name = prefers_item && query->verb == SQL_SELECT && key->op == SQL_COLUMN && key->table == NULL;
-    struct sql_expr *item = is_name ? sql_scope_item(query, key->name) : NULL;
-    if (item != NULL) {
-        return item;
+
+    bool is_bare_name = key->op == SQL_COLUMN && key->table == NULL;
+    if (preference == PREFER_ITEM && query->verb == SQL_SELECT && is_bare_name) {
+        struct sql_expr *item = sql_scope_item(query, key->name);
+        if (item != NULL) {
+            return item;
+        }
     }
 
     struct sql_scope of_key = *scope;
@@ -247,8 +303,9 @@ static struct sql_expr *bind_count(const struct sql_scope *scope, const struct s
     if (written == NULL) {
         return NULL;
     }
-    if (written->op == SQL_VALUE && sql_is_integer(written->value) && written->value < 0 &&
-        scope->unit->dialect != SQL_SQLITE) {
+
+    bool is_negative = written->op == SQL_VALUE && sql_is_integer(written->value) && written->value < 0;
+    if (is_negative && scope->unit->dialect != SQL_SQLITE) {
         sql_refuse(scope->unit->mistake, written->place, "LIMIT and OFFSET must not be negative");
     }
     struct sql_scope bare = {.unit = scope->unit, .outer = scope->outer, .query = scope->query};
@@ -260,11 +317,12 @@ static void bind_distinct_on(const struct sql_scope *scope, const struct sql_exp
     struct sql_unit *unit = scope->unit;
     struct sql_query *query = scope->query;
     for (size_t i = 0; i < keys->count; i++) {
-        struct sql_expr *key = bind_key(scope, keys->items[i], true);
+        struct sql_expr *key = bind_key(scope, keys->items[i], PREFER_ITEM);
         size_t at = 0;
         while (at < query->order.count && !sql_strict_alike(query->order.items[at].expr, key)) {
             at++;
         }
+
         if (key->waits || !sql_has_postgres_values(unit->dialect)) {
             sql_refuse_unmodelled(
                 unit->mistake, keys->items[i]->place,
@@ -289,23 +347,26 @@ static void bind_clauses(struct sql_scope *scope, const struct sql_query *writte
 
     scope->has_aggregates = query->verb == SQL_SELECT;
     bind_items(scope, written);
+
     scope->has_aliases = query->verb == SQL_SELECT;
     for (size_t i = 0; i < written->group.count; i++) {
-        struct sql_expr *key = bind_key(scope, written->group.items[i], false);
+        struct sql_expr *key = bind_key(scope, written->group.items[i], PREFER_COLUMN);
         sql_push(arena, &query->group, key);
     }
     scope->prefers_aliases = sql_is_innodb(scope->unit->dialect);
     query->having = sql_scope_bind(scope, written->having);
     scope->prefers_aliases = false;
+
     for (size_t i = 0; i < written->order.count; i++) {
         struct sql_order order = written->order.items[i];
-        order.expr = bind_key(scope, order.expr, true);
+        order.expr = bind_key(scope, order.expr, PREFER_ITEM);
         sql_push(arena, &query->order, order);
     }
     sql_typing_check_keys(scope->unit, query);
     bind_distinct_on(scope, &written->distinct_on);
     query->limit = bind_count(scope, written->limit);
     query->offset = bind_count(scope, written->offset);
+
     if (scope->unit->dialect == SQL_POSTGRES) {
         sql_strict_check(scope->unit, query);
     }
@@ -328,27 +389,39 @@ static struct sql_expr *bind_value(const struct sql_scope *scope, const struct s
 static void note_given(struct sql_unit *unit, const struct sql_query *change, int number) {
     const struct sql_column *column = &change->target->relation->columns.items[number];
     bool is_always = unit->dialect == SQL_POSTGRES && column->sequence != NULL && column->sequence->is_always;
-    if (column->generated != NULL || (is_always && !change->overrides)) {
+    bool is_protected = is_always && !change->overrides;
+    if (column->generated != NULL || is_protected) {
         unit->program->computed = column;
     }
 }
 
 static bool is_assigned(const struct sql_source *source, const struct sql_assignment *assignment) {
-    return source->relation != NULL && sql_scope_column(source, assignment->name) >= 0 &&
-           (assignment->table == NULL || sql_same_name(assignment->table, source->alias));
+    bool table_fits = assignment->table == NULL || sql_same_name(assignment->table, source->alias);
+    return table_fits && source->relation != NULL && sql_scope_column(source, assignment->name) >= 0;
+}
+
+/* The source that has the assigned column, or NULL. The query's target is tried first. */
+static struct sql_source *assigned_source(const struct sql_query *query, const struct sql_assignment *assignment) {
+    if (query->target != NULL && is_assigned(query->target, assignment)) {
+        return query->target;
+    }
+    for (size_t i = 0; i < query->sources.count; i++) {
+        if (is_assigned(query->sources.items[i], assignment)) {
+            return query->sources.items[i];
+        }
+    }
+    return NULL;
 }
 
 static void bind_assignments(const struct sql_scope *scope, const struct sql_query *written) {
     struct sql_query *query = scope->query;
     for (size_t i = 0; i < written->assignments.count; i++) {
         struct sql_assignment assignment = written->assignments.items[i];
-        struct sql_source *owner =
-            query->target != NULL && is_assigned(query->target, &assignment) ? query->target : NULL;
-        for (size_t k = 0; k < query->sources.count && owner == NULL; k++) {
-            owner = is_assigned(query->sources.items[k], &assignment) ? query->sources.items[k] : NULL;
+        struct sql_source *owner = assigned_source(query, &assignment);
+        if (query->target == NULL) {
+            query->target = owner;
         }
-        query->target = query->target != NULL ? query->target : owner;
-        if (owner == NULL) {
+        if (owner == NULL) { /* binding the name reports an unknown column, and only the first mistake counts */
             sql_scope_bind(scope, named(scope->unit, assignment.table, assignment.name, assignment.place));
         }
         if (owner == NULL || owner != query->target) {
@@ -356,11 +429,13 @@ static void bind_assignments(const struct sql_scope *scope, const struct sql_que
                                   "an UPDATE of several tables at once is not modelled");
             return;
         }
+
         assignment.column = sql_scope_column(owner, assignment.name);
         if (scope->unit->dialect == SQL_POSTGRES && sql_query_assigns(query, assignment.column)) {
             sql_refuse(scope->unit->mistake, assignment.place,
                        "PostgreSQL allows only one assignment to %s (error 42601)", assignment.name);
         }
+
         assignment.expr = bind_value(scope, assignment.expr);
         if (assignment.expr->op != SQL_DEFAULT) {
             note_given(scope->unit, query, assignment.column);
@@ -369,43 +444,68 @@ static void bind_assignments(const struct sql_scope *scope, const struct sql_que
     }
 }
 
+/* Whether the input is VALUES with DEFAULT at this place in every row. */
+static bool is_always_default(const struct sql_unit *unit, const struct sql_query *input, size_t place) {
+    if (input->verb != SQL_ROWS) {
+        return false;
+    }
+    if (unit->mistake->found) { /* the rows may differ in length, so they must not be read */
+        return true;
+    }
+
+    for (size_t i = 0; i < input->rows.count; i++) {
+        if (input->rows.items[i].items[place]->op != SQL_DEFAULT) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Fills insert->inserted for an input with `given` values in each row. */
 static void map_columns(struct sql_unit *unit, struct sql_query *insert, size_t given) {
     const struct sql_relation *relation = insert->target->relation;
-    size_t named_count = insert->columns.count;
-    size_t wanted = named_count > 0 ? named_count : relation->shown.count;
-    bool may_lack = named_count == 0 && (given == 0 || sql_has_postgres_values(unit->dialect));
     insert->inserted = sql_arena_new(unit->arena, relation->columns.count, sizeof(int));
     memset(insert->inserted, -1, relation->columns.count * sizeof(int));
-    if (given > wanted || (given < wanted && !may_lack)) {
+
+    bool has_names = insert->columns.count > 0;
+    size_t wanted = has_names ? insert->columns.count : relation->shown.count;
+    bool fills_with_defaults = given == 0 || sql_has_postgres_values(unit->dialect);
+    size_t required = !has_names && fills_with_defaults ? 0 : wanted;
+    if (given < required || given > wanted) {
         sql_refuse(unit->mistake, insert->place, "the INSERT has %zu value%s for %zu column%s of %s", given,
-                   given == 1 ? "" : "s", wanted, wanted == 1 ? "" : "s", relation->name);
+                   text_plural(given), wanted, text_plural(wanted), relation->name);
         return;
     }
+
     for (size_t i = 0; i < given; i++) {
-        int column = named_count > 0 ? sql_column_find(relation, insert->columns.items[i]) : relation->shown.items[i];
-        if (column < 0 || insert->inserted[column] >= 0) {
-            sql_refuse(unit->mistake, insert->place,
-                       column < 0 ? "%s has no column %s" : "the INSERT into %s names %s twice", relation->name,
+        int column = has_names ? sql_column_find(relation, insert->columns.items[i]) : relation->shown.items[i];
+        if (column < 0) {
+            sql_refuse(unit->mistake, insert->place, "%s has no column %s", relation->name, insert->columns.items[i]);
+            return;
+        }
+        if (insert->inserted[column] >= 0) {
+            sql_refuse(unit->mistake, insert->place, "the INSERT into %s names %s twice", relation->name,
                        insert->columns.items[i]);
             return;
         }
+
         insert->inserted[column] = (int)i;
-        bool is_default = insert->input->verb == SQL_ROWS;
-        for (size_t k = 0; is_default && k < insert->input->rows.count && !unit->mistake->found; k++) {
-            is_default = insert->input->rows.items[k].items[i]->op == SQL_DEFAULT;
-        }
-        if (!is_default) {
+        if (!is_always_default(unit, insert->input, i)) {
             note_given(unit, insert, column);
         }
     }
 }
 
+static bool belongs_to_target(const struct sql_source *target, const struct sql_expr *column) {
+    if (column->table == NULL) {
+        return sql_scope_column(target, column->name) >= 0;
+    }
+    return sql_same_name(column->table, target->alias) || sql_same_name(column->table, "excluded");
+}
+
 /* Appends the columns of the expression that the target of the INSERT lacks. */
 static void add_foreign_columns(const struct sql_scope *scope, struct sql_expr *expr, struct sql_query *input) {
-    const struct sql_source *target = scope->query->target;
-    if (expr->op == SQL_COLUMN &&
-        (expr->table != NULL ? !sql_same_name(expr->table, target->alias) && !sql_same_name(expr->table, "excluded")
-                             : sql_scope_column(target, expr->name) < 0)) {
+    if (expr->op == SQL_COLUMN && !belongs_to_target(scope->query->target, expr)) {
         add_item(scope->unit, input, expr, expr->name);
     }
     for (size_t i = 0; i < expr->args.count; i++) {
@@ -413,34 +513,56 @@ static void add_foreign_columns(const struct sql_scope *scope, struct sql_expr *
     }
 }
 
+/* Makes an item of the INSERT's input visible as a column of `table`, which may be NULL. */
+static void expose_item(struct sql_scope *scope, size_t item, const char *table) {
+    struct sql_arena *arena = scope->unit->arena;
+    const struct sql_query *input = scope->query->input;
+    struct sql_source *source = sql_arena_new(arena, 1, sizeof *source);
+    *source = (struct sql_source){.alias = table != NULL ? table : "",
+                                  .query = sql_arena_new(arena, 1, sizeof *input),
+                                  .row = input->row + (int)item,
+                                  .width = 1,
+                                  .is_read = sql_arena_new(arena, 1, sizeof(bool))};
+    sql_push(arena, &source->query->items, input->items.items[item]);
+
+    struct sql_scope around = {.unit = scope->unit, .outer = scope->outer, .query = scope->query};
+    sql_push(arena, &around.sources, source);
+    scope->outer = sql_arena_copy(arena, &around, sizeof around);
+}
+
 /* MySQL's ON DUPLICATE KEY UPDATE may use the columns of the SELECT's tables. Each becomes a further item of the
  * SELECT, and a source in a scope around the INSERT. Returns the number of the items as written. */
 static size_t bind_input(struct sql_scope *scope, const struct sql_query *written) {
     struct sql_unit *unit = scope->unit;
     struct sql_query input = *written->input;
-    if (sql_is_innodb(unit->dialect) && input.verb == SQL_SELECT && input.group.count == 0 && !input.distinct) {
+    bool is_plain_select = input.verb == SQL_SELECT && input.group.count == 0 && !input.distinct;
+    if (sql_is_innodb(unit->dialect) && is_plain_select) {
         input.items.capacity = input.items.count; /* so the written list stays as it is */
         for (size_t i = 0; i < written->assignments.count; i++) {
             add_foreign_columns(scope, written->assignments.items[i].expr, &input);
         }
     }
-    struct sql_query *bound = scope->query->input =
-        sql_bind_within(&(struct sql_scope){.unit = unit, .outer = scope->outer, .query = scope->query}, &input);
+
+    struct sql_scope without_target = {.unit = unit, .outer = scope->outer, .query = scope->query};
+    struct sql_query *bound = sql_bind_within(&without_target, &input);
+    scope->query->input = bound;
+
+    /* The added items are the last ones of both lists. */
     size_t added = unit->mistake->found ? 0 : input.items.count - written->input->items.count;
     for (size_t i = 1; i <= added; i++) {
-        const char *table = input.items.items[input.items.count - i].expr->table;
-        struct sql_source *source = sql_arena_new(unit->arena, 1, sizeof *source);
-        *source = (struct sql_source){.alias = table != NULL ? table : "",
-                                      .query = sql_arena_new(unit->arena, 1, sizeof *bound),
-                                      .row = bound->row + (int)(bound->items.count - i),
-                                      .width = 1,
-                                      .is_read = sql_arena_new(unit->arena, 1, sizeof(bool))};
-        sql_push(unit->arena, &source->query->items, bound->items.items[bound->items.count - i]);
-        struct sql_scope around = {.unit = unit, .outer = scope->outer, .query = scope->query};
-        sql_push(unit->arena, &around.sources, source);
-        scope->outer = sql_arena_copy(unit->arena, &around, sizeof around);
+        const struct sql_expr *column = input.items.items[input.items.count - i].expr;
+        expose_item(scope, bound->items.count - i, column->table);
     }
     return bound->items.count - added;
+}
+
+static bool has_arbiter(const struct sql_query *insert, const struct sql_relation *relation) {
+    for (size_t i = 0; i < relation->indexes.count; i++) {
+        if (sql_is_arbiter(insert, relation->indexes.items[i])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void bind_insert(struct sql_scope *scope, const struct sql_query *written) {
@@ -448,16 +570,18 @@ static void bind_insert(struct sql_scope *scope, const struct sql_query *written
     struct sql_query *query = scope->query;
     CHECK(query->target != NULL);
     struct sql_relation *relation = query->target->relation;
-    map_columns(unit, query, bind_input(scope, written));
+    size_t given = bind_input(scope, written);
+    map_columns(unit, query, given);
+
     if (query->conflict == SQL_CONFLICT_UPDATES) {
-        add_source(scope, &(struct sql_source){.place = query->place, .alias = "excluded", .relation = relation}, true);
+        struct sql_source excluded = {.place = query->place, .alias = "excluded", .relation = relation};
+        const bool is_target = true;
+        add_source(scope, &excluded, is_target);
         query->sources = scope->sources;
     }
-    bool has_arbiter = query->arbiter.count == 0 && query->arbiter_constraint == NULL;
-    for (size_t i = 0; i < relation->indexes.count; i++) {
-        has_arbiter |= sql_is_arbiter(query, relation->indexes.items[i]);
-    }
-    if (!has_arbiter) {
+
+    bool names_arbiter = query->arbiter.count > 0 || query->arbiter_constraint != NULL;
+    if (names_arbiter && !has_arbiter(query, relation)) {
         sql_refuse(unit->mistake, query->place,
                    "%s has no unique index that matches ON CONFLICT; for a partial index, repeat its WHERE before DO",
                    relation->name);
@@ -473,19 +597,36 @@ static void add_column(struct sql_unit *unit, struct sql_query *query, struct sq
     add_item(unit, query, expr, name);
 }
 
+/* The columns of VALUES have the types of the first row. */
+static void add_numbered_columns(struct sql_unit *unit, struct sql_query *query) {
+    const struct sql_exprs *first_row = &query->rows.items[0];
+    for (size_t i = 0; i < first_row->count; i++) {
+        char name[32];
+        snprintf(name, sizeof name, "column%zu", i + 1);
+        add_column(unit, query, first_row->items[i]->type, sql_arena_string(unit->arena, name, strlen(name)));
+    }
+}
+
 static void bind_rows(const struct sql_scope *scope, const struct sql_query *written) {
     struct sql_unit *unit = scope->unit;
     struct sql_query *query = scope->query;
     const struct sql_query *around = scope->outer->query;
     bool is_inserted = around != NULL && around->verb == SQL_INSERT && around->input == NULL;
+
     for (size_t i = 0; i < written->rows.count; i++) {
         const struct sql_exprs *values = &written->rows.items[i];
         struct sql_exprs row = {0};
         for (size_t k = 0; k < values->count; k++) {
-            struct sql_expr *value = (is_inserted ? bind_value : sql_scope_bind)(scope, values->items[k]);
+            struct sql_expr *value;
+            if (is_inserted) {
+                value = bind_value(scope, values->items[k]);
+            } else {
+                value = sql_scope_bind(scope, values->items[k]);
+            }
             sql_push(unit->arena, &row, value);
         }
         sql_push(unit->arena, &query->rows, row);
+
         if (row.count != query->rows.items[0].count) {
             sql_refuse(unit->mistake, row.count > 0 ? values->items[0]->place : written->place,
                        "the rows of VALUES differ in length");
@@ -493,13 +634,25 @@ static void bind_rows(const struct sql_scope *scope, const struct sql_query *wri
             sql_refuse(unit->mistake, written->place, "a row of VALUES needs a value, except in an INSERT");
         }
     }
+
     if (query->verb == SQL_SERIES) {
         add_column(unit, query, (struct sql_type){.kind = SQL_INTEGER}, "generate_series");
+    } else if (query->rows.count > 0) {
+        add_numbered_columns(unit, query);
     }
-    for (size_t k = 0; query->verb == SQL_ROWS && query->rows.count > 0 && k < query->rows.items[0].count; k++) {
-        char name[32];
-        snprintf(name, sizeof name, "column%zu", k + 1);
-        add_column(unit, query, query->rows.items[0].items[k]->type, sql_arena_string(unit->arena, name, strlen(name)));
+}
+
+/* Widens the type of a UNION's column for the type that it has in one arm. */
+static void merge_type(struct sql_unit *unit, struct sql_type *type, struct sql_type in_arm, struct sql_place place) {
+    sql_inexact_check_pair(unit, *type, in_arm);
+    if (type->kind == SQL_INTEGER && in_arm.kind == SQL_DECIMAL) {
+        *type = (struct sql_type){.kind = SQL_DECIMAL};
+    }
+
+    bool are_texts = type->kind == SQL_TEXT && in_arm.kind == SQL_TEXT;
+    if (are_texts && type->keeps_case != in_arm.keeps_case && sql_ignores_case(unit->dialect)) {
+        sql_refuse_unmodelled(unit->mistake, place,
+                              "ccsim does not model a UNION of texts of which only some ignore case; write COLLATE");
     }
 }
 
@@ -508,25 +661,18 @@ static void bind_union(const struct sql_scope *scope, const struct sql_query *wr
     for (size_t i = 0; i < written->arms.count; i++) {
         struct sql_query *arm = sql_bind_within(scope, written->arms.items[i]);
         sql_push(scope->unit->arena, &query->arms, arm);
-        for (size_t k = 0; i == 0 && k < arm->items.count; k++) {
-            add_column(scope->unit, query, arm->items.items[k].expr->type, arm->items.items[k].name);
+        if (i == 0) { /* the first arm names the columns */
+            for (size_t k = 0; k < arm->items.count; k++) {
+                add_column(scope->unit, query, arm->items.items[k].expr->type, arm->items.items[k].name);
+            }
         }
+
         if (arm->items.count != query->items.count) {
             sql_refuse(scope->unit->mistake, arm->place, "the parts of the UNION differ in their number of columns");
             return;
         }
         for (size_t k = 0; k < arm->items.count; k++) {
-            struct sql_type *type = &query->items.items[k].expr->type;
-            struct sql_type own = arm->items.items[k].expr->type;
-            sql_inexact_check_pair(scope->unit, *type, own);
-            if (type->kind == SQL_INTEGER && own.kind == SQL_DECIMAL) {
-                *type = (struct sql_type){.kind = SQL_DECIMAL};
-            } else if (type->kind == SQL_TEXT && own.kind == SQL_TEXT && type->keeps_case != own.keeps_case &&
-                       sql_ignores_case(scope->unit->dialect)) {
-                sql_refuse_unmodelled(
-                    scope->unit->mistake, arm->place,
-                    "ccsim does not model a UNION of texts of which only some ignore case; write COLLATE");
-            }
+            merge_type(scope->unit, &query->items.items[k].expr->type, arm->items.items[k].expr->type, arm->place);
         }
     }
 }
@@ -538,6 +684,7 @@ static const struct sql_scope *declare_with(const struct sql_scope *outer, const
                                             struct sql_query *query) {
     struct sql_unit *unit = outer->unit;
     bool is_top = outer->outer == NULL && outer->query == NULL;
+
     for (size_t i = 0; i < written->with.count; i++) {
         struct sql_scope scope = {.unit = unit, .outer = outer, .with = &written->with.items[i]};
         scope.named = sql_arena_new(unit->arena, 1, sizeof *scope.named);
@@ -571,6 +718,7 @@ struct sql_query *sql_bind_within(const struct sql_scope *outer, const struct sq
                                 .arbiter_constraint = written->arbiter_constraint,
                                 .emitted = sql_arena_new(unit->arena, 1, sizeof(struct sql_emitted))};
     query->emitted->has_run = sql_registers(unit, 1);
+
     struct sql_scope scope = {.unit = unit, .outer = declare_with(outer, written, query), .query = query};
     bind_sources(&scope, written);
     if (query->target != NULL && query->target->relation == NULL) {
@@ -579,6 +727,7 @@ struct sql_query *sql_bind_within(const struct sql_scope *outer, const struct sq
     if (unit->mistake->found) {
         return query;
     }
+
     if (query->verb == SQL_ROWS || query->verb == SQL_SERIES) {
         bind_rows(&scope, written);
     } else if (query->verb == SQL_UNION) {
@@ -590,6 +739,7 @@ struct sql_query *sql_bind_within(const struct sql_scope *outer, const struct sq
         bind_assignments(&scope, written);
         bind_clauses(&scope, written);
     }
+
     query->row = sql_registers(unit, (int)query->items.count + 1);
     return query;
 }

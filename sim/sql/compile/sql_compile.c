@@ -27,7 +27,8 @@ struct sql_routines {
 static struct sql_unit open_unit(struct sql_arena *arena, const struct sql_context *context,
                                  struct sql_routines *routines, struct sql_mistake *mistake) {
     struct sql_program *program = sql_arena_new(arena, 1, sizeof *program);
-    program->registers = program->buffers = 1;
+    program->registers = 1; /* register 0 and buffer 0 mean none */
+    program->buffers = 1;
     return (struct sql_unit){.arena = arena,
                              .context = context,
                              .values = context->schema->values,
@@ -63,12 +64,15 @@ static void close_unit(struct sql_unit *unit) {
     if (unit->mistake->found) {
         return;
     }
+
     for (int i = 0; i < end; i++) {
         struct sql_op *op = &program->code.items[i];
-        op->target = op->target == 0 ? i + 1 : unit->labels.items[op->target - 1];
+        int label = op->target; /* labels count from 1, and 0 means none */
+        op->target = label == 0 ? i + 1 : unit->labels.items[label - 1];
         CHECK(op->target >= 0); /* the label has been placed */
         check_operands(program, op);
     }
+
     for (int i = end; i-- > 0;) {
         struct sql_op *op = &program->code.items[i];
         op->target = behind_jumps(program, op->target);
@@ -84,6 +88,7 @@ static struct sql_program *routine_of(struct sql_unit *caller, struct sql_compil
             return known->program;
         }
     }
+
     struct sql_unit unit = open_unit(caller->arena, caller->context, routines, caller->mistake);
     wanted.program = unit.program;
     sql_push(caller->arena, routines, wanted);
@@ -95,7 +100,8 @@ static struct sql_program *routine_of(struct sql_unit *caller, struct sql_compil
 
 void sql_call(struct sql_unit *unit, enum sql_moment moment, sql_routine *emit, const void *subject, int variant,
               int arguments, int count) {
-    struct sql_program *program = routine_of(unit, (struct sql_compiled){emit, subject, variant, NULL}, count);
+    struct sql_program *program =
+        routine_of(unit, (struct sql_compiled){.emit = emit, .subject = subject, .variant = variant}, count);
     sql_emit(unit,
              (struct sql_op){.code = SQL_OP_CALL, .a = (int)moment, .b = arguments, .c = count, .subject = program});
 }
@@ -108,17 +114,22 @@ static struct sql_program *compile_query(struct sql_arena *arena, const struct s
     if (mistake->found) {
         return NULL;
     }
-    unit.program->query = unit.top = top;
+
+    unit.top = top;
+    unit.program->query = top;
     sql_typing_check(&unit, top);
     if (context->executor->start != NULL) {
         context->executor->start(&unit);
     }
-    int done = sql_label(&unit), next = sql_select(&unit, top, done);
+
+    int done = sql_label(&unit);
+    int next = sql_select(&unit, top, done);
     if (top->items.count > 0) {
         sql_emit(&unit, (struct sql_op){.code = SQL_OP_RESULT, .b = top->row, .c = (int)top->items.count});
     }
     sql_jump(&unit, next);
     sql_place(&unit, done);
+
     /* The changes in WITH that nothing has read run last, in reverse order. */
     for (size_t i = top->changes.count; i-- > 0;) {
         sql_materialize(&unit, top->changes.items[i], 0);

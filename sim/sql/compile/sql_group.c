@@ -26,10 +26,13 @@ static struct sql_type type_of(enum sql_dialect dialect, const struct sql_expr *
     if (kind == AGGREGATE_AVERAGE) {
         return (struct sql_type){.kind = dialect == SQL_SQLSERVER ? of.kind : SQL_DECIMAL};
     }
+
+    /* sum() */
     if (of.kind != SQL_INTEGER && of.kind != SQL_BOOLEAN) {
         return (struct sql_type){.kind = of.kind, .scale = of.scale};
     }
-    if (sql_is_innodb(dialect) || (dialect == SQL_POSTGRES && of.bits == 64)) {
+    bool is_postgres_bigint = dialect == SQL_POSTGRES && of.bits == 64;
+    if (sql_is_innodb(dialect) || is_postgres_bigint) {
         return (struct sql_type){.kind = SQL_DECIMAL};
     }
     return bigint;
@@ -42,10 +45,11 @@ bool sql_group_knows(enum sql_dialect dialect, struct sql_expr *call) {
     } known[] = {{"count", AGGREGATE_COUNT}, {"sum", AGGREGATE_SUM},    {"avg", AGGREGATE_AVERAGE},
                  {"min", AGGREGATE_MIN},     {"max", AGGREGATE_MAX},    {"bool_and", AGGREGATE_MIN},
                  {"every", AGGREGATE_MIN},   {"bool_or", AGGREGATE_MAX}};
+
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
         enum aggregate kind = known[i].kind;
-        if (strcmp(known[i].name, call->name) == 0 && call->args.count <= 1 &&
-            (call->args.count == 1 || kind == AGGREGATE_COUNT)) {
+        bool count_fits = kind == AGGREGATE_COUNT ? call->args.count <= 1 : call->args.count == 1;
+        if (count_fits && strcmp(known[i].name, call->name) == 0) {
             call->value = kind;
             call->type = type_of(dialect, call);
             return true;
@@ -75,7 +79,12 @@ static int64_t combine(struct sql_values *values, enum aggregate kind, int64_t t
     if (kind == AGGREGATE_SUM || kind == AGGREGATE_AVERAGE) {
         return add_up(values, kind, total, value);
     }
-    return (sql_compare(values, value, total) < 0) == (kind == AGGREGATE_MIN) ? value : total;
+
+    bool is_lower = sql_compare(values, value, total) < 0;
+    if (kind == AGGREGATE_MIN) {
+        return is_lower ? value : total;
+    }
+    return is_lower ? total : value;
 }
 
 /* The arguments are every `stride`-th value of the buffer, from the position `from` up to `to`. */
@@ -83,15 +92,21 @@ static int64_t aggregate(struct sql_values *values, const struct sql_expr *call,
                          size_t from, size_t to, size_t stride) {
     enum aggregate kind = (enum aggregate)call->value;
     struct sql_buffer seen = {0};
-    int64_t total = SQL_NULL, count = 0;
+    int64_t total = SQL_NULL;
+    int64_t count = 0;
     for (size_t at = from; at < to; at += stride) {
         const int64_t *value = &rows->items[at];
-        if (*value != SQL_NULL && (!call->distinct || sql_set_add(values, &seen, value, 1))) {
-            total = combine(values, kind, total, *value);
-            count++;
+        if (*value == SQL_NULL) {
+            continue;
         }
+        if (call->distinct && !sql_set_add(values, &seen, value, 1)) {
+            continue;
+        }
+        total = combine(values, kind, total, *value);
+        count++;
     }
     mem_free(seen.items);
+
     if (kind == AGGREGATE_AVERAGE && count > 0) {
         return sql_apply(values, SQL_DIVIDE, sql_convert(values, total, call->type), count);
     }
@@ -107,62 +122,97 @@ static bool is_same_group(struct sql_values *values, const int64_t *a, const int
     return true;
 }
 
+/* Appends one row to `groups` for the rows of buffer a from the position `from` up to `to`. There may be none. */
+static void add_group(struct sql_frame *frame, const struct sql_op *op, size_t from, size_t to,
+                      struct sql_buffer *groups) {
+    const struct sql_query *query = op->subject;
+    const struct sql_buffer *rows = &frame->buffers[op->a];
+    size_t width = (size_t)op->c;
+    size_t first_result = width - query->aggregates.count;
+    CHECK(query->group.count < first_result); /* the keys and the results of a group do not overlap */
+
+    int64_t *group = sql_buffer_extend(groups, width);
+    for (size_t i = 0; i < first_result; i++) {
+        group[i] = to > from ? rows->items[from + i] : SQL_NULL;
+    }
+    for (size_t i = first_result; i < width; i++) {
+        group[i] = aggregate(frame->values, query->aggregates.items[i - first_result], rows, from + i, to, width);
+    }
+}
+
 /* Collapses buffer a, whose rows have c values. Without GROUP BY there is always one group. */
 static bool run_collapse(struct sql_frame *frame, const struct sql_op *op) {
     const struct sql_query *query = op->subject;
-    struct sql_buffer *rows = &frame->buffers[op->a], groups = {0};
-    size_t width = (size_t)op->c, results = width - query->aggregates.count;
-    CHECK(query->group.count < results); /* the keys and the results of a group do not overlap */
-    for (size_t from = 0, to = 0; from < rows->count || (query->group.count == 0 && groups.count == 0); from = to) {
-        while (to < rows->count &&
-               is_same_group(frame->values, rows->items + from, rows->items + to, query->group.count)) {
-            to += width;
-        }
-        for (size_t i = 0; i < width; i++) {
-            int64_t value =
-                i >= results ? aggregate(frame->values, query->aggregates.items[i - results], rows, from + i, to, width)
-                : to > from  ? rows->items[from + i]
-                             : SQL_NULL;
-            sql_buffer_add(&groups, &value, 1);
-        }
+    size_t keys = query->group.count;
+    struct sql_buffer *rows = &frame->buffers[op->a];
+    struct sql_buffer groups = {0};
+    if (rows->count == 0 && keys == 0) {
+        add_group(frame, op, 0, 0, &groups);
     }
+
+    size_t from = 0;
+    while (from < rows->count) {
+        size_t to = from;
+        while (to < rows->count && is_same_group(frame->values, rows->items + from, rows->items + to, keys)) {
+            to += (size_t)op->c;
+        }
+        add_group(frame, op, from, to, &groups);
+        from = to;
+    }
+
     mem_free(rows->items);
     *rows = groups;
     return true;
 }
 
+/* If an index gives min() or max(), the loop ends at the first value that is not NULL. InnoDB's search returns NULL only
+ * if there is no other value, so there the first row always ends it. */
+static void stop_at_extreme(struct sql_unit *unit, int value, int done) {
+    if (sql_is_innodb(unit->dialect)) {
+        sql_jump(unit, done);
+    } else {
+        sql_if(unit, sql_present(unit, sql_register(unit, value)), done);
+    }
+}
+
 int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done) {
     struct sql_query *query = plan->query;
-    int keys = (int)query->group.count, results = keys + sql_move_sources(unit, plan, 0, false) + 1;
-    int width = results + (int)query->aggregates.count, row = sql_registers(unit, width);
-    int buffer = sql_buffer_fresh(unit), joined = sql_label(unit);
+    int keys = (int)query->group.count;
+    int results = keys + sql_sources_width(plan) + 1; /* the offset of the aggregates in a stored row */
+    int width = results + (int)query->aggregates.count;
+    int row = sql_registers(unit, width);
+
+    /* Store the joined rows. */
+    int buffer = sql_buffer_fresh(unit);
+    int joined = sql_label(unit);
     struct sql_orders order = {0};
     int next = sql_join(unit, plan, 0, joined);
     for (int i = 0; i < keys; i++) {
         sql_set(unit, row + i, query->group.items[i]);
         sql_push(unit->arena, &order, (struct sql_order){0});
     }
-    sql_move_sources(unit, plan, row + keys, false);
+    sql_sources_save(unit, plan, row + keys);
     for (size_t i = 0; i < query->aggregates.count; i++) {
         const struct sql_exprs *args = &query->aggregates.items[i]->args;
         sql_set(unit, row + results + (int)i, args->count > 0 ? args->items[0] : sql_constant(unit, 1));
     }
     sql_append(unit, buffer, row, width);
-    /* If an index gives min() or max(), the loop ends at the first value that is not NULL. InnoDB's search returns
-     * NULL only if there is no other value, so there the first row always ends it. */
     if (plan->loops.count > 0 && plan->loops.items[0]->extreme) {
-        sql_if(unit, sql_is_innodb(unit->dialect) ? NULL : sql_present(unit, sql_register(unit, row + results)),
-               joined);
+        stop_at_extreme(unit, row + results, joined);
     }
     sql_jump(unit, next);
     sql_place(unit, joined);
+
+    /* Turn them into one row for each group. */
     if (keys > 0) {
         sql_sort(unit, buffer, width, &order);
     }
     sql_emit(unit,
              (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_collapse, .a = buffer, .c = width, .subject = query});
+
+    /* Loop over the groups. */
     next = sql_each(unit, buffer, row, width, done);
-    sql_move_sources(unit, plan, row + keys, true);
+    sql_sources_restore(unit, plan, row + keys);
     for (size_t i = 0; i < query->aggregates.count; i++) {
         sql_copy(unit, query->aggregates.items[i]->column, row + results + (int)i, 1);
     }

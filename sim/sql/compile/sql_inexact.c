@@ -27,7 +27,11 @@ static bool is_short_year(const struct sql_unit *unit, const struct sql_expr *ex
 
 static void check_mysql(const struct sql_unit *unit, const struct sql_expr *expr) {
     enum { EXACT_BITS = 53 };
-    bool has_number = false, has_text = false, is_inexact = false, has_year = false, has_short_year = false;
+    bool has_number = false;
+    bool has_text = false;
+    bool is_inexact = false;
+    bool has_year = false;
+    bool has_short_year = false;
     for (size_t i = 0; i < expr->args.count; i++) {
         const struct sql_expr *operand = expr->args.items[i];
         const char *text = quoted_text(unit, operand);
@@ -43,19 +47,23 @@ static void check_mysql(const struct sql_unit *unit, const struct sql_expr *expr
         sql_values_note(unit->values,
                         "the server adds a century to two digits that it compares with a YEAR. Write all four");
     }
-    if (has_number && has_text && is_inexact && sql_operator_is_arithmetic(expr->op)) {
+
+    bool mixes_kinds = has_number && has_text;
+    if (mixes_kinds && is_inexact && sql_operator_is_arithmetic(expr->op)) {
         sql_values_guess(unit->values, SQL_GUESSES_FLOATS); /* a text counts as a float */
     }
-    if (has_number && has_text && unit->dialect == SQL_MYSQL && (calls(expr, "least") || calls(expr, "greatest"))) {
+    bool is_extreme = calls(expr, "least") || calls(expr, "greatest");
+    if (mixes_kinds && is_extreme && unit->dialect == SQL_MYSQL) {
         sql_values_note(unit->values,
                         "MySQL's least() and greatest() compare a number with a text as texts, and ccsim as numbers");
     }
 }
 
 static void check_postgres(const struct sql_unit *unit, const struct sql_expr *expr) {
-    bool spells =
-        expr->op == SQL_CONCAT || calls(expr, "concat") || (expr->op == SQL_CAST && expr->type.kind == SQL_TEXT);
+    bool casts_to_text = expr->op == SQL_CAST && expr->type.kind == SQL_TEXT;
+    bool spells = expr->op == SQL_CONCAT || calls(expr, "concat") || casts_to_text;
     bool compares = sql_operator_compares(expr->op) || expr->op == SQL_IN;
+
     for (size_t i = 0; i < expr->args.count; i++) {
         struct sql_type type = expr->args.items[i]->type;
         if (spells && type.kind == SQL_TIMESTAMP && type.form != SQL_FORM_ZONELESS) {
@@ -83,9 +91,10 @@ void sql_inexact_check_expr(const struct sql_scope *scope, const struct sql_expr
     if (calls(expr, "hashtext") && !scope->is_lock_key) {
         sql_values_note(unit->values, "hashtext() gives other numbers than on the server");
     }
+
     bool computes = calls(expr, "sum") || calls(expr, "avg") || calls(expr, "abs");
-    if (computes && unit->dialect != SQL_POSTGRES && expr->args.count == 1 &&
-        expr->args.items[0]->type.kind == SQL_TEXT) {
+    bool takes_one_text = expr->args.count == 1 && expr->args.items[0]->type.kind == SQL_TEXT;
+    if (computes && takes_one_text && unit->dialect != SQL_POSTGRES) {
         sql_values_guess(unit->values, SQL_GUESSES_FLOATS); /* a text counts as a float */
     }
     if (calls(expr, "nullif") && expr->args.count == 2) {
@@ -99,14 +108,19 @@ void sql_inexact_check_expr(const struct sql_scope *scope, const struct sql_expr
     }
 }
 
+static bool is_returned(const struct sql_query *query, const struct sql_expr *expr) {
+    for (size_t i = 0; i < query->items.count; i++) {
+        if (sql_strict_alike(expr, query->items.items[i].expr)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool sorts_by_hidden_column(const struct sql_query *query) {
     for (size_t i = 0; i < query->order.count; i++) {
         const struct sql_expr *key = query->order.items[i].expr;
-        bool is_hidden = key->uses != 0;
-        for (size_t k = 0; k < query->items.count && is_hidden; k++) {
-            is_hidden = !sql_strict_alike(key, query->items.items[k].expr);
-        }
-        if (is_hidden) {
+        if (key->uses != 0 && !is_returned(query, key)) {
             return true;
         }
     }

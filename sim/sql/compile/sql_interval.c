@@ -11,9 +11,14 @@
 /* In these instructions, a is the cursor, and the c values begin at register b. */
 static bool run_prefix(struct sql_frame *frame, const struct sql_op *op) {
     const int64_t *prefix = frame->registers + op->b;
-    bool is_key = op->d != 0 && sql_is_integer(*prefix) && *prefix != INT64_MAX; /* d: integers are their own keys */
-    struct sql_range range = is_key ? (struct sql_range){*prefix, *prefix, true, true}
-                                    : sql_key_prefix(frame->values, op->subject, prefix, (size_t)op->c);
+    bool has_integer_keys = op->d != 0;
+    struct sql_range range;
+    if (has_integer_keys && sql_is_integer(*prefix) && *prefix != INT64_MAX) {
+        range = (struct sql_range){.first = *prefix, .last = *prefix, .on_first = true, .on_last = true};
+    } else {
+        range = sql_key_prefix(frame->values, op->subject, prefix, (size_t)op->c);
+    }
+
     int64_t *cursor = frame->registers + op->a;
     cursor[SQL_FIRST] = range.first;
     cursor[SQL_LAST] = range.last;
@@ -28,13 +33,19 @@ static bool run_narrow(struct sql_frame *frame, const struct sql_op *op) {
     struct sql_range range =
         sql_key_bound(frame->values, op->subject, frame->registers + op->b, (size_t)op->c, (enum sql_operator)op->d);
     int64_t *cursor = frame->registers + op->a;
-    if (range.first >= cursor[SQL_FIRST]) {
-        cursor[SQL_ON_FIRST] = range.on_first || (range.first == cursor[SQL_FIRST] && cursor[SQL_ON_FIRST] != 0);
+
+    if (range.first > cursor[SQL_FIRST]) {
         cursor[SQL_FIRST] = range.first;
+        cursor[SQL_ON_FIRST] = range.on_first;
+    } else if (range.first == cursor[SQL_FIRST] && range.on_first) {
+        cursor[SQL_ON_FIRST] = 1;
     }
-    if (range.last <= cursor[SQL_LAST]) {
-        cursor[SQL_ON_LAST] = range.on_last || (range.last == cursor[SQL_LAST] && cursor[SQL_ON_LAST] != 0);
+
+    if (range.last < cursor[SQL_LAST]) {
         cursor[SQL_LAST] = range.last;
+        cursor[SQL_ON_LAST] = range.on_last;
+    } else if (range.last == cursor[SQL_LAST] && range.on_last) {
+        cursor[SQL_ON_LAST] = 1;
     }
     return true;
 }
@@ -60,6 +71,7 @@ int sql_cursor_new(struct sql_unit *unit, struct sql_index *index, int prefix, i
                                    .c = width,
                                    .d = width > 0 && sql_key_is_integer(unit->values, index),
                                    .subject = index});
+
     if (skips_null) {
         struct sql_interval interval = {.cursor = cursor, .prefix = sql_registers(unit, width + 1), .width = width};
         sql_copy(unit, interval.prefix, prefix, width);
@@ -70,7 +82,12 @@ int sql_cursor_new(struct sql_unit *unit, struct sql_index *index, int prefix, i
 
 /* Whether the search meets the values of the index's column in descending order. */
 static bool meets_descending(const struct sql_loop *loop, int position) {
-    return loop->backwards != (loop->index != NULL && sql_descends(loop->index, (size_t)position));
+    bool descends = loop->index != NULL && sql_descends(loop->index, (size_t)position);
+    return loop->backwards ? !descends : descends;
+}
+
+static void skip_if_null(struct sql_unit *unit, int value, int next) {
+    sql_unless(unit, sql_present(unit, sql_register(unit, value)), next);
 }
 
 static void append_once(struct sql_unit *unit, int list, int set, int row, int width) {
@@ -84,10 +101,15 @@ static void append_once(struct sql_unit *unit, int list, int set, int row, int w
 static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, bool as_found, bool descends, int value,
                        int done) {
     int set = sql_buffer_fresh(unit), list = sql_buffer_fresh(unit);
+
     if (bound->op == SQL_IN_QUERY) {
-        int ended = as_found ? done : sql_label(unit);
-        int next = sql_each(unit, sql_materialize(unit, bound->condition->query, 0), value, 1, ended);
-        sql_unless(unit, sql_present(unit, sql_register(unit, value)), next);
+        int ended = done;
+        if (!as_found) {
+            ended = sql_label(unit);
+        }
+        int results = sql_materialize(unit, bound->condition->query, 0);
+        int next = sql_each(unit, results, value, 1, ended);
+        skip_if_null(unit, value, next);
         sql_remember(unit, set, value, 1, next);
         if (as_found) {
             return next;
@@ -96,35 +118,43 @@ static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, boo
         sql_jump(unit, next);
         sql_place(unit, ended);
     }
+
     for (size_t i = 0; i < bound->args.count; i++) {
         sql_set(unit, value, bound->args.items[i]);
         append_once(unit, list, set, value, 1);
     }
-    sql_sort(unit, list, 1, &(struct sql_orders){&(struct sql_order){.descending = descends}, 1, 1});
+
+    struct sql_order by_value = {.descending = descends};
+    sql_sort(unit, list, 1, &(struct sql_orders){.items = &by_value, .count = 1});
     int next = sql_each(unit, list, value, 1, done);
-    sql_unless(unit, sql_present(unit, sql_register(unit, value)), next);
+    skip_if_null(unit, value, next);
     return next;
 }
 
 /* A loop over the distinct keys of an OR that have no NULL, in the registers from `key` on. */
 static int each_key(struct sql_unit *unit, const struct sql_loop *loop, int key, int done) {
-    int set = sql_buffer_fresh(unit), list = sql_buffer_fresh(unit), width = 1 + (int)loop->listed.count;
+    int set = sql_buffer_fresh(unit);
+    int list = sql_buffer_fresh(unit);
+    int width = 1 + (int)loop->listed.count;
     for (size_t i = 0; i < loop->range.items[0].args.count; i++) {
         for (int k = 0; k < width; k++) {
             const struct sql_bound *bound = k == 0 ? &loop->range.items[0] : &loop->listed.items[k - 1];
-            sql_set(unit, key + k, bound->args.items[bound->op == SQL_IN ? i : 0]);
+            size_t choice = bound->op == SQL_IN ? i : 0; /* an equality has one value for all keys */
+            sql_set(unit, key + k, bound->args.items[choice]);
         }
         append_once(unit, list, set, key, width);
     }
+
     struct sql_orders order = {0};
     for (int k = 0; k < width; k++) {
         sql_push(unit->arena, &order,
                  (struct sql_order){.descending = meets_descending(loop, (int)loop->equal.count + k)});
     }
     sql_sort(unit, list, width, &order);
+
     int next = sql_each(unit, list, key, width, done);
     for (int k = 0; k < width; k++) {
-        sql_unless(unit, sql_present(unit, sql_register(unit, key + k)), next);
+        skip_if_null(unit, key + k, next);
     }
     return next;
 }
@@ -147,13 +177,10 @@ static const struct sql_bound *list_of(const struct sql_bounds *range) {
     return NULL;
 }
 
-int sql_each_interval(struct sql_unit *unit, const struct sql_loop *loop, bool as_found, struct sql_interval *interval,
-                      int done) {
-    struct sql_index *index = loop->index != NULL ? loop->index : loop->source->relation->indexes.items[0];
-    const struct sql_bound *list = list_of(&loop->range);
-    int equal = (int)loop->equal.count, listed = (int)loop->listed.count;
-    int prefix = sql_registers(unit, equal + 1 + listed), next = done;
-    for (int i = 0; i < equal; i++) {
+/* A loop over the values of the loop's equalities, in the registers from `prefix` on. */
+static int each_prefix(struct sql_unit *unit, const struct sql_loop *loop, bool as_found, int prefix, int done) {
+    int next = done;
+    for (int i = 0; i < (int)loop->equal.count; i++) {
         const struct sql_bound *bound = &loop->equal.items[i];
         if (bound->op == SQL_IN_QUERY || bound->op == SQL_IN) {
             next = each_choice(unit, bound, as_found, meets_descending(loop, i), prefix + i, next);
@@ -161,26 +188,49 @@ int sql_each_interval(struct sql_unit *unit, const struct sql_loop *loop, bool a
             sql_fill(unit, prefix + i, 1, SQL_NULL);
         } else {
             sql_set(unit, prefix + i, bound->args.items[0]);
-            sql_unless(unit, sql_present(unit, sql_register(unit, prefix + i)), next);
+            skip_if_null(unit, prefix + i, next);
         }
     }
+    return next;
+}
+
+int sql_each_interval(struct sql_unit *unit, const struct sql_loop *loop, bool as_found, struct sql_interval *interval,
+                      int done) {
+    struct sql_index *index = loop->index != NULL ? loop->index : sql_rows_of(loop->source->relation);
+    const struct sql_bound *list = list_of(&loop->range);
+    int equal = (int)loop->equal.count;
+    int listed = (int)loop->listed.count;
+    int prefix = sql_registers(unit, equal + 1 + listed);
+    int range_value = prefix + equal; /* the register for the column behind the equalities */
+
+    int next = each_prefix(unit, loop, as_found, prefix, done);
     if (sql_loop_has_keys(loop)) {
-        next = each_key(unit, loop, prefix + equal, next);
+        next = each_key(unit, loop, range_value, next);
     } else if (list != NULL) {
-        next = each_choice(unit, list, false, meets_descending(loop, equal), prefix + equal, next);
+        const bool keeps_order = false;
+        next = each_choice(unit, list, keeps_order, meets_descending(loop, equal), range_value, next);
     }
-    *interval = (struct sql_interval){.prefix = prefix, .width = equal + (list != NULL) + listed};
-    CHECK((size_t)interval->width <= index->columns.count);
-    interval->is_exact = interval->width > 0 && (list != NULL || loop->range.count == 0);
-    interval->cursor = sql_cursor_new(unit, index, prefix, interval->width, false);
+
+    /* Each value of a list acts as one more equality. */
+    int width = equal + listed;
+    if (list != NULL) {
+        width++;
+    }
+    CHECK((size_t)width <= index->columns.count);
+    bool has_range = list == NULL && loop->range.count > 0;
+    const bool skips_null = false;
+    *interval = (struct sql_interval){.prefix = prefix, .width = width, .is_exact = width > 0 && !has_range};
+    interval->cursor = sql_cursor_new(unit, index, prefix, width, skips_null);
+
+    /* The other bounds narrow the cursor, or filter the values of the list. */
     for (size_t i = 0; i < loop->range.count; i++) {
         const struct sql_bound *bound = &loop->range.items[i];
         if (list == NULL) {
-            sql_set(unit, prefix + equal, bound->args.items[0]);
-            sql_unless(unit, sql_present(unit, sql_register(unit, prefix + equal)), next);
+            sql_set(unit, range_value, bound->args.items[0]);
+            skip_if_null(unit, range_value, next);
             narrow(unit, index, interval, bound->op);
         } else if (bound != list) {
-            sql_unless(unit, test_of(unit, bound, prefix + equal), next);
+            sql_unless(unit, test_of(unit, bound, range_value), next);
         }
     }
     return next;

@@ -17,9 +17,16 @@
 
 /* Whether a cast leaves the values and their order as they are. */
 static bool is_neutral(struct sql_type to, struct sql_type from) {
-    return to.kind == from.kind && to.labels == from.labels &&
-           (to.length == 0 || (from.length > 0 && to.length >= from.length)) &&
-           (!to.has_scale || (from.has_scale && to.scale >= from.scale)) && (!to.keeps_case || from.keeps_case);
+    if (to.kind != from.kind || to.labels != from.labels) {
+        return false;
+    }
+
+    bool length_fits = from.length > 0 && from.length <= to.length;
+    bool scale_fits = from.has_scale && from.scale <= to.scale;
+    bool may_cut = to.length > 0 && !length_fits;
+    bool may_round = to.has_scale && !scale_fits;
+    bool makes_case_matter = to.keeps_case && !from.keeps_case;
+    return !may_cut && !may_round && !makes_case_matter;
 }
 
 /* The column of the source that an expression is, or -1. An indexed expression has an internal column. */
@@ -30,10 +37,13 @@ static int column_of(const struct sql_expr *expr, const struct sql_source *sourc
     if (expr->op == SQL_REGISTER) {
         return expr->source == source ? expr->column : -1;
     }
-    for (size_t i = 0; source->relation != NULL && i < source->relation->columns.count; i++) {
+    if (source->relation == NULL || expr->uses != source->bit || expr->op == SQL_CAST) {
+        return -1;
+    }
+
+    for (size_t i = 0; i < source->relation->columns.count; i++) {
         const struct sql_column *column = &source->relation->columns.items[i];
-        if (expr->uses == source->bit && expr->op != SQL_CAST && column->is_internal && column->generated != NULL &&
-            sql_expr_equal(column->generated, expr)) {
+        if (column->is_internal && column->generated != NULL && sql_expr_equal(column->generated, expr)) {
             return (int)i;
         }
     }
@@ -43,11 +53,17 @@ static int column_of(const struct sql_expr *expr, const struct sql_source *sourc
 /* Whether the value may differ from row to row. */
 static bool is_volatile(const struct sql_expr *expr, enum sql_dialect dialect) {
     const char *clock = sql_is_innodb(dialect) ? "sysdate" : "clock_timestamp";
-    bool found = expr->op == SQL_ASK || (expr->op == SQL_FUNCTION && sql_same_name(expr->name, clock));
-    for (size_t i = 0; i < expr->args.count && !found; i++) {
-        found = is_volatile(expr->args.items[i], dialect);
+    bool reads_present = expr->op == SQL_FUNCTION && sql_same_name(expr->name, clock);
+    if (expr->op == SQL_ASK || reads_present) {
+        return true;
     }
-    return found;
+
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (is_volatile(expr->args.items[i], dialect)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A text that is compared with a number is converted, so the order of its index is of no use. */
@@ -64,9 +80,12 @@ static bool can_bound(const struct sql_unit *unit, const struct sql_expr *column
  * MariaDB does the same in a change. */
 static bool gives_keys(const struct sql_unit *unit, const struct sql_expr *column, const struct sql_query *query) {
     bool joins = query->aggregates.count == 0 && query->having == NULL && query->verb != SQL_UNION;
-    bool is_strict = unit->dialect == SQL_MYSQL ||
-                     (unit->dialect == SQL_MARIADB && unit->top != NULL && sql_query_changes(unit->top));
-    return query->outer == 0 && !converts(column, query->items.items[0].expr) && (joins || !is_strict);
+    bool is_mariadb_change = unit->dialect == SQL_MARIADB && unit->top != NULL && sql_query_changes(unit->top);
+    bool needs_join = unit->dialect == SQL_MYSQL || is_mariadb_change;
+    if (needs_join && !joins) {
+        return false;
+    }
+    return query->outer == 0 && !converts(column, query->items.items[0].expr);
 }
 
 /* The text before the % of a pattern such as 'abc%', or NULL. */
@@ -74,10 +93,13 @@ static struct sql_expr *prefix_of(struct sql_unit *unit, const struct sql_expr *
     if (pattern->op != SQL_VALUE || sql_kind_of(unit->values, pattern->value) != SQL_TEXT) {
         return NULL;
     }
+
     const char *text = sql_text_of(unit->values, pattern->value);
     size_t length = strcspn(text, "%_\\");
-    return length > 0 && strcmp(text + length, "%") == 0 ? sql_constant(unit, sql_text(unit->values, text, length))
-                                                         : NULL;
+    if (length == 0 || strcmp(text + length, "%") != 0) {
+        return NULL;
+    }
+    return sql_constant(unit, sql_text(unit->values, text, length));
 }
 
 /* `WHERE active` is `active = true`. MySQL's flags are integers, so it has a value only for `NOT active`. */
@@ -86,19 +108,41 @@ static bool bound_of_flag(struct sql_unit *unit, const struct sql_source *source
     const struct sql_expr *flag = is_negated ? bound->condition->args.items[0] : bound->condition;
     bound->op = SQL_EQ;
     bound->column = column_of(flag, source);
-    sql_push(unit->arena, &bound->args, sql_constant(unit, !is_negated));
+    sql_push(unit->arena, &bound->args, sql_constant(unit, is_negated ? 0 : 1));
+
     bool is_zero = is_negated && sql_is_innodb(unit->dialect) && flag->type.kind == SQL_INTEGER;
-    return bound->column >= 0 && (flag->type.kind == SQL_BOOLEAN || is_zero);
+    bool has_one_value = flag->type.kind == SQL_BOOLEAN || is_zero;
+    return bound->column >= 0 && has_one_value;
 }
 
 /* In `name = BINARY 'a'`, an index that ignores case finds too many rows. */
 static bool mixes_cases(const struct sql_unit *unit, const struct sql_expr *condition) {
-    bool mixes = false;
+    if (!sql_is_innodb(unit->dialect)) {
+        return false;
+    }
+
     for (size_t i = 1; i < condition->args.count; i++) {
         const struct sql_expr *a = condition->args.items[0], *b = condition->args.items[i];
-        mixes |= a->type.kind == SQL_TEXT && b->type.kind == SQL_TEXT && a->type.keeps_case != b->type.keeps_case;
+        if (a->type.kind == SQL_TEXT && b->type.kind == SQL_TEXT && a->type.keeps_case != b->type.keeps_case) {
+            return true;
+        }
     }
-    return mixes && sql_is_innodb(unit->dialect);
+    return false;
+}
+
+/* Whether an index on the column can serve the operator of the condition. */
+static bool suits_operator(const struct sql_unit *unit, const struct sql_expr *column,
+                           const struct sql_expr *condition) {
+    if (condition->op == SQL_IN_QUERY) {
+        return gives_keys(unit, column, condition->query);
+    }
+    if (condition->op == SQL_LIKE) {
+        return column->type.kind == SQL_TEXT && column->type.labels == 0;
+    }
+    if (sql_operator_is_range(condition->op)) {
+        return column->type.keeps_case || !mixes_cases(unit, condition);
+    }
+    return true;
 }
 
 bool sql_bound_of(struct sql_unit *unit, struct sql_expr *condition, const struct sql_source *source,
@@ -106,64 +150,89 @@ bool sql_bound_of(struct sql_unit *unit, struct sql_expr *condition, const struc
     enum sql_operator op = condition->op;
     *bound = (struct sql_bound){.op = op, .condition = condition};
     bool compares = op == SQL_EQ || sql_operator_is_range(op);
-    if (!compares && op != SQL_IS_NULL && op != SQL_IN && op != SQL_LIKE && op != SQL_IN_QUERY) {
+    bool is_other_test = op == SQL_IS_NULL || op == SQL_IN || op == SQL_LIKE || op == SQL_IN_QUERY;
+    if (!compares && !is_other_test) {
         return bound_of_flag(unit, source, bound);
     }
-    size_t side = compares && column_of(condition->args.items[0], source) < 0;
-    const struct sql_expr *column = condition->args.items[side];
-    bound->op = side == 1 ? sql_mirrored(op) : op;
+
+    /* `5 < id` is `id > 5`. */
+    size_t column_side = 0;
+    if (compares && column_of(condition->args.items[0], source) < 0) {
+        column_side = 1;
+        bound->op = sql_mirrored(op);
+    }
+    const struct sql_expr *column = condition->args.items[column_side];
     bound->column = column_of(column, source);
-    bool fits = bound->column >= 0 && (op != SQL_IN_QUERY || gives_keys(unit, column, condition->query)) &&
-                (op != SQL_LIKE || (column->type.kind == SQL_TEXT && column->type.labels == 0)) &&
-                (!sql_operator_is_range(op) || column->type.keeps_case || !mixes_cases(unit, condition));
-    for (size_t i = 0; i < condition->args.count && fits; i++) {
-        if (i != side) {
-            struct sql_expr *value =
-                op == SQL_LIKE ? prefix_of(unit, condition->args.items[i]) : condition->args.items[i];
-            fits = value != NULL && can_bound(unit, column, value, source);
-            sql_push(unit->arena, &bound->args, value);
+    if (bound->column < 0 || !suits_operator(unit, column, condition)) {
+        return false;
+    }
+
+    for (size_t i = 0; i < condition->args.count; i++) {
+        if (i == column_side) {
+            continue;
+        }
+        struct sql_expr *value = condition->args.items[i];
+        if (op == SQL_LIKE) {
+            value = prefix_of(unit, value);
+        }
+        sql_push(unit->arena, &bound->args, value);
+        if (value == NULL || !can_bound(unit, column, value, source)) {
+            return false;
         }
     }
-    return fits;
+    return true;
 }
 
 /* Whether a part of the condition between the ANDs sets the column equal to a constant. */
 static bool fixes(struct sql_unit *unit, struct sql_expr *condition, const struct sql_source *source, int column,
                   struct sql_bound *bound) {
-    if (condition->op != SQL_AND) {
-        return sql_bound_of(unit, condition, source, bound) && bound->op == SQL_EQ && bound->column == column &&
-               condition->uses == source->bit && !condition->waits;
+    if (condition->op == SQL_AND) {
+        for (size_t i = 0; i < condition->args.count; i++) {
+            if (fixes(unit, condition->args.items[i], source, column, bound)) {
+                return true;
+            }
+        }
+        return false;
     }
-    bool found = false;
-    for (size_t i = 0; i < condition->args.count && !found; i++) {
-        found = fixes(unit, condition->args.items[i], source, column, bound);
+
+    if (!sql_bound_of(unit, condition, source, bound)) {
+        return false;
     }
-    return found;
+    bool value_is_constant = condition->uses == source->bit && !condition->waits;
+    return bound->op == SQL_EQ && bound->column == column && value_is_constant;
 }
 
 /* The value that each choice of an OR gives to the column, as a bound of SQL_IN. Returns false if a choice gives none. */
 static bool bound_of_choices(struct sql_unit *unit, struct sql_expr *choices, const struct sql_source *source,
                              int column, struct sql_bound *list) {
     *list = (struct sql_bound){.column = column, .op = SQL_IN, .condition = choices};
-    struct sql_bound bound;
-    for (size_t i = 0; i < choices->args.count && fixes(unit, choices->args.items[i], source, column, &bound); i++) {
+    for (size_t i = 0; i < choices->args.count; i++) {
+        struct sql_bound bound;
+        if (!fixes(unit, choices->args.items[i], source, column, &bound)) {
+            return false;
+        }
         sql_push(unit->arena, &list->args, bound.args.items[0]);
     }
-    return list->args.count == choices->args.count;
+    return true;
 }
 
 /* ---- The index of one loop ---- */
+
+static bool loop_implies(const struct sql_unit *unit, const struct sql_loop *loop, const struct sql_expr *needed) {
+    for (size_t i = 0; i < loop->conditions.count; i++) {
+        if (sql_simplify_implies(loop->conditions.items[i], needed, loop->source, unit->dialect)) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* A partial index serves only if the query implies each of its conditions. */
 static bool is_implied(struct sql_unit *unit, const struct sql_index *index, const struct sql_loop *loop) {
     struct sql_exprs needed = {0};
     sql_expr_split(unit->arena, index->where, &needed);
     for (size_t i = 0; i < needed.count; i++) {
-        bool found = false;
-        for (size_t k = 0; k < loop->conditions.count && !found; k++) {
-            found = sql_simplify_implies(loop->conditions.items[k], needed.items[i], loop->source, unit->dialect);
-        }
-        if (!found) {
+        if (!loop_implies(unit, loop, needed.items[i])) {
             return false;
         }
     }
@@ -176,11 +245,23 @@ static bool is_named(const struct sql_index *index, const char *hint) {
 
 static bool can_use(struct sql_unit *unit, const struct sql_index *index, const struct sql_loop *loop) {
     const char *hint = loop->source->index_hint;
-    return !index->is_internal && !index->is_pending && (hint == NULL || is_named(index, hint)) &&
-           is_implied(unit, index, loop);
+    bool hint_forbids = hint != NULL && !is_named(index, hint);
+    if (index->is_internal || index->is_pending || hint_forbids) {
+        return false;
+    }
+    return is_implied(unit, index, loop);
 }
 
 static bool is_equality(enum sql_operator op) { return op == SQL_EQ || op == SQL_IS_NULL || op == SQL_IN_QUERY; }
+
+static bool loop_fixes(struct sql_unit *unit, const struct sql_loop *loop, int column, struct sql_bound *bound) {
+    for (size_t i = 0; i < loop->conditions.count; i++) {
+        if (fixes(unit, loop->conditions.items[i], loop->source, column, bound)) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* Tries to search the index for each choice of an OR, as in (a = 1 AND b = 2) OR (a = 3 AND b = 4). This replaces
  * the path's range if it fixes more columns. An equality outside the OR may supply a column that the choices lack. */
@@ -190,63 +271,121 @@ static void try_choices(struct sql_unit *unit, const struct sql_index *index, st
     for (size_t i = path->equal.count; i < index->declared; i++) {
         struct sql_bound bound;
         bool found = bound_of_choices(unit, choices, path->source, index->columns.items[i], &bound);
-        for (size_t k = 0; k < path->conditions.count && keys.count > 0 && !found; k++) {
-            found = fixes(unit, path->conditions.items[k], path->source, index->columns.items[i], &bound);
+        if (!found && keys.count > 0) {
+            found = loop_fixes(unit, path, index->columns.items[i], &bound);
         }
         if (!found) {
             break;
         }
         sql_push(unit->arena, &keys, bound);
     }
-    if (keys.count > (path->range.count > 0) + path->listed.count) {
-        path->range = (struct sql_bounds){keys.items, 1, 1};
-        path->listed = (struct sql_bounds){keys.items + 1, keys.count - 1, keys.count - 1};
+
+    size_t columns_so_far = path->listed.count;
+    if (path->range.count > 0) {
+        columns_so_far++;
     }
+    if (keys.count > columns_so_far) {
+        size_t further = keys.count - 1;
+        path->range = (struct sql_bounds){.items = keys.items, .count = 1, .capacity = 1};
+        path->listed = (struct sql_bounds){.items = keys.items + 1, .count = further, .capacity = further};
+    }
+}
+
+static bool has_operator(const struct sql_bounds *bounds, enum sql_operator op) {
+    for (size_t i = 0; i < bounds->count; i++) {
+        if (bounds->items[i].op == op) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool searches_list(const struct sql_loop *loop) {
+    return loop->range.count > 0 && loop->range.items[0].op == SQL_IN;
+}
+
+/* The number of leading columns of the index that equalities or a list give their values. */
+static size_t fixed_width(const struct sql_loop *loop) {
+    size_t width = loop->equal.count + loop->listed.count;
+    return searches_list(loop) ? width + 1 : width;
 }
 
 /* Whether the loop searches a list of whole keys of a unique index. */
 static bool lists_keys(const struct sql_loop *loop) {
-    bool found = loop->index != NULL && loop->range.count > 0 && loop->range.items[0].op == SQL_IN &&
-                 loop->index->unique && loop->equal.count + 1 + loop->listed.count == loop->index->declared;
-    for (size_t i = 0; i < loop->equal.count; i++) {
-        found &= loop->equal.items[i].op != SQL_IS_NULL;
+    if (loop->index == NULL || !loop->index->unique || !searches_list(loop)) {
+        return false;
     }
-    return found;
+    return fixed_width(loop) == loop->index->declared && !has_operator(&loop->equal, SQL_IS_NULL);
 }
 
-/* Fills the way, the index and the bounds of `path`, and returns its score. 0: the index is of no use. */
-static size_t try_index(struct sql_unit *unit, struct sql_index *index, const struct sql_bounds *bounds,
-                        struct sql_loop *path) {
-    bool has_null = false;
-    for (size_t i = 0; i < sql_searched_width(index, unit->dialect) && path->equal.count == i; i++) {
-        path->range = (struct sql_bounds){0};
-        for (size_t k = 0; k < bounds->count && path->equal.count == i; k++) {
-            struct sql_bound bound = bounds->items[k];
-            if (bound.column == index->columns.items[i] && is_equality(bound.op)) {
-                sql_push(unit->arena, &path->equal, bound);
-                path->range.count = 0;
-                has_null |= bound.op == SQL_IS_NULL;
-            } else if (bound.column == index->columns.items[i]) {
-                sql_push(unit->arena, &path->range, bound);
-            }
+/* Adds the first equality on the column to the path, and returns true. If there is none, all bounds on the column
+ * become the path's range. */
+static bool bound_column(struct sql_unit *unit, int column, const struct sql_bounds *bounds, struct sql_loop *path) {
+    struct sql_bounds range = {0};
+    for (size_t i = 0; i < bounds->count; i++) {
+        struct sql_bound bound = bounds->items[i];
+        if (bound.column != column) {
+            continue;
+        }
+        if (is_equality(bound.op)) {
+            sql_push(unit->arena, &path->equal, bound);
+            return true;
+        }
+        sql_push(unit->arena, &range, bound);
+    }
+
+    path->range = range;
+    return false;
+}
+
+/* The scores follow the rule in sql_plan.h. Among searches for whole keys, the primary key wins a tie. */
+enum { SCORE_PRIMARY = 1, SCORE_WHOLE_INDEX = 1, SCORE_RANGE = 2, SCORE_EQUALITY = 4 };
+#define SCORE_KEY_LIST (SIZE_MAX / 2)
+#define SCORE_ONE_KEY  (SIZE_MAX - SCORE_PRIMARY)
+
+/* Returns 0 if the path's index is of no use. */
+static size_t score_of(enum sql_dialect dialect, const struct sql_loop *path) {
+    size_t primary_bonus = path->index->primary ? SCORE_PRIMARY : 0;
+    if (path->way == SQL_BY_KEY) {
+        return SCORE_ONE_KEY + primary_bonus;
+    }
+    if (path->way == SQL_BY_ORDER) {
+        bool is_partial_or_hinted = path->index->where != NULL || path->source->index_hint != NULL;
+        return is_partial_or_hinted ? SCORE_WHOLE_INDEX : 0;
+    }
+
+    size_t score = (path->equal.count + path->listed.count) * SCORE_EQUALITY;
+    if (path->range.count > 0) {
+        score += SCORE_RANGE;
+    }
+    bool prefers_key_lists = dialect == SQL_POSTGRES || sql_is_innodb(dialect);
+    if (prefers_key_lists && lists_keys(path)) {
+        score += SCORE_KEY_LIST + primary_bonus;
+    }
+    return score;
+}
+
+/* Fills the way, the index and the bounds of `path`. */
+static void try_index(struct sql_unit *unit, struct sql_index *index, const struct sql_bounds *bounds,
+                      struct sql_loop *path) {
+    path->index = index;
+    for (size_t i = 0; i < sql_searched_width(index, unit->dialect); i++) {
+        if (!bound_column(unit, index->columns.items[i], bounds, path)) {
+            break;
         }
     }
-    path->index = index;
-    if (index->unique && path->equal.count == index->declared && !has_null) {
+    if (index->unique && path->equal.count == index->declared && !has_operator(&path->equal, SQL_IS_NULL)) {
         path->way = SQL_BY_KEY;
-        return SIZE_MAX - !index->primary;
+        return;
     }
+
     for (size_t i = 0; i < path->conditions.count; i++) {
         if (path->conditions.items[i]->op == SQL_OR) {
             try_choices(unit, index, path->conditions.items[i], path);
         }
     }
-    size_t score = (path->equal.count + path->listed.count) * 4 + (path->range.count > 0 ? 2 : 0);
-    path->way = score > 0 ? SQL_BY_RANGE : SQL_BY_ORDER;
-    if (lists_keys(path) && (unit->dialect == SQL_POSTGRES || sql_is_innodb(unit->dialect))) {
-        return SIZE_MAX / 2 + score + index->primary;
-    }
-    return score + (score == 0 && (index->where != NULL || path->source->index_hint != NULL));
+    bool has_bounds = path->equal.count > 0 || path->range.count > 0;
+    path->way = has_bounds ? SQL_BY_RANGE : SQL_BY_ORDER;
 }
 
 static bool answers(const struct sql_bounds *bounds, const struct sql_expr *condition) {
@@ -263,55 +402,88 @@ static bool answers(const struct sql_bounds *bounds, const struct sql_expr *cond
  * that both can use, because it is cheap to scan. */
 static void find_rival(struct sql_loop *loop, const struct sql_bounds *bounds) {
     const struct sql_relation *relation = loop->source->relation;
-    if (relation == NULL || loop->way != SQL_BY_RANGE || lists_keys(loop) || loop->source->index_hint != NULL) {
+    if (loop->way != SQL_BY_RANGE || lists_keys(loop) || loop->source->index_hint != NULL) {
         return;
     }
-    for (size_t i = 0; i < relation->indexes.count * bounds->count && loop->rival == NULL; i++) {
-        struct sql_index *index = relation->indexes.items[i / bounds->count];
-        const struct sql_bound *bound = &bounds->items[i % bounds->count];
-        bool is_answered = answers(&loop->equal, bound->condition) ||
-                           (answers(&loop->range, bound->condition) && !sql_holds_rows(index));
-        if (index != loop->index && !index->is_pending && index->where == NULL &&
-            index->columns.items[0] == bound->column && !is_answered) {
-            loop->rival = index;
+
+    for (size_t i = 0; i < relation->indexes.count; i++) {
+        struct sql_index *index = relation->indexes.items[i];
+        if (index == loop->index || index->is_pending || index->where != NULL) {
+            continue;
+        }
+
+        for (size_t k = 0; k < bounds->count; k++) {
+            const struct sql_bound *bound = &bounds->items[k];
+            if (bound->column != index->columns.items[0] || answers(&loop->equal, bound->condition)) {
+                continue;
+            }
+            if (sql_holds_rows(index) || !answers(&loop->range, bound->condition)) {
+                loop->rival = index;
+                return;
+            }
         }
     }
 }
 
-static void choose_index(struct sql_unit *unit, struct sql_loop *loop) {
-    const struct sql_source *source = loop->source;
-    const struct sql_loop plain = *loop;
+/* For a loop over a table. The loop stays a scan of the whole table if no index is of use. */
+static void take_best_index(struct sql_unit *unit, struct sql_loop *loop) {
     struct sql_bounds bounds = {0};
-    for (size_t i = 0; i < loop->conditions.count && source->relation != NULL; i++) {
+    for (size_t i = 0; i < loop->conditions.count; i++) {
         struct sql_bound bound;
-        if (sql_bound_of(unit, loop->conditions.items[i], source, &bound)) {
+        if (sql_bound_of(unit, loop->conditions.items[i], loop->source, &bound)) {
             sql_push(unit->arena, &bounds, bound);
         }
     }
-    size_t best = 0;
-    for (size_t i = 0; source->relation != NULL && i < source->relation->indexes.count; i++) {
-        struct sql_index *index = source->relation->indexes.items[i];
-        struct sql_loop path = plain;
-        size_t score = can_use(unit, index, loop) ? try_index(unit, index, &bounds, &path) : 0;
-        if (score > best) {
-            best = score;
+
+    const struct sql_relation *relation = loop->source->relation;
+    const struct sql_loop without_index = *loop;
+    size_t best_score = 0;
+    for (size_t i = 0; i < relation->indexes.count; i++) {
+        struct sql_index *index = relation->indexes.items[i];
+        if (!can_use(unit, index, loop)) {
+            continue;
+        }
+        struct sql_loop path = without_index;
+        try_index(unit, index, &bounds, &path);
+        size_t score = score_of(unit->dialect, &path);
+        if (score > best_score) {
+            best_score = score;
             *loop = path;
         }
     }
-    CHECK((loop->index == NULL) == (loop->way == SQL_BY_ALL));
-    CHECK(loop->way != SQL_BY_KEY || (loop->index->unique && loop->range.count == 0));
+
+    if (loop->way == SQL_BY_KEY) {
+        CHECK(loop->index->unique && loop->range.count == 0);
+    }
     find_rival(loop, &bounds);
-    if (best == 0 && source->index_hint != NULL && source->index_hint[0] != 0) {
+}
+
+/* Whether the search may return rows that fail the condition. */
+static bool needs_filter(const struct sql_unit *unit, const struct sql_loop *loop, const struct sql_expr *condition) {
+    /* The range of LIKE 'a %' also holds 'a', if the collation ignores blanks at the end. */
+    bool is_wider = condition->op == SQL_LIKE && sql_ignores_case(unit->dialect);
+    if (condition->op == SQL_OR || is_wider || mixes_cases(unit, condition)) {
+        return true;
+    }
+    return !answers(&loop->equal, condition) && !answers(&loop->range, condition);
+}
+
+static void choose_index(struct sql_unit *unit, struct sql_loop *loop) {
+    const struct sql_source *source = loop->source;
+    if (source->relation != NULL) {
+        take_best_index(unit, loop);
+    }
+    CHECK(loop->way == SQL_BY_ALL ? loop->index == NULL : loop->index != NULL);
+
+    bool demands_index = source->index_hint != NULL && source->index_hint[0] != '\0';
+    if (demands_index && loop->index == NULL) {
         sql_refuse(unit->mistake, source->place, "%s has no index %s that this statement can use", source->alias,
                    source->index_hint);
     }
+
     for (size_t i = 0; i < loop->conditions.count; i++) {
-        struct sql_expr *condition = loop->conditions.items[i];
-        /* The range of LIKE 'a %' also holds 'a', if the collation ignores blanks at the end. */
-        bool is_wider = condition->op == SQL_LIKE && sql_ignores_case(unit->dialect);
-        if (condition->op == SQL_OR || is_wider || mixes_cases(unit, condition) ||
-            (!answers(&loop->equal, condition) && !answers(&loop->range, condition))) {
-            sql_push(unit->arena, &loop->filters, condition);
+        if (needs_filter(unit, loop, loop->conditions.items[i])) {
+            sql_push(unit->arena, &loop->filters, loop->conditions.items[i]);
         }
     }
 }
@@ -327,8 +499,11 @@ bool sql_plan_covers(const struct sql_index *index, const struct sql_source *sou
 
 struct sql_index *sql_plan_covering(const struct sql_source *source) {
     const struct sql_relation *relation = source->relation;
-    for (size_t i = 1; source->home->verb == SQL_SELECT && source->index_hint == NULL && i < relation->indexes.count;
-         i++) {
+    if (source->home->verb != SQL_SELECT || source->index_hint != NULL) {
+        return NULL;
+    }
+
+    for (size_t i = 1; i < relation->indexes.count; i++) {
         if (!relation->indexes.items[i]->is_pending && sql_plan_covers(relation->indexes.items[i], source)) {
             return relation->indexes.items[i];
         }
@@ -340,45 +515,86 @@ struct sql_index *sql_plan_covering(const struct sql_source *source) {
 
 /* Whether a bound on the column would narrow the search, or offer an index to a search without equalities. */
 static bool is_open(const struct sql_loop *loop, int column) {
-    bool is_list = loop->range.count > 0 && loop->range.items[0].op == SQL_IN, found = false;
-    size_t fixed = loop->equal.count + is_list + loop->listed.count;
+    size_t fixed = fixed_width(loop);
     for (size_t i = 0; i < loop->source->relation->indexes.count; i++) {
         const struct sql_index *index = loop->source->relation->indexes.items[i];
-        size_t next = index == loop->index ? fixed : 0;
-        found |= !index->is_pending && next == fixed && next < index->declared && index->columns.items[next] == column;
+        bool is_candidate = index == loop->index || fixed == 0;
+        if (!is_candidate || index->is_pending) {
+            continue;
+        }
+        if (fixed < index->declared && index->columns.items[fixed] == column) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
+static bool may_bound(const struct sql_loop *loop, const struct sql_expr *test, enum sql_dialect dialect);
+
+/* An OR that the loop does not search yet needs a bound in each argument. Otherwise one bound is enough. */
+static bool arguments_may_bound(const struct sql_loop *loop, const struct sql_expr *logical, enum sql_dialect dialect) {
+    if (logical->op == SQL_OR && !answers(&loop->range, logical)) {
+        for (size_t i = 0; i < logical->args.count; i++) {
+            const struct sql_expr *choice = logical->args.items[i];
+            bool is_parameter = choice->uses == 0 && !choice->waits; /* as in `:id IS NULL OR id = :id` */
+            if (!is_parameter && !may_bound(loop, choice, dialect)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    for (size_t i = 0; i < logical->args.count; i++) {
+        if (may_bound(loop, logical->args.items[i], dialect)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether a server may turn the test into bounds on an index. */
 static bool may_bound(const struct sql_loop *loop, const struct sql_expr *test, enum sql_dialect dialect) {
-    bool is_logical = sql_operator_is_logical(test->op);
     if (test->op == SQL_REGISTER) { /* MySQL reads `WHERE flag` as `flag <> 0` */
         return is_open(loop, column_of(test, loop->source));
     }
-    bool is_negative = test->op == SQL_NE || (test->op == SQL_NOT && test->args.items[0]->op == SQL_IN);
-    if ((is_negative && dialect == SQL_POSTGRES) ||
-        (!is_logical && (!sql_operator_is_predicate(test->op) || test->op == SQL_ILIKE))) {
+
+    bool is_not_in = test->op == SQL_NOT && test->args.items[0]->op == SQL_IN;
+    bool is_negative = test->op == SQL_NE || is_not_in;
+    if (is_negative && dialect == SQL_POSTGRES) {
         return false;
     }
-    bool all = test->op == SQL_OR && !answers(&loop->range, test), found = all;
-    for (size_t i = 0; i < test->args.count && found == all; i++) {
-        const struct sql_expr *conjunct = test->args.items[i];
-        bool is_parameter = all && conjunct->uses == 0 && !conjunct->waits; /* as in `:id IS NULL OR id = :id` */
-        found = is_logical ? is_parameter || may_bound(loop, conjunct, dialect)
-                           : is_open(loop, column_of(conjunct, loop->source));
+    if (sql_operator_is_logical(test->op)) {
+        return arguments_may_bound(loop, test, dialect);
     }
-    return found;
+    if (!sql_operator_is_predicate(test->op) || test->op == SQL_ILIKE) {
+        return false;
+    }
+
+    for (size_t i = 0; i < test->args.count; i++) {
+        if (is_open(loop, column_of(test->args.items[i], loop->source))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool sql_loop_is_doubtful(const struct sql_loop *loop, enum sql_dialect dialect) {
-    bool found = false;
-    for (size_t i = 0; i < loop->conditions.count && loop->source->relation != NULL && loop->way != SQL_BY_KEY; i++) {
+    if (loop->source->relation == NULL || loop->way == SQL_BY_KEY) {
+        return false;
+    }
+
+    for (size_t i = 0; i < loop->conditions.count; i++) {
         const struct sql_expr *test = loop->conditions.items[i];
         bool is_flag = test->op == SQL_REGISTER && dialect == SQL_MYSQL;
-        found |= (test->op == SQL_OR || test->op == SQL_NOT || test->op == SQL_NE || is_flag) && test->uses != 0 &&
-                 !answers(&loop->equal, test) && may_bound(loop, test, dialect);
+        bool has_doubtful_form = test->op == SQL_OR || test->op == SQL_NOT || test->op == SQL_NE || is_flag;
+        if (!has_doubtful_form || test->uses == 0 || answers(&loop->equal, test)) {
+            continue;
+        }
+        if (may_bound(loop, test, dialect)) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 /* ---- The order ---- */
@@ -394,44 +610,89 @@ static bool is_fixed(const struct sql_loop *loop, int column) {
 
 /* Whether the index descends in one of the columns from `first` up to `end` - 1. */
 static bool has_descending(const struct sql_index *index, size_t first, size_t end) {
-    return (index->descending & ((UINT64_C(1) << end) - 1)) >> first != 0;
+    for (size_t i = first; i < end; i++) {
+        if (sql_descends(index, i)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether NULLS FIRST or NULLS LAST differs from the place that the NULLs of this key have anyway. */
+static bool moves_nulls(enum sql_dialect dialect, const struct sql_order *key) {
+    bool last_by_default = key->descending ? !sql_nulls_last(dialect) : sql_nulls_last(dialect);
+    return last_by_default ? key->nulls_first : key->nulls_last;
+}
+
+/* Whether a search of the index can give this kind of order at all, whatever the columns are. */
+static bool can_be_ordered(enum sql_dialect dialect, const struct sql_loop *loop, const struct sql_index *index,
+                           const struct sql_orders *order) {
+    if (dialect == SQL_POSTGRES && sql_loop_has_keys(loop)) { /* a bitmap scan */
+        return false;
+    }
+    if (has_operator(&loop->equal, SQL_IN_QUERY)) { /* the values of a subquery come in their own order */
+        return false;
+    }
+
+    bool may_mix_directions = sql_is_innodb(dialect) || index->descending != 0;
+    for (size_t i = 0; i < order->count; i++) {
+        const struct sql_order *key = &order->items[i];
+        if (moves_nulls(dialect, key)) {
+            return false;
+        }
+        if (!may_mix_directions && key->descending != order->items[0].descending) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* MySQL cannot read a range of descending columns backwards. In a change, an equality is a range too. The order uses
+ * the columns of the index before `end`. */
+static bool mysql_reads_backwards(const struct sql_loop *loop, const struct sql_index *index, size_t end) {
+    bool changes_by_equality = loop->equal.count > 0 && loop->source == loop->source->home->target;
+    bool is_range = loop->range.count > 0 || changes_by_equality;
+    return !is_range || !has_descending(index, loop->equal.count, end);
 }
 
 /* If the index gives the order, the loop takes it. In InnoDB, each index ends with the key of the rows. */
 static bool take_order(const struct sql_unit *unit, struct sql_loop *loop, struct sql_index *index,
                        const struct sql_orders *order) {
-    size_t at = loop->equal.count, width = sql_is_innodb(unit->dialect) ? index->columns.count : index->declared;
-    if (unit->dialect == SQL_POSTGRES && sql_loop_has_keys(loop)) { /* a bitmap scan */
+    if (!can_be_ordered(unit->dialect, loop, index, order)) {
         return false;
     }
-    for (size_t i = 0; i < loop->equal.count; i++) { /* the values of a subquery come in their own order */
-        if (loop->equal.items[i].op == SQL_IN_QUERY) {
-            return false;
-        }
-    }
-    bool backwards = false, may_mix = sql_is_innodb(unit->dialect) || index->descending != 0;
+
+    /* The keys must be the columns behind the equalities, and must all need the same direction of the search. */
+    size_t width = sql_is_innodb(unit->dialect) ? index->columns.count : index->declared;
+    size_t at = loop->equal.count;
+    bool forwards = false, backwards = false;
     for (size_t i = 0; i < order->count; i++) {
         const struct sql_order *key = &order->items[i];
         int column = column_of(key->expr, loop->source);
-        bool moves_nulls = sql_nulls_last(unit->dialect) != key->descending ? key->nulls_first : key->nulls_last;
-        if (moves_nulls || (!may_mix && key->descending != order->items[0].descending)) {
-            return false;
-        }
         if (is_fixed(loop, column)) {
             continue;
         }
-        if (at == width || index->columns.items[at] != column ||
-            (at > loop->equal.count && backwards != (key->descending != sql_descends(index, at)))) {
+        if (at == width || index->columns.items[at] != column) {
             return false;
         }
-        backwards = key->descending != sql_descends(index, at++);
+        if (key->descending == sql_descends(index, at)) {
+            forwards = true;
+        } else {
+            backwards = true;
+        }
+        at++;
     }
-    /* MySQL cannot read a range of descending columns backwards. In a change, an equality is a range too. */
-    bool is_range = loop->range.count > 0 || (loop->equal.count > 0 && loop->source == loop->source->home->target);
-    if (unit->dialect == SQL_MYSQL && backwards && is_range && has_descending(index, loop->equal.count, at)) {
+
+    if (forwards && backwards) {
         return false;
     }
-    loop->way = loop->index != NULL ? loop->way : SQL_BY_ORDER;
+    if (backwards && unit->dialect == SQL_MYSQL && !mysql_reads_backwards(loop, index, at)) {
+        return false;
+    }
+
+    if (loop->index == NULL) {
+        loop->way = SQL_BY_ORDER;
+    }
     loop->index = index;
     loop->backwards = backwards;
     return true;
@@ -439,11 +700,15 @@ static bool take_order(const struct sql_unit *unit, struct sql_loop *loop, struc
 
 /* Whether the loop could search the index with the same equalities. */
 static bool has_same_start(const struct sql_loop *loop, const struct sql_index *index) {
-    bool is_same = loop->way == SQL_BY_RANGE && loop->range.count == 0 && loop->equal.count <= index->declared;
-    for (size_t i = 0; is_same && i < loop->equal.count; i++) {
-        is_same = index->columns.items[i] == loop->equal.items[i].column;
+    if (loop->way != SQL_BY_RANGE || loop->range.count > 0 || loop->equal.count > index->declared) {
+        return false;
     }
-    return is_same;
+    for (size_t i = 0; i < loop->equal.count; i++) {
+        if (index->columns.items[i] != loop->equal.items[i].column) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* MySQL and MariaDB read min or max from the end of an index only if constants bound the search, and no other
@@ -460,43 +725,101 @@ static bool can_take_end(const struct sql_unit *unit, const struct sql_query *qu
     return query->outer == 0 && loop->filters.count == 0;
 }
 
+/* The call of min() or max() that the end of an index could answer, or NULL. */
+static const struct sql_expr *extreme_of(const struct sql_unit *unit, const struct sql_plan *plan) {
+    const struct sql_query *query = plan->query;
+    if (query->aggregates.count != 1 || query->group.count > 0 || plan->loops.count != 1) {
+        return NULL;
+    }
+
+    const struct sql_expr *call = query->aggregates.items[0];
+    bool is_min_or_max = strcmp(call->name, "min") == 0 || strcmp(call->name, "max") == 0;
+    return is_min_or_max && can_take_end(unit, query, plan->loops.items[0]) ? call : NULL;
+}
+
+/* Like take_order, but InnoDB takes min() or max() only from ascending columns. */
+static bool try_order(const struct sql_unit *unit, struct sql_loop *loop, struct sql_index *index,
+                      const struct sql_orders *order, bool is_extreme) {
+    if (is_extreme && sql_is_innodb(unit->dialect) && has_descending(index, 0, loop->equal.count + 1)) {
+        return false;
+    }
+    return take_order(unit, loop, index, order);
+}
+
+/* Lets the first loop give the order, with its own index or with another one. Returns false if no index can. */
+static bool order_by_index(struct sql_unit *unit, struct sql_plan *plan, const struct sql_orders *order,
+                           bool is_extreme) {
+    struct sql_loop *loop = plan->loops.items[0];
+    struct sql_index *own = loop->index;
+    if (own != NULL) {
+        if (try_order(unit, loop, own, order, is_extreme)) {
+            return true;
+        }
+        bool is_innodb_select = sql_is_innodb(unit->dialect) && plan->query->verb == SQL_SELECT;
+        bool may_switch = unit->dialect == SQL_POSTGRES || is_innodb_select;
+        if (!may_switch) {
+            return false;
+        }
+    }
+
+    const struct sql_relation *relation = loop->source->relation;
+    for (size_t i = 0; i < relation->indexes.count; i++) {
+        struct sql_index *index = relation->indexes.items[i];
+        bool keeps_bounds = own == NULL || has_same_start(loop, index);
+        if (!keeps_bounds || !can_use(unit, index, loop)) {
+            continue;
+        }
+        if (try_order(unit, loop, index, order, is_extreme)) {
+            loop->rival = sql_is_innodb(unit->dialect) ? own : NULL; /* InnoDB may keep the first index, and sort */
+            return true;
+        }
+    }
+    return false;
+}
+
+/* With a LIMIT, a server may give up the bounds for an index that has the order, because it can then stop early. */
+static void find_ordered_rival(struct sql_unit *unit, struct sql_loop *loop, const struct sql_orders *order) {
+    if (loop->rival != NULL || loop->way != SQL_BY_RANGE || lists_keys(loop)) {
+        return;
+    }
+
+    const struct sql_relation *relation = loop->source->relation;
+    for (size_t i = 0; i < relation->indexes.count; i++) {
+        struct sql_index *index = relation->indexes.items[i];
+        struct sql_loop unbounded = {.source = loop->source};
+        if (index != loop->index && can_use(unit, index, loop) && take_order(unit, &unbounded, index, order)) {
+            loop->rival = index;
+            return;
+        }
+    }
+}
+
 static void choose_order(struct sql_unit *unit, struct sql_plan *plan) {
     const struct sql_query *query = plan->query;
     struct sql_loop *loop = plan->loops.items[0];
-    const struct sql_relation *relation = loop->source->relation;
-    const struct sql_expr *call = query->aggregates.count == 1 ? query->aggregates.items[0] : NULL;
-    bool is_extreme = call != NULL && query->group.count == 0 && plan->loops.count == 1 &&
-                      can_take_end(unit, query, loop) &&
-                      (strcmp(call->name, "min") == 0 || strcmp(call->name, "max") == 0);
+    const struct sql_expr *extreme = extreme_of(unit, plan);
+    bool is_extreme = extreme != NULL;
+
+    /* min(x) is the first value in the order of x, and max(x) is the first in the reverse order. */
     struct sql_orders order = query->order;
     if (is_extreme) {
+        struct sql_order key = {.expr = extreme->args.items[0], .descending = strcmp(extreme->name, "max") == 0};
         order = (struct sql_orders){0};
-        struct sql_order key = {.expr = call->args.items[0], .descending = strcmp(call->name, "max") == 0};
         sql_push(unit->arena, &order, key);
     }
-    bool is_given = false, can_be_given = relation != NULL && order.count > 0 && query->group.count == 0;
-    bool may_switch = unit->dialect == SQL_POSTGRES || (sql_is_innodb(unit->dialect) && query->verb == SQL_SELECT);
-    struct sql_index *first = loop->index;
-    for (size_t i = 0; can_be_given && !is_given && i <= relation->indexes.count; i++) {
-        struct sql_index *index = i == 0 ? loop->index : relation->indexes.items[i - 1];
-        bool is_free = index != NULL && (loop->index == NULL || (may_switch && has_same_start(loop, index)));
-        is_given = (i == 0 ? index != NULL : is_free && can_use(unit, index, loop)) &&
-                   !(is_extreme && sql_is_innodb(unit->dialect) && has_descending(index, 0, loop->equal.count + 1)) &&
-                   take_order(unit, loop, index, &order);
+    if (order.count == 0) {
+        return;
     }
-    if (first != NULL && first != loop->index) { /* InnoDB may keep the first index, and sort */
-        loop->rival = sql_is_innodb(unit->dialect) ? first : NULL;
+
+    bool index_may_help = loop->source->relation != NULL && query->group.count == 0;
+    if (index_may_help && order_by_index(unit, plan, &order, is_extreme)) {
+        loop->extreme = is_extreme;
+        return;
     }
-    loop->extreme = is_extreme && is_given;
-    plan->sorts = !is_extreme && !is_given && order.count > 0;
-    bool may_stop =
-        can_be_given && plan->sorts && query->limit != NULL && loop->way == SQL_BY_RANGE && !lists_keys(loop);
-    for (size_t i = 0; may_stop && loop->rival == NULL && i < relation->indexes.count; i++) {
-        struct sql_index *index = relation->indexes.items[i];
-        struct sql_loop ordered = {.source = loop->source};
-        if (index != loop->index && can_use(unit, index, loop) && take_order(unit, &ordered, index, &order)) {
-            loop->rival = index;
-        }
+
+    plan->sorts = !is_extreme;
+    if (index_may_help && plan->sorts && query->limit != NULL) {
+        find_ordered_rival(unit, loop, &order);
     }
 }
 
@@ -516,24 +839,40 @@ static void take_ready(struct sql_unit *unit, struct sql_exprs *pending, uint64_
     pending->count = kept;
 }
 
+static bool is_read_first(const struct sql_source *source) { return source->query != NULL && !source->left; }
+
+/* The ON condition of a LEFT JOIN belongs to its loop. That of an inner join is treated like WHERE. */
+static void add_loop(struct sql_unit *unit, struct sql_plan *plan, struct sql_source *source,
+                     struct sql_exprs *pending) {
+    struct sql_loop *loop = sql_arena_new(unit->arena, 1, sizeof *loop);
+    *loop = (struct sql_loop){.source = source, .join = source->left ? SQL_LEFT : SQL_INNER};
+    sql_expr_split(unit->arena, source->on, source->left ? &loop->conditions : pending);
+    sql_push(unit->arena, &plan->loops, loop);
+}
+
 struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, const struct sql_sources *sources,
                               const struct sql_exprs *conditions) {
     struct sql_plan *plan = sql_arena_new(unit->arena, 1, sizeof *plan);
     *plan = (struct sql_plan){.query = query, .order = query->order};
-    struct sql_exprs pending = {0};
-    uint64_t later = 0;
-    for (size_t i = 0; i < 2 * sources->count; i++) {
-        struct sql_source *source = sources->items[i < sources->count ? i : i - sources->count];
-        if ((source->query != NULL && !source->left) == (i < sources->count)) {
-            struct sql_loop *loop = sql_arena_new(unit->arena, 1, sizeof *loop);
-            *loop = (struct sql_loop){.source = source, .join = source->left ? SQL_LEFT : SQL_INNER};
-            sql_expr_split(unit->arena, source->on, source->left ? &loop->conditions : &pending);
-            sql_push(unit->arena, &plan->loops, loop);
-            later |= source->bit;
+
+    struct sql_exprs pending = {0}; /* the conditions that have no loop yet */
+    for (size_t i = 0; i < sources->count; i++) {
+        if (is_read_first(sources->items[i])) {
+            add_loop(unit, plan, sources->items[i], &pending);
+        }
+    }
+    for (size_t i = 0; i < sources->count; i++) {
+        if (!is_read_first(sources->items[i])) {
+            add_loop(unit, plan, sources->items[i], &pending);
         }
     }
     for (size_t i = 0; i < conditions->count; i++) {
         sql_simplify_fold(unit, conditions->items[i], &pending);
+    }
+
+    uint64_t later = 0; /* the sources that have no row yet */
+    for (size_t i = 0; i < sources->count; i++) {
+        later |= sources->items[i]->bit;
     }
     for (size_t i = 0; i < plan->loops.count; i++) {
         struct sql_loop *loop = plan->loops.items[i];
@@ -542,6 +881,7 @@ struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, co
         sql_simplify_push_down(unit, loop);
         choose_index(unit, loop);
     }
+
     if (plan->loops.count > 0) {
         CHECK(pending.count == 0); /* each condition belongs to a loop */
         choose_order(unit, plan);

@@ -9,6 +9,7 @@
 #include "sim/sql/compile/sql_row.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/sql/compile/sql_bind.h"
@@ -36,49 +37,76 @@ void sql_step(struct sql_unit *unit, struct sql_access *access, int none) {
     sql_emit(unit, (struct sql_op){.code = SQL_OP_STEP, .subject = access, .target = none});
 }
 
-static bool filter_holds(const struct row_test *test, int64_t constant, int64_t id, int64_t value) {
-    const struct sql_filter *filter = (const struct sql_filter *)(const void *)test;
-    struct sql_failure before = filter->values->failure;
-    enum sql_strictness strictness = filter->values->strictness;
-    struct sql_clock clock = filter->values->clock;
-    const int64_t *others =
-        filter->others.count > 0 || filter->reads_clock ? sql_tuple_of(filter->values, constant, NULL) : NULL;
-    if (filter->reads_clock) {
-        memcpy(&filter->values->clock, others + filter->others.count, sizeof clock);
+/* Unpacks the other registers and the clock from the tuple that has travelled with the step. */
+static inline void load_context(const struct sql_filter *filter, int64_t tuple) {
+    if (filter->others.count == 0 && !filter->reads_clock) {
+        return;
     }
+
+    const int64_t *others = sql_tuple_of(filter->values, tuple, NULL);
     for (size_t i = 0; i < filter->others.count; i++) {
         filter->scratch[filter->others.items[i]] = others[i];
     }
-    if (filter->index != NULL) {
-        sql_key_unpack(filter->values, filter->index, id, filter->scratch + filter->row);
-    } else {
-        sql_row_unpack_first(filter->values, filter->relation, id, value, filter->scratch + filter->row,
-                             filter->columns);
+    if (filter->reads_clock) {
+        memcpy(&filter->values->clock, others + filter->others.count, sizeof(struct sql_clock));
     }
-    filter->scratch[sql_row_key(filter->relation, filter->row)] = id;
+}
+
+static inline void load_row(const struct sql_filter *filter, int64_t key, int64_t value) {
+    int64_t *row = filter->scratch + filter->row;
+    if (filter->index != NULL) {
+        sql_key_unpack(filter->values, filter->index, key, row);
+    } else {
+        sql_row_unpack_first(filter->values, filter->relation, key, value, row, filter->columns);
+    }
+    filter->scratch[sql_row_key(filter->relation, filter->row)] = key;
     filter->scratch[sql_row_value(filter->relation, filter->row)] = value;
-    filter->values->failure.kind = SQL_NO_FAILURE;
-    filter->values->strictness = filter->strictness;
-    bool holds = sql_condition_holds(filter->values, filter->expr, filter->scratch) ||
-                 filter->values->failure.kind != SQL_NO_FAILURE;
-    filter->values->failure = before;
-    filter->values->strictness = strictness;
-    filter->values->clock = clock;
-    return holds;
+}
+
+/* A row for which the condition raises an error passes too, so that the program's own test fails the statement. */
+static bool filter_holds(const struct row_test *test, int64_t constant, int64_t id, int64_t value) {
+    const struct sql_filter *filter = (const struct sql_filter *)(const void *)test;
+    struct sql_values *values = filter->values;
+    struct sql_failure saved_failure = values->failure;
+    enum sql_strictness saved_strictness = values->strictness;
+    struct sql_clock saved_clock = values->clock;
+
+    load_context(filter, constant);
+    load_row(filter, id, value);
+    values->failure.kind = SQL_NO_FAILURE;
+    values->strictness = filter->strictness;
+    bool holds = sql_condition_holds(values, filter->expr, filter->scratch);
+    bool has_failed = values->failure.kind != SQL_NO_FAILURE;
+
+    values->failure = saved_failure;
+    values->strictness = saved_strictness;
+    values->clock = saved_clock;
+    return holds || has_failed;
+}
+
+static bool reads_clock(const struct sql_values *values, const struct sql_expr *expr) {
+    if (expr->op == SQL_FUNCTION) {
+        return sql_function_reads_clock((int)expr->value);
+    }
+    bool is_text = expr->op == SQL_VALUE && sql_kind_of(values, expr->value) == SQL_TEXT;
+    return is_text && sql_same_name(sql_text_of(values, expr->value), "now");
 }
 
 static void note_registers(struct sql_unit *unit, struct sql_filter *filter, const struct sql_expr *expr) {
-    filter->reads_clock |= expr->op == SQL_FUNCTION
-                               ? sql_function_reads_clock((int)expr->value)
-                               : expr->op == SQL_VALUE && sql_kind_of(unit->values, expr->value) == SQL_TEXT &&
-                                     sql_same_name(sql_text_of(unit->values, expr->value), "now");
-    if (expr->op == SQL_REGISTER &&
-        (expr->value < filter->row || expr->value >= filter->row + sql_row_width(filter->relation))) {
-        sql_push(unit->arena, &filter->others, (int)expr->value);
-    } else if (expr->op == SQL_REGISTER && expr->value < sql_row_key(filter->relation, filter->row)) {
-        size_t column = (size_t)(expr->value - filter->row);
-        filter->columns = column < filter->columns ? filter->columns : column + 1;
+    if (reads_clock(unit->values, expr)) {
+        filter->reads_clock = true;
     }
+
+    if (expr->op == SQL_REGISTER) {
+        int64_t offset = expr->value - filter->row;
+        bool is_in_row = offset >= 0 && offset < sql_row_width(filter->relation);
+        if (!is_in_row) {
+            sql_push(unit->arena, &filter->others, (int)expr->value);
+        } else if ((size_t)offset < filter->relation->columns.count) {
+            filter->columns = MAX(filter->columns, (size_t)offset + 1);
+        }
+    }
+
     for (size_t i = 0; i < expr->args.count; i++) {
         note_registers(unit, filter, expr->args.items[i]);
     }
@@ -93,6 +121,7 @@ struct sql_filter *sql_filter_new(struct sql_unit *unit, const struct sql_exprs 
     if (all->args.count == 0) {
         return NULL;
     }
+
     struct sql_filter *filter = sql_arena_new(unit->arena, 1, sizeof *filter);
     *filter = (struct sql_filter){.test = {filter_holds},
                                   .values = unit->values,
@@ -100,7 +129,10 @@ struct sql_filter *sql_filter_new(struct sql_unit *unit, const struct sql_exprs 
                                   .relation = relation,
                                   .row = row};
     note_registers(unit, filter, all);
-    size_t count = (size_t)unit->program->registers + filter->others.count + sizeof(struct sql_clock) / sizeof(int64_t);
+
+    /* The machine also builds the step's tuple in the scratch registers. */
+    size_t tuple_width = filter->others.count + sizeof(struct sql_clock) / sizeof(int64_t);
+    size_t count = (size_t)unit->program->registers + tuple_width;
     filter->scratch = sql_arena_new(unit->arena, count, sizeof(int64_t));
     return filter;
 }
@@ -173,7 +205,7 @@ static bool run_raise(struct sql_frame *frame, const struct sql_op *op) {
     struct sql_sequence *sequence = op->subject;
     int64_t value = frame->registers[op->a];
     if (sql_is_integer(value) && value >= sequence->next) {
-        sequence->next = value + (value < INT64_MAX);
+        sequence->next = value < INT64_MAX ? value + 1 : INT64_MAX;
     }
     return true;
 }
@@ -207,15 +239,17 @@ void sql_row_check_drawn(struct sql_unit *unit, struct sql_type type, int number
 
 static void store_default(struct sql_unit *unit, struct sql_relation *relation, int row, int number, bool draws) {
     const struct sql_column *column = &relation->columns.items[number];
+    bool needs_value = sql_is_innodb(unit->dialect) && column->not_null;
+    bool is_computed = column->sequence != NULL || column->generated != NULL;
+
     if (column->sequence != NULL && draws && !column->is_internal) {
         sql_row_draw(unit, column->sequence, row + number);
         sql_row_check_drawn(unit, column->type, row + number);
     } else if (column->sequence == NULL && column->fallback != NULL) {
         store(unit, relation, row, number, sql_bind_to_row(unit, column->fallback, relation, row));
-    } else if (sql_is_innodb(unit->dialect) && column->not_null && column->type.labels != 0) {
+    } else if (needs_value && column->type.labels != 0) {
         store(unit, relation, row, number, sql_constant(unit, 1)); /* the first label */
-    } else if (sql_is_innodb(unit->dialect) && column->not_null && column->sequence == NULL &&
-               column->generated == NULL && sql_numbers_have(&relation->shown, relation->shown.count, number)) {
+    } else if (needs_value && !is_computed && sql_numbers_have(&relation->shown, relation->shown.count, number)) {
         sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_NO_DEFAULT, .relation = relation, .name = column->name},
                  0);
     } else {
@@ -225,7 +259,11 @@ static void store_default(struct sql_unit *unit, struct sql_relation *relation, 
 
 /* If a row of VALUES has DEFAULT at this place, returns the value that stands for it. */
 static struct sql_expr *default_mark(struct sql_unit *unit, const struct sql_query *input, int place) {
-    for (size_t i = 0; input->verb == SQL_ROWS && i < input->rows.count; i++) {
+    if (input->verb != SQL_ROWS) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < input->rows.count; i++) {
         if (input->rows.items[i].items[place]->op == SQL_DEFAULT) {
             return sql_constant(unit, input->rows.items[i].items[place]->value);
         }
@@ -236,43 +274,73 @@ static struct sql_expr *default_mark(struct sql_unit *unit, const struct sql_que
 static bool reads_only_series(struct sql_unit *unit, const struct sql_query *query) {
     struct sql_exprs subqueries = {0};
     sql_query_subqueries(unit->arena, query, &subqueries);
-    bool only = query->verb == SQL_SELECT && subqueries.count == 0;
+    if (query->verb != SQL_SELECT || subqueries.count > 0) {
+        return false;
+    }
+
     for (size_t i = 0; i < query->sources.count; i++) {
         const struct sql_query *inner = query->sources.items[i]->query;
-        only &= inner != NULL && inner->verb == SQL_SERIES;
+        if (inner == NULL || inner->verb != SQL_SERIES) {
+            return false;
+        }
     }
-    return only;
+    return true;
+}
+
+/* Stores the value that the input of the INSERT has for the column. */
+static void store_given(struct sql_unit *unit, const struct sql_query *insert, int row, int column) {
+    const struct sql_relation *relation = insert->target->relation;
+    int place = insert->inserted[column];
+    struct sql_expr *value = sql_register(unit, insert->input->row + place);
+    value->type = insert->input->items.items[place].expr->type;
+
+    struct sql_type type = relation->columns.items[column].type;
+    if (sql_is_innodb(unit->dialect) && insert->conflict == SQL_CONFLICT_IGNORES && type.kind == SQL_TEXT) {
+        value = sql_cast(unit, value, type);
+        value->value = 1; /* an explicit cast, because INSERT IGNORE cuts a long text */
+    }
+    store(unit, relation, row, column, value);
+}
+
+/* Stores the given value or the default. If a row of VALUES says DEFAULT, the program chooses for each row. */
+static void store_proposed(struct sql_unit *unit, const struct sql_query *insert, int row, int column, bool draws) {
+    int place = insert->inserted[column];
+    bool is_in_input = place >= 0;
+    struct sql_expr *mark = is_in_input ? default_mark(unit, insert->input, place) : NULL;
+    int given = sql_label(unit), stored = sql_label(unit);
+
+    if (mark != NULL) {
+        int mark_register = sql_fresh(unit, mark);
+        sql_if(unit, sql_differ(unit, insert->input->row + place, mark_register), given);
+    }
+    if (!is_in_input || mark != NULL) {
+        store_default(unit, insert->target->relation, row, column, draws);
+        sql_jump(unit, stored);
+    }
+
+    sql_place(unit, given);
+    if (is_in_input) {
+        store_given(unit, insert, row, column);
+    }
+    sql_place(unit, stored);
 }
 
 int sql_each_proposal(struct sql_unit *unit, struct sql_query *insert, int row, bool draws, bool buffers, int done) {
     struct sql_query *input = insert->input;
-    struct sql_relation *relation = insert->target->relation;
-    int width = input->items.count > 0 ? (int)input->items.count : 1;
-    int next = buffers && !(unit->context->is_direct && reads_only_series(unit, input))
-                   ? sql_each(unit, sql_materialize(unit, input, 0), input->row, width, done)
-                   : sql_select(unit, input, done);
-    for (int i = 0; i < (int)relation->columns.count; i++) {
-        int place = insert->inserted[i], given = sql_label(unit), stored = sql_label(unit);
-        struct sql_expr *mark = place >= 0 ? default_mark(unit, input, place) : NULL;
-        if (mark != NULL) {
-            sql_if(unit, sql_differ(unit, input->row + place, sql_fresh(unit, mark)), given);
-        }
-        if (place < 0 || mark != NULL) {
-            store_default(unit, relation, row, i, draws);
-            sql_jump(unit, stored);
-        }
-        sql_place(unit, given);
-        if (place >= 0) {
-            struct sql_expr *value = sql_register(unit, input->row + place);
-            value->type = input->items.items[place].expr->type;
-            struct sql_type type = relation->columns.items[i].type;
-            if (sql_is_innodb(unit->dialect) && insert->conflict == SQL_CONFLICT_IGNORES && type.kind == SQL_TEXT) {
-                value = sql_cast(unit, value, type); /* INSERT IGNORE cuts a long text */
-                value->value = 1;
-            }
-            store(unit, relation, row, i, value);
-        }
-        sql_place(unit, stored);
+    if (buffers && unit->context->is_direct && reads_only_series(unit, input)) {
+        buffers = false; /* the input cannot see the new rows */
+    }
+
+    int next;
+    if (buffers) {
+        int width = MAX((int)input->items.count, 1);
+        next = sql_each(unit, sql_materialize(unit, input, 0), input->row, width, done);
+    } else {
+        next = sql_select(unit, input, done);
+    }
+
+    for (int i = 0; i < (int)insert->target->relation->columns.count; i++) {
+        store_proposed(unit, insert, row, i, draws);
     }
     return next;
 }
@@ -287,8 +355,11 @@ bool sql_query_assigns(const struct sql_query *query, int column) {
 }
 
 bool sql_query_may_change(const struct sql_query *query, int column) {
-    const struct sql_column *own = query != NULL ? &query->target->relation->columns.items[column] : NULL;
-    return own == NULL || own->generated != NULL || own->on_update != NULL || sql_query_assigns(query, column);
+    if (query == NULL) {
+        return true;
+    }
+    const struct sql_column *own = &query->target->relation->columns.items[column];
+    return own->generated != NULL || own->on_update != NULL || sql_query_assigns(query, column);
 }
 
 /* MySQL's ON UPDATE acts only if the row changes. */
@@ -309,23 +380,40 @@ static void stamp_row(struct sql_unit *unit, const struct sql_query *query, int 
 
 int sql_row_assign(struct sql_unit *unit, struct sql_query *query, bool in_sequence) {
     struct sql_relation *relation = query->target->relation;
-    int old = query->target->row, width = sql_row_width(relation), copy = sql_row_new(unit, relation), row = copy;
+    int old = query->target->row;
+    int width = sql_row_width(relation);
+    int copy = sql_row_new(unit, relation);
     sql_copy(unit, copy, old, width);
+
+    /* The expressions read the target's registers. Only an assignment to those is seen by the later assignments. */
+    int assigned = in_sequence ? old : copy;
+    const bool draws = true;
     for (size_t i = 0; i < query->assignments.count; i++) {
         const struct sql_assignment *assignment = &query->assignments.items[i];
         if (assignment->expr->op == SQL_DEFAULT) {
-            store_default(unit, relation, in_sequence ? old : row, assignment->column, true);
+            store_default(unit, relation, assigned, assignment->column, draws);
         } else {
-            store(unit, relation, in_sequence ? old : row, assignment->column, assignment->expr);
+            store(unit, relation, assigned, assignment->column, assignment->expr);
         }
     }
-    if (in_sequence) { /* the assignments have changed the target's own registers */
+
+    int row = copy;
+    if (in_sequence) { /* move the new row out, and restore the target's registers */
         row = sql_row_new(unit, relation);
         sql_copy(unit, row, old, width);
         sql_copy(unit, old, copy, width);
     }
     stamp_row(unit, query, row);
     return row;
+}
+
+static void fail_if_null(struct sql_unit *unit, const struct sql_relation *relation, int row, int column) {
+    bool is_row_id = relation->has_named_row_id && column == sql_rows_of(relation)->columns.items[0];
+    struct sql_failure failure = {.kind = is_row_id ? SQL_FAILS_BAD_VALUE : SQL_FAILS_NOT_NULL,
+                                  .relation = relation,
+                                  .name = relation->columns.items[column].name};
+    struct sql_expr *is_null = sql_expr_of(unit->arena, SQL_IS_NULL, sql_register(unit, row + column), NULL);
+    sql_fail_if(unit, is_null, failure, row);
 }
 
 void sql_row_validate(struct sql_unit *unit, struct sql_relation *relation, int row, bool spares_serial) {
@@ -335,17 +423,16 @@ void sql_row_validate(struct sql_unit *unit, struct sql_relation *relation, int 
             store(unit, relation, row, i, sql_bind_to_row(unit, generated, relation, row));
         }
     }
+
     for (size_t i = 0; i < relation->shown.count; i++) {
-        const struct sql_column *column = &relation->columns.items[relation->shown.items[i]];
-        if (column->not_null && !(spares_serial && column->sequence != NULL)) {
-            bool is_row_id =
-                relation->has_named_row_id && relation->shown.items[i] == sql_rows_of(relation)->columns.items[0];
-            enum sql_failure_kind kind = is_row_id ? SQL_FAILS_BAD_VALUE : SQL_FAILS_NOT_NULL;
-            sql_fail_if(unit,
-                        sql_expr_of(unit->arena, SQL_IS_NULL, sql_register(unit, row + relation->shown.items[i]), NULL),
-                        (struct sql_failure){.kind = kind, .relation = relation, .name = column->name}, row);
+        int number = relation->shown.items[i];
+        const struct sql_column *column = &relation->columns.items[number];
+        bool is_spared = spares_serial && column->sequence != NULL;
+        if (column->not_null && !is_spared) {
+            fail_if_null(unit, relation, row, number);
         }
     }
+
     for (size_t i = 0; i < relation->checks.count; i++) {
         const struct sql_check *check = &relation->checks.items[i];
         sql_fail_if(unit, sql_not(unit, sql_bind_to_row(unit, check->expr, relation, row)),
@@ -356,8 +443,10 @@ void sql_row_validate(struct sql_unit *unit, struct sql_relation *relation, int 
 static bool names_column(const struct sql_exprs *arbiter, const struct sql_column *column) {
     for (size_t i = 0; i < arbiter->count; i++) {
         const struct sql_expr *expr = arbiter->items[i];
-        if (column->is_internal ? column->generated != NULL && sql_expr_equal(column->generated, expr)
-                                : expr->op == SQL_COLUMN && sql_same_name(expr->name, column->name)) {
+        bool by_expression =
+            column->is_internal && column->generated != NULL && sql_expr_equal(column->generated, expr);
+        bool by_name = !column->is_internal && expr->op == SQL_COLUMN && sql_same_name(expr->name, column->name);
+        if (by_expression || by_name) {
             return true;
         }
     }
@@ -366,36 +455,60 @@ static bool names_column(const struct sql_exprs *arbiter, const struct sql_colum
 
 /* `active = true` is `active`. */
 static const struct sql_expr *without_true(const struct sql_expr *test) {
-    const struct sql_expr *right = test->op == SQL_EQ ? test->args.items[1] : NULL;
-    bool is_true = right != NULL && right->op == SQL_VALUE && right->type.kind == SQL_BOOLEAN && right->value == 1;
+    if (test->op != SQL_EQ) {
+        return test;
+    }
+    const struct sql_expr *right = test->args.items[1];
+    bool is_true = right->op == SQL_VALUE && right->type.kind == SQL_BOOLEAN && right->value == 1;
     return is_true ? test->args.items[0] : test;
 }
 
 /* Whether `given` repeats each part of `needed` between the ANDs. */
 static bool repeats(const struct sql_expr *given, const struct sql_expr *needed) {
-    if (needed->op != SQL_AND && given->op != SQL_AND) {
-        return sql_expr_equal(without_true(given), without_true(needed));
+    if (needed->op == SQL_AND) {
+        for (size_t i = 0; i < needed->args.count; i++) {
+            if (!repeats(given, needed->args.items[i])) {
+                return false;
+            }
+        }
+        return true;
     }
-    bool all = needed->op == SQL_AND, found = all;
-    const struct sql_exprs *conjuncts = all ? &needed->args : &given->args;
-    for (size_t i = 0; i < conjuncts->count && found == all; i++) {
-        found = all ? repeats(given, conjuncts->items[i]) : repeats(conjuncts->items[i], needed);
+
+    if (given->op == SQL_AND) {
+        for (size_t i = 0; i < given->args.count; i++) {
+            if (repeats(given->args.items[i], needed)) {
+                return true;
+            }
+        }
+        return false;
     }
-    return found;
+    return sql_expr_equal(without_true(given), without_true(needed));
 }
 
 bool sql_is_arbiter(const struct sql_query *insert, const struct sql_index *index) {
-    if (insert->conflict == SQL_CONFLICT_FAILS || !index->unique || index->is_internal || index->is_pending) {
+    bool can_conflict = index->unique && !index->is_internal && !index->is_pending;
+    if (insert->conflict == SQL_CONFLICT_FAILS || !can_conflict) {
         return false;
     }
     if (insert->arbiter_constraint != NULL) {
         return sql_same_name(insert->arbiter_constraint, index->name);
     }
-    bool fits =
-        insert->arbiter.count == index->declared &&
-        (index->where == NULL || (insert->arbiter_where != NULL && repeats(insert->arbiter_where, index->where)));
-    for (size_t i = 0; i < index->declared && fits; i++) {
-        fits = names_column(&insert->arbiter, &index->relation->columns.items[index->columns.items[i]]);
+    if (insert->arbiter.count == 0) {
+        return true;
     }
-    return fits || insert->arbiter.count == 0;
+
+    /* ON CONFLICT must name exactly the columns of the index, and repeat the condition of a partial index. */
+    if (insert->arbiter.count != index->declared) {
+        return false;
+    }
+    for (size_t i = 0; i < index->declared; i++) {
+        const struct sql_column *column = &index->relation->columns.items[index->columns.items[i]];
+        if (!names_column(&insert->arbiter, column)) {
+            return false;
+        }
+    }
+    if (index->where == NULL) {
+        return true;
+    }
+    return insert->arbiter_where != NULL && repeats(insert->arbiter_where, index->where);
 }

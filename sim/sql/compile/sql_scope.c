@@ -70,15 +70,17 @@ struct sql_expr *sql_scope_item(const struct sql_query *query, const char *name)
 /* The source that has the column, or NULL. Outer scopes are not searched. An upsert's row `excluded` counts only if
  * the column is written as excluded.name. */
 static struct sql_source *owner_of(const struct sql_scope *scope, const struct sql_expr *expr) {
+    bool is_insert = scope->query != NULL && scope->query->verb == SQL_INSERT;
     struct sql_source *found = NULL;
     for (size_t i = 0; i < scope->sources.count; i++) {
         struct sql_source *source = scope->sources.items[i];
-        bool is_hidden = sql_names_have(&source->shared, expr->name) ||
-                         (i > 0 && scope->query != NULL && scope->query->verb == SQL_INSERT);
-        if ((expr->table != NULL ? !sql_same_name(expr->table, source->alias) : is_hidden) ||
-            sql_scope_column(source, expr->name) < 0) {
+        bool is_excluded = is_insert && i > 0;
+        bool needs_table = is_excluded || sql_names_have(&source->shared, expr->name);
+        bool is_visible = expr->table != NULL ? sql_same_name(expr->table, source->alias) : !needs_table;
+        if (!is_visible || sql_scope_column(source, expr->name) < 0) {
             continue;
         }
+
         if (found != NULL) {
             sql_refuse(scope->unit->mistake, expr->place, "both %s and %s have a column %s", found->alias,
                        source->alias, expr->name);
@@ -86,8 +88,9 @@ static struct sql_source *owner_of(const struct sql_scope *scope, const struct s
         found = source;
     }
 
-    bool sees_excluded = scope->query != NULL && scope->query->verb == SQL_INSERT && scope->sources.count > 1;
-    if (found != NULL && expr->table == NULL && sees_excluded && scope->unit->dialect == SQL_POSTGRES) {
+    bool sees_excluded = is_insert && scope->sources.count > 1;
+    bool is_unqualified = found != NULL && expr->table == NULL;
+    if (is_unqualified && sees_excluded && scope->unit->dialect == SQL_POSTGRES) {
         sql_values_note(
             scope->unit->values,
             "in DO UPDATE, PostgreSQL rejects a column without its table (error 42702). Write SET n = table.n + 1");
@@ -95,6 +98,21 @@ static struct sql_source *owner_of(const struct sql_scope *scope, const struct s
     return found;
 }
 
+static struct sql_names column_names(const struct sql_scope *scope) {
+    struct sql_names names = {0};
+    for (size_t i = 0; i < scope->sources.count; i++) {
+        const struct sql_relation *relation = scope->sources.items[i]->relation;
+        if (relation == NULL) {
+            continue;
+        }
+        for (size_t k = 0; k < relation->shown.count; k++) {
+            sql_push(scope->unit->arena, &names, relation->columns.items[relation->shown.items[k]].name);
+        }
+    }
+    return names;
+}
+
+/* Only the first mistake is kept, so the special reasons come first. */
 static void refuse_column(const struct sql_scope *scope, const struct sql_expr *expr) {
     static const char *const hidden[] = {"ctid", "xmin", "xmax"};
     for (size_t i = 0; i < sizeof hidden / sizeof *hidden; i++) {
@@ -103,6 +121,7 @@ static void refuse_column(const struct sql_scope *scope, const struct sql_expr *
                                   hidden[i]);
         }
     }
+
     for (const struct sql_scope *outer = scope; outer != NULL; outer = outer->outer) {
         if (outer->is_of_in) {
             sql_refuse_unmodelled(
@@ -111,17 +130,15 @@ static void refuse_column(const struct sql_scope *scope, const struct sql_expr *
                 expr->name);
         }
     }
-    struct sql_names names = {0};
-    for (size_t i = 0; i < scope->sources.count; i++) {
-        const struct sql_relation *relation = scope->sources.items[i]->relation;
-        for (size_t k = 0; relation != NULL && k < relation->shown.count; k++) {
-            sql_push(scope->unit->arena, &names, relation->columns.items[relation->shown.items[k]].name);
-        }
+
+    if (expr->table != NULL) {
+        sql_refuse(scope->unit->mistake, expr->place, "there is no column %s.%s", expr->table, expr->name);
+        return;
     }
+    struct sql_names names = column_names(scope);
     char hint[160];
-    sql_refuse(scope->unit->mistake, expr->place, "there is no column %s%s%s%s", expr->table != NULL ? expr->table : "",
-               expr->table != NULL ? "." : "", expr->name,
-               expr->table != NULL ? "" : text_suggestion(hint, sizeof hint, expr->name, names.items, names.count));
+    sql_refuse(scope->unit->mistake, expr->place, "there is no column %s%s", expr->name,
+               text_suggestion(hint, sizeof hint, expr->name, names.items, names.count));
 }
 
 static bool is_grouped(const struct sql_query *query, const struct sql_expr *column) {
@@ -133,25 +150,39 @@ static bool is_grouped(const struct sql_query *query, const struct sql_expr *col
     return false;
 }
 
-static struct sql_expr *bind_column(const struct sql_scope *scope, const struct sql_expr *expr) {
-    if (scope->prefers_aliases && scope->has_aggregates && expr->table == NULL && !is_grouped(scope->query, expr) &&
-        sql_scope_item(scope->query, expr->name) != NULL) {
-        return sql_scope_item(scope->query, expr->name);
+/* Marks each query from `inner` outwards, up to the scope that has the source, as dependent on that source. */
+static void mark_correlated(const struct sql_scope *inner, const struct sql_scope *owner,
+                            const struct sql_source *source) {
+    for (; inner != owner; inner = inner->outer) {
+        if (inner->query != NULL && inner->query != owner->query) {
+            inner->query->outer |= source->bit;
+        }
     }
+}
+
+static struct sql_expr *bind_column(const struct sql_scope *scope, const struct sql_expr *expr) {
+    bool is_bare_name = expr->table == NULL;
+    bool tries_alias_first = is_bare_name && scope->prefers_aliases && scope->has_aggregates;
+    if (tries_alias_first && !is_grouped(scope->query, expr)) {
+        struct sql_expr *item = sql_scope_item(scope->query, expr->name);
+        if (item != NULL) {
+            return item;
+        }
+    }
+
     for (const struct sql_scope *at = scope; at != NULL; at = at->outer) {
         struct sql_source *source = owner_of(at, expr);
         if (source != NULL) {
-            for (const struct sql_scope *inner = scope; inner != at; inner = inner->outer) {
-                if (inner->query != NULL && inner->query != at->query) {
-                    inner->query->outer |= source->bit;
-                }
-            }
+            mark_correlated(scope, at, source);
             struct sql_expr *column = sql_column_of(scope->unit, source, sql_scope_column(source, expr->name));
             column->place = expr->place;
             return column;
         }
-        struct sql_expr *item = at == scope && at->has_aliases ? sql_scope_item(at->query, expr->name) : NULL;
-        if (item != NULL && expr->table == NULL) {
+
+        /* The query's own aliases come before the columns of outer queries. */
+        bool may_be_alias = is_bare_name && at == scope && scope->has_aliases;
+        struct sql_expr *item = may_be_alias ? sql_scope_item(scope->query, expr->name) : NULL;
+        if (item != NULL) {
             if (scope->unit->dialect == SQL_POSTGRES && !scope->is_bare_key) {
                 sql_values_note(scope->unit->values,
                                 "PostgreSQL rejects a column's alias in HAVING or inside an expression (error 42703)");
@@ -159,6 +190,7 @@ static struct sql_expr *bind_column(const struct sql_scope *scope, const struct 
             return item;
         }
     }
+
     refuse_column(scope, expr);
     return sql_constant(scope->unit, SQL_NULL);
 }
@@ -168,12 +200,15 @@ static struct sql_expr *bind_column(const struct sql_scope *scope, const struct 
 /* Refuses a column that is compared with a number, if the product rejects that or ccsim does not model it. */
 static void refuse_number(struct sql_unit *unit, const struct sql_expr *column, const struct sql_expr *number) {
     enum sql_kind kind = column->type.kind;
-    if (column->source == NULL || column->source->relation == NULL || number->op != SQL_VALUE ||
-        (number->type.kind != SQL_INTEGER && number->type.kind != SQL_DECIMAL)) {
+    bool is_of_table = column->source != NULL && column->source->relation != NULL;
+    bool is_number = number->type.kind == SQL_INTEGER || number->type.kind == SQL_DECIMAL;
+    if (!is_of_table || !is_number || number->op != SQL_VALUE) {
         return;
     }
+
     bool is_moment = sql_kind_is_moment(kind);
-    if (unit->dialect == SQL_POSTGRES && (is_moment || kind == SQL_TEXT || kind == SQL_BOOLEAN)) {
+    bool is_other_kind = is_moment || kind == SQL_TEXT || kind == SQL_BOOLEAN;
+    if (unit->dialect == SQL_POSTGRES && is_other_kind) {
         sql_refuse(unit->mistake, number->place, "PostgreSQL cannot compare %s with a number", column->name);
     } else if (sql_is_innodb(unit->dialect) && is_moment) {
         sql_refuse_unmodelled(unit->mistake, number->place,
@@ -191,40 +226,57 @@ static bool is_outer_aggregate(const struct sql_scope *scope, const struct sql_e
 
 #define INSTEAD "write the result as a value, or remove the part of the file that needs it"
 
-static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_expr *call) {
+/* Returns the register that will hold the result. */
+static struct sql_expr *bind_aggregate(const struct sql_scope *scope, struct sql_expr *call) {
     struct sql_unit *unit = scope->unit;
-    if (sql_group_knows(unit->dialect, call)) {
-        if (!scope->has_aggregates) {
-            sql_refuse(unit->mistake, call->place, "the aggregate %s cannot stand here", call->name);
-            return sql_constant(unit, SQL_NULL);
-        }
-        if (is_outer_aggregate(scope, call)) {
-            sql_refuse_unmodelled(unit->mistake, call->place,
-                                  "ccsim does not model an aggregate over the rows of an outer query");
-        }
-        call->column = sql_registers(unit, 1);
-        sql_push(unit->arena, &scope->query->aggregates, call);
-        struct sql_expr *result = sql_register(unit, call->column);
-        result->type = call->type;
-        return result;
-    }
-    call->value = sql_function_find(call->name, call->args.count);
-    if (call->value >= 0) {
-        call->type = sql_result_type(unit->dialect, call);
-    } else if (unit->context->answers(call)) {
-        call->op = SQL_ASK;
-        call->waits = true;
-    } else if (strspn(call->name, "&<>-#@~!*^|") > 0 || (*call->name >= 'A' && *call->name <= 'Z')) {
-        sql_refuse_unmodelled(unit->mistake, call->place, "the operator %s is not modelled; " INSTEAD, call->name);
+    if (!scope->has_aggregates) {
+        sql_refuse(unit->mistake, call->place, "the aggregate %s cannot stand here", call->name);
         return sql_constant(unit, SQL_NULL);
+    }
+    if (is_outer_aggregate(scope, call)) {
+        sql_refuse_unmodelled(unit->mistake, call->place,
+                              "ccsim does not model an aggregate over the rows of an outer query");
+    }
+
+    call->column = sql_registers(unit, 1);
+    sql_push(unit->arena, &scope->query->aggregates, call);
+    struct sql_expr *result = sql_register(unit, call->column);
+    result->type = call->type;
+    return result;
+}
+
+static void refuse_function(struct sql_unit *unit, const struct sql_expr *call) {
+    bool is_symbol = strspn(call->name, "&<>-#@~!*^|") > 0;
+    bool is_keyword = *call->name >= 'A' && *call->name <= 'Z'; /* the names of functions are in lower case */
+    if (is_symbol || is_keyword) {
+        sql_refuse_unmodelled(unit->mistake, call->place, "the operator %s is not modelled; " INSTEAD, call->name);
     } else {
         sql_refuse_unmodelled(unit->mistake, call->place,
                               "the function %s with %zu argument%s is not modelled; " INSTEAD
                               ". docs/reference/functions.md lists the known functions",
-                              call->name, call->args.count, call->args.count == 1 ? "" : "s");
-        return sql_constant(unit, SQL_NULL);
+                              call->name, call->args.count, text_plural(call->args.count));
     }
-    return call;
+}
+
+static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_expr *call) {
+    struct sql_unit *unit = scope->unit;
+    if (sql_group_knows(unit->dialect, call)) {
+        return bind_aggregate(scope, call);
+    }
+
+    call->value = sql_function_find(call->name, call->args.count);
+    if (call->value >= 0) {
+        call->type = sql_result_type(unit->dialect, call);
+        return call;
+    }
+    if (unit->context->answers(call)) {
+        call->op = SQL_ASK;
+        call->waits = true;
+        return call;
+    }
+
+    refuse_function(unit, call);
+    return sql_constant(unit, SQL_NULL);
 }
 
 static void bind_subquery(const struct sql_scope *scope, struct sql_expr *expr) {
@@ -232,6 +284,7 @@ static void bind_subquery(const struct sql_scope *scope, struct sql_expr *expr) 
     expr->uses |= expr->query->outer;
     expr->waits = true;
     expr->type = (struct sql_type){.kind = SQL_BOOLEAN};
+
     if (expr->op != SQL_EXISTS && expr->query->items.count != 1) {
         sql_refuse(scope->unit->mistake, expr->place, "this subquery must return one column");
     } else if (expr->op == SQL_IN_QUERY && expr->query->limit != NULL && sql_is_innodb(scope->unit->dialect)) {
@@ -244,14 +297,29 @@ static void bind_subquery(const struct sql_scope *scope, struct sql_expr *expr) 
     }
 }
 
+static bool wants_numbers(const struct sql_expr *expr) {
+    if (expr->op == SQL_FUNCTION) {
+        return sql_function_takes_numbers(expr);
+    }
+    if (!sql_operator_compares(expr->op) && expr->op != SQL_IN) {
+        return sql_operator_is_arithmetic(expr->op);
+    }
+
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (sql_kind_is_number(expr->args.items[i]->type.kind)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* In MySQL and SQL Server, 0x1f is a number only in a computation, or beside a number. So is a SET. */
 static void adapt_to_numbers(struct sql_unit *unit, struct sql_expr *expr) {
-    bool wants_numbers =
-        sql_operator_is_arithmetic(expr->op) || (expr->op == SQL_FUNCTION && sql_function_takes_numbers(expr));
-    for (size_t i = 0; (sql_operator_compares(expr->op) || expr->op == SQL_IN) && i < expr->args.count; i++) {
-        wants_numbers |= sql_kind_is_number(expr->args.items[i]->type.kind);
+    if (!wants_numbers(expr)) {
+        return;
     }
-    for (size_t i = 0; wants_numbers && i < expr->args.count; i++) {
+
+    for (size_t i = 0; i < expr->args.count; i++) {
         sql_hex_to_number(unit->values, expr->args.items[i], unit->mistake);
         if (expr->args.items[i]->type.members != 0) {
             sql_refuse_unmodelled(unit->mistake, expr->place, "ccsim does not model a SET as a number");
@@ -263,28 +331,74 @@ static void adapt_to_numbers(struct sql_unit *unit, struct sql_expr *expr) {
  * converts the other side. A letter at the end keeps sql_compare from converting the text. */
 static void keep_text(struct sql_unit *unit, struct sql_expr **text, const struct sql_expr *number) {
     bool is_literal = (*text)->op == SQL_VALUE && sql_kind_of(unit->values, (*text)->value) == SQL_TEXT;
-    bool is_text =
-        is_literal || (*text)->op == SQL_CONCAT || ((*text)->op == SQL_FUNCTION && (*text)->type.kind == SQL_TEXT);
-    if (is_text && sql_kind_is_number(number->type.kind) && number->source == NULL && number->op != SQL_CAST &&
-        number->op != SQL_SCALAR) {
+    bool is_text_call = (*text)->op == SQL_FUNCTION && (*text)->type.kind == SQL_TEXT;
+    bool is_text = is_literal || is_text_call || (*text)->op == SQL_CONCAT;
+    bool converts_text = number->source != NULL || number->op == SQL_CAST || number->op == SQL_SCALAR;
+    if (is_text && sql_kind_is_number(number->type.kind) && !converts_text) {
         *text = sql_expr_of(unit->arena, SQL_CONCAT, *text, sql_constant(unit, sql_text(unit->values, "x", 1)));
         (*text)->type.kind = SQL_TEXT;
     }
 }
 
-static struct sql_expr *bind_operation(const struct sql_scope *scope, const struct sql_expr *written) {
-    static const char *const signs[SQL_OPERATORS] = {[SQL_ADD] = "+",    [SQL_SUBTRACT] = "-",  [SQL_MULTIPLY] = "*",
-                                                     [SQL_DIVIDE] = "/", [SQL_REMAINDER] = "%", [SQL_CONCAT] = "||"};
-    struct sql_unit *unit = scope->unit;
-    struct sql_expr *expr = sql_arena_copy(unit->arena, written, sizeof *written);
+/* The scope for the arguments of an expression. An aggregate cannot contain another one. The key of an advisory lock
+ * stays such a key inside abs() and casts. */
+static struct sql_scope scope_of_arguments(const struct sql_scope *scope, const struct sql_expr *written) {
     struct sql_scope inner = *scope;
-    struct sql_expr probe = *written;
-    inner.has_aggregates &= written->op != SQL_FUNCTION || !sql_group_knows(unit->dialect, &probe);
-    if (written->op == SQL_FUNCTION && strcmp(written->name, "abs") != 0) {
-        inner.is_lock_key = strstr(written->name, "_advisory_") != NULL;
-    } else if (written->op != SQL_FUNCTION && written->op != SQL_CAST) {
+    if (written->op == SQL_FUNCTION) {
+        struct sql_expr copy = *written; /* sql_group_knows changes the call */
+        if (sql_group_knows(scope->unit->dialect, &copy)) {
+            inner.has_aggregates = false;
+        }
+        if (strcmp(written->name, "abs") != 0) {
+            inner.is_lock_key = strstr(written->name, "_advisory_") != NULL;
+        }
+    } else if (written->op != SQL_CAST) {
         inner.is_lock_key = false;
     }
+    return inner;
+}
+
+static void refuse_opaque_operands(struct sql_unit *unit, const struct sql_expr *expr) {
+    static const char *const signs[SQL_OPERATORS] = {[SQL_ADD] = "+",    [SQL_SUBTRACT] = "-",  [SQL_MULTIPLY] = "*",
+                                                     [SQL_DIVIDE] = "/", [SQL_REMAINDER] = "%", [SQL_CONCAT] = "||"};
+    if (unit->dialect != SQL_POSTGRES || signs[expr->op] == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (expr->args.items[i]->type.kind == SQL_OPAQUE) {
+            sql_refuse_unmodelled(unit->mistake, expr->place,
+                                  "the operator %s is not modelled for JSON, arrays and similar types; " INSTEAD,
+                                  signs[expr->op]);
+        }
+    }
+}
+
+/* Adapts the two sides of a comparison or an IN to each other. */
+static void adapt_compared(struct sql_unit *unit, struct sql_expr *expr) {
+    struct sql_expr **args = expr->args.items;
+    if (unit->dialect == SQL_SQLITE && expr->op != SQL_IN) {
+        keep_text(unit, &args[0], args[1]);
+        keep_text(unit, &args[1], args[0]);
+    }
+
+    for (size_t i = 1; i < expr->args.count; i++) {
+        struct sql_type type = args[0]->type;
+        if (expr->args.count > 2 && unit->dialect == SQL_POSTGRES && type.form != SQL_FORM_BIT) {
+            type.bits = 0; /* the common type of a list may be wider */
+        }
+
+        refuse_number(unit, args[0], args[i]);
+        refuse_number(unit, args[i], args[0]);
+        sql_typing_adapt(unit, args[i], type);
+        sql_typing_adapt(unit, args[0], args[i]->type);
+    }
+}
+
+static struct sql_expr *bind_operation(const struct sql_scope *scope, const struct sql_expr *written) {
+    struct sql_unit *unit = scope->unit;
+    struct sql_expr *expr = sql_arena_copy(unit->arena, written, sizeof *written);
+    struct sql_scope inner = scope_of_arguments(scope, written);
     expr->args = (struct sql_exprs){0};
     for (size_t i = 0; i < written->args.count; i++) {
         sql_expr_add(unit->arena, expr, sql_scope_bind(&inner, written->args.items[i]));
@@ -292,6 +406,7 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
             sql_values_guess(unit->values, SQL_GUESSES_FLOATS);
         }
     }
+
     adapt_to_numbers(unit, expr);
     sql_typing_check_operands(unit, expr);
     sql_inexact_check_expr(scope, expr);
@@ -299,29 +414,12 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
     if (expr->op == SQL_FUNCTION) {
         return bind_function(scope, expr);
     }
-    for (size_t i = 0; signs[expr->op] != NULL && unit->dialect == SQL_POSTGRES && i < expr->args.count; i++) {
-        if (expr->args.items[i]->type.kind == SQL_OPAQUE) {
-            sql_refuse_unmodelled(unit->mistake, expr->place,
-                                  "the operator %s is not modelled for JSON, arrays and similar types; " INSTEAD,
-                                  signs[expr->op]);
-        }
-    }
-    for (size_t i = 0; unit->dialect == SQL_SQLITE && sql_operator_compares(expr->op) && i < 2; i++) {
-        keep_text(unit, &expr->args.items[i], expr->args.items[1 - i]);
-    }
-    if (sql_operator_compares(expr->op) || expr->op == SQL_IN) {
-        for (size_t i = 1; i < expr->args.count; i++) {
-            struct sql_type type = expr->args.items[0]->type;
-            if (expr->args.count > 2 && unit->dialect == SQL_POSTGRES && type.form != SQL_FORM_BIT) {
-                type.bits = 0; /* the common type of a list may be wider */
-            }
 
-            refuse_number(unit, expr->args.items[0], expr->args.items[i]);
-            refuse_number(unit, expr->args.items[i], expr->args.items[0]);
-            sql_typing_adapt(unit, expr->args.items[i], type);
-            sql_typing_adapt(unit, expr->args.items[0], expr->args.items[i]->type);
-        }
+    refuse_opaque_operands(unit, expr);
+    if (sql_operator_compares(expr->op) || expr->op == SQL_IN) {
+        adapt_compared(unit, expr);
     }
+
     if (expr->query != NULL) {
         bind_subquery(scope, expr);
     } else if (!sql_operator_is_leaf(expr->op) && expr->op != SQL_CAST) {
@@ -341,12 +439,16 @@ struct sql_expr *sql_scope_bind(const struct sql_scope *scope, const struct sql_
     if (unit->mistake->found) {
         return sql_constant(unit, SQL_NULL);
     }
+
     if (expr->op == SQL_VARIABLE) {
         struct sql_input input = {.variable = (size_t)expr->value, .into = sql_registers(unit, 1)};
         sql_push(unit->arena, &unit->program->inputs, input);
         return sql_register(unit, input.into);
     }
-    return expr->op == SQL_COLUMN ? bind_column(scope, expr) : bind_operation(scope, expr);
+    if (expr->op == SQL_COLUMN) {
+        return bind_column(scope, expr);
+    }
+    return bind_operation(scope, expr);
 }
 
 struct sql_expr *sql_bind_to_row(struct sql_unit *unit, const struct sql_expr *expr, struct sql_relation *relation,
@@ -357,5 +459,6 @@ struct sql_expr *sql_bind_to_row(struct sql_unit *unit, const struct sql_expr *e
                                   .row = row,
                                   .width = sql_row_width(relation),
                                   .is_read = sql_arena_new(unit->arena, relation->columns.count, sizeof(bool))};
-    return sql_scope_bind(&(struct sql_scope){.unit = unit, .sources = {&source, 1, 1}}, expr);
+    return sql_scope_bind(&(struct sql_scope){.unit = unit, .sources = {.items = &source, .count = 1, .capacity = 1}},
+                          expr);
 }

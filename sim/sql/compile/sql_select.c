@@ -13,7 +13,8 @@
 struct sql_plan *sql_plan_of(struct sql_unit *unit, struct sql_query *query) {
     CHECK(query->emitted != NULL); /* the query is bound */
     if (query->emitted->plan == NULL) {
-        struct sql_plan *plan = query->emitted->plan = unit->context->executor->plan(unit, query);
+        struct sql_plan *plan = unit->context->executor->plan(unit, query);
+        query->emitted->plan = plan;
         sql_push_all(unit->arena, &unit->program->loops, &plan->loops);
     }
     return query->emitted->plan;
@@ -34,16 +35,23 @@ static int left_join(struct sql_unit *unit, struct sql_plan *plan, size_t depth,
     enum { NOT_MATCHED, MATCHED, MISSING };
     const struct sql_source *source = plan->loops.items[depth]->source;
     int state = sql_fresh(unit, sql_constant(unit, NOT_MATCHED));
-    int ended = sql_label(unit), body = sql_label(unit), resume = sql_label(unit);
+    int ended = sql_label(unit);
+    int body = sql_label(unit);
+    int resume = sql_label(unit);
+
     int next = unit->context->executor->read(unit, plan, depth, ended);
     sql_set(unit, state, sql_constant(unit, MATCHED));
     sql_jump(unit, body);
+
+    /* After the body, the search goes on unless the row was the one of NULLs. */
     sql_place(unit, resume);
     sql_if(unit, compared(unit, state, SQL_EQ, MATCHED), next);
+
     sql_place(unit, ended);
     sql_unless(unit, compared(unit, state, SQL_EQ, NOT_MATCHED), done);
     sql_set(unit, state, sql_constant(unit, MISSING));
     sql_fill(unit, source->row, source->width, SQL_NULL);
+
     sql_place(unit, body);
     return resume;
 }
@@ -52,20 +60,22 @@ int sql_join(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int don
     if (depth == 0) {
         sql_unless_all(unit, &plan->before, done);
     }
+
     int next = done;
     for (; depth < plan->loops.count; depth++) {
         const struct sql_loop *loop = plan->loops.items[depth];
         if (loop->join == SQL_LEFT) {
             next = left_join(unit, plan, depth, next);
-        } else if (loop->join == SQL_ANTI) {
+        } else if (loop->join == SQL_ANTI) { /* a match skips the outer row */
             int none = sql_label(unit);
             unit->context->executor->read(unit, plan, depth, none);
             sql_jump(unit, next);
             sql_place(unit, none);
             sql_fill(unit, loop->source->row, loop->source->width, SQL_NULL);
+        } else if (loop->join == SQL_SEMI) { /* one match is enough, so the next round is that of the outer loop */
+            unit->context->executor->read(unit, plan, depth, next);
         } else {
-            int inner = unit->context->executor->read(unit, plan, depth, next);
-            next = loop->join == SQL_SEMI ? next : inner;
+            next = unit->context->executor->read(unit, plan, depth, next);
         }
         sql_unless_all(unit, &loop->after, next);
     }
@@ -74,16 +84,26 @@ int sql_join(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int don
 
 /* ---- From joined rows to found rows ---- */
 
-static void move(struct sql_unit *unit, int own, int saved, int count, bool restores) {
-    sql_copy(unit, restores ? own : saved, restores ? saved : own, count);
+int sql_sources_width(const struct sql_plan *plan) {
+    int width = 0;
+    for (size_t i = 0; i < plan->loops.count; i++) {
+        width += plan->loops.items[i]->source->width;
+    }
+    return width;
 }
 
 int sql_move_sources(struct sql_unit *unit, const struct sql_plan *plan, int saved, bool restores) {
+    if (saved == 0) {
+        return sql_sources_width(plan);
+    }
+
     int count = 0;
     for (size_t i = 0; i < plan->loops.count; i++) {
         const struct sql_source *source = plan->loops.items[i]->source;
-        if (saved != 0) {
-            move(unit, source->row, saved + count, source->width, restores);
+        if (restores) {
+            sql_copy(unit, source->row, saved + count, source->width);
+        } else {
+            sql_copy(unit, saved + count, source->row, source->width);
         }
         count += source->width;
     }
@@ -91,17 +111,26 @@ int sql_move_sources(struct sql_unit *unit, const struct sql_plan *plan, int sav
 }
 
 /* The results of the aggregates follow the sources. */
-static void move_found(struct sql_unit *unit, const struct sql_plan *plan, int saved, bool restores) {
-    saved += sql_move_sources(unit, plan, saved, restores);
+static void save_found(struct sql_unit *unit, const struct sql_plan *plan, int saved) {
+    sql_sources_save(unit, plan, saved);
+    int results = saved + sql_sources_width(plan);
     for (size_t i = 0; i < plan->query->aggregates.count; i++) {
-        move(unit, plan->query->aggregates.items[i]->column, saved + (int)i, 1, restores);
+        sql_copy(unit, results + (int)i, plan->query->aggregates.items[i]->column, 1);
+    }
+}
+
+static void restore_found(struct sql_unit *unit, const struct sql_plan *plan, int saved) {
+    sql_sources_restore(unit, plan, saved);
+    int results = saved + sql_sources_width(plan);
+    for (size_t i = 0; i < plan->query->aggregates.count; i++) {
+        sql_copy(unit, plan->query->aggregates.items[i]->column, results + (int)i, 1);
     }
 }
 
 static int each_joined(struct sql_unit *unit, struct sql_plan *plan, int done) {
     const struct sql_query *query = plan->query;
-    if (query->aggregates.count > 0 || query->group.count > 0 ||
-        (query->having != NULL && !sql_is_innodb(unit->dialect))) {
+    bool having_makes_group = query->having != NULL && !sql_is_innodb(unit->dialect);
+    if (query->aggregates.count > 0 || query->group.count > 0 || having_makes_group) {
         return sql_each_group(unit, plan, done);
     }
     int next = sql_join(unit, plan, 0, done);
@@ -112,13 +141,16 @@ static int each_joined(struct sql_unit *unit, struct sql_plan *plan, int done) {
 /* Stores all joined rows, or only the first `most` if that is a register, before the loop begins. */
 static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int most, int done) {
     int keys = plan->sorts ? (int)plan->order.count : 0;
-    int width = keys + sql_move_sources(unit, plan, 0, false) + (int)plan->query->aggregates.count + 1;
-    int row = sql_registers(unit, width), buffer = sql_buffer_fresh(unit), stored = sql_label(unit);
+    int width = keys + sql_sources_width(plan) + (int)plan->query->aggregates.count + 1;
+    int row = sql_registers(unit, width);
+    int buffer = sql_buffer_fresh(unit);
+    int stored = sql_label(unit);
+
     int next = each_joined(unit, plan, stored);
     for (int i = 0; i < keys; i++) {
         sql_set(unit, row + i, plan->order.items[i].expr);
     }
-    move_found(unit, plan, row + keys, false);
+    save_found(unit, plan, row + keys);
     sql_append(unit, buffer, row, width);
     if (most != 0) {
         decrement(unit, most);
@@ -126,9 +158,13 @@ static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int most, i
     }
     sql_jump(unit, next);
     sql_place(unit, stored);
-    next = keys > 0 ? sql_each_sorted(unit, buffer, &row, width, &plan->order, done)
-                    : sql_each(unit, buffer, row, width, done);
-    move_found(unit, plan, row + keys, true);
+
+    if (keys > 0) {
+        next = sql_each_sorted(unit, buffer, &row, width, &plan->order, done);
+    } else {
+        next = sql_each(unit, buffer, row, width, done);
+    }
+    restore_found(unit, plan, row + keys);
     return next;
 }
 
@@ -139,7 +175,10 @@ static void evaluate_items(struct sql_unit *unit, const struct sql_query *query)
 }
 
 static bool locks_rows(const struct sql_query *query) {
-    for (size_t i = 0; i < query->sources.count && query->verb == SQL_SELECT; i++) {
+    if (query->verb != SQL_SELECT) {
+        return false;
+    }
+    for (size_t i = 0; i < query->sources.count; i++) {
         if (query->sources.items[i]->strength != SQL_UNLOCKED) {
             return true;
         }
@@ -159,64 +198,114 @@ static int limit_loop(struct sql_unit *unit, int limit, int next, int done) {
     return again;
 }
 
+/* Computes the items, and jumps to `next` if the set `seen` has the row already. DISTINCT ON compares only its keys. */
+static void skip_duplicates(struct sql_unit *unit, const struct sql_query *query, int seen, int next) {
+    int key_count = (int)query->distinct_on.count;
+    if (key_count == 0) {
+        evaluate_items(unit, query);
+        sql_remember(unit, seen, query->row, (int)query->items.count, next);
+        return;
+    }
+
+    int keys = sql_registers(unit, key_count);
+    evaluate_items(unit, query);
+    for (int i = 0; i < key_count; i++) {
+        sql_set(unit, keys + i, query->distinct_on.items[i]);
+    }
+    sql_remember(unit, seen, keys, key_count, next);
+}
+
+/* Jumps to `next` for as many rows as the register `offset` says. */
+static void skip_offset(struct sql_unit *unit, struct sql_plan *plan, int offset, int next) {
+    decrement(unit, offset);
+    int kept = sql_label(unit);
+    sql_unless(unit, compared(unit, offset, SQL_GE, 0), kept);
+    if (unit->context->executor->skip != NULL) {
+        unit->context->executor->skip(unit, plan);
+    }
+    sql_jump(unit, next);
+    sql_place(unit, kept);
+}
+
 int sql_find(struct sql_unit *unit, struct sql_plan *plan, int done) {
     const struct sql_query *query = plan->query;
-    int offset = query->offset != NULL ? sql_fresh(unit, query->offset) : sql_registers(unit, 1); /* or 0 */
-    int limit = query->limit != NULL ? sql_fresh(unit, query->limit) : 0, most = 0;
-    if (limit != 0) {
+    int offset = sql_registers(unit, 1); /* it holds 0 without OFFSET */
+    if (query->offset != NULL) {
+        sql_set(unit, offset, query->offset);
+    }
+
+    int limit = 0, max_stored = 0; /* registers, or 0 for none */
+    if (query->limit != NULL) {
+        limit = sql_fresh(unit, query->limit);
         sql_if(unit, compared(unit, limit, SQL_EQ, 0), done);
+        if (plan->buffers && !plan->sorts && !query->distinct) {
+            struct sql_expr *sum =
+                sql_expr_of(unit->arena, SQL_ADD, sql_register(unit, limit), sql_register(unit, offset));
+            max_stored = sql_fresh(unit, sum);
+        }
     }
-    if (limit != 0 && plan->buffers && !plan->sorts && !query->distinct) {
-        most =
-            sql_fresh(unit, sql_expr_of(unit->arena, SQL_ADD, sql_register(unit, limit), sql_register(unit, offset)));
+    int seen = 0;
+    if (query->distinct) {
+        seen = sql_buffer_fresh(unit);
     }
-    int seen = query->distinct ? sql_buffer_fresh(unit) : 0;
-    int next = plan->sorts || plan->buffers ? each_stored(unit, plan, most, done) : each_joined(unit, plan, done);
+
+    int next;
+    if (plan->sorts || plan->buffers) {
+        next = each_stored(unit, plan, max_stored, done);
+    } else {
+        next = each_joined(unit, plan, done);
+    }
+
     if (unit->context->executor->lock != NULL && locks_rows(query)) {
         unit->context->executor->lock(unit, plan, next);
     }
     if (query->distinct) {
-        int count = (int)query->distinct_on.count, keys = count > 0 ? sql_registers(unit, count) : query->row;
-        evaluate_items(unit, query);
-        for (int i = 0; i < count; i++) {
-            sql_set(unit, keys + i, query->distinct_on.items[i]);
-        }
-        sql_remember(unit, seen, keys, count > 0 ? count : (int)query->items.count, next);
+        skip_duplicates(unit, query, seen, next);
     }
     if (query->offset != NULL) {
-        decrement(unit, offset);
-        int kept = sql_label(unit);
-        sql_unless(unit, compared(unit, offset, SQL_GE, 0), kept);
-        if (unit->context->executor->skip != NULL) {
-            unit->context->executor->skip(unit, plan);
-        }
-        sql_jump(unit, next);
-        sql_place(unit, kept);
+        skip_offset(unit, plan, offset, next);
     }
-    return limit != 0 ? limit_loop(unit, limit, next, done) : next;
+    if (query->limit != NULL) {
+        next = limit_loop(unit, limit, next, done);
+    }
+    return next;
 }
 
 /* ---- Queries without sources ---- */
 
+/* Computes one row of VALUES. DEFAULT becomes the value that marks it. */
+static void evaluate_row(struct sql_unit *unit, const struct sql_query *query, const struct sql_exprs *row) {
+    for (size_t i = 0; i < query->items.count; i++) {
+        struct sql_expr *value = row->items[i];
+        if (value->op == SQL_DEFAULT) {
+            value = sql_constant(unit, value->value);
+        }
+        sql_set(unit, query->row + (int)i, value);
+    }
+}
+
 /* VALUES and UNION have several pieces of code that lead to one body. A register says where to go on. */
 static int each_piece(struct sql_unit *unit, struct sql_query *query, int done) {
-    int resume = sql_registers(unit, 1), body = sql_label(unit), next = sql_label(unit);
+    int resume = sql_registers(unit, 1);
+    int body = sql_label(unit);
+    int next = sql_label(unit);
+
     size_t count = query->verb == SQL_UNION ? query->arms.count : query->rows.count;
     for (size_t i = 0; i < count; i++) {
-        int ended = sql_label(unit), again = ended;
+        int ended = sql_label(unit);
+        int again = ended;
         if (query->verb == SQL_UNION) {
             again = sql_select(unit, query->arms.items[i], ended);
             sql_copy(unit, query->row, query->arms.items[i]->row, (int)query->items.count);
-        }
-        for (size_t k = 0; query->verb == SQL_ROWS && k < query->items.count; k++) {
-            struct sql_expr *value = query->rows.items[i].items[k];
-            sql_set(unit, query->row + (int)k, value->op == SQL_DEFAULT ? sql_constant(unit, value->value) : value);
+        } else {
+            evaluate_row(unit, query, &query->rows.items[i]);
         }
         sql_emit(unit, (struct sql_op){.code = SQL_OP_REMIND, .a = resume, .target = again});
         sql_jump(unit, body);
         sql_place(unit, ended);
     }
     sql_jump(unit, done);
+
     sql_place(unit, next);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_RETURN, .a = resume});
     sql_place(unit, body);
@@ -226,25 +315,32 @@ static int each_piece(struct sql_unit *unit, struct sql_query *query, int done) 
 /* The registers from a on are the next value, the last value and the step. Register b gets the value. */
 static bool run_series(struct sql_frame *frame, const struct sql_op *op) {
     int64_t *series = frame->registers + op->a;
-    if (series[0] == SQL_NULL || series[1] == SQL_NULL || series[2] == SQL_NULL) {
+    int64_t value = series[0];
+    int64_t last = series[1];
+    int64_t step = series[2];
+    if (value == SQL_NULL || last == SQL_NULL || step == SQL_NULL) {
         return false;
     }
-    if (!sql_is_integer(series[0]) || !sql_is_integer(series[1]) || !sql_is_integer(series[2]) || series[2] == 0) {
+    bool are_integers = sql_is_integer(value) && sql_is_integer(last) && sql_is_integer(step);
+    if (!are_integers || step == 0) {
         frame->values->failure = (struct sql_failure){
             .kind = SQL_FAILS_LIMIT, .name = "generate_series is modelled only for integers and a step other than 0"};
         return false;
     }
-    bool ascends = series[2] > 0;
-    if (ascends ? series[0] > series[1] : series[0] < series[1]) {
+
+    int64_t low = step > 0 ? value : last;
+    int64_t high = step > 0 ? last : value;
+    if (low > high) {
         return false;
     }
-    uint64_t distance = (uint64_t)series[ascends] - (uint64_t)series[!ascends];
-    uint64_t left = distance / (uint64_t)(ascends ? series[2] : -series[2]);
-    if (left >= SQL_VALUES_MAX) {
+    uint64_t step_size = (uint64_t)(step > 0 ? step : -step);
+    uint64_t steps_left = ((uint64_t)high - (uint64_t)low) / step_size;
+    if (steps_left >= SQL_VALUES_MAX) {
         frame->values->failure = sql_too_large();
     }
-    frame->registers[op->b] = series[0];
-    series[0] = left > 0 ? series[0] + series[2] : SQL_NULL;
+
+    frame->registers[op->b] = value;
+    series[0] = steps_left > 0 ? value + step : SQL_NULL;
     return true;
 }
 
@@ -268,9 +364,17 @@ int sql_select(struct sql_unit *unit, struct sql_query *query, int done) {
     if (query->verb == SQL_SERIES) {
         return each_of_series(unit, query, done);
     }
-    int next = query->verb == SQL_SELECT   ? sql_find(unit, sql_plan_of(unit, query), done)
-               : query->verb == SQL_INSERT ? executor->insert(unit, query, done)
-                                           : executor->change(unit, query, done);
+
+    int next;
+    if (query->verb == SQL_SELECT) {
+        next = sql_find(unit, sql_plan_of(unit, query), done);
+    } else if (query->verb == SQL_INSERT) {
+        next = executor->insert(unit, query, done);
+    } else {
+        next = executor->change(unit, query, done);
+    }
+
+    /* With DISTINCT, sql_find has computed the items. */
     if (!query->distinct) {
         evaluate_items(unit, query);
     }

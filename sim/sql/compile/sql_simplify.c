@@ -7,40 +7,74 @@
 
 /* ---- The constant parts of an OR ---- */
 
-static bool is_literal(const struct sql_expr *expr) {
-    bool found = expr->op == SQL_VALUE || expr->op == SQL_CAST || expr->op == SQL_CONCAT || expr->op == SQL_CASE ||
-                 expr->op == SQL_COALESCE || sql_operator_is_logical(expr->op) || sql_operator_is_predicate(expr->op) ||
-                 sql_operator_is_arithmetic(expr->op);
-    for (size_t i = 0; i < expr->args.count && found; i++) {
-        found = is_literal(expr->args.items[i]);
+static bool can_be_folded(enum sql_operator op) {
+    switch (op) {
+    case SQL_VALUE:
+    case SQL_CAST:
+    case SQL_CONCAT:
+    case SQL_CASE:
+    case SQL_COALESCE: return true;
+    default: return sql_operator_is_logical(op) || sql_operator_is_predicate(op) || sql_operator_is_arithmetic(op);
     }
-    return found;
+}
+
+static bool is_literal(const struct sql_expr *expr) {
+    if (!can_be_folded(expr->op)) {
+        return false;
+    }
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (!is_literal(expr->args.items[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 enum truth { ALWAYS, NEVER, DEPENDS };
 
-static enum truth truth_of(struct sql_unit *unit, const struct sql_expr *condition) {
-    if (!is_literal(condition)) {
-        bool fails = false;
-        for (size_t i = 0; condition->op == SQL_AND && i < condition->args.count; i++) {
-            fails |= truth_of(unit, condition->args.items[i]) == NEVER;
-        }
-        return fails ? NEVER : DEPENDS;
-    }
+/* A condition that raises an error is left to the running statement. */
+static enum truth evaluate_literal(struct sql_unit *unit, const struct sql_expr *condition) {
     struct sql_failure before = unit->values->failure;
     unit->values->failure.kind = SQL_NO_FAILURE;
     const int64_t unused = 0;
     bool holds = sql_condition_holds(unit->values, condition, &unused);
     bool has_failed = unit->values->failure.kind != SQL_NO_FAILURE;
     unit->values->failure = before;
-    return has_failed ? DEPENDS : holds ? ALWAYS : NEVER;
+
+    if (has_failed) {
+        return DEPENDS;
+    }
+    return holds ? ALWAYS : NEVER;
 }
 
+static enum truth truth_of(struct sql_unit *unit, const struct sql_expr *condition) {
+    if (is_literal(condition)) {
+        return evaluate_literal(unit, condition);
+    }
+    if (condition->op != SQL_AND) {
+        return DEPENDS;
+    }
+
+    enum truth truth = DEPENDS;
+    for (size_t i = 0; i < condition->args.count; i++) {
+        if (truth_of(unit, condition->args.items[i]) == NEVER) {
+            truth = NEVER;
+        }
+    }
+    return truth;
+}
+
+static bool planner_simplifies(enum sql_dialect dialect) { return dialect == SQL_POSTGRES || sql_is_innodb(dialect); }
+
 void sql_simplify_fold(struct sql_unit *unit, struct sql_expr *condition, struct sql_exprs *out) {
+    if (condition->op != SQL_OR || !planner_simplifies(unit->dialect)) {
+        sql_push(unit->arena, out, condition);
+        return;
+    }
+
     struct sql_expr *rest = sql_expr_new(unit->arena, SQL_OR, condition->place);
     rest->type = condition->type;
-    bool folds = condition->op == SQL_OR && (unit->dialect == SQL_POSTGRES || sql_is_innodb(unit->dialect));
-    for (size_t i = 0; folds && i < condition->args.count; i++) {
+    for (size_t i = 0; i < condition->args.count; i++) {
         enum truth truth = truth_of(unit, condition->args.items[i]);
         if (truth == ALWAYS) {
             return;
@@ -49,11 +83,14 @@ void sql_simplify_fold(struct sql_unit *unit, struct sql_expr *condition, struct
             sql_expr_add(unit->arena, rest, condition->args.items[i]);
         }
     }
+
     if (rest->args.count != 1) {
-        sql_push(unit->arena, out,
-                 rest->args.count == 0 || rest->args.count == condition->args.count ? condition : rest);
+        bool is_shortened = rest->args.count > 0 && rest->args.count < condition->args.count;
+        sql_push(unit->arena, out, is_shortened ? rest : condition);
         return;
     }
+
+    /* The only remaining choice may be an AND with further ORs. */
     struct sql_exprs arms = {0};
     sql_expr_split(unit->arena, rest->args.items[0], &arms);
     for (size_t i = 0; i < arms.count; i++) {
@@ -77,14 +114,21 @@ static struct sql_expr *moved_inside(struct sql_unit *unit, struct sql_expr *exp
     return copy;
 }
 
+static bool accepts_conditions(const struct sql_query *query) {
+    if (query->verb != SQL_SELECT || query->emitted->plan != NULL || query->emitted->readers > 0) {
+        return false;
+    }
+    bool drops_rows = query->limit != NULL || query->offset != NULL || query->distinct;
+    bool has_groups = query->group.count > 0 || query->aggregates.count > 0 || query->having != NULL;
+    return !drops_rows && !has_groups;
+}
+
 void sql_simplify_push_down(struct sql_unit *unit, const struct sql_loop *loop) {
     struct sql_query *query = loop->source->query;
-    if (query == NULL || query->verb != SQL_SELECT || query->emitted->plan != NULL || query->emitted->readers > 0 ||
-        query->limit != NULL || query->offset != NULL || query->distinct || query->having != NULL ||
-        query->group.count + query->aggregates.count > 0 ||
-        (unit->dialect != SQL_POSTGRES && !sql_is_innodb(unit->dialect))) {
+    if (query == NULL || !planner_simplifies(unit->dialect) || !accepts_conditions(query)) {
         return;
     }
+
     for (size_t i = 0; i < loop->conditions.count; i++) {
         struct sql_expr *condition = loop->conditions.items[i];
         if (condition->uses == loop->source->bit && !condition->waits) {
@@ -99,43 +143,72 @@ void sql_simplify_push_down(struct sql_unit *unit, const struct sql_loop *loop) 
 /* ---- The condition of a partial index ---- */
 
 static bool lists(const struct sql_expr *list, const struct sql_expr *value) {
-    bool found = false;
-    for (size_t i = 1; i < list->args.count && !found; i++) {
-        found = sql_expr_equal(list->args.items[i], value);
+    for (size_t i = 1; i < list->args.count; i++) {
+        if (sql_expr_equal(list->args.items[i], value)) {
+            return true;
+        }
     }
-    return found;
+    return false;
 }
 
 /* `x = 1` implies `x IN (1, 2)` and `x IS NOT NULL`. */
 static bool test_implies(const struct sql_expr *test, const struct sql_expr *needed, const struct sql_source *source) {
-    bool compares = (sql_operator_compares(test->op) && test->op != SQL_SAME) || test->op == SQL_IN;
-    if (compares && needed->op == SQL_NOT && needed->args.items[0]->op == SQL_IS_NULL) {
-        const struct sql_expr *column = test->args.items[0];
-        return column->uses == source->bit && sql_expr_equal(needed->args.items[0]->args.items[0], column);
+    bool names_values = test->op == SQL_EQ || test->op == SQL_IN;
+    bool rejects_null = names_values || test->op == SQL_NE || sql_operator_is_range(test->op);
+    if (!rejects_null) {
+        return false;
     }
-    bool found = needed->op == SQL_IN && (test->op == SQL_EQ || test->op == SQL_IN) &&
-                 sql_expr_equal(needed->args.items[0], test->args.items[0]);
-    for (size_t i = 1; i < test->args.count && found; i++) {
-        found = lists(needed, test->args.items[i]);
+
+    const struct sql_expr *column = test->args.items[0];
+    if (needed->op == SQL_NOT && needed->args.items[0]->op == SQL_IS_NULL) {
+        const struct sql_expr *is_null = needed->args.items[0];
+        return column->uses == source->bit && sql_expr_equal(is_null->args.items[0], column);
     }
-    return found && test->uses == source->bit;
+
+    if (!names_values || needed->op != SQL_IN || !sql_expr_equal(needed->args.items[0], column)) {
+        return false;
+    }
+    for (size_t i = 1; i < test->args.count; i++) {
+        if (!lists(needed, test->args.items[i])) {
+            return false;
+        }
+    }
+    return test->uses == source->bit;
 }
 
 bool sql_simplify_implies(const struct sql_expr *condition, const struct sql_expr *needed,
                           const struct sql_source *source, enum sql_dialect dialect) {
-    bool found = condition->uses == source->bit && sql_expr_equal(needed, condition);
-    if (found || dialect != SQL_POSTGRES) {
-        return found;
+    if (condition->uses == source->bit && sql_expr_equal(needed, condition)) {
+        return true;
     }
-    if (condition->op == SQL_OR || condition->op == SQL_AND) {
-        bool all = found = condition->op == SQL_OR;
-        for (size_t i = 0; i < condition->args.count && found == all; i++) {
-            found = sql_simplify_implies(condition->args.items[i], needed, source, dialect);
+    if (dialect != SQL_POSTGRES) {
+        return false;
+    }
+
+    if (condition->op == SQL_OR) { /* each choice must imply it */
+        for (size_t i = 0; i < condition->args.count; i++) {
+            if (!sql_simplify_implies(condition->args.items[i], needed, source, dialect)) {
+                return false;
+            }
         }
-        return found;
+        return true;
     }
-    for (size_t i = 0; needed->op == SQL_OR && i < needed->args.count && !found; i++) {
-        found = sql_simplify_implies(condition, needed->args.items[i], source, dialect);
+
+    if (condition->op == SQL_AND) { /* one part is enough */
+        for (size_t i = 0; i < condition->args.count; i++) {
+            if (sql_simplify_implies(condition->args.items[i], needed, source, dialect)) {
+                return true;
+            }
+        }
+        return false;
     }
-    return found || test_implies(condition, needed, source);
+
+    if (needed->op == SQL_OR) {
+        for (size_t i = 0; i < needed->args.count; i++) {
+            if (sql_simplify_implies(condition, needed->args.items[i], source, dialect)) {
+                return true;
+            }
+        }
+    }
+    return test_implies(condition, needed, source);
 }

@@ -11,6 +11,7 @@ static void refuse_non_boolean(struct sql_unit *unit, const struct sql_query *qu
     if (condition == NULL) {
         return;
     }
+
     enum sql_kind kind = condition->type.kind;
     if (sql_operator_is_logical(condition->op)) {
         for (size_t i = 0; i < condition->args.count; i++) {
@@ -30,34 +31,56 @@ struct sql_grouping {
 };
 
 bool sql_strict_alike(const struct sql_expr *a, const struct sql_expr *b) {
-    bool same = a->op == b->op && a->args.count == b->args.count && a->source == b->source &&
-                (a->value == b->value || (a->op == SQL_REGISTER && a->source == NULL));
-    for (size_t i = 0; same && i < a->args.count; i++) {
-        same = sql_strict_alike(a->args.items[i], b->args.items[i]);
+    if (a->op != b->op || a->args.count != b->args.count || a->source != b->source) {
+        return false;
     }
-    return same;
+
+    /* Each use of a variable or an aggregate has its own register, so the numbers say nothing. */
+    bool is_plain_register = a->op == SQL_REGISTER && a->source == NULL;
+    if (a->value != b->value && !is_plain_register) {
+        return false;
+    }
+
+    for (size_t i = 0; i < a->args.count; i++) {
+        if (!sql_strict_alike(a->args.items[i], b->args.items[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 static bool is_key(const struct sql_query *query, const struct sql_expr *expr) {
-    bool found = false;
-    for (size_t i = 0; i < query->group.count && !found; i++) {
-        found = sql_strict_alike(query->group.items[i], expr);
-    }
-    return found;
-}
-
-static bool has_primary_key(const struct sql_query *query, struct sql_source *source) {
-    bool found = false;
-    for (size_t i = 0; source->relation != NULL && i < source->relation->indexes.count && !found; i++) {
-        const struct sql_index *index = source->relation->indexes.items[i];
-        found = index->primary && !index->is_internal;
-        for (size_t k = 0; k < index->declared && found; k++) {
-            found = is_key(query, &(struct sql_expr){.op = SQL_REGISTER,
-                                                     .source = source,
-                                                     .value = source->row + index->columns.items[k]});
+    for (size_t i = 0; i < query->group.count; i++) {
+        if (sql_strict_alike(query->group.items[i], expr)) {
+            return true;
         }
     }
-    return found;
+    return false;
+}
+
+static bool groups_by_index(const struct sql_query *query, struct sql_source *source, const struct sql_index *index) {
+    for (size_t i = 0; i < index->declared; i++) {
+        struct sql_expr column = {.op = SQL_REGISTER, .source = source, .value = source->row + index->columns.items[i]};
+        if (!is_key(query, &column)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Whether GROUP BY has all columns of the source's primary key. */
+static bool has_primary_key(const struct sql_query *query, struct sql_source *source) {
+    if (source->relation == NULL) {
+        return false;
+    }
+
+    for (size_t i = 0; i < source->relation->indexes.count; i++) {
+        const struct sql_index *index = source->relation->indexes.items[i];
+        if (index->primary && !index->is_internal && groups_by_index(query, source, index)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void refuse_ungrouped(void *context, struct sql_expr *expr) {
@@ -70,6 +93,7 @@ static void refuse_ungrouped(void *context, struct sql_expr *expr) {
         sql_refuse(grouping->unit->mistake, expr->place.line > 0 ? expr->place : query->place,
                    "PostgreSQL needs %s.%s in GROUP BY or in an aggregate (error 42803)", expr->table, expr->name);
     }
+
     for (size_t i = 0; i < expr->args.count; i++) {
         refuse_ungrouped(context, expr->args.items[i]);
     }
@@ -84,8 +108,12 @@ static void refuse_ungrouped(void *context, struct sql_expr *expr) {
 static void refuse_nullable_locks(struct sql_unit *unit, const struct sql_query *query) {
     uint64_t tested = 0;
     for (size_t i = 0; i < query->conditions.count; i++) {
-        tested |= query->conditions.items[i]->op != SQL_IS_NULL ? query->conditions.items[i]->uses : 0;
+        const struct sql_expr *condition = query->conditions.items[i];
+        if (condition->op != SQL_IS_NULL) {
+            tested |= condition->uses;
+        }
     }
+
     for (size_t i = query->sources.count; i-- > 0;) {
         const struct sql_source *source = query->sources.items[i];
         bool is_nullable = source->left && (source->bit & tested) == 0;
@@ -94,7 +122,9 @@ static void refuse_nullable_locks(struct sql_unit *unit, const struct sql_query 
                        "PostgreSQL cannot lock %s, the right side of a LEFT JOIN; name the other tables after OF",
                        source->alias);
         }
-        tested |= !is_nullable && source->on != NULL ? source->on->uses : 0;
+        if (!is_nullable && source->on != NULL) {
+            tested |= source->on->uses;
+        }
     }
 }
 
@@ -105,8 +135,10 @@ void sql_strict_check(struct sql_unit *unit, const struct sql_query *query) {
     refuse_non_boolean(unit, query, query->where, "WHERE");
     refuse_non_boolean(unit, query, query->having, "HAVING");
     refuse_nullable_locks(unit, query);
+
     bool groups = query->aggregates.count > 0 || query->group.count > 0 || query->having != NULL;
-    if (query->locking.strength != SQL_UNLOCKED && (groups || query->distinct)) {
+    bool merges_rows = groups || query->distinct;
+    if (query->locking.strength != SQL_UNLOCKED && merges_rows) {
         sql_refuse(unit->mistake, query->place,
                    "PostgreSQL allows no locking clause with an aggregate, GROUP BY or DISTINCT");
     }

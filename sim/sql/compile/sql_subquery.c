@@ -13,21 +13,29 @@ static int width_of(const struct sql_query *query) { return query->items.count >
 
 static void emit_subroutine(struct sql_unit *unit, struct sql_query *query, int most) {
     struct sql_emitted *emitted = query->emitted;
-    int behind = sql_label(unit), done = sql_label(unit), ignore = unit->ignore;
+    int behind = sql_label(unit);
+    int done = sql_label(unit);
+    int ignore = unit->ignore;
     unit->ignore = 0;
     emitted->buffer = sql_buffer_new(unit);
     emitted->resume = sql_registers(unit, 1);
+
+    /* The subroutine stands amid the code of its first caller, which jumps over it. */
     sql_jump(unit, behind);
     emitted->entry = sql_place(unit, sql_label(unit));
     if (query->outer == 0) {
         sql_if(unit, sql_register(unit, emitted->has_run), done);
         sql_set(unit, emitted->has_run, sql_constant(unit, 1));
     }
+
+    /* The loop stops early when `left` drops to 0. So a start at 0 means no limit. */
     sql_buffer_clear(unit, emitted->buffer);
-    int left = sql_fresh(unit, sql_constant(unit, most)), next = sql_select(unit, query, done);
+    int left = sql_fresh(unit, sql_constant(unit, most));
+    int next = sql_select(unit, query, done);
     sql_append(unit, emitted->buffer, query->row, width_of(query));
     sql_set(unit, left, sql_expr_of(unit->arena, SQL_SUBTRACT, sql_register(unit, left), sql_constant(unit, 1)));
     sql_if(unit, sql_register(unit, left), next);
+
     sql_place(unit, done);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_RETURN, .a = emitted->resume});
     sql_place(unit, behind);
@@ -48,22 +56,34 @@ int sql_materialize(struct sql_unit *unit, struct sql_query *query, int most) {
 
 /* A query of WITH runs only once, unless it is correlated. A change must also run to its end. */
 static bool can_stream(const struct sql_unit *unit, const struct sql_source *source) {
-    const struct sql_query *query = source->query, *home = source->home, *top = unit->top;
+    const struct sql_query *query = source->query;
+    const struct sql_query *home = source->home;
+    const struct sql_query *top = unit->top;
     if (sql_query_changes(query)) {
-        return query->emitted->readers == 1 && home->limit == NULL && (home == top || home == top->input);
+        if (query->emitted->readers != 1 || home->limit != NULL) {
+            return false;
+        }
+        return home == top || home == top->input;
     }
-    bool is_read_once = query->emitted->readers <= 1;
+    if (query->outer != 0 || unit->dialect == SQL_SQLSERVER) {
+        return true;
+    }
+
+    /* A correlated query around the reader would read it again for each outer row. */
     for (size_t i = 0; i < query->emitted->around.count; i++) {
-        is_read_once &= query->emitted->around.items[i]->outer == 0;
+        if (query->emitted->around.items[i]->outer != 0) {
+            return false;
+        }
     }
-    return is_read_once || query->outer != 0 || unit->dialect == SQL_SQLSERVER;
+    return query->emitted->readers <= 1;
 }
 
 int sql_each_derived(struct sql_unit *unit, struct sql_source *source, bool streams, int done) {
     struct sql_query *query = source->query;
     if (!streams || !can_stream(unit, source)) {
-        if (streams && query->locking.strength != SQL_UNLOCKED && query->limit == NULL && source->home->limit != NULL &&
-            source->home->order.count == 0) {
+        bool locks_all_rows = query->locking.strength != SQL_UNLOCKED && query->limit == NULL;
+        bool reader_stops_early = streams && source->home->limit != NULL && source->home->order.count == 0;
+        if (locks_all_rows && reader_stops_early) {
             sql_refuse_unmodelled(
                 unit->mistake, source->place,
                 "ccsim does not model a LIMIT on %s, which locks rows and is read several times; move the LIMIT into WITH",
@@ -71,6 +91,7 @@ int sql_each_derived(struct sql_unit *unit, struct sql_source *source, bool stre
         }
         return sql_each(unit, sql_materialize(unit, query, 0), source->row, source->width, done);
     }
+
     if (query->emitted->readers > 0) {
         sql_set(unit, query->emitted->has_run, sql_constant(unit, 1));
     }
@@ -97,10 +118,17 @@ static bool run_exists(struct sql_frame *frame, const struct sql_op *op) {
 
 static bool run_member(struct sql_frame *frame, const struct sql_op *op) {
     const struct sql_buffer *rows = &frame->buffers[op->a];
-    int64_t value = sql_evaluate(frame->values, op->expr, frame->registers), found = 0;
-    for (size_t i = 0; i < rows->count && found != 1; i++) {
+    int64_t value = sql_evaluate(frame->values, op->expr, frame->registers);
+    int64_t found = 0;
+    for (size_t i = 0; i < rows->count; i++) {
         int64_t equal = sql_apply(frame->values, SQL_EQ, value, rows->items[i]);
-        found = equal != 0 ? equal : found;
+        if (equal == 1) {
+            found = 1;
+            break;
+        }
+        if (equal == SQL_NULL) {
+            found = SQL_NULL;
+        }
     }
     frame->registers[op->b] = found;
     return true;
@@ -108,10 +136,18 @@ static bool run_member(struct sql_frame *frame, const struct sql_op *op) {
 
 static void settle_subquery(struct sql_unit *unit, struct sql_expr *expr, int result) {
     struct sql_op op = {.code = SQL_OP_FUNCTION, .b = result, .c = width_of(expr->query)};
-    int most = expr->op == SQL_IN_QUERY ? 0 : expr->op == SQL_EXISTS || unit->dialect == SQL_SQLITE ? 1 : 2;
-    op.a = sql_materialize(unit, expr->query, most);
-    op.run = expr->op == SQL_SCALAR ? run_scalar : expr->op == SQL_EXISTS ? run_exists : run_member;
-    op.expr = expr->op == SQL_IN_QUERY ? sql_settle(unit, expr->args.items[0]) : NULL;
+    if (expr->op == SQL_IN_QUERY) {
+        op.run = run_member;
+        op.a = sql_materialize(unit, expr->query, 0);
+        op.expr = sql_settle(unit, expr->args.items[0]);
+    } else if (expr->op == SQL_EXISTS) {
+        op.run = run_exists;
+        op.a = sql_materialize(unit, expr->query, 1);
+    } else {
+        int max_rows = unit->dialect == SQL_SQLITE ? 1 : 2;
+        op.run = run_scalar;
+        op.a = sql_materialize(unit, expr->query, max_rows);
+    }
     sql_emit(unit, op);
 }
 
@@ -119,11 +155,21 @@ static void settle_subquery(struct sql_unit *unit, struct sql_expr *expr, int re
 
 static void settle_chain(struct sql_unit *unit, struct sql_expr *expr, int result) {
     struct sql_expr *so_far = sql_register(unit, result);
-    struct sql_expr *is_decided = expr->op == SQL_OR    ? so_far
-                                  : expr->op == SQL_AND ? sql_not(unit, so_far)
-                                                        : sql_present(unit, so_far);
+    struct sql_expr *is_decided;
+    int64_t initial;
+    if (expr->op == SQL_OR) {
+        initial = 0;
+        is_decided = so_far;
+    } else if (expr->op == SQL_AND) {
+        initial = 1;
+        is_decided = sql_not(unit, so_far);
+    } else { /* COALESCE */
+        initial = SQL_NULL;
+        is_decided = sql_present(unit, so_far);
+    }
+
     int done = sql_label(unit);
-    sql_set(unit, result, sql_constant(unit, expr->op == SQL_COALESCE ? SQL_NULL : expr->op == SQL_AND));
+    sql_set(unit, result, sql_constant(unit, initial));
     for (size_t i = 0; i < expr->args.count; i++) {
         sql_set(unit, result, sql_expr_of(unit->arena, expr->op, so_far, sql_settle(unit, expr->args.items[i])));
         sql_if(unit, is_decided, done);
@@ -146,23 +192,38 @@ static void settle_case(struct sql_unit *unit, struct sql_expr *expr, int result
 }
 
 static void settle_question(struct sql_unit *unit, struct sql_expr *expr, int result) {
-    int count = (int)expr->args.count, arguments = sql_registers(unit, count);
+    int count = (int)expr->args.count;
+    int arguments = sql_registers(unit, count);
     for (int i = 0; i < count; i++) {
         sql_set(unit, arguments + i, expr->args.items[i]);
     }
     sql_emit(unit, (struct sql_op){.code = SQL_OP_ASK, .a = result, .b = arguments, .c = count, .expr = expr});
 }
 
+/* Emits the code that puts the value of an expression into the register `result`. */
+typedef void result_emitter(struct sql_unit *unit, struct sql_expr *expr, int result);
+
+/* Returns NULL if it is enough to settle the arguments. */
+static result_emitter *emitter_of(const struct sql_expr *expr) {
+    if (expr->query != NULL) {
+        return settle_subquery;
+    }
+    switch (expr->op) {
+    case SQL_AND:
+    case SQL_OR:
+    case SQL_COALESCE: return settle_chain;
+    case SQL_CASE: return settle_case;
+    case SQL_ASK: return settle_question;
+    default: return NULL;
+    }
+}
+
 struct sql_expr *sql_settle(struct sql_unit *unit, struct sql_expr *expr) {
     if (!expr->waits) {
         return expr;
     }
-    void (*emit)(struct sql_unit *, struct sql_expr *, int) =
-        expr->query != NULL                                                     ? settle_subquery
-        : expr->op == SQL_AND || expr->op == SQL_OR || expr->op == SQL_COALESCE ? settle_chain
-        : expr->op == SQL_CASE                                                  ? settle_case
-        : expr->op == SQL_ASK                                                   ? settle_question
-                                                                                : NULL;
+
+    result_emitter *emit = emitter_of(expr);
     if (emit != NULL) {
         int result = sql_registers(unit, 1);
         emit(unit, expr, result);
@@ -170,6 +231,7 @@ struct sql_expr *sql_settle(struct sql_unit *unit, struct sql_expr *expr) {
         value->type = expr->type;
         return value;
     }
+
     struct sql_expr *settled = sql_arena_copy(unit->arena, expr, sizeof *expr);
     settled->args = (struct sql_exprs){0};
     settled->waits = false;

@@ -20,8 +20,10 @@ static int64_t convert_early(struct sql_unit *unit, int64_t text, struct sql_typ
     int64_t converted = sql_convert(unit->values, text, type);
     struct sql_failure failure = unit->values->failure;
     unit->values->failure = (struct sql_failure){0};
-    if (unit->dialect == SQL_POSTGRES && (failure.kind == SQL_FAILS_BAD_TIME || failure.kind == SQL_FAILS_TIME_FIELD ||
-                                          failure.kind == SQL_FAILS_BAD_LABEL || failure.kind == SQL_FAILS_BAD_JSON)) {
+
+    bool is_bad_time = failure.kind == SQL_FAILS_BAD_TIME || failure.kind == SQL_FAILS_TIME_FIELD;
+    bool is_bad_literal = is_bad_time || failure.kind == SQL_FAILS_BAD_LABEL || failure.kind == SQL_FAILS_BAD_JSON;
+    if (unit->dialect == SQL_POSTGRES && is_bad_literal) {
         sql_fail(unit, failure, 0);
     }
     return converted;
@@ -29,8 +31,8 @@ static int64_t convert_early(struct sql_unit *unit, int64_t text, struct sql_typ
 
 /* PostgreSQL reads a literal as the exact type that it meets, so '1.5' cannot be compared with an integer column. */
 static void check_number(struct sql_unit *unit, int64_t text, struct sql_type type) {
-    bool is_exact =
-        type.kind == SQL_BOOLEAN || type.storage == SQL_STORES_MONEY || (type.bits != 0 && type.form != SQL_FORM_BIT);
+    bool is_sized_integer = type.bits != 0 && type.form != SQL_FORM_BIT;
+    bool is_exact = type.kind == SQL_BOOLEAN || type.storage == SQL_STORES_MONEY || is_sized_integer;
     if (unit->dialect != SQL_POSTGRES || !is_exact) {
         return;
     }
@@ -51,6 +53,7 @@ void sql_typing_adapt(struct sql_unit *unit, struct sql_expr *literal, struct sq
         return; /* it depends on the clock */
     }
     check_number(unit, literal->value, other);
+
     bool is_mysql = sql_is_innodb(unit->dialect);
     struct sql_type type = {.kind = other.kind, .keeps_case = other.keeps_case, .collation = other.collation};
     type.form = other.form != SQL_FORM_BIT ? other.form : SQL_FORM_PLAIN;
@@ -60,9 +63,15 @@ void sql_typing_adapt(struct sql_unit *unit, struct sql_expr *literal, struct sq
     } else if (is_mysql && type.form == SQL_FORM_JSON) {
         return; /* the text stands for a JSON string */
     }
-    int64_t converted = is_mysql && type.labels != 0 ? sql_enum_find(unit->values, literal->value, type)
-                                                     : convert_early(unit, literal->value, type);
-    if (converted != SQL_NULL || (unit->dialect == SQL_ORACLE && *sql_text_of(unit->values, literal->value) == 0)) {
+
+    int64_t converted;
+    if (is_mysql && type.labels != 0) {
+        converted = sql_enum_find(unit->values, literal->value, type);
+    } else {
+        converted = convert_early(unit, literal->value, type);
+    }
+    bool means_null = unit->dialect == SQL_ORACLE && *sql_text_of(unit->values, literal->value) == '\0';
+    if (converted != SQL_NULL || means_null) {
         literal->value = converted;
         literal->type = type;
     }
@@ -72,29 +81,50 @@ void sql_typing_adapt(struct sql_unit *unit, struct sql_expr *literal, struct sq
 static void check_compared(struct sql_unit *unit, struct sql_type type, bool sorts, struct sql_place place) {
     if (type.form == SQL_FORM_JSON_TEXT && unit->dialect == SQL_POSTGRES) {
         sql_refuse(unit->mistake, place, "PostgreSQL cannot compare values of the type json (error 42883); use jsonb");
-    } else if (sorts && (type.members != 0 ||
-                         (type.kind == SQL_OPAQUE && unit->dialect != SQL_SQLITE && unit->dialect != SQL_MARIADB))) {
+        return;
+    }
+
+    bool is_opaque = type.kind == SQL_OPAQUE && unit->dialect != SQL_SQLITE && unit->dialect != SQL_MARIADB;
+    bool has_unknown_order = is_opaque || type.members != 0;
+    if (sorts && has_unknown_order) {
         sql_refuse_unmodelled(unit->mistake, place,
                               "ccsim does not model the order of JSON, SET, timetz, arrays and similar types");
     }
 }
 
+static bool calls(const struct sql_expr *expr, const char *name) {
+    return expr->op == SQL_FUNCTION && sql_same_name(expr->name, name);
+}
+
+static bool is_min_or_max(const struct sql_expr *expr) { return calls(expr, "min") || calls(expr, "max"); }
+
+static bool is_least_or_greatest(const struct sql_expr *expr) {
+    return calls(expr, "least") || calls(expr, "greatest");
+}
+
 void sql_typing_check_operands(struct sql_unit *unit, const struct sql_expr *expr) {
-    static const char *extremes[] = {"min", "max", "least", "greatest"};
-    bool sorts = expr->op == SQL_FUNCTION ? sql_names_have(&(struct sql_names){extremes, 4, 4}, expr->name)
-                                          : sql_operator_is_range(expr->op);
+    bool sorts = sql_operator_is_range(expr->op) || is_min_or_max(expr) || is_least_or_greatest(expr);
     bool compares = sql_operator_compares(expr->op) || expr->op == SQL_IN || expr->op == SQL_IN_QUERY || expr->distinct;
-    for (size_t i = 0; (sorts || compares) && i < expr->args.count; i++) {
+    if (!sorts && !compares) {
+        return;
+    }
+
+    for (size_t i = 0; i < expr->args.count; i++) {
         check_compared(unit, expr->args.items[i]->type, sorts, expr->place);
     }
 }
 
 void sql_typing_check_keys(struct sql_unit *unit, const struct sql_query *query) {
     for (size_t i = 0; i < query->order.count; i++) {
-        check_compared(unit, query->order.items[i].expr->type, true, query->place);
+        const bool sorts = true;
+        check_compared(unit, query->order.items[i].expr->type, sorts, query->place);
     }
-    for (size_t i = 0; query->distinct && i < query->items.count; i++) {
-        check_compared(unit, query->items.items[i].expr->type, false, query->place);
+
+    if (query->distinct) {
+        const bool sorts = false;
+        for (size_t i = 0; i < query->items.count; i++) {
+            check_compared(unit, query->items.items[i].expr->type, sorts, query->place);
+        }
     }
 }
 
@@ -103,29 +133,32 @@ void sql_typing_check_keys(struct sql_unit *unit, const struct sql_query *query)
 /* Whether min() or max() of the whole table takes the column from an end of an index. */
 static bool reads_index_end(const struct sql_query *query, const struct sql_expr *column) {
     const struct sql_relation *relation = column->source != NULL ? column->source->relation : NULL;
-    bool found = false;
-    for (size_t i = 0; relation != NULL && i < relation->indexes.count; i++) {
-        found |= relation->indexes.items[i]->columns.items[0] == column->column;
+    bool reads_whole_table = query != NULL && query->where == NULL && query->group.count == 0;
+    if (relation == NULL || !reads_whole_table) {
+        return false;
     }
-    return found && query != NULL && query->where == NULL && query->group.count == 0;
+
+    for (size_t i = 0; i < relation->indexes.count; i++) {
+        if (relation->indexes.items[i]->columns.items[0] == column->column) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* An enum counts as its label in ranges and choices, unless it is compared with a number. */
 static bool needs_label(const struct sql_query *query, const struct sql_expr *expr, size_t i) {
-    if (expr->op == SQL_FUNCTION) {
-        bool is_end = strcmp(expr->name, "min") == 0 || strcmp(expr->name, "max") == 0;
-        return is_end ? !reads_index_end(query, expr->args.items[i])
-                      : strcmp(expr->name, "least") == 0 || strcmp(expr->name, "greatest") == 0;
+    if (is_min_or_max(expr)) {
+        return !reads_index_end(query, expr->args.items[i]);
     }
-    return sql_operator_is_range(expr->op) ? !sql_kind_is_number(expr->args.items[1 - i]->type.kind)
-                                           : expr->op == SQL_CASE || expr->op == SQL_COALESCE;
+    if (sql_operator_is_range(expr->op)) {
+        const struct sql_expr *other_side = expr->args.items[1 - i];
+        return !sql_kind_is_number(other_side->type.kind);
+    }
+    return is_least_or_greatest(expr) || expr->op == SQL_CASE || expr->op == SQL_COALESCE;
 }
 
-static bool is_choice(const struct sql_expr *expr) {
-    bool is_extreme =
-        expr->op == SQL_FUNCTION && (strcmp(expr->name, "least") == 0 || strcmp(expr->name, "greatest") == 0);
-    return is_extreme || expr->op == SQL_COALESCE;
-}
+static bool is_choice(const struct sql_expr *expr) { return is_least_or_greatest(expr) || expr->op == SQL_COALESCE; }
 
 /* The digits behind the point in the type of an expression, or 0 if they are not known. */
 static int scale_of(const struct sql_unit *unit, const struct sql_expr *expr) {
@@ -145,7 +178,10 @@ static int scale_of(const struct sql_unit *unit, const struct sql_expr *expr) {
 
     int widest = expr->type.scale;
     bool inherits = sql_operator_is_arithmetic(expr->op) || is_choice(expr) || expr->op == SQL_CASE;
-    for (size_t i = 0; inherits && i < expr->args.count; i++) {
+    if (!inherits) {
+        return widest;
+    }
+    for (size_t i = 0; i < expr->args.count; i++) {
         int scale = scale_of(unit, expr->args.items[i]);
         if (scale > widest) {
             widest = scale;
@@ -169,7 +205,10 @@ static void align_scales(struct sql_unit *unit, struct sql_expr *choice) {
         }
     }
 
-    for (size_t i = 0; widest <= SCALE_MAX && i < choice->args.count; i++) {
+    if (widest > SCALE_MAX) {
+        return;
+    }
+    for (size_t i = 0; i < choice->args.count; i++) {
         struct sql_expr *number = choice->args.items[i];
         bool is_number = number->type.kind == SQL_INTEGER || number->type.kind == SQL_DECIMAL;
         if (is_number && scale_of(unit, number) < widest) {
@@ -192,15 +231,17 @@ void sql_typing_convert(struct sql_unit *unit, const struct sql_query *query, st
             expr->args.items[i] = sql_cast(unit, expr->args.items[i], type);
         }
     }
-    if (is_choice(expr) || (expr->op == SQL_CASE && unit->dialect == SQL_MARIADB)) {
+
+    bool is_mariadb_case = expr->op == SQL_CASE && unit->dialect == SQL_MARIADB;
+    if (is_choice(expr) || is_mariadb_case) {
         align_scales(unit, expr);
     }
 }
 
 void sql_typing_match(struct sql_unit *unit, const struct sql_expr *value, struct sql_item *choice) {
     struct sql_type type = choice->expr->type;
-    if (sql_is_innodb(unit->dialect) && type.labels != 0 && type.labels != value->type.labels &&
-        !sql_kind_is_number(value->type.kind)) {
+    bool is_other_enum = type.labels != 0 && type.labels != value->type.labels;
+    if (sql_is_innodb(unit->dialect) && is_other_enum && !sql_kind_is_number(value->type.kind)) {
         type.labels = 0;
         choice->expr = sql_cast(unit, choice->expr, type);
     }
@@ -211,22 +252,43 @@ void sql_typing_match(struct sql_unit *unit, const struct sql_expr *value, struc
 /* Only the type of a column, a constant or a cast is sure to be that of the server. */
 static bool is_mismatch(const struct sql_expr *value, struct sql_type to) {
     struct sql_type from = value->type;
-    if (value->op != SQL_VALUE && value->op != SQL_CAST && (value->source == NULL || value->source->relation == NULL)) {
+    bool is_column = value->source != NULL && value->source->relation != NULL;
+    if (!is_column && value->op != SQL_VALUE && value->op != SQL_CAST) {
         return false;
     }
-    if (from.kind == SQL_TEXT) {
-        return to.labels != 0 ? from.labels != to.labels : to.kind != SQL_TEXT && to.kind != SQL_UNKNOWN;
+
+    bool is_plain_text = to.kind == SQL_TEXT && to.labels == 0;
+    if (to.kind == SQL_UNKNOWN || is_plain_text) { /* such a column takes any value */
+        return false;
     }
-    bool takes_any = to.kind == SQL_UNKNOWN || (to.kind == SQL_TEXT && to.labels == 0);
-    return sql_kind_is_number(from.kind) && !takes_any &&
-           (!sql_kind_is_number(to.kind) || (from.kind == SQL_BOOLEAN) != (to.kind == SQL_BOOLEAN));
+
+    switch (from.kind) {
+    case SQL_TEXT: return to.labels == 0 || from.labels != to.labels; /* only the same enum fits */
+    case SQL_BOOLEAN: return to.kind != SQL_BOOLEAN;
+    case SQL_INTEGER:
+    case SQL_DECIMAL: return to.kind != SQL_INTEGER && to.kind != SQL_DECIMAL;
+    default: return false;
+    }
 }
 
 static void check_value(struct sql_unit *unit, const struct sql_expr *value, const struct sql_column *column) {
-    if (is_quoted(unit, value) && (column->type.kind != SQL_TEXT || column->type.labels != 0)) {
+    bool is_plain_text = column->type.kind == SQL_TEXT && column->type.labels == 0;
+    if (is_quoted(unit, value) && !is_plain_text) {
         convert_early(unit, value->value, column->type);
     } else if (is_mismatch(value, column->type)) {
         sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_WRONG_TYPE, .name = column->name}, 0);
+    }
+}
+
+/* Checks the values at one place of an INSERT's input. */
+static void check_input(struct sql_unit *unit, const struct sql_query *input, int place,
+                        const struct sql_column *column) {
+    if (input->verb == SQL_SELECT) {
+        check_value(unit, input->items.items[place].expr, column);
+    } else if (input->verb == SQL_ROWS) {
+        for (size_t i = 0; i < input->rows.count; i++) {
+            check_value(unit, input->rows.items[i].items[place], column);
+        }
     }
 }
 
@@ -235,19 +297,20 @@ void sql_typing_check(struct sql_unit *unit, const struct sql_query *query) {
     if (unit->dialect != SQL_POSTGRES || unit->context->is_direct || !sql_query_changes(query)) {
         return;
     }
+
     const struct sql_relation *relation = query->target->relation;
     for (size_t i = 0; i < query->assignments.count; i++) {
         const struct sql_assignment *assignment = &query->assignments.items[i];
         check_value(unit, assignment->expr, &relation->columns.items[assignment->column]);
     }
-    for (size_t i = 0; query->verb == SQL_INSERT && i < relation->columns.count; i++) {
-        const struct sql_query *input = query->input;
+
+    if (query->verb != SQL_INSERT) {
+        return;
+    }
+    for (size_t i = 0; i < relation->columns.count; i++) {
         int place = query->inserted[i];
-        if (place >= 0 && input->verb == SQL_SELECT) {
-            check_value(unit, input->items.items[place].expr, &relation->columns.items[i]);
-        }
-        for (size_t k = 0; place >= 0 && input->verb == SQL_ROWS && k < input->rows.count; k++) {
-            check_value(unit, input->rows.items[k].items[place], &relation->columns.items[i]);
+        if (place >= 0) {
+            check_input(unit, query->input, place, &relation->columns.items[i]);
         }
     }
 }

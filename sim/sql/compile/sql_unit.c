@@ -43,7 +43,13 @@ struct sql_expr *sql_present(struct sql_unit *unit, struct sql_expr *expr) {
 }
 
 struct sql_expr *sql_both(struct sql_unit *unit, struct sql_expr *a, struct sql_expr *b) {
-    return a == NULL ? b : b == NULL ? a : sql_expr_of(unit->arena, SQL_AND, a, b);
+    if (a == NULL) {
+        return b;
+    }
+    if (b == NULL) {
+        return a;
+    }
+    return sql_expr_of(unit->arena, SQL_AND, a, b);
 }
 
 struct sql_expr *sql_differ(struct sql_unit *unit, int a, int b) {
@@ -75,8 +81,10 @@ static bool is_never_null(const struct sql_expr *expr) { return expr->op == SQL_
 /* Emits a jump that is taken if the condition is true (`wanted`), or if it is not true (!`wanted`). A NULL pointer
  * counts as a true condition. */
 static void branch(struct sql_unit *unit, struct sql_expr *condition, bool wanted, int label) {
-    if (condition == NULL || (condition->op == SQL_VALUE && sql_is_integer(condition->value))) {
-        if (wanted == (condition == NULL || condition->value != 0)) {
+    bool is_constant = condition != NULL && condition->op == SQL_VALUE && sql_is_integer(condition->value);
+    if (condition == NULL || is_constant) {
+        bool truth = condition == NULL || condition->value != 0;
+        if (truth == wanted) {
             sql_jump(unit, label);
         }
     } else if (condition->op == SQL_NOT && is_never_null(condition->args.items[0])) {

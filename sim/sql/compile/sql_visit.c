@@ -31,6 +31,7 @@ void sql_query_visit(const struct sql_query *query, void (*visit)(void *context,
     for (size_t i = 0; i < query->order.count; i++) {
         visit_one(visitor, query->order.items[i].expr);
     }
+
     for (size_t i = 0; i < query->rows.count; i++) {
         visit_all(visitor, &query->rows.items[i]);
     }
@@ -40,6 +41,7 @@ void sql_query_visit(const struct sql_query *query, void (*visit)(void *context,
     for (size_t i = 0; i < query->items.count; i++) {
         visit_one(visitor, query->items.items[i].expr);
     }
+
     visit_all(visitor, &query->aggregates);
     visit_all(visitor, &query->group);
     visit_one(visitor, query->having);
@@ -57,7 +59,10 @@ static void collect(void *context, struct sql_expr *expr) {
     if (expr->query != NULL) {
         sql_push(collector->arena, collector->found, expr);
     }
-    for (size_t i = 0; i < expr->args.count && expr->waits; i++) {
+    if (!expr->waits) { /* no argument has a subquery */
+        return;
+    }
+    for (size_t i = 0; i < expr->args.count; i++) {
         collect(context, expr->args.items[i]);
     }
 }
