@@ -138,8 +138,8 @@ static int each_joined(struct sql_unit *unit, struct sql_plan *plan, int done) {
     return next;
 }
 
-/* Stores all joined rows, or only the first `most` if that is a register, before the loop begins. */
-static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int most, int done) {
+/* Stores all joined rows, or only the first `max_rows` if that is a register, before the loop begins. */
+static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int max_rows, int done) {
     int keys = plan->sorts ? (int)plan->order.count : 0;
     int width = keys + sql_sources_width(plan) + (int)plan->query->aggregates.count + 1;
     int row = sql_registers(unit, width);
@@ -152,9 +152,9 @@ static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int most, i
     }
     save_found(unit, plan, row + keys);
     sql_append(unit, buffer, row, width);
-    if (most != 0) {
-        decrement(unit, most);
-        sql_if(unit, compared(unit, most, SQL_LE, 0), stored);
+    if (max_rows != 0) {
+        decrement(unit, max_rows);
+        sql_if(unit, compared(unit, max_rows, SQL_LE, 0), stored);
     }
     sql_jump(unit, next);
     sql_place(unit, stored);

@@ -34,9 +34,9 @@ int sql_find(struct sql_unit *unit, struct sql_plan *plan, int done);
 /* A loop over the result of any query, in the registers from query->row on. A change stops if the body leaves early. */
 int sql_select(struct sql_unit *unit, struct sql_query *query, int done);
 
-/* Runs a query to its end, or to its `most`-th row if that is not 0, and returns the buffer with its result. A query
+/* Runs a query to its end, or for `max_rows` rows if that is not 0, and returns the buffer with its result. A query
  * that is not correlated runs only once, however often this is emitted. */
-int sql_materialize(struct sql_unit *unit, struct sql_query *query, int most);
+int sql_materialize(struct sql_unit *unit, struct sql_query *query, int max_rows);
 /* A loop over the rows of a source that is a query, in the source's registers. If it `streams`, the query finds each
  * row when the loop asks for it. */
 int sql_each_derived(struct sql_unit *unit, struct sql_source *source, bool streams, int done);

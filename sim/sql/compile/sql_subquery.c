@@ -11,7 +11,7 @@
 /* A row of a buffer needs at least one value. */
 static int width_of(const struct sql_query *query) { return query->items.count > 0 ? (int)query->items.count : 1; }
 
-static void emit_subroutine(struct sql_unit *unit, struct sql_query *query, int most) {
+static void emit_subroutine(struct sql_unit *unit, struct sql_query *query, int max_rows) {
     struct sql_emitted *emitted = query->emitted;
     int behind = sql_label(unit);
     int done = sql_label(unit);
@@ -30,7 +30,7 @@ static void emit_subroutine(struct sql_unit *unit, struct sql_query *query, int 
 
     /* The loop stops early when `left` drops to 0. So a start at 0 means no limit. */
     sql_buffer_clear(unit, emitted->buffer);
-    int left = sql_fresh(unit, sql_constant(unit, most));
+    int left = sql_fresh(unit, sql_constant(unit, max_rows));
     int next = sql_select(unit, query, done);
     sql_append(unit, emitted->buffer, query->row, width_of(query));
     sql_set(unit, left, sql_expr_of(unit->arena, SQL_SUBTRACT, sql_register(unit, left), sql_constant(unit, 1)));
@@ -42,10 +42,10 @@ static void emit_subroutine(struct sql_unit *unit, struct sql_query *query, int 
     unit->ignore = ignore;
 }
 
-int sql_materialize(struct sql_unit *unit, struct sql_query *query, int most) {
+int sql_materialize(struct sql_unit *unit, struct sql_query *query, int max_rows) {
     const struct sql_emitted *emitted = query->emitted;
     if (emitted->entry == 0) {
-        emit_subroutine(unit, query, most);
+        emit_subroutine(unit, query, max_rows);
     }
     int back = sql_label(unit);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_REMIND, .a = emitted->resume, .target = back});

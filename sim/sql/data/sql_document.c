@@ -214,7 +214,7 @@ static bool read_object(struct json_reader reader, const char **at, int depth, s
 }
 
 /* Copies the word if it follows. */
-static bool pass(const char **at, const char *word, struct text *out) {
+static bool copy_word(const char **at, const char *word, struct text *out) {
     bool found = accept(at, word);
     if (found) {
         text_add_bytes(out, word, strlen(word));
@@ -224,13 +224,13 @@ static bool pass(const char **at, const char *word, struct text *out) {
 
 /* Reads what follows the opening bracket. */
 static bool read_array(struct json_reader reader, const char **at, int depth, struct text *out) {
-    if (pass(at, "]", out)) {
+    if (copy_word(at, "]", out)) {
         return true;
     }
 
     while (read_value(reader, at, depth, out)) {
-        if (!pass(at, ",", out)) {
-            return pass(at, "]", out);
+        if (!copy_word(at, ",", out)) {
+            return copy_word(at, "]", out);
         }
         text_add_bytes(out, " ", 1);
     }
@@ -243,16 +243,16 @@ static bool read_value(struct json_reader reader, const char **at, int depth, st
         return false;
     }
 
-    if (pass(at, "{", out)) {
-        if (pass(at, "}", out)) {
+    if (copy_word(at, "{", out)) {
+        if (copy_word(at, "}", out)) {
             return true;
         }
-        return read_object(reader, at, depth + 1, out) && pass(at, "}", out);
+        return read_object(reader, at, depth + 1, out) && copy_word(at, "}", out);
     }
-    if (pass(at, "[", out)) {
+    if (copy_word(at, "[", out)) {
         return read_array(reader, at, depth + 1, out);
     }
-    if (pass(at, "true", out) || pass(at, "false", out) || pass(at, "null", out)) {
+    if (copy_word(at, "true", out) || copy_word(at, "false", out) || copy_word(at, "null", out)) {
         return true;
     }
     if (**at != '"') {

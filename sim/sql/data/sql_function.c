@@ -578,7 +578,7 @@ enum {
  * SQL_UNKNOWN in `gives` stands for the type of the arguments. */
 static const struct sql_function {
     const char *const *names; /* ends with NULL */
-    size_t least, most;
+    size_t min_args, max_args;
     const char *takes;
     int64_t (*run)(const struct sql_invocation *call);
     enum sql_kind gives;
@@ -667,7 +667,7 @@ int sql_function_find(const char *name, size_t count) {
     for (size_t i = 0; i < sizeof functions / sizeof *functions; i++) {
         for (const char *const *known = functions[i].names; *known != NULL; known++) {
             if (strcmp(*known, name) == 0) {
-                bool count_fits = count >= functions[i].least && count <= functions[i].most;
+                bool count_fits = count >= functions[i].min_args && count <= functions[i].max_args;
                 return count_fits ? (int)i : -1;
             }
         }
@@ -820,7 +820,7 @@ bool sql_function_takes_text(const struct sql_expr *call) {
 
 struct sql_type sql_function_type(enum sql_dialect dialect, int number, const struct sql_expr *call) {
     const struct sql_function *function = &functions[number];
-    CHECK(function->least <= call->args.count && call->args.count <= function->most);
+    CHECK(function->min_args <= call->args.count && call->args.count <= function->max_args);
     if (function->run == sql_bits_apply) {
         return sql_bits_type(dialect, call, function->variant);
     }

@@ -813,12 +813,12 @@ int64_t sql_time_convert(struct sql_values *values, int64_t value, struct sql_ty
 
 /* ---- Printing ---- */
 
-static void add_clock(int64_t us, int least_digits, struct text *out) {
+static void add_clock(int64_t us, int min_digits, struct text *out) {
     text_add(out, "%02" PRId64 ":%02d:%02d", us / HOUR_US, (int)(us / MINUTE_US % 60), (int)(us / SECOND_US % 60));
 
     int fraction = (int)(us % SECOND_US);
     int digits = SQL_TIME_SCALE_MAX;
-    for (; digits > least_digits && fraction % 10 == 0; digits--) {
+    for (; digits > min_digits && fraction % 10 == 0; digits--) {
         fraction /= 10;
     }
     if (digits > 0) {

@@ -42,7 +42,7 @@ struct sql_labels {
     struct btree tree;   /* the nodes by their labels, which is also the order of their items */
     uint64_t descending; /* see sql_labels_reverse */
     uint32_t count;
-    /* The number of nodes that were added at an edge, by the kinship of their farther neighbour. */
+    /* The number of nodes that were added at an edge, by the similarity of their farther neighbour. */
     uint32_t edges[SQL_LABEL_ITEMS_MAX + 1];
     struct pool nodes[SQL_LABEL_ITEMS_MAX + 1]; /* by their number of items */
     /* Hints compare texts only as long as each position has a single collation. */
@@ -165,8 +165,8 @@ static struct sql_gap home_of(struct sql_values *values, uint64_t descending, co
 }
 
 /* 1 + the number of leading items that two nodes share, or 0 without a neighbour. */
-static size_t kinship(const struct sql_values *values, const struct sql_label *node,
-                      const struct sql_label *neighbour) {
+static size_t similarity(const struct sql_values *values, const struct sql_label *node,
+                         const struct sql_label *neighbour) {
     if (neighbour == NULL) {
         return 0;
     }
@@ -201,7 +201,7 @@ struct sql_spot {
 };
 
 /* Counts a node at the edge of a group, and returns a spot close to that group. `to_below` and `to_above` are its
- * kinship with its neighbours. */
+ * similarity with its neighbours. */
 static inline struct sql_spot edge_spot(struct sql_labels *labels, size_t to_below, size_t to_above, int64_t room) {
     size_t to_farther = MIN(to_below, to_above);
     labels->edges[to_farther]++;
@@ -235,8 +235,8 @@ static inline struct sql_spot interpolate(const struct sql_values *values, uint6
 /* Improves the spot that the path predicts, by the values of the node and its neighbours. */
 static struct sql_spot refine(const struct sql_values *values, struct sql_labels *labels, const struct sql_label *node,
                               struct neighbours around, int64_t room, struct sql_spot predicted) {
-    size_t to_below = kinship(values, node, around.below);
-    size_t to_above = kinship(values, node, around.above);
+    size_t to_below = similarity(values, node, around.below);
+    size_t to_above = similarity(values, node, around.above);
     if (to_below != to_above) {
         struct sql_spot edge = edge_spot(labels, to_below, to_above, room);
         bool prediction_is_closer = edge.is_low == predicted.is_low && edge.shares < predicted.shares;
